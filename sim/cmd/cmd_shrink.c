@@ -49,7 +49,9 @@ cmd_shrink(int argc, char **argv)
          "depend on it",
          "N"},
         {"for", 0, 0, G_OPTION_ARG_STRING, &limit_text,
-         "stop after this time and keep the smallest run so far", "TIME"},
+         "search for this time, whatever a run costs, and keep the smallest "
+         "run",
+         "TIME"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
          "FILE"},
@@ -202,6 +204,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     printf("\n  %s%" PRIu64 " runs in %.1f s\n",
            result->complete ? "" : "stopped before everything was tried: ",
            result->runs, (double)result->wall_ns / 1e9);
+    if (result->too_costly && result->complete) {
+        printf("  further attempts are not worth their cost; --for TIME goes "
+               "on from here\n");
+    }
     (void)options;
     printf("  replay       %s\n", replay);
 }
@@ -275,6 +281,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     MEMBER("plan", string, result->plan);
     MEMBER("digest", string, digest);
     MEMBER("complete", boolean, result->complete);
+    MEMBER("too_costly", boolean, result->too_costly);
     MEMBER("continued", boolean, result->continued);
     MEMBER("runs", int, (gint64)result->runs);
     MEMBER("wall_ns", int, (gint64)result->wall_ns);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `seedbed why`: finds when a failure became likely and which faults it
- * needs. */
+/* `seedbed why`: finds which faults a failure needs, and when it became
+ * likely. */
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <unistd.h>
 
+#include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/search/why.h"
 #include "sim/util/terminal.h"
@@ -20,6 +21,7 @@ static void on_interrupt(int signal);
 static bool judge(const char *option, const char *text, uint64_t high,
                   uint64_t *number);
 static void show(void *user, const OddsProgress *progress);
+static void print_first(void *user, const OddsResult *result);
 static void print(const OddsResult *result);
 static void print_curve(const OddsResult *result);
 static bool is_shown(const OddsResult *result, unsigned index);
@@ -28,6 +30,7 @@ static void print_jump(const OddsResult *result);
 static void print_late_jump(const OddsResult *result, const OddsPoint *last);
 static bool any_needed(const OddsResult *result);
 static void print_faults(const OddsResult *result);
+static void print_counts(const OddsResult *result);
 static void print_others(const OddsResult *result, unsigned count,
                          const char *words);
 static void print_futures(const OddsResult *result);
@@ -36,11 +39,15 @@ int
 cmd_why(int argc, char **argv)
 {
     g_autofree char *out = NULL, *jobs = NULL, *points = NULL, *futures = NULL;
-    g_autofree char *program = NULL;
+    g_autofree char *program = NULL, *limit = NULL;
     gboolean loosely = FALSE, json = FALSE, quiet = FALSE, plain = FALSE;
     const GOptionEntry entries[] = {
         {"futures", 'n', 0, G_OPTION_ARG_STRING, &futures,
-         "number of futures to run from each point in time (default 100)", "N"},
+         "number of futures to run from each point in time (default 100, or "
+         "fewer for costly Linux programs)",
+         "N"},
+        {"for", 0, 0, G_OPTION_ARG_STRING, &limit,
+         "run only as many futures as fit into this time", "TIME"},
         {"points", 'k', 0, G_OPTION_ARG_STRING, &points,
          "largest number of points, besides the starts of faults (default 16)",
          "K"},
@@ -81,6 +88,13 @@ cmd_why(int argc, char **argv)
         !judge("--futures", futures, 100000, &future_count)) {
         return RUN_BAD_ARGUMENTS;
     }
+    if (limit != NULL && (!quantity_duration(limit, &options.limit_ns, NULL) ||
+                          options.limit_ns == 0)) {
+        command_complain("why",
+                         "--for: found '%s', expected a time such as \"30 s\"",
+                         limit);
+        return RUN_BAD_ARGUMENTS;
+    }
     options.folder = operands[0];
     options.program = program;
     options.out = out;
@@ -89,8 +103,9 @@ cmd_why(int argc, char **argv)
     options.futures = (unsigned)future_count;
     options.loosely = loosely;
     options.no_pictures = plain;
-    if (!quiet && !json && isatty(STDERR_FILENO)) {
-        options.progress = show;
+    if (!quiet && !json) {
+        options.progress = isatty(STDERR_FILENO) ? show : NULL;
+        options.judged = print_first;
         options.user = &last;
     }
     sigaction(SIGINT, &action, NULL);
@@ -148,19 +163,37 @@ show(void *user, const OddsProgress *progress)
                     progress->fault_count);
 }
 
+/* Prints which faults are needed, while the curve is still unknown. */
+static void
+print_first(void *user, const OddsResult *result)
+{
+    const uint64_t *last = user;
+
+    if (*last != 0) {
+        terminal_redraw("%s", "");
+    }
+    printf("%s, seed %" PRIu64 ": %s\n", result->name, result->seed,
+           result->signature);
+    printf("  The run failed at %.3f s. A future repeats it up to an earlier "
+           "time, and draws\n"
+           "  everything random anew from there on.\n\n",
+           (double)result->failed_at / 1e9);
+    print_faults(result);
+    if (result->out_of_time) {
+        print_counts(result);
+    }
+    fflush(stdout);
+}
+
 static void
 print(const OddsResult *result)
 {
-    printf("%s, seed %" PRIu64 ": %s\n", result->name, result->seed,
-           result->signature);
-    printf("  The run failed at %.3f s. If everything random is drawn anew "
-           "from an earlier\n"
-           "  time on, this share of all futures fails in the same way:\n"
-           "\n",
-           (double)result->failed_at / 1e9);
-    print_curve(result);
+    if (result->points->len > 0) {
+        printf("\n  With all faults, this share of the futures fails in the "
+               "same way:\n\n");
+        print_curve(result);
+    }
     print_jump(result);
-    print_faults(result);
     print_futures(result);
 }
 
@@ -227,24 +260,26 @@ static void
 print_jump(const OddsResult *result)
 {
     const OddsPoint *points = (const void *)result->points->data;
-    const OddsPoint *before = &points[result->before];
-    const OddsPoint *after = &points[result->after];
-    double share = failure_odds_share(&before->share);
+    const OddsPoint *before, *after;
+    double share;
 
-    if (before->share.futures == 0) {
-        printf("\n  It is not known when the failure became likely\n\n");
-    } else if (result->before == result->after && share < 0.5) {
+    if (!result->has_curve || points[result->before].share.futures == 0) {
+        printf("\n  It is not known when the failure became likely\n");
+        return;
+    }
+    before = &points[result->before];
+    after = &points[result->after];
+    share = failure_odds_share(&before->share);
+    if (result->before == result->after &&
+        (result->out_of_time ? before->share.interval.low : share) < 0.5) {
         printf(
             "\n  No moment stands out; from the start, %u of %u futures fail "
-            "in the same way\n  (try more --futures)\n\n",
+            "in the same way\n  (try more --futures)\n",
             before->share.alike, before->share.futures);
     } else if (result->before == result->after) {
         printf("\n  The failure was likely from the start: %.0f %% of all "
-               "futures fail in the same way\n%s\n",
-               100 * share,
-               any_needed(result) ? "  All of them have the faults of the "
-                                    "plan, and need these:\n"
-                                  : "");
+               "futures fail in the same way\n",
+               100 * share);
     } else if (result->after + 1 == result->points->len) {
         print_late_jump(result, after - 1);
     } else {
@@ -253,8 +288,7 @@ print_jump(const OddsResult *result)
             "  The failure became likely between %.3f s and %.3f s: the share "
             "of\n"
             "  futures that fail in the same way rises from %.0f %% to %.0f "
-            "%%\n"
-            "\n",
+            "%%\n",
             (double)before->at / 1e9, (double)after->at / 1e9, 100 * share,
             100 * failure_odds_share(&after->share));
     }
@@ -275,7 +309,7 @@ print_late_jump(const OddsResult *result, const OddsPoint *last)
     } else {
         printf("\n  No moment before %.3f s made the failure likely:\n", at);
     }
-    printf("  from %.3f s on, %u of %u futures fail in the same way\n\n", at,
+    printf("  from %.3f s on, %u of %u futures fail in the same way\n", at,
            last->share.alike, last->share.futures);
 }
 
@@ -313,9 +347,7 @@ print_faults(const OddsResult *result)
                    100 * fault->vanished, fault->words);
         }
     }
-    if (result->interrupted) {
-        printf("  Interrupted: the other faults were not judged.\n");
-    } else if (result->faults->len == 0) {
+    if (result->faults->len == 0) {
         printf("  The plan has no faults.\n");
     } else if (counts[ODDS_NEEDED] == 0 && counts[ODDS_UNCLEAR] > 0) {
         printf("  No single fault was found to be needed.\n");
@@ -327,6 +359,37 @@ print_faults(const OddsResult *result)
                  "more --futures)");
     print_others(result, counts[ODDS_LATER],
                  "not judged, as the failure came before");
+}
+
+static void
+print_count(const OddsShare *share)
+{
+    if (share->futures == 0) {
+        printf("%11s   ", "not run");
+    } else {
+        printf("%5u of %-5u", share->alike, share->futures);
+    }
+}
+
+/* Shows how few futures the verdicts rest on. */
+static void
+print_counts(const OddsResult *result)
+{
+    printf("\n  The time allowed only these futures. With so few, a fault that "
+           "merely makes\n"
+           "  the failure more likely may be missed.\n"
+           "  line  fail with it    without it  fault\n");
+    for (unsigned i = 0; i < result->faults->len; i++) {
+        const OddsFault *fault = &g_array_index(result->faults, OddsFault, i);
+        g_autofree char *line = g_strdup_printf("%u", fault->number);
+
+        if (fault->need != ODDS_LATER) {
+            printf("  %4s  ", fault->number != 0 ? line : "-");
+            print_count(&fault->with);
+            print_count(&fault->without);
+            printf("%s\n", fault->words);
+        }
+    }
 }
 
 static void
@@ -349,6 +412,12 @@ print_futures(const OddsResult *result)
     } else {
         printf("%u of them repeated from the start, with the same result\n",
                result->checked);
+    }
+    if (result->interrupted) {
+        printf("  interrupted: some points were not measured\n");
+    } else if (result->out_of_time) {
+        printf("  the time ran out; --for TIME sets another, and --futures N "
+               "alone has no limit\n");
     }
     if (result->unjudged > 0) {
         printf("  %u of %u futures could not judge this check, and count as "

@@ -33,6 +33,16 @@ typedef struct Branch {
     bool may_die;
 } Branch;
 
+/* Runs that are not forked. */
+typedef struct Whole {
+    ForkedRuns *forks;
+    ForkedRun *list;
+} Whole;
+
+static bool run_whole(ForkedRuns *forks, ForkedRun *list, unsigned count);
+static Trial *make_whole(void *user, unsigned index);
+static bool has_time(const ForkedRuns *forks);
+static bool run_batches(ForkedRuns *forks, ForkedRun *list, unsigned count);
 static unsigned *sort(const ForkedRun *list, unsigned count);
 static int compare(gconstpointer a, gconstpointer b, gpointer list);
 static unsigned batch_size(const ForkedRuns *forks, const ForkedRun *list,
@@ -40,7 +50,6 @@ static unsigned batch_size(const ForkedRuns *forks, const ForkedRun *list,
 static void take(ForkedRuns *forks, ForkedRun *list, Batch *batch,
                  const PoolAnswer *come);
 static void work(void *data, GByteArray *reply);
-static void run_from_zero(Batch *batch);
 static void run_forked(Batch *batch);
 static void reached(void *data, unsigned index, RunHere *here);
 static bool fork_one(Batch *batch, unsigned index, Branch *one);
@@ -48,6 +57,48 @@ static void branch(void *data, GByteArray *reply);
 
 bool
 forked_runs_run(ForkedRuns *forks, ForkedRun *list, unsigned count)
+{
+    return forks->from_zero ? run_whole(forks, list, count)
+                            : run_batches(forks, list, count);
+}
+
+static bool
+run_whole(ForkedRuns *forks, ForkedRun *list, unsigned count)
+{
+    g_autofree TrialAnswer *answers = g_new0(TrialAnswer, count + 1);
+    uint64_t cpu_ns = trials_cpu_ns(forks->trials);
+    bool good;
+
+    forks->trials_config = *forks->config;
+    forks->trials_config.run.no_fork = false; /* a crash needs its report */
+    good = trials_all(forks->trials, count, make_whole, &(Whole){forks, list},
+                      answers);
+    for (unsigned i = 0; i < count; i++) {
+        list[i].answer = answers[i];
+    }
+    forks->cpu_ns += trials_cpu_ns(forks->trials) - cpu_ns;
+    return good;
+}
+
+static Trial *
+make_whole(void *user, unsigned index)
+{
+    const Whole *whole = user;
+    ForkedRun *run = &whole->list[index];
+
+    run->begun = has_time(whole->forks);
+    whole->forks->runs += run->begun;
+    return run->begun ? forked_runs_trial(whole->forks, run) : NULL;
+}
+
+static bool
+has_time(const ForkedRuns *forks)
+{
+    return forks->limit_ns == 0 || pool_age_ns(forks->pool) < forks->limit_ns;
+}
+
+static bool
+run_batches(ForkedRuns *forks, ForkedRun *list, unsigned count)
 {
     g_autofree unsigned *order = sort(list, count);
     GPtrArray *batches = g_ptr_array_new_with_free_func(g_free);
@@ -57,7 +108,7 @@ forked_runs_run(ForkedRuns *forks, ForkedRun *list, unsigned count)
     while (stop == NULL || *stop == 0) {
         PoolAnswer come;
 
-        while (done < count &&
+        while (done < count && has_time(forks) &&
                pool_running(forks->pool) < pool_jobs(forks->pool)) {
             Batch *batch = g_new0(Batch, 1);
 
@@ -135,6 +186,9 @@ take(ForkedRuns *forks, ForkedRun *list, Batch *batch, const PoolAnswer *come)
 {
     forks->cpu_ns += come->cpu_ns;
     forks->runs += batch->count;
+    for (unsigned i = 0; i < batch->count; i++) {
+        list[batch->order[i]].begun = true;
+    }
     if (come->good && come->reply->len == batch->count * sizeof(TrialAnswer)) {
         for (unsigned i = 0; i < batch->count; i++) {
             memcpy(&list[batch->order[i]].answer,
@@ -153,29 +207,9 @@ work(void *data, GByteArray *reply)
 
     batch->answers = g_new0(TrialAnswer, batch->count);
     trials_quiet(batch->forks->config);
-    if (batch->forks->from_zero) {
-        run_from_zero(batch);
-    } else {
-        run_forked(batch);
-    }
+    run_forked(batch);
     g_byte_array_append(reply, (const guint8 *)batch->answers,
                         (guint)(batch->count * sizeof(TrialAnswer)));
-}
-
-/* Each run has its own child process, because a crash must not affect the
- * others. */
-static void
-run_from_zero(Batch *batch)
-{
-    TrialsConfig config = *batch->forks->config;
-
-    config.run.no_fork = false;
-    for (unsigned i = 0; i < batch->count; i++) {
-        g_autoptr(Trial) trial =
-            forked_runs_trial(batch->forks, &batch->list[batch->order[i]]);
-
-        trials_run(&config, trial, &batch->answers[i]);
-    }
 }
 
 static void
@@ -280,4 +314,19 @@ forked_runs_trial(const ForkedRuns *forks, const ForkedRun *run)
         plan_sort(trial->scenario->timed);
     }
     return trial;
+}
+
+void
+forked_runs_init(ForkedRuns *forks)
+{
+    forks->pool = pool_new(forks->config->jobs);
+    forks->trials_config = *forks->config;
+    forks->trials = trials_new(&forks->trials_config);
+}
+
+void
+forked_runs_clear(ForkedRuns *forks)
+{
+    g_clear_pointer(&forks->trials, trials_free);
+    g_clear_pointer(&forks->pool, pool_free);
 }

@@ -5,8 +5,8 @@
  * a `redraw`.
  *
  * If the nodes run inline, the common part runs once, and its process forks for
- * each future. If nodes are processes, each run begins at the start. Both ways
- * give the same digest; why.c compares them. */
+ * each future. If nodes are processes, each run is a trial of its own. Both
+ * ways give the same digest; why.c compares them. */
 #ifndef SEEDBED_FORKED_RUNS_H
 #define SEEDBED_FORKED_RUNS_H
 
@@ -17,6 +17,7 @@ typedef struct ForkedRun {
     unsigned base; /* index of its past in ForkedRuns.bases */
     SimTime at;    /* of the redraw, from 1; SIM_NEVER: no redraw */
     uint64_t salt; /* from 1 */
+    bool begun;    /* false: the time was over before its turn */
     TrialAnswer answer;
 } ForkedRun;
 
@@ -25,10 +26,16 @@ typedef struct ForkedRuns {
     Trial *const *bases; /* the pasts; borrowed */
     unsigned number;     /* of the `redraw`; larger than all others */
     bool from_zero;      /* never fork, because nodes are processes */
-    Pool *pool;
+    uint64_t limit_ns;   /* no run begins after this real time; 0: no limit */
     uint64_t runs, cpu_ns;
+    Pool *pool;
+    Trials *trials; /* for runs that are not forked */
+    TrialsConfig trials_config;
 } ForkedRuns;
 
+/* Call it when `config` is set. The real time counts from here. */
+void forked_runs_init(ForkedRuns *forks);
+void forked_runs_clear(ForkedRuns *forks);
 /* Runs all @count of @list, in any order, and fills in their answers, which do
  * not depend on the number of jobs. Returns false if it was stopped: then some
  * answers are missing. */

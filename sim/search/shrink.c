@@ -15,12 +15,6 @@
 
 #define SHRINK_ERROR (g_quark_from_static_string("seedbed-shrink"))
 
-/* The time reserved for confirm(): that of this many runs, mainly to write the
- * folder, and a little more. */
-#define CONFIRM_RUNS         10u
-#define CONFIRM_RUNS_PROCESS 40u
-#define CONFIRM_MORE_NS      (SIM_S / 2)
-
 /* The answer of the process that confirms the result. */
 typedef struct Confirmed {
     ShrinkStatus status;
@@ -34,10 +28,12 @@ static ShrinkStatus reproduce(Shrink *shrink, GError **error);
 static ShrinkStatus resume(Shrink *shrink, GError **error);
 static ShrinkStatus confirm(Shrink *shrink, GError **error);
 static void repeat(void *data, GByteArray *reply);
-static void set_limit(Shrink *shrink);
+static bool is_same(const void *user, const RunResult *run);
 static void search(Shrink *shrink);
 static bool fits(void *user, const Trial *trial, const TrialAnswer *answer);
-static void cut(Shrink *shrink);
+static bool improves(void *user, const Trial *trial, const TrialAnswer *answer);
+static unsigned faults_and_clocks(const Trial *trial);
+static void cut(Shrink *shrink, bool exactly);
 static bool ends_by_failure(const Shrink *shrink);
 static void tell(void *user, uint64_t runs);
 static GArray *groups_of(const Scenario *scenario);
@@ -78,6 +74,7 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
     trials_one_free(shrink->earlier);
     trials_one_free(shrink->best);
     trials_one_free(shrink->kept);
+    g_clear_pointer(&shrink->attempts, g_hash_table_unref);
     run_folder_free(shrink->folder);
     g_free(shrink);
     return status;
@@ -212,9 +209,10 @@ resume(Shrink *shrink, GError **error)
     if (strcmp(shrink->earlier->scenario->name, shrink->folder->name) != 0) {
         return SHRINK_DONE;
     }
-    shrink->config.fits = fits;
+    shrink->config.fits = improves;
     if (trials_first(shrink->trials, 1, make_earlier, shrink, &winner,
                      &answer) >= 0) {
+        shrink->start = size_of(winner, &answer);
         shrink_accept(shrink, winner, &answer);
         shrink->start = shrink->progress.now;
         shrink->result->continued = true;
@@ -235,17 +233,32 @@ resume(Shrink *shrink, GError **error)
 
 /* The steps may try runs that are larger, because these help to find a small
  * one. If the last one is larger than the original, continues without them from
- * the last one that is not. */
+ * the last one that is not. Of the two results, the one with fewer faults wins,
+ * whatever its events: a server that polls has fewer while it is down. */
 static void
 search(Shrink *shrink)
 {
+    if (shrink->answer.cost_ns > 0) {
+        shrink_search_faults(shrink);
+        shrink->start.events = MAX(shrink->start.events, shrink->answer.events);
+        shrink->start.faults = faults_of(shrink->best->scenario);
+        shrink_accept(shrink, trials_one_copy(shrink->best), &shrink->answer);
+        if (shrink->options->limit_ns == 0) {
+            shrink_budget_begin(shrink);
+        }
+    }
     shrink_search(shrink);
     if (!fits(shrink, shrink->best, &shrink->answer)) {
-        TrialAnswer answer = shrink->kept_answer;
+        g_autoptr(Trial) larger = g_steal_pointer(&shrink->best);
+        TrialAnswer answer = shrink->answer;
 
         shrink->config.fits = fits;
-        shrink_accept(shrink, trials_one_copy(shrink->kept), &answer);
+        shrink_accept(shrink, trials_one_copy(shrink->kept),
+                      &shrink->kept_answer);
         shrink_search(shrink);
+        if (faults_and_clocks(larger) < faults_and_clocks(shrink->best)) {
+            shrink_accept(shrink, g_steal_pointer(&larger), &answer);
+        }
     }
 }
 
@@ -254,13 +267,26 @@ search(Shrink *shrink)
 static bool
 fits(void *user, const Trial *trial, const TrialAnswer *answer)
 {
-    const Shrink *shrink = user;
-    const ShrinkSize *start = &shrink->start;
-    unsigned before = start->faults + start->clocks;
-    unsigned now =
-        faults_of(trial->scenario) + clock_lines_count(trial->scenario);
+    const ShrinkSize *start = &((const Shrink *)user)->start;
 
-    return now <= before && answer->events <= start->events;
+    return faults_and_clocks(trial) <= start->faults + start->clocks &&
+           answer->events <= start->events;
+}
+
+/* Returns true if a run fits, or has fewer faults than the best one. */
+static bool
+improves(void *user, const Trial *trial, const TrialAnswer *answer)
+{
+    const Shrink *shrink = user;
+
+    return faults_and_clocks(trial) < faults_and_clocks(shrink->best) ||
+           fits(user, trial, answer);
+}
+
+static unsigned
+faults_and_clocks(const Trial *trial)
+{
+    return faults_of(trial->scenario) + clock_lines_count(trial->scenario);
 }
 
 /* Takes @trial. */
@@ -270,20 +296,22 @@ shrink_accept(Shrink *shrink, Trial *trial, const TrialAnswer *answer)
     trials_one_free(shrink->best);
     shrink->best = trial;
     shrink->answer = *answer;
-    cut(shrink);
+    cut(shrink, answer->cost_ns == 0);
+    shrink->progress.now = size_of(shrink->best, answer);
     if (fits(shrink, shrink->best, answer)) {
         trials_one_free(shrink->kept);
         shrink->kept = trials_one_copy(shrink->best);
-        shrink->kept_answer = *answer;
-        set_limit(shrink);
-        shrink->progress.now = size_of(shrink->kept, answer);
+        shrink->kept_answer = shrink->answer;
     }
 }
 
 /* Removes everything after the failure. This should change nothing before it,
- * and confirm() tests that. */
+ * and confirm() tests that. Unless @exactly, the run stays at least twice as
+ * long, and its duration seldom changes. Linux programs need that: a test may
+ * report its failure later if a fault is missing, and runs of different
+ * durations share no snapshot. */
 static void
-cut(Shrink *shrink)
+cut(Shrink *shrink, bool exactly)
 {
     Scenario *scenario = shrink->best->scenario;
     SimTime end = (shrink->answer.failed_at / SIM_MS + 1) * SIM_MS;
@@ -292,7 +320,11 @@ cut(Shrink *shrink)
     if (!ends_by_failure(shrink)) {
         return;
     }
-    scenario->duration = MIN(scenario->duration, end);
+    if (exactly) {
+        scenario->duration = MIN(scenario->duration, end);
+    } else if (scenario->duration / 4 > end) {
+        scenario->duration = 2 * end;
+    }
     for (unsigned i = 0; i < scenario->timed->count; i++) {
         keep[i] = scenario->timed->faults[i].at <= shrink->answer.failed_at;
     }
@@ -326,22 +358,6 @@ shrink_give_slack(const Shrink *shrink, Scenario *scenario)
     }
 }
 
-/* Ends the search early enough for confirm() to repeat the best run so far. On
- * a busy machine that may take longer, and is not cut off. */
-static void
-set_limit(Shrink *shrink)
-{
-    uint64_t limit = shrink->options->limit_ns;
-    uint64_t runs = shrink->folder->isolation == ENGINE_PROCESS
-                        ? CONFIRM_RUNS_PROCESS
-                        : CONFIRM_RUNS;
-    uint64_t cost = runs * shrink->answer.wall_ns + CONFIRM_MORE_NS;
-
-    if (limit != 0) {
-        shrink->config.wall_limit_ns = limit > cost ? limit - cost : 1;
-    }
-}
-
 /* Repeats the smallest run with the isolation and workers of the original.
  * Writes its folder if it fails there too. */
 static ShrinkStatus
@@ -354,6 +370,7 @@ confirm(Shrink *shrink, GError **error)
     PoolAnswer answer;
 
     if (ends_by_failure(shrink)) {
+        cut(shrink, true);
         shrink_give_slack(shrink, shrink->best->scenario);
     }
     pool_start(pool, 0, repeat, shrink);
@@ -374,7 +391,7 @@ confirm(Shrink *shrink, GError **error)
     }
     g_byte_array_unref(answer.reply);
     pool_free(pool);
-    result->runs += shrink->options->no_folder ? 1 : 2;
+    result->runs++;
     result->seed = shrink->best->seed;
     result->after = size_of(shrink->best, &shrink->answer);
     for (unsigned i = 0; i < result->groups->len; i++) {
@@ -390,18 +407,18 @@ confirm(Shrink *shrink, GError **error)
     return status;
 }
 
-/* Runs in the process that confirms the result. The first run leaves no folder,
- * because only a failing run may replace an earlier result. */
+/* Runs in the process that confirms the result. Only a run that fails in the
+ * same way may replace an earlier result. */
 static void
 repeat(void *data, GByteArray *reply)
 {
     const Shrink *shrink = data;
     const ShrinkOptions *options = shrink->options;
-    Confirmed *confirmed = g_new0(Confirmed, 1);
+    g_autofree Confirmed *confirmed = g_new0(Confirmed, 1);
     g_autofree char *out = place_of(options);
     g_autofree char *command =
         run_folder_command(shrink->folder, "verify", shrink->folder->plan_path);
-    char signature[SIGNATURE_SIZE] = "";
+    g_autoptr(GError) error = NULL;
     RunOptions run;
 
     run_folder_options(shrink->folder, &run);
@@ -410,33 +427,36 @@ repeat(void *data, GByteArray *reply)
     run.scenario_given = shrink->best->scenario;
     run.plan_given = shrink->best->scenario->timed;
     run.out = out;
-    for (unsigned look = 0; look < (options->no_folder ? 1u : 2u); look++) {
-        GError *error = NULL;
-
-        run.no_folder = look == 0;
-        if (run_scenario(&run, &confirmed->run, &error) >= RUN_BAD_ARGUMENTS) {
-            confirmed->status = SHRINK_INTERNAL;
-            g_strlcpy(confirmed->error, error->message,
-                      sizeof(confirmed->error));
-            g_clear_error(&error);
-            break;
-        }
-        signature_of(&confirmed->run, signature);
-        if (!digest_equal(confirmed->run.digest, shrink->answer.digest) ||
-            !signature_alike(signature, shrink->config.signature,
-                             options->loosely)) {
-            confirmed->status = SHRINK_DIFFERENT;
-            g_snprintf(confirmed->error, sizeof(confirmed->error),
-                       "%s: the shrunk run fails inline, but not in the same "
-                       "way with the isolation and workers of the original; "
-                       "perhaps a node reads memory that it has not "
-                       "initialised: `%s` would show it",
-                       options->folder, command);
-            break;
-        }
+    run.no_folder = options->no_folder;
+    run.wants_folder = is_same;
+    run.user = shrink;
+    if (run_scenario(&run, &confirmed->run, &error) >= RUN_BAD_ARGUMENTS) {
+        confirmed->status = SHRINK_INTERNAL;
+        g_strlcpy(confirmed->error, error->message, sizeof(confirmed->error));
+    } else if (!is_same(shrink, &confirmed->run)) {
+        confirmed->status = SHRINK_DIFFERENT;
+        g_snprintf(confirmed->error, sizeof(confirmed->error),
+                   "%s: the shrunk run fails inline, but not in the same way "
+                   "with the isolation and workers of the original; perhaps a "
+                   "node reads memory that it has not initialised: `%s` would "
+                   "show it",
+                   options->folder, command);
     }
     g_byte_array_append(reply, (const guint8 *)confirmed, sizeof(*confirmed));
-    g_free(confirmed);
+}
+
+/* Returns true if @run is the best run of the Shrink @user, and fails in the
+ * same way. */
+static bool
+is_same(const void *user, const RunResult *run)
+{
+    const Shrink *shrink = user;
+    char signature[SIGNATURE_SIZE] = "";
+
+    signature_of(run, signature);
+    return digest_equal(run->digest, shrink->answer.digest) &&
+           signature_alike(signature, shrink->config.signature,
+                           shrink->options->loosely);
 }
 
 static void

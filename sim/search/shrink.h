@@ -33,9 +33,11 @@ typedef struct ShrinkOptions {
     bool no_folder;      /* write no folder: measurements */
     unsigned jobs;       /* 0: one for each core; does not change the result */
     bool loosely;        /* the same check counts as the same failure */
-    uint64_t limit_ns;   /* real time; 0: no limit */
-    uint64_t cpu_limit_ns;    /* likewise, CPU time of all runs */
-    const volatile int *stop; /* not 0: likewise; or NULL */
+    /* The real time for the search. 0: no limit, but Linux programs get only
+     * the attempts that are worth their cost. */
+    uint64_t limit_ns;
+    uint64_t cpu_limit_ns;    /* the CPU time of all runs; 0: no limit */
+    const volatile int *stop; /* not 0: stop; or NULL */
     void (*progress)(void *user, const ShrinkProgress *progress); /* or NULL */
     void *user;
 } ShrinkOptions;
@@ -53,10 +55,11 @@ typedef struct ShrinkResult {
     GArray *groups; /* of ShrinkGroup; freed like `plan` */
     uint64_t seed_before, seed;
     uint64_t runs, wall_ns, cpu_ns;
-    bool complete;  /* false: stopped before all was tried */
-    bool continued; /* from the earlier result in the same folder */
-    RunResult run;  /* the smallest run, with the original's isolation */
-    char *plan;     /* its plan; free it with shrink_result_clear() */
+    bool complete;   /* false: stopped before all was tried */
+    bool too_costly; /* attempts were left out because of their cost */
+    bool continued;  /* from the earlier result in the same folder */
+    RunResult run;   /* the smallest run, with the original's isolation */
+    char *plan;      /* its plan; free it with shrink_result_clear() */
 } ShrinkResult;
 
 /* SHRINK_DIFFERENT: the run of the folder does not fail as before. */

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by the files of shrink: shrink.c reads the folder, keeps the best run
- * so far and confirms it, shrink_search.c has the steps of the search, and
- * shrink_seeds.c those with other seeds. */
+ * so far and confirms it, shrink_search.c has the steps of the search,
+ * shrink_seeds.c those with other seeds, and shrink_budget.c limits their
+ * attempts. */
 #ifndef SEEDBED_SHRINK_PRIVATE_H
 #define SEEDBED_SHRINK_PRIVATE_H
 
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
+
+/* A person can understand a run with so many faults. */
+#define SHRINK_FEW_FAULTS 2u
 
 typedef struct Shrink {
     const ShrinkOptions *options;
@@ -24,6 +28,8 @@ typedef struct Shrink {
     bool at_end;           /* the failure is judged at the end of the run */
     bool same_hosts;       /* nodes and clients must stay as they are */
     uint64_t seeds_events; /* spent on other seeds so far, roughly */
+    GHashTable *attempts;  /* texts of those that count; NULL: no limit */
+    unsigned attempts_max;
     ShrinkProgress progress;
 } Shrink;
 
@@ -32,8 +38,12 @@ void shrink_accept(Shrink *shrink, Trial *trial, const TrialAnswer *answer);
 /* Makes the scenario longer, so that other seeds and futures have time to
  * fail. */
 void shrink_give_slack(const Shrink *shrink, Scenario *scenario);
+/* Only removes faults, the most promising attempts first. */
+void shrink_search_faults(Shrink *shrink);
 /* Does the whole search. */
 void shrink_search(Shrink *shrink);
+/* Limits the number of all further attempts by the cost of the best run. */
+void shrink_budget_begin(Shrink *shrink);
 /* Tries the @count trials that @make makes from @offer. The first that fails in
  * the same way becomes the best run. Returns its number, or -1 if there is
  * none. */

@@ -12,6 +12,8 @@
 
 /* The most rounds of all steps. Usually the third changes nothing. */
 #define ROUNDS_MAX 6u
+/* Among more lines, halving finds a single fault sooner than trying each. */
+#define ALONE_MAX 8u
 
 /* The trials that a step offers. */
 typedef struct Offer {
@@ -30,6 +32,9 @@ typedef struct Step {
 } Step;
 
 static bool rounds(Shrink *shrink, const Step *steps, unsigned count);
+static bool step_idle(Shrink *shrink);
+static bool step_alone(Shrink *shrink);
+static bool step_many_faults(Shrink *shrink);
 static bool step_duration(Shrink *shrink);
 static bool step_kinds(Shrink *shrink);
 static bool step_lines(Shrink *shrink);
@@ -47,6 +52,8 @@ static bool turn(Shrink *shrink, ShrinkKnobs knobs);
 static int test_lines(void *user, const uint8_t *const *sets, unsigned count);
 static int test_removals(void *user, const uint8_t *const *sets,
                          unsigned count);
+static Trial *make_mattered(void *user, unsigned index);
+static Trial *make_alone(void *user, unsigned index);
 static Trial *make_shorter(void *user, unsigned index);
 static Trial *make_lines(void *user, unsigned index);
 static void keep_lines(Trial *trial, const uint8_t *set, const unsigned *place);
@@ -78,11 +85,34 @@ static const Step details[] = {
     {"nodes", step_nodes},
 };
 
+/* Linux programs may not get many attempts, so these steps come before all
+ * others. An attempt that changes only the plan shares its start with the best
+ * run, and costs less. */
+static const Step promising[] = {
+    {"other seeds", step_many_faults},
+    {"faults' strength", step_faults},
+    {"nodes", step_nodes},
+    {"clients", step_clients},
+    {"plain numbers", step_round},
+};
+
+void
+shrink_search_faults(Shrink *shrink)
+{
+    shrink->progress.step = "faults";
+    (void)step_idle(shrink);
+    (void)step_alone(shrink);
+    (void)step_lines(shrink);
+}
+
 void
 shrink_search(Shrink *shrink)
 {
     bool changed = true;
 
+    if (shrink->answer.cost_ns > 0) {
+        (void)rounds(shrink, promising, G_N_ELEMENTS(promising));
+    }
     /* The details change when the run fails, and fewer trials are possible
      * then. So it may be possible to remove more lines. */
     for (unsigned i = 0; changed && i < ROUNDS_MAX; i++) {
@@ -112,18 +142,35 @@ rounds(Shrink *shrink, const Step *steps, unsigned count)
     return ever;
 }
 
-int
-shrink_try(Shrink *shrink, void *offer, unsigned count, TrialsMake make)
+/* Removes all lines that have changed nothing, or have not begun. */
+static bool
+step_idle(Shrink *shrink)
 {
-    TrialAnswer answer;
-    Trial *winner = NULL;
-    int found =
-        trials_first(shrink->trials, count, make, offer, &winner, &answer);
+    g_autoptr(Trial) base = trials_one_copy(shrink->best);
+    Offer offer = {.shrink = shrink, .base = base};
 
-    if (found >= 0) {
-        shrink_accept(shrink, winner, &answer);
-    }
-    return found;
+    return shrink_try(shrink, &offer, 1, make_mattered) >= 0;
+}
+
+/* Tries each fault alone, the latest first. */
+static bool
+step_alone(Shrink *shrink)
+{
+    g_autoptr(Trial) base = trials_one_copy(shrink->best);
+    const Plan *plan = base->scenario->timed;
+    Offer offer = {.shrink = shrink, .base = base};
+
+    return plan_fault_count(plan) > 1 && plan->count <= ALONE_MAX &&
+           shrink_try(shrink, &offer, plan->count, make_alone) >= 0;
+}
+
+/* With fewer faults, other seeds would use up the attempts in vain. */
+static bool
+step_many_faults(Shrink *shrink)
+{
+    return plan_fault_count(shrink->best->scenario->timed) >
+               SHRINK_FEW_FAULTS &&
+           shrink_seeds_fewer(shrink);
 }
 
 /* A failure that is judged at the end may have been there earlier, so shorter
@@ -334,6 +381,46 @@ step_detour(Shrink *shrink)
     }
     shrink_accept(shrink, best, &answer);
     return false;
+}
+
+static Trial *
+make_mattered(void *user, unsigned index)
+{
+    const Offer *offer = user;
+    const Plan *plan = offer->base->scenario->timed;
+    uint64_t mattered = offer->shrink->answer.mattered_lines;
+    g_autofree uint8_t *keep = g_new0(uint8_t, plan->count + 1);
+    Trial *trial;
+
+    (void)index;
+    for (unsigned i = 0; i < plan->count; i++) {
+        keep[i] = plan->faults[i].kind == FAULT_HEAL_CORE ||
+                  plan->faults[i].ordered != NULL ||
+                  (mattered >> plan->faults[i].number % 64 & 1) != 0;
+    }
+    if (memchr(keep, 0, plan->count) == NULL) {
+        return NULL;
+    }
+    trial = trials_one_copy(offer->base);
+    shrink_keep_lines(trial->scenario, keep);
+    return trials_one_settle(trial);
+}
+
+static Trial *
+make_alone(void *user, unsigned index)
+{
+    const Offer *offer = user;
+    const Plan *plan = offer->base->scenario->timed;
+    Trial *trial = trials_one_copy(offer->base);
+    uint8_t keep[ALONE_MAX];
+
+    g_assert(plan->count <= ALONE_MAX);
+    for (unsigned i = 0; i < plan->count; i++) {
+        keep[i] = i == plan->count - 1 - index ||
+                  plan->faults[i].kind == FAULT_HEAL_CORE;
+    }
+    shrink_keep_lines(trial->scenario, keep);
+    return trials_one_settle(trial);
 }
 
 static Trial *

@@ -19,7 +19,7 @@
 
 #define TICK_MS 100
 
-/* For TrialAnswer.cost_ns. With Redis, etcd, NATS, PostgreSQL and Node.js, the
+/* For TrialAnswer.cost_ns. With Redis, etcd, NATS and PostgreSQL, the
  * estimate is within a factor of three. */
 #define COST_OF_RUN_NS  (30 * SIM_MS)
 #define COST_OF_CALL_NS (30 * SIM_US)

@@ -7,33 +7,28 @@
 
 #include "sim/search/why_private.h"
 
-#define ODDS_ERROR (g_quark_from_static_string("seedbed-failure-odds"))
-
 #define POINTS  16u
 #define FUTURES 100u
 #define COARSE  8u   /* equal parts of the time before the failure */
 #define FINE    256u /* no points closer than this part of the run */
 /* A smaller change needs no more points. */
 #define STEEP 0.1
-/* One of this many futures is repeated from the start. */
-#define CHECK_EVERY 100u
+/* With fewer futures, not even 0 % and 100 % differ significantly. */
+#define FUTURES_MIN 4u
+/* The default budget for Linux programs: futures of this estimated CPU time,
+ * but enough of them to find one fault among a few. */
+#define BUDGET_NS       (120 * SIM_S)
+#define BUDGET_RUNS_MIN 24u
 
 static bool find_all(Odds *odds, GError **error);
 static bool load(Odds *odds, GError **error);
 static int reproduce(Odds *odds, GError **error);
 static bool find_curve(Odds *odds, GError **error);
-static bool check(Odds *odds, const ForkedRun *list, unsigned count,
-                  GError **error);
-static void count_point(const ForkedRun *list, unsigned count,
-                        OddsPoint *point);
-static bool add_points(Odds *odds, const SimTime *at, unsigned count,
-                       GError **error);
 static double rise_to(const OddsResult *result, unsigned index);
 static SimTime steepest(const OddsResult *result);
 static void find_jump(OddsResult *result);
 static bool find_rise(OddsResult *result, unsigned count);
 static bool find_slope(OddsResult *result, unsigned count);
-static gint compare_points(gconstpointer a, gconstpointer b);
 static void tell(void *user, uint64_t runs);
 static void clear_fault(gpointer fault);
 
@@ -53,7 +48,7 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
     result->faults = g_array_new(FALSE, TRUE, sizeof(OddsFault));
     g_array_set_clear_func(result->faults, clear_fault);
     if (load(odds, error)) {
-        odds->forks.pool = pool_new(options->jobs);
+        forked_runs_init(&odds->forks);
         status = run_unless_changed(reproduce(odds, error), error);
         if (status == 0) {
             g_autofree char *out =
@@ -73,7 +68,7 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
                 status = RUN_INTERNAL;
             }
         }
-        pool_free(odds->forks.pool);
+        forked_runs_clear(&odds->forks);
     }
     if (status != 0) {
         failure_odds_clear(result);
@@ -84,15 +79,17 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
     return status;
 }
 
-/* If somebody stops it when the curve is known, only some faults are not
- * judged. */
+/* If somebody stops it when the faults are judged, only points are missing. */
 static bool
 find_all(Odds *odds, GError **error)
 {
-    if (!find_curve(odds, error)) {
+    if (!failure_odds_faults(odds, error)) {
         return false;
     }
-    if (failure_odds_faults(odds, error)) {
+    if (odds->options->judged != NULL) {
+        odds->options->judged(odds->options->user, odds->result);
+    }
+    if (find_curve(odds, error)) {
         return true;
     }
     odds->result->interrupted =
@@ -121,6 +118,7 @@ load(Odds *odds, GError **error)
     trials_inline(config, base, odds->folder);
     g_ptr_array_add(odds->bases, base);
     config->loosely = odds->options->loosely;
+    config->jobs = odds->options->jobs;
     config->stop = odds->options->stop;
     config->progress = odds->options->progress != NULL ? tell : NULL;
     config->user = odds;
@@ -153,175 +151,70 @@ reproduce(Odds *odds, GError **error)
     odds->result->failed_at = own.answer.failed_at;
     odds->config.event_limit = 8 * own.answer.events + 100000;
     odds->config.cpu_limit_s = 10 + 20 * odds->forks.cpu_ns / SIM_S;
+    odds->forks.limit_ns = odds->options->limit_ns;
+    if (odds->options->limit_ns == 0 && odds->options->futures == 0 &&
+        own.answer.cost_ns > 0) {
+        odds->runs_max = MAX(BUDGET_NS / own.answer.cost_ns, BUDGET_RUNS_MIN);
+    }
     return 0;
 }
 
+/* On a small budget, there are fewer points with fewer futures. What is left
+ * then goes to all points alike. */
 static bool
 find_curve(Odds *odds, GError **error)
 {
+    OddsResult *result = odds->result;
     const Trial *base = odds->bases->pdata[0];
     const Plan *plan = base->scenario->timed;
     unsigned most = odds->options->points > 0 ? odds->options->points : POINTS;
-    unsigned coarse = MIN(COARSE, most);
-    SimTime end = odds->result->failed_at;
+    unsigned left = failure_odds_left(odds);
+    unsigned each = MIN(MAX(left / (most + plan->count + 1), FUTURES_MIN),
+                        odds->future_count);
+    unsigned coarse = CLAMP(left / each / 2, 1, MIN(COARSE, most));
+    SimTime end = result->failed_at;
     g_autofree SimTime *at = g_new0(SimTime, plan->count + most + 2);
     unsigned count = 0;
+    bool good;
 
     odds->progress.step = "measuring the curve";
-    for (unsigned i = 0; i <= coarse; i++) {
+    at[count++] = MAX(end, 1);
+    for (unsigned i = 0; i < coarse; i++) {
         SimTime point = end / coarse * i;
 
         /* Whole milliseconds are easier to read. */
-        point = i == coarse   ? end
-                : end > SIM_S ? point / SIM_MS * SIM_MS
-                              : point;
-        at[count++] = MAX(point, 1);
+        at[count++] = MAX(end > SIM_S ? point / SIM_MS * SIM_MS : point, 1);
     }
     for (unsigned i = 0; i < plan->count; i++) {
         if (plan->faults[i].at < end) {
             at[count++] = MAX(plan->faults[i].at, 1);
         }
     }
-    if (!add_points(odds, at, count, error)) {
-        return false;
-    }
-    for (unsigned more = most - coarse; more > 0; more--) {
-        SimTime middle = steepest(odds->result);
+    /* The curve needs both of its ends more than anything else. */
+    good = (!failure_odds_limited(odds) ||
+            failure_odds_fill(odds, at, 2, 1, error)) &&
+           failure_odds_fill(odds, at, count, each, error);
+    for (unsigned more = most - coarse; good && more > 0; more--) {
+        SimTime middle = steepest(result);
 
-        if (middle == 0) {
+        if (middle == 0 || failure_odds_left(odds) == 0) {
+            result->out_of_time |= middle != 0;
             break;
         }
-        if (!add_points(odds, &middle, 1, error)) {
-            return false;
-        }
+        at[count++] = middle;
+        good = failure_odds_fill(odds, &middle, 1, each, error);
     }
-    count = odds->result->points->len;
-    odds->result->out_of_points =
-        count > 1 && rise_to(odds->result, count - 1) > STEEP;
-    return true;
-}
-
-/* Measures the points @at that are not measured yet. */
-static bool
-add_points(Odds *odds, const SimTime *at, unsigned count, GError **error)
-{
-    g_autofree SimTime *fresh = g_new0(SimTime, count + 1);
-    g_autofree OddsPoint *points = g_new0(OddsPoint, count + 1);
-    unsigned fresh_count = 0;
-
-    for (unsigned i = 0; i < count; i++) {
-        bool known = failure_odds_point(odds, at[i]) != NULL;
-
-        for (unsigned j = 0; j < fresh_count; j++) {
-            known = known || fresh[j] == at[i];
-        }
-        if (!known) {
-            fresh[fresh_count++] = at[i];
-        }
+    while (good && each < odds->future_count && failure_odds_left(odds) > 0) {
+        each += CLAMP(failure_odds_left(odds) / count, 1,
+                      odds->future_count - each);
+        good = failure_odds_fill(odds, at, count, each, error);
     }
-    if (!failure_odds_measure(odds, 0, fresh, fresh_count, points, error)) {
-        return false;
-    }
-    g_array_append_vals(odds->result->points, points, fresh_count);
-    g_array_sort(odds->result->points, compare_points);
-    odds->progress.points = odds->result->points->len;
-    return true;
-}
-
-/* Runs futures of past @base from each of the points @at, and counts how they
- * end. */
-bool
-failure_odds_measure(Odds *odds, unsigned base, const SimTime *at,
-                     unsigned count, OddsPoint *points, GError **error)
-{
-    unsigned each = odds->future_count;
-    g_autofree ForkedRun *list = g_new0(ForkedRun, (size_t)count * each + 1);
-
-    for (unsigned i = 0; i < count * each; i++) {
-        list[i] =
-            (ForkedRun){.base = base, .at = at[i / each], .salt = i % each + 1};
-    }
-    odds->forks.bases = (Trial *const *)odds->bases->pdata;
-    if (!forked_runs_run(&odds->forks, list, count * each)) {
-        g_set_error(error, ODDS_ERROR, 0, "interrupted; nothing was written");
-        return false;
-    }
-    for (unsigned i = 0; i < count; i++) {
-        points[i].at = at[i];
-        count_point(list + (size_t)i * each, each, &points[i]);
-        odds->result->futures += points[i].share.futures;
-        odds->result->unjudged += points[i].share.unjudged;
-        odds->result->lost += each - points[i].share.futures;
-    }
-    return odds->forks.from_zero || check(odds, list, count * each, error);
-}
-
-/* A future with the verdict unknown counts, too. Only futures that do not fail
- * get this verdict, so the share of failures would be too high without them. */
-static void
-count_point(const ForkedRun *list, unsigned count, OddsPoint *point)
-{
-    OddsShare *share = &point->share;
-
-    for (unsigned i = 0; i < count; i++) {
-        const TrialAnswer *answer = &list[i].answer;
-
-        if (!answer->complete) {
-            continue;
-        }
-        share->unjudged += answer->unjudged;
-        share->futures++;
-        share->alike += answer->alike;
-        share->other += !answer->alike && answer->signature[0] != '\0';
-        if (answer->alike && point->failing == 0) {
-            point->failing = list[i].salt;
-        } else if (answer->signature[0] == '\0' && !answer->unjudged &&
-                   point->passing == 0) {
-            point->passing = list[i].salt;
-        }
-    }
-    share->interval =
-        statistics_share(share->alike, share->futures, STATISTICS_Z95);
-}
-
-/* Repeats the first and one in a hundred futures from the start, with the plan
- * that a user would get. The digests must be the same. */
-static bool
-check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
-{
-    ForkedRuns zero = odds->forks;
-    g_autofree ForkedRun *again = g_new0(ForkedRun, count / CHECK_EVERY + 1);
-    unsigned checked = 0;
-    bool good = true;
-
-    for (unsigned i = 0; i < count; i += CHECK_EVERY) {
-        /* So that the salts differ. */
-        again[checked++] =
-            list[MIN(i + i / CHECK_EVERY % CHECK_EVERY, count - 1)];
-    }
-    zero.from_zero = true;
-    if (!forked_runs_run(&zero, again, checked)) {
-        g_set_error(error, ODDS_ERROR, 0, "interrupted; nothing was written");
-        return false;
-    }
-    for (unsigned i = 0; good && i < checked; i++) {
-        const ForkedRun *forked =
-            &list[MIN(i * CHECK_EVERY + i % CHECK_EVERY, count - 1)];
-
-        good = forked->answer.complete == again[i].answer.complete &&
-               digest_equal(forked->answer.digest, again[i].answer.digest);
-        if (!good) {
-            g_set_error(error, ODDS_ERROR, 0,
-                        "the future from %.9f s with salt %" G_GUINT64_FORMAT
-                        " differs when it is run from the start: a node keeps "
-                        "something outside its state, or reads memory that it "
-                        "has not initialised",
-                        (double)forked->at / 1e9, forked->salt);
-        }
-    }
-    odds->forks.runs = zero.runs;
-    odds->forks.cpu_ns = zero.cpu_ns;
-    odds->result->checked += checked;
+    result->out_of_time |= each < odds->future_count;
+    result->has_curve = failure_odds_point(odds, at[0]) != NULL &&
+                        failure_odds_point(odds, 1) != NULL;
+    count = result->points->len;
+    result->out_of_points =
+        result->has_curve && count > 1 && rise_to(result, count - 1) > STEEP;
     return good;
 }
 
@@ -363,19 +256,6 @@ steepest(const OddsResult *result)
     return at;
 }
 
-const OddsPoint *
-failure_odds_point(const Odds *odds, SimTime at)
-{
-    const GArray *points = odds->result->points;
-
-    for (unsigned i = 0; i < points->len; i++) {
-        if (g_array_index(points, OddsPoint, i).at == at) {
-            return &g_array_index(points, OddsPoint, i);
-        }
-    }
-    return NULL;
-}
-
 /* Finds out when the failure became likely. The last point is the failure
  * itself. The message that shows it is on its way then, so all futures fail,
  * whatever the cause is. So this point counts only if the failure was unlikely
@@ -386,7 +266,7 @@ find_jump(OddsResult *result)
     unsigned count = result->points->len;
 
     result->before = result->after = 0;
-    if (count > 1 && !find_rise(result, count - 1) &&
+    if (result->has_curve && count > 1 && !find_rise(result, count - 1) &&
         !find_slope(result, count - 1) &&
         failure_odds_share(&g_array_index(result->points, OddsPoint, 0).share) <
             0.5 &&
@@ -452,20 +332,13 @@ failure_odds_share(const OddsShare *share)
     return share->futures > 0 ? (double)share->alike / share->futures : 0;
 }
 
-static gint
-compare_points(gconstpointer a, gconstpointer b)
-{
-    const OddsPoint *left = a, *right = b;
-
-    return left->at < right->at ? -1 : left->at > right->at;
-}
-
 static void
 tell(void *user, uint64_t runs)
 {
     Odds *odds = user;
 
-    odds->progress.runs = runs;
+    (void)runs; /* may lack the forked ones */
+    odds->progress.runs = odds->forks.runs;
     odds->progress.wall_ns = pool_age_ns(odds->forks.pool);
     odds->options->progress(odds->options->user, &odds->progress);
 }

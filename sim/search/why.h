@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes the results of `seedbed why` for a failing run: how likely the same
- * failure was from each moment on, and which faults it needs.
+/* Computes the results of `seedbed why` for a failing run: which faults it
+ * needs, and how likely the same failure was from each moment on.
  *
  * Many runs fork at a moment and draw another future (forked_runs.h). The odds
  * of this moment are the share of them that fail in the same way. If the odds
@@ -26,13 +26,14 @@ typedef struct OddsShare {
 typedef struct OddsPoint {
     SimTime at; /* from here on, everything is drawn anew */
     OddsShare share;
+    unsigned tried; /* futures that were begun; they have the salts from 1 */
     uint64_t failing, passing; /* salts of two examples; 0: there was none */
 } OddsPoint;
 
 typedef enum OddsNeed {
     ODDS_NEEDED,  /* the run fails less without it, and not by chance */
     ODDS_UNCLEAR, /* the difference may be chance */
-    ODDS_RARE,    /* even with it, the run rarely fails from there on */
+    ODDS_RARE,    /* too few futures fail from there on, even with it */
     ODDS_LATER,   /* it begins after the failure */
 } OddsNeed;
 
@@ -54,6 +55,8 @@ typedef struct OddsProgress {
     unsigned fault_count;
 } OddsProgress;
 
+struct OddsResult;
+
 typedef struct OddsOptions {
     const char *folder;  /* of a failing run */
     const char *program; /* a file for the nodes; NULL: that of the run */
@@ -61,10 +64,15 @@ typedef struct OddsOptions {
     unsigned jobs;       /* 0: one for each core; does not change the result */
     unsigned points;     /* at most, without those of the faults; 0: 16 */
     unsigned futures;    /* from each; 0: 100 */
+    /* The real time for all futures. If this and `futures` are 0, Linux
+     * programs get as many futures as fit into an estimated CPU time. */
+    uint64_t limit_ns;
     bool loosely;
     bool no_pictures;
     const volatile int *stop; /* not 0: stop; or NULL */
     void (*progress)(void *user, const OddsProgress *progress); /* or NULL */
+    /* Called once, when all faults are judged. May be NULL. */
+    void (*judged)(void *user, const struct OddsResult *result);
     void *user;
 } OddsOptions;
 
@@ -83,13 +91,15 @@ typedef struct OddsResult {
     /* The share jumps in the gap before the failure, and no point was left to
      * look into that gap. */
     bool out_of_points;
+    bool out_of_time; /* there are fewer futures or points than were wanted */
+    bool has_curve;   /* the first point is the start, the last the failure */
     uint64_t runs, wall_ns, cpu_ns;
     /* Of the futures of all points and faults: those that count, those of them
      * that are unjudged (see OddsShare), and those whose process died. */
     unsigned futures, unjudged, lost;
     unsigned checked; /* futures repeated from the start, with equal digests */
-    bool from_zero;   /* all futures were run from the start */
-    bool interrupted; /* some faults were not judged */
+    bool from_zero;   /* nodes are processes, so no future was forked */
+    bool interrupted; /* some points were not measured */
     bool pictures;    /* why.svg and why.png exist */
     char *picture_error; /* why the pictures are missing; or NULL */
     char *command;       /* runs a future that fails; or "" */

@@ -17,68 +17,86 @@
 #define FAILING_MIN 5u
 /* The chance that any fault at all is called needed by mistake. */
 #define CHANCE 0.05
+/* On a budget, the faults get this part of it, and the curve gets the rest. */
+#define BUDGET_PART 0.75
+/* On a budget, a fault that seems to make no difference gets one future for so
+ * many of another fault. */
+#define IDLE_PACE 4u
 
-static bool find_clocks(Odds *odds, GError **error);
-static bool find_clock(Odds *odds, NodeId node, GError **error);
-static char *clock_words(const Odds *odds, NodeId node);
+/* A fault, and the futures without it. */
+typedef struct Suspect {
+    unsigned fault, base; /* indexes in OddsResult.faults and Odds.bases */
+    OddsPoint without;
+} Suspect;
+
+static void add_line(Odds *odds, GArray *suspects, unsigned index);
 static char *fault_words(const Odds *odds, const Fault *line);
-static bool find_fault(Odds *odds, unsigned index, GError **error);
-static bool compare(Odds *odds, Trial *without, OddsFault *fault,
-                    GError **error);
+static void add_clock(Odds *odds, GArray *suspects, NodeId node);
+static char *clock_words(const Odds *odds, NodeId node);
+static void add_suspect(Odds *odds, GArray *suspects, unsigned fault,
+                        Trial *without);
+static bool find_needs(Odds *odds, GArray *suspects, GError **error);
+static bool measure_all(Odds *odds, GArray *suspects, GError **error);
+static bool measure_round(Odds *odds, GArray *suspects, unsigned round,
+                          GError **error);
+static OddsShare share_with(const Odds *odds, const Suspect *suspect);
 static void judge_fault(OddsFault *fault, unsigned fault_count);
 
+/* Clocks that are wrong from the start are treated as a fault that begins at 0:
+ * first all of them together, then, if they are needed, one node after the
+ * other. */
 bool
 failure_odds_faults(Odds *odds, GError **error)
 {
-    const Trial *base = odds->bases->pdata[0];
-    const Plan *plan = base->scenario->timed;
-    bool good = true;
+    const Scenario *scenario = ((Trial *)odds->bases->pdata[0])->scenario;
+    g_autoptr(GArray) suspects = g_array_new(FALSE, FALSE, sizeof(Suspect));
+    bool clocks = clock_lines_needed(scenario);
 
     odds->progress.step = "measuring the faults";
-    odds->progress.fault_count = plan_fault_count(plan);
-    good = find_clocks(odds, error);
-    for (unsigned i = 0; good && i < plan->count; i++) {
-        if (plan->faults[i].kind != FAULT_HEAL_CORE) {
-            good = find_fault(odds, i, error);
-            odds->progress.faults++;
+    odds->progress.fault_count = plan_fault_count(scenario->timed);
+    if (clocks) {
+        add_clock(odds, suspects, 0);
+    }
+    for (unsigned i = 0; i < scenario->timed->count; i++) {
+        if (scenario->timed->faults[i].kind != FAULT_HEAL_CORE) {
+            add_line(odds, suspects, i);
         }
     }
-    return good;
+    if (!find_needs(odds, suspects, error)) {
+        return false;
+    }
+    odds->progress.faults = odds->progress.fault_count;
+    g_array_set_size(suspects, 0);
+    if (clocks &&
+        g_array_index(odds->result->faults, OddsFault, 0).need == ODDS_NEEDED) {
+        for (NodeId node = 1; node <= scenario->node_count; node++) {
+            add_clock(odds, suspects, node);
+        }
+    }
+    return find_needs(odds, suspects, error);
 }
 
-static bool
-find_fault(Odds *odds, unsigned index, GError **error)
+static void
+add_line(Odds *odds, GArray *suspects, unsigned index)
 {
     const Trial *base = odds->bases->pdata[0];
     const Plan *plan = base->scenario->timed;
     const Fault *line = &plan->faults[index];
-    SimTime at = MAX(line->at, 1);
-    const OddsPoint *with = failure_odds_point(odds, at);
     OddsFault fault = {.number = line->number,
                        .words = fault_words(odds, line),
                        .at = line->at,
                        .need = ODDS_LATER};
-    bool good = true;
 
-    if (with != NULL && line->at < odds->result->failed_at) {
-        fault.with = with->share;
-        fault.need = ODDS_RARE;
-    }
-    if (fault.with.alike >= FAILING_MIN) {
+    g_array_append_val(odds->result->faults, fault);
+    if (line->at < odds->result->failed_at) {
         Trial *without = trials_one_copy(base);
         g_autofree uint8_t *keep = g_malloc(plan->count);
 
         memset(keep, 1, plan->count);
         keep[index] = 0;
         shrink_keep_lines(without->scenario, keep);
-        good = compare(odds, without, &fault, error);
+        add_suspect(odds, suspects, odds->result->faults->len - 1, without);
     }
-    if (good) {
-        g_array_append_val(odds->result->faults, fault);
-    } else {
-        g_free(fault.words);
-    }
-    return good;
 }
 
 /* The words "one node" do not say which group is hit, but the story of the run
@@ -96,71 +114,21 @@ fault_words(const Odds *odds, const Fault *line)
     return g_strconcat(words, hit != NULL ? "; here: " : NULL, hit, NULL);
 }
 
-/* Takes @without, and runs its futures from the beginning of @fault on. */
-static bool
-compare(Odds *odds, Trial *without, OddsFault *fault, GError **error)
+/* If @node is 0, all clocks together. They come before all lines. */
+static void
+add_clock(Odds *odds, GArray *suspects, NodeId node)
 {
-    SimTime at = MAX(fault->at, 1);
-    OddsPoint point = {0};
-    bool good;
+    Trial *without = trials_one_copy(odds->bases->pdata[0]);
+    OddsFault fault = {.words = clock_words(odds, node)};
 
-    g_ptr_array_add(odds->bases, without);
-    good =
-        failure_odds_measure(odds, odds->bases->len - 1, &at, 1, &point, error);
-    fault->without = point.share;
-    judge_fault(fault, odds->progress.fault_count);
-    return good;
-}
-
-/* Clocks that are wrong from the start are treated as a fault that begins at 0:
- * first all of them together, then, if they are needed, one node after the
- * other. */
-static bool
-find_clocks(Odds *odds, GError **error)
-{
-    const Trial *base = odds->bases->pdata[0];
-    const GArray *faults = odds->result->faults;
-    bool good = true;
-
-    if (clock_lines_needed(base->scenario)) {
-        good = find_clock(odds, 0, error);
-        if (good && g_array_index(faults, OddsFault, 0).need == ODDS_NEEDED) {
-            for (NodeId node = 1; good && node <= base->scenario->node_count;
-                 node++) {
-                good = find_clock(odds, node, error);
-            }
-        }
-    }
-    return good;
-}
-
-/* If @node is 0, all clocks together. */
-static bool
-find_clock(Odds *odds, NodeId node, GError **error)
-{
-    const Trial *base = odds->bases->pdata[0];
-    OddsFault fault = {.words = clock_words(odds, node),
-                       .with = failure_odds_point(odds, 1)->share,
-                       .need = ODDS_RARE};
-    bool good = true;
-
-    if (fault.with.alike >= FAILING_MIN) {
-        Trial *without = trials_one_copy(base);
-
-        if (node == 0) {
-            clock_lines_make_exact(without->scenario);
-        } else {
-            clock_lines_add(without->scenario, without->seed, node,
-                            odds->forks.number + 1);
-        }
-        good = compare(odds, without, &fault, error);
-    }
-    if (good) {
-        g_array_append_val(odds->result->faults, fault);
+    if (node == 0) {
+        clock_lines_make_exact(without->scenario);
     } else {
-        g_free(fault.words);
+        clock_lines_add(without->scenario, without->seed, node,
+                        odds->forks.number + 1);
     }
-    return good;
+    g_array_insert_val(odds->result->faults, node, fault);
+    add_suspect(odds, suspects, node, without);
 }
 
 /* The caller owns the result. */
@@ -184,6 +152,107 @@ clock_words(const Odds *odds, NodeId node)
                            (double)clock.drift_ppb / 1e3);
 }
 
+/* Takes @without. */
+static void
+add_suspect(Odds *odds, GArray *suspects, unsigned fault, Trial *without)
+{
+    SimTime at = g_array_index(odds->result->faults, OddsFault, fault).at;
+    Suspect suspect = {fault, odds->bases->len, {.at = MAX(at, 1)}};
+
+    g_ptr_array_add(odds->bases, without);
+    g_array_append_val(suspects, suspect);
+}
+
+/* Each fault is tested once, at the end. To stop as soon as a difference is
+ * significant would find some by chance. */
+static bool
+find_needs(Odds *odds, GArray *suspects, GError **error)
+{
+    bool good =
+        failure_odds_limited(odds) || measure_all(odds, suspects, error);
+    unsigned last = IDLE_PACE * odds->future_count;
+    double spent = failure_odds_spent(odds);
+    double part = spent + BUDGET_PART * (1 - spent);
+
+    for (unsigned round = 0; good && failure_odds_limited(odds) &&
+                             suspects->len > 0 && round < last;) {
+        if (failure_odds_spent(odds) >= part) {
+            odds->result->out_of_time = true;
+            break;
+        }
+        round += round / 4 + 1;
+        good = measure_round(odds, suspects, round, error);
+    }
+    for (unsigned i = 0; i < suspects->len; i++) {
+        const Suspect *suspect = &g_array_index(suspects, Suspect, i);
+        OddsFault *fault =
+            &g_array_index(odds->result->faults, OddsFault, suspect->fault);
+
+        fault->with = share_with(odds, suspect);
+        fault->without = suspect->without.share;
+        judge_fault(fault, odds->progress.fault_count);
+    }
+    return good;
+}
+
+/* Runs all futures with each fault, and those without it if enough fail. */
+static bool
+measure_all(Odds *odds, GArray *suspects, GError **error)
+{
+    bool good = true;
+
+    for (unsigned i = 0; good && i < suspects->len; i++) {
+        Suspect *suspect = &g_array_index(suspects, Suspect, i);
+        OddsWish wish = {suspect->base, &suspect->without, odds->future_count};
+
+        good =
+            failure_odds_fill(odds, &wish.point->at, 1, wish.futures, error) &&
+            (share_with(odds, suspect).alike < FAILING_MIN ||
+             failure_odds_measure(odds, &wish, 1, error));
+        odds->progress.faults = MIN(i + 1, odds->progress.fault_count);
+    }
+    return good;
+}
+
+/* Runs futures without each fault, up to @round if it seems to be needed. As
+ * long as all of these fail, those with the fault can wait. */
+static bool
+measure_round(Odds *odds, GArray *suspects, unsigned round, GError **error)
+{
+    g_autofree OddsWish *wishes = g_new0(OddsWish, suspects->len);
+    bool good;
+
+    for (unsigned i = 0; i < suspects->len; i++) {
+        Suspect *suspect = &g_array_index(suspects, Suspect, i);
+        OddsShare with = share_with(odds, suspect);
+        bool idle = failure_odds_share(&suspect->without.share) >=
+                    failure_odds_share(&with);
+        unsigned futures = idle ? (round - 1) / IDLE_PACE + 1 : round;
+
+        wishes[i] = (OddsWish){suspect->base, &suspect->without,
+                               MIN(futures, odds->future_count)};
+    }
+    good = failure_odds_measure(odds, wishes, suspects->len, error);
+    for (unsigned i = 0; good && i < suspects->len; i++) {
+        const OddsPoint *without = wishes[i].point;
+
+        if (without->share.alike < without->tried ||
+            without->tried == odds->future_count) {
+            good =
+                failure_odds_fill(odds, &without->at, 1, without->tried, error);
+        }
+    }
+    return good;
+}
+
+static OddsShare
+share_with(const Odds *odds, const Suspect *suspect)
+{
+    const OddsPoint *point = failure_odds_point(odds, suspect->without.at);
+
+    return point != NULL ? point->share : (OddsShare){.interval = {0, 1}};
+}
+
 /* Computes the attributable fraction: the share of the failures that need the
  * fault. If there are many faults, some differ much by chance, which
  * Bonferroni's correction takes into account. */
@@ -196,7 +265,14 @@ judge_fault(OddsFault *fault, unsigned fault_count)
         statistics_fewer(fault->without.alike, fault->without.futures,
                          fault->with.alike, fault->with.futures);
 
-    fault->vanished = without < with ? 1 - without / with : 0;
-    fault->need =
-        chance * MAX(fault_count, 1) < CHANCE ? ODDS_NEEDED : ODDS_UNCLEAR;
+    fault->vanished =
+        fault->without.futures > 0 && without < with ? 1 - without / with : 0;
+    if (chance * MAX(fault_count, 1) < CHANCE) {
+        fault->need = ODDS_NEEDED;
+    } else if (without == 1 || (fault->with.alike >= FAILING_MIN &&
+                                fault->without.futures > 0)) {
+        fault->need = ODDS_UNCLEAR;
+    } else {
+        fault->need = ODDS_RARE;
+    }
 }

@@ -46,7 +46,7 @@ failure_odds_write(const OddsOptions *options, const char *path,
     good = write_text(partial, "why.csv", curve_csv(result), error) &&
            write_text(partial, "faults.csv", faults_csv(result), error) &&
            write_plans(partial, forks, result, error);
-    if (good && !options->no_pictures) {
+    if (good && !options->no_pictures && result->points->len > 0) {
         GError *wrong = NULL;
         unsigned judged = 0;
         g_autofree char *title =
@@ -229,6 +229,7 @@ failure_odds_json(const OddsResult *result)
         json_builder_add_null_value(json);
     }
     MEMBER("out_of_points", boolean, result->out_of_points);
+    MEMBER("out_of_time", boolean, result->out_of_time);
     json_faults(json, result);
     MEMBER("runs", int, (gint64)result->runs);
     MEMBER("lost", int, result->lost);

@@ -3,6 +3,7 @@ UNIT_TESTS += %D%/test_bugs_report
 UNIT_TESTS += %D%/test_shrink_removal
 SHELL_TESTS += %D%/test_bugs.sh
 SHELL_TESTS += %D%/test_canary.sh
+SHELL_TESTS += %D%/test_costly_runs.sh
 SHELL_TESTS += %D%/test_mutate.sh
 SHELL_TESTS += %D%/test_mutate_linux.sh
 SHELL_TESTS += %D%/test_shrink.sh

@@ -39,7 +39,7 @@ says '^cut, seed 3: operations: # operations|^cut, seed 3: operations: '
 says '^  faults  +8 +1$'
 says '^  nodes  +5 +5$'
 says '^  at [0-9.]+ m?s the network is cut: '
-# With one fault, seed 3 may have more events than the original.
+# Another seed may give a smaller run.
 seed=$(sed -n 's/^  seed \([0-9]*\) gives a smaller run than seed 3$/\1/p' stdout)
 seed=${seed:-3}
 says '^  replay +[^ ]*seedbed replay cut/shrunk$'
@@ -62,7 +62,7 @@ cp -r cut/shrunk other
 sed -i 's/kind: partition, .*/kind: pause, nodes: n1, for: "1 ms"}/' other/plan.yaml
 expect 0 "$seedbed" shrink cut --jobs 3 --out other --json
 json folder='"cut"' scenario='"cut"' seed="\"$seed\"" before.faults=8 after.faults=1 \
-    complete=true continued=false out='"other"' digest check='"operations"'
+    complete=true too_costly=false continued=false out='"other"' digest check='"operations"'
 for file in scenario.yaml plan.yaml digest.ckpt; do
     cmp -s cut/shrunk/$file other/$file || fail "other jobs, another $file"
 done
@@ -167,7 +167,7 @@ expect 0 "$seedbed" shrink losses --json
 events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
     fail "larger than before: $(events)"
 
-# Nor is a run without the fault, if more happens until the failure.
+# But a run without the fault is smaller, even if more happens in it.
 cat >paused.yaml <<EOF
 duration: "1 s"
 nodes:
@@ -181,9 +181,7 @@ EOF
 if [ "${TEST_FULL:-}" = 1 ]; then # the search needs 400 runs
     expect 1 "$seedbed" run paused.yaml --out paused --quiet
     expect 0 "$seedbed" shrink paused --json
-    json before.faults=1
-    events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
-        fail "larger than before: $(events)"
+    json before.faults=1 after.faults=0
 fi
 
 # The result passes once the bug is gone: it expects nothing that needs the
@@ -360,7 +358,6 @@ for limit in 250ms 1s 4s 16s 64s; do
     grep -q 'before the run had failed once' stderr || break
 done
 [ "$code" -eq 0 ] || fail "the last run is cut off: $(cat stderr)"
-json complete=false
 [ -f last/shrunk/run.json ] || fail "--for: no folder"
 nothing_left
 exit 0

@@ -49,6 +49,19 @@ for file in why.csv faults.csv; do
     cmp -s cut/why/$file other/$file || fail "other jobs, another $file"
 done
 
+# With enough time, --for gives the same numbers.
+expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --for 1h \
+    --out other --json
+json out_of_time=false
+for file in why.csv faults.csv; do
+    cmp -s cut/why/$file other/$file || fail "--for, another $file"
+done
+# With none, it claims nothing.
+expect 0 "$seedbed" why cut --for 1ns --out other
+says '^  3 faults: not judged, as too few futures'
+says '^  It is not known when the failure became likely$'
+says '^  the time ran out'
+
 # Liveness is judged by a core that is healed: that is no fault, and a failure
 # that needs none is told as one.
 cat >early.yaml <<'EOF'
@@ -259,6 +272,8 @@ for option in jobs points futures; do
     grep -q "^seedbed why: --$option: found '0', expected 1 to " stderr ||
         fail "--$option 0: $(cat stderr)"
 done
+expect 254 "$seedbed" why cut --for soon
+complains "seedbed why: --for: found 'soon', expected a time such as \"30 s\""
 expect 254 "$seedbed" why
 expect 0 "$seedbed" why --help
 says '^  seedbed why out/raft-chaos/7$'
@@ -282,6 +297,17 @@ for signal in INT KILL; do
     leftover=$(find . -name '*partial*')
     [ -z "$leftover" ] || fail "left over: $leftover"
 done
+# The faults are printed at once. From then on, what is known is written.
+"$seedbed" why order --futures 100000 --no-pictures --out stopped >said &
+process=$!
+until grep -q 'The plan has no faults' said; do
+    kill -0 $process || fail "the faults were not printed first"
+    sleep 0.1
+done
+kill -INT $process
+wait $process || fail "interrupted in the curve: exit code $?"
+"$build/tests/helpers/check_json" interrupted=true <stopped/why.json ||
+    fail "interrupted in the curve: $(cat said)"
 nothing_left
 
 command -v gnuplot >/dev/null || {

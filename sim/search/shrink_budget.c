@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the attempts of a step, as far as they are worth their cost. They are
+ * counted as one job would run them, and no clock is read. So the result
+ * depends neither on the jobs nor on the machine. */
+#include "sim/search/shrink_private.h"
+
+/* The estimated CPU time of all attempts that are counted. */
+#define BUDGET_NS (60 * SIM_S)
+/* Fewer attempts seldom improve a run that has only a few faults. */
+#define ATTEMPTS_MIN 30u
+
+typedef struct Attempts {
+    const Shrink *shrink;
+    TrialsMake make;
+    void *offer;
+    char **texts;     /* by index; NULL: the attempt is invalid or not new */
+    unsigned left;    /* new attempts that may still be made */
+    unsigned refused; /* the first index that was left out, or their number */
+} Attempts;
+
+static Trial *make_counted(void *user, unsigned index);
+
+void
+shrink_budget_begin(Shrink *shrink)
+{
+    g_assert(shrink->attempts == NULL && shrink->answer.cost_ns > 0);
+    shrink->attempts =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    shrink->attempts_max = (unsigned)(BUDGET_NS / shrink->answer.cost_ns);
+    if (shrink->attempts_max < ATTEMPTS_MIN &&
+        plan_fault_count(shrink->best->scenario->timed) <= SHRINK_FEW_FAULTS) {
+        shrink->attempts_max = 0;
+    }
+}
+
+int
+shrink_try(Shrink *shrink, void *offer, unsigned count, TrialsMake make)
+{
+    g_autofree char **texts = g_new0(char *, count + 1);
+    Attempts attempts = {shrink, make, offer, texts, .refused = count};
+    TrialAnswer answer;
+    Trial *winner = NULL;
+    int found;
+
+    if (shrink->attempts != NULL) {
+        attempts.left =
+            shrink->attempts_max - g_hash_table_size(shrink->attempts);
+        make = make_counted;
+        offer = &attempts;
+    }
+    found = trials_first(shrink->trials, count, make, offer, &winner, &answer);
+    for (unsigned i = 0; i < count; i++) {
+        if (texts[i] != NULL && (found < 0 || i <= (unsigned)found)) {
+            g_hash_table_add(shrink->attempts, texts[i]);
+        } else {
+            g_free(texts[i]);
+        }
+    }
+    if (found >= 0) {
+        shrink_accept(shrink, winner, &answer);
+    } else if (attempts.refused < count) {
+        shrink->result->too_costly = true;
+    }
+    return found;
+}
+
+/* An attempt that was made before costs nothing, as its answer is known. */
+static Trial *
+make_counted(void *user, unsigned index)
+{
+    Attempts *attempts = user;
+    g_autoptr(Trial) trial = NULL;
+    g_autofree char *scenario = NULL, *text = NULL;
+
+    if (index > attempts->refused || attempts->shrink->result->too_costly ||
+        (trial = attempts->make(attempts->offer, index)) == NULL) {
+        return NULL;
+    }
+    scenario = scenario_text(trial->scenario);
+    text = g_strdup_printf("%" G_GUINT64_FORMAT " %s", trial->seed, scenario);
+    if (!g_hash_table_contains(attempts->shrink->attempts, text)) {
+        if (attempts->left == 0) {
+            attempts->refused = index;
+            return NULL;
+        }
+        attempts->left--;
+        attempts->texts[index] = g_steal_pointer(&text);
+    }
+    return g_steal_pointer(&trial);
+}

@@ -1,0 +1,51 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# shrink and why count what runs of Linux programs cost, and spend the few that
+# they can afford on the faults.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+# Calls that copy one byte count as much as others, but take little time. The
+# second node polls, so it has fewer events while it is down.
+cat >s.yaml <<'YAML'
+duration: 5 s
+nodes:
+  groups:
+    - name: server
+      count: 1
+      command: |
+        [ ! -e started ] || exit 3
+        : >started; sync
+        dd if=/dev/zero of=/dev/null bs=1 count=40000; sleep 99
+    - {name: poller, count: 1, command: "while sleep 0.1; do :; done"}
+faults:
+  timed:
+    - {at: 300 ms, kind: crash, nodes: poller, for: 2 s}
+    - {at: 1 s, kind: disk-slow, nodes: server, amount: 1 ms, for: 10 ms}
+    - {at: 2 s, kind: kill, nodes: server, for: 100 ms}
+    - {at: 2050 ms, kind: reset, nodes: poller}
+YAML
+run 1 --quiet
+
+# Five runs: the original, without the idle faults, the kill alone, no fault,
+# and the one that writes the folder.
+expect 0 "$seedbed" shrink run --jobs 1
+says '^  faults +4 +1$'
+says '^  at 2 s kill of server for 100 ms$'
+says '^  5 runs in '
+says '^  further attempts are not worth their cost'
+expect 1 "$seedbed" replay run/shrunk
+says '^the same: VIOLATED'
+# More events are no reason to start anew.
+expect 0 "$seedbed" shrink run --jobs 1 --json
+json continued=true complete=true too_costly=true after.faults=1
+
+if [ "${TEST_FULL:-}" = 1 ]; then
+    expect 0 "$seedbed" why run --no-pictures --jobs 1
+    says '^     3      100 %  ->    0 %      100 %  at 2 s kill'
+    says '^  3 other faults: no clear difference'
+    says '^     1 +not run +[2-5] of [2-5] +at 300 ms '
+    says '^  4[0-9] runs in '
+    says '^  the time ran out'
+fi
+nothing_left
