@@ -11,6 +11,7 @@
 #define AREAS_STACK_END   ((uintptr_t)0x5ffffffff000)
 #define AREAS_STACK_SIZE  ((uintptr_t)8 << 20)
 #define AREAS_BREAKPOINTS 16u
+#define AREAS_CALL_SITES  48u
 
 typedef struct Area {
     uintptr_t start, end;
@@ -25,6 +26,14 @@ typedef struct AreasBreakpoint {
     unsigned last_alike; /* the latest hit with that hash */
     uint8_t byte;        /* of the program, which the breakpoint has replaced */
 } AreasBreakpoint;
+
+/* A syscall instruction that has become a jump (call_site.h). */
+typedef struct AreasCallSite {
+    uintptr_t address;
+    uintptr_t hop;     /* of a second short jump; 0: none */
+    uintptr_t landing; /* of the long jump */
+    uint8_t filler;    /* the value of each byte that the long jump replaces */
+} AreasCallSite;
 
 /* A range that shows a segment of shared memory or a shared mapping of a file,
  * or a part of one. */
@@ -57,6 +66,10 @@ typedef struct Areas {
     Mappings mappings;
     uint64_t resident_peak;
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
+    AreasCallSite call_sites[AREAS_CALL_SITES];
+    unsigned call_site_count;
+    unsigned stub_pages;      /* a bit for each that call_site.c has mapped */
+    uint8_t call_counts[251]; /* by the address of the instruction */
     size_t count;
     Area *mapped;                             /* in order; no two touch */
     LIST_HEAD(, AreasAttachment) attachments; /* the latest is first */

@@ -14,6 +14,7 @@
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/instruction.h"
 
@@ -310,6 +311,7 @@ fetch(Instruction *one, uintptr_t address)
             one->special = true;
             return;
         }
+        call_site_hide(address, one->bytes);
         instruction_decode(one);
         one->size = MIN(one->size, INSTRUCTION_SIZE_MAX);
         if (one->size <= size) {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_linux_SOURCES += %D%/areas.c %D%/areas.h
 seedbed_linux_SOURCES += %D%/call_filter.c %D%/call_filter.h
+seedbed_linux_SOURCES += %D%/call_site.c %D%/call_site.h
 seedbed_linux_SOURCES += %D%/code_watch.c %D%/code_watch.h
 seedbed_linux_SOURCES += %D%/console.c %D%/console.h
 seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h

@@ -6,6 +6,7 @@
  * at branches. */
 #include "sim/linux/kernel/loop_proof.h"
 
+#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/instruction.h"
 
 #define ARITHMETIC_FLAGS 0xcd5
@@ -72,6 +73,7 @@ decode(const greg_t *general)
 
     /* The copy may end early, at the end of the code. */
     user_try_copy(one.bytes, (void *)general[REG_RIP], INSTRUCTION_SIZE_MAX);
+    call_site_hide((uintptr_t)general[REG_RIP], one.bytes);
     instruction_decode(&one);
     out = (Operation){.code = one.code, .rex = one.rex, .modrm = one.modrm};
     out.size = one.rex & INSTRUCTION_REX_W ? 8 : one.short_operands ? 2 : 4;

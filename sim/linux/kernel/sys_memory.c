@@ -8,6 +8,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/machine_facts.h"
 #include "sim/linux/kernel/store_watch.h"
@@ -209,6 +210,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
          exceeds_data_limit(size))) {
         return start < LOWEST ? -EPERM : -ENOMEM;
     }
+    call_site_avoid(start, size);
     /* Without a reserve, the machine's free memory decides nothing. */
     result =
         REAL(mmap, start, size, protection,
@@ -247,6 +249,7 @@ sys_munmap(char *address, size_t size)
     if (size >= PEAK_STEP) {
         machine_facts_peak(thread_current->process);
     }
+    call_site_avoid((uintptr_t)address, size);
     result = REAL(munmap, address, size);
     if (result == 0) {
         areas_mark(areas_current(), (uintptr_t)address, size, false);
@@ -281,15 +284,19 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
             descriptor_hold(descriptor_ref(moved.file));
         }
     }
+    call_site_avoid(start, MAX(size, new_size));
     sets = code_watch_before_move(start, size);
     if (flags & MREMAP_FIXED) {
+        call_site_avoid((uintptr_t)to, new_size);
         result = REAL(mremap, start, size, new_size, flags, to);
     } else if (new_size <= size ||
                areas_are_free(areas_current(), start + size, new_size - size)) {
         result = REAL(mremap, start, size, new_size, 0);
     } else if (flags & MREMAP_MAYMOVE) {
+        to = (char *)place(0, new_size);
+        call_site_avoid((uintptr_t)to, new_size);
         result = REAL(mremap, start, size, new_size,
-                      MREMAP_MAYMOVE | MREMAP_FIXED, place(0, new_size));
+                      MREMAP_MAYMOVE | MREMAP_FIXED, to);
     } else {
         return -ENOMEM;
     }
@@ -332,6 +339,7 @@ sys_mprotect(char *address, size_t size, int protection)
             return -EACCES;
         }
     }
+    call_site_avoid(start, size);
     result = REAL(mprotect, address, size, protection);
     if (result == 0) {
         code_watch_protect(start, size, protection);
@@ -418,6 +426,7 @@ sys_madvise(char *address, size_t size, int advice)
     case MADV_DONTNEED_LOCKED:
     case MADV_FREE: /* else the content would depend on the machine's load */
     case MADV_DONTNEED:
+        call_site_avoid(start, size);
         code_watch_discard((uintptr_t)address, size);
         return REAL(madvise, address, size, MADV_DONTNEED);
     case MADV_REMOVE:

@@ -8,6 +8,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/ipc.h"
 
@@ -88,6 +89,7 @@ sys_shmat(int id, char *address, int flags)
     if (start < 0) {
         return start == -EEXIST ? -EINVAL : start;
     }
+    call_site_avoid((uintptr_t)start, size);
     if (REAL(mmap, start, size, protection, MAP_SHARED | MAP_FIXED,
              content_descriptor(segment->inode), 0) != start) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,

@@ -3,6 +3,8 @@
  * never returns through the real Linux, which would cost a third more: it
  * blocks no signal, so it can simply load the registers of any thread.
  *
+ * A site that often makes calls comes in without a signal (call_site.h).
+ *
  * All stacks of the kernel count as one signal stack. So a signal that comes
  * while the kernel runs lands behind the current frame, and harms none. */
 #include "sim/linux/kernel/trap.h"
@@ -12,9 +14,11 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/call_filter.h"
+#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/delivery.h"
 #include "sim/linux/kernel/emulation.h"
+#include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
@@ -27,6 +31,8 @@
 #define ALIGNMENT_FLAG 0x40000
 #define PAGE_FAULT     14
 #define SA_RESTORER    0x04000000u
+#define SYS_SECCOMP    1
+#define USER_SEGMENTS  0x2b000000000033 /* in REG_CSGSFS */
 /* In the area of XSAVE, Linux describes the rest here. */
 #define XSAVE_NOTES  464u
 #define XSAVE_HEADER 512u
@@ -44,6 +50,55 @@ static const Call calls[] = {
 
 static siginfo_t cause; /* of the latest entry */
 static YieldAction verdict;
+/* Those of the thread that has left the kernel last. */
+__attribute__((used)) static Registers *running;
+
+_Static_assert(offsetof(Registers, general) == 2688, "as in gate");
+
+/* The way in from a call site, and the ways out. The offsets are those of
+ * REG_R8 to REG_EFL. Nothing here uses the program's stack. iretq loads the
+ * stack pointer, the flags and the address at once. If rcx has the address, as
+ * after most calls, a jump is faster. */
+/* clang-format off */
+__asm__(".text\n"
+        ".macro each_register move\n"
+        "    .set .Lat, 2688\n"
+        "    .irp name, r8,r9,r10,r11,r12,r13,r14,r15,rdi,rsi,rbp,rbx,rdx,rax,rcx\n"
+        "    \\move \\name\n"
+        "    .set .Lat, .Lat + 8\n"
+        "    .endr\n"
+        ".endm\n"
+        ".macro save_one name; mov %\\name, .Lat(%rsp); .endm\n"
+        ".macro load_one name; mov .Lat(%rsp), %\\name; .endm\n"
+        "gate:\n"
+        "    mov running(%rip), %r11\n"
+        "    mov %rsp, 2688+120(%r11)\n"
+        "    mov %r11, %rsp\n"
+        "    pushfq; pop %r11\n"
+        "    each_register save_one\n"
+        "    cld\n"
+        "    mov $0xff, %eax; xor %edx, %edx; xsave64 (%rsp)\n"
+        "    call arrive\n"
+        "return_slowly:\n"
+        "    mov %rdi, %rsp\n"
+        "    mov %ss, %eax; push %rax; push 2688+120(%rdi); push 2688+136(%rdi)\n"
+        "    mov %cs, %eax; push %rax; push 2688+128(%rdi)\n"
+        "    .macro load_pushed name; mov .Lat+40(%rsp), %\\name; .endm\n"
+        "    each_register load_pushed\n"
+        "    iretq\n"
+        "return_to_rcx:\n"
+        "    mov %rdi, %rsp\n"
+        "    each_register load_one\n"
+        "    push 2688+136(%rsp); popfq\n"
+        "    mov 2688+120(%rsp), %rsp\n"
+        "    jmp *%rcx\n"
+        "gate_end:\n");
+/* clang-format on */
+#pragma GCC visibility push(hidden)
+void gate(void), gate_end(void);
+_Noreturn void return_slowly(Registers *registers);
+_Noreturn void return_to_rcx(Registers *registers);
+#pragma GCC visibility pop
 
 /* Returns the result of a call that has no function. */
 static long
@@ -123,23 +178,16 @@ leave(long call)
     delivery_run(call);
     registers = thread_current->registers;
     yield_point_depart();
-    /* The offsets are those of REG_R8 to REG_EFL. iretq loads the stack
-     * pointer, the flags and the address at once, and leaves the program's
-     * stack alone. */
-    __asm__ volatile("xrstor64 (%0);"
-                     "mov %%ss, %%eax; push %%rax; push 120(%1); push 136(%1);"
-                     "mov %%cs, %%eax; push %%rax; push 128(%1);"
-                     "mov 0(%1), %%r8; mov 8(%1), %%r9; mov 16(%1), %%r10; mov "
-                     "24(%1), %%r11;"
-                     "mov 32(%1), %%r12; mov 40(%1), %%r13; mov 48(%1), %%r14;"
-                     "mov 56(%1), %%r15; mov 64(%1), %%rdi; mov 72(%1), %%rsi;"
-                     "mov 80(%1), %%rbp; mov 88(%1), %%rbx; mov 96(%1), %%rdx;"
-                     "mov 104(%1), %%rax; mov 112(%1), %%rcx; iretq"
+    running = registers;
+    __asm__ volatile("xrstor64 (%0)"
                      :
-                     : "D"(registers->vector), "c"(registers->general),
-                       "a"(XSAVE_PARTS), "d"(0)
+                     : "r"(registers->vector), "a"(XSAVE_PARTS), "d"(0)
                      : "memory");
-    __builtin_unreachable();
+    if (registers->general[REG_RCX] == registers->general[REG_RIP] &&
+        (registers->general[REG_EFL] & (TRAP_FLAG | ALIGNMENT_FLAG)) == 0) {
+        return_to_rcx(registers);
+    }
+    return_slowly(registers);
 }
 
 void
@@ -174,6 +222,69 @@ enter(void)
     leave(call);
 }
 
+/* Java sets this flag to tell an 80386, and the kernel inherits it. */
+static void
+allow_unaligned(const greg_t *general)
+{
+    if (general[REG_EFL] & ALIGNMENT_FLAG) {
+        __builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() &
+                                       ~(uint64_t)ALIGNMENT_FLAG);
+    }
+}
+
+/* Does to @general and @info what the syscall instruction at @site would. */
+static void
+imitate_call(uintptr_t site, greg_t *general, siginfo_t *info)
+{
+    general[REG_RIP] = general[REG_RCX] = (greg_t)site + 2;
+    general[REG_R11] = general[REG_EFL];
+    general[REG_TRAPNO] = general[REG_ERR] = general[REG_CR2] = 0;
+    info->si_signo = SIGSYS;
+    info->si_code = SYS_SECCOMP;
+    info->si_syscall = (int)general[REG_RAX];
+    info->si_arch = AUDIT_ARCH_X86_64;
+}
+
+/* The gate has saved the flags in place of r11. */
+__attribute__((used)) _Noreturn static void
+arrive(void)
+{
+    greg_t *general = running->general;
+
+    general[REG_EFL] = general[REG_R11];
+    allow_unaligned(general);
+    assert(running == thread_current->registers);
+    general[REG_CSGSFS] = USER_SEGMENTS;
+    general[REG_OLDMASK] = 0;
+    imitate_call(call_site_address((unsigned)general[REG_RCX]), general,
+                 &cause);
+    verdict = YIELD_FOREIGN;
+    yield_point_arrive();
+    enter();
+}
+
+/* Lets a signal on the way between a call site and the kernel seem to come from
+ * the site. Returns false if it is to be ignored. */
+static bool
+hide_call_site(siginfo_t *info, greg_t *general)
+{
+    uintptr_t address = (uintptr_t)general[REG_RIP];
+    uintptr_t site = call_site_origin(address);
+
+    if (info->si_signo == SIGPROF) {
+        return site == 0 &&
+               (address < (uintptr_t)gate || address >= (uintptr_t)gate_end);
+    }
+    if (site != 0 && info->si_signo == SIGTRAP) {
+        imitate_call(site, general, info);
+    } else if (info->si_signo == SIGSYS && info->si_arch == AUDIT_ARCH_X86_64 &&
+               info->si_syscall != SYS_rt_sigreturn) {
+        /* Unwinders recognise rt_sigreturn() by its bytes. */
+        call_site_count(address - 2, gate);
+    }
+    return true;
+}
+
 static void
 save(Registers *registers, const mcontext_t *machine)
 {
@@ -203,15 +314,12 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
     bool in_kernel =
         (uintptr_t)general[REG_RSP] - BASE_STACKS < TRAP_STACKS_SIZE;
 
-    /* Java sets this flag to tell an 80386, and the handler inherits it. */
-    if (general[REG_EFL] & ALIGNMENT_FLAG) {
-        __builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() &
-                                       ~(uint64_t)ALIGNMENT_FLAG);
-    }
+    allow_unaligned(general);
     if (info->si_code <= 0 || (number == SIGPROF && in_kernel)) {
         return; /* a real process has sent it, or the watchdog is not needed */
     }
-    if (store_watch_signal(info, &context->uc_mcontext)) {
+    if (store_watch_signal(info, &context->uc_mcontext) ||
+        (!in_kernel && !hide_call_site(info, general))) {
         return;
     }
     if (!in_kernel) {

@@ -392,14 +392,20 @@ handle(siginfo_t *info, mcontext_t *machine)
     return YIELD_FOREIGN;
 }
 
+void
+yield_point_arrive(void)
+{
+    thread_current->slices = 0;
+    add_work();
+}
+
 YieldAction
 yield_point_signal(siginfo_t *info, mcontext_t *machine)
 {
     YieldAction action = handle(info, machine);
 
     if (action == YIELD_FOREIGN || action == YIELD_NOW) {
-        thread_current->slices = 0;
-        add_work();
+        yield_point_arrive();
     }
     if (action == YIELD_NOW) {
         yield_point_end_burst();

@@ -23,6 +23,8 @@ typedef enum YieldAction {
 /* Call it with each real signal that interrupts the program. May change
  * @info and @machine. */
 YieldAction yield_point_signal(siginfo_t *info, mcontext_t *machine);
+/* Call it when a thread enters the kernel without a signal. */
+void yield_point_arrive(void);
 /* Call it whenever a thread leaves the kernel. May change its registers. */
 void yield_point_depart(void);
 /* Call it when a system call has moved data. */

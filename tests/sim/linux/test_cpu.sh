@@ -63,6 +63,10 @@ done
 printf '\377\377\377' | dd of=bin/machine bs=1 seek=45 conv=notrunc status=none
 prints bin/machine Seedbed
 
+gcc -D_GNU_SOURCE -O1 -fPIE -pie -o bin/call_sites \
+    "$srcdir/tests/sim/linux/cpu/call_sites.c"
+prints bin/call_sites 'good$'
+
 # A stripped Go program. The model has no ADX, unlike all CPUs since 2015.
 [ ! -x /usr/bin/etcd ] ||
     prints 'GODEBUG=cpu.adx=on etcd --version' '"adx", missing CPU support'
