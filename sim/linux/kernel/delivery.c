@@ -7,13 +7,14 @@
 #include <sys/wait.h>
 
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/strace.h"
 
 #define RED_ZONE 128u
-/* The flags that a program may change: those of arithmetic, and the
- * direction. */
-#define OWN_FLAGS      0xcd5
+/* The flags that a program may change: those of arithmetic, the direction, and
+ * single steps. */
+#define OWN_FLAGS      0xdd5
 #define DIRECTION_FLAG 0x400
 
 typedef struct Frame {
@@ -89,7 +90,7 @@ call_handler(const siginfo_t *info)
     general[REG_RSI] = (greg_t)&place->info;
     general[REG_RDX] = (greg_t)&place->context;
     general[REG_RAX] = 0;
-    general[REG_EFL] &= ~DIRECTION_FLAG;
+    general[REG_EFL] &= ~(DIRECTION_FLAG | TRAP_FLAG);
     self->blocked |= action->mask & ~UNBLOCKABLE;
     if ((action->flags & SA_NODEFER) == 0) {
         self->blocked |= SIGNAL_BIT(info->si_signo);

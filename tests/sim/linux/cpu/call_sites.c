@@ -20,11 +20,12 @@
  * word below its stack pointer. The call returns through the padding. */
 /* clang-format off */
 __asm__(".macro sender name, padding\n"
-        "    .balign 256, 0x90\n"
+        "    .balign 256, 0xf4\n"
         "\\name: mov $62, %eax; mov %rdx, %r8; mov %rdx, %r9; mov %rdx, %r10\n"
         "    movq %rdx, %xmm5; push %rdx; popfq\n"
-        "    .balign 32, 0x90\n"
-        "    syscall; mov -8(%rsp), %rax; push $2; popfq; .balign 8, 0x90\n"
+        "    .org \\name + 32, 0x90\n"
+        "    syscall; mov -8(%rsp), %rax; push $2; popfq\n"
+        "    .org \\name + 48, 0x90\n"
         "    \\padding\n"
         "    ret\n"
         ".endm\n"
@@ -35,7 +36,7 @@ __asm__(".macro sender name, padding\n"
         "             .fill 64, 1, 0x90; .quad 0x841f0f\"\n"
         ".fill 256, 1, 0x90\n"
         "sender constant, \".fill 6, 1, 0x90; movabs $0xcccccccccccccccd, %rcx\"\n"
-        ".balign 4096, 0x90; .text");
+        ".balign 4096, 0xf4; .text");
 /* clang-format on */
 typedef long Sender(long process, long signal, long flags);
 Sender near, trapped, far, constant;
