@@ -373,6 +373,13 @@ function Stream:read(size, limit)
   return take(self, limit, size and function() return size end or measure_any)
 end
 
+-- Like read. parse(text, at) returns how many bytes from `at` on it has used, or nil.
+function core.read_parsed(stream, limit, parse)
+  return take(stream, limit, function()
+    return parse(joined(stream, stream.unread), stream.at)
+  end)
+end
+
 function Stream:receive(limit)
   local bytes, why = take(self, limit, measure_message)
   if not bytes then

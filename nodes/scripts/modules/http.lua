@@ -2,6 +2,7 @@
 -- A client for HTTP/1.1 (RFC 9112). docs/scripts.md is its manual.
 local core = require "seedbed.core"
 local json = require "json"
+local parse_headers = require "seedbed.headers"
 
 local http = {CHANNEL = 11}
 
@@ -20,13 +21,16 @@ local function take(stream, size, deadline)
 end
 
 local function take_headers(stream, deadline)
-  local headers = {}
-  for line in function() return take(stream, "line", deadline) end do
-    if line == "" then return headers end
-    local name, value = line:match("^([^:]+):%s*(.*)")
-    name = (name or error({"damaged"})):lower()
-    headers[name] = headers[name] and headers[name] .. ", " .. value or value
+  local headers, size, state = {}, nil, nil
+  local function parse(text, at)
+    size, state = parse_headers(headers, text, at)
+    return size
   end
+  repeat
+    local _, why = core.read_parsed(stream, math.max(deadline - now(), 0), parse)
+    if why or state == "damaged" then error({why or state}) end
+  until state
+  return headers
 end
 
 local function take_body(stream, headers, deadline)

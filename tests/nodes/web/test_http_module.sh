@@ -17,6 +17,8 @@ nodes:
         'Transfer-Encoding: chunked\r\n\r\n2;x\r\n{"\r\n5\r\na":1}\r\n0\r\nT: 1\r\n\r\n',
       head = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n",
       rest = "HTTP/1.0 404 Not Found\r\n\r\nall the rest",
+      lines = "HTTP/1.1 204 No Content\nA: 1\r\nb:\r\na:\t 2:3 \n\n",
+      nameless = "HTTP/1.1 200 OK\r\n: 1\r\n",
       fresh = "HTTP/1.1 204 No Content\r\n\r\n", noise = "hello\r\n", silent = ""}
     listen(function(stream)
       count("connections")
@@ -34,15 +36,18 @@ clients:
       local http = require "http"
       assert(http.get(1, "/chunks").json.a == 1)
       assert(http.request(1, "HEAD", "/head").body == "")
+      local headers = http.get(1, "/lines").headers
+      assert(headers.a == "1, 2:3 " and headers.b == "")
       assert(http.get(1, "/fresh").status == 204)
       assert(select(2, pcall(http.post, 1, "/fresh")):find(": timeout: .*closed"))
       local answer = http.get(1, "/rest")
       assert(answer.status == 404 and answer.body == "all the rest")
       assert(select(2, pcall(http.get, 1, "/noise")):find(": timeout: .*damaged"))
+      assert(select(2, pcall(http.get, 1, "/nameless")):find(": timeout: .*damaged"))
       assert(select(2, pcall(http.get, 1, "/silent")):find(": timeout: .*%(timeout"))
       fault{kind = "kill", nodes = "n1"}
       assert(select(2, pcall(http.get, 1, "/chunks")):find(": failed: "))
-expect: {criteria: [connections <= 5]}
+expect: {criteria: [connections <= 6]}
 END
 expect 0 "$seedbed" run answers.yaml --no-out
 
