@@ -37,7 +37,8 @@ typedef struct CarrierOps {
     bool batches;
     /* Starts a new incarnation of node @setup->self. On an error, returns false
      * and sets @error. The calling thread must live until free(), because a
-     * node process ends with the thread that started it. */
+     * node process ends with the thread that started it. A kernel for Linux
+     * programs boots without its command if @setup->config is NULL. */
     bool (*start)(Carrier *carrier, const NodeSetup *setup, GError **error);
     /* Gives the node @count consecutive inputs, at least 1, and stores the
      * effects of @inputs[i] in @fx[i]. Returns how many inputs the node has

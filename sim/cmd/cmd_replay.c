@@ -13,6 +13,7 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/replay_gdb.h"
+#include "sim/cmd/replay_visit.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
 #include "sim/scenario/selector.h"
@@ -21,9 +22,12 @@
 #include "sim/util/shell_word.h"
 
 typedef struct ReplayOptions {
-    const char *until, *gdb; /* borrowed */
+    char *until, *gdb, *exec, *copy, *limit, *out; /* owned */
     gboolean print_trace, verbose, json, quiet;
 } ReplayOptions;
+
+static void options_clear(ReplayOptions *given);
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(ReplayOptions, options_clear)
 
 /* The run of the folder, and its repetition. */
 typedef struct Replay {
@@ -32,6 +36,7 @@ typedef struct Replay {
     RunOptions options;
     RunResult result;
     ReplayGdb gdb;
+    ReplayVisit visit;
     bool cut; /* stopped before its end, by --until or in gdb */
     bool same;
     FILE *out; /* for everything but --json */
@@ -40,12 +45,14 @@ typedef struct Replay {
 static RunFolder *load(const char *path, const char *program);
 static int replay_folder(Replay *replay, SimTime until);
 static bool judge_options(const ReplayOptions *given, SimTime *until);
-static bool find_node(const RunFolder *folder, const char *text, NodeId *node);
+static bool find_node(const RunFolder *folder, const char *option,
+                      const char *text, NodeId *node);
 static void complete_gdb(char **argv);
 static bool parse_node(const char *text, NodeId *node);
 static bool parse_until(const char *text, SimTime *until);
 static int cannot_print(int reason);
-static bool compare(const Replay *replay);
+static char **take_words(int *argc, char **argv);
+static bool judge_visit(const ReplayOptions *given, ReplayVisit *visit);
 static void say_begin(const Replay *replay);
 static void say_changes(const Replay *replay);
 static void say_end(const Replay *replay);
@@ -56,22 +63,30 @@ int
 cmd_replay(int argc, char **argv)
 {
     g_autofree Replay *replay = g_new0(Replay, 1);
-    ReplayOptions given = {0};
-    g_autofree char *until_text = NULL;
-    g_autofree char *gdb_text = NULL;
+    g_auto(ReplayOptions) given = {0};
+    g_auto(GStrv) words = take_words(&argc, argv);
     g_autofree char *program = NULL;
     g_auto(GStrv) traces = NULL;
     g_auto(GStrv) captures = NULL;
     const GOptionEntry entries[] = {
-        {"until", 'u', 0, G_OPTION_ARG_STRING, &until_text,
+        {"until", 'u', 0, G_OPTION_ARG_STRING, &given.until,
          "stop at this time and describe the situation", "TIME"},
         {"print-trace", 0, 0, G_OPTION_ARG_NONE, &given.print_trace,
          "print the text trace to stdout and everything else to stderr", NULL},
         {"verbose", 'v', 0, G_OPTION_ARG_NONE, &given.verbose,
          "report what happens while it runs, with virtual and real time", NULL},
-        {"gdb", 'g', 0, G_OPTION_ARG_STRING, &gdb_text,
+        {"gdb", 'g', 0, G_OPTION_ARG_STRING, &given.gdb,
          "stop in gdb where the run fails, or at --until; NODE may be left out",
          "NODE"},
+        {"exec", 0, 0, G_OPTION_ARG_STRING, &given.exec,
+         "at --until or the end, run the command behind -- there, or a shell",
+         "NODE"},
+        {"copy", 0, 0, G_OPTION_ARG_STRING, &given.copy,
+         "at --until or the end, copy the paths behind -- from there", "NODE"},
+        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &given.out,
+         "the folder that --copy writes into", "DIR"},
+        {"limit", 0, 0, G_OPTION_ARG_STRING, &given.limit,
+         "the virtual time for --exec or --copy (default 60 s)", "TIME"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
          "FILE"},
@@ -97,13 +112,16 @@ cmd_replay(int argc, char **argv)
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    given.until = until_text;
-    given.gdb = gdb_text;
-    if (!judge_options(&given, &until)) {
+    replay->visit = (ReplayVisit){.words = words, .out = given.out};
+    if (!judge_options(&given, &until) ||
+        !judge_visit(&given, &replay->visit)) {
         return RUN_BAD_ARGUMENTS;
     }
     folder = load(operands[0], program);
-    if (folder == NULL || !find_node(folder, gdb_text, &replay->gdb.node)) {
+    if (folder == NULL ||
+        !find_node(folder, "gdb", given.gdb, &replay->gdb.node) ||
+        !find_node(folder, given.exec != NULL ? "exec" : "copy",
+                   given.exec ?: given.copy, &replay->visit.host)) {
         return RUN_BAD_ARGUMENTS;
     }
     run_folder_replay_options(folder, &replay->options);
@@ -112,9 +130,21 @@ cmd_replay(int argc, char **argv)
     }
     replay->options.files = folder->path;
     replay->given = &given;
-    replay->folder = replay->gdb.folder = folder;
-    replay->out = given.print_trace ? stderr : stdout;
+    replay->folder = replay->gdb.folder = replay->visit.folder = folder;
+    replay->out =
+        given.print_trace || replay->visit.host != 0 ? stderr : stdout;
     return replay_folder(replay, until);
+}
+
+static void
+options_clear(ReplayOptions *given)
+{
+    g_free(given->until);
+    g_free(given->gdb);
+    g_free(given->exec);
+    g_free(given->copy);
+    g_free(given->limit);
+    g_free(given->out);
 }
 
 /* Returns NULL after one line if the run cannot be repeated. */
@@ -134,12 +164,13 @@ load(const char *path, const char *program)
     return g_steal_pointer(&folder);
 }
 
-/* Returns the exit code: that of the verdict if both runs are the same, else
- * 1. */
+/* Returns the exit code: that of the verdict if both runs are the same, else 1.
+ * After a visit, it is that of replay_visit_run(). */
 static int
 replay_folder(Replay *replay, SimTime until)
 {
     const ReplayOptions *given = replay->given;
+    bool visits = replay->visit.host != 0;
     GError *error = NULL;
     int status;
 
@@ -153,21 +184,24 @@ replay_folder(Replay *replay, SimTime until)
     /* Making lines takes longer than the run, so make them only if they will be
      * printed. */
     replay->options.last_lines =
-        until != SIM_NEVER || replay->folder->verdict != RUN_PASS;
+        !visits && (until != SIM_NEVER || replay->folder->verdict != RUN_PASS);
     if (given->gdb != NULL) {
         replay->options.isolation = ENGINE_PROCESS;
         replay->options.workers = 1;
     }
-    if (!given->json && !given->quiet) {
+    if (visits && !given->quiet) {
+        say_changes(replay);
+    } else if (!given->json && !given->quiet) {
         say_begin(replay);
         replay->options.progress = !given->verbose && !given->print_trace &&
                                    given->gdb == NULL && isatty(STDERR_FILENO);
         replay->gdb.out = replay->out;
     }
-    status = given->gdb != NULL
-                 ? replay_gdb_run(&replay->gdb, &replay->options,
-                                  &replay->result, &error)
-                 : run_scenario(&replay->options, &replay->result, &error);
+    status = given->gdb != NULL ? replay_gdb_run(&replay->gdb, &replay->options,
+                                                 &replay->result, &error)
+             : visits ? replay_visit_run(&replay->visit, &replay->options,
+                                         &replay->result, &error)
+                      : run_scenario(&replay->options, &replay->result, &error);
     if (error != NULL) {
         command_complain("replay", "%s", error->message);
         g_error_free(error);
@@ -177,7 +211,13 @@ replay_folder(Replay *replay, SimTime until)
         return cannot_print(replay->result.print_error);
     }
     replay->cut = until < replay->folder->virtual_ns;
-    replay->same = compare(replay);
+    replay->same = run_folder_is_same(replay->folder, &replay->result, until);
+    if (visits) {
+        if (!replay->same) {
+            say_difference(replay);
+        }
+        return status;
+    }
     if (replay->gdb.left) {
         replay->same = replay->cut = true;
         replay->result.verdict = RUN_PASS;
@@ -204,20 +244,55 @@ cannot_print(int reason)
     return RUN_INTERNAL;
 }
 
-/* Returns true if both runs are the same. If --until cut this one short, only
- * the part before it counts. */
-static bool
-compare(const Replay *replay)
+/* Cuts off the words behind "--" and returns them, if they are for --exec or
+ * --copy. Otherwise "--" only ends the options. */
+static char **
+take_words(int *argc, char **argv)
 {
-    const RunFolder *folder = replay->folder;
-    const RunResult *result = &replay->result;
+    bool visits = false;
+    int end = *argc;
 
-    if (result->difference.found) {
-        return false;
+    for (int i = 1; i < end; i++) {
+        visits = visits || g_str_has_prefix(argv[i], "--exec") ||
+                 g_str_has_prefix(argv[i], "--copy");
+        if (visits && strcmp(argv[i], "--") == 0) {
+            argv[ *argc = i] = NULL;
+            return g_strdupv(argv + i + 1);
+        }
     }
-    return replay->cut || (digest_equal(folder->digest, result->digest) &&
-                           folder->events == result->events &&
-                           folder->verdict == result->verdict);
+    return g_new0(char *, 1);
+}
+
+/* Fills in @visit, except for its folder and its host. Returns false after one
+ * line if the options do not fit together. */
+static bool
+judge_visit(const ReplayOptions *given, ReplayVisit *visit)
+{
+    const char *wrong = NULL;
+
+    if (given->exec == NULL && given->copy == NULL) {
+        wrong = given->limit != NULL ? "--limit: expected --exec or --copy"
+                : visit->out != NULL ? "--out: expected --copy"
+                                     : NULL;
+    } else if ((given->exec != NULL && given->copy != NULL) ||
+               given->gdb != NULL || given->json || given->print_trace) {
+        wrong = "expected only one of --exec, --copy, --gdb, --json and "
+                "--print-trace";
+    } else if (given->exec != NULL && visit->out != NULL) {
+        wrong = "--out: expected --copy";
+    } else if (given->copy != NULL &&
+               (visit->out == NULL || visit->words[0] == NULL)) {
+        wrong = "--copy: expected --copy NODE --out FOLDER -- PATH...";
+    } else if (given->limit != NULL &&
+               (!parse_until(given->limit, &visit->limit) ||
+                visit->limit == 0 || visit->limit == SIM_NEVER)) {
+        wrong = "--limit: expected a virtual time above 0, such as \"5 min\"";
+    }
+    if (wrong != NULL) {
+        command_complain("replay", "%s", wrong);
+    }
+    visit->quiet = given->quiet;
+    return wrong == NULL;
 }
 
 /* The node after --gdb is optional, but GOption would take the run folder for
@@ -259,16 +334,18 @@ judge_options(const ReplayOptions *given, SimTime *until)
     return true;
 }
 
-/* Sets *@node to the node that --gdb names with @text, or else to 0.
- * Returns false after one line if the run has no such node. */
+/* Sets *@node to the host that @option names with @text, or else to 0.
+ * Returns false after one line if the run has no such host. */
 static bool
-find_node(const RunFolder *folder, const char *text, NodeId *node)
+find_node(const RunFolder *folder, const char *option, const char *text,
+          NodeId *node)
 {
     Scenario *scenario;
     Selector selector;
 
     *node = 0;
-    if (text == NULL || text[0] == '\0' || parse_node(text, node)) {
+    if (text == NULL || (text[0] == '\0' && strcmp(option, "gdb") == 0) ||
+        parse_node(text, node)) {
         return true;
     }
     *node = 0;
@@ -276,8 +353,7 @@ find_node(const RunFolder *folder, const char *text, NodeId *node)
     if (scenario != NULL && selector_parse(text, scenario, &selector, NULL)) {
         SelectorRange range = selector_range(selector.terms, scenario);
 
-        if (selector.count == 1 && range.count == 1 &&
-            range.first <= scenario->node_count) {
+        if (selector.count == 1 && range.count == 1) {
             *node = range.first;
         }
         selector_clear(&selector);
@@ -285,8 +361,8 @@ find_node(const RunFolder *folder, const char *text, NodeId *node)
     g_clear_pointer(&scenario, scenario_free);
     if (*node == 0) {
         command_complain(
-            "replay", "--gdb: found '%s', expected a node such as 2 or GROUP:2",
-            text);
+            "replay", "--%s: found '%s', expected a node such as 2 or GROUP:2",
+            option, text);
     }
     return *node != 0;
 }

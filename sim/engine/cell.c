@@ -7,6 +7,7 @@
 
 #include "sim/carriers/crash_box.h"
 #include "sim/engine/tcp.h"
+#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 
@@ -25,12 +26,13 @@ COLD static void on_segment(Cell *cell, Event event);
 static bool deliver(Cell *cell, const Event *event);
 static bool must_wait(Cell *cell, const Event *event);
 static void run_inbox(Cell *cell);
-static bool start(Cell *cell);
+static bool start(Cell *cell, bool idle);
 static bool make_node(Cell *cell, const NodeSetup *setup);
 static bool on_datagram(Cell *cell, const Event *event);
 static bool timer_due(Cell *cell, const Event *event);
 static bool on_timer(Cell *cell, const Event *event);
 static bool on_memory(Cell *cell, const Event *event);
+static bool on_visit(Cell *cell, const Event *event);
 static bool never_ends(Cell *cell);
 static uint64_t shuffled(const Cell *cell, uint64_t order1, uint64_t seq,
                          unsigned copy);
@@ -124,7 +126,7 @@ deliver(Cell *cell, const Event *event)
     }
     switch (event->kind) {
     case EVENT_START:
-        return start(cell);
+        return start(cell, false);
     case EVENT_SYNCED:
         return cell_disk_synced(cell, event);
     case EVENT_READ:
@@ -151,6 +153,8 @@ deliver(Cell *cell, const Event *event)
         return cell_on_config(cell, event);
     case EVENT_OBEYED:
         return cell_on_obeyed(cell, event);
+    case EVENT_VISIT:
+        return on_visit(cell, event);
     default:
         g_assert_not_reached();
     }
@@ -245,11 +249,12 @@ boot(Cell *cell)
     return true;
 }
 
+/* With @idle, boots a kernel without its command, whatever keeps it down. */
 static bool
-start(Cell *cell)
+start(Cell *cell, bool idle)
 {
-    NodeSetup setup =
-        scenario_setup(cell->world->scenario, cell->id, cell->config);
+    NodeSetup setup = scenario_setup(cell->world->scenario, cell->id,
+                                     idle ? NULL : cell->config);
     NodeInput given = {
         .text = scenario_input_text(cell->world->scenario, cell->id)};
     FileInfo *files = NULL;
@@ -258,8 +263,9 @@ start(Cell *cell)
 
     cell->start_waits = cell->processes == CELL_PROCESSES_DYING;
     if (cell_runs(cell) || cell->start_waits || cell->failed ||
-        cell->held_down ||
-        cell->now < scenario_command_start(cell->world->scenario, cell->id)) {
+        (!idle && (cell->held_down ||
+                   cell->now < scenario_command_start(cell->world->scenario,
+                                                      cell->id)))) {
         return false;
     }
     if (cell->condemned) {
@@ -275,7 +281,7 @@ start(Cell *cell)
     }
     cell->incarnation++;
     if (!cell->up && !boot(cell)) {
-        return start(cell);
+        return start(cell, idle);
     }
     fact = cell_fact(cell, FACT_RESTART);
     fact->value = cell->incarnation;
@@ -287,7 +293,7 @@ start(Cell *cell)
         return true;
     }
     cell->up = true;
-    cell->processes = CELL_PROCESSES_RUNNING;
+    cell->processes = idle ? CELL_PROCESSES_GONE : CELL_PROCESSES_RUNNING;
     cell->stopping = false;
     if (cell->disk != NULL) {
         file_count = disk_files(cell->disk, NULL, 0);
@@ -430,6 +436,22 @@ on_memory(Cell *cell, const Event *event)
     cell->told_count++;
     cell_step(cell);
     return true;
+}
+
+static bool
+on_visit(Cell *cell, const Event *event)
+{
+    if (event->data == NULL) {
+        return !cell->up && start(cell, true);
+    }
+    cell_scrap(cell, event->data);
+    if (cell->up) {
+        cell->out->input.kind = INPUT_LOCAL;
+        cell->out->input.local.from = MAILBOX_CHANNEL_VISIT;
+        cell->out->input.local.bytes = slice_bytes(event->data);
+        cell_step(cell);
+    }
+    return cell->up;
 }
 
 void
@@ -601,7 +623,8 @@ cell_facts_clear(FactList *facts)
 void
 cell_event_drop(const Event *event)
 {
-    if (event->kind == EVENT_DATAGRAM) {
+    if (event->kind == EVENT_DATAGRAM ||
+        (event->kind == EVENT_VISIT && event->data != NULL)) {
         bytes_unref(event->data);
     } else if (event->kind == EVENT_CHUNK || event->kind == EVENT_SEGMENT) {
         tcp_chunk_free(event->data);

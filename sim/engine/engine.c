@@ -124,7 +124,6 @@ engine_start(Engine *engine, EngineObserver observer, void *user)
 bool
 engine_run_until(Engine *engine, SimTime until)
 {
-    g_assert(engine->window == NULL);
     return run_direct(engine, until, UINT64_MAX);
 }
 
@@ -316,6 +315,15 @@ engine_disk_most(const Engine *engine, uint64_t *bytes, unsigned *files)
 const World *
 engine_world(const Engine *engine)
 {
+    return engine->world;
+}
+
+World *
+engine_leave(Engine *engine)
+{
+    while (engine->window != NULL && window_next(engine->window) != NULL) {
+    }
+    cell_output_reset(engine->shared.output);
     return engine->world;
 }
 

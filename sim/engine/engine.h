@@ -73,6 +73,9 @@ void engine_redraw(Engine *engine, SimTime at, unsigned number, uint64_t salt);
 void engine_doom(Engine *engine, NodeId node, uint64_t input,
                  const CarrierDeath *death);
 const World *engine_world(const Engine *engine);
+/* Ends the run for its observer. Returns the world, borrowed, for
+ * world_visit_new(). */
+World *engine_leave(Engine *engine);
 /* Fills in what the links should have done according to their configuration,
  * and what they did. */
 void engine_rates(const Engine *engine, Rates *rates);

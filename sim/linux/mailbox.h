@@ -9,7 +9,8 @@
  *
  * INPUT_START boots the kernel. A HALT says that no process is left, and the
  * kernel goes on unless it has stated MAILBOX_PROBE_DEFEAT. An INPUT_CONFIG
- * then runs the command again; its bytes replace Mailbox.settings. */
+ * then runs the command again; its bytes replace Mailbox.settings. If the
+ * setting "command" is empty, the kernel boots without a process. */
 #ifndef SEEDBED_MAILBOX_H
 #define SEEDBED_MAILBOX_H
 
@@ -146,7 +147,29 @@ enum {
     /* MailboxRefusal, process or 0, length of its name, errno or 0; the name,
      * a space and a text */
     MAILBOX_PROBE_REFUSAL,
+    /* MailboxNews of the visitor, its status as of wait4(); its output */
+    MAILBOX_PROBE_VISITOR,
 };
+
+/* A visitor is a command that looks at a node after the run. An INPUT_LOCAL
+ * from this channel is for it: a MailboxVisit, and then bytes. Those of the
+ * first input are the command with a NUL. Later ones are standard input, which
+ * ends with an input that has none. */
+#define MAILBOX_CHANNEL_VISIT 0
+
+typedef struct MailboxVisit {
+    bool terminal;          /* it runs on one, and not on pipes */
+    bool alone;             /* the node's own processes stand still */
+    uint16_t rows, columns; /* of the terminal */
+} MailboxVisit;
+
+/* The first three are descriptors. */
+typedef enum MailboxNews {
+    MAILBOX_NEWS_WAITS, /* for standard input, and none of its threads runs */
+    MAILBOX_NEWS_STDOUT,
+    MAILBOX_NEWS_STDERR,
+    MAILBOX_NEWS_ENDED,
+} MailboxNews;
 
 /* What a process has asked for in vain, and the text of the probe. */
 typedef enum MailboxRefusal {

@@ -10,6 +10,7 @@
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/commands/node_files.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"
@@ -336,5 +337,6 @@ capsule_made(const char *name)
     }
     /* These are copied from the scenario. */
     return g_str_has_suffix(name, ".dist") || scenario_input_is_copy(name) ||
-           stored_code_is_part(name) || strcmp(name, HOST_FILES_FOLDER) == 0;
+           stored_code_is_part(name) || strcmp(name, HOST_FILES_FOLDER) == 0 ||
+           strcmp(name, NODE_FILES_FOLDER) == 0;
 }

@@ -138,6 +138,10 @@ typedef struct RunOptions {
     SimTime situation_at;      /* its time; SIM_NEVER: the end */
     NodeId step_node, step_suspect; /* for last_step_find() at stop_at */
     Debugger *debugger;             /* runs one node under gdb; or NULL */
+    /* NULL, or is called in the run's process when @result is complete. No
+     * event after stop_at has then been handled. Needs one worker. */
+    void (*visit)(void *user, World *world, const struct RunResult *result);
+    void *visit_user;
 } RunOptions;
 
 typedef struct RunViolation {

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/protocols/commands/command_carrier.h"
+#include "sim/run/commands/node_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/util/build_id.h"
@@ -30,6 +31,8 @@ static void on_orphaned(int signal);
 static void run_with_pauses(const RunPauses *pauses, Engine *engine,
                             RunEyes *eyes);
 static int tell_orders(const RunBody *work, const World *world, GError **error);
+static int visit(const RunBody *work, Engine *engine, int status,
+                 GError **error);
 static bool see(void *eyes, const Record *record);
 
 int
@@ -78,6 +81,10 @@ run_engine_body(void *data)
             if (options->pauses != NULL) {
                 run_with_pauses(options->pauses, engine, &eyes);
                 run_observer_cut(observer);
+            } else if (options->visit != NULL) {
+                engine_start(engine, see, &eyes);
+                engine_run_until(engine,
+                                 MIN(options->stop_at, SIM_NEVER - 1) + 1);
             } else {
                 engine_run(engine, see, &eyes);
             }
@@ -93,6 +100,7 @@ run_engine_body(void *data)
             }
             status = status ?: (int)work->result->verdict;
             run_watch_finish(eyes.watch, work->result);
+            status = visit(work, engine, status, &error);
         }
         engine_free(engine);
     }
@@ -125,6 +133,28 @@ tell_orders(const RunBody *work, const World *world, GError **error)
         return RUN_INTERNAL;
     }
     return 0;
+}
+
+/* Looks into the nodes of a run that has ended. Returns @status, or another
+ * one with @error set. */
+static int
+visit(const RunBody *work, Engine *engine, int status, GError **error)
+{
+    const RunOptions *options = work->options;
+
+    if (*error != NULL || options->tail.until != 0 ||
+        work->result->interrupted) {
+        return status;
+    }
+    if (options->visit != NULL) {
+        options->visit(options->visit_user, engine_leave(engine), work->result);
+    } else if (work->folder != NULL &&
+               !node_files_keep(engine_leave(engine), work->scenario,
+                                work->result->virtual_ns, work->folder,
+                                error)) {
+        return RUN_INTERNAL;
+    }
+    return status;
 }
 
 static void

@@ -552,6 +552,17 @@ run_folder_replay_options(const RunFolder *folder, RunOptions *options)
 }
 
 bool
+run_folder_is_same(const RunFolder *folder, const RunResult *result,
+                   SimTime until)
+{
+    return !result->difference.found &&
+           (until < folder->virtual_ns ||
+            (digest_equal(folder->digest, result->digest) &&
+             folder->events == result->events &&
+             folder->verdict == result->verdict));
+}
+
+bool
 run_folder_own_build(const RunFolder *folder)
 {
     return strcmp(folder->build, build_id_text()) == 0;

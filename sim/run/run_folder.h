@@ -73,5 +73,9 @@ char *run_folder_command(const RunFolder *folder, const char *verb,
                          const char *plan);
 /* Returns "pass", "violated" or "unknown". */
 const char *run_verdict_name(RunVerdict verdict);
+/* Returns true if @result, of a replay up to @until, is the same as the run of
+ * @folder. If the replay was cut short, only the part before that counts. */
+bool run_folder_is_same(const RunFolder *folder, const RunResult *result,
+                        SimTime until);
 
 #endif

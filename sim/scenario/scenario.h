@@ -65,6 +65,7 @@ typedef struct ScenarioCommand {
     char **share, **copy; /* a path in the machine, and one of the host */
     char **texts;         /* a path in the machine, and the content */
     char **versions;      /* a name for upgrades, and its command */
+    char **keep;          /* only patterns of paths in the machine */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
     unsigned cpus;
     char *disk_model;

@@ -23,7 +23,7 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
 
 static const char *const command_keys[] = {
     "variables", "share", "copy",       "texts", "versions", "restart",
-    "cpus",      "log",   "disk.model", "user",  NULL};
+    "cpus",      "log",   "disk.model", "user",  "keep",     NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -317,6 +317,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_strfreev(command->share);
     g_strfreev(command->copy);
     g_strfreev(command->texts);
+    g_strfreev(command->keep);
     g_strfreev(command->versions);
     g_free(command->disk_model);
     g_free(command->user);

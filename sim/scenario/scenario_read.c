@@ -304,13 +304,15 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
 }
 
 /* A path is relative, has ".." only at its beginning, and ends with a name. So
- * a copy that keeps it stays in the run folder. */
+ * a copy that keeps it stays in the run folder. Those of `keep` are paths in a
+ * node, and have any form. */
 static bool
 read_paths(ScenarioReader *reader, const char *key, const YamlNode *node,
            char ***into)
 {
     static const char form[] = "^(\\.\\./)*((?!\\.\\./)[^/]+/)*"
                                "(?!\\.\\.?/?\\z)[^/]+/?\\z";
+    bool in_node = g_str_has_suffix(key, "keep");
 
     if (node->kind != YAML_KIND_LIST) {
         return scenario_read_fail(reader, node, key, "a list of paths");
@@ -321,11 +323,13 @@ read_paths(ScenarioReader *reader, const char *key, const YamlNode *node,
         const YamlNode *item = node->items[i];
 
         if (item->kind != YAML_KIND_SCALAR ||
-            !g_regex_match_simple(form, item->text, G_REGEX_RAW, 0)) {
+            !g_regex_match_simple(in_node ? "." : form, item->text, G_REGEX_RAW,
+                                  0)) {
             return scenario_read_fail(
                 reader, item, key,
-                "a path relative to the program's folder, such as \"*.py\" or "
-                "../lib");
+                in_node ? "a path in the node, such as /var/log"
+                        : "a path relative to the program's folder, such as "
+                          "\"*.py\" or ../lib");
         }
         (*into)[i] = g_strdup(item->text);
     }

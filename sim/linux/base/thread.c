@@ -25,10 +25,10 @@ Threads thread_all = TAILQ_HEAD_INITIALIZER(thread_all);
 Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
 Thread *thread_current;
 bool thread_paused;
-void (*thread_on_resume)(void);
+void (*thread_on_resume)(void), (*thread_on_choice)(void);
 bool thread_has_wrfsbase;
 
-static Ready urgent, ordinary;
+static Ready urgent, ordinary, visiting;
 static Threads waiters[1u << BUCKET_BITS]; /* by the hash of their key */
 static Thread *stack_owners[THREADS_MAX];
 static void *scheduler; /* its stack pointer, the same in all real processes */
@@ -61,7 +61,9 @@ is_urgent(const Thread *thread)
 static void
 add_ready(Thread *thread)
 {
-    Ready *ready = is_urgent(thread) ? &urgent : &ordinary;
+    Ready *ready = thread->process->is_visitor ? &visiting
+                   : is_urgent(thread)         ? &urgent
+                                               : &ordinary;
 
     assert(thread->ready == NULL && thread->waits_for == NULL);
     thread->ready = ready;
@@ -235,7 +237,7 @@ suspend(void)
 void
 thread_yield(void)
 {
-    yielder = thread_current;
+    yielder = thread_current->process->is_visitor ? NULL : thread_current;
     suspend();
 }
 
@@ -472,11 +474,28 @@ thread_peek(Space *space, void *to, uintptr_t from, size_t size)
     return peek.copied;
 }
 
+bool
+thread_visitor_is_ready(void)
+{
+    return visiting.count > 0;
+}
+
+static bool
+node_is_ready(void)
+{
+    return !thread_paused &&
+           (urgent.count + ordinary.count > 0 || yielder != NULL);
+}
+
 /* Takes one of the threads that can run. There must be one. */
 static Thread *
 choose(void)
 {
-    const Ready *ready = urgent.count > 0 ? &urgent : &ordinary;
+    bool visits =
+        visiting.count > 0 && (!node_is_ready() || border_random() % 2 == 0);
+    const Ready *ready = visits             ? &visiting
+                         : urgent.count > 0 ? &urgent
+                                            : &ordinary;
     Thread *chosen =
         ready->count == 0
             ? yielder
@@ -523,10 +542,12 @@ thread_schedule(Space *here, void (*prepare)(void),
             peek.size = 0;
         } else if (thread_current == NULL) {
             SimTime next_alarm = ring_alarms();
-            bool can_run =
-                !thread_paused &&
-                (urgent.count + ordinary.count > 0 || yielder != NULL);
+            bool can_run;
 
+            if (thread_on_choice != NULL) {
+                thread_on_choice();
+            }
+            can_run = node_is_ready() || visiting.count > 0;
             if (can_run && border_may_go_on()) {
                 thread_current = choose();
             } else if (unborn == NULL && (can_run || !skip_ahead())) {

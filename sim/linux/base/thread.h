@@ -81,6 +81,7 @@ typedef struct Process {
     bool stopped;       /* by a signal */
     bool in_vfork;      /* its parent waits */
     bool is_daemon;     /* it has taken the place of the node's shell */
+    bool is_visitor;    /* see kernel/visitor.h */
     bool is_subreaper;  /* it adopts the orphans among its descendants */
     bool has_executed;  /* a program, since it was forked */
     bool no_huge_pages; /* see PR_SET_THP_DISABLE */
@@ -192,7 +193,7 @@ typedef TAILQ_HEAD(Processes, Process) Processes;
 extern Threads thread_all;
 extern Processes thread_processes; /* also those that have ended */
 extern Thread *thread_current;     /* NULL during inputs and alarms */
-extern bool thread_paused; /* no thread runs, but inputs and alarms go on */
+extern bool thread_paused; /* only visitors run, but inputs and alarms go on */
 
 /* Returns the process @id, which may have ended, or NULL. */
 Process *thread_find_process(int id);
@@ -272,6 +273,10 @@ bool thread_peek(Space *space, void *to, uintptr_t from, size_t size);
 void thread_fork_space(Space *space);
 /* NULL, or is called in the real process of thread_current before it runs. */
 extern void (*thread_on_resume)(void);
+/* NULL, or is called in no thread before the scheduler chooses one. */
+extern void (*thread_on_choice)(void);
+/* Returns true if a thread of a visitor can run. */
+bool thread_visitor_is_ready(void);
 /* Can the CPU set the thread pointer without a system call? */
 extern bool thread_has_wrfsbase;
 /* Runs threads for ever, in @space. Each new real process calls @prepare while

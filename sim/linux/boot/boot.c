@@ -17,6 +17,7 @@
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
+#include "sim/linux/kernel/visitor.h"
 #include "sim/linux/kernel/sys_clock.h"
 #include "sim/linux/network/network.h"
 #include "sim/linux/proc/proc.h"
@@ -74,6 +75,11 @@ handle(const Input *input)
     sys_clock_input(input);
     if (maelstrom_wire_brings(input)) {
         console_feed(input->message.bytes);
+        return;
+    }
+    if (input->kind == INPUT_LOCAL &&
+        input->local.from == MAILBOX_CHANNEL_VISIT) {
+        visitor_input(input->local.bytes);
         return;
     }
     switch (input->kind) {

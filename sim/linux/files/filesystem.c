@@ -56,6 +56,8 @@ static const struct {
     {"/var/tmp", VOLUME_DISK, PUBLIC, NULL, 0},
 };
 
+bool filesystem_loading;
+
 static Inode *home;
 static FileInfo *disk_files; /* NULL once they are being loaded */
 static unsigned disk_file_count;
@@ -190,12 +192,18 @@ filesystem_home(void)
         bool installed;
 
         disk_files = NULL;
+        filesystem_loading = true;
         installed = folder_log_load(files, disk_file_count);
         if (!installed) {
             initial_files_write(home);
         }
         mirror_install(installed);
         base_free(files);
+        filesystem_loading = false;
+        thread_wake(&filesystem_loading);
+    }
+    while (filesystem_loading) {
+        thread_wait_firmly(&filesystem_loading);
     }
     opened_new(home, O_PATH, &file);
     return file;
@@ -239,7 +247,6 @@ evict(Inode *inode)
 void
 filesystem_restart(void)
 {
-    assert(TAILQ_EMPTY(&thread_all));
     if (border_setting("damaged", NULL) != NULL) {
         evict(inode_root);
     }

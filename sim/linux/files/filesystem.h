@@ -15,6 +15,7 @@ void filesystem_input(const Input *input);
  * new reference. Each command's first thread calls it before it opens
  * anything. */
 File *filesystem_home(void);
+extern bool filesystem_loading; /* a thread is loading the files */
 /* Opens @path, a text of the kernel, to execute it. Returns 0 or a negative
  * errno value. Stores a file whose `map` works in *@file, and the path without
  * links in @resolved, which has PATH_MAX bytes. */

@@ -2,8 +2,6 @@
 /* The open ends of pseudo-terminals, as in pty(7). */
 #include "sim/linux/files/pty.h"
 
-#include <sys/ioctl.h>
-
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/line_discipline.h"
 #include "sim/linux/files/opened.h"
@@ -365,9 +363,11 @@ control_line(Terminal *terminal, bool master, unsigned request, void *argument)
     return 0;
 }
 
-static long
-resize(Terminal *terminal, struct winsize window)
+long
+pty_resize(File *file, struct winsize window)
 {
+    Terminal *terminal = ((TerminalEnd *)file)->terminal;
+
     if (memcmp(&window, &terminal->window, sizeof window) != 0) {
         terminal->window = window;
         thread_signal_all(-terminal->foreground, SIGWINCH);
@@ -402,7 +402,7 @@ control(File *file, unsigned request, void *argument)
         USER_PUT((struct winsize *)argument, terminal->window);
         return 0;
     case TIOCSWINSZ:
-        return resize(terminal, USER_GET((struct winsize *)argument));
+        return pty_resize(file, USER_GET((struct winsize *)argument));
     case FIONREAD:
         return put_number(argument,
                           (long)(master ? line->output : line->input).size);

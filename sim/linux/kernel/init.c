@@ -25,10 +25,9 @@ static bool stopping;
 static bool detached; /* the last process takes the place of the first */
 
 static long
-run_shell(void)
+load_shell(const char *command)
 {
-    const char *arguments[] = {"sh", "-c", border_setting("command", NULL),
-                               NULL};
+    const char *arguments[] = {"sh", "-c", command, NULL};
     const char **variables = base_new(const char *);
     size_t count = 0;
     long error;
@@ -44,20 +43,36 @@ run_shell(void)
     return error;
 }
 
-static void
-run_first_thread(void)
+void
+init_run_shell(const char *command)
 {
-    Thread *self = thread_current;
-
-    self->process->folder = filesystem_home();
-    console_open(self->process);
-    if (__builtin_setjmp(self->escape) != 0 || run_shell() != 0) {
+    if (__builtin_setjmp(thread_current->escape) != 0 ||
+        load_shell(command) != 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       SHELL " cannot be run, or its command or a variable has "
                             "more than 128 KiB");
     }
     descriptor_release(thread_current);
     trap_leave();
+}
+
+static void
+run_first_thread(void)
+{
+    thread_current->process->folder = filesystem_home();
+    console_open(thread_current->process);
+    init_run_shell(border_setting("command", NULL));
+}
+
+static bool
+all_ended(void)
+{
+    const Thread *thread = TAILQ_FIRST(&thread_all);
+
+    while (thread != NULL && thread->process->is_visitor) {
+        thread = TAILQ_NEXT(thread, link);
+    }
+    return thread == NULL;
 }
 
 static Space *
@@ -76,7 +91,7 @@ begin(void)
 static void
 begin_again(ThreadAlarm *alarm)
 {
-    assert(!alarm->set && TAILQ_EMPTY(&thread_all));
+    assert(!alarm->set && all_ended());
     thread_fork_space(begin());
 }
 
@@ -86,7 +101,7 @@ signal_all(int number)
     Process *process;
 
     TAILQ_FOREACH (process, &thread_processes, link) {
-        if (process->space != NULL) {
+        if (process->space != NULL && !process->is_visitor) {
             thread_signal(process, NULL, number, SI_USER, 1, 0);
         }
     }
@@ -134,7 +149,7 @@ detach(void)
 static void
 on_ended(const Process *process)
 {
-    bool last = TAILQ_EMPTY(&thread_all);
+    bool last = all_ended();
     bool serves = !stopping && border_setting("client", NULL) == NULL;
     /* Nobody else would see that a daemon has failed. */
     bool failed = serves && first_id != 0 && process->is_daemon &&
@@ -168,7 +183,8 @@ on_ended(const Process *process)
 Space *
 init_start(void)
 {
-    Space *space = begin();
+    Space *space =
+        *border_setting("command", NULL) != '\0' ? begin() : base_new(Space);
 
     life_ended = on_ended;
     space->born = true;
@@ -181,7 +197,7 @@ stop(int number)
 {
     stopping = true;
     signal_all(number);
-    if (TAILQ_EMPTY(&thread_all)) {
+    if (all_ended()) {
         on_all_ended();
     }
 }

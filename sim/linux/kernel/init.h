@@ -10,5 +10,8 @@ Space *init_start(void);
 /* Handles INPUT_STOP, INPUT_CONFIG and INPUT_TIMER, which stop, restart, kill
  * and pause the command (mailbox.h). */
 void init_input(const Input *input);
+/* Lets the current thread, the first of a new process, run @command with the
+ * node's variables. */
+_Noreturn void init_run_shell(const char *command);
 
 #endif

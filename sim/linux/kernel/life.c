@@ -78,6 +78,7 @@ life_begin(Process *parent, int id)
         set_defaults(process);
         return process;
     }
+    process->is_visitor = parent->is_visitor;
     process->group = parent->group;
     process->session = parent->session;
     process->left_terminal = parent->left_terminal;

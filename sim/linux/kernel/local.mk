@@ -27,6 +27,7 @@ seedbed_linux_SOURCES += %D%/sys_credentials.c %D%/sys_credentials.h
 seedbed_linux_SOURCES += %D%/timer.c %D%/timer.h
 seedbed_linux_SOURCES += %D%/trap.c %D%/trap.h
 seedbed_linux_SOURCES += %D%/vdso.c %D%/vdso.h
+seedbed_linux_SOURCES += %D%/visitor.c %D%/visitor.h
 seedbed_linux_SOURCES += %D%/sys_clock.c %D%/sys_clock.h
 seedbed_linux_SOURCES += %D%/yield_point.c %D%/yield_point.h
 seedbed_linux_SOURCES += %D%/sys_aio.c

@@ -31,12 +31,14 @@ typedef struct CommandCarrier {
     bool stopping;           /* this incarnation got INPUT_STOP */
     bool killed;             /* this incarnation got MAILBOX_TIMER_KILL */
     bool finished;           /* the command of a client has ended for good */
+    bool idle;               /* this incarnation has no command */
     uint64_t received;       /* messages of Maelstrom */
     GString *line;           /* of the last one */
 } CommandCarrier;
 
 /* An upgrade changes the command, and the fault config changes the variables to
- * @config. The caller frees the result. */
+ * @config. If that is NULL, there is no command. The caller frees the
+ * result. */
 static char **
 current_settings(const CommandCarrier *host, const char *config)
 {
@@ -46,7 +48,8 @@ current_settings(const CommandCarrier *host, const char *config)
             : NULL;
 
     return command_settings_new(host->scenario, host->base.node,
-                                version ?: host->command->text, config);
+                                config ? version ?: host->command->text : "",
+                                config ?: "");
 }
 
 /* Makes a new carrier of the kernel if the settings have changed. */
@@ -108,12 +111,13 @@ start(Carrier *carrier, const NodeSetup *setup, GError **error)
     CommandCarrier *host = (CommandCarrier *)carrier;
 
     host->stopping = host->killed = false;
+    host->idle = setup->config == NULL;
     g_string_truncate(host->restart, 0);
     if (host->history != NULL) {
         command_history_end(host->history,
                             NULL); /* the engine has ended them */
     }
-    if (host->finished) {
+    if (host->finished && !host->idle) {
         return true;
     }
     if (carrier->has_kernel) {
@@ -229,7 +233,7 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
     }
     if (!carrier->has_kernel || input->kind == INPUT_CONFIG ||
         input->kind == INPUT_MEMORY ||
-        (input->kind == INPUT_START && host->finished)) {
+        (input->kind == INPUT_START && host->finished && !host->idle)) {
         return 1;
     }
     if (maelstrom_wire_brings(input)) {

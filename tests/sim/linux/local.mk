@@ -15,6 +15,7 @@ SHELL_TESTS += %D%/test_power_loss.sh
 EXTRA_DIST += %D%/linux.sh %D%/programs
 EXTRA_DIST += %D%/network %D%/stories.c
 SHELL_TESTS += %D%/test_core_file.sh
+SHELL_TESTS += %D%/test_look_inside.sh
 SHELL_TESTS += %D%/test_cpu.sh
 EXTRA_DIST += %D%/cpu %D%/other_cpus.sh
 EXTRA_DIST += %D%/loops

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The loop of engine.c once more, without windows and observers. */
+#include "sim/engine/world_visit.h"
+
+#include "sim/engine/world_private.h"
+
+struct WorldVisit {
+    World *world;
+    Cell *cell;
+    SimTime now;
+    GArray *postponed; /* Event of other cells; NULL unless it is alone */
+    Event event;       /* the latest one of the world */
+    Record record;     /* of `event` */
+};
+
+/* Each event has its own time, so that --explore-order keeps their order. */
+static void
+emit(WorldVisit *visit, Bytes *bytes)
+{
+    Cell *cell = visit->cell;
+
+    visit->now = MAX(visit->now, cell->now) + 1;
+    cell_emit(cell, cell->id, EVENT_CLASS_LINK, visit->now, cell_seq(cell), 0,
+              &(Event){.kind = EVENT_VISIT, .data = bytes});
+}
+
+void
+world_visit_send(WorldVisit *visit, Slice bytes)
+{
+    emit(visit, bytes_copy(bytes.data, bytes.size));
+}
+
+const Record *
+world_visit_next(WorldVisit *visit, SimTime until)
+{
+    World *world = visit->world;
+    Event event;
+
+    cell_output_reset(world->shared->output);
+    while (queue_pop_before(world->queue, until, &event)) {
+        Cell *cell = world->shared->cells[event_cell(&event)];
+
+        if (visit->postponed != NULL && cell != visit->cell) {
+            g_array_append_val(visit->postponed, event);
+            continue;
+        }
+        visit->now = MAX(visit->now, event_at(&event));
+        if (cell == NULL && event.kind != EVENT_FAULT) {
+            visit->event = event;
+            world_handle(world, &visit->event, &visit->record);
+            return &visit->record;
+        }
+        if (cell != NULL && cell_handle(cell, &event)) {
+            world_observe(world, &cell->out->record); /* for orders */
+            return &cell->out->record;
+        }
+        cell_output_reset(world->shared->output);
+    }
+    return NULL;
+}
+
+char *
+world_visit_faults(const World *world)
+{
+    GString *all = g_string_new(NULL);
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+
+        if (active->in_force && fault_kind_is(active->fault->kind, FAULT_FOR)) {
+            g_autofree char *text = world_text(world, active);
+
+            g_string_append_printf(all, "%s%s", all->len > 0 ? ", " : "", text);
+        }
+    }
+    return g_string_free(all, FALSE);
+}
+
+WorldVisit *
+world_visit_new(World *world, NodeId host, SimTime at, bool alone)
+{
+    WorldVisit *visit = g_new0(WorldVisit, 1);
+
+    g_assert(host >= 1 && host <= world->shared->host_count);
+    visit->world = world;
+    visit->cell = world->shared->cells[host];
+    visit->now = at;
+    visit->postponed = alone ? g_array_new(FALSE, FALSE, sizeof(Event)) : NULL;
+    emit(visit, NULL);
+    return visit;
+}
+
+void
+world_visit_free(WorldVisit *visit)
+{
+    GArray *postponed = visit->postponed;
+
+    for (unsigned i = 0; postponed != NULL && i < postponed->len; i++) {
+        queue_push(visit->world->queue, &g_array_index(postponed, Event, i));
+    }
+    g_clear_pointer(&postponed, g_array_unref);
+    cell_output_reset(visit->world->shared->output);
+    g_free(visit);
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets the world go on after its run has ended, for a command that looks at a
+ * host with Linux programs (sim/linux/kernel/visitor.h). No fault begins any
+ * more. Those in force end as planned. */
+#ifndef SEEDBED_WORLD_VISIT_H
+#define SEEDBED_WORLD_VISIT_H
+
+#include "sim/engine/world.h"
+
+typedef struct WorldVisit WorldVisit;
+
+/* Begins a visit of @host at @at, and boots its kernel if it is down. With
+ * @alone, time passes only for @host; later visits must then be alone, too, and
+ * of other hosts. The caller owns the result. */
+WorldVisit *world_visit_new(World *world, NodeId host, SimTime at, bool alone);
+void world_visit_free(WorldVisit *visit);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(WorldVisit, world_visit_free)
+
+/* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. */
+void world_visit_send(WorldVisit *visit, Slice bytes);
+/* Returns the next record of any cell, borrowed until the next call. Returns
+ * NULL if there is none before @until. */
+const Record *world_visit_next(WorldVisit *visit, SimTime until);
+/* Returns the faults in force, such as "pause n1, kill n3", or "". The caller
+ * owns the text. */
+char *world_visit_faults(const World *world);
+
+#endif

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The visitor has ordinary pipes or an ordinary terminal. The kernel holds
+ * their other ends, and moves bytes whenever no thread runs. */
+#include "sim/linux/kernel/visitor.h"
+
+#include "sim/linux/base/calls.h"
+#include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/pipe_end.h"
+#include "sim/linux/files/pty.h"
+#include "sim/linux/kernel/init.h"
+#include "sim/linux/kernel/life.h"
+
+static MailboxVisit visit;
+static char *command; /* NULL before the first input */
+static int first_id, first_status = -1;
+static void (*node_ended)(const Process *process);
+/* By descriptor: the kernel's ends. The master of a terminal is the first
+ * two. */
+static File *ends[3];
+static File *reader; /* the visitor's end of standard input */
+static Fifo typed;
+static bool typed_all, waits;
+
+static void
+tell(MailboxNews news, const void *bytes, size_t size)
+{
+    border_probe(MAILBOX_PROBE_VISITOR,
+                 (uint64_t[]){news, (uint64_t)first_status}, 2, bytes, size);
+}
+
+static void
+resize(void)
+{
+    pty_resize(ends[0], (struct winsize){visit.rows, visit.columns, 0, 0});
+}
+
+static void
+open_terminal(Process *process)
+{
+    int master = (int)sys_open("/dev/ptmx", O_RDWR | O_CLOEXEC, 0);
+
+    ends[0] = ends[1] = descriptor_ref(descriptor_get(master));
+    resize();
+    sys_ioctl(master, TIOCSPTLCK, &(int){0});
+    reader = descriptor_ref(
+        descriptor_get((int)sys_ioctl(master, TIOCGPTPEER, (void *)O_RDWR)));
+    for (int fd = 0; fd < 3; fd++) {
+        descriptor_install(process, fd, descriptor_ref(reader), false);
+    }
+}
+
+static void
+open_pipes(Process *process)
+{
+    pipe_end_pair(0, &reader, &ends[0]);
+    descriptor_install(process, 0, descriptor_ref(reader), false);
+    for (int fd = 1; fd < 3; fd++) {
+        File *writer;
+
+        pipe_end_pair(0, &ends[fd], &writer);
+        descriptor_install(process, fd, writer, false);
+    }
+}
+
+static void
+run_first_thread(void)
+{
+    Process *process = thread_current->process;
+
+    process->folder = filesystem_home();
+    if (__builtin_setjmp(thread_current->escape) != 0) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0, "it has no free terminal");
+    }
+    (visit.terminal ? open_terminal : open_pipes)(process);
+    descriptor_release(thread_current);
+    init_run_shell(command);
+}
+
+/* A program may have opened /dev/stdin or /dev/tty, which are other files. */
+static bool
+is_awaited(const File *file)
+{
+    return file != NULL && file->kind == reader->kind &&
+           (visit.terminal || file->number == reader->number) &&
+           (!LIST_EMPTY(&file->watchers) || thread_next_waiter(file, NULL));
+}
+
+static bool
+wants_input(void)
+{
+    const Process *process;
+
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        for (int fd = 0; process->is_visitor && fd < descriptor_end(process);
+             fd++) {
+            if (is_awaited(descriptor_peek(process, fd))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void
+move_input(void)
+{
+    while (typed.size > 0) {
+        UserBytes from = user_bytes(fifo_bytes(&typed), typed.size);
+        long count = ends[0]->kind->write(ends[0], &from, -1);
+
+        if (count <= 0) {
+            return;
+        }
+        fifo_drop(&typed, (size_t)count);
+    }
+    if (typed_all) {
+        descriptor_unref(ends[0]);
+        ends[0] = NULL;
+    }
+}
+
+static void
+move_output(int fd)
+{
+    static uint8_t bytes[65536];
+
+    while (ends[fd] != NULL) {
+        UserBytes to = user_bytes(bytes, sizeof bytes);
+        long count = ends[fd]->kind->read(ends[fd], &to, -1);
+
+        if (count <= 0) {
+            return;
+        }
+        tell((MailboxNews)fd, bytes, (size_t)count);
+    }
+}
+
+static void
+serve(void)
+{
+    if (visit.alone) {
+        thread_paused = !filesystem_loading;
+    }
+    if (ends[0] != NULL) {
+        move_input();
+    }
+    move_output(MAILBOX_NEWS_STDOUT);
+    move_output(MAILBOX_NEWS_STDERR);
+    if (first_status >= 0) {
+        tell(MAILBOX_NEWS_ENDED, NULL, 0);
+        thread_on_choice = NULL;
+    } else if (ends[0] != NULL && !waits && !thread_visitor_is_ready() &&
+               wants_input()) {
+        tell(MAILBOX_NEWS_WAITS, NULL, 0);
+        waits = true;
+    }
+}
+
+static void
+on_ended(const Process *process)
+{
+    if (!process->is_visitor) {
+        node_ended(process);
+    } else if (process->id == first_id) {
+        first_status = process->status;
+    }
+}
+
+static void
+begin(const char *text)
+{
+    Process *process = life_begin(NULL, life_new_id());
+
+    command = base_strdup(text);
+    first_id = process->id;
+    process->is_visitor = true;
+    node_ended = life_ended;
+    life_ended = on_ended;
+    thread_on_choice = serve;
+    thread_new(process, process->id, run_first_thread);
+    thread_fork_space(life_new_space(process));
+}
+
+void
+visitor_input(Slice bytes)
+{
+    const uint8_t *rest = bytes.data + sizeof visit;
+
+    assert(bytes.size >= sizeof visit && !typed_all);
+    memcpy(&visit, bytes.data, sizeof visit);
+    if (command == NULL) {
+        begin((const char *)rest);
+        return;
+    }
+    if (visit.terminal && ends[0] != NULL) {
+        resize();
+    }
+    fifo_push(&typed, rest, bytes.size - sizeof visit);
+    typed_all = bytes.size == sizeof visit;
+    waits = false;
+}
