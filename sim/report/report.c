@@ -239,12 +239,13 @@ put_headline(GString *out, const ReportData *data)
 }
 
 /* Shows the first violation and hides the others, which mostly follow from
- * it. */
+ * it. Also shows why the verdict is unknown. */
 static void
 put_failures(GString *out, const ReportData *data)
 {
     JsonArray *array = report_json_array(data->run, "violations");
     unsigned count = array != NULL ? json_array_get_length(array) : 0;
+    const char *doubt = report_json_text(data->run, "unknown", "");
     const char *told = NULL;
 
     for (unsigned i = 0; i < count; i++) {
@@ -265,25 +266,48 @@ put_failures(GString *out, const ReportData *data)
         }
     }
     g_string_append(out, count > 1 ? "</details>\n" : "");
+    if (doubt[0] != '\0') {
+        g_string_append(out, "<p class=\"warning\">");
+        html_text(out, doubt);
+        g_string_append(out, "</p>\n");
+    }
 }
 
+/* Rows of one kind follow each other, and share their hint. */
 static void
 put_refusals(GString *out, const ReportData *data)
 {
     JsonArray *rows = report_json_array(data->run, "refusals");
+    const char *told = NULL;
 
     for (unsigned i = 0; rows != NULL && i < json_array_get_length(rows); i++) {
         JsonObject *row = report_json_item(rows, i);
+        const char *kind, *program;
 
-        if (row != NULL) {
-            g_string_append(out, "<p class=\"note\">On ");
-            put_host(out, data, row);
-            html_printf(out, ", %s: %s; %s.", report_json_text(row, "kind", ""),
-                        report_json_text(row, "what", ""),
-                        report_json_text(row, "hint", ""));
-            g_string_append(out, "</p>\n");
+        if (row == NULL) {
+            continue;
         }
+        kind = report_json_text(row, "kind", "");
+        program = report_json_text(row, "program", "");
+        if (g_strcmp0(told, kind) != 0) {
+            g_string_append(out, told == NULL ? "<dl class=\"refusals\">" : "");
+            g_string_append(out, "<dt><b>");
+            html_text(out, kind);
+            g_string_append(out, "</b> <span class=\"note\">");
+            html_text(out, report_json_text(row, "hint", ""));
+            g_string_append(out, "</span></dt>");
+            told = kind;
+        }
+        g_string_append(out, "<dd>");
+        html_text(out, report_json_text(row, "what", ""));
+        g_string_append(out, " <span class=\"note\">(");
+        html_printf(out, "%s%s", program, *program ? " on " : "");
+        put_host(out, data, row);
+        g_string_append(out, " at ");
+        html_time(out, report_json_count(row, "at_ns"), false);
+        g_string_append(out, ")</span></dd>\n");
     }
+    g_string_append(out, told != NULL ? "</dl>\n" : "");
 }
 
 /* With @explain, adds what the check demands. */
@@ -491,7 +515,7 @@ put_diagram(GString *out, const ReportData *data)
                              "</p>\n");
     } else {
         g_string_append(
-            out, "<p class=\"note\">A run that passes does not keep them. Add "
+            out, "<p class=\"note\">Only a violated run keeps them. Add "
                  "them with <code>seedbed replay --trace text</code>, then "
                  "repeat <code>seedbed report</code>.</p>\n");
     }

@@ -69,7 +69,8 @@ says 'Seedbed may be the cause: it lacks modify_ldt\(\), which does had just ask
 says '^  refused     modify_ldt\(\) \(does on node 1 at 0.00. s\)'
 grep -q '"what" *: "modify_ldt()"' run/run.json || fail "run.json lacks the refusal"
 expect 0 "$seedbed" report run
-grep -q 'refused: modify_ldt()' run/report.html || fail "the report lacks the refusal"
+grep -q '<dd>modify_ldt() .*does on node 1' run/report.html || fail "the report lacks the refusal"
+grep -q 'cause: it lacks modify_ldt()' run/report.html || fail "the report lacks the verdict's reason"
 node 2 './does ask nap abort'
 node 2 './does ask "panic: no table" nap'
 node 2 'sh -c "./does sleep ask fail || exit 3" && sleep 9'
