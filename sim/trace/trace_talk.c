@@ -130,7 +130,7 @@ print_first_line(const Talk *talk, Slice bytes)
 {
     size_t size = 0;
 
-    if (talk->channel == CHANNEL_TCP) {
+    if (talk->channel == CHANNEL_TCP || talk->channel == CHANNEL_URGENT) {
         g_string_append_printf(talk->line->out, " on stream %s: ",
                                trace_line_stream(talk->link).text);
         trace_words_text(talk->line->out, (const char *)bytes.data,

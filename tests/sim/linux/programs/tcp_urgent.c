@@ -43,7 +43,8 @@ main(void)
     struct sockaddr_in address = name_of(listener);
 
     listen(listener, 5);
-    connect(client = socket(AF_INET, SOCK_STREAM, 0), AT(address));
+    client = socket(AF_INET, SOCK_STREAM, 0);
+    SHOW(connect(client, AT(address)));
     set_option(client, SOL_TCP, TCP_NODELAY, 1);
     server = accept(listener, NULL, NULL);
     signal(SIGURG, count_signal);
