@@ -11,14 +11,13 @@ state(MailboxRefusal kind, int error, const char *text)
 {
     const Process *process =
         thread_current != NULL ? thread_current->process : NULL;
-    const char *name =
-        process != NULL && process->program != NULL ? process->program : "";
+    /* Process.program has the target of a link, which users may not know. */
+    const char *name = process != NULL
+                           ? (thread_find(process->id) ?: thread_current)->name
+                           : "";
     uint64_t id = process != NULL ? (uint64_t)process->id : 0;
     char line[2 * TEXT_SIZE];
 
-    while (strchr(name, '/') != NULL) {
-        name = strchr(name, '/') + 1;
-    }
     border_probe(MAILBOX_PROBE_REFUSAL,
                  (uint64_t[]){kind, id, strlen(name), (uint64_t)error}, 4, line,
                  base_format(line, sizeof line, "%s %s", name, text));

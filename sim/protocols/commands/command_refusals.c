@@ -90,7 +90,8 @@ static const char *const error_words[] = {
     WORDS(EMSGSIZE, "message too long"), WORDS(ENOSPC, "no space left"),
     WORDS(ENOPROTOOPT, "protocol not available"), WORDS(ENXIO, "no such device"),
     WORDS(ENOSYS, "not implemented"), WORDS(EROFS, "read-only file system"),
-    WORDS(EAFNOSUPPORT, "not supported"), WORDS(EPROTONOSUPPORT, "not supported"),
+    WORDS(EAFNOSUPPORT, "not supported"),
+    WORDS(EPROTONOSUPPORT, "not supported"),
     WORDS(ESOCKTNOSUPPORT, "not supported"),
     WORDS(EOPNOTSUPP, "ENOTSUP|not supported"),
     WORDS(EPERM, "not permitted|permission denied")};
@@ -277,7 +278,7 @@ is_private(const char *path)
 
 /* Returns true if a failure with @message may follow from hiding the file @path
  * of this machine. Libraries try many public files and do without them, so such
- * a file must be named. After a restart, a file outside etc may be lost data. */
+ * a file must be named. After a restart, one outside etc may be lost data. */
 static bool
 needs_share(const CommandRefusals *self, const char *path, const char *message)
 {

@@ -98,7 +98,8 @@ node 1 'ulimit -s unlimited; chrt -f 1 true; echo | flock 0; exit 1' --set nodes
 for effect in RLIMIT_STACK real-time 'flock\(\) on a pipe'; do
     says "^  refused     the effect of $effect"
 done
-node 2 './does sctp'
+node 2 'ln -s does alias; ./alias sctp'
+says 'which alias had just asked for'
 node 2 './does acl'
 says '^  refused     access control lists'
 node 1 'sed -i 1d "$(mktemp)"; cp -p does copy; exit 1'
