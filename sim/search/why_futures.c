@@ -48,8 +48,14 @@ failure_odds_measure(Odds *odds, const OddsWish *wishes, unsigned count,
         odds->result->out_of_time |=
             *error == NULL && wish->point->tried < wish->futures;
     }
-    return *error == NULL &&
-           (odds->forks.from_zero || check(odds, list, begun, error));
+    if (*error != NULL) {
+        return false;
+    }
+    /* On a budget there are many small lists, and not each gets a check. */
+    return odds->forks.from_zero ||
+           (failure_odds_limited(odds) &&
+            odds->result->checked * CHECK_EVERY > odds->result->futures) ||
+           check(odds, list, begun, error);
 }
 
 /* A future with the verdict unknown counts, too. Only futures that do not fail
