@@ -24,17 +24,18 @@
 /* Replacing an instruction costs as much as about ten signals. */
 #define HOT_COUNT 32u
 
-/* Padding that ends at a multiple of 8. A jump takes its last bytes. */
+/* A jump takes the last `room` bytes. A short pattern may also occur by chance,
+ * so it counts only if it ends at a multiple of `alignment`. */
 typedef struct Padding {
     const char *bytes;
-    unsigned size, room;
+    unsigned size, room, alignment;
 } Padding;
 
 static const Padding paddings[] = {
-    {"\x0f\x1f\x84\0\0\0\0\0", 8, LONG_SIZE},
-    {"\xcc\xcc\xcc\xcc\xcc\xcc", 6, LONG_SIZE},
-    {"\x0f\x1f\x80\0\0\0\0", 7, SHORT_SIZE},
-    {"\x0f\x1f\x44\0\0", 5, SHORT_SIZE},
+    {"\x0f\x1f\x84\0\0\0\0\0", 8, LONG_SIZE, 1},
+    {"\xcc\xcc\xcc\xcc\xcc\xcc", 6, LONG_SIZE, 8},
+    {"\x0f\x1f\x80\0\0\0\0", 7, SHORT_SIZE, 8},
+    {"\x0f\x1f\x44\0\0", 5, SHORT_SIZE, 8},
 };
 /* Near programs with fixed addresses, movable programs, and libraries. */
 static const uintptr_t stub_pages[] = {0x1fe000, 0x555555000000,
@@ -91,16 +92,21 @@ follows_return(uintptr_t address)
 static uintptr_t
 find_room(uintptr_t from, unsigned room, uintptr_t after)
 {
-    uintptr_t next = from + SHORT_SIZE;
+    uintptr_t lowest = from + SHORT_SIZE - 128;
+    char near[8 + 256 + LONG_SIZE] = {0};
 
-    for (uintptr_t end = (MAX(next - 128, after + 1) + room + 7) / 8 * 8;
-         end - room < next + 128; end += 8) {
+    /* The copy may end early, at the end of the code. */
+    user_try_copy(near, (void *)(lowest - 8), sizeof near);
+    for (uintptr_t at = MAX(lowest, after + 1); at < lowest + 256; at++) {
         for (const Padding *one = paddings; one < paddings + COUNT_OF(paddings);
              one++) {
-            if (one->room == room &&
-                has_code(end - one->size, one->bytes, one->size) &&
-                (one->bytes[0] == 0x0f || follows_return(end - one->size))) {
-                return end - room;
+            uintptr_t start = at + room - one->size;
+
+            if (one->room == room && near[start + 8 - lowest] == *one->bytes &&
+                (at + room) % one->alignment == 0 &&
+                has_code(start, one->bytes, one->size) &&
+                (*one->bytes == 0x0f || follows_return(start))) {
+                return at;
             }
         }
     }
