@@ -82,6 +82,11 @@ benches += %D%/bench_placing
 %C%_bench_placing_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_placing_LDADD = libsim.a $(LIBS_NODES)
 
+benches += %D%/bench_profile
+%C%_bench_profile_SOURCES = %D%/profile.c $(bench_common)
+%C%_bench_profile_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_profile_LDADD = $(LIBS_NODES)
+
 benches += %D%/bench_raft
 %C%_bench_raft_SOURCES = %D%/raft.c $(bench_common) $(bench_launch)
 %C%_bench_raft_CFLAGS = $(BENCH_CFLAGS)

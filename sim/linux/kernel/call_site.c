@@ -228,7 +228,8 @@ call_site_hide(uintptr_t address, uint8_t *bytes)
     for (unsigned i = 0; *bytes == SHORT_JUMP && i < areas->call_site_count;
          i++) {
         if (areas->call_sites[i].address == address) {
-            memcpy(bytes, SYSCALL, SHORT_SIZE);
+            bytes[0] = (uint8_t)SYSCALL[0];
+            bytes[1] = (uint8_t)SYSCALL[1];
         }
     }
 }

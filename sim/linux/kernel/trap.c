@@ -279,7 +279,7 @@ hide_call_site(siginfo_t *info, greg_t *general)
         imitate_call(site, general, info);
     } else if (info->si_signo == SIGSYS && info->si_arch == AUDIT_ARCH_X86_64 &&
                info->si_syscall != SYS_rt_sigreturn) {
-        /* Unwinders recognise rt_sigreturn() by its bytes. */
+        /* Unwinders recognise this call by its bytes. */
         call_site_count(address - 2, gate);
     }
     return true;

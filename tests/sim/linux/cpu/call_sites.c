@@ -108,7 +108,7 @@ main(void)
         CHECK(other != MAP_FAILED && heat(near) != JUMP);
         CHECK(munmap(other, 0x5400000) == 0 && heat(near) == JUMP);
         CHECK(mprotect(near, 4096, PROT_READ) == 0);
-        CHECK(memcmp(original, near, sizeof original) == 0);
+        CHECK(memcmp(original, (char *)near, sizeof original) == 0);
         return 0;
     }
     CHECK(wait(&status) > 0 && status == 0 && heat(far) == JUMP);
