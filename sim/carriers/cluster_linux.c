@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All real processes of a node are our children and form one process group, so
- * they can be killed and reaped together. */
-#include "sim/carriers/cluster_linux.h"
+ * they can be killed and reaped together. In the future of a snapshot, they are
+ * children of its parked processes instead. */
+#include "sim/carriers/cluster_linux_private.h"
 
 #include <errno.h>
 #include <linux/futex.h>
@@ -17,24 +18,15 @@
 #include "nodes/host/control.h"
 #include "sim/carriers/core_file.h"
 #include "sim/carriers/debugger.h"
-#include "sim/carriers/input_log.h"
 #include "sim/carriers/scan_cache.h"
-#include "sim/linux/mailbox.h"
 #include "sim/util/build_id.h"
 
 #define KERNEL   "seedbed-linux"
 #define DIVERGED (-1) /* in place of the status of a process */
 
-typedef struct Machine {
-    Carrier carrier;
-    int memory; /* the file of the mailbox */
-    Mailbox *mailbox;
-    pid_t group; /* 0: not running */
-    uint32_t reaped;
-    int cpu;
-    InputLog *inputs;         /* NULL before the first start */
-    const Debugger *debugger; /* may be NULL */
-} Machine;
+static bool lost_process;
+static GList *machines;
+G_LOCK_DEFINE_STATIC(machines); /* workers make machines after upgrades */
 
 static bool machine_start(Carrier *carrier, const NodeSetup *setup,
                           GError **error);
@@ -88,6 +80,9 @@ cluster_linux_new(const CarrierConfig *config, NodeId node, unsigned host_count,
     const char *wrong = cluster_linux_obstacle();
 
     self->carrier = (Carrier){.ops = &ops, .node = node};
+    G_LOCK(machines);
+    machines = g_list_append(machines, self);
+    G_UNLOCK(machines);
     self->cpu = config->cpu;
     self->debugger = config->debugger;
     self->memory = memfd_create("mailbox", MFD_CLOEXEC);
@@ -109,6 +104,18 @@ cluster_linux_new(const CarrierConfig *config, NodeId node, unsigned host_count,
     self->mailbox->host_count = host_count;
     self->mailbox->traces_calls = traces_calls;
     return &self->carrier;
+}
+
+bool
+cluster_linux_is_intact(void)
+{
+    return !lost_process;
+}
+
+const GList *
+cluster_linux_machines(void)
+{
+    return machines;
 }
 
 /* Returns 0 or an errno value. */
@@ -179,6 +186,13 @@ machine_kill(Carrier *carrier)
         kill(-self->group, SIGKILL);
         while (waitpid(-self->group, NULL, 0) > 0 || errno == EINTR) {
         }
+        while (self->origin != NULL &&
+               __atomic_load_n(&self->origin->state, __ATOMIC_ACQUIRE) ==
+                   MAILBOX_SNAPSHOT_RUNS) {
+            syscall(SYS_futex, &self->origin->state, FUTEX_WAIT,
+                    MAILBOX_SNAPSHOT_RUNS, NULL);
+        }
+        self->origin = NULL;
         self->group = 0;
     }
 }
@@ -192,6 +206,9 @@ machine_free(Carrier *carrier)
     if (self->mailbox != MAP_FAILED) {
         munmap(self->mailbox, sizeof(Mailbox));
     }
+    G_LOCK(machines);
+    machines = g_list_remove(machines, self);
+    G_UNLOCK(machines);
     close(self->memory);
     g_clear_pointer(&self->inputs, input_log_free);
     g_free(self);
@@ -293,16 +310,38 @@ take_effects(Mailbox *mailbox, Effects *fx)
     return NULL;
 }
 
-/* Reaps the processes that have ended. Returns false if one did so by surprise,
- * with its status in *@status. */
-static bool
-reap(Machine *self, int *status)
+bool
+cluster_linux_reap(Machine *self, int *status)
 {
+    if (self->origin != NULL) {
+        *status = self->origin->surprise;
+        return *status == 0;
+    }
     while (waitpid(-self->group, status, WNOHANG) > 0) {
         if (*status != 0) {
             return false;
         }
         self->reaped++;
+    }
+    return true;
+}
+
+void
+cluster_linux_wake(uint32_t *word, uint32_t value)
+{
+    __atomic_store_n(word, value, __ATOMIC_RELEASE);
+    syscall(SYS_futex, word, FUTEX_WAKE, 1);
+}
+
+bool
+cluster_linux_await(Machine *self, uint32_t *word, uint32_t value, int *status)
+{
+    while (__atomic_load_n(word, __ATOMIC_ACQUIRE) == value) {
+        if (syscall(SYS_futex, word, FUTEX_WAIT, value,
+                    &(struct timespec){1, 0}) != 0 &&
+            errno == ETIMEDOUT && !cluster_linux_reap(self, status)) {
+            return false;
+        }
     }
     return true;
 }
@@ -314,16 +353,10 @@ take_turns(Machine *self, int *status)
 {
     uint32_t *turn = &self->mailbox->turn;
 
-    __atomic_store_n(turn, MAILBOX_TURN_KERNEL, __ATOMIC_RELEASE);
-    syscall(SYS_futex, turn, FUTEX_WAKE, 1);
-    while (__atomic_load_n(turn, __ATOMIC_ACQUIRE) == MAILBOX_TURN_KERNEL) {
-        if (syscall(SYS_futex, turn, FUTEX_WAIT, MAILBOX_TURN_KERNEL,
-                    &(struct timespec){1, 0}) != 0 &&
-            errno == ETIMEDOUT && !reap(self, status)) {
-            return false;
-        }
-    }
-    return self->reaped >= self->mailbox->ended || reap(self, status);
+    cluster_linux_wake(turn, MAILBOX_TURN_KERNEL);
+    return cluster_linux_await(self, turn, MAILBOX_TURN_KERNEL, status) &&
+           (self->reaped >= self->mailbox->ended ||
+            cluster_linux_reap(self, status));
 }
 
 /* Starts a new kernel, and returns the number of inputs that it needs. Returns
@@ -420,6 +453,9 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     served =
         serve(self, debugger_core_folder(self->debugger, carrier->node, inputs),
               &status);
+    if (!served) {
+        __atomic_store_n(&lost_process, true, __ATOMIC_RELAXED);
+    }
     if (!served && status == DIVERGED) {
         give_up(fx, MAILBOX_DEFEAT_DIVERGED,
                 g_strdup("it made other calls when it was rewound to count a "

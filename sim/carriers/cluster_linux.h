@@ -14,5 +14,7 @@ Carrier *cluster_linux_new(const CarrierConfig *config, NodeId node,
                            bool traces_calls, GError **error);
 /* Returns NULL if this machine can run Linux programs, or else why not. */
 const char *cluster_linux_obstacle(void);
+/* Returns false if the real machine has ended a process of any node so far. */
+bool cluster_linux_is_intact(void);
 
 #endif

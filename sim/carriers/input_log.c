@@ -3,6 +3,7 @@
 #include "sim/carriers/input_log.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 #define BYTES_MAX ((uint64_t)256 << 20)
 
@@ -94,4 +95,14 @@ input_log_read(InputLog *log, Mailbox *mailbox)
     return fread(mailbox->input_bytes, 1, entry.size, log->file) ==
                entry.size &&
            fseek(log->file, 0, SEEK_CUR) == 0;
+}
+
+void
+input_log_settle(InputLog *log)
+{
+    if (log->file != NULL &&
+        (fflush(log->file) != 0 ||
+         lseek(fileno(log->file), (off_t)log->bytes, SEEK_SET) < 0)) {
+        g_clear_pointer(&log->file, fclose);
+    }
 }

@@ -23,5 +23,8 @@ uint64_t input_log_rewind(InputLog *log);
  * step whose effects are in @mailbox has made other calls than the first time.
  * Read all inputs before you add one. */
 bool input_log_read(InputLog *log, Mailbox *mailbox);
+/* Call it before each fork whose child uses the log. It drops what an earlier
+ * child has added. */
+void input_log_settle(InputLog *log);
 
 #endif

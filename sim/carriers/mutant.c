@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 
 #include "nodes/member.h"
+#include "sim/carriers/crash_box.h"
 #include "sim/carriers/mutation_target.h"
 #include "sim/companion/trace_words.h"
 #include "sim/disk/disk_names.h"
@@ -25,6 +26,7 @@ typedef struct File {
 typedef struct Mutant {
     Carrier carrier;
     Carrier *inner;
+    const Scenario *scenario;
     const char *name;  /* of the mutation; NULL in a survey */
     MutationKind kind; /* MUTATION_NONE in a survey */
     const char *group; /* the name of the node's group, or NULL */
@@ -39,6 +41,7 @@ typedef struct Mutant {
 
 static MutantCounts *counts; /* shared with children; NULL: nobody counts */
 static bool surveys;
+static uint64_t effect_count;
 static GMutex counts_lock;
 
 const MutantCounts *
@@ -54,11 +57,18 @@ mutant_count(bool survey)
     return counts;
 }
 
+uint64_t
+mutant_times(void)
+{
+    return effect_count;
+}
+
 static void
 add_count(const char *name, unsigned times)
 {
     unsigned i = 0;
 
+    __atomic_add_fetch(&effect_count, surveys ? 0 : times, __ATOMIC_RELAXED);
     if (counts == NULL) {
         return;
     }
@@ -68,6 +78,9 @@ add_count(const char *name, unsigned times)
     }
     if (i < MUTANT_COUNTS_MAX) {
         g_strlcpy(counts->rows[i].name, name, MUTATION_NAME_SIZE);
+        if (counts->rows[i].times == 0) {
+            counts->rows[i].first_at = crash_slot->at;
+        }
         counts->rows[i].times += times;
         counts->count = MAX(counts->count, i + 1);
     } else {
@@ -375,6 +388,10 @@ step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     Input input = inputs[0];
 
     g_assert(count >= 1);
+    if (self->name != self->scenario->mutation) {
+        self->name = self->scenario->mutation;
+        self->kind = mutation_kind(self->name);
+    }
     if (!change_input(self, &input)) {
         effects_reset(fx);
         *done = 1;
@@ -467,6 +484,7 @@ mutant_wrap(Carrier *inner, const Scenario *scenario)
     *self = (Mutant){
         .carrier = {.ops = &ops, .node = inner->node},
         .inner = inner,
+        .scenario = scenario,
         .name = scenario->mutation,
         .kind = mutation_kind(scenario->mutation),
         .group = group->name,

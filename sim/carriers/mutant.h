@@ -17,6 +17,7 @@ typedef struct MutantCounts {
     struct {
         char name[MUTATION_NAME_SIZE];
         uint64_t times;
+        SimTime first_at; /* of the first time */
     } rows[MUTANT_COUNTS_MAX];
 } MutantCounts;
 
@@ -25,10 +26,13 @@ typedef struct MutantCounts {
  * a row for each mutation that applies. Call it at most once. The result is
  * never freed. */
 const MutantCounts *mutant_count(bool survey);
+/* Returns how often a mutation has taken effect in this process. */
+uint64_t mutant_times(void);
 
 /* Takes @inner. Returns @inner itself if it carries a client, or if there is
  * neither a mutation nor a survey. @scenario is borrowed as long as the carrier
- * exists. */
+ * exists. Its mutation may be replaced until it has taken effect, but the old
+ * name must stay valid. */
 Carrier *mutant_wrap(Carrier *inner, const Scenario *scenario);
 
 #endif

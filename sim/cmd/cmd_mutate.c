@@ -233,7 +233,7 @@ conclude(const CommandOptions *given, const MutateOptions *options,
 }
 
 static int
-search(const CommandOptions *given, const MutateOptions *options)
+search(const CommandOptions *given, MutateOptions *options)
 {
     const RunOptions *run = &options->run;
     struct sigaction action = {.sa_handler = on_interrupt};
@@ -255,6 +255,7 @@ search(const CommandOptions *given, const MutateOptions *options)
         stored_code_pin(scenario, run->isolation);
         sigaction(SIGINT, &action, NULL);
         sigaction(SIGTERM, &action, NULL);
+        options->scenario = scenario;
         mutate_search(options, &result);
         status = conclude(given, options, &result);
         g_ptr_array_unref(result.rows);

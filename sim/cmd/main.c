@@ -11,6 +11,7 @@
 
 #include "nodes/host/stamp.h"
 #include "sim/cmd/command.h"
+#include "sim/run/run_snapshots.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -108,8 +109,13 @@ refuse_exit(void)
 static int
 run_verb(const Command *command, int argc, char **argv)
 {
+    g_autoptr(GError) error = NULL;
     int status;
 
+    if (!run_snapshots_check(&error)) {
+        command_complain(command->name, "%s", error->message);
+        return RUN_BAD_ARGUMENTS;
+    }
     busy = getpid();
     atexit(refuse_exit);
     status = printed(command->main(argc, argv));

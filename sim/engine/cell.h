@@ -127,8 +127,9 @@ typedef struct CellDiskOperation {
 typedef struct CellWorld {
     const Scenario *scenario;
     Partition *partition;
-    Ways *ways; /* world_new() makes it */
-    uint64_t seed;
+    Ways *ways;          /* world_new() makes it */
+    uint64_t seed;       /* of the start, see shared_start.h */
+    uint64_t own_seed;   /* of the run */
     uint64_t salt;       /* of `redraw`: xor-ed into the keys of new streams */
     uint64_t explore;    /* --explore-order key; 0: off */
     unsigned host_count; /* nodes and clients: cells 1..host_count */

@@ -17,6 +17,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/selector.h"
+#include "sim/scenario/shared_start.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/streams.h"
 
@@ -131,6 +132,44 @@ void
 engine_redraw(Engine *engine, SimTime at, unsigned number, uint64_t salt)
 {
     world_redraw(engine->world, at, number, salt);
+}
+
+void
+engine_end_shared_start(Engine *engine)
+{
+    if (engine->shared.own_seed != engine->shared.seed) {
+        world_change_salt(engine->world, "seed", engine->shared.own_seed);
+    }
+}
+
+bool
+engine_may_replace_plan(const Engine *engine, SimTime now)
+{
+    return world_may_replace_plan(engine->world, now);
+}
+
+bool
+engine_replace_plan(Engine *engine, const Plan *plan, uint64_t seed)
+{
+    g_assert(engine->window == NULL &&
+             shared_start_seed(engine->config.scenario, seed) ==
+                 engine->shared.seed);
+    engine->config.plan = plan;
+    engine->config.seed = engine->shared.own_seed = seed;
+    world_replace_plan(engine->world, plan);
+    return check_programs(engine, plan, NULL);
+}
+
+uint64_t
+engine_record_count(const Engine *engine)
+{
+    return engine->record_count;
+}
+
+SimTime
+engine_next_at(const Engine *engine)
+{
+    return queue_next_at(engine->queue);
 }
 
 void
@@ -349,14 +388,16 @@ engine_new(const EngineConfig *config, GError **error)
         scenario_has_processes(scenario, config->isolation == ENGINE_PROCESS);
     engine->stopped_at = SIM_NEVER;
     engine->queue = queue_new();
-    engine->shared = (CellWorld){.scenario = scenario,
-                                 .partition = partition_new(hosts),
-                                 .seed = config->seed,
-                                 .explore = config->explore,
-                                 .host_count = hosts,
-                                 .fatal_node = config->fatal_node,
-                                 .fatal_input = config->fatal_input,
-                                 .fatal_death = config->fatal_death};
+    engine->shared =
+        (CellWorld){.scenario = scenario,
+                    .partition = partition_new(hosts),
+                    .seed = shared_start_seed(scenario, config->seed),
+                    .own_seed = config->seed,
+                    .explore = config->explore,
+                    .host_count = hosts,
+                    .fatal_node = config->fatal_node,
+                    .fatal_input = config->fatal_input,
+                    .fatal_death = config->fatal_death};
     engine->shared.cells = g_new0(Cell *, hosts + 1);
     engine->shared.output = cell_output_new();
     add_workers(engine);
@@ -376,7 +417,9 @@ add_workers(Engine *engine)
 {
     const EngineConfig *config = &engine->config;
     bool processes = engine->processes;
-    unsigned count = MAX(config->workers, 1);
+    /* A shared start ends between two pieces, and those have no windows. */
+    bool in_pieces = config->scenario->shared_until != 0;
+    unsigned wanted = in_pieces ? 1 : MAX(config->workers, 1), count = wanted;
 
     if (!config->all_workers && count > 1) {
         count = MIN(count, workers_cores());
@@ -385,7 +428,10 @@ add_workers(Engine *engine)
      * scheduler places threads better. */
     engine->workers = workers_new(count, processes, config->thread_begin,
                                   config->thread_user);
-    if (processes || config->workers > 1) {
+    if (wanted > 1 ||
+        (!in_pieces &&
+         scenario_has_step_processes(config->scenario,
+                                     config->isolation == ENGINE_PROCESS))) {
         engine->window =
             window_new(&engine->shared, engine->queue, engine->workers);
     }

@@ -172,19 +172,23 @@ apply(World *world, unsigned index)
         world_core_heal(world, active);
         break;
     case FAULT_REDRAW:
-        /* The salt is hashed. Otherwise two lines with the same salt would
-         * cancel each other, and one seed could get the random numbers of its
-         * neighbour. */
-        world->shared->salt =
-            streams_key(world->shared->salt, "redraw", fault->salt, 0);
-        for (unsigned id = 1; id <= world->shared->host_count; id++) {
-            cell_redraw(world->shared->cells[id]);
-        }
+        world_change_salt(world, "redraw", fault->salt);
         active->mattered = true;
         break;
     default:
         world_state_recompute(world);
         break;
+    }
+}
+
+/* The salt is hashed. Otherwise two lines with the same salt would cancel each
+ * other, and one seed could get the random numbers of its neighbour. */
+void
+world_change_salt(World *world, const char *purpose, uint64_t salt)
+{
+    world->shared->salt = streams_key(world->shared->salt, purpose, salt, 0);
+    for (unsigned id = 1; id <= world->shared->host_count; id++) {
+        cell_redraw(world->shared->cells[id]);
     }
 }
 
@@ -531,7 +535,7 @@ world_add_line(World *world, const Fault *fault)
         world->actives[i].fault = &world->plan->faults[i];
     }
     add_active(world, count);
-    push(world, EVENT_FAULT, fault->at, count);
+    push(world, EVENT_FAULT, MAX(fault->at, 1), count);
 }
 
 /* The order of the lines decides which settings and words of netem count, and
@@ -602,6 +606,24 @@ world_redraw(World *world, SimTime at, unsigned number, uint64_t salt)
     world_add_line(world, &fault);
 }
 
+void
+world_count_configured(World *world)
+{
+    const Scenario *scenario = world->shared->scenario;
+
+    for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
+        world->counts[i].configured = 0;
+    }
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        world->counts[scenario->rates[i].kind].configured++;
+    }
+    for (unsigned i = 0; i < scenario->timed->count; i++) {
+        const Fault *timed = &scenario->timed->faults[i];
+
+        world->counts[timed->kind].configured += timed->ordered == NULL;
+    }
+}
+
 World *
 world_new(CellWorld *shared, const Plan *plan, Queue *queue)
 {
@@ -611,7 +633,8 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->shared = shared;
     world->given = plan;
     world->plan = plan_new();
-    world->guide = world_guide_new(shared->scenario, plan, shared->seed);
+    world->guide =
+        world_guide_new(shared->scenario, plan, shared->own_seed, NULL);
     world->queue = queue;
     world->statements = statements_new(shared->scenario->cluster_count);
     world->next_seq = 1;
@@ -637,14 +660,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     for (unsigned i = 0; i < world->plan->count; i++) {
         add_active(world, i);
     }
-    for (unsigned i = 0; i < shared->scenario->rate_count; i++) {
-        world->counts[shared->scenario->rates[i].kind].configured++;
-    }
-    for (unsigned i = 0; i < shared->scenario->timed->count; i++) {
-        const Fault *timed = &shared->scenario->timed->faults[i];
-
-        world->counts[timed->kind].configured += timed->ordered == NULL;
-    }
+    world_count_configured(world);
     return world;
 }
 

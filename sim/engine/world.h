@@ -45,6 +45,11 @@ char *world_plan_text(const World *world);
 void world_start(World *world);
 /* Adds a line @number to the plan, a `redraw` at @at. */
 void world_redraw(World *world, SimTime at, unsigned number, uint64_t salt);
+/* Gives all cells other random numbers, which depend on @purpose and @salt. */
+void world_change_salt(World *world, const char *purpose, uint64_t salt);
+/* See engine_may_replace_plan() and engine_replace_plan(). */
+bool world_may_replace_plan(const World *world, SimTime now);
+void world_replace_plan(World *world, const Plan *plan);
 /* Handles an event of cell 0 and fills in @record, which is borrowed until the
  * next call. Returns false at the end of the run. */
 bool world_handle(World *world, const Event *event, Record *record);

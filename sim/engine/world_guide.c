@@ -323,7 +323,8 @@ may_draw(const Scenario *scenario, const char *nodes, NodeId id, bool many)
 }
 
 WorldGuide *
-world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
+world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed,
+                const WorldGuide *earlier)
 {
     WorldGuide *guide;
     bool any = false;
@@ -335,6 +336,9 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
                       scenario->rate_count * sizeof(guide->left[0]));
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         guide->left[i] = plan_draw_aimed_max(scenario, &scenario->rates[i]);
+    }
+    if (earlier != NULL) {
+        memcpy(guide->seen, earlier->seen, sizeof guide->seen);
     }
     guide->stream = streams_make(seed, "fault.guide", 0, 0);
     for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {

@@ -87,6 +87,8 @@ void world_end_line(World *world, unsigned index, SimTime at);
 /* Like world_add_line(), but the line gets the place that it would have had in
  * the given plan. The indexes of later lines change. */
 void world_insert_line(World *world, const Fault *fault);
+/* Counts the faults that the scenario asks for, without orders. */
+void world_count_configured(World *world);
 /* Ends a line now. Does nothing if it is not in force. */
 void world_heal_line(World *world, unsigned index);
 
@@ -97,9 +99,10 @@ void world_orders_take(World *world, const Record *record);
 bool world_orders_admit(World *world, const Active *active);
 
 /* In world_guide.c. Returns NULL unless @plan was drawn for a guided run. The
- * caller frees the guide with g_free(). */
+ * caller frees the guide with g_free(). It knows the steps that @earlier has
+ * seen, which may be NULL. */
 WorldGuide *world_guide_new(const Scenario *scenario, const Plan *plan,
-                            uint64_t seed);
+                            uint64_t seed, const WorldGuide *earlier);
 /* May add a fault that begins soon after @record. */
 void world_guide_observe(World *world, const Record *record);
 

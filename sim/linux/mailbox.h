@@ -21,6 +21,7 @@
 
 #define MAILBOX_EFFECTS_MAX   16384u
 #define MAILBOX_MARKS_MAX     4u
+#define MAILBOX_SNAPSHOTS_MAX 6u
 #define MAILBOX_THREADS_MAX   4096u
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
 #define MAILBOX_BYTES_SIZE    ((size_t)256 << 20)
@@ -31,7 +32,7 @@
 
 /* The ids of INPUT_TIMER. */
 enum {
-    MAILBOX_TIMER_ALARM,  /* the deadline of border_exchange() */
+    MAILBOX_TIMER_ALARM,  /* the deadline of border_end_step() */
     MAILBOX_TIMER_OBEYED, /* an ordered fault has taken effect */
     MAILBOX_TIMER_KILL,   /* kill all processes, then HALT */
     MAILBOX_TIMER_PAUSE,  /* run no thread until a resume, a kill or a HALT */
@@ -89,6 +90,21 @@ typedef struct MailboxScan {
     MailboxSite sites[65536];
 } MailboxScan;
 
+typedef enum MailboxSnapshotState {
+    MAILBOX_SNAPSHOT_PARKED = 1, /* no future exists, and all is undone */
+    MAILBOX_SNAPSHOT_ASKED,      /* the carrier wants a future */
+    MAILBOX_SNAPSHOT_RUNS,       /* the future takes inputs */
+} MailboxSnapshotState;
+
+/* The parked processes of a snapshot (kernel/snapshot.h). */
+typedef struct MailboxSnapshot {
+    uint32_t state; /* a MailboxSnapshotState, and a futex */
+    int cpu;        /* for the next future; -1: any */
+    int group;      /* of the future's real processes */
+    int surprise;   /* the status of one of them that has failed, or 0 */
+    uint32_t round, started, answers; /* futexes among the parked processes */
+} MailboxSnapshot;
+
 typedef struct Mailbox {
     uint32_t turn;  /* a MailboxTurn, and a futex */
     uint32_t ended; /* real processes that the carrier has to reap */
@@ -99,6 +115,8 @@ typedef struct Mailbox {
     bool disk_full;      /* that fault is in force */
     bool wants_core;     /* make MAILBOX_REQUEST_CORE in this step */
     uint32_t request;    /* a MailboxRequest; 0: the step has ended */
+    /* Not 0: in place of an input, park for snapshots[snapshot_order - 1]. */
+    unsigned snapshot_order;
     Input input;
     unsigned effect_count;
     Effect effects[MAILBOX_EFFECTS_MAX];
@@ -107,6 +125,8 @@ typedef struct Mailbox {
      * The marks are in order, and outlast a rewind. */
     uint64_t marks[MAILBOX_MARKS_MAX];
     bool can_rewind; /* the carrier has kept all inputs */
+    MailboxSnapshot snapshots[MAILBOX_SNAPSHOTS_MAX];
+    bool snapshots_spoiled; /* a future has done what cannot be undone */
     MailboxView view;
     MailboxScan scan;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may

@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/conditions/conditions_run.c
 libsim_a_SOURCES += %D%/conditions/conditions_scenario.c
 libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
+libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
 libsim_a_SOURCES += %D%/run_child.c %D%/run_child.h
 libsim_a_SOURCES += %D%/run_clients.c %D%/run_clients.h
 libsim_a_SOURCES += %D%/run_clocks.c %D%/run_clocks.h
@@ -28,6 +29,8 @@ libsim_a_SOURCES += %D%/run_observer.c %D%/run_observer.h
 libsim_a_SOURCES += %D%/run_observer_private.h
 libsim_a_SOURCES += %D%/run_options.c
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
+libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
+libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
 libsim_a_SOURCES += %D%/run_verdict.c
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
 libsim_a_SOURCES += %D%/signature.c %D%/signature.h
@@ -36,5 +39,6 @@ libsim_a_SOURCES += %D%/stored_files.c %D%/stored_files.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/run_engine %D%/stored_files
+HOST_FILES += %D%/run_branch %D%/run_slot %D%/run_snapshots
 
 EXTRA_DIST += %D%/README.md

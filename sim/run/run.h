@@ -48,6 +48,8 @@ typedef enum RunVerdict {
 /* Error code: the process of the run died. Another seed may succeed. */
 #define RUN_DIED 1
 
+/* See run_snapshots.h. */
+typedef struct RunSnapshots RunSnapshots;
 /* A paused run, see RunPauses. */
 typedef struct RunHere RunHere;
 
@@ -128,6 +130,9 @@ typedef struct RunOptions {
      * RunResult.changed_file. 0: the start of this run. */
     uint64_t files_since;
     const RunPauses *pauses; /* or NULL */
+    RunSnapshots *snapshots; /* or NULL */
+    /* The scenario's mutation takes no effect before this time. */
+    SimTime mutation_at;
     /* This repeats a run that passed. Needed for folders of older builds: they
      * have the key expect.linearizable even if the scenario did not set it. */
     bool passed;
@@ -183,6 +188,8 @@ typedef struct RunResult {
     uint64_t sent, delivered, dropped;
     SimTime virtual_ns;
     uint64_t wall_ns;
+    SimTime resumed_at; /* the time of the snapshot that it began with, or 0 */
+    uint64_t mutation_times; /* how often the mutation took effect */
     struct {
         char name[METRICS_NAME_SIZE];
         uint64_t value;

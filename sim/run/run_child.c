@@ -9,6 +9,7 @@
 #include "sim/carriers/diversion.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_death.h"
+#include "sim/run/run_snapshots.h"
 #include "sim/run/run_files.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/terminal.h"
@@ -35,6 +36,9 @@ run_child_judge(RunBody *work, GError **error)
 
     options.files_since = options.files_since ?: real_clock_date();
     work->options = &options;
+    if (run_snapshots_try(work, &status)) {
+        return status;
+    }
     if (options.no_fork) {
         Printed printed;
 

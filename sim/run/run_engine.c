@@ -8,32 +8,26 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "sim/carriers/mutant.h"
 #include "sim/protocols/commands/command_carrier.h"
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/run/commands/node_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
+#include "sim/scenario/shared_start.h"
 #include "sim/util/build_id.h"
 
-/* The observers of the current run. */
-typedef struct RunEyes {
-    RunObserver *observer;
-    RunWatch *watch; /* or NULL */
-} RunEyes;
-
-struct RunHere {
-    Engine *engine;
-    RunObserver *observer;
-};
+/* Nodes count as ready from the next multiple of this time on. */
+#define READY_TICK SIM_MS
 
 static void note_thread(void *user, unsigned number);
 static void clean_when_orphaned(const char *folder);
 static void on_orphaned(int signal);
-static void run_with_pauses(const RunPauses *pauses, Engine *engine,
-                            RunEyes *eyes);
+static void run_events(RunBody *work, RunHere *here);
 static int tell_orders(const RunBody *work, const World *world, GError **error);
 static int visit(const RunBody *work, Engine *engine, int status,
                  GError **error);
-static bool see(void *eyes, const Record *record);
+static bool see(void *here, const Record *record);
 
 int
 run_engine_body(void *data)
@@ -75,21 +69,16 @@ run_engine_body(void *data)
         status = RUN_INTERNAL;
         if (observer != NULL) {
             TraceAbout about = run_observer_about(observer);
-            RunEyes eyes = {observer, run_watch_new(options, &about,
-                                                    &work->result->printed)};
+            RunHere here = {
+                engine, observer,
+                run_watch_new(options, &about, &work->result->printed),
+                .shared_until = work->scenario->shared_until,
+                .shares =
+                    shared_start_is_shared(work->scenario, options->seed)};
 
-            if (options->pauses != NULL) {
-                run_with_pauses(options->pauses, engine, &eyes);
-                run_observer_cut(observer);
-            } else if (options->visit != NULL) {
-                engine_start(engine, see, &eyes);
-                engine_run_until(engine,
-                                 MIN(options->stop_at, SIM_NEVER - 1) + 1);
-            } else {
-                engine_run(engine, see, &eyes);
-            }
-            if (eyes.watch != NULL) {
-                run_watch_describe(eyes.watch, run_observer_checks(observer),
+            run_events(work, &here);
+            if (here.watch != NULL) {
+                run_watch_describe(here.watch, run_observer_checks(observer),
                                    NULL);
             }
             /* First, because the engine may go on for last_words.h. */
@@ -99,7 +88,8 @@ run_engine_body(void *data)
                 status = status ?: RUN_INTERNAL;
             }
             status = status ?: (int)work->result->verdict;
-            run_watch_finish(eyes.watch, work->result);
+            work->result->mutation_times = mutant_times();
+            run_watch_finish(here.watch, work->result);
             status = visit(work, engine, status, &error);
         }
         engine_free(engine);
@@ -158,18 +148,73 @@ visit(const RunBody *work, Engine *engine, int status, GError **error)
 }
 
 static void
-run_with_pauses(const RunPauses *pauses, Engine *engine, RunEyes *eyes)
+run_events(RunBody *work, RunHere *here)
 {
-    RunHere here = {engine, eyes->observer};
-    bool more = true;
+    const RunOptions *options = work->options;
+    const RunPauses *pauses = options->pauses;
+    SimTime end = options->visit != NULL
+                      ? MIN(options->stop_at, SIM_NEVER - 1) + 1
+                      : SIM_NEVER;
 
-    engine_start(engine, see, eyes);
-    for (unsigned i = 0; more && i < pauses->count; i++) {
-        more = engine_run_until(engine, pauses->at[i]);
-        if (more) {
-            pauses->reached(pauses->user, i, &here);
+    if (pauses == NULL && work->drive == NULL && !here->shares &&
+        options->visit == NULL) {
+        engine_run(here->engine, see, here);
+        return;
+    }
+    engine_start(here->engine, see, here);
+    if (pauses != NULL) {
+        for (unsigned i = 0; i < pauses->count &&
+                             run_engine_advance(here, pauses->at[i], false);
+             i++) {
+            pauses->reached(pauses->user, i, here);
+        }
+        run_observer_cut(here->observer);
+    } else if (work->drive != NULL) {
+        work->drive(work, here);
+    } else {
+        (void)run_engine_advance(here, end, false);
+    }
+    if (here->shares) {
+        run_observer_never_differed(here->observer);
+    }
+}
+
+/* Returns when the shared start ends, or when to ask again. */
+static SimTime
+shares_until(const RunHere *here)
+{
+    SimTime tick = here->now - here->now % READY_TICK;
+
+    if (here->shared_until != SHARED_START_READY) {
+        return here->shared_until;
+    }
+    if (tick == here->now &&
+        command_checks_all_ready(run_observer_checks(here->observer))) {
+        return tick;
+    }
+    tick = MAX(tick, engine_next_at(here->engine));
+    return tick - tick % READY_TICK + READY_TICK;
+}
+
+bool
+run_engine_advance(RunHere *here, SimTime until, bool sooner)
+{
+    while (here->now < until) {
+        SimTime end = here->shares ? shares_until(here) : SIM_NEVER;
+
+        if (end == here->now && sooner) {
+            break;
+        }
+        if (end == here->now) {
+            engine_end_shared_start(here->engine);
+            here->shares = false;
+        } else if (engine_run_until(here->engine, MIN(end, until))) {
+            here->now = MIN(end, until);
+        } else {
+            return false;
         }
     }
+    return true;
 }
 
 int
@@ -181,7 +226,7 @@ run_engine_rest(RunBody *work)
 
     engine_doom(engine, work->fatal_node, work->fatal_input, work->fatal_death);
     engine_redraw(engine, redraw->at, redraw->number, redraw->salt);
-    (void)engine_run_until(engine, SIM_NEVER);
+    (void)run_engine_advance(work->here, SIM_NEVER, false);
     /* No files are written, so there can be no error. */
     (void)run_observer_finish(work->here->observer, work->result, &error);
     g_clear_error(&error);
@@ -193,17 +238,20 @@ run_engine_rest(RunBody *work)
 static bool
 see(void *data, const Record *record)
 {
-    RunEyes *eyes = data;
+    RunHere *here = data;
     bool more;
 
-    if (eyes->watch == NULL) {
-        return run_observer_see(eyes->observer, record);
+    if (here->cancelled != NULL && *here->cancelled) {
+        run_observer_cut(here->observer);
     }
-    run_watch_describe(eyes->watch, run_observer_checks(eyes->observer),
+    if (here->watch == NULL) {
+        return run_observer_see(here->observer, record);
+    }
+    run_watch_describe(here->watch, run_observer_checks(here->observer),
                        record);
-    more = run_observer_see(eyes->observer, record);
-    return run_watch_see(eyes->watch, record,
-                         run_observer_digest(eyes->observer)) &&
+    more = run_observer_see(here->observer, record);
+    return run_watch_see(here->watch, record,
+                         run_observer_digest(here->observer)) &&
            more;
 }
 

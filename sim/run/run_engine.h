@@ -14,6 +14,17 @@
 #define TIME_SCALE 1u
 #endif
 
+struct RunHere {
+    Engine *engine;
+    struct RunObserver *observer;
+    struct RunWatch *watch; /* or NULL */
+    SimTime now;            /* all earlier events are handled */
+    SimTime shared_until;   /* as in Scenario */
+    bool shares;            /* its shared start has not ended yet */
+    /* If not NULL, the run ends as soon as this is not 0. */
+    const volatile uint32_t *cancelled;
+};
+
 /* The input and output of the forked child. */
 typedef struct RunBody {
     const RunOptions *options;
@@ -34,10 +45,15 @@ typedef struct RunBody {
     bool looked;      /* the shared memory was used before */
     RunHere *here;    /* the paused run, or NULL. Only if set: */
     const RunRedraw *redraw;
+    /* NULL, or runs the events with run_engine_advance(). */
+    void (*drive)(struct RunBody *work, RunHere *here);
 } RunBody;
 
 /* Runs the whole simulation in the child. Returns an exit code. */
 int run_engine_body(void *data);
+/* Handles the events before @until. With @sooner, it stops where a shared start
+ * is about to end. Returns false if the run has ended. */
+bool run_engine_advance(RunHere *here, SimTime until, bool sooner);
 /* Runs from a pause to the end. */
 int run_engine_rest(RunBody *work);
 

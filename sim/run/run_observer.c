@@ -360,6 +360,12 @@ run_observer_about(const RunObserver *observer)
 }
 
 void
+run_observer_never_differed(RunObserver *observer)
+{
+    observer->never_differed = true;
+}
+
+void
 run_observer_cut(RunObserver *observer)
 {
     observer->cut = true;

@@ -48,6 +48,7 @@ struct RunObserver {
     Reached reached;
     SimTime now;
     bool cut;                     /* stopped before its end */
+    bool never_differed;          /* see run_observer_never_differed() */
     bool interrupted, too_costly; /* reasons for `cut` */
     char *refusal;                /* why the history is incomplete, or NULL */
     uint64_t ignored; /* operations of client programs without a model */

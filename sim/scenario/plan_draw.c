@@ -13,6 +13,7 @@
 
 #include "netmodel/distribution.h"
 #include "sim/scenario/selector.h"
+#include "sim/scenario/shared_start.h"
 
 /* The effect of these kinds lasts longer than the fault. If a SYNC fails, the
  * node halts or forgets. If the disk destroys data that it had acknowledged,
@@ -160,6 +161,17 @@ clear_spans(Draw *draw)
     g_array_free(draw->spans, TRUE);
 }
 
+/* A timed fault within a shared start belongs to that start. */
+static uint64_t
+timed_seed(const Draw *draw, SimTime at)
+{
+    SimTime until = draw->scenario->shared_until;
+
+    return at < (until == SHARED_START_READY ? 1 : until)
+               ? shared_start_seed(draw->scenario, draw->seed)
+               : draw->seed;
+}
+
 static void
 draw_timed(Draw *draw)
 {
@@ -172,8 +184,8 @@ draw_timed(Draw *draw)
             continue;
         }
         if (fault.salt == 0) {
-            uint64_t key =
-                stream_key(draw->seed, "timed salt", "", fault.number);
+            uint64_t key = stream_key(timed_seed(draw, fault.at), "timed salt",
+                                      "", fault.number);
 
             fault.salt = draw_range(key, 0, 0, 1, UINT32_MAX);
         }

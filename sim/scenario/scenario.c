@@ -19,6 +19,7 @@
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/scenario/selector.h"
+#include "sim/scenario/shared_start.h"
 
 #define LIST_MAX   256u   /* items of clients, rules and random faults */
 #define RANDOM_MAX 20000u /* random faults that a run may expect */
@@ -30,8 +31,10 @@ typedef bool (*ItemReader)(ScenarioReader *reader, const Scenario *scenario,
 static Scenario *resolve(YamlTree *tree, const char *path,
                          const char *const *sets, unsigned set_count,
                          uint64_t seed, GError **error);
+static Scenario *read_tree(YamlTree *tree, const char *path, uint64_t start,
+                           uint64_t seed, GError **error);
 static bool read_all(ScenarioReader *reader, const YamlNode *root,
-                     Scenario *scenario);
+                     uint64_t seed, Scenario *scenario);
 static bool read_list(ScenarioReader *reader, const YamlNode *root,
                       const char *path, ItemReader item, size_t size,
                       Scenario *scenario, void **items, unsigned *count);
@@ -80,18 +83,37 @@ static Scenario *
 resolve(YamlTree *tree, const char *path, const char *const *sets,
         unsigned set_count, uint64_t seed, GError **error)
 {
-    Scenario *scenario = NULL;
-    ScenarioReader reader;
-    g_autofree char *directory = g_path_get_dirname(path);
+    Scenario *scenario;
     bool good = tree != NULL;
+    uint64_t start;
 
     for (unsigned i = 0; good && i < set_count; i++) {
         good = scenario_set(tree, sets[i], error);
     }
-    if (!good) {
-        yaml_tree_free(tree);
-        return NULL;
+    scenario = good ? read_tree(tree, path, seed, seed, error) : NULL;
+    start = scenario != NULL ? shared_start_seed(scenario, seed) : seed;
+    if (start != seed) {
+        scenario->tree = NULL;
+        scenario_free(scenario);
+        scenario = read_tree(tree, path, start, seed, error);
     }
+    if (scenario == NULL) {
+        yaml_tree_free(tree);
+    }
+    return scenario;
+}
+
+/* Draws the faults from @seed, and all else from @start. Unless it fails, the
+ * result owns @tree. */
+static Scenario *
+read_tree(YamlTree *tree, const char *path, uint64_t start, uint64_t seed,
+          GError **error)
+{
+    Scenario *scenario;
+    ScenarioReader reader;
+    g_autofree char *directory = g_path_get_dirname(path);
+    bool good;
+
     scenario = g_new0(Scenario, 1);
     scenario->path = g_strdup(path);
     scenario->timed = plan_new();
@@ -99,9 +121,9 @@ resolve(YamlTree *tree, const char *path, const char *const *sets,
     scenario->files = distribution_files_new(directory);
     scenario_read_init(&reader, "", error);
     reader.draws = true;
-    reader.seed = seed;
+    reader.seed = start;
     reader.files = scenario->files;
-    good = read_all(&reader, yaml_tree_root(tree), scenario);
+    good = read_all(&reader, yaml_tree_root(tree), seed, scenario);
     if (good && scenario->name == NULL) {
         scenario->name = scenario_name_of(path);
     }
@@ -116,11 +138,11 @@ resolve(YamlTree *tree, const char *path, const char *const *sets,
         }
     }
     scenario_read_clear(&reader);
-    scenario->tree = tree;
     if (!good) {
         scenario_free(scenario);
         return NULL;
     }
+    scenario->tree = tree;
     return scenario;
 }
 
@@ -142,7 +164,8 @@ read_observer(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
 }
 
 static bool
-read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
+         Scenario *scenario)
 {
     void *clients, *rules, *rates;
     bool good = scenario_read_map(reader, "", root, scenario);
@@ -182,6 +205,7 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
                      scenario, &rules, &scenario->rule_count);
     scenario->rules = rules;
+    reader->seed = seed;
     if (!good || !read_timed(reader, root, scenario)) {
         return false;
     }
@@ -191,6 +215,7 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     scenario->rates = rates;
     return good && scenario_chaos_read(reader, root, scenario) &&
            scenario_programs_read(reader, root, scenario) &&
+           shared_start_read(reader, root, scenario) &&
            judge(reader, root, scenario);
 }
 
@@ -478,6 +503,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->name);
     g_free(scenario->title);
     g_free(scenario->mutation);
+    g_free(scenario->shared_start);
     g_free(scenario->date);
     for (unsigned i = 0;
          scenario->groups != &scenario->plain && i < scenario->group_count;

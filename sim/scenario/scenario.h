@@ -202,6 +202,10 @@ typedef struct Scenario {
     SimTime duration;
     ScenarioLines end_when; /* criteria_read_end() judges them */
     uint64_t extra_steps;   /* 0: the default of sim/run/run_cost.c */
+    /* See shared_start.h. */
+    char *shared_start;   /* as written, or NULL */
+    SimTime shared_until; /* 0: every seed has its own start */
+    unsigned shared_seeds;
     /* nodes */
     ScenarioGroup *groups; /* at least one; those outside come last */
     unsigned group_count;
@@ -276,6 +280,8 @@ bool scenario_group_in_process(const ScenarioGroup *group, bool by_default);
 /* Returns true if scenario_group_in_process() is true for any group, or if a
  * client has a command. */
 bool scenario_has_processes(const Scenario *scenario, bool by_default);
+/* Like scenario_has_processes(), but commands do not count. */
+bool scenario_has_step_processes(const Scenario *scenario, bool by_default);
 /* Returns true if the scenario names a file as a program or companion. */
 bool scenario_has_own_code(const Scenario *scenario);
 /* Returns the region of the node or client @id, or NULL if it has none. */

@@ -324,14 +324,22 @@ scenario_group_in_process(const ScenarioGroup *group, bool by_default)
 }
 
 bool
-scenario_has_processes(const Scenario *scenario, bool by_default)
+scenario_has_step_processes(const Scenario *scenario, bool by_default)
 {
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        if (scenario_group_in_process(&scenario->groups[i], by_default)) {
+        if (scenario->groups[i].command.text == NULL &&
+            scenario_group_in_process(&scenario->groups[i], by_default)) {
             return true;
         }
     }
-    return scenario->expect.commands;
+    return false;
+}
+
+bool
+scenario_has_processes(const Scenario *scenario, bool by_default)
+{
+    return scenario->expect.commands ||
+           scenario_has_step_processes(scenario, by_default);
 }
 
 bool

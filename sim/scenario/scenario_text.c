@@ -137,6 +137,8 @@ is_asked(const Scenario *scenario, const char *path)
 
     return (strcmp(path, "expect.safety") != 0 || expect->safety_asked) &&
            (strcmp(path, "faults.guided") != 0 || scenario->guided) &&
+           (!g_str_has_prefix(path, "shared_start.") ||
+            scenario->shared_start != NULL) &&
            (strcmp(path, "expect.duties") != 0 || expect->duties) &&
            (strcmp(path, "expect.drained_allows_loss") != 0 ||
             expect->drained_loss_asked) &&

@@ -3,6 +3,7 @@
  * with each mutation that would take effect in it and is not noticed yet. */
 #include "sim/search/mutate.h"
 
+#include "sim/run/run_snapshots.h"
 #include "sim/search/trials.h"
 #include "sim/util/pool.h"
 
@@ -18,11 +19,13 @@ typedef struct Job {
     const MutateOptions *options;
     MutateRow *row; /* NULL: a survey */
     uint64_t seed, event_limit;
+    RunSnapshots *snapshots;
+    SimTime first_at; /* when the mutation first takes effect */
 } Job;
 
 typedef struct Answer {
     MutateRun run;
-    uint64_t events;
+    uint64_t events, times;
     bool power_loss;
     MutantCounts counts;
 } Answer;
@@ -30,6 +33,7 @@ typedef struct Answer {
 typedef struct Search {
     const MutateOptions *options;
     MutateResult *result;
+    RunSnapshots *snapshots;
     GArray *jobs;       /* all of them, in the order of their start */
     unsigned started;   /* jobs that were started or skipped */
     uint64_t surveys;   /* that were started */
@@ -40,7 +44,7 @@ static void
 work(void *data, GByteArray *reply)
 {
     const Job *job = data;
-    const MutantCounts *counts = mutant_count(job->row == NULL);
+    const MutantCounts *counts = job->row == NULL ? mutant_count(true) : NULL;
     RunOptions options = job->options->run;
     g_autofree RunResult *result = g_new0(RunResult, 1);
     g_autofree Answer *answer = g_new0(Answer, 1);
@@ -59,6 +63,8 @@ work(void *data, GByteArray *reply)
     options.seed = run->seed = job->seed;
     options.event_limit = job->event_limit;
     options.no_folder = true;
+    options.snapshots = job->snapshots;
+    options.mutation_at = job->first_at;
     trials_quiet(&(TrialsConfig){0});
     run->status = run_scenario(&options, result, &error);
     g_strlcpy(run->check, result->violations[0].check, sizeof run->check);
@@ -69,7 +75,10 @@ work(void *data, GByteArray *reply)
               sizeof run->message);
     answer->events = result->events;
     answer->power_loss = result->faults[FAULT_CRASH].applied > 0;
-    answer->counts = *counts;
+    answer->times = result->mutation_times;
+    if (counts != NULL) {
+        answer->counts = *counts;
+    }
     g_byte_array_append(reply, (const guint8 *)answer, sizeof *answer);
 }
 
@@ -134,9 +143,10 @@ take_survey(Search *search, const Answer *answer)
     result->power_loss |= answer->power_loss;
     result->incomplete |= answer->counts.full;
     for (unsigned i = 0; i < answer->counts.count; i++) {
-        Job job = {search->options,
-                   row_named(search, answer->counts.rows[i].name),
-                   answer->run.seed, EVENT_LIMIT(answer->events)};
+        Job job = {
+            search->options,   row_named(search, answer->counts.rows[i].name),
+            answer->run.seed,  EVENT_LIMIT(answer->events),
+            search->snapshots, answer->counts.rows[i].first_at};
 
         if (job.row != NULL && answer->counts.rows[i].times > 0) {
             improve(job.row, MUTATE_NOT_TRIED, &answer->run);
@@ -149,7 +159,7 @@ static void
 take_mutant(MutateRow *row, Answer *answer)
 {
     MutateRun *run = &answer->run;
-    uint64_t times = answer->counts.rows[0].times;
+    uint64_t times = answer->times;
 
     if (times == 0 && run->status <= RUN_VIOLATED) {
         *run = (MutateRun){RUN_UNKNOWN, run->seed, "",
@@ -248,6 +258,8 @@ mutate_search(const MutateOptions *options, MutateResult *result)
     Pool *pool = pool_new(options->jobs);
 
     g_assert(options->seed_count > 0);
+    search.snapshots =
+        run_snapshots_new(options->scenario, &options->run, options->jobs, 1);
     *result = (MutateResult){.rows = g_ptr_array_new_with_free_func(g_free)};
     while (*options->stop == 0 && pool_age_ns(pool) < options->limit_ns &&
            result->obstacle.status == RUN_PASS) {
@@ -266,6 +278,7 @@ mutate_search(const MutateOptions *options, MutateResult *result)
         }
     }
     pool_free(pool);
+    run_snapshots_free(search.snapshots);
     if (result->obstacle.status != RUN_PASS) {
         g_ptr_array_set_size(result->rows, 0);
     } else if (result->seeds == 0) {

@@ -7,12 +7,13 @@
 #include "sim/run/run.h"
 
 typedef struct MutateOptions {
-    RunOptions run;      /* with the first seed */
-    uint64_t seed_count; /* at most */
-    uint64_t limit_ns;   /* real time */
-    unsigned jobs;       /* 0: one for each core */
-    char **only, **skip; /* patterns of names, ended by NULL; or NULL */
-    volatile int *stop;  /* the search ends when *stop is not 0 */
+    RunOptions run;           /* with the first seed */
+    const Scenario *scenario; /* of that seed */
+    uint64_t seed_count;      /* at most */
+    uint64_t limit_ns;        /* real time */
+    unsigned jobs;            /* 0: one for each core */
+    char **only, **skip;      /* patterns of names, ended by NULL; or NULL */
+    volatile int *stop;       /* the search ends when *stop is not 0 */
 } MutateOptions;
 
 /* If the runs of a mutation differ, the first of these outcomes counts. */

@@ -67,6 +67,7 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
         result->wall_ns = trials_wall_ns(shrink->trials);
         result->complete = !trials_over(shrink->trials);
     }
+    trials_end(&shrink->config);
     if (status != SHRINK_DONE) {
         shrink_result_clear(result);
     }

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/run/run_snapshots.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pool.h"
@@ -468,6 +469,15 @@ trials_inline(TrialsConfig *config, const Trial *trial, const RunFolder *folder)
     config->run.no_fork = !trials_in_processes(config, trial) &&
                           strcmp(folder->check, "crash") != 0;
     stored_code_pin(trial->scenario, config->run.isolation);
+    /* Attempts that change the scenario must not evict the best run's past. */
+    config->run.snapshots =
+        run_snapshots_new(trial->scenario, &config->run, config->jobs, 2);
+}
+
+void
+trials_end(TrialsConfig *config)
+{
+    g_clear_pointer(&config->run.snapshots, run_snapshots_free);
 }
 
 /* A program file that is no shared object can run only as a process. */

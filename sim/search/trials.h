@@ -99,9 +99,11 @@ void trials_tell_different(const RunFolder *folder, const char *therefore,
                            GError **error);
 /* Chooses inline nodes if the program allows it. Then @config->run.no_fork
  * becomes true, except for crashes: these end the process, so they need a
- * parent that repeats the run. */
+ * parent that repeats the run. Linux programs get snapshots, until
+ * trials_end(). */
 void trials_inline(TrialsConfig *config, const Trial *trial,
                    const RunFolder *folder);
+void trials_end(TrialsConfig *config);
 /* Returns true if any node of @trial runs in a process. */
 bool trials_in_processes(const TrialsConfig *config, const Trial *trial);
 /* Returns the run of @folder, with its plan in faults.timed. On an error,

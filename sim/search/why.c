@@ -70,6 +70,7 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
         }
         forked_runs_clear(&odds->forks);
     }
+    trials_end(&odds->config);
     if (status != 0) {
         failure_odds_clear(result);
     }

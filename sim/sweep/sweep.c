@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/run/run_cost.h"
+#include "sim/run/run_snapshots.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
@@ -49,6 +50,7 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
         sweep.status = try_variants(&sweep, error);
     }
     if (sweep.status == 0) {
+        sweep_job_start_snapshots(&sweep.work);
         sweep.status = sweep_folder_enter(&sweep.folder, &sweep.work, error);
     }
     if (sweep.status == 0) {
@@ -68,6 +70,7 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
             sweep.status = RUN_INTERNAL;
         }
     }
+    run_snapshots_free(sweep.work.snapshots);
     outcome->done = sweep.progress.done;
     outcome->there = sweep.progress.there;
     outcome->wall_ns = real_clock_now() - sweep.began;

@@ -60,6 +60,7 @@ typedef struct SweepOptions {
 typedef struct SweepOutcome {
     uint64_t done, there;     /* as in SweepProgress */
     uint64_t elsewhere;       /* left to other sweeps that are running */
+    uint64_t resumed;         /* of @done: continued from a snapshot */
     bool interrupted;         /* by SIGINT or SIGTERM before all was run */
     bool fail_fast;           /* stopped after enough failures */
     uint64_t wall_ns, cpu_ns; /* of this sweep */

@@ -22,10 +22,12 @@
 #include "nodes/hash.h"
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/run_snapshots.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/scenario/shared_start.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -118,10 +120,12 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply)
                       options.workers <= 1;
     if (options.no_folder) {
         no_files(&options);
+        options.snapshots = work->snapshots;
     }
     if (work->options->variants[unit->variant - 1].build == 'A') {
         reply->status = run_unit(work, unit, &options, &result, &error);
         reply->shared = options.no_fork;
+        reply->resumed = result.resumed_at != 0;
     } else {
         reply->status = sweep_other_run(work->options, unit, job->capsule,
                                         &reply->row, &error);
@@ -167,6 +171,9 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     options->scenario_given = scenario;
     options->plan_given = work->plan;
     options->coverage = true;
+    if (!shared_start_is_shared(scenario, unit->seed)) {
+        options->snapshots = NULL;
+    }
     options->no_fork = options->no_fork && !scenario_has_own_code(scenario) &&
                        !scenario_has_processes(scenario, false);
     alarm(options->no_fork ? SHARED_LIMIT : 0);
@@ -418,6 +425,35 @@ has_program_file(const Scenario *scenario)
     return false;
 }
 
+/* Returns NULL if the scenario of the first seed has a mistake. */
+static Scenario *
+first_scenario(const SweepWork *work, unsigned variant)
+{
+    const RunOptions *run = work->options->run;
+    g_auto(GStrv) sets = sweep_job_sets(work->options, variant);
+
+    return scenario_parse(work->scenario_text, work->scenario_size,
+                          run->scenario, (const char *const *)sets,
+                          g_strv_length(sets), run->seed, NULL);
+}
+
+void
+sweep_job_start_snapshots(SweepWork *work)
+{
+    const SweepOptions *options = work->options;
+
+    for (unsigned i = 1; work->snapshots == NULL && i <= options->variant_count;
+         i++) {
+        Scenario *scenario = first_scenario(work, i);
+
+        if (scenario != NULL && scenario->shared_until != 0) {
+            work->snapshots = run_snapshots_new(
+                scenario, options->run, options->jobs, options->variant_count);
+        }
+        scenario_free(scenario);
+    }
+}
+
 /* The programs that come with Seedbed can also run as processes. A user's
  * program is a single file. Its hash is needed, because the file may change
  * while the scenario does not. */
@@ -431,11 +467,7 @@ sweep_job_look(SweepWork *work)
     work->began = real_clock_date();
     work->files = g_string_new(NULL);
     for (unsigned i = 0; i < options->variant_count; i++) {
-        g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
-        Scenario *scenario =
-            scenario_parse(work->scenario_text, work->scenario_size,
-                           options->run->scenario, (const char *const *)sets,
-                           g_strv_length(sets), options->run->seed, NULL);
+        Scenario *scenario = first_scenario(work, i + 1);
 
         own = own || scenario == NULL || has_program_file(scenario);
         if (scenario != NULL) {

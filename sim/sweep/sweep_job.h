@@ -13,11 +13,12 @@ typedef struct SweepWork {
     size_t scenario_size;
     Plan *plan; /* NULL: drawn by each seed */
     char *scenario_name;
-    bool processes;      /* the program can also run as a process */
-    uint64_t files_hash; /* of the program and the files that it names */
-    GString *files;      /* the value SWEEP_CONDITIONS_FILES */
-    char *against_build; /* build id of SweepOptions.against, or "" */
-    uint64_t began;      /* real_clock_date() */
+    bool processes;          /* the program can also run as a process */
+    uint64_t files_hash;     /* of the program and the files that it names */
+    GString *files;          /* the value SWEEP_CONDITIONS_FILES */
+    char *against_build;     /* build id of SweepOptions.against, or "" */
+    uint64_t began;          /* real_clock_date() */
+    RunSnapshots *snapshots; /* for shared starts; or NULL */
 } SweepWork;
 
 typedef struct SweepUnit {
@@ -43,6 +44,7 @@ typedef struct SweepReply {
     ResultsRow row;  /* if @status is below RUN_BAD_ARGUMENTS */
     char error[512]; /* for any other @status */
     bool died;       /* the process of the run died */
+    bool resumed;    /* it continued from a snapshot */
     bool shared;     /* it shared its process with other runs */
     char changed_file[RUN_FILE_SIZE]; /* as in RunResult */
     uint64_t began;                   /* real_clock_date() */
@@ -64,6 +66,9 @@ int sweep_job_try(const SweepWork *work, unsigned variant, uint64_t seed,
 /* Pins the files that the scenario names, and fills in `processes`,
  * `files_hash` and `files`. Call it before the first run. */
 void sweep_job_look(SweepWork *work);
+
+/* Sets @work->snapshots if a variant has a shared start. */
+void sweep_job_start_snapshots(SweepWork *work);
 
 /* Returns the RunOptions.sets of @variant. The caller frees them. */
 char **sweep_job_sets(const SweepOptions *options, unsigned variant);

@@ -30,6 +30,12 @@ typedef struct Job {
     uint64_t began;
 } Job;
 
+/* Follows a reply. Without it, the reply is incomplete. */
+typedef struct Trailer {
+    uint64_t charged_ns; /* real_clock_charged() */
+    uint64_t size;
+} Trailer;
+
 struct Pool {
     Job *slots; /* the first running_count are in use */
     unsigned slot_count, running_count;
@@ -72,12 +78,11 @@ pool_start(Pool *pool, uint64_t id, PoolWork work, void *data)
     pool->running_count++;
 }
 
-/* The size of the reply comes last. Without it, the reply is incomplete. */
 static void
 run_job(int pipe, pid_t parent, PoolWork work, void *data)
 {
     GByteArray *reply = g_byte_array_new();
-    uint64_t size;
+    Trailer trailer;
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
@@ -85,9 +90,9 @@ run_job(int pipe, pid_t parent, PoolWork work, void *data)
     }
     work(data, reply);
     fflush(NULL);
-    size = reply->len;
+    trailer = (Trailer){real_clock_charged(), reply->len};
     _exit(write_all(pipe, reply->data, reply->len) &&
-                  write_all(pipe, (const guint8 *)&size, sizeof(size))
+                  write_all(pipe, (const guint8 *)&trailer, sizeof trailer)
               ? EXIT_SUCCESS
               : EXIT_FAILURE);
 }
@@ -162,7 +167,7 @@ finish(Pool *pool, unsigned slot, PoolAnswer *answer)
     Job *job = &pool->slots[slot];
     GByteArray *reply = job->reply;
     struct rusage used = {0};
-    uint64_t size = 0;
+    Trailer trailer = {0};
     int status = 0;
 
     while (wait4(job->process, &status, 0, &used) < 0 && errno == EINTR) {
@@ -173,11 +178,14 @@ finish(Pool *pool, unsigned slot, PoolAnswer *answer)
                            .cpu_ns = time_ns(&used.ru_utime) +
                                      time_ns(&used.ru_stime),
                            .wall_ns = real_clock_now() - job->began};
-    if (status == 0 && reply->len >= sizeof(size)) {
-        memcpy(&size, reply->data + reply->len - sizeof(size), sizeof(size));
-        answer->good = size == reply->len - sizeof(size);
+    if (status == 0 && reply->len >= sizeof trailer) {
+        size_t size = reply->len - sizeof trailer;
+
+        memcpy(&trailer, reply->data + size, sizeof trailer);
+        answer->good = trailer.size == size;
     }
-    g_byte_array_set_size(reply, answer->good ? (guint)size : 0);
+    answer->cpu_ns += answer->good ? trailer.charged_ns : 0;
+    g_byte_array_set_size(reply, answer->good ? (guint)trailer.size : 0);
     remove_slot(pool, slot);
 }
 

@@ -8,6 +8,8 @@
 #define NS_PER_S  1000000000u
 #define NS_PER_US 1000u
 
+static uint64_t charged;
+
 uint64_t
 real_clock_now(void)
 {
@@ -43,7 +45,7 @@ uint64_t
 real_clock_used(void)
 {
     static const int whose[] = {RUSAGE_SELF, RUSAGE_CHILDREN};
-    uint64_t sum = 0;
+    uint64_t sum = charged;
 
     for (unsigned i = 0; i < sizeof(whose) / sizeof(whose[0]); i++) {
         struct rusage used;
@@ -55,4 +57,16 @@ real_clock_used(void)
                 NS_PER_US;
     }
     return sum;
+}
+
+void
+real_clock_charge(uint64_t cpu_ns)
+{
+    charged += cpu_ns;
+}
+
+uint64_t
+real_clock_charged(void)
+{
+    return charged;
 }

@@ -15,7 +15,10 @@ uint64_t real_clock_date(void);
  * not exist. */
 uint64_t real_clock_cpu(pid_t process);
 /* Returns the user and system time of this process and of the children that it
- * has waited for. */
+ * has waited for, plus real_clock_charged(). */
 uint64_t real_clock_used(void);
+/* Notes CPU time that another process, no child, has spent for this one. */
+void real_clock_charge(uint64_t cpu_ns);
+uint64_t real_clock_charged(void);
 
 #endif

@@ -7,9 +7,11 @@
 
 #include "sim/linux/base/border.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 
 /* A free block of this order or more gives its pages back. */
 #define ORDER_RETURNED 20
+#define GROWTH         ((uintptr_t)1 << 20)
 #define IN_USE         0x5eedbed0u
 
 typedef struct Block {
@@ -20,14 +22,18 @@ typedef struct Block {
 
 static Block *free_blocks[64];
 static uintptr_t untouched;
+/* The file grows with the heap, because `ulimit -f` limits its size. */
+static long heap_file;
+static uintptr_t heap_file_size;
 
 void
 base_heap_start(void)
 {
-    long heap =
-        REAL(mmap, BASE_HEAP, BASE_END - BASE_HEAP, PROT_READ | PROT_WRITE,
-             MAP_SHARED | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1, 0);
+    long heap;
 
+    heap_file = real_need(real_file_new_own(REAL_FILE_HEAP, 0));
+    heap = REAL(mmap, BASE_HEAP, BASE_END - BASE_HEAP, PROT_READ | PROT_WRITE,
+                MAP_SHARED | MAP_FIXED | MAP_NORESERVE, heap_file, 0);
     if (heap < 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the machine refuses to reserve addresses (errno %ld)",
@@ -49,6 +55,10 @@ take(size_t size)
     } else if ((size_t)1 << order <= BASE_END - untouched) {
         block = (Block *)untouched;
         untouched += (size_t)1 << order;
+        if (untouched - BASE_HEAP > heap_file_size) {
+            heap_file_size = roundup(untouched - BASE_HEAP, GROWTH);
+            real_need(REAL(ftruncate, heap_file, heap_file_size));
+        }
     } else {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "its buffers need more than %lu GiB",

@@ -215,8 +215,15 @@ end_step(void)
     real_wake(&MAILBOX->turn, MAILBOX_TURN_CARRIER);
 }
 
-const Input *
-border_exchange(SimTime deadline)
+bool
+border_await_snapshot(void)
+{
+    real_await(&MAILBOX->turn, MAILBOX_TURN_KERNEL);
+    return MAILBOX->snapshot_order != 0;
+}
+
+void
+border_end_step(SimTime deadline)
 {
     if (border_on_exchange != NULL) {
         border_on_exchange();
@@ -226,7 +233,6 @@ border_exchange(SimTime deadline)
         border_effect(EFFECT_TIMER, NULL, 0)->timer.at = deadline;
     }
     end_step();
-    return border_start();
 }
 
 void

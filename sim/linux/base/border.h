@@ -45,12 +45,14 @@ bool border_has_room(void);
 bool border_may_go_on(void);
 /* Advances the clock to @time and returns true, if the step lasts that long. */
 bool border_skip_to(SimTime time);
-/* Ends the step, and returns the next input. Its bytes are valid until the next
- * call. An input comes at @deadline at the latest. */
-const Input *border_exchange(SimTime deadline);
+/* The next input comes at @deadline at the latest. */
+void border_end_step(SimTime deadline);
+/* Waits for the carrier. Returns true if it orders a snapshot, and false if it
+ * has an input. */
+bool border_await_snapshot(void);
 /* NULL, or is called at the end of each step, unless the machine halts. */
 extern void (*border_on_exchange)(void);
-/* Returns the first input. */
+/* Begins a step, and returns its input, which is valid until the step ends. */
 const Input *border_start(void);
 /* Lets the carrier do something, and waits for that. */
 void border_request(MailboxRequest request);

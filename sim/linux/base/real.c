@@ -73,7 +73,11 @@ real_confine(void)
         ALLOW(fallocate),
         ALLOW(clone),
         ALLOW(prctl),
+        ALLOW(getpid),
         ALLOW(getppid),
+        ALLOW(setpgid),
+        ALLOW(wait4),
+        ALLOW(sched_setaffinity),
         ALLOW(setitimer),
         ALLOW(exit_group),
         TRAP_UNLESS(SYS_openat),
@@ -88,6 +92,15 @@ real_confine(void)
     return error != 0 ? error
                       : REAL(seccomp, SECCOMP_SET_MODE_FILTER,
                              SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter);
+}
+
+long
+real_need(long result)
+{
+    if (result < 0) {
+        REAL(exit_group, -result);
+    }
+    return result;
 }
 
 void

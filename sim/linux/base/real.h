@@ -20,6 +20,9 @@ long real_call(long number, long a, long b, long c, long d, long e, long f);
     real_call(number, (long)(a), (long)(b), (long)(c), (long)(d), (long)(e),   \
               (long)(f))
 
+/* Returns @result. If it is negative, ends the real process, and the carrier
+ * tells that errno value. */
+long real_need(long result);
 /* Returns from a real signal handler. The stack pointer is at its context. */
 void real_return(void);
 /* Installs the filter. Returns 0 or a negative errno value. */

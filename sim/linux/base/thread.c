@@ -5,6 +5,7 @@
 #include "sim/linux/base/thread.h"
 
 #include <asm/prctl.h>
+#include <linux/futex.h>
 #include <sched.h>
 
 #include "sim/linux/base/real.h"
@@ -26,6 +27,7 @@ Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
 Thread *thread_current;
 bool thread_paused;
 void (*thread_on_resume)(void), (*thread_on_choice)(void);
+void (*thread_on_snapshot)(Space *here, bool leads);
 bool thread_has_wrfsbase;
 
 static Ready urgent, ordinary, visiting;
@@ -408,17 +410,32 @@ thread_fork_space(Space *space)
     }
 }
 
+static void
+await_turn(Space *here)
+{
+    uint32_t turn;
+
+    while ((turn = __atomic_load_n(&here->turn, __ATOMIC_ACQUIRE)) !=
+           SPACE_RUNS) {
+        if (turn == SPACE_PARKS) {
+            thread_on_snapshot(here, false);
+        } else {
+            REAL(futex, &here->turn, FUTEX_WAIT, turn);
+        }
+    }
+}
+
 /* Returns the space of the real process that it returns in. */
 static Space *
-give_birth(Space *here, void (*prepare)(void))
+give_birth(Space *here, ThreadPrepare *prepare)
 {
     Space *child = unborn;
-    long result;
+    long parent = REAL(getppid, 0), result;
 
     unborn = NULL;
     child->born = true;
     child->thread_pointer = here->thread_pointer;
-    /* The carrier is the parent of all, so that they end with it. */
+    /* The new process is a sibling, so that it ends with our parent. */
     result = REAL(clone, CLONE_PARENT | CLONE_FILES | SIGCHLD);
     if (result < 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
@@ -429,8 +446,8 @@ give_birth(Space *here, void (*prepare)(void))
         child->real_process = (int)result;
         return here;
     }
-    prepare();
-    real_await(&child->turn, 1);
+    prepare(parent);
+    await_turn(child);
     return child;
 }
 
@@ -440,16 +457,16 @@ hand_over(Space *here, Space *next)
     bool ends = here->users == 0;
 
     assert(next->born && next->users > 0);
-    here->turn = 0;
+    here->turn = SPACE_WAITS;
     if (ends) {
         base_free(here);
         BORDER_MAILBOX->ended++;
     }
-    real_wake(&next->turn, 1);
+    real_wake(&next->turn, SPACE_RUNS);
     if (ends) {
         REAL(exit_group, 0);
     }
-    real_await(&here->turn, 1);
+    await_turn(here);
 }
 
 /* The request of thread_peek() to another real process. */
@@ -529,7 +546,7 @@ resume(Space *here, Thread *thread)
 }
 
 void
-thread_schedule(Space *here, void (*prepare)(void),
+thread_schedule(Space *here, ThreadPrepare *prepare,
                 void (*handle)(const Input *input))
 {
     tick_phase = dice_below(border_random(), TICK);
@@ -552,7 +569,11 @@ thread_schedule(Space *here, void (*prepare)(void),
                 thread_current = choose();
             } else if (unborn == NULL && (can_run || !skip_ahead())) {
                 skips_left = SKIPS_MAX;
-                handle(border_exchange(can_run ? border_now : next_alarm));
+                border_end_step(can_run ? border_now : next_alarm);
+                while (border_await_snapshot()) {
+                    thread_on_snapshot(here, true);
+                }
+                handle(border_start());
             }
         } else if (thread_current->process->space != here) {
             hand_over(here, thread_current->process->space);

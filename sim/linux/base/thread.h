@@ -51,11 +51,13 @@ typedef struct ThreadAlarm {
     size_t index;   /* in the heap of alarms */
 } ThreadAlarm;
 
+enum { SPACE_WAITS, SPACE_RUNS, SPACE_PARKS };
+
 /* An address space, which is a real process. After vfork(), two processes share
  * one. */
 typedef struct Space {
     unsigned users;
-    uint32_t turn;    /* a futex: 1 if it may run */
+    uint32_t turn;    /* a futex: SPACE_WAITS or another of those */
     bool born;        /* the real process exists */
     int real_process; /* 0: the first */
     uintptr_t thread_pointer;
@@ -277,11 +279,16 @@ extern void (*thread_on_resume)(void);
 extern void (*thread_on_choice)(void);
 /* Returns true if a thread of a visitor can run. */
 bool thread_visitor_is_ready(void);
+/* Parks the real process of @here for a snapshot, and returns in each future.
+ * The process that has ended the last step @leads. */
+extern void (*thread_on_snapshot)(Space *here, bool leads);
+/* Sets up a new real process, a child of @parent. */
+typedef void ThreadPrepare(long parent);
 /* Can the CPU set the thread pointer without a system call? */
 extern bool thread_has_wrfsbase;
 /* Runs threads for ever, in @space. Each new real process calls @prepare while
  * another one runs. @handle gets all inputs after the first. */
-_Noreturn void thread_schedule(Space *space, void (*prepare)(void),
+_Noreturn void thread_schedule(Space *space, ThreadPrepare *prepare,
                                void (*handle)(const Input *input));
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/kernel/console.h"
 #include "sim/linux/kernel/cpu_model.h"
@@ -14,6 +15,7 @@
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/snapshot.h"
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
@@ -27,14 +29,6 @@
 /* The linker defines it. NOLINTNEXTLINE(*-reserved-identifier,cert-dcl*) */
 extern const Elf64_Ehdr __ehdr_start __attribute__((visibility("hidden")));
 
-static void
-need(long result)
-{
-    if (result < 0) {
-        REAL(exit_group, -result); /* the carrier tells the errno value */
-    }
-}
-
 /* Lets all later real processes share the kernel's variables. */
 static void
 share_variables(void)
@@ -43,29 +37,32 @@ share_variables(void)
         (const void *)((const char *)&__ehdr_start + __ehdr_start.e_phoff);
     uintptr_t start;
     size_t size;
-    long copy;
+    long fd, copy;
 
     while (segment->p_type != PT_LOAD || (segment->p_flags & PF_W) == 0) {
         segment++;
     }
     start = segment->p_vaddr & ~(BASE_PAGE - 1);
     size = base_page_up(segment->p_vaddr + segment->p_memsz) - start;
-    copy = REAL(mmap, NULL, size, PROT_READ | PROT_WRITE,
-                MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    need(copy);
+    fd = real_need(real_file_new_own(REAL_FILE_VARIABLES, size));
+    copy = real_need(
+        REAL(mmap, NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0));
     memcpy((void *)copy, (void *)start,
            segment->p_vaddr + segment->p_filesz - start);
-    need(REAL(mremap, copy, size, size, MREMAP_MAYMOVE | MREMAP_FIXED, start));
+    real_need(
+        REAL(mremap, copy, size, size, MREMAP_MAYMOVE | MREMAP_FIXED, start));
 }
 
 /* What a real process does not inherit. */
 static void
-prepare_process(void)
+prepare_process(long parent)
 {
     REAL(prctl, PR_SET_PDEATHSIG, SIGKILL);
-    if (REAL(getppid, 0) != BORDER_MAILBOX->carrier) {
+    if (REAL(getppid, 0) != parent) {
         REAL(exit_group, 0);
     }
+    /* In a future, the carrier is no ancestor, but still reads the memory. */
+    REAL(prctl, PR_SET_PTRACER, BORDER_MAILBOX->carrier);
     trap_watch();
 }
 
@@ -141,6 +138,7 @@ run(void)
     fault_order_start();
     interface_start();
     filesystem_start(start);
+    snapshot_start(prepare_process);
     thread_schedule(init_start(), prepare_process, handle);
 }
 
@@ -148,6 +146,12 @@ run(void)
 __attribute__((used)) static void
 boot(const uintptr_t *stack)
 {
+    real_need(REAL(mmap, MAILBOX_ADDRESS, sizeof(Mailbox),
+                   PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
+                   MAILBOX_DESCRIPTOR, 0));
+    for (int fd = 0; fd <= MAILBOX_DESCRIPTOR; fd++) {
+        REAL(close, fd);
+    }
     share_variables();
     stack += stack[0] + 2;
     while (*stack++ != 0) {
@@ -156,16 +160,12 @@ boot(const uintptr_t *stack)
         thread_has_wrfsbase |=
             stack[0] == AT_HWCAP2 && (stack[1] & WRFSBASE_WORKS);
     }
-    need(REAL(mmap, MAILBOX_ADDRESS, sizeof(Mailbox), PROT_READ | PROT_WRITE,
-              MAP_SHARED | MAP_FIXED, MAILBOX_DESCRIPTOR, 0));
-    need(REAL(mmap, BASE_STACKS, TRAP_STACKS_SIZE, PROT_READ | PROT_WRITE,
-              MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1, 0));
+    real_need(REAL(mmap, BASE_STACKS, TRAP_STACKS_SIZE, PROT_READ | PROT_WRITE,
+                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1,
+                   0));
     REAL(madvise, BASE_STACKS, TRAP_STACKS_SIZE, MADV_NOHUGEPAGE);
-    for (int fd = 0; fd <= MAILBOX_DESCRIPTOR; fd++) {
-        REAL(close, fd);
-    }
     trap_start();
-    prepare_process();
+    prepare_process(BORDER_MAILBOX->carrier);
     cpu_model_start();
     __asm__ volatile("mov %0, %%rsp; call *%1"
                      :

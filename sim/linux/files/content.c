@@ -6,6 +6,7 @@
 
 #include "sim/disk/disk_names.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/base/refusal.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/mapped_file.h"
@@ -126,10 +127,15 @@ content_descriptor(Inode *inode)
     assert(S_ISREG(inode->mode));
     if (inode->real < 0) {
         assert(inode->host_path == NULL);
-        inode->real = (int)checked(REAL(memfd_create, "file", MFD_CLOEXEC));
-        checked(REAL(ftruncate, inode->real, inode->size));
+        inode->real = (int)checked(real_file_new(inode->size));
     }
     return inode->real;
+}
+
+static int
+changing(Inode *inode)
+{
+    return real_file_changing(content_descriptor(inode));
 }
 
 void
@@ -179,7 +185,7 @@ content_evict(Inode *inode, uint64_t start, uint64_t end)
 static void
 punch(Inode *inode, uint64_t offset, uint64_t size)
 {
-    checked(REAL(fallocate, content_descriptor(inode),
+    checked(REAL(fallocate, changing(inode),
                  FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
 }
 
@@ -198,8 +204,8 @@ content_load(Inode *inode)
 
         /* Another thread may have done it, or have emptied the file. */
         if (error == 0 && inode->absent && inode->fetches == fetches) {
-            checked(REAL(pwrite64, content_descriptor(inode), bytes.memory,
-                         bytes.size, at));
+            checked(
+                REAL(pwrite64, changing(inode), bytes.memory, bytes.size, at));
             inode->loaded = at + bytes.size;
             inode->fetches++;
             if (bytes.size < size) {
@@ -220,7 +226,7 @@ void
 content_free(Inode *inode)
 {
     if (inode->real >= 0) {
-        REAL(close, inode->real);
+        real_file_close(inode->real);
     }
     set_space(inode, 0, EXTENTS_END, false);
     base_free(inode->space.edges);
@@ -383,6 +389,7 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
     if (end <= offset) {
         return no_space(inode);
     }
+    changing(inode);
     count = transfer(SYS_pwrite64, inode, from, end - offset, offset);
     if (count > 0) {
         end = offset + (uint64_t)count;
@@ -423,7 +430,7 @@ content_resize(Inode *inode, uint64_t size)
     if (size != inode->size) {
         inode->size = size;
         inode->absent = false;
-        checked(REAL(ftruncate, content_descriptor(inode), size));
+        checked(real_file_resize(content_descriptor(inode), size));
         mirror_resize(inode);
     }
     inode->emptied |= size == 0;

@@ -8,6 +8,7 @@
 #include <dirent.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/overlay.h"
 
 /* A star at the end stands for any text. */
@@ -223,6 +224,7 @@ host_view_open(Inode *inode)
         return fd;
     }
     inode->real = (int)fd;
+    real_file_adopt(inode->real);
     state_use(inode);
     return 0;
 }

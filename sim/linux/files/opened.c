@@ -8,7 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/inotify.h"
@@ -412,7 +412,7 @@ opened_free(File *file)
         mirror_order(inode);
     }
     if (--inode->opens == 0 && inode->host_path != NULL && inode->real >= 0) {
-        REAL(close, inode->real);
+        real_file_close(inode->real);
         inode->real = -1;
     }
     if ((file->flags & O_PATH) == 0) {

@@ -55,6 +55,7 @@ typedef enum AreasSet {
     AREAS_EXECUTABLE, /* for the program, whether or not they are watched */
     AREAS_LOCKED,     /* by mlock() */
     AREAS_NOT_FORKED, /* by MADV_DONTFORK */
+    AREAS_WIPED,      /* by MADV_WIPEONFORK */
     AREAS_SETS,
 } AreasSet;
 

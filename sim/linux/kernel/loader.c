@@ -10,6 +10,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
@@ -171,6 +172,9 @@ map_or_die(uintptr_t start, size_t size, int protection, const Image *image,
     Areas *areas = areas_current();
     int real = image != NULL ? image->real : -1;
 
+    if (real >= 0) {
+        real_file_mapping(real, false);
+    }
     if (start < 16 * BASE_PAGE || start >= BASE_KERNEL ||
         size > BASE_KERNEL - start ||
         REAL(mmap, start, size, protection,

@@ -2,6 +2,8 @@
 /* System calls that begin threads and processes. */
 #include "sim/linux/base/calls.h"
 
+#include <sys/mman.h>
+
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/pidfd.h"
@@ -32,12 +34,19 @@ static void
 begin_in_copy(void)
 {
     const Areas *left = areas_current()->sets[AREAS_NOT_FORKED];
+    const Areas *wiped;
 
     while (left != NULL && left->count > 0) {
         sys_munmap((char *)left->mapped->start,
                    left->mapped->end - left->mapped->start);
     }
     sys_munlockall();
+    wiped = areas_current()->sets[AREAS_WIPED];
+    for (size_t i = 0; wiped != NULL && i < wiped->count; i++) {
+        sys_madvise((char *)wiped->mapped[i].start,
+                    wiped->mapped[i].end - wiped->mapped[i].start,
+                    MADV_DONTNEED);
+    }
     begin();
 }
 

@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
@@ -132,19 +133,35 @@ content(File *file, bool shared, int protection)
     return file->kind->map != NULL ? file->kind->map(file) : -ENODEV;
 }
 
+/* Anonymous shared memory. As a file it identifies futexes, and is part of
+ * snapshots. */
+typedef struct Anonymous {
+    File file;
+    int real;
+} Anonymous;
+
 static void
 anonymous_free(File *file)
 {
+    real_file_close(((Anonymous *)file)->real);
     base_free(file);
 }
 
-/* Returns a file that identifies new anonymous shared memory, for futexes. */
-static File *
-anonymous_file(void)
+static Anonymous *
+anonymous_new(size_t size)
 {
     static const FileKind kind = {.name = "dev/zero", .free = anonymous_free};
+    long real = real_file_new(size);
+    Anonymous *memory;
 
-    return descriptor_hold(descriptor_file(&kind, sizeof(File), O_RDWR));
+    if (real < 0) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the machine refuses shared memory (errno %ld)", -real);
+    }
+    memory = (Anonymous *)descriptor_hold(
+        descriptor_file(&kind, sizeof *memory, O_RDWR));
+    memory->real = (int)real;
+    return memory;
 }
 
 /* Notes a shared mapping that shows @file from @offset on. */
@@ -174,6 +191,20 @@ is_heap(size_t size, int protection, int flags)
            !(is_reserve && (protection & PROT_WRITE));
 }
 
+/* Without a reserve, the machine's free memory decides nothing. */
+static long
+map_really(uintptr_t start, size_t size, int protection, bool shared, int real,
+           off_t offset)
+{
+    if (real >= 0) {
+        real_file_mapping(real, shared);
+    }
+    return REAL(mmap, start, size, protection,
+                (shared ? MAP_SHARED : MAP_PRIVATE) |
+                    (real < 0 ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
+                real, offset);
+}
+
 long
 sys_mmap(char *address, size_t size, int protection, int flags, int fd,
          off_t offset)
@@ -181,6 +212,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
     bool shared = (flags & MAP_TYPE) != MAP_PRIVATE;
     uintptr_t start = (uintptr_t)address;
     File *file = file_to_map(fd, flags);
+    Anonymous *anonymous = NULL;
     int real = -1;
     long result;
 
@@ -211,12 +243,12 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         return start < LOWEST ? -EPERM : -ENOMEM;
     }
     call_site_avoid(start, size);
-    /* Without a reserve, the machine's free memory decides nothing. */
-    result =
-        REAL(mmap, start, size, protection,
-             (shared ? MAP_SHARED : MAP_PRIVATE) |
-                 (file == NULL ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
-             real, offset);
+    if (shared && file == NULL) {
+        anonymous = anonymous_new(size);
+        offset = (off_t)((size_t)offset % BASE_PAGE);
+    }
+    result = map_really(start, size, protection, shared,
+                        anonymous != NULL ? anonymous->real : real, offset);
     if (result >= 0) {
         areas_mark(areas_current(), start, size, true);
         mappings_add(&areas_current()->mappings,
@@ -228,7 +260,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         code_watch_map(start, size, protection, shared, real, offset);
     }
     if (result >= 0 && shared) {
-        attach(start, size, protection, file ?: anonymous_file(),
+        attach(start, size, protection, file ?: &anonymous->file,
                (uint64_t)offset);
     }
     if (result >= 0 &&
@@ -408,6 +440,20 @@ punch_holes(uintptr_t start, uintptr_t end)
     return REAL(madvise, start, end - start, MADV_REMOVE);
 }
 
+/* The real Linux only judges the advice, since a snapshot forks, too. */
+static long
+advise_wipe(uintptr_t start, size_t size, int advice)
+{
+    long error = REAL(madvise, start, size, advice);
+
+    REAL(madvise, start, size, MADV_KEEPONFORK);
+    if (error == 0 && size > 0) {
+        areas_change_set(areas_current(), AREAS_WIPED, start, size,
+                         advice == MADV_WIPEONFORK);
+    }
+    return error;
+}
+
 long
 sys_madvise(char *address, size_t size, int advice)
 {
@@ -433,7 +479,7 @@ sys_madvise(char *address, size_t size, int advice)
         return punch_holes((uintptr_t)address, (uintptr_t)address + size);
     case MADV_WIPEONFORK:
     case MADV_KEEPONFORK:
-        return REAL(madvise, address, size, advice);
+        return advise_wipe(start, size, advice);
     default:
         if (!areas_are_mapped(areas_current(), start, size)) {
             return -ENOMEM;

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/call_site.h"
@@ -90,6 +91,7 @@ sys_shmat(int id, char *address, int flags)
         return start == -EEXIST ? -EINVAL : start;
     }
     call_site_avoid((uintptr_t)start, size);
+    real_file_mapping(content_descriptor(segment->inode), true);
     if (REAL(mmap, start, size, protection, MAP_SHARED | MAP_FIXED,
              content_descriptor(segment->inode), 0) != start) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,

@@ -427,6 +427,21 @@ command_checks_excused(const Checks *checks)
                ->excused;
 }
 
+bool
+command_checks_all_ready(const Checks *checks)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+    const Scenario *scenario = checks_scenario(checks);
+    bool ready = self->hosts != NULL;
+
+    for (NodeId id = 1; ready && id <= scenario->node_count; id++) {
+        ready = self->hosts[id].was_ready ||
+                scenario_node_group(scenario, id)
+                        ->command.log[SCENARIO_LOG_READY] == NULL;
+    }
+    return ready;
+}
+
 void
 command_checks_refusals(const Checks *checks, bool passed, CommandRefusal *rows)
 {

@@ -14,6 +14,8 @@ bool command_checks_defeated(const Record *record);
 /* Returns true if a program has given up right after a gap in Seedbed. The run
  * has to end, but its history so far can be judged. */
 bool command_checks_excused(const Checks *checks);
+/* Returns true if each node with log.ready has matched it at least once. */
+bool command_checks_all_ready(const Checks *checks);
 /* Calls command_refusals_select() for all hosts, first for a failed one. */
 void command_checks_refusals(const Checks *checks, bool passed,
                              CommandRefusal *rows);

@@ -618,6 +618,12 @@ print_end(FILE *stream, const SweepSummary *summary)
     } else {
         print_speed(stream, summary);
     }
+    if (summary->outcome.resumed > 0) {
+        fprintf(stream,
+                "  snapshots   saved the start of %" PRIu64 " of %" PRIu64
+                " runs\n",
+                summary->outcome.resumed, summary->outcome.done);
+    }
     fprintf(stream, "  run twice   %" PRIu64 " (%" PRIu64 " by process), %s\n",
             summary->rechecked, summary->rechecked_by_process,
             summary->rechecked_odd == 0 ? "always with the same digest"

@@ -2,6 +2,8 @@
 UNIT_TESTS += %D%/test_onset
 UNIT_TESTS += %D%/test_signature
 UNIT_TESTS += %D%/test_size
+UNIT_TESTS += %D%/test_snapshots
+EXTRA_DIST += %D%/stateful.c
 SHELL_TESTS += %D%/test_bisect.sh
 SHELL_TESTS += %D%/test_end_when.sh
 SHELL_TESTS += %D%/test_gdb.sh
@@ -16,3 +18,9 @@ SHELL_TESTS += %D%/test_unproved.sh
 TEST_MODULES += %D%/timetable.so
 EXTRA_DIST += %D%/timetable.c
 %D%/timetable.so: %D%/timetable.c
+
+# A program finds the kernel beside itself.
+check_DATA += %D%/seedbed-linux
+CLEANFILES += %D%/seedbed-linux
+%D%/seedbed-linux:
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && ln -sf ../../../seedbed-linux $@

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The real descriptors of a node, and a way to undo all changes of their files.
+ *
+ * All memory that real processes share is a memory file. A future of a snapshot
+ * (kernel/snapshot.h) changes these files in place. So every descriptor that
+ * stays open across steps must come from here, and every change must be
+ * announced. */
+#ifndef SEEDBED_REAL_FILE_H
+#define SEEDBED_REAL_FILE_H
+
+#include "sim/linux/base/base.h"
+
+/* The memory files of the kernel itself. */
+typedef enum RealFileOwn {
+    REAL_FILE_VARIABLES,
+    REAL_FILE_HEAP,
+    REAL_FILE_OWN_COUNT
+} RealFileOwn;
+
+/* Descriptors of copies of the kernel's own files. */
+typedef struct RealFileUndo {
+    int copies[REAL_FILE_OWN_COUNT];
+} RealFileUndo;
+
+/* These return the descriptor of a new memory file, or a negative errno value.
+ * real_file_new_own() needs no heap. */
+long real_file_new(uint64_t size);
+long real_file_new_own(RealFileOwn which, uint64_t size);
+/* Notes that the kernel has opened @fd, a file of the host. */
+void real_file_adopt(int fd);
+void real_file_close(int fd);
+/* Call it before the bytes of @fd change. Returns @fd. */
+int real_file_changing(int fd);
+/* Returns 0 or a negative errno value. */
+long real_file_resize(int fd, uint64_t size);
+/* Call it before @fd is mapped. */
+void real_file_mapping(int fd, bool shared);
+
+/* Begins to record changes. Recordings may be nested. Like real_file_undo(), it
+ * ends the process if the machine has no memory or descriptor left. */
+RealFileUndo real_file_record(void);
+/* Puts all files and descriptors back, and so also the kernel's variables and
+ * heap. No other real process may run. */
+void real_file_undo(RealFileUndo undo);
+
+#endif

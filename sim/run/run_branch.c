@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The snapshots of a slot are a chain of processes, each the parent of the
+ * next. To take one, the engine stops and goes on in a fork.
+ *
+ * The last process of the chain reads the next request. If that run has its
+ * past, it forks again, and the child takes over the run's plan. Otherwise it
+ * exits, and its parent tries. The server itself starts from the beginning. */
+#include "sim/run/run_branch.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/carriers/cluster_linux.h"
+#include "sim/carriers/linux_snapshot.h"
+#include "sim/linux/mailbox.h"
+#include "sim/protocols/external/external_companion.h"
+#include "sim/run/run_engine.h"
+#include "sim/util/process_tree.h"
+
+#define TICK_MS 1000
+
+#define SWAP(a, b)                                                             \
+    do {                                                                       \
+        __auto_type swapped = (a);                                             \
+        (a) = (b);                                                             \
+        (b) = swapped;                                                         \
+    } while (0)
+
+/* The exit status of a process of the chain. */
+typedef enum Outcome {
+    FINISHED = 10, /* it has carried out the request */
+    DROPPED,       /* it had a snapshot, which is of no further use */
+    FAILED,        /* all snapshots must go, since none was undone */
+} Outcome;
+
+/* The run of this process. */
+typedef struct Branch {
+    RunBody work;
+    RunSnapshots *snapshots;
+    RunSlot *slot;
+    RunSlotRequest request;
+    RunOptions options;
+    Scenario *scenario;
+    unsigned depth; /* the number of snapshots in its past */
+    SimTime resumed_at;
+} Branch;
+
+G_GNUC_NORETURN static void
+leave(Outcome outcome)
+{
+    linux_snapshot_kill_all();
+    crash_box_return((int)outcome);
+}
+
+/* A closed slot stays closed. */
+static void
+answer(RunSlot *slot)
+{
+    if (__sync_bool_compare_and_swap(&slot->state, RUN_SLOT_ASKED,
+                                     RUN_SLOT_IDLE)) {
+        run_slot_wake(slot);
+    }
+}
+
+static bool
+await_request(RunSlot *slot)
+{
+    return run_slot_await(slot, RUN_SLOT_IDLE) && slot->state == RUN_SLOT_ASKED;
+}
+
+/* Returns the scenario of the request, and sets @self->work.plan. Both last as
+ * long as the process. */
+static Scenario *
+read_request(Branch *self)
+{
+    g_autoptr(GMappedFile) file =
+        g_mapped_file_new_from_fd(self->slot->texts, FALSE, NULL);
+    const char *path = file != NULL ? g_mapped_file_get_contents(file) : NULL;
+    const char *text, *lines;
+    Scenario *scenario;
+    Plan *plan;
+
+    if (path == NULL) {
+        leave(FAILED);
+    }
+    self->request = self->slot->request;
+    text = path + strlen(path) + 1;
+    lines = text + strlen(text) + 1;
+    scenario = scenario_parse(text, strlen(text), path, NULL, 0,
+                              self->request.options.seed, NULL);
+    plan = plan_parse(lines, strlen(lines), path, NULL);
+    if (scenario == NULL || plan == NULL) {
+        leave(FAILED);
+    }
+    scenario->swarm_asked = self->request.swarm_asked;
+    plan->aimed_max = self->request.aimed_max;
+    self->work.plan = plan;
+    return scenario;
+}
+
+/* Makes the paused run that of the request. Checks have pointers into the old
+ * scenario, so it stays. */
+static void
+take_over(Branch *self, RunHere *here)
+{
+    Scenario *next = read_request(self);
+
+    SWAP(self->scenario->timed, next->timed);
+    SWAP(self->scenario->rates, next->rates);
+    SWAP(self->scenario->rate_count, next->rate_count);
+    SWAP(self->scenario->swarm_asked, next->swarm_asked);
+    SWAP(self->scenario->mutation, next->mutation);
+    self->options.seed = self->request.options.seed;
+    self->options.event_limit = self->request.options.event_limit;
+    self->resumed_at = here->now;
+    if (!engine_replace_plan(here->engine, self->work.plan,
+                             self->options.seed)) {
+        leave(FAILED);
+    }
+}
+
+/* Returns true if the run of @next has the past of the paused one. */
+static bool
+has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
+{
+    const RunSlotRequest *own = &self->request;
+    unsigned count = run_slot_lines_before(own, here->now);
+
+    return next->key == own->key &&
+           (here->shares || next->options.seed == own->options.seed) &&
+           (next->mutation == own->mutation ||
+            MIN(next->options.mutation_at, own->options.mutation_at) >=
+                here->now) &&
+           (next->options.event_limit == 0 ||
+            next->options.event_limit > engine_record_count(here->engine)) &&
+           run_slot_lines_before(next, here->now) == count &&
+           memcmp(next->lines, own->lines, count * sizeof own->lines[0]) == 0;
+}
+
+/* A full chain makes room for a later snapshot. */
+static bool
+serves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
+{
+    return has_past(self, here, next) &&
+           (self->depth < MAILBOX_SNAPSHOTS_MAX || next->pause <= here->now ||
+            next->pause == SIM_NEVER);
+}
+
+static Outcome
+await_future(const LinuxSnapshot *snapshot, pid_t child)
+{
+    struct pollfd ended = {.fd = (int)syscall(SYS_pidfd_open, child, 0),
+                           .events = POLLIN};
+    int status = 0;
+
+    while (waitpid(child, &status, WNOHANG) == 0) {
+        if (poll(&ended, 1, TICK_MS) == 0 &&
+            !linux_snapshot_is_alive(snapshot)) {
+            kill(child, SIGKILL);
+        }
+    }
+    close(ended.fd);
+    return WIFEXITED(status) && (WEXITSTATUS(status) == FINISHED ||
+                                 WEXITSTATUS(status) == DROPPED)
+               ? (Outcome)WEXITSTATUS(status)
+               : FAILED;
+}
+
+/* Returns like fork(). The future gets the core of the job, which sleeps. */
+static pid_t
+fork_future(LinuxSnapshot *snapshot, int cpu)
+{
+    pid_t parent = getpid(), child;
+    cpu_set_t cores = {0};
+
+    if (!linux_snapshot_fork(snapshot, cpu) || (child = fork()) < 0) {
+        leave(FAILED);
+    }
+    if (child == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (getppid() != parent) {
+            _exit(FAILED);
+        }
+        if (cpu >= 0) {
+            CPU_SET((size_t)cpu, &cores);
+            sched_setaffinity(0, sizeof cores, &cores);
+        }
+        linux_snapshot_enter(snapshot);
+    }
+    return child;
+}
+
+/* Takes a snapshot, and returns in each future. Returns true if the future has
+ * a new request. */
+static bool
+keep(Branch *self, RunHere *here, uint64_t bytes)
+{
+    RunSlot *slot = self->slot;
+    LinuxSnapshot *snapshot = linux_snapshot_take(self->depth++);
+
+    for (bool again = false; snapshot != NULL; again = true) {
+        pid_t child = fork_future(snapshot, slot->request.cpu);
+        Outcome outcome;
+
+        if (child == 0) {
+            return again;
+        }
+        outcome = await_future(snapshot, child);
+        slot->bytes = bytes;
+        if (outcome == FAILED) {
+            break;
+        }
+        if (outcome == FINISHED) {
+            answer(slot);
+        }
+        if (linux_snapshot_is_spoiled(snapshot) || !await_request(slot) ||
+            !serves(self, here, &slot->request)) {
+            leave(DROPPED);
+        }
+    }
+    leave(FAILED);
+}
+
+/* Returns the memory that the chain needs with one more snapshot, or 0 if that
+ * is too much. */
+static uint64_t
+reserve(Branch *self)
+{
+    RunSnapshots *all = self->snapshots;
+    uint64_t before = self->slot->bytes, sum = 0;
+
+    self->slot->bytes = process_tree_usage(self->slot->server).bytes + 1;
+    __sync_synchronize();
+    for (unsigned i = 0; i < all->count; i++) {
+        sum += all->slots[i].bytes;
+    }
+    if (sum <= all->bytes_max) {
+        return self->slot->bytes;
+    }
+    self->slot->bytes = before;
+    if (self->depth == 0) {
+        all->bytes_lacking = MAX(all->bytes_lacking, sum);
+    }
+    return 0;
+}
+
+static void
+drive(RunBody *work, RunHere *here)
+{
+    Branch *self = (Branch *)work;
+    uint64_t bytes;
+
+    here->cancelled = &self->slot->cancelled;
+    while (
+        run_engine_advance(here, self->request.pause, self->request.sooner)) {
+        if (here->now <= MAX(self->resumed_at, 1) ||
+            self->depth == MAILBOX_SNAPSHOTS_MAX ||
+            !engine_may_replace_plan(here->engine, here->now) ||
+            (bytes = reserve(self)) == 0 || !keep(self, here, bytes)) {
+            (void)run_engine_advance(here, SIM_NEVER, false);
+            return;
+        }
+        take_over(self, here);
+    }
+}
+
+/* Runs the request from its beginning. Its futures return here, too. */
+static int
+start_run(void *data)
+{
+    Branch *self = data;
+    RunSlot *slot = self->slot;
+    char error[512];
+
+    self->scenario = read_request(self);
+    self->options = self->request.options;
+    self->options.scenario = self->scenario->path;
+    self->work.options = &self->options;
+    self->work.scenario = self->scenario;
+    self->work.result = &slot->result;
+    self->work.error = error;
+    self->work.plan_after = slot->plan_after;
+    self->work.drive = drive;
+    if (!external_companion_use(self->scenario, NULL) ||
+        !criteria_read(&self->scenario->expect, NULL)) {
+        leave(FAILED);
+    }
+    slot->answered = run_engine_body(&self->work) < RUN_BAD_ARGUMENTS &&
+                     cluster_linux_is_intact();
+    slot->result.resumed_at = self->resumed_at;
+    leave(slot->answered ? FINISHED : FAILED);
+}
+
+/* Only the verb decides what an interrupt means, and what the user reads. */
+static void
+detach(pid_t parent)
+{
+    int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
+
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() != parent) {
+        _exit(EXIT_FAILURE);
+    }
+    signal(SIGINT, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
+    setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+    for (int fd = 0; nowhere >= 0 && fd <= STDERR_FILENO; fd++) {
+        dup2(nowhere, fd);
+    }
+}
+
+void
+run_branch_serve(RunSnapshots *snapshots, RunSlot *slot, pid_t parent)
+{
+    Branch self = {.snapshots = snapshots, .slot = slot};
+    CrashBox *box = crash_box_new(1, 0);
+    CrashReport report;
+
+    detach(parent);
+    while (await_request(slot)) {
+        crash_box_run(box, start_run, &self, CARRIER_CPU_LIMIT * TIME_SCALE,
+                      CARRIER_WAIT_LIMIT * TIME_SCALE, &report);
+        slot->bytes = 0;
+        if (!report.returned || report.status != DROPPED) {
+            answer(slot);
+        }
+    }
+    _exit(EXIT_SUCCESS);
+}

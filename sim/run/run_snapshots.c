@@ -1,0 +1,408 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Jobs are short-lived processes, so servers keep the snapshots. A job takes a
+ * slot whose last run was like its own, and chooses the moment for the next
+ * snapshot from the difference between the two. */
+#include "sim/run/run_snapshots.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "nodes/hash.h"
+#include "sim/engine/workers.h"
+#include "sim/run/run_branch.h"
+#include "sim/scenario/scenario_text.h"
+#include "sim/scenario/scenario_value.h"
+#include "sim/scenario/shared_start.h"
+#include "sim/util/process_tree.h"
+#include "sim/util/real_clock.h"
+
+#define SLOTS_MAX 256u
+/* A program orders a fault at most this long before it begins. */
+#define ORDER_AHEAD (100 * SIM_MS)
+#define CLOSING_MS  5000
+
+static bool
+read_bytes_max(uint64_t *bytes)
+{
+    const char *text = g_getenv(RUN_SNAPSHOTS_MEMORY);
+    int64_t given = 0;
+
+    if (text == NULL) {
+        *bytes = process_tree_memory_max() / 4;
+        return true;
+    }
+    if (strcmp(text, "0") != 0 &&
+        !scenario_value_parse(SCENARIO_TYPE_SIZE, text, &given)) {
+        return false;
+    }
+    *bytes = (uint64_t)given;
+    return true;
+}
+
+bool
+run_snapshots_check(GError **error)
+{
+    uint64_t bytes;
+
+    if (g_getenv(RUN_SNAPSHOTS_MEMORY) != NULL && !read_bytes_max(&bytes)) {
+        g_set_error_literal(
+            error, RUN_ERROR, 0,
+            RUN_SNAPSHOTS_MEMORY
+            ": found no size, expected one such as 4 GiB, or 0");
+        return false;
+    }
+    return true;
+}
+
+/* A step program in a process of its own cannot be forked. */
+static bool
+suits(const Scenario *scenario, const RunOptions *options)
+{
+    return scenario->expect.commands && options->workers <= 1 &&
+           options->bugs == NULL &&
+           !scenario_has_step_processes(scenario,
+                                        options->isolation == ENGINE_PROCESS);
+}
+
+static uint64_t
+hash_text(const char *text, uint64_t hash)
+{
+    return hash_bytes(text, strlen(text), hash);
+}
+
+/* Hashes all that run_branch.c cannot replace in a paused run. */
+static uint64_t
+key_of(const RunBody *work, RunOptions options)
+{
+    Scenario rest = *work->scenario;
+    const uint64_t facts[] = {shared_start_seed(&rest, options.seed),
+                              rest.mutation != NULL, work->plan->aimed_max > 0};
+    g_autofree char *text = NULL;
+
+    if (rest.groups == &work->scenario->plain) {
+        rest.groups = &rest.plain;
+    }
+    rest.timed = &(Plan){0};
+    rest.rate_count = 0;
+    rest.mutation = NULL;
+    text = scenario_text(&rest);
+    options.seed = options.event_limit = options.files_since = 0;
+    options.mutation_at = 0;
+    return hash_text(
+        text,
+        hash_text(rest.path, hash_bytes(&options, sizeof options,
+                                        hash_bytes(facts, sizeof facts, 0))));
+}
+
+static void
+describe(const RunBody *work, RunSlotRequest *request)
+{
+    RunOptions *options = &request->options;
+
+    g_assert(work->options->pauses == NULL && work->options->files == NULL &&
+             work->options->checkpoints == NULL &&
+             work->options->debugger == NULL && work->options->visit == NULL);
+    *options = *work->options;
+    options->scenario = options->plan = options->out = NULL;
+    options->sets = options->plan_after = NULL;
+    options->scenario_given = NULL;
+    options->plan_given = NULL;
+    options->snapshots = NULL;
+    options->wants_folder = NULL;
+    options->user = NULL;
+    options->no_fork = false;
+    request->key = key_of(work, *options);
+    request->mutation = hash_text(work->scenario->mutation ?: "", 0);
+    request->swarm_asked = work->scenario->swarm_asked;
+    request->aimed_max = work->plan->aimed_max;
+    request->cpu = sched_getcpu();
+    for (unsigned i = 0;
+         i < work->plan->count && request->line_count < RUN_SLOT_LINES; i++) {
+        const Fault *fault = &work->plan->faults[i];
+        g_autoptr(GString) text = g_string_new(NULL);
+
+        if (fault->ordered == NULL) {
+            scenario_text_flow(text, SCENARIO_TIMED, fault);
+            request->lines[request->line_count++] =
+                (RunSlotLine){MAX(fault->at, 1), hash_text(text->str, 0)};
+        }
+    }
+}
+
+/* Returns the time of the first line of @one that @other lacks, or
+ * SIM_NEVER. */
+static SimTime
+first_own_line(const RunSlotRequest *one, const RunSlotRequest *other)
+{
+    for (unsigned i = 0; i < one->line_count; i++) {
+        unsigned k = 0;
+
+        while (k < other->line_count &&
+               other->lines[k].hash != one->lines[i].hash) {
+            k++;
+        }
+        if (k == other->line_count && one->lines[i].at > 1) {
+            return one->lines[i].at;
+        }
+    }
+    return SIM_NEVER;
+}
+
+/* Returns a time before the first order in @plan, or SIM_NEVER. */
+static SimTime
+before_orders(const Plan *plan)
+{
+    SimTime at = SIM_NEVER;
+
+    for (; plan != NULL; plan = plan->ignored) {
+        for (unsigned i = 0; i < plan->count; i++) {
+            if (plan->faults[i].ordered != NULL) {
+                at =
+                    MIN(at, MAX(plan->faults[i].at, ORDER_AHEAD) - ORDER_AHEAD);
+            }
+        }
+    }
+    return at;
+}
+
+/* Searches change one thing after the other. So the next run probably shares
+ * the past up to what is new in this one. */
+static void
+choose_pause(RunSlotRequest *request, const RunSlotRequest *previous,
+             const Plan *plan)
+{
+    static const RunSlotRequest none;
+    SimTime at;
+
+    previous = previous->key == request->key ? previous : &none;
+    at = first_own_line(request, previous);
+    if (at == SIM_NEVER) {
+        at = first_own_line(previous, request);
+    }
+    if (request->options.mutation_at != 0) {
+        at = request->options.mutation_at;
+    }
+    if (request->line_count == RUN_SLOT_LINES) {
+        at = MIN(at, request->lines[RUN_SLOT_LINES - 1].at);
+    }
+    request->pause = MIN(at, before_orders(plan));
+    request->sooner = request->options.mutation_at == 0 &&
+                      request->options.seed != previous->options.seed;
+}
+
+static bool
+lock(const RunSnapshots *snapshots, const RunSlot *slot, short type)
+{
+    struct flock byte = {
+        .l_type = type, .l_start = slot - snapshots->slots, .l_len = 1};
+
+    return fcntl(snapshots->locks, F_SETLK, &byte) == 0;
+}
+
+/* Prefers the latest slot with @key, and then the one that has long been
+ * unused. Returns NULL if other jobs have all. */
+static RunSlot *
+take_slot(RunSnapshots *snapshots, uint64_t key)
+{
+    bool busy[SLOTS_MAX] = {false};
+
+    for (;;) {
+        RunSlot *best = NULL;
+        uint64_t best_rank = 0;
+
+        for (unsigned i = 0; i < snapshots->count; i++) {
+            RunSlot *slot = &snapshots->slots[i];
+            uint64_t rank = slot->request.key == key
+                                ? UINT64_MAX / 2 + slot->used_at
+                                : UINT64_MAX / 2 - slot->used_at;
+
+            if (!busy[i] && rank > best_rank) {
+                best = slot;
+                best_rank = rank;
+            }
+        }
+        if (best == NULL || lock(snapshots, best, F_WRLCK)) {
+            return best;
+        }
+        busy[best - snapshots->slots] = true;
+    }
+}
+
+static bool
+replace_file(int file, const void *bytes, size_t size)
+{
+    return ftruncate(file, 0) == 0 &&
+           pwrite(file, bytes, size, 0) == (ssize_t)size;
+}
+
+static bool
+ask(RunSlot *slot, const RunBody *work, RunSlotRequest *request)
+{
+    g_autofree char *scenario = scenario_text(work->scenario);
+    g_autofree char *plan = plan_text(work->plan);
+    g_autoptr(GString) texts = g_string_new(NULL);
+
+    g_string_printf(texts, "%s%c%s%c%s", work->scenario->path, '\0', scenario,
+                    '\0', plan);
+    /* The job before this one may have been killed. */
+    slot->cancelled = true;
+    if (!run_slot_await(slot, RUN_SLOT_ASKED) ||
+        !replace_file(slot->texts, texts->str, texts->len + 1) ||
+        !replace_file(slot->plan_after, "", 0)) {
+        return false;
+    }
+    choose_pause(request, &slot->request, work->plan);
+    slot->request = *request;
+    slot->used_at = real_clock_now();
+    slot->cancelled = slot->answered = false;
+    run_slot_set(slot, RUN_SLOT_ASKED);
+    return run_slot_await(slot, RUN_SLOT_ASKED) && slot->answered;
+}
+
+static bool
+take_answer(const RunSlot *slot, const RunBody *work)
+{
+    g_autoptr(GMappedFile) plan =
+        g_mapped_file_new_from_fd(slot->plan_after, FALSE, NULL);
+
+    *work->result = slot->result;
+    return plan != NULL &&
+           (work->plan_after < 0 ||
+            replace_file(work->plan_after, g_mapped_file_get_contents(plan),
+                         g_mapped_file_get_length(plan)));
+}
+
+bool
+run_snapshots_try(const RunBody *work, int *status)
+{
+    RunSnapshots *snapshots = work->options->snapshots;
+    g_autofree RunSlotRequest *request = NULL;
+    RunSlot *slot;
+    uint64_t cpu_ns;
+    bool good;
+
+    if (snapshots == NULL || work->folder != NULL ||
+        !suits(work->scenario, work->options)) {
+        return false;
+    }
+    request = g_new0(RunSlotRequest, 1);
+    describe(work, request);
+    slot = take_slot(snapshots, request->key);
+    if (slot == NULL) {
+        return false;
+    }
+    good = ask(slot, work, request) && take_answer(slot, work);
+    cpu_ns = MAX(process_tree_usage(slot->server).cpu_ns, slot->cpu_ns);
+    real_clock_charge(cpu_ns - slot->cpu_ns);
+    slot->cpu_ns = cpu_ns;
+    lock(snapshots, slot, F_UNLCK);
+    *status = (int)work->result->verdict;
+    return good;
+}
+
+static size_t
+size_of(unsigned count)
+{
+    return sizeof(RunSnapshots) + count * sizeof(RunSlot);
+}
+
+static bool
+start_server(RunSnapshots *snapshots, RunSlot *slot)
+{
+    pid_t parent = getpid(), server = -1;
+
+    slot->texts = memfd_create("request", MFD_CLOEXEC);
+    slot->plan_after = memfd_create("plan", MFD_CLOEXEC);
+    fflush(NULL);
+    if (slot->texts >= 0 && slot->plan_after >= 0 && (server = fork()) == 0) {
+        run_branch_serve(snapshots, slot, parent);
+    }
+    slot->server = server;
+    slot->alive = server > 0 ? (int)syscall(SYS_pidfd_open, server, 0) : -1;
+    return slot->alive >= 0;
+}
+
+/* An orderly end lets this process count the CPU time of all others. */
+static void
+stop_server(RunSlot *slot)
+{
+    struct pollfd ended = {.fd = slot->alive, .events = POLLIN};
+
+    if (slot->server > 0) {
+        if (slot->alive < 0 || poll(&ended, 1, CLOSING_MS) <= 0) {
+            kill(slot->server, SIGKILL);
+        }
+        while (waitpid(slot->server, NULL, 0) < 0 && errno == EINTR) {
+        }
+    }
+    close(slot->alive);
+    close(slot->texts);
+    close(slot->plan_after);
+}
+
+RunSnapshots *
+run_snapshots_new(const Scenario *scenario, const RunOptions *options,
+                  unsigned jobs, unsigned variants)
+{
+    unsigned count = MIN((jobs ?: workers_cores()) * variants, SLOTS_MAX);
+    uint64_t bytes_max = 0;
+    RunSnapshots *snapshots;
+
+    g_assert(variants > 0);
+    if (!suits(scenario, options) || !read_bytes_max(&bytes_max) ||
+        bytes_max == 0) {
+        return NULL;
+    }
+    snapshots = mmap(NULL, size_of(SLOTS_MAX), PROT_READ | PROT_WRITE,
+                     MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    if (snapshots == MAP_FAILED) {
+        return NULL;
+    }
+    snapshots->bytes_max = bytes_max;
+    snapshots->locks = memfd_create("locks", MFD_CLOEXEC);
+    while (snapshots->count < count) {
+        RunSlot *slot = &snapshots->slots[snapshots->count];
+
+        if (!start_server(snapshots, slot)) {
+            stop_server(slot);
+            break;
+        }
+        snapshots->count++;
+    }
+    return snapshots;
+}
+
+void
+run_snapshots_free(RunSnapshots *snapshots)
+{
+    if (snapshots == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < snapshots->count; i++) {
+        snapshots->slots[i].cancelled = true;
+        run_slot_set(&snapshots->slots[i], RUN_SLOT_CLOSED);
+    }
+    for (unsigned i = 0; i < snapshots->count; i++) {
+        stop_server(&snapshots->slots[i]);
+    }
+    if (snapshots->bytes_lacking != 0) {
+        fprintf(
+            stderr,
+            "seedbed: some runs were slower, because snapshots need %" PRIu64
+            " MiB and may have %" PRIu64 " MiB; use fewer jobs, or raise "
+            "" RUN_SNAPSHOTS_MEMORY "\n",
+            snapshots->bytes_lacking >> 20, snapshots->bytes_max >> 20);
+    }
+    close(snapshots->locks);
+    munmap(snapshots, size_of(SLOTS_MAX));
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The formats are those of proc(5) and of version 2 of cgroups. */
+#include "sim/util/process_tree.h"
+
+#include <glib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/util/real_clock.h"
+
+/* The place of cutime among the fields that follow a process's name. */
+#define CHILDREN_TIME 13
+
+/* Returns "" if the file cannot be read. Takes @path. */
+static char *
+read_text(char *path)
+{
+    char *text = NULL;
+
+    g_file_get_contents(path, &text, NULL, NULL);
+    g_free(path);
+    return text ?: g_strdup("");
+}
+
+static uint64_t
+number_after(const char *text, const char *key)
+{
+    const char *at = strstr(text, key);
+
+    return at != NULL ? g_ascii_strtoull(at + strlen(key), NULL, 10) : 0;
+}
+
+static uint64_t
+children_cpu_ns(pid_t pid)
+{
+    g_autofree char *stat = read_text(g_strdup_printf("/proc/%d/stat", pid));
+    const char *end = strrchr(stat, ')');
+    g_auto(GStrv) fields = g_strsplit(end != NULL ? end + 2 : "", " ", 0);
+
+    if (g_strv_length(fields) <= CHILDREN_TIME + 1) {
+        return 0;
+    }
+    return (number_after(fields[CHILDREN_TIME], "") +
+            number_after(fields[CHILDREN_TIME + 1], "")) *
+           (1000000000u / (uint64_t)sysconf(_SC_CLK_TCK));
+}
+
+ProcessTreeUsage
+process_tree_usage(pid_t root)
+{
+    g_autofree char *status =
+        read_text(g_strdup_printf("/proc/%d/status", root));
+    g_autofree char *children =
+        read_text(g_strdup_printf("/proc/%d/task/%d/children", root, root));
+    ProcessTreeUsage sum = {real_clock_cpu(root) + children_cpu_ns(root),
+                            (number_after(status, "\nRssAnon:") +
+                             number_after(status, "\nRssShmem:"))
+                                << 10};
+    pid_t child;
+
+    for (char *at = children;
+         (child = (pid_t)g_ascii_strtoull(at, &at, 10)) > 0;) {
+        ProcessTreeUsage more = process_tree_usage(child);
+
+        sum.cpu_ns += more.cpu_ns;
+        sum.bytes += more.bytes;
+    }
+    return sum;
+}
+
+uint64_t
+process_tree_memory_max(void)
+{
+    g_autofree char *groups = read_text(g_strdup("/proc/self/cgroup"));
+    char *path = strstr(groups, "0::/");
+    uint64_t most =
+        (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+
+    if (path == NULL) {
+        return most;
+    }
+    path += strlen("0::");
+    for (char *end = path + strcspn(path, "\n"); end != NULL;
+         end = strrchr(path, '/')) {
+        g_autofree char *text = NULL;
+
+        *end = '\0';
+        text =
+            read_text(g_strconcat("/sys/fs/cgroup", path, "/memory.max", NULL));
+        most = MIN(most, number_after(text, "") ?: most);
+    }
+    return most;
+}
