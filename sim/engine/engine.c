@@ -108,6 +108,11 @@ engine_resume(Engine *engine, EngineObserver observer, void *user)
     g_assert(engine->processes);
     engine->observer = observer;
     engine->user = user;
+    if (more && engine->window == NULL) {
+        cell_output_reset(engine->shared.output);
+        (void)engine_run_until(engine, SIM_NEVER);
+        return;
+    }
     more = more && show_window(engine);
     while (more) {
         more = run_some(engine, WINDOW_ALONE);

@@ -26,9 +26,8 @@ RunTail run_files_tail(const RunResult *result);
 /* Returns true if @folder has last_events.txt. A run with Linux programs writes
  * it from recent_records.h. Other runs have to be repeated for it. */
 bool run_files_have_tail(const char *folder);
-/* Writes files into @folder, or none if it is NULL. All arguments but @about must
- * stay valid. On an error, returns NULL and sets
- * @error. */
+/* Writes files into @folder, or none if it is NULL. All arguments but @about
+ * must stay valid. On an error, returns NULL and sets @error. */
 RunFiles *run_files_new(const RunOptions *options, const Scenario *scenario,
                         const TraceAbout *about, const char *folder,
                         GError **error);

@@ -4,7 +4,6 @@
 
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/command_users.h"
-#include "sim/run/run.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/untar.h"
 

@@ -11,7 +11,6 @@
 
 #include "sim/engine/world_visit.h"
 #include "sim/linux/mailbox.h"
-#include "sim/run/run.h"
 
 #define RUNNING (-1) /* in place of an exit code */
 
@@ -71,8 +70,8 @@ on_probe(Session *self, const Effect *effect, GError **error)
     Slice bytes = record_payload(effect);
 
     if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
-        g_set_error(error, RUN_ERROR, 0, "the node cannot go on: %.*s",
-                    (int)bytes.size, bytes.data);
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                    "the node cannot go on: %.*s", (int)bytes.size, bytes.data);
         self->status = RUN_INTERNAL;
     } else if (effect->probe.id != MAILBOX_PROBE_VISITOR) {
         return;
@@ -130,7 +129,7 @@ visit_run(const Visit *visit, GError **error)
         } else if (visit->limit == SIM_NEVER) {
             self.waits = true; /* only a key can change anything */
         } else {
-            g_set_error(error, RUN_ERROR, 0,
+            g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
                         "the command has not ended after %g s of virtual time",
                         (double)visit->limit / 1e9);
             self.status = VISIT_TIMED_OUT;

@@ -93,7 +93,7 @@ while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
     linearizability.* | companion | libraries | declared | host_files.txt) ;;
-    charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
+    kept | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named

@@ -213,7 +213,7 @@ static bool
 needs_command(const char *path)
 {
     return g_regex_match_simple("\\.(variables|share|copy|texts|versions|"
-                                "user|cpus|restart|log\\..*)$|^disk.model",
+                                "user|cpus|keep|restart|log\\..*)$|^disk.model",
                                 path, 0, 0);
 }
 
