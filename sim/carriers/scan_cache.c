@@ -13,6 +13,7 @@
 
 #include "sim/carriers/code_scan.h"
 #include "sim/util/build_id.h"
+#include "sim/util/file_cache.h"
 
 #define NAMES 8192u
 /* A younger file can change again and keep its times. */
@@ -21,20 +22,6 @@
 static GMutex lock;
 static GHashTable *known; /* arrays of sites, by key */
 static char *folder;      /* NULL: results stay in memory */
-
-/* Takes @path. Returns it if it is a folder that only this user can change. */
-static char *
-own_folder(char *path)
-{
-    struct stat facts;
-
-    if (g_mkdir_with_parents(path, 0700) != 0 || lstat(path, &facts) != 0 ||
-        facts.st_uid != geteuid() || (facts.st_mode & 022) != 0 ||
-        access(path, W_OK) != 0) {
-        g_clear_pointer(&path, g_free);
-    }
-    return path;
-}
 
 /* Another build may scan differently, so it has other keys. */
 static uint64_t
@@ -125,10 +112,7 @@ sites_of(const char *path)
 
     if (known == NULL) {
         known = g_hash_table_new(g_int64_hash, g_int64_equal);
-        folder = own_folder(
-                     g_build_filename(g_get_user_cache_dir(), "seedbed", NULL))
-                     ?: own_folder(g_strdup_printf("%s/seedbed-cache-%u",
-                                                   g_get_tmp_dir(), geteuid()));
+        folder = file_cache_folder();
     }
     /* A node's own files have no links, and no reliable times. */
     if (stat(path, &facts) != 0 || facts.st_nlink == 0 ||

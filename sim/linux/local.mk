@@ -2,7 +2,7 @@
 # The kernel for Linux programs. It has no C library, so it takes none of the
 # flags of the other programs. Its folders may include those before them.
 
-EXTRA_DIST += %D%/mailbox.h %D%/opcode.h %D%/README.md
+EXTRA_DIST += %D%/compiled_python.h %D%/mailbox.h %D%/opcode.h %D%/README.md
 seedbed_linux_SOURCES =
 include %D%/base/local.mk
 include %D%/files/local.mk

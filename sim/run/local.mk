@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/bisect.c %D%/bisect.h
 libsim_a_SOURCES += %D%/capsule.c %D%/capsule.h
+libsim_a_SOURCES += %D%/commands/declared_tree.c %D%/commands/declared_tree.h
 libsim_a_SOURCES += %D%/commands/host_files.c %D%/commands/host_files.h
 libsim_a_SOURCES += %D%/commands/last_words.c %D%/commands/last_words.h
 libsim_a_SOURCES += %D%/commands/node_files.c %D%/commands/node_files.h

@@ -37,13 +37,9 @@ static char *copy_path(const Scenario *scenario, const char *folder,
 static unsigned depth_of(const Scenario *scenario, StoredCodePart part);
 static bool write_copy(const char *file, const char *folder, const char *name,
                        GError **error);
-static bool write_declared(const char *file, const char *folder,
-                           const char *name, GError **error);
-static bool write_as(const char *file, const char *folder, const char *name,
-                     int mode, GError **error);
 static bool share_copy(const char *file, const char *folder, const char *name,
-                       const char *copy, int mode);
-static bool is_copy(const char *path, int mode);
+                       const char *copy);
+static bool is_copy(const char *path);
 static char *folder_above(const char *path, unsigned depth);
 static char *judge_copy(const char *copy, const char *folder, bool intact);
 static unsigned machine_of(const char *path);
@@ -135,7 +131,7 @@ stored_code_write(const Scenario *scenario, const char *folder, GError **error)
             return false;
         }
     }
-    return host_files_store(scenario, folder, write_declared, error);
+    return host_files_store(scenario, folder, error);
 }
 
 const char *
@@ -210,11 +206,7 @@ part_named(const char *name)
 static void
 watch_files(const Scenario *scenario)
 {
-    g_auto(GStrv) declared = host_files_declared(scenario);
-
-    for (char **path = declared; *path != NULL; path++) {
-        pinned_file_add(*path, PINNED_WATCHED);
-    }
+    host_files_watch(scenario);
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
         g_auto(GStrv) names = stored_files_list(group, group->program, NULL);
@@ -300,29 +292,10 @@ depth_of(const Scenario *scenario, StoredCodePart part)
     return is_program(part) ? stored_files_depth(group_of(scenario, part)) : 0;
 }
 
+/* Does nothing if @folder has the file @name already. */
 static bool
 write_copy(const char *file, const char *folder, const char *name,
            GError **error)
-{
-    return write_as(file, folder, name, COPY_MODE, error);
-}
-
-/* A command can see whether a file is executable. */
-static bool
-write_declared(const char *file, const char *folder, const char *name,
-               GError **error)
-{
-    GStatBuf status;
-    bool runs = g_stat(file, &status) == 0 && (status.st_mode & S_IXUSR) != 0;
-
-    return write_as(file, folder, name, runs ? COPY_MODE : COPY_MODE & ~0111,
-                    error);
-}
-
-/* Does nothing if @folder has the file @name already. */
-static bool
-write_as(const char *file, const char *folder, const char *name, int mode,
-         GError **error)
 {
     g_autofree char *copy = g_build_filename(folder, name, NULL);
     g_autofree char *place = g_path_get_dirname(copy);
@@ -337,16 +310,16 @@ write_as(const char *file, const char *folder, const char *name, int mode,
     }
     (void)g_mkdir_with_parents(place,
                                0777); /* if it fails, so does the write */
-    return share_copy(file, folder, name, copy, mode) ||
+    return share_copy(file, folder, name, copy) ||
            g_file_set_contents_full(copy, bytes, (gssize)size,
-                                    G_FILE_SET_CONTENTS_NONE, mode, error);
+                                    G_FILE_SET_CONTENTS_NONE, COPY_MODE, error);
 }
 
 /* Returns true if @copy is now a link to an equal copy in a folder beside
  * @folder. So the failures of a sweep take the room for one program. */
 static bool
 share_copy(const char *file, const char *folder, const char *name,
-           const char *copy, int mode)
+           const char *copy)
 {
     g_autofree char *parent = g_path_get_dirname(folder);
     g_autoptr(GDir) entries = g_dir_open(parent, 0, NULL);
@@ -360,7 +333,7 @@ share_copy(const char *file, const char *folder, const char *name,
             break;
         }
         other = g_build_filename(parent, neighbour, name, NULL);
-        if (is_copy(other, mode) && build_id_file(other) == hash &&
+        if (is_copy(other) && build_id_file(other) == hash &&
             link(other, copy) == 0) {
             return true;
         }
@@ -371,13 +344,12 @@ share_copy(const char *file, const char *folder, const char *name,
 /* A file that may be written could be a user's own, which the next build
  * changes. */
 static bool
-is_copy(const char *path, int mode)
+is_copy(const char *path)
 {
     GStatBuf status;
 
     return g_lstat(path, &status) == 0 && S_ISREG(status.st_mode) &&
-           (status.st_mode & 0222) == 0 &&
-           (status.st_mode & S_IXUSR) == (mode & S_IXUSR);
+           (status.st_mode & 0222) == 0 && (status.st_mode & S_IXUSR) != 0;
 }
 
 uint64_t

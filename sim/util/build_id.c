@@ -72,15 +72,18 @@ uint64_t
 build_id_file(const char *path)
 {
     g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, NULL);
-    const char *data, *stamp;
-    size_t size, before;
 
-    if (file == NULL) {
-        return 0;
-    }
-    data = g_mapped_file_get_contents(file);
-    size = g_mapped_file_get_length(file);
-    stamp = stamp_find(data, size);
+    return file != NULL ? build_id_bytes(g_mapped_file_get_contents(file),
+                                         g_mapped_file_get_length(file))
+                        : 0;
+}
+
+uint64_t
+build_id_bytes(const char *data, size_t size)
+{
+    const char *stamp = stamp_find(data, size);
+    size_t before;
+
     if (stamp == NULL) {
         return XXH3_64bits(data, size);
     }

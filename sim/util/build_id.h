@@ -4,6 +4,7 @@
 #define SEEDBED_BUILD_ID_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Returns "seedbed 0.1.0 HASH (gcc ..., bugs, sanitize)". Static. The text
@@ -12,6 +13,8 @@ const char *build_id_text(void);
 /* Returns a hash of the file at @path, or 0 if it cannot be read. The hash of
  * a program of Seedbed does not depend on its commit. */
 uint64_t build_id_file(const char *path);
+/* Like build_id_file(), for the content of a file. */
+uint64_t build_id_bytes(const char *data, size_t size);
 /* Returns true if this program runs from where `make install` puts it. */
 bool build_id_installed(void);
 /* Returns the path of seedbed-node: $SEEDBED_NODE, or the file beside this

@@ -23,7 +23,7 @@
 
 typedef struct Pin {
     char *path;
-    char *real;         /* without symbolic links */
+    char *real;         /* without symbolic links; only for a copy */
     struct stat status; /* when it was pinned */
     char *copy;         /* "/proc/PID/fd/N"; NULL: the file is watched */
     char *copy_name;    /* the target of that link */
@@ -32,9 +32,11 @@ typedef struct Pin {
 } Pin;
 
 static Pin *pins;
+static GHashTable *by_path; /* of the pins; NULL: there are none */
 
 static Pin *find(const char *path);
 static Pin *watch(const char *path);
+static Pin *add(const char *path, const struct stat *status);
 static bool may_copy(PinnedUse use, const char *bytes, size_t size);
 static void make_copy(Pin *pin, PinnedUse use, const char *bytes, size_t size);
 static int open_beside(const char *path);
@@ -54,6 +56,7 @@ pinned_file_add(const char *path, PinnedUse use)
         return;
     }
     if (!has_changed(pin) && may_copy(use, bytes, size)) {
+        pin->real = realpath(path, NULL);
         make_copy(pin, use, bytes, size);
     }
     if (use != PINNED_HELPER) {
@@ -61,30 +64,39 @@ pinned_file_add(const char *path, PinnedUse use)
     }
 }
 
+void
+pinned_file_watch(const char *path, const struct stat *status)
+{
+    (void)add(path, status);
+}
+
 static Pin *
 find(const char *path)
 {
-    Pin *pin = pins;
-
-    while (pin != NULL && strcmp(pin->path, path) != 0) {
-        pin = pin->next;
-    }
-    return pin;
+    return by_path != NULL ? g_hash_table_lookup(by_path, path) : NULL;
 }
 
 /* Returns NULL if it adds no pin. */
 static Pin *
 watch(const char *path)
 {
-    Pin pin = {.next = pins};
+    struct stat status;
 
-    if (find(path) != NULL || stat(path, &pin.status) != 0 ||
-        !S_ISREG(pin.status.st_mode)) {
+    return stat(path, &status) == 0 ? add(path, &status) : NULL;
+}
+
+static Pin *
+add(const char *path, const struct stat *status)
+{
+    Pin pin = {.status = *status, .next = pins};
+
+    if (find(path) != NULL || !S_ISREG(status->st_mode)) {
         return NULL;
     }
     pin.path = g_strdup(path);
-    pin.real = realpath(path, NULL);
     pins = g_memdup2(&pin, sizeof(pin));
+    by_path = by_path ?: g_hash_table_new(g_str_hash, g_str_equal);
+    g_hash_table_insert(by_path, pins->path, pins);
     return pins;
 }
 
@@ -227,9 +239,10 @@ bool
 pinned_file_check_names(GError **error)
 {
     for (const Pin *one = pins; one != NULL; one = one->next) {
-        g_autofree char *name = g_path_get_basename(one->path);
+        g_autofree char *name =
+            one->library != 0 ? g_path_get_basename(one->path) : NULL;
 
-        for (const Pin *other = one->next; one->library != 0 && other != NULL;
+        for (const Pin *other = one->next; name != NULL && other != NULL;
              other = other->next) {
             g_autofree char *other_name = g_path_get_basename(other->path);
 

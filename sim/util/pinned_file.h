@@ -11,6 +11,7 @@
 #include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/stat.h>
 
 typedef enum PinnedUse {
     PINNED_WATCHED,    /* another command reads it, so a copy is of no use */
@@ -22,6 +23,8 @@ typedef enum PinnedUse {
 /* Pins @path, and watches the libraries that it needs, except those of the
  * system. Does nothing if @path is already pinned, or is no regular file. */
 void pinned_file_add(const char *path, PinnedUse use);
+/* Only watches @path, which has @status, and does not read it. */
+void pinned_file_watch(const char *path, const struct stat *status);
 bool pinned_file_has(const char *path);
 /* Returns the libraries that @path needs, except those of the system. The
  * caller owns the list. */

@@ -98,6 +98,11 @@ benches += %D%/bench_scale
 %C%_bench_scale_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scale_LDADD = $(LIBS_SIM)
 
+benches += %D%/bench_share
+%C%_bench_share_SOURCES = %D%/share.c $(bench_common)
+%C%_bench_share_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_share_LDADD = $(LIBS_SIM)
+
 benches += %D%/bench_scripts
 %C%_bench_scripts_SOURCES = %D%/scripts.c $(bench_common) $(bench_launch)
 %C%_bench_scripts_CFLAGS = $(BENCH_CFLAGS)

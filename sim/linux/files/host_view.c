@@ -6,9 +6,11 @@
 #include "sim/linux/files/host_view.h"
 
 #include <dirent.h>
+#include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
+#include "sim/linux/compiled_python.h"
 #include "sim/linux/files/overlay.h"
 
 /* A star at the end stands for any text. */
@@ -47,7 +49,8 @@ is_shown(const Inode *folder, const char *name)
 }
 
 /* Python uses a compiled module only if its source has the time that it had in
- * its package, which is the same on each installation. */
+ * its package, which is the same on each installation. For shared files, see
+ * compiled_python.h. */
 static bool
 keeps_time(const char *path)
 {
@@ -58,7 +61,8 @@ keeps_time(const char *path)
 }
 
 static Inode *
-add(Inode *folder, const char *name, const char *path, const struct stat *facts)
+add(Inode *folder, const char *name, const char *path, const struct stat *facts,
+    bool declared)
 {
     mode_t type = facts->st_mode & S_IFMT;
     bool runs = (facts->st_mode & S_IXUSR) != 0;
@@ -73,6 +77,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts)
     inode = inode_add_fixed(folder, name, VOLUME_SYSTEM,
                             type | (runs ? 0755 : 0644));
     inode->host_path = base_strdup(path);
+    inode->declared = declared;
     if (type == S_IFLNK) {
         inode->mode |= ACCESSPERMS;
         inode->target = base_strdup(target);
@@ -80,7 +85,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts)
         inode->refresh = refresh;
     } else {
         inode->size = (uint64_t)facts->st_size;
-        if (keeps_time(path)) {
+        if (!declared && keeps_time(path)) {
             inode->modified = (SimTime)facts->st_mtim.tv_sec * SIM_S;
         }
     }
@@ -103,12 +108,11 @@ look_for(Inode *folder, const char *name)
     if (folder->volume == VOLUME_DISK
             ? overlay_shows(folder, path, &facts)
             : (facts.st_mode & S_IROTH) != 0 || folder->declared) {
-        Inode *inode = add(folder, name, path, &facts);
+        Inode *inode = add(folder, name, path, &facts,
+                           folder->declared && folder->volume != VOLUME_DISK);
 
         if (inode != NULL && folder->volume == VOLUME_DISK) {
             overlay_adopt(inode, &facts);
-        } else if (inode != NULL) {
-            inode->declared = folder->declared;
         }
     }
 }
@@ -196,16 +200,88 @@ Inode *
 host_view_share(Inode *folder, const char *name, const char *host_path)
 {
     struct stat facts;
-    Inode *inode;
 
     if (REAL(newfstatat, AT_FDCWD, host_path, &facts, 0) != 0) {
         return NULL;
     }
-    inode = add(folder, name, host_path, &facts);
-    if (inode != NULL) {
-        inode->declared = true;
+    return add(folder, name, host_path, &facts, true);
+}
+
+/* Returns @result, unless it tells that the host has run out of something. */
+static long
+within_limits(long result)
+{
+    if (result == -EMFILE || result == -ENFILE || result == -ENOMEM ||
+        result == -ENOSPC || result == -EFBIG) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the host allows no more open files; raise ulimit -n or "
+                      "-f, or free some memory");
     }
-    return inode;
+    return result;
+}
+
+static long
+open_real(const char *path)
+{
+    return within_limits(
+        REAL(openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+}
+
+/* Returns true if @hash is that of the Python @source. */
+static bool
+has_hash(const Inode *source, uint32_t hash)
+{
+    long fd = open_real(source->host_path);
+    uint8_t *bytes = base_alloc(source->size + 1);
+    bool equal =
+        REAL(pread64, fd, bytes, source->size + 1, 0) == (long)source->size &&
+        compiled_python_hash(bytes, source->size) == hash;
+
+    base_free(bytes);
+    REAL(close, fd);
+    return equal;
+}
+
+/* If the shared file @inode is a compiled Python module, replaces its
+ * descriptor with that of a copy with another time in its header. */
+static void
+show_compiled(Inode *inode)
+{
+    Inode *package = inode->parent->parent, *source;
+    struct stat module_facts, source_facts;
+    CompiledPython header;
+    char path[PATH_MAX];
+    size_t folder = compiled_python_source(inode->host_path, path);
+    bool fresh;
+    void *bytes;
+    long copy, size;
+
+    if (folder == 0 || package == NULL || !package->declared ||
+        REAL(pread64, inode->real, &header, sizeof header, 0) !=
+            sizeof header ||
+        header.flags != 0 ||
+        REAL(newfstatat, inode->real, "", &module_facts, AT_EMPTY_PATH) != 0 ||
+        REAL(newfstatat, AT_FDCWD, path, &source_facts, AT_SYMLINK_NOFOLLOW) !=
+            0 ||
+        !S_ISREG(source_facts.st_mode)) {
+        return;
+    }
+    /* Another shared file may have taken the place of the source. */
+    source = inode_find(package, path + folder + 1);
+    fresh = source != NULL && source->host_path != NULL &&
+            strcmp(source->host_path, path) == 0 &&
+            (compiled_python_is_newer(&header, &module_facts, &source_facts) ||
+             has_hash(source, header.time));
+    header.time =
+        fresh ? (uint32_t)(source->created / SIM_S) : COMPILED_PYTHON_STALE;
+    bytes = base_alloc(inode->size + sizeof header);
+    size = REAL(pread64, inode->real, bytes, inode->size, 0);
+    memcpy(bytes, &header, sizeof header);
+    real_file_close(inode->real);
+    copy = within_limits(real_file_new(0));
+    within_limits(REAL(pwrite64, copy, bytes, MAX(size, 0), 0));
+    base_free(bytes);
+    inode->real = (int)copy;
 }
 
 long
@@ -214,17 +290,15 @@ host_view_open(Inode *inode)
     long fd;
 
     assert(S_ISREG(inode->mode) && inode->host_path != NULL && inode->real < 0);
-    fd = REAL(openat, AT_FDCWD, inode->host_path,
-              O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (fd == -EMFILE || fd == -ENFILE || fd == -ENOMEM) {
-        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the host allows no more open files; raise ulimit -n");
-    }
+    fd = open_real(inode->host_path);
     if (fd < 0) {
         return fd;
     }
     inode->real = (int)fd;
     real_file_adopt(inode->real);
+    if (inode->declared) {
+        show_compiled(inode);
+    }
     state_use(inode);
     return 0;
 }

@@ -4,22 +4,24 @@
  * kernel seedbed-linux". */
 #include "sim/run/commands/host_files.h"
 
-#include <errno.h>
 #include <glib/gstdio.h>
 #include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "nodes/hash.h"
 #include "sim/linux/mailbox.h"
+#include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
+#include "sim/util/file_cache.h"
 #include "sim/util/real_clock.h"
 
 /* A declared file or folder that is larger stays where it is. */
 #define COPY_SIZE_MAX ((uint64_t)512 << 20)
 /* Copies of copies are followed this far, in case a list names itself. */
 #define COPY_DEPTH_MAX 16u
+
+/* The trees that must stay the same, by root; NULL: there are none. */
+static GHashTable *watched;
 
 static uint64_t
 kernel_hash(void)
@@ -58,58 +60,28 @@ roots_of(const Scenario *scenario)
     return roots;
 }
 
-/* Returns @root and everything below it, in order. Links below it are not
- * followed. */
-static GPtrArray *
-tree_of(const char *root)
-{
-    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
-
-    g_ptr_array_add(paths, g_strdup(root));
-    for (unsigned i = 0; i < paths->len; i++) {
-        const char *folder = paths->pdata[i], *name;
-        g_autoptr(GDir) entries =
-            i == 0 || !g_file_test(folder, G_FILE_TEST_IS_SYMLINK)
-                ? g_dir_open(folder, 0, NULL)
-                : NULL;
-
-        while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
-            g_ptr_array_add(paths, g_build_filename(folder, name, NULL));
-        }
-    }
-    g_ptr_array_sort(paths, by_text);
-    return paths;
-}
-
-/* Returns a hash of the names and contents at and below @root. */
 static uint64_t
 tree_hash(const char *root)
 {
-    g_autoptr(GPtrArray) paths = tree_of(root);
-    uint64_t hash = 0;
+    g_autoptr(DeclaredTree) tree = declared_tree_new(root);
 
-    for (unsigned i = 0; i < paths->len; i++) {
-        const char *path = paths->pdata[i], *name = path + strlen(root);
-
-        hash += hash_bytes(name, strlen(name),
-                           g_file_test(path, G_FILE_TEST_IS_REGULAR)
-                               ? build_id_file(path)
-                               : 0);
-    }
-    return hash;
+    return declared_tree_hash(tree);
 }
 
-char **
-host_files_declared(const Scenario *scenario)
+void
+host_files_watch(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
-    GPtrArray *all = g_ptr_array_new_with_free_func(g_free);
 
+    watched = watched ?: g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < roots->len; i++) {
-        g_ptr_array_extend_and_steal(all, tree_of(roots->pdata[i]));
+        if (!g_hash_table_contains(watched, roots->pdata[i])) {
+            DeclaredTree *tree = declared_tree_new(roots->pdata[i]);
+
+            declared_tree_watch(tree);
+            g_hash_table_insert(watched, g_strdup(roots->pdata[i]), tree);
+        }
     }
-    g_ptr_array_add(all, NULL);
-    return (char **)g_ptr_array_free(all, FALSE);
 }
 
 uint64_t
@@ -119,7 +91,12 @@ host_files_hash(const Scenario *scenario)
     uint64_t hash = 0;
 
     for (unsigned i = 0; i < roots->len; i++) {
-        hash = hash * 31 + tree_hash(roots->pdata[i]);
+        const char *root = roots->pdata[i];
+        DeclaredTree *tree =
+            watched != NULL ? g_hash_table_lookup(watched, root) : NULL;
+
+        hash = hash * 31 +
+               (tree != NULL ? declared_tree_hash(tree) : tree_hash(root));
     }
     return hash;
 }
@@ -152,52 +129,38 @@ is_below(const char *path, const char *root)
 }
 
 static bool
-is_small(const GPtrArray *paths)
+write_list(const char *folder, const GString *text, GError **error)
 {
-    uint64_t size = 0;
-    GStatBuf status;
+    g_autofree char *list = g_build_filename(folder, HOST_FILES_LIST, NULL);
 
-    for (unsigned i = 0; i < paths->len; i++) {
-        size += (i == 0 ? g_stat : g_lstat)(paths->pdata[i], &status) == 0
-                    ? (uint64_t)status.st_size
-                    : 0;
-    }
-    return size <= COPY_SIZE_MAX;
+    return g_file_set_contents_full(list, text->str, (gssize)text->len,
+                                    G_FILE_SET_CONTENTS_NONE, 0666, error);
 }
 
 bool
-host_files_store(const Scenario *scenario, const char *folder,
-                 bool (*copy)(const char *file, const char *folder,
-                              const char *name, GError **error),
-                 GError **error)
+host_files_store(const Scenario *scenario, const char *folder, GError **error)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
-    bool good = true;
+    g_autoptr(GString) text = g_string_new(NULL);
 
-    for (unsigned i = 0; good && i < roots->len; i++) {
+    for (unsigned i = 0; i < roots->len; i++) {
         const char *root = roots->pdata[i];
-        g_autoptr(GPtrArray) paths = tree_of(root);
-        g_autofree char *base = copy_name(roots, i);
-        unsigned count = is_small(paths) ? paths->len : 0;
+        g_autoptr(DeclaredTree) tree = declared_tree_new(root);
+        g_autofree char *name = copy_name(roots, i);
+        g_autofree char *original = host_files_original(root);
 
-        for (unsigned k = 0; good && k < count; k++) {
-            const char *path = paths->pdata[k];
-            g_autofree char *name =
-                g_strconcat(base, path + strlen(root), NULL);
-            g_autofree char *to = g_build_filename(folder, name, NULL);
-            g_autofree char *link = k > 0 ? g_file_read_link(path, NULL) : NULL;
-
-            if (link == NULL && !g_file_test(path, G_FILE_TEST_IS_DIR)) {
-                good = copy(path, folder, name, error);
-            } else if ((link != NULL ? symlink(link, to)
-                                     : g_mkdir_with_parents(to, 0777)) != 0) {
-                g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
-                            "cannot make %s: %s", to, g_strerror(errno));
-                good = false;
-            }
+        if (declared_tree_size(tree) > COPY_SIZE_MAX) {
+            continue;
+        }
+        if (!declared_tree_store(tree, folder, name, error)) {
+            return false;
+        }
+        if (has_copy(folder, roots, i)) {
+            g_string_append_printf(text, "%016" PRIx64 " copied %s\n",
+                                   declared_tree_hash(tree), original ?: root);
         }
     }
-    return good;
+    return text->len == 0 || write_list(folder, text, error);
 }
 
 bool
@@ -280,7 +243,9 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
         /* A package keeps the time of modification, but cannot set this one. */
         at = (uint64_t)status.st_ctim.tv_sec * SIM_S +
              (uint64_t)status.st_ctim.tv_nsec;
-        if (at > since && at <= real_clock_date()) {
+        /* A sealed copy gets a new one with each link to it. */
+        if (at > since && at <= real_clock_date() &&
+            !file_cache_is_sealed(&status)) {
             /* A replaced file says more than its folder, which changes too. */
             if (!S_ISDIR(status.st_mode)) {
                 return opened->pdata[i];
@@ -354,18 +319,18 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
     g_autoptr(GPtrArray) roots = roots_of(scenario);
     g_autoptr(GPtrArray) copied = g_ptr_array_new();
     g_autoptr(GString) text = g_string_new(NULL);
-    g_autofree char *list = g_build_filename(folder, HOST_FILES_LIST, NULL);
+    g_auto(GStrv) lines = read_list(folder);
 
     g_string_printf(text, "%016" PRIx64 " kernel seedbed-linux\n",
                     kernel_hash());
+    for (char **line = lines; *line != NULL; line++) {
+        if (g_str_has_prefix(*line + strcspn(*line, " "), " copied ")) {
+            g_string_append_printf(text, "%s\n", *line);
+        }
+    }
     for (unsigned i = 0; i < roots->len; i++) {
         if (has_copy(folder, roots, i)) {
-            g_autofree char *original = host_files_original(roots->pdata[i]);
-
             g_ptr_array_add(copied, roots->pdata[i]);
-            g_string_append_printf(text, "%016" PRIx64 " copied %s\n",
-                                   tree_hash(roots->pdata[i]),
-                                   original ?: (const char *)roots->pdata[i]);
         }
     }
     g_ptr_array_sort(opened, by_text);
@@ -382,7 +347,7 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
                                    build_id_file(path), path);
         }
     }
-    return g_file_set_contents(list, text->str, (gssize)text->len, error);
+    return write_list(folder, text, error);
 }
 
 /* Returns how the file of a line has changed, or NULL if it has not. */

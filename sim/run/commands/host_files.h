@@ -11,9 +11,9 @@
 #define HOST_FILES_LIST   "host_files.txt"
 #define HOST_FILES_FOLDER "declared"
 
-/* Returns the declared files of @scenario, also those below declared folders.
- * The caller owns the list. */
-char **host_files_declared(const Scenario *scenario);
+/* Watches the declared files of @scenario (pinned_file.h), also those below
+ * declared folders. */
+void host_files_watch(const Scenario *scenario);
 /* Returns a hash of their contents, or 0 if there are none. */
 uint64_t host_files_hash(const Scenario *scenario);
 
@@ -21,11 +21,9 @@ uint64_t host_files_hash(const Scenario *scenario);
  * declared folder. */
 bool host_files_check(const Scenario *scenario, const char *folder,
                       GError **error);
-/* Copies the declared files into the new run folder @folder with @copy. On an
- * error, returns false and sets @error. */
+/* Copies the declared files into the new run folder @folder, and begins its
+ * list. On an error, returns false and sets @error. */
 bool host_files_store(const Scenario *scenario, const char *folder,
-                      bool (*copy)(const char *file, const char *folder,
-                                   const char *name, GError **error),
                       GError **error);
 /* Makes the commands of @inside, a shallow copy of @scenario and its groups,
  * name the copies in @folder. The new lists are added to @lists. */
@@ -41,7 +39,7 @@ const char *host_files_changed_since(const GPtrArray *opened, uint64_t since);
 /* If @path is a copy in a run folder, returns the path that was declared first;
  * the caller owns it. Otherwise returns NULL. */
 char *host_files_original(const char *path);
-/* Writes the list into @folder. On an error, returns false and sets @error. */
+/* Completes the list in @folder. On an error, returns false and sets @error. */
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);
 /* Returns a sentence for each file in the list of @folder that has changed.

@@ -1,0 +1,383 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The cache has a note for each large tree: the hashes of its files, each under
+ * a hash of the file's inode, size and times. */
+#include "sim/run/commands/declared_tree.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#include "nodes/hash.h"
+#include "sim/linux/compiled_python.h"
+#include "sim/util/build_id.h"
+#include "sim/util/file_cache.h"
+#include "sim/util/pinned_file.h"
+#include "sim/util/real_clock.h"
+
+/* A smaller tree is copied faster than a program starts. */
+#define CACHED_SIZE_MIN ((uint64_t)1 << 20)
+/* A younger file can change again and keep its times. */
+#define SETTLED_SECONDS 2
+/* The most folders in which an equal copy is looked for. */
+#define NEIGHBOURS_MAX 16u
+
+typedef struct Hashes {
+    uint64_t version; /* of version_of(); 0: it is not reliable */
+    uint64_t id;      /* of build_id_bytes(); 0: the file cannot be read */
+    FileCacheKey key;
+} Hashes;
+
+typedef struct Item {
+    char *path;
+    bool is_link;
+    struct stat status; /* of the target of a link; all 0 if there is none */
+    Hashes hashes;
+} Item;
+
+struct DeclaredTree {
+    GArray *items; /* the root first, and each folder before its entries */
+    size_t root_length;
+    uint64_t size;
+    time_t settled; /* a file with a later ctime is too young */
+    bool cached, hashed;
+};
+
+static Item *
+item_at(const DeclaredTree *tree, unsigned index)
+{
+    return &g_array_index(tree->items, Item, index);
+}
+
+/* Takes @path. */
+static void
+add_item(DeclaredTree *tree, char *path)
+{
+    Item item = {.path = path};
+
+    if ((tree->items->len == 0 ? stat : lstat)(path, &item.status) == 0) {
+        tree->size += (uint64_t)item.status.st_size;
+        item.is_link = S_ISLNK(item.status.st_mode);
+    }
+    if (item.is_link && stat(path, &item.status) != 0) {
+        item.status = (struct stat){0};
+    }
+    g_array_append_val(tree->items, item);
+}
+
+DeclaredTree *
+declared_tree_new(const char *root)
+{
+    DeclaredTree *tree = g_new0(DeclaredTree, 1);
+
+    tree->items = g_array_new(FALSE, FALSE, sizeof(Item));
+    tree->root_length = strlen(root);
+    tree->settled = (time_t)(real_clock_date() / 1000000000) - SETTLED_SECONDS;
+    add_item(tree, g_strdup(root));
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        const Item *item = item_at(tree, i);
+        const char *folder = item->path, *name;
+        g_autoptr(GDir) entries =
+            S_ISDIR(item->status.st_mode) && !item->is_link
+                ? g_dir_open(folder, 0, NULL)
+                : NULL;
+
+        while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
+            add_item(tree, g_build_filename(folder, name, NULL));
+        }
+    }
+    tree->cached =
+        tree->size + (uint64_t)tree->items->len * FILE_CACHE_OVERHEAD >=
+        CACHED_SIZE_MIN;
+    return tree;
+}
+
+void
+declared_tree_free(DeclaredTree *tree)
+{
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        g_free(item_at(tree, i)->path);
+    }
+    g_array_unref(tree->items);
+    g_free(tree);
+}
+
+uint64_t
+declared_tree_size(const DeclaredTree *tree)
+{
+    return tree->size;
+}
+
+void
+declared_tree_watch(const DeclaredTree *tree)
+{
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        pinned_file_watch(item_at(tree, i)->path, &item_at(tree, i)->status);
+    }
+}
+
+/* Returns true if @item is a compiled Python module whose source is in @tree.
+ * Then stores the @path and the @status of that source. */
+static bool
+find_source(const DeclaredTree *tree, const Item *item, char path[PATH_MAX],
+            struct stat *status)
+{
+    return !item->is_link &&
+           compiled_python_source(item->path, path) >= tree->root_length &&
+           lstat(path, status) == 0 && S_ISREG(status->st_mode);
+}
+
+/* Replaces the time in @header with that for a run folder. */
+static void
+bind_to_source(CompiledPython *header, const Item *item, const char *path,
+               const struct stat *status)
+{
+    g_autofree char *source = NULL;
+    uint32_t hash = COMPILED_PYTHON_STALE;
+    gsize size;
+
+    if (g_file_get_contents(path, &source, &size, NULL)) {
+        hash = compiled_python_hash((const uint8_t *)source, size);
+    }
+    header->time = header->time == hash || compiled_python_is_newer(
+                                               header, &item->status, status)
+                       ? hash
+                       : COMPILED_PYTHON_STALE;
+}
+
+/* Returns the content of the copy of @item, and notes its hashes. Returns NULL
+ * if the file cannot be read. Unless @steady, the bytes change with the
+ * file. */
+static GBytes *
+read_item(const DeclaredTree *tree, Item *item, bool steady)
+{
+    char source[PATH_MAX], *bytes;
+    struct stat status;
+    bool compiled = find_source(tree, item, source, &status);
+    g_autoptr(GMappedFile) file =
+        steady || compiled ? NULL : g_mapped_file_new(item->path, FALSE, NULL);
+    GBytes *content;
+    const void *data;
+    gsize size;
+
+    if (file != NULL) {
+        content = g_mapped_file_get_bytes(file);
+    } else if (g_file_get_contents(item->path, &bytes, &size, NULL)) {
+        CompiledPython *header = (void *)bytes;
+
+        if (compiled && size >= sizeof(*header) && header->flags == 0) {
+            bind_to_source(header, item, source, &status);
+        }
+        content = g_bytes_new_take(bytes, size);
+    } else {
+        item->hashes = (Hashes){0};
+        return NULL;
+    }
+    data = g_bytes_get_data(content, &size);
+    item->hashes.id = build_id_bytes(data, size);
+    item->hashes.key = file_cache_key(data, size);
+    return content;
+}
+
+/* Returns a number that changes with the file, or 0 if there is none. */
+static uint64_t
+version_of(const DeclaredTree *tree, const struct stat *status, uint64_t seed)
+{
+    const uint64_t words[] = {status->st_dev,
+                              status->st_ino,
+                              (uint64_t)status->st_size,
+                              (uint64_t)status->st_mtim.tv_sec,
+                              (uint64_t)status->st_mtim.tv_nsec,
+                              (uint64_t)status->st_ctim.tv_sec,
+                              (uint64_t)status->st_ctim.tv_nsec};
+
+    return seed != 0 && status->st_ctime <= tree->settled
+               ? hash_words(words, G_N_ELEMENTS(words), seed)
+               : 0;
+}
+
+/* Gives each file its hashes, from the note if they are there. */
+static void
+hash_items(DeclaredTree *tree)
+{
+    const char *root = item_at(tree, 0)->path;
+    size_t size = 0;
+    g_autofree Hashes *old = tree->cached ? file_cache_load(root, &size) : NULL;
+    g_autoptr(GHashTable) known = g_hash_table_new(g_int64_hash, g_int64_equal);
+    g_autoptr(GArray) note = g_array_new(FALSE, FALSE, sizeof(Hashes));
+    bool news = false;
+
+    for (size_t i = 0; old != NULL && i < size / sizeof(*old); i++) {
+        g_hash_table_add(known, &old[i]);
+    }
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        Item *item = item_at(tree, i);
+        Hashes *hashes = &item->hashes;
+        const Hashes *found;
+        char source[PATH_MAX];
+        struct stat status;
+
+        if (!S_ISREG(item->status.st_mode)) {
+            continue;
+        }
+        hashes->version = version_of(tree, &item->status,
+                                     find_source(tree, item, source, &status)
+                                         ? version_of(tree, &status, 1)
+                                         : 1);
+        found = g_hash_table_lookup(known, &hashes->version);
+        if (found != NULL) {
+            *hashes = *found;
+        } else {
+            g_bytes_unref(read_item(tree, item, false));
+        }
+        if (hashes->version != 0) {
+            g_array_append_val(note, *hashes);
+            news |= found == NULL;
+        }
+    }
+    if (tree->cached && news) {
+        file_cache_save(root, note->data, note->len * sizeof(Hashes));
+    }
+    tree->hashed = true;
+}
+
+uint64_t
+declared_tree_hash(DeclaredTree *tree)
+{
+    uint64_t hash = 0; /* a sum, so the order does not matter */
+
+    if (!tree->hashed) {
+        hash_items(tree);
+    }
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        const Item *item = item_at(tree, i);
+        const char *name = item->path + tree->root_length;
+
+        hash += hash_bytes(name, strlen(name), item->hashes.id);
+    }
+    return hash;
+}
+
+static bool
+is_executable(const struct stat *status)
+{
+    return (status->st_mode & S_IXUSR) != 0;
+}
+
+/* Returns the paths of @name in the folders beside @folder that have it. */
+static char **
+find_neighbours(const char *folder, const char *name)
+{
+    g_autofree char *parent = g_path_get_dirname(folder);
+    g_autoptr(GDir) entries = g_dir_open(parent, 0, NULL);
+    g_autoptr(GStrvBuilder) found = g_strv_builder_new();
+    const char *entry;
+
+    for (unsigned i = 0; entries != NULL && i < NEIGHBOURS_MAX &&
+                         (entry = g_dir_read_name(entries)) != NULL;
+         i++) {
+        g_autofree char *path = g_build_filename(parent, entry, name, NULL);
+
+        if (g_file_test(path, G_FILE_TEST_EXISTS)) {
+            g_strv_builder_add(found, path);
+        }
+    }
+    return g_strv_builder_end(found);
+}
+
+/* Returns true if @to is now a link to @other, a sealed copy of @item. */
+static bool
+link_equal(const Item *item, const char *other, const char *to)
+{
+    g_autoptr(GMappedFile) file = NULL;
+    struct stat status;
+    FileCacheKey key;
+
+    if (lstat(other, &status) != 0 || !file_cache_is_sealed(&status) ||
+        is_executable(&status) != is_executable(&item->status) ||
+        (file = g_mapped_file_new(other, FALSE, NULL)) == NULL) {
+        return false;
+    }
+    key = file_cache_key(g_mapped_file_get_contents(file),
+                         g_mapped_file_get_length(file));
+    return memcmp(&key, &item->hashes.key, sizeof(key)) == 0 &&
+           link(other, to) == 0;
+}
+
+/* Stores a file that the cache lacks. Returns false and sets errno if that
+ * fails. */
+static bool
+store_file(const DeclaredTree *tree, Item *item, char **neighbours,
+           const char *to)
+{
+    bool executable = is_executable(&item->status), stored = false;
+    g_autoptr(GBytes) content = NULL;
+
+    /* The same content may have come earlier in this tree. */
+    if (tree->cached && file_cache_link(&item->hashes.key, executable, to)) {
+        return true;
+    }
+    for (char **at = neighbours; !stored && *at != NULL; at++) {
+        g_autofree char *other =
+            g_strconcat(*at, item->path + tree->root_length, NULL);
+
+        stored = link_equal(item, other, to);
+    }
+    if (!stored && (content = read_item(tree, item, true)) == NULL) {
+        return true;
+    }
+    stored = stored || file_cache_write(to, g_bytes_get_data(content, NULL),
+                                        g_bytes_get_size(content), executable);
+    if (stored && tree->cached) {
+        file_cache_add(&item->hashes.key, executable, to);
+    }
+    return stored;
+}
+
+bool
+declared_tree_store(DeclaredTree *tree, const char *folder, const char *name,
+                    GError **error)
+{
+    g_auto(GStrv) neighbours = find_neighbours(folder, name);
+    g_autofree char *base = g_build_filename(folder, name, NULL);
+    g_autofree char *above = g_path_get_dirname(base);
+    g_autoptr(GString) to = g_string_new(above);
+    g_autoptr(GPtrArray) misses = g_ptr_array_new();
+    uint64_t missing = 0;
+    bool good = g_mkdir_with_parents(above, 0777) == 0;
+
+    (void)declared_tree_hash(tree);
+    for (unsigned i = 0; good && i < tree->items->len; i++) {
+        Item *item = item_at(tree, i);
+
+        g_string_append(g_string_assign(to, base),
+                        item->path + tree->root_length);
+        if (item->is_link) {
+            g_autofree char *target = g_file_read_link(item->path, NULL);
+
+            good = target == NULL || symlink(target, to->str) == 0;
+        } else if (S_ISDIR(item->status.st_mode)) {
+            good = mkdir(to->str, 0777) == 0;
+        } else if (item->hashes.id != 0 &&
+                   !(tree->cached &&
+                     file_cache_link(&item->hashes.key,
+                                     is_executable(&item->status), to->str))) {
+            g_ptr_array_add(misses, item);
+            missing += item->hashes.key.size + FILE_CACHE_OVERHEAD;
+        }
+    }
+    if (good && tree->cached && missing > 0) {
+        file_cache_reserve(missing);
+    }
+    for (unsigned i = 0; good && i < misses->len; i++) {
+        Item *item = misses->pdata[i];
+
+        g_string_append(g_string_assign(to, base),
+                        item->path + tree->root_length);
+        good = store_file(tree, item, neighbours, to->str);
+    }
+    if (!good) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                    "cannot make %s: %s", to->str, g_strerror(errno));
+    }
+    (void)rmdir(above); /* it is empty if the root was left out */
+    return good;
+}

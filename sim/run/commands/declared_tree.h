@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A file or folder of `share` or `copy`, with everything below it. Links below
+ * it are not followed. A large tree uses file_cache.h: its files are read and
+ * stored only once, for as long as they stay the same. */
+#ifndef SEEDBED_DECLARED_TREE_H
+#define SEEDBED_DECLARED_TREE_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+typedef struct DeclaredTree DeclaredTree;
+
+/* Lists @root, and reads no file. The caller owns the result. */
+DeclaredTree *declared_tree_new(const char *root);
+void declared_tree_free(DeclaredTree *tree);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(DeclaredTree, declared_tree_free)
+
+/* Returns the sum of the sizes, in bytes. */
+uint64_t declared_tree_size(const DeclaredTree *tree);
+/* Returns a hash of the names and contents. A copy has the same hash. */
+uint64_t declared_tree_hash(DeclaredTree *tree);
+/* Watches all files with pinned_file.h. */
+void declared_tree_watch(const DeclaredTree *tree);
+/* Makes a copy with the path @name in the new run folder @folder. Its files are
+ * read-only, and may be links to equal copies in the cache or in folders beside
+ * @folder. A file that cannot be read is left out, because the run reports it.
+ * On an error, returns false and sets @error. */
+bool declared_tree_store(DeclaredTree *tree, const char *folder,
+                         const char *name, GError **error);
+
+#endif
