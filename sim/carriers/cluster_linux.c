@@ -103,6 +103,7 @@ cluster_linux_new(const CarrierConfig *config, NodeId node, unsigned host_count,
     self->mailbox->self = node;
     self->mailbox->host_count = host_count;
     self->mailbox->traces_calls = traces_calls;
+    debugger_tell_kernel(self->debugger, self->mailbox);
     return &self->carrier;
 }
 
@@ -378,7 +379,7 @@ look(Machine *self, uint32_t request, const char *core_folder)
     if (request == MAILBOX_REQUEST_PLACE) {
         core_file_name_place(pid, view);
     } else if (request == MAILBOX_REQUEST_CORE && core_folder != NULL) {
-        core_file_write(pid, view, core_folder);
+        debugger_look(self->debugger, pid, view);
     } else if (request == MAILBOX_REQUEST_SCAN) {
         scan_cache_answer(self->mailbox->scan.real_process ?: self->group,
                           &self->mailbox->scan);

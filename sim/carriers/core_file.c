@@ -339,7 +339,34 @@ core_file_write(pid_t pid, const MailboxView *view, const char *folder)
     close(core);
     target_close(&self);
 }
+
+void
+core_file_list_symbols(pid_t pid, int file)
+{
+    Target self = target_open(pid);
+
+    for (unsigned i = 0; i < self.mappings->len; i++) {
+        const Mapping *one = &g_array_index(self.mappings, Mapping, i);
+        Elf64_Ehdr header;
+
+        if (file_at(&self, one->start) == one &&
+            peek(&self, one->start, &header, sizeof header) &&
+            memcmp(header.e_ident, ELFMAG, SELFMAG) == 0) {
+            g_autofree char *path = path_of(&self, one);
+            g_autofree char *quoted = g_shell_quote(path);
+
+            dprintf(file, "add-symbol-file %s -o 0x%" PRIx64 "\n", quoted,
+                    load_bias(&self, one, &header));
+        }
+    }
+    target_close(&self);
+}
 #else
+void
+core_file_list_symbols(G_GNUC_UNUSED pid_t pid, G_GNUC_UNUSED int file)
+{
+}
+
 void
 core_file_name_place(G_GNUC_UNUSED pid_t pid, G_GNUC_UNUSED MailboxView *view)
 {

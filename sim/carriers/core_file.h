@@ -12,5 +12,8 @@ void core_file_name_place(pid_t pid, MailboxView *view);
 /* Writes the files `core` and `program` into @folder, and links to the
  * libraries. After an error there is no `core`. */
 void core_file_write(pid_t pid, const MailboxView *view, const char *folder);
+/* Writes commands for gdb to @file, which load the symbols of all programs and
+ * libraries that the real process @pid has mapped. */
+void core_file_list_symbols(pid_t pid, int file);
 
 #endif

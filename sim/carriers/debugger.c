@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "nodes/host/transport.h"
+#include "sim/carriers/core_file.h"
 #include "sim/util/build_id.h"
 #include "sim/util/scratch.h"
 
@@ -43,6 +44,10 @@ struct Debugger {
     int socket; /* -1: there is none */
     void (*on_interrupt)(int signal);
     char *core_folder; /* NULL: gdb runs the node */
+    /* The Linux program that gdb attaches to, or NULL; and a file for gdb's
+     * first commands, which is empty until then. */
+    char *attached;
+    int commands;
 };
 
 static bool spawn_gdb(Debugger *debugger, const DebuggerConfig *config,
@@ -215,9 +220,104 @@ debugger_core_folder(const Debugger *debugger, NodeId host, const Input *input)
                : NULL;
 }
 
+/* gdb reads its commands when it gets a line, and answers with one. */
+bool
+debugger_attach(Debugger *debugger, const char *process, GError **error)
+{
+    const char *words[] = {
+        "gdb", "-q",
+        "-ex", ("shell read line <&" G_STRINGIFY(CHANNEL_FD)),
+        "-x",  ("/proc/self/fd/" G_STRINGIFY(COMMANDS_FD)),
+        "-ex", ("shell echo >&" G_STRINGIFY(CHANNEL_FD)),
+        NULL};
+    int ends[2] = {-1, -1};
+    bool good;
+
+    g_assert(debugger->core_folder != NULL && debugger->gdb == 0);
+    debugger->attached = g_strdup(process);
+    debugger->commands = memfd_create("gdb", MFD_CLOEXEC);
+    socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends);
+    g_assert(debugger->commands >= 0 && ends[0] >= 0);
+    debugger->channel.fd = ends[0];
+    good = g_spawn_async_with_pipes_and_fds(
+        NULL, words, NULL,
+        G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
+            G_SPAWN_CHILD_INHERITS_STDIN,
+        end_with_parent, NULL, -1, -1, -1, (int[]){ends[1], debugger->commands},
+        (int[]){CHANNEL_FD, COMMANDS_FD}, 2, &debugger->gdb, NULL, NULL, NULL,
+        error);
+    close(ends[1]);
+    signal(SIGINT, SIG_IGN);
+    return good;
+}
+
+void
+debugger_tell_kernel(const Debugger *debugger, Mailbox *mailbox)
+{
+    if (debugger != NULL && debugger->attached != NULL) {
+        g_strlcpy(mailbox->core_of, debugger->attached,
+                  sizeof mailbox->core_of);
+        mailbox->tracer = debugger->gdb;
+    }
+}
+
+/* The kernel lives on signals, so gdb must pass them. That includes SIGTRAP, if
+ * gdb sees a breakpoint or the trap flag: it hides its own. It has then moved
+ * back to the breakpoint. The kernel's symbols are dropped, because they have
+ * names such as `run` and `memcpy`. */
+static const char after_attach[] =
+    "symbol-file\n"
+    "handle SIGSYS SIGILL SIGSEGV SIGBUS SIGFPE SIGPROF nostop noprint pass\n"
+    "catch signal SIGTRAP\n"
+    "condition $bpnum $_siginfo.si_code == 128 ? *(char *)$rip == -52 : "
+    "(int)$eflags & 256\n"
+    "commands\n"
+    "silent\n"
+    "set $rip = (long)$rip + ($_siginfo.si_code == 128)\n"
+    "signal SIGTRAP\n"
+    "end\n";
+
+void
+debugger_look(const Debugger *debugger, pid_t pid, const MailboxView *view)
+{
+    char line = '\n';
+
+    if (debugger->attached == NULL) {
+        core_file_write(pid, view, debugger->core_folder);
+        return;
+    }
+    dprintf(debugger->commands,
+            "set libthread-db-search-path /none\nattach %d\n%s", (int)pid,
+            after_attach);
+    core_file_list_symbols(pid, debugger->commands);
+    dprintf(debugger->commands,
+            "echo [attached to %s: set breakpoints, then type "
+            "`continue`]\\n\n",
+            debugger->attached);
+    if (send(debugger->channel.fd, &line, 1, MSG_NOSIGNAL) == 1) {
+        (void)TEMP_FAILURE_RETRY(recv(debugger->channel.fd, &line, 1, 0));
+    }
+}
+
+static bool
+wait_for_attached(Debugger *debugger, GError **error)
+{
+    if (lseek(debugger->commands, 0, SEEK_END) == 0) {
+        g_set_error(error, CARRIER_ERROR, 0,
+                    "--attach: found no process '%s' at that time, expected a "
+                    "number or a name that `--exec %u -- ps -e` shows",
+                    debugger->attached, debugger->node);
+        kill(debugger->gdb, SIGKILL);
+        return false;
+    }
+    (void)TEMP_FAILURE_RETRY(waitpid(debugger->gdb, NULL, 0));
+    debugger->gdb = 0;
+    return true;
+}
+
 /* With the kernel's symbols, gdb can unwind a thread that reads a clock. */
 bool
-debugger_show_core(const Debugger *debugger, GError **error)
+debugger_show_core(Debugger *debugger, GError **error)
 {
     const char *folder = debugger->core_folder;
     g_autofree char *core = g_build_filename(folder, "core", NULL);
@@ -232,6 +332,9 @@ debugger_show_core(const Debugger *debugger, GError **error)
                            "-ex",   symbols, "-ex",  "backtrace",
                            program, core,    NULL};
 
+    if (debugger->attached != NULL) {
+        return wait_for_attached(debugger, error);
+    }
     if (access(core, R_OK) != 0) {
         g_set_error(error, CARRIER_ERROR, 0,
                     "--gdb: found no process to show; expected an earlier "
@@ -248,14 +351,18 @@ debugger_show_core(const Debugger *debugger, GError **error)
 void
 debugger_free(Debugger *debugger)
 {
+    transport_clear(&debugger->channel); /* gdb may wait for it */
     if (debugger->gdb > 0) {
         kill(debugger->gdb, SIGTERM);
         while (waitpid(debugger->gdb, NULL, 0) < 0 && errno == EINTR) {
         }
     }
     signal(SIGINT, debugger->on_interrupt);
-    transport_clear(&debugger->channel);
     scratch_free(debugger->core_folder);
+    if (debugger->attached != NULL) {
+        close(debugger->commands);
+        g_free(debugger->attached);
+    }
     g_free(debugger);
 }
 

@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include "sim/carriers/carrier.h"
+#include "sim/linux/mailbox.h"
 
 /* The first argument of `seedbed` when gdb starts a node through it. */
 #define DEBUGGER_WRAPPER "--gdb-wrapper"
@@ -37,9 +38,18 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(Debugger, debugger_free)
  * the carrier write a core file in the step with @input. On an error, returns
  * NULL and sets @error. */
 Debugger *debugger_new_for_core(NodeId host, uint64_t input, GError **error);
-/* Call it after the run. Runs gdb on the core file, and waits for its end. On
- * an error, returns false and sets @error. */
-bool debugger_show_core(const Debugger *debugger, GError **error);
+/* Call it before the run. Starts gdb, which attaches to @process, a number or a
+ * name, in place of the core file. On an error, returns false and sets
+ * @error. */
+bool debugger_attach(Debugger *debugger, const char *process, GError **error);
+/* Call it after the run. Runs gdb on the core file unless it was attached, and
+ * waits for its end. On an error, returns false and sets @error. */
+bool debugger_show_core(Debugger *debugger, GError **error);
+/* Fills in which process @debugger wants to see. It may be NULL. */
+void debugger_tell_kernel(const Debugger *debugger, Mailbox *mailbox);
+/* Answers MAILBOX_REQUEST_CORE for the real process @pid. */
+void debugger_look(const Debugger *debugger, pid_t pid,
+                   const MailboxView *view);
 /* Returns the folder for a core file if one is wanted of this step, or else
  * NULL. @debugger may be NULL. */
 const char *debugger_core_folder(const Debugger *debugger, NodeId host,

@@ -22,7 +22,7 @@
 #include "sim/util/shell_word.h"
 
 typedef struct ReplayOptions {
-    char *until, *gdb, *exec, *copy, *limit, *out; /* owned */
+    char *until, *gdb, *attach, *exec, *copy, *limit, *out; /* owned */
     gboolean print_trace, verbose, json, quiet;
 } ReplayOptions;
 
@@ -78,6 +78,9 @@ cmd_replay(int argc, char **argv)
         {"gdb", 'g', 0, G_OPTION_ARG_STRING, &given.gdb,
          "stop in gdb where the run fails, or at --until; NODE may be left out",
          "NODE"},
+        {"attach", 0, 0, G_OPTION_ARG_STRING, &given.attach,
+         "with --gdb NODE: debug this Linux process from --until on",
+         "PROCESS"},
         {"exec", 0, 0, G_OPTION_ARG_STRING, &given.exec,
          "at --until or the end, run the command behind -- there, or a shell",
          "NODE"},
@@ -130,6 +133,7 @@ cmd_replay(int argc, char **argv)
     }
     replay->options.files = folder->path;
     replay->given = &given;
+    replay->gdb.attach = given.attach;
     replay->folder = replay->gdb.folder = replay->visit.folder = folder;
     replay->out =
         given.print_trace || replay->visit.host != 0 ? stderr : stdout;
@@ -141,6 +145,7 @@ options_clear(ReplayOptions *given)
 {
     g_free(given->until);
     g_free(given->gdb);
+    g_free(given->attach);
     g_free(given->exec);
     g_free(given->copy);
     g_free(given->limit);
@@ -210,6 +215,7 @@ replay_folder(Replay *replay, SimTime until)
     if (replay->result.print_error != 0) {
         return cannot_print(replay->result.print_error);
     }
+    until = given->attach != NULL ? SIM_NEVER : until;
     replay->cut = until < replay->folder->virtual_ns;
     replay->same = run_folder_is_same(replay->folder, &replay->result, until);
     if (visits) {
@@ -324,6 +330,12 @@ judge_options(const ReplayOptions *given, SimTime *until)
                          "--until: found '%s', expected a time such as "
                          "\"5.2 s\" or 5.204000512",
                          given->until);
+        return false;
+    }
+    if (given->attach != NULL &&
+        (*until == SIM_NEVER || given->gdb == NULL || given->gdb[0] == '\0')) {
+        command_complain("replay",
+                         "--attach: expected --gdb NODE and --until TIME");
         return false;
     }
     if (given->print_trace && given->json) {

@@ -38,6 +38,12 @@ replay_gdb_run(ReplayGdb *gdb, const RunOptions *options, RunResult *result,
     if (step.command) {
         return show_core(gdb, &step, &debugged, result, error);
     }
+    if (gdb->attach != NULL) {
+        g_set_error_literal(error, RUN_ERROR, 0,
+                            "--attach: found a node program, expected a Linux "
+                            "program; --gdb alone has breakpoints for it");
+        return RUN_BAD_ARGUMENTS;
+    }
     debugger = start(gdb, &step, options->stop_at, error);
     if (debugger == NULL) {
         return RUN_BAD_ARGUMENTS;
@@ -177,7 +183,7 @@ say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until,
     fflush(gdb->out);
 }
 
-/* Linux programs cannot run under gdb, so it gets a core file. */
+/* gdb cannot start a Linux program. It gets a core file, or attaches to it. */
 static int
 show_core(const ReplayGdb *gdb, const LastStep *step, RunOptions *options,
           RunResult *result, GError **error)
@@ -186,15 +192,17 @@ show_core(const ReplayGdb *gdb, const LastStep *step, RunOptions *options,
         debugger_new_for_core(step->node, step->input, error);
     int status;
 
-    if (debugger == NULL) {
+    if (debugger == NULL || (gdb->attach != NULL &&
+                             !debugger_attach(debugger, gdb->attach, error))) {
         return RUN_BAD_ARGUMENTS;
     }
     options->debugger = debugger;
+    options->stop_at = gdb->attach != NULL ? SIM_NEVER : options->stop_at;
     status = run_scenario(options, result, error);
     if (status >= RUN_BAD_ARGUMENTS) {
         return status;
     }
-    if (gdb->out != NULL) {
+    if (gdb->out != NULL && gdb->attach == NULL) {
         fprintf(gdb->out, "gdb shows a core file of %s %u at %.9f s\n",
                 trace_words_host(step->node, result->node_count), step->node,
                 (double)step->at / 1e9);

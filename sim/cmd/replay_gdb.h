@@ -12,6 +12,9 @@ typedef struct ReplayGdb {
     const RunFolder *folder;
     NodeId node; /* that the user chose; 0: none */
     FILE *out;   /* for the line that says where gdb stops; or NULL */
+    /* The process of a Linux program that gdb attaches to; NULL: it gets a core
+     * file. The run then goes on beyond RunOptions.stop_at. */
+    const char *attach;
     /* Results: the node's process was ended in gdb, and when. */
     bool left;
     SimTime left_at;

@@ -114,6 +114,8 @@ typedef struct Mailbox {
     bool traces_calls;   /* state MAILBOX_PROBE_CALL */
     bool disk_full;      /* that fault is in force */
     bool wants_core;     /* make MAILBOX_REQUEST_CORE in this step */
+    char core_of[16];    /* that process's number or name; "": any */
+    int tracer;          /* a real process that may attach; 0: none */
     uint32_t request;    /* a MailboxRequest; 0: the step has ended */
     /* Not 0: in place of an input, park for snapshots[snapshot_order - 1]. */
     unsigned snapshot_order;

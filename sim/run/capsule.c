@@ -10,7 +10,7 @@
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
 #include "sim/run/commands/host_files.h"
-#include "sim/run/commands/node_files.h"
+#include "sim/run/node_files.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"

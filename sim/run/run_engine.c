@@ -11,7 +11,7 @@
 #include "sim/carriers/mutant.h"
 #include "sim/protocols/commands/command_carrier.h"
 #include "sim/protocols/commands/command_checks.h"
-#include "sim/run/commands/node_files.h"
+#include "sim/run/node_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/scenario/shared_start.h"

@@ -62,7 +62,8 @@ prepare_process(long parent)
         REAL(exit_group, 0);
     }
     /* In a future, the carrier is no ancestor, but still reads the memory. */
-    REAL(prctl, PR_SET_PTRACER, BORDER_MAILBOX->carrier);
+    REAL(prctl, PR_SET_PTRACER,
+         BORDER_MAILBOX->tracer ?: BORDER_MAILBOX->carrier);
     trap_watch();
 }
 

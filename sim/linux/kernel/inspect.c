@@ -42,17 +42,34 @@ show(const Thread *first, int signal, MailboxRequest request)
     border_request(request);
 }
 
+static bool
+is_wanted(const Process *process)
+{
+    const char *wanted = BORDER_MAILBOX->core_of;
+    char id[16];
+
+    base_format(id, sizeof id, "%d", process->id);
+    return *wanted == '\0' || strcmp(wanted, id) == 0 ||
+           strcmp(wanted, TAILQ_FIRST(&process->threads)->name) == 0;
+}
+
 /* Without a failing thread, the core is for the one that has run most. */
 static void
 show_busiest(void)
 {
-    const Thread *thread, *busiest = TAILQ_FIRST(&thread_all);
+    const Thread *thread, *busiest = NULL;
 
     TAILQ_FOREACH (thread, &thread_all, link) {
-        busiest = thread->used > busiest->used ? thread : busiest;
+        if (is_wanted(thread->process) &&
+            (busiest == NULL || thread->used > busiest->used)) {
+            busiest = thread;
+        }
     }
     if (busiest != NULL) {
-        show(thread_current ?: busiest, 0, MAILBOX_REQUEST_CORE);
+        show(thread_current != NULL && is_wanted(thread_current->process)
+                 ? thread_current
+                 : busiest,
+             0, MAILBOX_REQUEST_CORE);
     }
 }
 
@@ -78,7 +95,8 @@ inspect_end(int status)
     if (signal != 0 && (SIGNAL_BIT(signal) & FATAL) != 0) {
         inspect_place(signal);
     }
-    if (status != 0 && BORDER_MAILBOX->wants_core) {
+    if (status != 0 && BORDER_MAILBOX->wants_core &&
+        is_wanted(thread_current->process)) {
         show(thread_current, signal, MAILBOX_REQUEST_CORE);
     }
 }

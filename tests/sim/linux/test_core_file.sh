@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # replay --gdb shows the threads of a Linux program that has crashed, that is
-# stuck, or that runs at --until.
+# stuck, or that runs at --until. With --attach, it has breakpoints.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
@@ -48,4 +48,20 @@ expect 0 "$seedbed" run s.yaml --out run --set 'nodes.command=./loops poll clock
 debug 0 'print began' --gdb 2 --until '1 s'
 says '^gdb shows a core file of node 2 at 0\.99'
 says '^#[1-9] .*wait_with_calls'
+
+# A loop without calls makes the kernel use SIGTRAP, which gdb has to pass.
+expect 0 "$seedbed" run s.yaml --out run --set nodes.count=1 \
+    --set 'nodes.command=./loops attached'
+debug 0 'break sleep_and_double if round == 2
+continue
+next
+next
+finish
+continue' --gdb 1 --until '0.5 s' --attach loops
+says '^Breakpoint 2, sleep_and_double \(round=.*2\)'
+says '^Value returned is \$1 = 4'
+says '^the same: PASS'
+debug 254 '' --gdb 1 --until '0.5 s' --attach absent
+says "found no process 'absent'"
+debug 254 '' --gdb 1 --attach loops
 nothing_left

@@ -201,6 +201,14 @@ compute(long rounds)
     return (long)sum;
 }
 
+__attribute__((noipa)) static int
+sleep_and_double(int round)
+{
+    usleep(600000);
+    getppid();
+    return 2 * round;
+}
+
 int
 main(int argc, char **argv)
 {
@@ -211,6 +219,13 @@ main(int argc, char **argv)
     if (strcmp(argv[1], "crash") == 0) {
         pthread_create(&thread, NULL, crash_here, NULL);
         return pthread_join(thread, NULL);
+    }
+    for (int round = 0; strcmp(argv[1], "attached") == 0; round++) {
+        if (sleep_and_double(round) == 2) {
+            start_setter(2000);
+            while (!flag) {
+            }
+        }
     }
     if (strcmp(argv[1], "compute") == 0) {
         count = compute(atol(argv[argc - 1]));

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_NODE_FILES_H
 #define SEEDBED_NODE_FILES_H
 
-#include "sim/run/commands/visit.h"
+#include "sim/run/visit.h"
 
 /* In a run folder, for the key `keep`. */
 #define NODE_FILES_FOLDER "kept"

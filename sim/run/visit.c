@@ -2,7 +2,7 @@
 /* A pipe is read only when the command waits for it, so the result does not
  * depend on when the bytes arrive. A terminal is also read in between, because
  * Ctrl-C must reach a command that is busy. */
-#include "sim/run/commands/visit.h"
+#include "sim/run/visit.h"
 
 #include <poll.h>
 #include <sys/ioctl.h>
@@ -11,6 +11,7 @@
 
 #include "sim/engine/world_visit.h"
 #include "sim/linux/mailbox.h"
+#include "sim/run/run.h"
 
 #define RUNNING (-1) /* in place of an exit code */
 
@@ -70,8 +71,8 @@ on_probe(Session *self, const Effect *effect, GError **error)
     Slice bytes = record_payload(effect);
 
     if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
-                    "the node cannot go on: %.*s", (int)bytes.size, bytes.data);
+        g_set_error(error, RUN_ERROR, 0, "the node cannot go on: %.*s",
+                    (int)bytes.size, bytes.data);
         self->status = RUN_INTERNAL;
     } else if (effect->probe.id != MAILBOX_PROBE_VISITOR) {
         return;
@@ -129,7 +130,7 @@ visit_run(const Visit *visit, GError **error)
         } else if (visit->limit == SIM_NEVER) {
             self.waits = true; /* only a key can change anything */
         } else {
-            g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+            g_set_error(error, RUN_ERROR, 0,
                         "the command has not ended after %g s of virtual time",
                         (double)visit->limit / 1e9);
             self.status = VISIT_TIMED_OUT;

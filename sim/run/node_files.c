@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A visit runs tar in the node, while all else stands still. */
-#include "sim/run/commands/node_files.h"
+#include "sim/run/node_files.h"
 
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/command_users.h"
+#include "sim/run/run.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/untar.h"
 
