@@ -21,8 +21,8 @@ children_seconds(void)
            (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
-/* Runs @script in @folder, with $S and $TREE. Returns the number that it prints,
- * or else its CPU time. Ends the benchmark if it fails. */
+/* Runs @script in @folder, with $S and $TREE. Returns the number that it
+ * prints, or else its CPU time. Ends the benchmark if it fails. */
 static double
 shell(const char *folder, const char *script)
 {
