@@ -29,6 +29,7 @@ libsim_a_SOURCES += %D%/scenario_value.c %D%/scenario_value.h
 libsim_a_SOURCES += %D%/selector.c %D%/selector.h
 libsim_a_SOURCES += %D%/shared_start.c %D%/shared_start.h
 libsim_a_SOURCES += %D%/yaml/yaml_tree.c %D%/yaml/yaml_tree.h
+libsim_a_SOURCES += %D%/yaml/yaml_tree_anchor.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_private.h
 libsim_a_SOURCES += %D%/yaml/yaml_tree_problem.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_set.c

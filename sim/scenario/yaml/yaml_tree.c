@@ -20,6 +20,8 @@ typedef struct Builder {
     unsigned node_count;
     char *key; /* already read; its value comes next */
     yaml_mark_t key_mark;
+    bool key_merges; /* the key is a plain << */
+    YamlAnchors anchors;
     YamlCursor cursor;
     GError **error;
 } Builder;
@@ -28,6 +30,10 @@ static YamlNode *build_utf16(const char *text, size_t size, const char *name,
                              GError **error);
 static bool take_event(Builder *builder, const yaml_event_t *event);
 static bool take_scalar(Builder *builder, const yaml_event_t *event);
+static bool take_alias(Builder *builder, const yaml_event_t *event);
+static bool wants_key(const Builder *builder);
+static bool take_key(Builder *builder, YamlNode *node, yaml_mark_t mark);
+static bool close_node(Builder *builder);
 static bool take_value(Builder *builder, YamlNode *node);
 static bool open_node(Builder *builder, YamlKind kind,
                       const yaml_event_t *event);
@@ -268,6 +274,7 @@ yaml_tree_build(const char *text, size_t size, const char *name, GError **error)
     }
     yaml_parser_delete(&parser);
     g_free(builder.key);
+    yaml_tree_anchors_clear(&builder.anchors);
     if (!good) {
         yaml_tree_drop(builder.root);
         return NULL;
@@ -290,8 +297,7 @@ take_event(Builder *builder, const yaml_event_t *event)
         }
         return true;
     case YAML_ALIAS_EVENT:
-        return refuse(builder, event->start_mark,
-                      "found an alias (*name), expected the value itself");
+        return take_alias(builder, event);
     case YAML_SCALAR_EVENT:
         return take_scalar(builder, event);
     case YAML_SEQUENCE_START_EVENT:
@@ -300,9 +306,7 @@ take_event(Builder *builder, const yaml_event_t *event)
         return open_node(builder, YAML_KIND_MAP, event);
     case YAML_SEQUENCE_END_EVENT:
     case YAML_MAPPING_END_EVENT:
-        g_assert(builder->depth > 0);
-        builder->depth--;
-        return true;
+        return close_node(builder);
     default:
         return true;
     }
@@ -313,12 +317,8 @@ take_scalar(Builder *builder, const yaml_event_t *event)
 {
     const char *text = (const char *)event->data.scalar.value;
     size_t size = event->data.scalar.length;
-    YamlNode *node = NULL, *map = NULL;
+    YamlNode *node = NULL;
 
-    if (event->data.scalar.anchor != NULL) {
-        return refuse(builder, event->start_mark,
-                      "found an anchor (&name), expected a plain value");
-    }
     if (event->data.scalar.tag != NULL) {
         return refuse(builder, event->start_mark,
                       "found a tag (!name), expected a plain value");
@@ -327,28 +327,79 @@ take_scalar(Builder *builder, const yaml_event_t *event)
         return refuse(builder, event->start_mark,
                       "found a NUL character, expected text");
     }
-    map = builder->depth > 0 ? builder->open[builder->depth - 1] : NULL;
-    if (map != NULL && map->kind == YAML_KIND_MAP && builder->key == NULL) {
-        const YamlNode *twin = yaml_tree_get(map, text);
-
-        if (twin != NULL) {
-            g_autofree char *what =
-                g_strdup_printf("found the key \"%.60s\" again, expected it "
-                                "once (first in line %u)",
-                                text, twin->key_line);
-
-            return refuse(builder, event->start_mark, what);
-        }
-        builder->key = g_strndup(text, size);
-        builder->key_mark = event->start_mark;
-        return true;
-    }
     node = node_new(builder, YAML_KIND_SCALAR, event->start_mark);
     node->text = g_strndup(text, size);
     node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
     node->unfolded = yaml_tree_unfold(&builder->cursor, event);
-    return take_value(builder, node);
+    yaml_tree_anchor(&builder->anchors, event->data.scalar.anchor, node);
+    return wants_key(builder) ? take_key(builder, node, event->start_mark)
+                              : take_value(builder, node);
+}
+
+static bool
+take_alias(Builder *builder, const yaml_event_t *event)
+{
+    const char *problem = NULL;
+    YamlNode *node =
+        yaml_tree_alias(&builder->anchors, event->data.alias.anchor,
+                        builder->open, builder->depth, &problem);
+
+    if (node == NULL) {
+        return refuse(builder, event->start_mark, problem);
+    }
+    return wants_key(builder) ? take_key(builder, node, event->start_mark)
+                              : take_value(builder, node);
+}
+
+static bool
+wants_key(const Builder *builder)
+{
+    return builder->depth > 0 && builder->key == NULL &&
+           builder->open[builder->depth - 1]->kind == YAML_KIND_MAP;
+}
+
+/* Takes @node as the next key of the innermost map. */
+static bool
+take_key(Builder *builder, YamlNode *node, yaml_mark_t mark)
+{
+    const YamlNode *twin;
+
+    yaml_tree_set_aside(&builder->anchors, node);
+    if (node->kind != YAML_KIND_SCALAR) {
+        return refuse(builder, mark,
+                      node->kind == YAML_KIND_LIST
+                          ? "found a list as a key, expected a word"
+                          : "found a map as a key, expected a word");
+    }
+    twin = yaml_tree_get(builder->open[builder->depth - 1], node->text);
+    if (twin != NULL) {
+        g_autofree char *what =
+            g_strdup_printf("found the key \"%.60s\" again, expected it "
+                            "once (first in line %u)",
+                            node->text, twin->key_line);
+
+        return refuse(builder, mark, what);
+    }
+    builder->key = g_strdup(node->text);
+    builder->key_mark = mark;
+    builder->key_merges = !node->quoted && strcmp(node->text, "<<") == 0;
+    return true;
+}
+
+static bool
+close_node(Builder *builder)
+{
+    const char *problem;
+    YamlNode *node;
+
+    g_assert(builder->depth > 0);
+    node = builder->open[--builder->depth];
+    problem = yaml_tree_merge(&builder->anchors, node);
+    return problem == NULL || refuse(builder,
+                                     (yaml_mark_t){.line = node->line - 1,
+                                                   .column = node->column - 1},
+                                     problem);
 }
 
 /* Takes @node and adds it to the innermost open map or list. */
@@ -366,6 +417,7 @@ take_value(Builder *builder, YamlNode *node)
     if (parent->kind == YAML_KIND_MAP) {
         g_assert(builder->key != NULL);
         node->key = g_steal_pointer(&builder->key);
+        node->merges = builder->key_merges;
         node->key_line = (unsigned)builder->key_mark.line + 1;
         node->key_column = (unsigned)builder->key_mark.column + 1;
     }
@@ -374,7 +426,7 @@ take_value(Builder *builder, YamlNode *node)
         return refuse(builder, builder->key_mark,
                       "found more than 256 keys in one map, expected fewer");
     }
-    if (builder->node_count > YAML_TREE_NODES_MAX) {
+    if (++builder->node_count >= YAML_TREE_NODES_MAX) {
         return refuse(builder, builder->key_mark,
                       "found more than 1000000 values, expected fewer");
     }
@@ -389,12 +441,8 @@ open_node(Builder *builder, YamlKind kind, const yaml_event_t *event)
                                      : event->data.mapping_start.anchor;
     const yaml_char_t *tag =
         list ? event->data.sequence_start.tag : event->data.mapping_start.tag;
-    YamlNode *node = NULL, *parent = NULL;
+    YamlNode *node = NULL;
 
-    if (anchor != NULL) {
-        return refuse(builder, event->start_mark,
-                      "found an anchor (&name), expected a plain value");
-    }
     if (tag != NULL) {
         return refuse(builder, event->start_mark,
                       "found a tag (!name), expected a plain value");
@@ -404,14 +452,11 @@ open_node(Builder *builder, YamlKind kind, const yaml_event_t *event)
             builder, event->start_mark,
             "found more than 16 nested maps and lists, expected fewer");
     }
-    parent = builder->depth > 0 ? builder->open[builder->depth - 1] : NULL;
-    if (parent != NULL && parent->kind == YAML_KIND_MAP &&
-        builder->key == NULL) {
-        return refuse(builder, event->start_mark,
-                      list ? "found a list as a key, expected a word"
-                           : "found a map as a key, expected a word");
-    }
     node = node_new(builder, kind, event->start_mark);
+    if (wants_key(builder)) {
+        return take_key(builder, node, event->start_mark);
+    }
+    yaml_tree_anchor(&builder->anchors, anchor, node);
     if (!take_value(builder, node)) {
         return false;
     }
@@ -451,7 +496,6 @@ node_new(Builder *builder, YamlKind kind, yaml_mark_t mark)
     node->line = (unsigned)mark.line + 1;
     node->column = (unsigned)mark.column + 1;
     node->source = builder->name;
-    builder->node_count++;
     return node;
 }
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses YAML into a small tree that knows the place of every value, so that
  * errors can name file, line and column. It uses the events of libyaml (YAML
- * 1.1). Only one document is allowed, without anchors, aliases and tags. Keys
- * are single words and may not be repeated. Size and depth are limited. */
+ * 1.1). Only one document is allowed, without tags. Aliases and merge keys (<<)
+ * are replaced by copies, which have the places of their originals. Keys are
+ * single words and may not be repeated. Size and depth are limited. */
 #ifndef SEEDBED_YAML_TREE_H
 #define SEEDBED_YAML_TREE_H
 
@@ -29,6 +30,7 @@ struct YamlNode {
     YamlKind kind;
     bool quoted;       /* scalar: in quotes or a block, "5" instead of 5 */
     bool literal;      /* scalar: a block after |, which keeps its lines */
+    bool merges;       /* only while parsing: its key is a merge key */
     char *text;        /* scalar: UTF-8 without a NUL; else NULL */
     YamlNode **items;  /* list and map: in the order of the file */
     unsigned count;    /* of items */

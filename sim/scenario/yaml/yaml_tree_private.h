@@ -29,6 +29,28 @@ void yaml_tree_one_line(char *text);
 void yaml_tree_problem(const yaml_parser_t *parser, const char *name,
                        GError **error);
 
+/* The anchors of a document that is being parsed. It begins as zeros. */
+typedef struct YamlAnchors {
+    GHashTable *nodes; /* by name; borrowed from the tree or from `aside` */
+    GPtrArray *aside;  /* keys and values of merge keys: not in the tree */
+    size_t copied;     /* bytes of all copies */
+} YamlAnchors;
+
+/* Gives @node the anchor @name, unless that is NULL. */
+void yaml_tree_anchor(YamlAnchors *anchors, const yaml_char_t *name,
+                      YamlNode *node);
+/* Returns a copy of the node with the anchor @name, for a place within the
+ * @depth nodes of @open. Otherwise returns NULL and a static @problem. */
+YamlNode *yaml_tree_alias(YamlAnchors *anchors, const yaml_char_t *name,
+                          YamlNode *const *open, unsigned depth,
+                          const char **problem);
+/* Replaces the merge key of the complete @node, if it has one. Returns NULL, or
+ * a static problem. */
+const char *yaml_tree_merge(YamlAnchors *anchors, YamlNode *node);
+/* Takes @node, and keeps it for aliases until yaml_tree_anchors_clear(). */
+void yaml_tree_set_aside(YamlAnchors *anchors, YamlNode *node);
+void yaml_tree_anchors_clear(YamlAnchors *anchors);
+
 /* A place in the UTF-8 text that libyaml reads. Its marks count characters. */
 typedef struct YamlCursor {
     const char *at, *end;

@@ -429,10 +429,10 @@ static const struct {
      "path"},
     {"nodes: {count: 3\n", NULL, "x.yaml:1:8: found no \"}\" that closes this"},
     {"\tnodes: 3\n", NULL, "x.yaml:1:1: found a tab, expected spaces"},
-    {"nodes: &a {count: 3}\n", NULL,
-     "x.yaml:1:8: found an anchor (&name), expected a plain value"},
     {"nodes: *a\n", NULL,
-     "x.yaml:1:8: found an alias (*name), expected the value itself"},
+     "x.yaml:1:8: found an alias (*name), expected its anchor (&name) before "
+     "it, or "
+     "quotes around a text"},
     {"nodes: !x {count: 3}\n", NULL,
      "x.yaml:1:8: found a tag (!name), expected a plain value"},
     {"[1, 2]: 3\n", NULL, "x.yaml:1:1: found a list as a key, expected a word"},
@@ -476,7 +476,9 @@ static const struct {
      "--set clients.0.count=[1]: clients.0.count: found a list, expected a "
      "whole number such as 5"},
     {"nodes: {count: 3}\n", "title=*a",
-     "--set title=*a: found an alias (*name), expected the value itself"},
+     "--set title=*a: found an alias (*name), expected its anchor (&name) "
+     "before it, or "
+     "quotes around a text"},
 };
 
 #endif

@@ -51,16 +51,22 @@ static const struct {
                      "(first in line 1)"},
     {"a: {b: 1,\n  'b': 2}\n", "t.yaml:2:3: found the key \"b\" again, "
                                "expected it once (first in line 1)"},
-    {"a: &x 1\n",
-     "t.yaml:1:4: found an anchor (&name), expected a plain value"},
-    {"&x a: 1\n",
-     "t.yaml:1:1: found an anchor (&name), expected a plain value"},
-    {"a: &x [1]\n",
-     "t.yaml:1:4: found an anchor (&name), expected a plain value"},
-    {"a: *x\n",
-     "t.yaml:1:4: found an alias (*name), expected the value itself"},
-    {"<<: *x\n",
-     "t.yaml:1:5: found an alias (*name), expected the value itself"},
+    {"a: *x\n", "t.yaml:1:4: found an alias (*name), expected its anchor "
+                "(&name) before it, or "
+                "quotes around a text"},
+    {"a: &x [*x]\n", "t.yaml:1:8: found an alias (*name) within the value of "
+                     "its own anchor, expected it after that value"},
+    {"a: {<<: [1]}\n", "t.yaml:1:4: found a merge key (<<) with another value, "
+                       "expected a map or a list of maps"},
+    {"- &a [[[[[[[[1]]]]]]]]\n- [[[[[[[[*a]]]]]]]]\n",
+     "t.yaml:2:11: found more than 16 nested maps and lists, expected fewer"},
+    {"- &a [1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1]\n"
+     "- &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\n"
+     "- &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\n"
+     "- &d [*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c,*c]\n"
+     "- [*d, *d]\n",
+     "t.yaml:5:8: found aliases for more than 16 MiB of values, expected "
+     "fewer"},
     {"a: !!int 5\n", "t.yaml:1:4: found a tag (!name), expected a plain value"},
     {"{a: 1}: 2\n", "t.yaml:1:1: found a map as a key, expected a word"},
     {"? [a]\n: 2\n", "t.yaml:1:3: found a list as a key, expected a word"},
@@ -182,8 +188,13 @@ static const struct {
     {"n..b=1", "--set n..b=1: found an empty word in the path \"n..b\", "
                "expected path.to.key=value"},
     {"a=[", "--set a=[: found no value here"},
-    {"a=&x 1", "--set a=&x 1: found an anchor (&name), expected a plain "
-               "value"},
+    {"a=[&x 1, *x, &x 2, *x]", "{a:[1,1,2,2],b:[x,{c:1}]}"},
+    {"a=[{&k p: 1}, {*k : *k}]", "{a:[{p:1},{p:p}],b:[x,{c:1}]}"},
+    {"a=[&m {p: 1, q: 2}, {o: 0, <<: *m, p: 3}]",
+     "{a:[{p:1,q:2},{o:0,q:2,p:3}],b:[x,{c:1}]}"},
+    {"a=[{<<: [&m {p: &n 1}, {p: 2, q: 2}]}, *m, *n]",
+     "{a:[{p:1,q:2},{p:1},1],b:[x,{c:1}]}"},
+    {"a={'<<': 1}", "{a:{<<:1},b:[x,{c:1}]}"},
     {"a\nb.c=1=", "{a:1,b:[x,{c:1}],a?b:{c:1=}}"},
 };
 
