@@ -5,8 +5,9 @@
  * a `redraw`.
  *
  * If the nodes run inline, the common part runs once, and its process forks for
- * each future. If nodes are processes, each run is a trial of its own. Both
- * ways give the same digest; why.c compares them. */
+ * each future. If nodes are processes, each run is a trial of its own, which
+ * may continue from a snapshot. All ways give the same digest; why_futures.c
+ * compares them. */
 #ifndef SEEDBED_FORKED_RUNS_H
 #define SEEDBED_FORKED_RUNS_H
 

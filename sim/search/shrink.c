@@ -105,9 +105,9 @@ load(Shrink *shrink, GError **error)
         shrink_expect_narrow(&shrink->earlier->scenario->expect, shrink->folder,
                              options->loosely);
     }
+    config->jobs = options->jobs;
     trials_inline(config, shrink->best, shrink->folder);
     config->loosely = options->loosely;
-    config->jobs = options->jobs;
     config->stop = options->stop;
     config->wall_limit_ns = options->limit_ns;
     config->progress = options->progress != NULL ? tell : NULL;

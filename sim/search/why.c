@@ -116,17 +116,18 @@ load(Odds *odds, GError **error)
     if (base == NULL) {
         return false;
     }
+    config->jobs = odds->options->jobs;
     trials_inline(config, base, odds->folder);
     g_ptr_array_add(odds->bases, base);
     config->loosely = odds->options->loosely;
-    config->jobs = odds->options->jobs;
     config->stop = odds->options->stop;
     config->progress = odds->options->progress != NULL ? tell : NULL;
     config->user = odds;
     odds->forks = (ForkedRuns){.config = config,
                                .number = base->scenario->timed->number_max + 1,
                                .from_zero = trials_in_processes(config, base)};
-    odds->result->from_zero = odds->forks.from_zero;
+    odds->result->from_zero =
+        odds->forks.from_zero && config->run.snapshots == NULL;
     odds->result->seed = base->seed;
     g_strlcpy(odds->result->name, base->scenario->name,
               sizeof(odds->result->name));

@@ -52,7 +52,7 @@ failure_odds_measure(Odds *odds, const OddsWish *wishes, unsigned count,
         return false;
     }
     /* On a budget there are many small lists, and not each gets a check. */
-    return odds->forks.from_zero ||
+    return odds->result->from_zero ||
            (failure_odds_limited(odds) &&
             odds->result->checked * CHECK_EVERY > odds->result->futures) ||
            check(odds, list, begun, error);
@@ -90,6 +90,8 @@ check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
 {
     ForkedRuns *forks = &odds->forks;
     uint64_t limit_ns = forks->limit_ns;
+    bool from_zero = forks->from_zero;
+    RunSnapshots *snapshots = g_steal_pointer(&odds->config.run.snapshots);
     g_autofree ForkedRun *again = g_new0(ForkedRun, count / CHECK_EVERY + 1);
     unsigned checked = 0;
     bool good;
@@ -102,7 +104,8 @@ check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
     forks->from_zero = true;
     forks->limit_ns = 0;
     good = forked_runs_run(forks, again, checked);
-    forks->from_zero = false;
+    odds->config.run.snapshots = snapshots;
+    forks->from_zero = from_zero;
     forks->limit_ns = limit_ns;
     if (!good) {
         g_set_error(error, ODDS_ERROR, 0, "interrupted; nothing was written");

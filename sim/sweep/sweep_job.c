@@ -41,6 +41,8 @@
 /* One of this many seeds is run twice, and one of PROCESS_ONE_IN of those has
  * its nodes in processes the second time. */
 #define RECHECK_ONE_IN 100u
+/* With snapshots, the seed so far after the first is repeated, too. */
+#define RECHECK_RESUMED 9u
 #define PROCESS_ONE_IN 10u
 /* The content of fresh memory the second time. */
 #define RECHECK_FILL 165
@@ -54,6 +56,7 @@
 #define LITTER_BLOCKS  64u
 
 static void run_one(const SweepJob *job, unsigned at, SweepReply *reply);
+static bool rechecks(const SweepWork *work, uint64_t seed);
 static void run_again(const SweepJob *job, unsigned at, SweepReply *reply);
 static int run_elsewhere(const SweepWork *work, const SweepUnit *unit,
                          RunOptions *options, RunResult *result,
@@ -92,8 +95,7 @@ sweep_job(void *data, GByteArray *bytes)
         if (replies[i - 1].status < RUN_BAD_ARGUMENTS &&
             job->work->options->variants[job->units[i - 1].variant - 1].build ==
                 'A' &&
-            sweep_rechecks(job->work->options->run->seed,
-                           job->units[i - 1].seed)) {
+            rechecks(job->work, job->units[i - 1].seed)) {
             run_again(job, i - 1, &replies[i - 1]);
         }
     }
@@ -364,6 +366,16 @@ differ(ResultsRow *row, const RunResult *second)
                row->by_process ? " by process" : "", is, second->events, was,
                row->events, before);
     signature_of_violation(&row->violation, row->signature);
+}
+
+/* The first seed cannot continue from the snapshot of another one. */
+static bool
+rechecks(const SweepWork *work, uint64_t seed)
+{
+    uint64_t first = work->options->run->seed;
+
+    return sweep_rechecks(first, seed) ||
+           (work->snapshots != NULL && seed - first == RECHECK_RESUMED);
 }
 
 bool

@@ -58,7 +58,7 @@ rm -r work
 expect 1 "$seedbed" replay run
 says '^the same: VIOLATED'
 expect 0 "$seedbed" why run --futures 1
-says "each ran from the start"
+says "of them repeated from the start"
 expect 0 "$seedbed" shrink run
 [ "$(grep -c kind: run/shrunk/plan.yaml)" -eq 1 ] || fail "$(cat run/shrunk/plan.yaml)"
 expect 1 "$seedbed" replay run/shrunk

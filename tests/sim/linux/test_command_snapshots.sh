@@ -1,0 +1,94 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Snapshots change no result of a verb, and leave nothing behind.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+# A power loss in the second after a write loses it.
+cat >s.yaml <<'YAML'
+duration: 4 s
+shared_start: {until: ready, seeds: 8}
+nodes:
+  count: 1
+  log: {ready: listening, violation: lost}
+  command: |
+    [ ! -e promised ] || [ -s data ] || echo lost
+    od -An -N4 /dev/urandom; sleep 0.5; echo listening; sleep 1
+    od -An -N4 /dev/urandom; touch promised; sync; echo x >>data; sleep 1; sync; sleep 99
+faults:
+  start: 1 s
+  random:
+    - {kind: crash, every: 3 s, nodes: one, for: 100 ms}
+    - {kind: pause, every: 1 s, nodes: one, for: 10 ms}
+expect: {safety: true}
+YAML
+warns() { grep -qE "$1" "$folder/stderr" || fail "stderr does not say '$1'"; }
+plainly() { SEEDBED_SNAPSHOT_MEMORY=0 "$@"; }
+rows() { sqlite3 "$1/results.sqlite" 'select seed, verdict, digest from runs order by seed'; }
+
+expect 1 plainly "$seedbed" sweep s.yaml --seeds 1..18 --out plain
+rows plain >rows
+[ "$(cut -d '|' -f 3 rows | sort -u | wc -l)" -eq 18 ] || fail "seeds do not differ"
+expect 1 "$seedbed" sweep s.yaml --seeds 1..18 --jobs 1 --out one
+says 'saved the start of 14 of 18 runs' # not 1, 9, 17 and 18
+rows one | cmp - rows || fail "snapshots change runs"
+[ "$(sqlite3 one/results.sqlite 'select recheck from runs where seed = 10')" = same ] ||
+    fail "no run from a snapshot was checked"
+for shard in 1 2; do
+    "$seedbed" sweep s.yaml --seeds 1..18 --jobs 3 --shard $shard/2 --out part$shard >/dev/null || :
+done
+expect 1 "$seedbed" merge merged part1 part2
+rows merged | cmp - rows || fail "jobs or shards change runs"
+
+# seed: the random numbers before and after the node is ready.
+numbers() {
+    "$seedbed" run s.yaml --seed "$1" --set faults.random=null --out "run$1" >/dev/null
+    grep -oE '[0-9]{6} [0-9]{6}' "run$1/output.txt" | tr -d ' ' | xargs
+}
+# shellcheck disable=SC2046  # two words for each seed
+set -- $(numbers 2) $(numbers 3) $(numbers 9) $(numbers 17) $(numbers 18)
+[ "$1" = "$3" ] && [ "$2" != "$4" ] || fail "seeds 2 and 3 do not branch: $*"
+[ "$1" != "$5" ] || fail "seed 9 has the start of seed 2"
+"$seedbed" run s.yaml --seed 5 --no-out --json >json || :
+grep -q "$(grep '^5|' rows | cut -d '|' -f 3)" json || fail "run differs from sweep"
+
+failure=$(echo one/failures/*)
+expect 1 "$seedbed" replay "$failure"
+says '^the same: VIOLATED'
+for way in command plainly; do
+    expect 0 $way "$seedbed" shrink "$failure" --out $way/shrunk
+    expect 0 $way "$seedbed" why "$failure" -n 4 -k 3 --no-pictures --out $way/why
+    $way "$seedbed" mutate s.yaml --repeat 1 --only '*sync*' --set faults.random=null \
+        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 0.1 s}]' |
+        grep -v ' runs\? in ' >$way/mutations
+done
+grep -q 'sync.* by log' command/mutations || fail "no mutation was noticed"
+for file in shrunk/plan.yaml shrunk/digest.ckpt why/why.csv why/faults.csv mutations; do
+    cmp command/$file plainly/$file || fail "snapshots change $file"
+done
+
+expect 1 env SEEDBED_SNAPSHOT_MEMORY='1 KiB' "$seedbed" sweep s.yaml --seeds 1..18 --out small
+warns 'snapshots need [0-9]+ MiB'
+rows small | cmp - rows || fail "a lack of memory changes runs"
+expect 254 env SEEDBED_SNAPSHOT_MEMORY=much "$seedbed" sweep s.yaml
+warns 'SEEDBED_SNAPSHOT_MEMORY: found no size'
+run 254 --set shared_start.until=soon
+warns 'expected ready, faults, or a time'
+run 254 --set nodes.log.ready=null
+warns 'only with nodes.log.ready'
+run 2 --set shared_start.until=9s --set faults.random=null
+says 'ended before shared_start.until'
+
+# All processes of the sweep have this folder as theirs, or one below it.
+mkdir killed
+(cd killed && exec "$seedbed" sweep ../s.yaml --for 1min --jobs 2 --out out >/dev/null) &
+sweep=$!
+processes() { find /proc/[0-9]*/cwd -maxdepth 0 -lname "$PWD/killed*" 2>/dev/null | wc -l; }
+wait_for_runs killed/out
+[ "$(processes)" -gt 6 ] || fail "the sweep has no snapshots"
+kill -9 $sweep
+for _ in $(seq 100); do
+    [ "$(processes)" -gt 0 ] || exit 0
+    sleep 0.2
+done
+fail "processes are left"
