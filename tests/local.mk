@@ -67,6 +67,7 @@ include tests/nodes/permit/local.mk
 include tests/nodes/platform/local.mk
 include tests/nodes/tables/local.mk
 include tests/packaging/local.mk
+EXTRA_DIST += tests/examples
 include tests/papers/local.mk
 include tests/released/local.mk
 include tests/reliability/local.mk

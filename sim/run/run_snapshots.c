@@ -69,7 +69,7 @@ static bool
 suits(const Scenario *scenario, const RunOptions *options)
 {
     return scenario->expect.commands && options->workers <= 1 &&
-           options->bugs == NULL &&
+           (options->bugs == NULL || options->bugs[0] == NULL) &&
            !scenario_has_step_processes(scenario,
                                         options->isolation == ENGINE_PROCESS);
 }
@@ -114,7 +114,7 @@ describe(const RunBody *work, RunSlotRequest *request)
              work->options->debugger == NULL && work->options->visit == NULL);
     *options = *work->options;
     options->scenario = options->plan = options->out = NULL;
-    options->sets = options->plan_after = NULL;
+    options->sets = options->plan_after = options->bugs = NULL;
     options->scenario_given = NULL;
     options->plan_given = NULL;
     options->snapshots = NULL;

@@ -43,7 +43,7 @@
 #define RECHECK_ONE_IN 100u
 /* With snapshots, the seed so far after the first is repeated, too. */
 #define RECHECK_RESUMED 9u
-#define PROCESS_ONE_IN 10u
+#define PROCESS_ONE_IN  10u
 /* The content of fresh memory the second time. */
 #define RECHECK_FILL 165
 /* The stack is this many bytes deeper then. */

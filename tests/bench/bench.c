@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <time.h>
 
 static void report_number(GString *object, const char *name, double value);
@@ -311,4 +312,33 @@ report_text(GString *object, const char *text)
         g_string_append_c(object, (guchar)*c < 0x20 ? ' ' : *c);
     }
     g_string_append_c(object, '"');
+}
+
+static double
+children_seconds(void)
+{
+    struct rusage usage;
+
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
+}
+
+double
+bench_shell(const char *folder, const char *script)
+{
+    const char *words[] = {"/bin/sh", "-ec", script, NULL};
+    g_autofree char *output = NULL;
+    double before = children_seconds(), number;
+    int status = -1;
+
+    if (!g_spawn_sync(folder, (char **)(guintptr)words, NULL, 0, NULL, NULL,
+                      &output, NULL, &status, NULL) ||
+        status != 0) {
+        g_printerr("'%s' has failed in %s\n", script, folder);
+        exit(EXIT_FAILURE);
+    }
+    return bench_find(output, "^(\\d+)\t", &number)
+               ? number
+               : children_seconds() - before;
 }

@@ -21,6 +21,10 @@ unsigned bench_size(unsigned full);
 /* Returns the seconds of a monotonic clock. */
 double bench_seconds(void);
 
+/* Runs @script in @folder. Returns the number before a tab at the start of its
+ * output, or else its CPU time. Ends the benchmark if it fails. */
+double bench_shell(const char *folder, const char *script);
+
 /* One measured value for each round. All zero is empty. */
 typedef struct BenchSamples {
     double values[64];

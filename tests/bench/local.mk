@@ -98,6 +98,11 @@ benches += %D%/bench_scale
 %C%_bench_scale_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scale_LDADD = $(LIBS_SIM)
 
+benches += %D%/bench_shop
+%C%_bench_shop_SOURCES = %D%/shop.c $(bench_common)
+%C%_bench_shop_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_shop_LDADD = $(LIBS_SIM)
+
 benches += %D%/bench_share
 %C%_bench_share_SOURCES = %D%/share.c $(bench_common)
 %C%_bench_share_CFLAGS = $(BENCH_CFLAGS)

@@ -2,7 +2,6 @@
 /* Measures the CPU time that a shared JDK or Python environment adds to a run
  * folder and to a sweep, and the room that three run folders take. */
 #include <stdlib.h>
-#include <sys/resource.h>
 
 #include "tests/bench/bench.h"
 
@@ -10,37 +9,6 @@ enum { PLAIN, FIRST, RUN, SWEEP, STORED, FIGURES };
 
 static const char *const figures[FIGURES] = {"plain_run_s", "first_run_s",
                                              "run_s", "sweep_s", "stored_mib"};
-
-static double
-children_seconds(void)
-{
-    struct rusage usage;
-
-    getrusage(RUSAGE_CHILDREN, &usage);
-    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-}
-
-/* Runs @script in @folder, with $S and $TREE. Returns the number that it
- * prints, or else its CPU time. Ends the benchmark if it fails. */
-static double
-shell(const char *folder, const char *script)
-{
-    const char *words[] = {"/bin/sh", "-ec", script, NULL};
-    g_autofree char *output = NULL;
-    double before = children_seconds(), number;
-    int status = -1;
-
-    if (!g_spawn_sync(folder, (char **)(guintptr)words, NULL, 0, NULL, NULL,
-                      &output, NULL, &status, NULL) ||
-        status != 0) {
-        g_printerr("bench_share: '%s' has failed in %s\n", script, folder);
-        exit(EXIT_FAILURE);
-    }
-    return bench_find(output, "^(\\d+)\t", &number)
-               ? number
-               : children_seconds() - before;
-}
 
 /* Each run folder has another parent, so only the cache can share files. */
 static void
@@ -61,16 +29,17 @@ measure(const char *seedbed, const char *tree, double medians[FIGURES])
     g_setenv("XDG_CACHE_HOME", cache, TRUE);
     g_setenv("S", program, TRUE);
     g_setenv("TREE", shared, TRUE);
-    shell(folder, "printf '{duration: 1 s, nodes: {count: 1, command: \"true\","
-                  " share: {env: \"%s\"}}}' \"$TREE\" >s.yaml;"
-                  "\"$S\" run s.yaml -q --no-out");
+    bench_shell(folder,
+                "printf '{duration: 1 s, nodes: {count: 1, command: \"true\","
+                " share: {env: \"%s\"}}}' \"$TREE\" >s.yaml;"
+                "\"$S\" run s.yaml -q --no-out");
     for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
         for (unsigned i = 0; i < FIGURES; i++) {
-            bench_samples_add(&samples[i], shell(folder, scripts[i]));
+            bench_samples_add(&samples[i], bench_shell(folder, scripts[i]));
         }
-        shell(folder, "rm -rf plain out sweep cache/seedbed/files");
+        bench_shell(folder, "rm -rf plain out sweep cache/seedbed/files");
     }
-    shell(folder, "rm -rf \"$PWD\"");
+    bench_shell(folder, "rm -rf \"$PWD\"");
     for (unsigned i = 0; i < FIGURES; i++) {
         medians[i] = bench_samples_median(&samples[i]);
     }

@@ -23,10 +23,9 @@ faults:
 expect: {safety: true}
 YAML
 warns() { grep -qE "$1" "$folder/stderr" || fail "stderr does not say '$1'"; }
-plainly() { SEEDBED_SNAPSHOT_MEMORY=0 "$@"; }
 rows() { sqlite3 "$1/results.sqlite" 'select seed, verdict, digest from runs order by seed'; }
 
-expect 1 plainly "$seedbed" sweep s.yaml --seeds 1..18 --out plain
+expect 1 env SEEDBED_SNAPSHOT_MEMORY=0 "$seedbed" sweep s.yaml --seeds 1..18 --out plain
 rows plain >rows
 [ "$(cut -d '|' -f 3 rows | sort -u | wc -l)" -eq 18 ] || fail "seeds do not differ"
 expect 1 "$seedbed" sweep s.yaml --seeds 1..18 --jobs 1 --out one
@@ -55,16 +54,20 @@ grep -q "$(grep '^5|' rows | cut -d '|' -f 3)" json || fail "run differs from sw
 failure=$(echo one/failures/*)
 expect 1 "$seedbed" replay "$failure"
 says '^the same: VIOLATED'
-for way in command plainly; do
-    expect 0 $way "$seedbed" shrink "$failure" --out $way/shrunk
-    expect 0 $way "$seedbed" why "$failure" -n 4 -k 3 --no-pictures --out $way/why
-    $way "$seedbed" mutate s.yaml --repeat 1 --only '*sync*' --set faults.random=null \
-        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 0.1 s}]' |
-        grep -v ' runs\? in ' >$way/mutations
+# Without memory, a verb says that it has tried to take a snapshot.
+search() {
+    expect 0 env SEEDBED_SNAPSHOT_MEMORY="$memory" "$seedbed" "$@"
+    [ "$memory" = 1GiB ] || warns 'snapshots need'
+}
+for memory in 1GiB 1KiB; do
+    search shrink "$failure" --out $memory/shrunk
+    search why "$failure" -n 4 -k 3 --no-pictures --out $memory/why
+    search mutate s.yaml --repeat 1 --only 'no-sync*' --set faults.random=null \
+        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 0.1 s}]'
+    grep ' by log' "$folder/stdout" >$memory/mutations
 done
-grep -q 'sync.* by log' command/mutations || fail "no mutation was noticed"
 for file in shrunk/plan.yaml shrunk/digest.ckpt why/why.csv why/faults.csv mutations; do
-    cmp command/$file plainly/$file || fail "snapshots change $file"
+    cmp 1GiB/$file 1KiB/$file || fail "snapshots change $file"
 done
 
 expect 1 env SEEDBED_SNAPSHOT_MEMORY='1 KiB' "$seedbed" sweep s.yaml --seeds 1..18 --out small
