@@ -17,6 +17,7 @@
 #include "sim/run/run_files.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/scenario_waits.h"
 #include "sim/util/heap.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
@@ -41,6 +42,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     RunBody work = {.options = options, .result = result};
     unsigned set_count =
         options->sets != NULL ? g_strv_length(options->sets) : 0;
+    ScenarioLines end;
     int status = RUN_BAD_ARGUMENTS;
 
     heap_keep();
@@ -56,11 +58,11 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (scenario == NULL) {
         return RUN_BAD_ARGUMENTS;
     }
+    end = scenario_waits_end_criteria(scenario);
     if (!stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
-        !criteria_read_end(&scenario->end_when, scenario->expect.scripts,
-                           error)) {
+        !criteria_read_end(&end, scenario->expect.scripts, error)) {
         goto out;
     }
     if (plan == NULL) {

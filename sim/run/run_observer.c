@@ -15,6 +15,7 @@
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_waits.h"
 #include "sim/trace/digest_fields.h"
 #include "sim/util/growth.h"
 
@@ -384,7 +385,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
                                 metrics_interval(scenario->duration, rows),
                             .scenario = scenario};
     const Expect end_when = {.elections_max = UINT64_MAX,
-                             .criteria = scenario->end_when};
+                             .criteria = scenario_waits_end_criteria(scenario)};
     bool good;
 
     observer->options = options;

@@ -10,6 +10,7 @@
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/mutation.h"
+#include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_input.h"
@@ -18,6 +19,7 @@
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_set.h"
+#include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
 
@@ -194,7 +196,9 @@ read_all(ScenarioReader *reader, const YamlNode *root, uint64_t seed,
         return false;
     }
     scenario_input_size_machine(scenario);
-    if (!read_observer(reader, root, scenario)) {
+    if (!read_observer(reader, root, scenario) ||
+        !scenario_addresses_judge(reader, root, scenario) ||
+        !scenario_waits_read(reader, root, scenario)) {
         return false;
     }
     scenario->expect.scripts = scenario_script_at(scenario, 0) != NULL;
@@ -541,6 +545,8 @@ scenario_client_clear(ClientGroup *group)
     scenario_input_clear(&group->input);
     scenario_script_clear(&group->script);
     scenario_command_clear(&group->command);
+    g_strfreev(group->after.lines);
+    g_strfreev(group->after.places);
     g_free(group->region);
     g_free(group->on);
 }

@@ -55,6 +55,13 @@ typedef enum ScenarioLog {
     SCENARIO_LOG_COUNT
 } ScenarioLog;
 
+/* The keys below `health`. A member that is 0 has Docker's default. */
+typedef struct ScenarioHealth {
+    char *command; /* NULL: there is no health check */
+    SimTime interval, timeout, start_period, start_interval;
+    unsigned retries;
+} ScenarioHealth;
+
 /* The key `command` and those that go with it, see scenario_command.h. Members
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
@@ -67,6 +74,12 @@ typedef struct ScenarioCommand {
     char **versions;      /* a name for upgrades, and its command */
     char **keep;          /* only patterns of paths in the machine */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
+    char *restart_on;
+    unsigned restart_limit;
+    bool job; /* the node has done its work when it ends with status 0 */
+    ScenarioHealth health;
+    char *hostname;
+    char **aliases, **addresses; /* see scenario_addresses.h */
     unsigned cpus;
     char *disk_model;
     char *user;                    /* a name or a number; NULL: the default */
@@ -90,6 +103,7 @@ typedef struct ScenarioGroup {
                       * NULL: the program's own, if it has one */
     ScenarioScript script;
     ScenarioCommand command;
+    ScenarioLines after;         /* see scenario_waits.h */
     char **program_files;        /* nodes.files, ended by NULL; or NULL */
     char *isolation;             /* see scenario_group_in_process(); or NULL */
     char *config;                /* "key=value\n" lines for NodeSetup.config */
@@ -118,6 +132,7 @@ typedef struct ClientGroup {
     ScenarioInput input;  /* likewise */
     ScenarioScript script;
     ScenarioCommand command;
+    ScenarioLines after;  /* see scenario_waits.h */
     bool background;      /* its script or command need not finish */
     bool open_loop;       /* a rate is given: operations start on time */
     uint64_t rate_milli;  /* open loop: operations per 1,000 s and client */
@@ -201,6 +216,7 @@ typedef struct Scenario {
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;
     ScenarioLines end_when; /* criteria_read_end() judges them */
+    bool ends_with_clients; /* the first line of end_when is `clients` */
     uint64_t extra_steps;   /* 0: the default of sim/run/run_cost.c */
     /* See shared_start.h. */
     char *shared_start;   /* as written, or NULL */
@@ -240,7 +256,10 @@ typedef struct Scenario {
     uint64_t swarm_strength_min, swarm_strength_max; /* thousandths */
     bool swarm_asked; /* the file has the key, even if it is resolved */
     SimTime fault_start, fault_stop; /* random faults begin between these */
-    unsigned fault_overlap_max;      /* at the same time; 0: any number */
+    /* faults.start is `ready`: these two and the times of the plan count from
+     * the moment when all nodes are ready. */
+    bool faults_wait;
+    unsigned fault_overlap_max; /* at the same time; 0: any number */
     bool quorum_budget; /* at most a minority is down at the same time */
     bool beyond_budget; /* faults that no system survives are allowed */
     bool guided;        /* random faults are aimed at rare steps */

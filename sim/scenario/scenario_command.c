@@ -22,8 +22,10 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.leader", "log.follower",  "log.candidate"};
 
 static const char *const command_keys[] = {
-    "variables", "share", "copy",       "texts", "versions", "restart",
-    "cpus",      "log",   "disk.model", "user",  "keep",     NULL};
+    "variables", "share",      "copy",          "texts",      "versions",
+    "restart",   "cpus",       "log",           "disk.model", "user",
+    "keep",      "restart_on", "restart_limit", "job",        "health",
+    "hostname",  "aliases",    "addresses",     NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -191,7 +193,7 @@ check_lists(const Keys *keys, const ScenarioCommand *command)
                             command->versions, command->variables.lines};
     g_autoptr(GHashTable) seen =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    size_t size = strlen(command->text);
+    size_t size = strlen(command->text) + strlen(command->health.command ?: "");
 
     for (unsigned i = 0; i < G_N_ELEMENTS(lists); i++) {
         for (char **at = lists[i]; at != NULL && *at != NULL; at++) {
@@ -208,6 +210,31 @@ check_lists(const Keys *keys, const ScenarioCommand *command)
            refuse(keys, scenario_command_key(command),
                   "found more than 1 MiB with its texts and variables, "
                   "expected large files in share or copy");
+}
+
+/* Checks the keys that refine `restart` and `health.command`. */
+static bool
+check_starts(const Keys *keys, const ScenarioCommand *command)
+{
+    const ScenarioHealth *health = &command->health;
+    const char *on = command->restart_on;
+
+    if (on != NULL && strcmp(on, "exit") != 0 && strcmp(on, "failure") != 0) {
+        return refuse(keys, "restart_on",
+                      "found an unknown word, expected exit or failure");
+    }
+    if ((on != NULL || command->restart_limit != 0) && command->restart == 0) {
+        return refuse(keys, on != NULL ? "restart_on" : "restart_limit",
+                      "found no key \"restart\" beside it, expected one");
+    }
+    if (health->command == NULL &&
+        (health->interval | health->timeout | health->start_period |
+         health->start_interval | health->retries) != 0 &&
+        (keys->item == NULL || scenario_read_find(keys->item, "health"))) {
+        return refuse(keys, "health", "found no key \"command\", expected one");
+    }
+    return health->command == NULL || health->command[0] != '\0' ||
+           refuse(keys, "health.command", "found nothing, expected a command");
 }
 
 /* @defaults_count: no group of nodes has a command that could use them. */
@@ -254,7 +281,8 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
     } else { /* only the program comes from --set */
         scenario_share_anew(command);
     }
-    return check_patterns(keys, command) && check_lists(keys, command);
+    return check_patterns(keys, command) && check_lists(keys, command) &&
+           check_starts(keys, command);
 }
 
 bool
@@ -319,6 +347,11 @@ scenario_command_clear(ScenarioCommand *command)
     g_strfreev(command->texts);
     g_strfreev(command->keep);
     g_strfreev(command->versions);
+    g_free(command->restart_on);
+    g_free(command->health.command);
+    g_free(command->hostname);
+    g_strfreev(command->aliases);
+    g_strfreev(command->addresses);
     g_free(command->disk_model);
     g_free(command->user);
     for (unsigned i = 0; i < SCENARIO_LOG_COUNT; i++) {
@@ -337,6 +370,13 @@ scenario_command_of(const Scenario *scenario, NodeId id)
                                                        : NULL;
 
     return command != NULL && command->text != NULL ? command : NULL;
+}
+
+bool
+scenario_command_gets_ready(const ScenarioCommand *command)
+{
+    return command->log[SCENARIO_LOG_READY] != NULL ||
+           command->health.command != NULL;
 }
 
 const char *

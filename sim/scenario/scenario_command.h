@@ -27,6 +27,8 @@ void scenario_command_clear(ScenarioCommand *command);
 
 /* Returns the command of the node or client @id, or NULL if it has none. */
 const ScenarioCommand *scenario_command_of(const Scenario *scenario, NodeId id);
+/* Returns true if a pattern or a health check tells when @command is ready. */
+bool scenario_command_gets_ready(const ScenarioCommand *command);
 /* Returns the name of the key that has the text of @command. */
 const char *scenario_command_key(const ScenarioCommand *command);
 /* Returns the key `date` in nanoseconds since 1970, or 0 if it is wrong. */

@@ -407,6 +407,8 @@ scenario_group_clear(ScenarioGroup *group)
     g_free(group->companion);
     scenario_script_clear(&group->script);
     scenario_command_clear(&group->command);
+    g_strfreev(group->after.lines);
+    g_strfreev(group->after.places);
     g_strfreev(group->program_files);
     g_free(group->isolation);
     g_free(group->config);

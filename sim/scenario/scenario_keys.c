@@ -51,6 +51,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_REGIONS] = "list of regions",
     [SCENARIO_TYPE_PROGRAMS] = "list of programs",
     [SCENARIO_TYPE_PATHS] = "list of paths",
+    [SCENARIO_TYPE_WORDS] = "list of words",
     [SCENARIO_TYPE_FILES] = "list or map of paths",
     [SCENARIO_TYPE_TEXTS] = "map of texts",
     [SCENARIO_TYPE_CRITERIA] = "list of criteria",

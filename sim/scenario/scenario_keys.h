@@ -46,6 +46,7 @@ typedef enum ScenarioType {
     SCENARIO_TYPE_REGIONS,  /* char **, owned, ended by NULL */
     SCENARIO_TYPE_PROGRAMS, /* char **, owned, ended by NULL */
     SCENARIO_TYPE_PATHS,    /* char **, owned, ended by NULL */
+    SCENARIO_TYPE_WORDS,    /* char **, owned, ended by NULL */
     SCENARIO_TYPE_FILES,    /* char **, see ScenarioCommand */
     SCENARIO_TYPE_TEXTS,    /* char **, see ScenarioCommand */
     SCENARIO_TYPE_MIX,      /* unsigned[5] */
@@ -66,6 +67,7 @@ typedef enum ScenarioWords {
     SCENARIO_NEVER, /* never: SIM_NEVER */
     SCENARIO_EMPTY, /* may be missing: then it is 0 */
     SCENARIO_EMPTY_OR_NEVER,
+    SCENARIO_READY, /* ready: SIM_NEVER, until scenario_waits_read() */
 } ScenarioWords;
 
 typedef struct ScenarioField {

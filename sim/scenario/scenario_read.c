@@ -6,6 +6,7 @@
 #include <string.h>
 #include <xxhash.h>
 
+#include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_read_private.h"
 #include "sim/scenario/scenario_value.h"
@@ -278,6 +279,8 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
         return scenario_read_regions(reader, key, node, member);
     case SCENARIO_TYPE_PATHS:
         return read_paths(reader, key, node, member);
+    case SCENARIO_TYPE_WORDS:
+        return scenario_addresses_read_list(reader, key, node, member);
     case SCENARIO_TYPE_CRITERIA:
         return scenario_read_criteria(reader, key, node, member);
     case SCENARIO_TYPE_NETEM:
@@ -389,8 +392,11 @@ scenario_read_number(ScenarioReader *reader, const ScenarioField *field,
     if (field->words == SCENARIO_NONE && strcmp(node->text, "none") == 0) {
         low = high = 0;
     } else if ((field->words == SCENARIO_NEVER ||
-                field->words == SCENARIO_EMPTY_OR_NEVER) &&
-               strcmp(node->text, "never") == 0) {
+                field->words == SCENARIO_EMPTY_OR_NEVER ||
+                field->words == SCENARIO_READY) &&
+               strcmp(node->text,
+                      field->words == SCENARIO_READY ? "ready" : "never") ==
+                   0) {
         *(SimTime *)into = SIM_NEVER;
         return true;
     } else if (ranges ? !scenario_value_range(type, node->text, &low, &high)

@@ -46,6 +46,8 @@ scenario_text(const Scenario *scenario)
         unsigned depth = g_strv_length(words) - 1, same = 0;
 
         if (!is_asked(scenario, field->path) || is_replaced(scenario, field) ||
+            (g_str_has_prefix(field->path, "nodes.health.") &&
+             scenario->plain.command.health.command == NULL) ||
             (g_str_has_prefix(field->path, "nodes.log.") &&
              G_STRUCT_MEMBER(const char *, scenario, field->offset) == NULL)) {
             continue;
@@ -217,6 +219,11 @@ append_value(GString *out, const ScenarioField *field, const void *from,
         ((const ScenarioGroup *)from)->command.maelstrom != NULL) {
         return false;
     }
+    if (field->words == SCENARIO_READY &&
+        ((const Scenario *)from)->faults_wait) {
+        g_string_append(out, "ready");
+        return true;
+    }
     switch (field->type) {
     case SCENARIO_TYPE_KIND:
         g_string_append(out, fault_kind_name(kind));
@@ -268,6 +275,7 @@ append_value(GString *out, const ScenarioField *field, const void *from,
         return netem != NULL;
     case SCENARIO_TYPE_PROGRAMS:
     case SCENARIO_TYPE_PATHS:
+    case SCENARIO_TYPE_WORDS:
     case SCENARIO_TYPE_CRITERIA:
         return append_lines(out, *(char **const *)member);
     case SCENARIO_TYPE_FILES:

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_value.h"
 
@@ -31,10 +32,11 @@ shared_start_seed(const Scenario *scenario, uint64_t seed)
 static bool
 states_ready(const Scenario *scenario)
 {
-    bool found = false;
+    bool found = scenario->faults_wait;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        found |= scenario->groups[i].command.log[SCENARIO_LOG_READY] != NULL;
+        found |= scenario_command_gets_ready(&scenario->groups[i].command) ||
+                 scenario->groups[i].command.job;
     }
     return found;
 }
@@ -49,11 +51,13 @@ set_until(Scenario *scenario)
     if (!scenario->expect.commands) {
         return "it only with Linux programs; others start at no cost";
     }
-    if (strcmp(text, "ready") == 0) {
+    if (strcmp(text, "ready") == 0 ||
+        (strcmp(text, "faults") == 0 && scenario->faults_wait)) {
         scenario->shared_until = SHARED_START_READY;
-        return states_ready(scenario) ? NULL
-                                      : "it only with nodes.log.ready, or a "
-                                        "time such as 2 s";
+        return states_ready(scenario)
+                   ? NULL
+                   : "it only with nodes.log.ready or nodes.health, or a "
+                     "time such as 2 s";
     }
     if (strcmp(text, "faults") == 0) {
         scenario->shared_until = scenario->fault_start;

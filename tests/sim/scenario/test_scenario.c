@@ -209,12 +209,24 @@ START_TEST(ranges_draw_by_their_path)
 }
 END_TEST
 
+/* Returns true for a key whose example needs further keys. Other tests have
+ * them, such as test_input.sh and test_command_waits.sh. */
+static bool
+needs_more(const char *path)
+{
+    return g_regex_match_simple(
+        "_file$|\\.(after|restart_.*|health\\.[^c].*)$|^shared_start.seeds",
+        path, 0, 0);
+}
+
 static bool
 needs_command(const char *path)
 {
-    return g_regex_match_simple("\\.(variables|share|copy|texts|versions|"
-                                "user|cpus|keep|restart|log\\..*)$|^disk.model",
-                                path, 0, 0);
+    return g_regex_match_simple(
+        "\\.(variables|share|copy|texts|versions|"
+        "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
+        "health.command)$|^disk.model|^shared_start",
+        path, 0, 0);
 }
 
 /* The example of each key, put where it belongs, parses. */
@@ -236,8 +248,8 @@ START_TEST(every_key_has_an_example_that_parses)
                       "%s has no example", path);
         ck_assert_uint_gt(strlen(keys[i].manual), 10);
         ck_assert_uint_ge(strlen(keys[i].type), 3);
-        if (g_str_has_suffix(path, "_file")) {
-            continue; /* it needs a file, as in test_input.sh */
+        if (needs_more(path)) {
+            continue;
         }
         if (item == NULL) {
             sets[0] = needs_command(path) ? "nodes.command=true" : "title=t";
@@ -378,8 +390,7 @@ START_TEST(examples_of_the_manual_can_be_copied_into_a_file)
     const ScenarioKey *keys = scenario_keys(&count);
 
     for (unsigned i = 0; i < count; i++) {
-        if (strstr(keys[i].path, "[].") == NULL &&
-            !g_str_has_suffix(keys[i].path, "_file")) {
+        if (strstr(keys[i].path, "[].") == NULL && !needs_more(keys[i].path)) {
             g_autofree char *text = shown_example(page, keys[i].path);
             GError *error = NULL;
             Scenario *scenario =

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The keys `hostname`, `aliases` and `addresses` of Linux programs. */
+#ifndef SEEDBED_SCENARIO_ADDRESSES_H
+#define SEEDBED_SCENARIO_ADDRESSES_H
+
+#include "sim/scenario/scenario_read.h"
+
+typedef struct ScenarioAddress {
+    uint8_t bytes[16]; /* IPv4 is mapped to ::ffff:0:0/96 */
+    unsigned prefix;
+    bool is_v4;
+} ScenarioAddress;
+
+/* Stores the item number @index, from 0, of those that host @id gets of the key
+ * `addresses`. Returns false after the last. */
+bool scenario_addresses_at(const Scenario *scenario, NodeId id, unsigned index,
+                           ScenarioAddress *address);
+/* Reads the value of `aliases` or `addresses`, whichever @key names. */
+bool scenario_addresses_read_list(ScenarioReader *reader, const char *key,
+                                  const YamlNode *node, char ***into);
+/* Checks host names, and that no two hosts have one address. Call it when all
+ * groups are read. */
+bool scenario_addresses_judge(ScenarioReader *reader, const YamlNode *root,
+                              const Scenario *scenario);
+
+#endif

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Refuses the waits that could never end. */
+#include "sim/scenario/scenario_waits.h"
+
+#include <string.h>
+
+#include "sim/scenario/scenario_command.h"
+
+enum { UNSEEN, ON_PATH, DONE };
+
+static const ScenarioLines *
+after_of(const Scenario *scenario, const NodeGroup *group)
+{
+    unsigned index = (unsigned)(group - scenario->hosts);
+
+    return index < scenario->group_count
+               ? &scenario->groups[index].after
+               : &scenario->clients[index - scenario->group_count].after;
+}
+
+/* While the scenario is read, a wrong line gives no group or no stage. */
+bool
+scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
+                  unsigned index, ScenarioWait *wait)
+{
+    static const char *const stages[] = {"started", "ready", "ended"};
+    char **lines = waiter != NULL ? after_of(scenario, waiter)->lines : NULL;
+    g_auto(GStrv) words = NULL;
+
+    if (waiter == NULL && index < scenario->group_count) {
+        const ScenarioCommand *command = &scenario->groups[index].command;
+
+        wait->group = &scenario->hosts[index];
+        wait->stage = command->job ? SCENARIO_STAGE_ENDED
+                      : scenario_command_gets_ready(command)
+                          ? SCENARIO_STAGE_READY
+                          : SCENARIO_STAGE_STARTED;
+        return true;
+    }
+    if (lines == NULL || lines[index] == NULL) {
+        return false;
+    }
+    words = g_strsplit(lines[index], "=", 2);
+    *wait = (ScenarioWait){
+        node_group_named(scenario->hosts, scenario->host_group_count, words[0]),
+        SCENARIO_STAGE_STARTED};
+    while (wait->stage < SCENARIO_STAGE_COUNT &&
+           strcmp(words[1], stages[wait->stage]) != 0) {
+        wait->stage++;
+    }
+    return true;
+}
+
+/* Returns what is wrong with @wait, or NULL. */
+static const char *
+problem_of(const Scenario *scenario, ScenarioWait wait)
+{
+    const ScenarioCommand *command;
+
+    if (wait.group == NULL) {
+        return "found no group of this name, expected the name of a group of "
+               "nodes or clients";
+    }
+    command = scenario_command_of(scenario, wait.group->first);
+    if (wait.stage == SCENARIO_STAGE_READY &&
+        (command == NULL || !scenario_command_gets_ready(command))) {
+        return "found a group without log.ready or health, expected one of "
+               "these keys there, or `started` here";
+    }
+    if (wait.stage == SCENARIO_STAGE_ENDED && command == NULL) {
+        return "found a group without a Linux program, expected `started`";
+    }
+    return wait.stage == SCENARIO_STAGE_COUNT
+               ? "found an unknown word, expected started, ready or ended"
+               : NULL;
+}
+
+/* Judges the waits of @waiter and of all that it waits for. @path has the names
+ * of the groups that are ON_PATH. */
+static bool
+follow(ScenarioReader *reader, Scenario *scenario, const NodeGroup *waiter,
+       uint8_t *marks, const char *path)
+{
+    ScenarioWait wait;
+
+    marks[waiter - scenario->hosts] = ON_PATH;
+    for (unsigned i = 0; scenario_waits_at(scenario, waiter, i, &wait); i++) {
+        const char *problem = problem_of(scenario, wait);
+        const char *place = after_of(scenario, waiter)->places[i];
+        g_autofree char *longer = NULL;
+        ptrdiff_t index;
+
+        if (problem != NULL) {
+            g_set_error(reader->error, YAML_TREE_ERROR, 0, "%s%s", place,
+                        problem);
+            return false;
+        }
+        index = wait.group - scenario->hosts;
+        longer = g_strconcat(path, path[0] != '\0' ? " after " : "",
+                             wait.group->name, NULL);
+        if (marks[index] == ON_PATH) {
+            g_set_error(reader->error, YAML_TREE_ERROR, 0,
+                        "%sfound a circle (%s), expected a group that can "
+                        "start first",
+                        place, longer);
+            return false;
+        }
+        if (wait.stage == SCENARIO_STAGE_ENDED && !wait.group->clients) {
+            scenario->groups[index].command.job = true;
+        }
+        if (marks[index] == UNSEEN &&
+            !follow(reader, scenario, wait.group, marks, longer)) {
+            return false;
+        }
+    }
+    marks[waiter - scenario->hosts] = DONE;
+    return true;
+}
+
+static void
+move_to_front(char **list, unsigned index)
+{
+    char *item = list[index];
+
+    memmove(list + 1, list, index * sizeof(char *));
+    list[0] = item;
+}
+
+static bool
+read_end(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+{
+    ScenarioLines *end = &scenario->end_when;
+    bool can_end = false;
+
+    for (unsigned i = 0; end->lines != NULL && end->lines[i] != NULL; i++) {
+        if (strcmp(end->lines[i], "clients") == 0) {
+            move_to_front(end->lines, i);
+            move_to_front(end->places, i);
+            scenario->ends_with_clients = true;
+        }
+    }
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        const ClientGroup *group = &scenario->clients[i];
+
+        can_end |= !group->background &&
+                   (group->command.text != NULL || group->script.text != NULL);
+    }
+    return can_end || !scenario->ends_with_clients ||
+           scenario_read_refuse(
+               reader, scenario_read_find(root, "end_when"), false, "end_when",
+               "found `clients`, expected a client with a command or a script "
+               "that is not in the background");
+}
+
+ScenarioLines
+scenario_waits_end_criteria(const Scenario *scenario)
+{
+    const ScenarioLines *end = &scenario->end_when;
+
+    return scenario->ends_with_clients
+               ? (ScenarioLines){end->lines + 1, end->places + 1}
+               : *end;
+}
+
+bool
+scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
+                    Scenario *scenario)
+{
+    g_autofree uint8_t *marks = g_new0(uint8_t, scenario->host_group_count);
+
+    scenario->faults_wait = scenario->fault_start == SIM_NEVER;
+    if (scenario->faults_wait) {
+        scenario->fault_start = 0;
+        if (scenario_command_at(scenario, 0) == NULL) {
+            return scenario_read_fail(
+                reader, scenario_read_find(root, "faults.start"),
+                "faults.start", "it only with Linux programs, or a time");
+        }
+    }
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        if (marks[i] == UNSEEN && !follow(reader, scenario, &scenario->hosts[i],
+                                          marks, scenario->hosts[i].name)) {
+            return false;
+        }
+    }
+    return read_end(reader, root, scenario);
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The keys that wait for hosts: `after`, `faults.start: ready`, and `clients`
+ * in end_when. sim/engine/waits.h follows them in a run. */
+#ifndef SEEDBED_SCENARIO_WAITS_H
+#define SEEDBED_SCENARIO_WAITS_H
+
+#include "sim/scenario/scenario_read.h"
+
+typedef enum ScenarioStage {
+    SCENARIO_STAGE_STARTED,
+    SCENARIO_STAGE_READY,
+    SCENARIO_STAGE_ENDED, /* with status 0 */
+    SCENARIO_STAGE_COUNT
+} ScenarioStage;
+
+/* A wait until all members of a group have reached a stage. */
+typedef struct ScenarioWait {
+    const NodeGroup *group; /* one of Scenario.hosts */
+    ScenarioStage stage;
+} ScenarioWait;
+
+/* Stores the wait number @index, from 0, of @waiter. That is one of
+ * Scenario.hosts, or NULL for the moment when all nodes are ready. Returns
+ * false after the last. */
+bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
+                       unsigned index, ScenarioWait *wait);
+/* Returns the lines of end_when without `clients`. They are borrowed. */
+ScenarioLines scenario_waits_end_criteria(const Scenario *scenario);
+/* Judges the keys and completes @scenario. Call it when all groups are read. */
+bool scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
+                         Scenario *scenario);
+
+#endif
