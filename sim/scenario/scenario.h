@@ -65,7 +65,10 @@ typedef struct ScenarioHealth {
 /* The key `command` and those that go with it, see scenario_command.h. Members
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
-    char *text;              /* for /bin/sh -c */
+    char *text;              /* for /bin/sh -c, or words (command_words.h) */
+    char *entrypoint;        /* always words */
+    char *image, *workdir;   /* `image` is a reference of sim/image/image.h */
+    char **volumes;          /* paths in the machine, ended by NULL */
     char *maelstrom;         /* a copy of `text` if that key has given it */
     ScenarioLines variables; /* "NAME=VALUE" */
     /* Each list has texts "NAME\nVALUE", and NULL at its end. */

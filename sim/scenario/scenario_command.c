@@ -6,6 +6,7 @@
 
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_share.h"
+#include "sim/util/command_words.h"
 
 /* The kernel gets all keys of a command in a buffer of 4 MiB. */
 #define COMMAND_SIZE_MAX ((size_t)1 << 20)
@@ -21,11 +22,15 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.ignore", "log.violation", "log.ready",
     "log.leader", "log.follower",  "log.candidate"};
 
+static const char *const image_keys[] = {"workdir", "volumes", NULL};
+
 static const char *const command_keys[] = {
-    "variables", "share",      "copy",          "texts",      "versions",
-    "restart",   "cpus",       "log",           "disk.model", "user",
-    "keep",      "restart_on", "restart_limit", "job",        "health",
-    "hostname",  "aliases",    "addresses",     NULL};
+    "variables",     "share",     "copy",   "texts",
+    "versions",      "restart",   "cpus",   "log",
+    "disk.model",    "user",      "keep",   "restart_on",
+    "restart_limit", "job",       "health", "hostname",
+    "aliases",       "addresses", "image",  "entrypoint",
+    "workdir",       "volumes",   NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -59,12 +64,10 @@ read_file(ScenarioReader *reader, const ScenarioField *field, const char *key,
            : shared && g_path_is_absolute(item->text)
                ? g_strdup(value)
                : g_path_get_basename(value);
-    if (!scenario_share_is_path(name, shared)) {
+    if (!scenario_share_is_path(name, true)) {
         scenario_read_refuse(reader, item, item->key != NULL, key,
-                             shared ? "found a wrong path, expected names with "
-                                      "/ between them, without . and .."
-                                    : "found a wrong path, expected one in the "
-                                      "node's folder, such as etc/server.conf");
+                             "found a wrong path, expected names with / "
+                             "between them, without . and ..");
         return NULL;
     }
     return g_strconcat(name, "\n", value, NULL);
@@ -110,6 +113,46 @@ scenario_command_append_files(GString *out, char **files)
     }
     g_string_append_c(out, '}');
     return true;
+}
+
+bool
+scenario_command_read_text(ScenarioReader *reader, const char *key,
+                           const YamlNode *node, char **into)
+{
+    bool is_list = node->kind == YAML_KIND_LIST;
+    g_autoptr(GString) text = g_string_new(is_list ? COMMAND_WORDS_MARK : "");
+
+    for (unsigned i = 0; i < (is_list ? node->count : 1); i++) {
+        const YamlNode *item = is_list ? node->items[i] : node;
+
+        if (item->kind != YAML_KIND_SCALAR ||
+            strstr(item->text, COMMAND_WORDS_MARK) != NULL) {
+            return scenario_read_fail(reader, item, key, "text");
+        }
+        g_string_append(text, item->text);
+        g_string_append(text, is_list ? COMMAND_WORDS_MARK : "");
+    }
+    g_free(*into);
+    *into = g_strdup(text->str);
+    return true;
+}
+
+bool
+scenario_command_append_text(GString *out, const char *text)
+{
+    g_auto(GStrv) words = text != NULL ? command_words_split(text) : NULL;
+
+    if (words != NULL) {
+        g_string_append_c(out, '[');
+        for (char **word = words; *word != NULL; word++) {
+            g_string_append(out, word == words ? "" : ", ");
+            yaml_tree_quote(out, *word);
+        }
+        g_string_append_c(out, ']');
+    } else if (text != NULL) {
+        yaml_tree_quote(out, text);
+    }
+    return text != NULL;
 }
 
 /* Reports @what about the value of @key, which is the group's own or a
@@ -237,6 +280,44 @@ check_starts(const Keys *keys, const ScenarioCommand *command)
            refuse(keys, "health.command", "found nothing, expected a command");
 }
 
+/* Makes words of an entry point, and an absolute path of an image's path. */
+static bool
+read_image(const Keys *keys, ScenarioCommand *command)
+{
+    const YamlNode *image =
+        scenario_read_find(keys->item, "image")
+            ?: scenario_read_find(keys->root, "nodes.image");
+
+    if (command->entrypoint != NULL) {
+        g_autofree char *text = command->entrypoint;
+
+        command->entrypoint = command_words_parse(text);
+        if (command->entrypoint == NULL) {
+            return refuse(keys, "entrypoint",
+                          "found an open quote, expected words");
+        }
+    }
+    if (command->image == NULL) {
+        return has_none_of(keys, image_keys, true,
+                           "found a key for images, expected it beside image");
+    }
+    if (!g_regex_match_simple("^[\\w./]", command->image, G_REGEX_RAW, 0)) {
+        return refuse(keys, "image",
+                      "found no image, expected a name such as postgres:15 or "
+                      "a path such as ./app.tar");
+    }
+    if (command->image[0] == '.' || g_str_has_suffix(command->image, ".tar")) {
+        g_autofree char *path = command->image;
+
+        command->image = host_path(&(YamlNode){
+            .text = path, .line = image->line, .source = image->source});
+    }
+    command->text = command->text ?: g_strdup(COMMAND_WORDS_MARK);
+    return command->workdir == NULL || command->workdir[0] == '/' ||
+           refuse(keys, "workdir",
+                  "found a relative path, expected one such as /app");
+}
+
 /* @defaults_count: no group of nodes has a command that could use them. */
 static bool
 read_group(const Keys *keys, const Scenario *scenario, const char *program,
@@ -261,11 +342,16 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
     } else {
         g_clear_pointer(&command->maelstrom, g_free);
     }
+    if (!read_image(keys, command)) {
+        return false;
+    }
     if (command->text == NULL) {
         return refuse(keys, "program",
                       "found no key \"command\", expected one");
     }
-    if (command->text[strspn(command->text, " \t\r\n")] == '\0') {
+    if (command->text[strspn(command->text, " \t\r\n")] == '\0' ||
+        (command->image == NULL &&
+         strcmp(command->text, COMMAND_WORDS_MARK) == 0)) {
         return refuse(keys, scenario_command_key(command),
                       "found nothing, expected a command");
     }
@@ -274,7 +360,9 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
         return refuse(keys, "disk.model",
                       "found an unknown model, expected ext4 or strict");
     }
-    if (maelstrom == NULL || maelstrom->line != 0) {
+    if (command->image != NULL) {
+        /* ./NAME is a file of the image. */
+    } else if (maelstrom == NULL || maelstrom->line != 0) {
         scenario_share_named(scenario->path, command);
     } else if (share != NULL && share->line == 0) {
         scenario_share_named("", command);
@@ -339,6 +427,10 @@ void
 scenario_command_clear(ScenarioCommand *command)
 {
     g_free(command->text);
+    g_free(command->entrypoint);
+    g_free(command->image);
+    g_free(command->workdir);
+    g_strfreev(command->volumes);
     g_free(command->maelstrom);
     g_strfreev(command->variables.lines);
     g_strfreev(command->variables.places);

@@ -16,6 +16,10 @@ bool scenario_command_read_files(ScenarioReader *reader,
                                  const YamlNode *node, char ***into);
 /* Appends such a value as a map. Returns false if @files is NULL. */
 bool scenario_command_append_files(GString *out, char **files);
+/* The same two for SCENARIO_TYPE_COMMAND. */
+bool scenario_command_read_text(ScenarioReader *reader, const char *key,
+                                const YamlNode *node, char **into);
+bool scenario_command_append_text(GString *out, const char *text);
 /* These check and complete the commands, once the programs are known. */
 bool scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
                                  Scenario *scenario);

@@ -37,6 +37,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_DECIMAL_RANGE] = "decimal number, or a range of them",
     [SCENARIO_TYPE_TEXT] = "text",
     [SCENARIO_TYPE_LINES] = "lines of text",
+    [SCENARIO_TYPE_COMMAND] = "lines of text, or list of words",
     [SCENARIO_TYPE_NAME] = "name",
     [SCENARIO_TYPE_GROUP_NAME] = "name",
     [SCENARIO_TYPE_ISOLATION] = "inline or process",

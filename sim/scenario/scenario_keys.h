@@ -31,6 +31,7 @@ typedef enum ScenarioType {
     /* Text: char *, owned. */
     SCENARIO_TYPE_TEXT,
     SCENARIO_TYPE_LINES,
+    SCENARIO_TYPE_COMMAND, /* lines, or a list (command_words.h) */
     SCENARIO_TYPE_NAME,
     SCENARIO_TYPE_GROUP_NAME,
     SCENARIO_TYPE_ISOLATION,

@@ -281,6 +281,8 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
         return read_paths(reader, key, node, member);
     case SCENARIO_TYPE_WORDS:
         return scenario_addresses_read_list(reader, key, node, member);
+    case SCENARIO_TYPE_COMMAND:
+        return scenario_command_read_text(reader, key, node, member);
     case SCENARIO_TYPE_CRITERIA:
         return scenario_read_criteria(reader, key, node, member);
     case SCENARIO_TYPE_NETEM:
@@ -310,15 +312,16 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
 }
 
 /* A path is relative, has ".." only at its beginning, and ends with a name. So
- * a copy that keeps it stays in the run folder. Those of `keep` are paths in a
- * node, and have any form. */
+ * a copy that keeps it stays in the run folder. Those of `keep` and `volumes`
+ * are paths in a node, and have any form. */
 static bool
 read_paths(ScenarioReader *reader, const char *key, const YamlNode *node,
            char ***into)
 {
     static const char form[] = "^(\\.\\./)*((?!\\.\\./)[^/]+/)*"
                                "(?!\\.\\.?/?\\z)[^/]+/?\\z";
-    bool in_node = g_str_has_suffix(key, "keep");
+    bool in_node =
+        g_str_has_suffix(key, "keep") || g_str_has_suffix(key, "volumes");
 
     if (node->kind != YAML_KIND_LIST) {
         return scenario_read_fail(reader, node, key, "a list of paths");

@@ -169,6 +169,8 @@ choose_key(ScenarioReader *reader, const YamlNode *item,
 {
     unsigned ranks[KEYS] = {0};
     unsigned best = PROGRAM;
+    const YamlNode *own_image = scenario_read_find(item, "image");
+    const YamlNode *image = own_image ?: scenario_read_find(defaults, "image");
 
     for (unsigned i = 0; i < KEYS; i++) {
         const YamlNode *own = scenario_read_find(item, keys[i]);
@@ -191,7 +193,12 @@ choose_key(ScenarioReader *reader, const YamlNode *item,
             return KEYS;
         }
     }
-    return best;
+    /* An image has a command of its own. */
+    return image != NULL && best != MAELSTROM &&
+                   (own_image != NULL ? 3u : 1u) + (image->line == 0) >
+                       ranks[best]
+               ? COMMAND
+               : best;
 }
 
 const YamlNode *

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/util/command_words.h"
 #include "sim/util/pinned_file.h"
 
 bool
@@ -55,7 +56,8 @@ scenario_share_missing(const char *beside, const ScenarioCommand *command)
     g_autofree char *versions =
         command->versions != NULL ? g_strjoinv("\n", command->versions) : NULL;
     g_autofree char *text = g_strconcat(command->text, "\n", versions, NULL);
-    g_auto(GStrv) words = g_strsplit_set(text, " \t\n;&|()<>\"'`=", -1);
+    g_auto(GStrv) words =
+        g_strsplit_set(text, " \t\n;&|()<>\"'`=" COMMAND_WORDS_MARK, -1);
     GPtrArray *found = g_ptr_array_new();
 
     for (char **word = words; *word != NULL; word++) {

@@ -278,6 +278,8 @@ append_value(GString *out, const ScenarioField *field, const void *from,
     case SCENARIO_TYPE_WORDS:
     case SCENARIO_TYPE_CRITERIA:
         return append_lines(out, *(char **const *)member);
+    case SCENARIO_TYPE_COMMAND:
+        return scenario_command_append_text(out, *(char *const *)member);
     case SCENARIO_TYPE_FILES:
     case SCENARIO_TYPE_TEXTS:
         return scenario_command_append_files(out, *(char **const *)member);

@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/arguments.c %D%/arguments.h
 libsim_a_SOURCES += %D%/backtrace.c %D%/backtrace.h
 libsim_a_SOURCES += %D%/build_id.c %D%/build_id.h
+libsim_a_SOURCES += %D%/command_words.c %D%/command_words.h
 libsim_a_SOURCES += %D%/ddmin.c %D%/ddmin.h
 libsim_a_SOURCES += %D%/file_cache.c %D%/file_cache.h
 libsim_a_SOURCES += %D%/growth.c %D%/growth.h

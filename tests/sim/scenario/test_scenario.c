@@ -214,9 +214,9 @@ END_TEST
 static bool
 needs_more(const char *path)
 {
-    return g_regex_match_simple(
-        "_file$|\\.(after|restart_.*|health\\.[^c].*)$|^shared_start.seeds",
-        path, 0, 0);
+    return g_regex_match_simple("_file$|\\.(after|workdir|volumes|restart_.*|"
+                                "health\\.[^c].*)$|^shared_start.seeds",
+                                path, 0, 0);
 }
 
 static bool
@@ -225,7 +225,7 @@ needs_command(const char *path)
     return g_regex_match_simple(
         "\\.(variables|share|copy|texts|versions|"
         "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
-        "health.command)$|^disk.model|^shared_start",
+        "entrypoint|health.command)$|^disk.model|^shared_start",
         path, 0, 0);
 }
 
