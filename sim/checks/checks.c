@@ -599,6 +599,29 @@ checks_violate(Checks *checks, const char *check, NodeId node,
     g_ptr_array_add(checks->violations, violation);
 }
 
+Properties *
+checks_properties(Checks *checks)
+{
+    return checks->properties = checks->properties ?: properties_new();
+}
+
+void
+checks_break(Checks *checks, const char *check, NodeId node, Property *property,
+             const char *detail)
+{
+    if (property->failed++ == 0) {
+        g_autofree char *text = g_strconcat(
+            property->name, *detail != '\0' ? ": " : "", detail, NULL);
+        const char *end;
+
+        /* A verdict has room for so many bytes. */
+        (void)g_utf8_validate(text, (gssize)MIN(strlen(text), 500), &end);
+        checks_violate(checks, check, node, "%.*s", (int)(end - text), text);
+        ((Violation *)checks->violations->pdata[checks->violations->len - 1])
+            ->name = property->name;
+    }
+}
+
 void
 checks_since(Checks *checks, SimTime since)
 {

@@ -13,6 +13,7 @@
 #include "sim/metrics/charts/charts.h"
 #include "sim/metrics/cluster_view.h"
 #include "sim/checks/criterion.h"
+#include "sim/checks/properties.h"
 #include "sim/metrics/metrics.h"
 #include "sim/engine/record.h"
 #include "sim/scenario/scenario.h"
@@ -25,6 +26,7 @@ typedef struct Violation {
     SimTime since; /* when it began; @at unless checks_since() set it */
     NodeId node;
     char *message;
+    const char *name; /* of the test or property, or NULL; borrowed */
 } Violation;
 
 /* A message of a protocol that leaves @from, a node of the cluster. It is
@@ -227,6 +229,12 @@ void checks_doubt(Checks *checks, const char *why);
 /* Reports a violation. @check is static. */
 COLD void checks_violate(Checks *checks, const char *check, NodeId node,
                          const char *format, ...) G_GNUC_PRINTF(4, 5);
+/* Returns the user's tests and assertions. Borrowed. */
+Properties *checks_properties(Checks *checks);
+/* Counts a failure of one of them. Its first one is a violation of @check,
+ * which is static. @detail may be "". */
+void checks_break(Checks *checks, const char *check, NodeId node,
+                  Property *property, const char *detail);
 /* Says that the latest violation is about something that was due from @since on
  * and did not happen. */
 void checks_since(Checks *checks, SimTime since);

@@ -39,6 +39,7 @@ struct Checks {
     Startup startup;
     ChecksTell tell, detail, headline; /* or NULL */
     void *story;
+    Properties *properties; /* NULL until it is needed */
     GPtrArray *violations;
     GHashTable *explanations; /* by check; or NULL */
     unsigned kept_whole;      /* calls of checks_keep_whole() */

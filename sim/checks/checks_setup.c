@@ -220,6 +220,7 @@ checks_free(Checks *checks)
     g_array_unref(checks->all);
     g_array_unref(checks->groups);
     g_ptr_array_unref(checks->lists);
+    g_clear_pointer(&checks->properties, properties_free);
     g_ptr_array_free(checks->violations, TRUE);
     cluster_view_clear(&checks->cluster);
     g_free(checks->idle);

@@ -171,6 +171,8 @@ enum {
     MAILBOX_PROBE_REFUSAL,
     /* MailboxNews of the visitor, its status as of wait4(); its output */
     MAILBOX_PROBE_VISITOR,
+    /* the path of a JUnit file that a client has written, a NUL, its bytes */
+    MAILBOX_PROBE_JUNIT,
 };
 
 /* A visitor is a command that looks at a node after the run. An INPUT_LOCAL

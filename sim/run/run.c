@@ -46,7 +46,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     int status = RUN_BAD_ARGUMENTS;
 
     heap_keep();
-    memset(result, 0, sizeof(*result));
+    memset(result, 0, RUN_RESULT_HEAD);
     if (!run_bugs(options->bugs, error)) {
         return RUN_BAD_ARGUMENTS;
     }

@@ -136,6 +136,9 @@ typedef struct RunOptions {
     /* This repeats a run that passed. Needed for folders of older builds: they
      * have the key expect.linearizable even if the scenario did not set it. */
     bool passed;
+    /* If several tests fail, the one with this signature comes first. May be
+     * NULL. */
+    const char *signature;
     /* For a replay, see run_watch.h. */
     const GArray *checkpoints; /* of DigestCheckpoint: stop where they differ */
     bool print_trace;          /* the text trace to stdout */
@@ -154,6 +157,7 @@ typedef struct RunViolation {
     SimTime at;
     NodeId node;
     char message[512];
+    char name[PROPERTIES_NAME_SIZE]; /* of the test or property, or "" */
     char role[16];   /* of @node at that time; "" if @node is 0 */
     char member[40]; /* trace_words_member() of @node */
     /* When it began and what happened then. If it was found at once, these are
@@ -247,7 +251,11 @@ typedef struct RunResult {
     uint64_t printed;   /* the number of the last record printed */
     int print_error;    /* errno if the trace could not be printed, or 0 */
     char situation[SITUATION_SIZE];
+    char properties[256 << 10]; /* from properties_write(); the last member */
 } RunResult;
+
+/* The bytes to clear in a RunResult. The rest is large, and seldom used. */
+#define RUN_RESULT_HEAD (offsetof(RunResult, properties) + 1)
 
 /* Sets the defaults: ENGINE_INLINE and one worker. */
 void run_options_init(RunOptions *options);

@@ -58,7 +58,8 @@ run_child_judge(RunBody *work, GError **error)
     area = crash_box_area(work->box);
     status = look(work, &options, area, error);
     if (status < RUN_BAD_ARGUMENTS) {
-        *work->result = area->result;
+        memcpy(work->result, &area->result,
+               RUN_RESULT_HEAD + strlen(area->result.properties));
     }
     if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady &&
         !run_files_have_tail(work->folder)) {

@@ -424,7 +424,7 @@ read_violation(RunFolder *folder, JsonObject *object)
     JsonNode *node = json_object_get_member(object, "violations");
     JsonArray *array;
     JsonNode *first;
-    const char *check, *message, *role, *onset;
+    const char *check, *message, *role, *onset, *name;
     RunViolation violation = {0};
 
     folder->signature = g_strdup("");
@@ -452,6 +452,9 @@ read_violation(RunFolder *folder, JsonObject *object)
         g_strlcpy(violation.message, message, sizeof(violation.message));
         if (text_member(json_node_get_object(first), "role", &role)) {
             g_strlcpy(violation.role, role, sizeof(violation.role));
+        }
+        if (text_member(json_node_get_object(first), "name", &name)) {
+            g_strlcpy(violation.name, name, sizeof(violation.name));
         }
         signature_of_violation(&violation, signature);
         g_free(folder->signature);
@@ -541,6 +544,7 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
     options->keep_going = folder->keep_going;
     options->passed = folder->verdict == RUN_PASS;
     options->bugs = folder->bugs;
+    options->signature = folder->signature;
     options->no_folder = true;
 }
 

@@ -195,6 +195,9 @@ json_violations(JsonBuilder *json, const RunResult *result)
 
         json_builder_begin_object(json);
         MEMBER("check", string, violation->check);
+        if (violation->name[0] != '\0') {
+            MEMBER("name", string, violation->name);
+        }
         MEMBER("at_ns", int, (gint64)violation->at);
         MEMBER("node", int, violation->node);
         MEMBER("message", string, violation->message);

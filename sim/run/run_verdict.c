@@ -11,6 +11,7 @@
 #include "sim/linearizability/linear_text.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/run/run_expect.h"
+#include "sim/run/signature.h"
 
 /* Where the metrics of a run are collected. */
 typedef struct Totals {
@@ -34,7 +35,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     const GPtrArray *found;
     bool good = true;
 
-    memset(result, 0, sizeof(*result));
+    memset(result, 0, RUN_RESULT_HEAD);
     result->events = observer->events;
     result->calls = run_cost_calls(observer->cost);
     result->reached = observer->reached;
@@ -141,20 +142,50 @@ tell_cut(const RunObserver *observer, RunResult *result)
     }
 }
 
+/* Returns the index of the failed test with @signature, or else 0. */
+static unsigned
+find_wanted(const GPtrArray *found, const char *signature)
+{
+    for (unsigned i = 0; signature != NULL && i < found->len; i++) {
+        const Violation *one = found->pdata[i];
+
+        if (one->name != NULL &&
+            signature_is_named(signature, one->check, one->name)) {
+            return i;
+        }
+    }
+    return 0;
+}
+
+static void
+tell_properties(Checks *checks, RunResult *result)
+{
+    if (checks_expect(checks)->commands &&
+        properties_write(checks_properties(checks), result->properties,
+                         sizeof(result->properties)) > 0) {
+        checks_tell_idle(checks, "the list of tests and properties is too "
+                                 "long, so some that passed are left out");
+    }
+}
+
 static void
 tell_checks(const RunObserver *observer, RunResult *result)
 {
     const GPtrArray *found = checks_violations(observer->checks);
     g_autoptr(GString) summary = g_string_new(NULL);
+    unsigned first = find_wanted(found, observer->options->signature);
 
     checks_summarise(observer->checks, summary);
     g_strlcpy(result->summary, summary->str, sizeof(result->summary));
-    for (unsigned i = 0; i < found->len; i++) {
+    tell_properties(observer->checks, result);
+    for (unsigned n = 0; n < found->len; n++) {
+        unsigned i = n == 0 ? first : n - (n <= first);
         const Violation *violation = found->pdata[i];
         RunViolation *kept = run_expect_violate(
             result, violation->check, violation->at, "%s", violation->message);
 
         if (kept != NULL) {
+            g_strlcpy(kept->name, violation->name ?: "", sizeof(kept->name));
             kept->node = violation->node;
             g_strlcpy(kept->role,
                       i < observer->roles->len

@@ -56,6 +56,11 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
     g_autofree char *portable = NULL;
     Criterion criterion;
 
+    if (violation->name[0] != '\0') {
+        g_snprintf(text, SIGNATURE_SIZE, "%s: %s", violation->check,
+                   violation->name);
+        return;
+    }
     if (violation->role[0] != '\0') {
         g_string_append_printf(whole, " %s", violation->role);
     }
@@ -69,6 +74,14 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
     }
     portable = signature_portable(whole->str);
     g_strlcpy(text, portable, SIGNATURE_SIZE);
+}
+
+bool
+signature_is_named(const char *signature, const char *check, const char *name)
+{
+    g_autofree char *own = g_strconcat(check, ": ", name, NULL);
+
+    return strcmp(signature, own) == 0;
 }
 
 char *

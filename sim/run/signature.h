@@ -4,7 +4,8 @@
  * its numbers, because seeds and terms differ between runs of the same kind.
  * The folders of source files are left out, because checkouts differ.
  * For a missed criterion, it is the criterion itself with its numbers, which
- * are those of the scenario. */
+ * are those of the scenario. For a test or a property, it is the check and the
+ * name. */
 #ifndef SEEDBED_SIGNATURE_H
 #define SEEDBED_SIGNATURE_H
 
@@ -19,6 +20,9 @@ void signature_of(const RunResult *result, char text[SIGNATURE_SIZE]);
 /* Like signature_of(), for one violation. */
 void signature_of_violation(const RunViolation *violation,
                             char text[SIGNATURE_SIZE]);
+/* Returns true if @signature is that of the test or property @name. */
+bool signature_is_named(const char *signature, const char *check,
+                        const char *name);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */
 char *signature_of_message(const char *message);

@@ -52,6 +52,7 @@ typedef enum ScenarioLog {
     SCENARIO_LOG_LEADER,
     SCENARIO_LOG_FOLLOWER,
     SCENARIO_LOG_CANDIDATE,
+    SCENARIO_LOG_TOLERATE, /* the key tests.tolerate */
     SCENARIO_LOG_COUNT
 } ScenarioLog;
 
@@ -83,6 +84,7 @@ typedef struct ScenarioCommand {
     ScenarioHealth health;
     char *hostname;
     char **aliases, **addresses; /* see scenario_addresses.h */
+    SimTime recovery;            /* the key tests.recovery */
     unsigned cpus;
     char *disk_model;
     char *user;                    /* a name or a number; NULL: the default */

@@ -19,18 +19,17 @@ typedef struct Keys {
 } Keys;
 
 static const char *const log_keys[SCENARIO_LOG_COUNT] = {
-    "log.ignore", "log.violation", "log.ready",
-    "log.leader", "log.follower",  "log.candidate"};
+    "log.ignore",   "log.violation", "log.ready",     "log.leader",
+    "log.follower", "log.candidate", "tests.tolerate"};
 
 static const char *const image_keys[] = {"workdir", "volumes", NULL};
 
 static const char *const command_keys[] = {
-    "variables",     "share",     "copy",   "texts",
-    "versions",      "restart",   "cpus",   "log",
-    "disk.model",    "user",      "keep",   "restart_on",
-    "restart_limit", "job",       "health", "hostname",
-    "aliases",       "addresses", "image",  "entrypoint",
-    "workdir",       "volumes",   NULL};
+    "variables", "share",      "copy",          "texts",      "versions",
+    "restart",   "cpus",       "log",           "disk.model", "user",
+    "keep",      "restart_on", "restart_limit", "job",        "health",
+    "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
+    "workdir",   "volumes",    "tests",         NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 

@@ -336,7 +336,9 @@ static void
 find_alike(const TrialsConfig *config, const RunResult *result,
            TrialAnswer *answer)
 {
-    for (unsigned i = 0; i < result->violation_count && !answer->alike; i++) {
+    for (unsigned i = 0;
+         i < MIN(result->violation_count, RUN_VIOLATIONS_MAX) && !answer->alike;
+         i++) {
         signature_of_violation(&result->violations[i], answer->signature);
         answer->failed_at = result->violations[i].at;
         answer->alike = signature_alike(answer->signature, config->signature,

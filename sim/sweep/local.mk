@@ -13,6 +13,7 @@ libsim_a_SOURCES += %D%/database/results_criteria.c
 libsim_a_SOURCES += %D%/database/results_schema.c
 libsim_a_SOURCES += %D%/database/results_owner.c %D%/database/results_owner.h
 libsim_a_SOURCES += %D%/database/results_private.h
+libsim_a_SOURCES += %D%/database/results_properties.c
 libsim_a_SOURCES += %D%/database/results_query.c
 libsim_a_SOURCES += %D%/database/results_rates.c
 libsim_a_SOURCES += %D%/database/results_reached.c

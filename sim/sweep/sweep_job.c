@@ -55,7 +55,10 @@
 #define LITTER_LARGEST 1040u
 #define LITTER_BLOCKS  64u
 
-static void run_one(const SweepJob *job, unsigned at, SweepReply *reply);
+static void run_one(const SweepJob *job, unsigned at, SweepReply *reply,
+                    GByteArray *tail);
+static void add_tail(SweepReply *reply, const RunResult *result,
+                     GByteArray *tail);
 static bool rechecks(const SweepWork *work, uint64_t seed);
 static void run_again(const SweepJob *job, unsigned at, SweepReply *reply);
 static int run_elsewhere(const SweepWork *work, const SweepUnit *unit,
@@ -79,6 +82,7 @@ sweep_job(void *data, GByteArray *bytes)
     const SweepJob *job = data;
     size_t size = job->count * sizeof(SweepReply);
     struct rlimit no_core = {0, 0};
+    g_autoptr(GByteArray) tail = g_byte_array_new();
     SweepReply *replies;
 
     g_byte_array_set_size(bytes, (guint)size);
@@ -89,7 +93,7 @@ sweep_job(void *data, GByteArray *bytes)
     signal(SIGTERM, SIG_IGN);
     setrlimit(RLIMIT_CORE, &no_core);
     for (unsigned i = 0; i < job->count; i++) {
-        run_one(job, i, &replies[i]);
+        run_one(job, i, &replies[i], tail);
     }
     for (unsigned i = job->count; i > 0 && job->capsule == NULL; i--) {
         if (replies[i - 1].status < RUN_BAD_ARGUMENTS &&
@@ -99,10 +103,31 @@ sweep_job(void *data, GByteArray *bytes)
             run_again(job, i - 1, &replies[i - 1]);
         }
     }
+    g_byte_array_append(bytes, tail->data, tail->len);
+}
+
+/* Appends the further failures, and the properties with padding. */
+static void
+add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
+{
+    unsigned start = tail->len;
+
+    for (unsigned i = 1; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        if (result->violations[i].name[0] != '\0') {
+            g_byte_array_append(tail, (const guint8 *)&result->violations[i],
+                                sizeof(RunViolation));
+            reply->row.further_count++;
+        }
+    }
+    g_byte_array_append(tail, (const guint8 *)result->properties,
+                        (guint)strlen(result->properties));
+    g_byte_array_append(tail, (const guint8[8]){0}, 8 - tail->len % 8);
+    reply->tail_size = tail->len - start;
 }
 
 static void
-run_one(const SweepJob *job, unsigned at, SweepReply *reply)
+run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
 {
     static RunResult result;
     const SweepWork *work = job->work;
@@ -113,6 +138,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply)
 
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
+    options.signature = job->signature;
     reply->began = real_clock_date();
     /* A capsule repeats a run from any earlier time of the sweep. */
     options.files_since = job->capsule != NULL ? work->began : reply->began;
@@ -140,6 +166,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply)
     }
     if (work->options->variants[unit->variant - 1].build == 'A') {
         fill_row(&reply->row, unit, &result);
+        add_tail(reply, &result, tail);
         g_strlcpy(reply->changed_file, result.changed_file, RUN_FILE_SIZE);
     }
     reply->row.cpu_ns = real_clock_used() - cpu;

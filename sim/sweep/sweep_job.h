@@ -38,7 +38,8 @@ typedef struct SweepJob {
     char *signature; /* of the failure in the capsule; "": a storm */
 } SweepJob;
 
-/* The result of a run of the batch. A reply is an array of them. */
+/* The result of a run of the batch. A reply is an array of them, and then
+ * their tails: the bytes for the pointers of each row. */
 typedef struct SweepReply {
     int status;      /* of run_scenario() */
     ResultsRow row;  /* if @status is below RUN_BAD_ARGUMENTS */
@@ -48,6 +49,7 @@ typedef struct SweepReply {
     bool shared;     /* it shared its process with other runs */
     char changed_file[RUN_FILE_SIZE]; /* as in RunResult */
     uint64_t began;                   /* real_clock_date() */
+    unsigned tail_size;
 } SweepReply;
 
 /* Makes the verdict of @row unknown, because @file has changed. */

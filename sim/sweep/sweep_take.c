@@ -14,6 +14,8 @@
 static void take_rows(Sweep *sweep, const SweepJob *job,
                       const SweepReply *replies);
 static void note_failure(Sweep *sweep, const ResultsRow *row);
+static void note_kind(Sweep *sweep, const ResultsRow *row,
+                      const char *signature);
 static void error_row(ResultsRow *row, const SweepUnit *unit, const char *text);
 static void take_odd_capsule(Sweep *sweep, const SweepJob *job,
                              const SweepReply *reply);
@@ -38,7 +40,7 @@ sweep_take(Sweep *sweep, const PoolAnswer *answer)
                                "--resume needs the old file",
                                change->message, sweep->options->out));
     } else if (answer->good &&
-               answer->reply->len == job->count * sizeof(SweepReply)) {
+               answer->reply->len >= job->count * sizeof(SweepReply)) {
         if (job->capsule != NULL) {
             take_capsule(sweep, job, replies);
         } else {
@@ -74,9 +76,15 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
     GError *error = NULL;
     bool good = results_begin(sweep->folder.results, &error);
     ResultsRow *row = g_new(ResultsRow, 1);
+    const char *tail = (const char *)(replies + job->count);
 
     for (unsigned i = 0; good && i < job->count; i++) {
         *row = replies[i].row;
+        if (replies[i].tail_size > 0) {
+            row->further = (const void *)tail;
+            row->properties = (const char *)(row->further + row->further_count);
+            tail += replies[i].tail_size;
+        }
         if (replies[i].status == RUN_BAD_ARGUMENTS) {
             g_set_error(&error, SWEEP_ERROR, 0, "seed %" PRIu64 ": %s",
                         job->units[i].seed, replies[i].error);
@@ -104,21 +112,34 @@ static void
 note_failure(Sweep *sweep, const ResultsRow *row)
 {
     const SweepOptions *options = sweep->options;
-    SweepKind kind = {.unit = {row->variant, row->seed}};
+    char signature[SIGNATURE_SIZE];
 
     sweep->progress.failures++;
     if (options->fail_fast != 0 &&
         sweep->progress.failures >= options->fail_fast) {
         sweep->outcome->fail_fast = true;
     }
-    if (row->signature[0] == '\0' ||
-        g_hash_table_contains(sweep->kinds, row->signature)) {
+    note_kind(sweep, row, row->signature);
+    for (unsigned i = 0; i < row->further_count; i++) {
+        signature_of_violation(&row->further[i], signature);
+        note_kind(sweep, row, signature);
+    }
+}
+
+static void
+note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
+{
+    const SweepOptions *options = sweep->options;
+    SweepKind kind = {.unit = {row->variant, row->seed}};
+
+    if (signature[0] == '\0' ||
+        g_hash_table_contains(sweep->kinds, signature)) {
         return;
     }
-    g_hash_table_add(sweep->kinds, g_strdup(row->signature));
+    g_hash_table_add(sweep->kinds, g_strdup(signature));
     sweep->progress.groups++;
     if (!options->no_capsules && sweep->progress.groups <= SWEEP_CAPSULES_MAX) {
-        kind.signature = g_strdup(row->signature);
+        kind.signature = g_strdup(signature);
         g_array_append_val(sweep->capsules, kind);
     }
 }
@@ -174,6 +195,7 @@ take_odd_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
 {
     ResultsRow *row = g_memdup2(&reply->row, sizeof(*row));
 
+    row->further_count = 0;
     row->verdict = RESULTS_VIOLATED;
     row->violation_count++;
     row->violation = (RunViolation){.at = row->virtual_ns};

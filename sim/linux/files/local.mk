@@ -16,6 +16,8 @@ seedbed_linux_SOURCES += \
 	%D%/inode.h \
 	%D%/inotify.c \
 	%D%/inotify.h \
+	%D%/junit_watch.c \
+	%D%/junit_watch.h \
 	%D%/line_discipline.c \
 	%D%/line_discipline.h \
 	%D%/lookup.c \

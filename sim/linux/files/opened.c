@@ -12,6 +12,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/inotify.h"
+#include "sim/linux/files/junit_watch.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/pipe_end.h"
@@ -118,6 +119,7 @@ opened_write(Opened *opened, UserBytes *from, off_t offset, uint64_t *start)
     if (count > 0) {
         opened->offset = offset < 0 ? (off_t)at + count : opened->offset;
         inotify_file(inode, IN_MODIFY);
+        opened->written = true;
     }
     *start = at;
     return count;
@@ -407,6 +409,9 @@ opened_free(File *file)
 
     assert(inode->opens > 0);
     sys_lock_release(inode, file);
+    if (opened->written) {
+        junit_watch_closed(inode);
+    }
     if (inode->emptied) {
         inode->emptied = false;
         mirror_order(inode);

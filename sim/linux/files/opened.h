@@ -21,6 +21,7 @@ typedef struct Opened {
     char *last_name;   /* that was listed, or NULL */
     unsigned failures; /* of the inode's syncs, that it has reported */
     Fifo text;         /* from procfs_read() */
+    bool written;      /* bytes were written through it */
 } Opened;
 
 /* For a kind of file that begins with an Opened. Its `free` ends with

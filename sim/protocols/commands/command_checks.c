@@ -60,10 +60,10 @@ static void
 violate_by_line(CommandChecks *self, NodeId id, uint64_t probe,
                 const char *line)
 {
-    if (probe == COMMANDS_PROBE_PANIC) {
-        blame(self, "panic", id, 0, line);
-    } else {
+    if (probe != COMMANDS_PROBE_PANIC) {
         violate(self, "log-violation", id, line);
+    } else if (!command_tests_own_panic(self->tests, id)) {
+        blame(self, "panic", id, 0, line);
     }
 }
 
@@ -96,6 +96,18 @@ is_fatal(int status)
            signal == SIGSYS;
 }
 
+/* Returns true if failed tests explain the @status of a client's command. They
+ * are not judged if a gap in Seedbed may explain it. */
+static bool
+judge_tests(CommandChecks *self, NodeId id, uint64_t process, uint64_t status)
+{
+    g_autofree char *cause =
+        status != 0 ? command_last_words_cause(self, id, process, "") : NULL;
+    bool failed = cause == NULL && command_tests_judge(self->tests, id, true);
+
+    return failed && WIFEXITED((int)status);
+}
+
 /* The message has the last line, so that failures of different kinds have
  * different signatures. */
 static void
@@ -118,6 +130,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     if (host->stopping && (!client || code == 0 || code == 128 + SIGTERM)) {
         return;
     }
+    allowed |= client && judge_tests(self, id, process, status);
     host->finished = client;
     self->finished += client && status == 0;
     self->restarts += restart != 0 && restart != SIM_NEVER;
@@ -268,6 +281,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         line = commands_companion_clean(record_payload(probe));
         violate(self, "maelstrom-protocol", id, line);
         break;
+    case MAILBOX_PROBE_JUNIT:
+        command_tests_junit(self->tests, id, record_payload(probe));
+        break;
     case MAILBOX_PROBE_LEAK:
         on_leak(self, probe);
         break;
@@ -302,6 +318,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
 
     if (record->input->kind == INPUT_START) {
         checks_read_fact(self->checks);
+        command_tests_judge(self->tests, id, false);
         host->refusals.restarted = host->begun;
         host->begun = true;
         command_starts_begin(&host->starts, checks_now(self->checks));
@@ -330,6 +347,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
             if (round == 0 && effect->probe.id == PROBE_PRINTED) {
                 checks_read_fact(self->checks);
                 command_last_words_keep(host, record_payload(effect));
+                command_tests_line(self->tests, id, record_payload(effect));
             } else if (round ==
                        (effect->probe.id == MAILBOX_PROBE_EXIT ? 2 : 1)) {
                 on_probe(self, id, effect);
@@ -348,11 +366,13 @@ observe(void *family, const Record *record)
     if (self->hosts == NULL) {
         self->host_count = command_settings_host_count(scenario);
         self->hosts = g_new0(CommandHost, self->host_count + 1);
+        self->tests = command_tests_new(self->checks, self->host_count);
     }
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         const Fact *fact = &record->facts[i];
         CommandHost *host = &self->hosts[fact->node];
 
+        command_tests_fact(self->tests, fact);
         if (fact->kind == FACT_FAULT || fact->kind == FACT_HEAL) {
             self->fault_at = checks_now(self->checks);
         }
@@ -480,6 +500,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     }
     for (NodeId id = 1; id <= self->host_count; id++) {
         end_open_lines(self, id);
+        command_tests_judge(self->tests, id, false);
     }
     doubt_spinners(self);
     command_progress_judge_end(self);
@@ -507,6 +528,9 @@ summarise(const void *family, GString *out)
     if (self->finished > 0) {
         g_string_append_printf(out, "  commands    %u client%s finished\n",
                                self->finished, self->finished == 1 ? "" : "s");
+    }
+    if (self->tests != NULL) {
+        command_tests_summarise(self->tests, out);
     }
     g_string_append(out, self->last_words->str);
 }
@@ -538,6 +562,7 @@ destroy(void *family)
         g_free(self->hosts[id].error);
         g_free(self->hosts[id].error_words);
     }
+    g_clear_pointer(&self->tests, command_tests_free);
     g_string_free(self->last_words, TRUE);
     g_free(self->hosts);
     g_free(self);

@@ -7,6 +7,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/commands/command_refusals.h"
 #include "sim/protocols/commands/command_starts.h"
+#include "sim/protocols/commands/command_tests.h"
 
 #define COMMAND_LINES_KEPT 8u
 #define COMMAND_LINE_SIZE  160u
@@ -37,6 +38,7 @@ typedef struct CommandChecks {
     Checks *checks;
     CommandHost *hosts;  /* by id; NULL before the first record */
     unsigned host_count; /* 0 until then */
+    CommandTests *tests; /* NULL until then */
     GString *last_words; /* for the summary, about the first failure */
     NodeId first_failed; /* the host of last_words, or 0 */
     bool excused;      /* a program has given up because of a gap in Seedbed */

@@ -38,6 +38,14 @@ text_words(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
 }
 
 static void
+path_words(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
+{
+    const char *path = (const char *)bytes.data;
+
+    trace_words_text(out, path, strnlen(path, bytes.size));
+}
+
+static void
 call_words(GString *out, const uint64_t *values, Slice bytes)
 {
     g_string_append_printf(out, "[pid %" PRIu64 "] ", values[0]);
@@ -67,6 +75,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
     SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),
+    SAYS(MAILBOX_PROBE_JUNIT, "JUnit file", path_words),
     {.probe = MAILBOX_PROBE_SPIN, .name = "spin", .values = "process spins"},
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),
@@ -100,6 +109,7 @@ static const CompanionCheck check_names[] = {
      MANUAL},
     {"node-exit", "the command of a node does not end with an error", MANUAL},
     {"client-exit", "the command of a client ends with status 0", MANUAL},
+    {PROPERTIES_TEST, "no test that a client runs fails", "docs/tests.md"},
     {"maelstrom-protocol",
      "a Maelstrom node answers init, and prints only messages",
      "docs/maelstrom.md"},

@@ -9,9 +9,12 @@ libsim_a_SOURCES += %D%/command_refusals.c %D%/command_refusals.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h
 libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
 libsim_a_SOURCES += %D%/command_state.h
+libsim_a_SOURCES += %D%/command_tests.c %D%/command_tests.h
 libsim_a_SOURCES += %D%/command_users.c %D%/command_users.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
+libsim_a_SOURCES += %D%/test_junit.c %D%/test_junit.h
+libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h %D%/test_report.h
 
 EXTRA_DIST += %D%/README.md

@@ -74,6 +74,7 @@ results_add(Results *results, const ResultsRow *row, GError **error)
         if (!results_add_reached(results, row, error) ||
             !results_add_states(results, row, error) ||
             !results_add_criteria(results, row, error) ||
+            !results_add_properties(results, row, error) ||
             !results_add_rates(results, row, error)) {
             return false;
         }

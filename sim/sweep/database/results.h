@@ -36,7 +36,7 @@ typedef enum ResultsRecheck {
     RESULTS_RECHECK_DIFFERS, /* the row is violated, check determinism */
 } ResultsRecheck;
 
-/* One run. Plain data without pointers, because workers send it through a
+/* One run. Plain data, because workers send it through a
  * pipe. */
 typedef struct ResultsRow {
     uint64_t seed;
@@ -70,6 +70,11 @@ typedef struct ResultsRow {
     Reached reached;
     CoverageState states[COVERAGE_STATES_MAX]; /* passed through */
     unsigned state_count;
+    /* Most runs have neither of these, so they follow the rows in the pipe, and
+     * the receiver sets the pointers. */
+    const RunViolation *further; /* failed tests besides `violation` */
+    const char *properties;      /* as in RunResult; may be NULL */
+    unsigned further_count;
 } ResultsRow;
 
 typedef struct Results Results;
@@ -207,6 +212,11 @@ GArray *results_criteria(Results *results, GError **error);
 /* Returns the first of these @criteria that a sweep needs in order to pass, but
  * that no run has judged. Returns NULL if there is none. */
 const ResultsCriterion *results_unjudged(const GArray *criteria);
+
+/* Returns the tests and properties, with the numbers of runs as their counts.
+ * The caller owns the array (of Property). On an error, returns NULL and sets
+ * @error. */
+GArray *results_properties(Results *results, GError **error);
 
 /* A line that names invariants that judged nothing, and the number of its
  * rows. */

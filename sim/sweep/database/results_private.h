@@ -50,6 +50,17 @@ bool results_execute(const Results *results, const char *text, GError **error);
  * nothing. */
 bool results_add_criteria(Results *results, const ResultsRow *row,
                           GError **error);
+/* Adds the properties and the further failures of a new row. */
+bool results_add_properties(Results *results, const ResultsRow *row,
+                            GError **error);
+#define RESULTS_PROPERTIES_SUM                                                 \
+    "(kind, name) DO UPDATE SET held = held + excluded.held,"                  \
+    "  failed = failed + excluded.failed,"                                     \
+    "  tolerated = tolerated + excluded.tolerated"
+/* Like results_prepare(). @query can use the table `failures`, which has a row
+ * for each kind of failure of each run. */
+sqlite3_stmt *results_prepare_failures(const Results *results,
+                                       const char *query, GError **error);
 /* Adds the rates of a new row to the sums. */
 bool results_add_rates(Results *results, const ResultsRow *row, GError **error);
 /* Adds the states of a new row. */

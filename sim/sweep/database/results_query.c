@@ -51,12 +51,11 @@ GArray *
 results_groups(Results *results, GError **error)
 {
     GArray *groups = g_array_new(FALSE, TRUE, sizeof(ResultsGroup));
-    sqlite3_stmt *list = results_prepare(
+    sqlite3_stmt *list = results_prepare_failures(
         results,
-        "SELECT runs.signature, count(*), capsules.variant, capsules.seed"
-        "  FROM runs LEFT JOIN capsules USING(signature)"
-        "  WHERE runs.signature IS NOT NULL GROUP BY runs.signature"
-        "  ORDER BY count(*) DESC, runs.signature",
+        "SELECT signature, count(*), capsules.variant, capsules.seed"
+        "  FROM failures LEFT JOIN capsules USING(signature)"
+        "  GROUP BY signature ORDER BY count(*) DESC, signature",
         error);
     bool good;
 
@@ -88,9 +87,9 @@ results_groups(Results *results, GError **error)
 static bool
 find_fastest(Results *results, ResultsGroup *group, GError **error)
 {
-    sqlite3_stmt *find = results_prepare(
+    sqlite3_stmt *find = results_prepare_failures(
         results,
-        "SELECT variant, seed, events, virtual_ns, message FROM runs"
+        "SELECT variant, seed, events, virtual_ns, message FROM failures"
         "  WHERE signature = ?"
         "  ORDER BY events, virtual_ns, seed < 0, seed, variant LIMIT 1",
         error);
@@ -109,10 +108,11 @@ find_fastest(Results *results, ResultsGroup *group, GError **error)
     if (!results_end(results, find, error)) {
         return false;
     }
-    find = results_prepare(results,
-                           "SELECT variant, seed FROM runs WHERE signature = ?"
-                           "  ORDER BY seed < 0, seed, variant LIMIT 1",
-                           error);
+    find = results_prepare_failures(
+        results,
+        "SELECT variant, seed FROM failures WHERE signature = ?"
+        "  ORDER BY seed < 0, seed, variant LIMIT 1",
+        error);
     if (find == NULL) {
         return false;
     }

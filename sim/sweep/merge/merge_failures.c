@@ -46,10 +46,10 @@ copy_storm(const Merge *merge, const char *into, GError **error)
 bool
 merge_failures(Merge *merge, Results *all, const char *into, GError **error)
 {
-    sqlite3_stmt *run_folders = results_prepare(
+    sqlite3_stmt *run_folders = results_prepare_failures(
         all,
         "SELECT signature, variant, seed, part FROM run_folders"
-        "  JOIN runs USING(signature, variant, seed) ORDER BY signature,"
+        "  JOIN failures USING(signature, variant, seed) ORDER BY signature,"
         "  events, virtual_ns, seed < 0, seed, variant, part <> ?, part",
         error);
     g_autofree char *done = NULL;

@@ -26,6 +26,7 @@ static const Table tables[] = {
     {"variants", "DO NOTHING"},
     {"variant_values", "DO NOTHING"},
     {"runs", "DO NOTHING"},
+    {"further_failures", "DO NOTHING"},
     {"states", "(state) DO UPDATE"
                "  SET again = again OR excluded.again OR seed <> excluded.seed"
                "  OR variant <> excluded.variant,"
@@ -52,6 +53,7 @@ static const Table sums[] = {
                  "  judged = judged + excluded.judged,"
                  "  held = held + excluded.held," REASON},
     {"idle", "(text) DO UPDATE SET runs = runs + excluded.runs"},
+    {"properties", RESULTS_PROPERTIES_SUM},
     {NULL, NULL},
 };
 
@@ -70,6 +72,9 @@ static const Table bounds[] = {
                  "  judged = " JUDGED ","
                  "  held = max(held, excluded.held)," REASON},
     {"idle", "(text) DO UPDATE SET runs = max(runs, excluded.runs)"},
+    {"properties", "(kind, name) DO UPDATE SET held = max(held, excluded.held),"
+                   "  failed = max(failed, excluded.failed),"
+                   "  tolerated = max(tolerated, excluded.tolerated)"},
     {NULL, NULL},
 };
 

@@ -24,6 +24,7 @@ static void add_group(JsonBuilder *json, const SweepSummary *summary,
 static void add_unknowns(JsonBuilder *json, const SweepSummary *summary);
 static void add_faults(JsonBuilder *json, const SweepSummary *summary);
 static void add_criteria(JsonBuilder *json, const SweepSummary *summary);
+static void add_properties(JsonBuilder *json, const GArray *properties);
 static void add_idle(JsonBuilder *json, const SweepSummary *summary);
 static void add_rates(JsonBuilder *json, const SweepSummary *summary);
 static void add_coverage(JsonBuilder *json, const SweepSummary *summary);
@@ -59,6 +60,7 @@ sweep_summary_json(const SweepSummary *summary)
     MEMBER("runs_with_halts", int, (gint64)summary->halts.runs);
     MEMBER(MERGE_UNSUMMED, int, (gint64)summary->unsummed);
     add_criteria(json, summary);
+    add_properties(json, summary->properties);
     add_idle(json, summary);
     add_rates(json, summary);
     add_coverage(json, summary);
@@ -249,6 +251,26 @@ add_criteria(JsonBuilder *json, const SweepSummary *summary)
 }
 
 /* The invariants that judged nothing, and in how many runs. */
+static void
+add_properties(JsonBuilder *json, const GArray *properties)
+{
+    json_builder_set_member_name(json, "properties");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < properties->len; i++) {
+        const Property *one = &g_array_index(properties, Property, i);
+
+        json_builder_begin_object(json);
+        json_text_member(json, "kind", one->kind);
+        json_text_member(json, "name", one->name);
+        MEMBER("held", int, (gint64)one->held);
+        MEMBER("failed", int, (gint64)one->failed);
+        MEMBER("tolerated", int, (gint64)one->tolerated);
+        MEMBER("never_held", boolean, properties_is_missed(one));
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
+}
+
 static void
 add_idle(JsonBuilder *json, const SweepSummary *summary)
 {

@@ -33,6 +33,8 @@ enum {
 static Results *open_folder(const SweepSummary *summary, GError **error);
 static bool write_suite(FILE *stream, const SweepSummary *summary,
                         Results *results, GError **error);
+static void write_properties(FILE *stream, const SweepSummary *summary,
+                             const char *name);
 static void write_head(FILE *stream, const char *name,
                        const uint64_t counts[RESULTS_VERDICT_COUNT],
                        double seconds);
@@ -114,8 +116,75 @@ write_suite(FILE *stream, const SweepSummary *summary, Results *results,
         (all && !write_cases(stream, summary, results, passes, error))) {
         return false;
     }
+    if (summary->properties->len > 0) {
+        write_properties(stream, summary, name);
+    }
     fputs(TAIL, stream);
     return true;
+}
+
+/* A sometimes may be false. */
+static bool
+is_broken(const Property *one)
+{
+    return one->failed > 0 && strcmp(one->kind, "sometimes") != 0;
+}
+
+static void
+write_broken(FILE *stream, const SweepSummary *summary, const Property *one)
+{
+    const char *check =
+        g_str_equal(one->kind, PROPERTIES_TEST) ? PROPERTIES_TEST : "property";
+    g_autofree char *message = NULL, *command = NULL;
+
+    for (unsigned i = 0; message == NULL && i < summary->groups->len; i++) {
+        const ResultsGroup *group =
+            &g_array_index(summary->groups, ResultsGroup, i);
+        const SweepUnit unit = {group->fastest_variant, group->fastest_seed};
+
+        if (signature_is_named(group->signature, check, one->name)) {
+            g_autofree char *plain =
+                sweep_job_command(summary->options, &unit, "run");
+
+            message = escaped(group->message);
+            command = escaped(plain);
+        }
+    }
+    fprintf(stream,
+            "<failure type=\"%s\" message=\"%s\">%s\nin %" PRIu64 " of %" PRIu64
+            " runs\n%s</failure>\n",
+            check, message ?: "failed", message ?: "failed", one->failed,
+            sweep_summary_runs(summary), command ?: "");
+}
+
+/* Begins a second suite, with a case for each test and property. */
+static void
+write_properties(FILE *stream, const SweepSummary *summary, const char *name)
+{
+    const GArray *all = summary->properties;
+    unsigned broken = 0, missed = 0;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        broken += is_broken(&g_array_index(all, Property, i));
+        missed += properties_is_missed(&g_array_index(all, Property, i));
+    }
+    fprintf(stream,
+            "</testsuite>\n<testsuite name=\"%s: tests and properties\" "
+            "tests=\"%u\" failures=\"%u\" errors=\"0\" skipped=\"%u\">\n",
+            name, all->len, broken, missed);
+    for (unsigned i = 0; i < all->len; i++) {
+        const Property *one = &g_array_index(all, Property, i);
+        g_autofree char *kind = escaped(one->kind), *own = escaped(one->name);
+
+        fprintf(stream, "<testcase classname=\"%s.%s\" name=\"%s\">\n", name,
+                kind, own);
+        if (is_broken(one)) {
+            write_broken(stream, summary, one);
+        } else if (properties_is_missed(one)) {
+            fputs("<skipped message=\"it held in no run\"/>\n", stream);
+        }
+        fputs("</testcase>\n", stream);
+    }
 }
 
 static void

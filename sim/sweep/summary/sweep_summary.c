@@ -74,7 +74,9 @@ read_all(SweepSummary *summary, Results *results, GError **error)
         summary->variants != NULL ? results_criteria(results, error) : NULL;
     summary->idle =
         summary->criteria != NULL ? results_idle(results, error) : NULL;
-    return summary->idle != NULL &&
+    summary->properties =
+        summary->idle != NULL ? results_properties(results, error) : NULL;
+    return summary->properties != NULL &&
            results_faults(results, summary->faults, error) &&
            results_halts(results, &summary->halts, error) &&
            results_coverage(results, &summary->coverage, error) &&
@@ -304,6 +306,7 @@ sweep_summary_free(SweepSummary *summary)
             g_array_unref(summary->reached[i]);
         }
     }
+    g_clear_pointer(&summary->properties, g_array_unref);
     sweep_columns_free(summary->columns);
     sweep_compare_builds_clear(&summary->builds);
     g_clear_pointer(&summary->differences, g_array_unref);

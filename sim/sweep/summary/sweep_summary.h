@@ -53,8 +53,9 @@ typedef struct SweepSummary {
     uint64_t error_seed;
     unsigned error_variant;
     ResultsFault faults[FAULT_KIND_COUNT];
-    GArray *criteria; /* of ResultsCriterion */
-    GArray *idle;     /* of ResultsIdle */
+    GArray *criteria;   /* of ResultsCriterion */
+    GArray *properties; /* of Property */
+    GArray *idle;       /* of ResultsIdle */
     /* If this is not 0, the rates lack this many runs, and the counts of
      * criteria, idle and reached are lower bounds. See MERGE_UNSUMMED. */
     uint64_t unsummed;

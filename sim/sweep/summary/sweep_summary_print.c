@@ -18,6 +18,7 @@
 #define METRICS_SHOWN   8u
 #define NEVER_SHOWN     12u /* facts, or sites */
 #define IDLE_SHOWN      4u  /* lines about invariants */
+#define TESTS_SHOWN     12u /* if all of them always passed */
 #define SIGNATURE_SHOWN 200 /* bytes of a signature */
 /* Above this chance, nearly every seed shows a new state. */
 #define CHANCE_SURE 0.99
@@ -33,6 +34,7 @@ static void print_faults(FILE *stream, const SweepSummary *summary);
 static void print_share(FILE *stream, uint64_t count, uint64_t all,
                         const char *words);
 static void print_criteria(FILE *stream, const SweepSummary *summary);
+static void print_properties(FILE *stream, const SweepSummary *summary);
 static void print_idle(FILE *stream, const SweepSummary *summary);
 static void print_rates(FILE *stream, const SweepSummary *summary);
 static void print_coverage(FILE *stream, const SweepSummary *summary);
@@ -81,6 +83,7 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
                 " of %" PRIu64 " runs; no run counts twice\n",
                 summary->unsummed, sweep_summary_runs(summary));
     }
+    print_properties(stream, summary);
     print_criteria(stream, summary);
     print_idle(stream, summary);
     print_rates(stream, summary);
@@ -188,6 +191,10 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
         g_build_filename(summary->options->out, "failures", group->slug, NULL);
     bool odd = g_str_has_prefix(group->signature, "determinism:");
     const char *verb = odd ? "verify" : "run";
+    const char *name = g_str_has_prefix(group->signature, "test: ") ||
+                               g_str_has_prefix(group->signature, "property: ")
+                           ? strchr(group->signature, ':')
+                           : NULL;
     const char *unit = summary->options->variant_count > 1 ? "run" : "seed";
     g_autofree char *command =
         !odd && group->capsule_variant != 0 && !summary->options->no_capsules
@@ -195,6 +202,11 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
             : sweep_job_command(summary->options, &fastest, verb);
 
     fprintf(stream, "  %.*s\n", SIGNATURE_SHOWN, group->signature);
+    /* The signature of a test or a property has only its name. */
+    if (name != NULL && g_str_has_prefix(group->message, name + 2) &&
+        g_str_has_prefix(group->message + strlen(name + 2), ": ")) {
+        fprintf(stream, "    %s\n", group->message + strlen(name));
+    }
     fprintf(stream,
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64
             " (%" PRIu64 " event%s, %.3f s)",
@@ -418,6 +430,41 @@ print_criteria(FILE *stream, const SweepSummary *summary)
                     (int)INDENT, "", one->text, one->runs - one->judged,
                     one->runs);
         }
+    }
+}
+
+/* Lists the user's properties, and the tests unless they are many and always
+ * passed. */
+static void
+print_properties(FILE *stream, const SweepSummary *summary)
+{
+    const GArray *all = summary->properties;
+    unsigned tests = 0, hidden = 0;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        tests +=
+            g_str_equal(g_array_index(all, Property, i).kind, PROPERTIES_TEST);
+    }
+    if (all->len > 0) {
+        fprintf(stream, "  %-11s %6s %6s %9s\n", "runs that", "held", "failed",
+                "tolerated");
+    }
+    for (unsigned i = 0; i < all->len; i++) {
+        const Property *one = &g_array_index(all, Property, i);
+
+        if (tests > TESTS_SHOWN && g_str_equal(one->kind, PROPERTIES_TEST) &&
+            one->failed + one->tolerated == 0) {
+            hidden++;
+            continue;
+        }
+        fprintf(
+            stream, "%*s %6" PRIu64 " %6" PRIu64 " %9" PRIu64 "  %s: %s%s\n",
+            (int)INDENT, "", one->held, one->failed, one->tolerated, one->kind,
+            one->name, properties_is_missed(one) ? " <- never held" : "");
+    }
+    if (hidden > 0) {
+        fprintf(stream, "%*s ... and %u tests that never failed\n", (int)INDENT,
+                "", hidden);
     }
 }
 

@@ -29,6 +29,7 @@ SHELL_TESTS += %D%/test_command_keys.sh
 SHELL_TESTS += %D%/test_command_refusals.sh
 SHELL_TESTS += %D%/test_command_shares.sh
 SHELL_TESTS += %D%/test_command_snapshots.sh
+SHELL_TESTS += %D%/test_command_tests.sh
 SHELL_TESTS += %D%/test_command_verdicts.sh
 SHELL_TESTS += %D%/test_postgres.sh
 EXTRA_DIST += %D%/servers.sh %D%/zookeeper.sh

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the outcomes of the user's own tests and assertions, by name. A run
+ * passes them on as text, with a line for each property. */
+#ifndef SEEDBED_PROPERTIES_H
+#define SEEDBED_PROPERTIES_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define PROPERTIES_NAME_SIZE 256u
+
+#define PROPERTIES_TEST "test"
+
+typedef struct Property {
+    /* PROPERTIES_TEST, "always", "always-or-unreachable", "sometimes",
+     * "reachable" or "unreachable" */
+    char kind[24];
+    char name[PROPERTIES_NAME_SIZE];
+    uint64_t held, failed;
+    uint64_t tolerated; /* failures of a test that a fault explains */
+} Property;
+
+typedef struct Properties Properties;
+
+Properties *properties_new(void);
+void properties_free(Properties *properties);
+/* Returns a property, which is added if it is new. It is borrowed. @name must
+ * be valid UTF-8 without control characters. A long one is shortened. */
+Property *properties_get(Properties *properties, const char *kind,
+                         const char *name);
+/* Stores the text of as many properties as fit into the @size bytes of @out,
+ * first those that failed. Returns the number of the others. */
+unsigned properties_write(const Properties *properties, char *out, size_t size);
+/* Reads the first line of *@text, and advances it. Returns false at the end. */
+bool properties_read(const char **text, Property *property);
+/* Returns true if @property had to hold or to be reached at least once, but
+ * never did. */
+bool properties_is_missed(const Property *property);
+
+#endif

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges the tests that clients run. Their failures violate the run only when
+ * the command ends, so that all of them are known. A client with the key
+ * log.violation is not read. */
+#ifndef SEEDBED_COMMAND_TESTS_H
+#define SEEDBED_COMMAND_TESTS_H
+
+#include "sim/checks/checks.h"
+
+typedef struct CommandTests CommandTests;
+
+/* Call it after checks_set_scenario(). */
+CommandTests *command_tests_new(Checks *checks, unsigned host_count);
+void command_tests_free(CommandTests *tests);
+void command_tests_fact(CommandTests *tests, const Fact *fact);
+void command_tests_line(CommandTests *tests, NodeId id, Slice line);
+/* Takes the payload of MAILBOX_PROBE_JUNIT. */
+void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
+/* Returns true if the panic that host @id has printed belongs to a test. */
+bool command_tests_own_panic(const CommandTests *tests, NodeId id);
+/* Judges what host @id has reported since the last call. Unless its command has
+ * @ended by itself, tests may be missing. Returns true if a test has failed,
+ * even if that is tolerated. */
+bool command_tests_judge(CommandTests *tests, NodeId id, bool ended);
+void command_tests_summarise(const CommandTests *tests, GString *out);
+
+#endif

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The format has no standard. This reads what its writers have in common. */
+#include "sim/protocols/commands/test_junit.h"
+
+#include <string.h>
+
+#include "sim/protocols/commands/commands_companion.h"
+
+typedef struct Reading {
+    GArray *cases;
+    SimTime total;   /* the durations of the cases so far */
+    bool in_case;    /* within <testcase> */
+    bool wants_text; /* within a failure whose attributes say nothing */
+} Reading;
+
+static const char *
+attribute(const char **names, const char **values, const char *name)
+{
+    for (; *names != NULL; names++, values++) {
+        if (strcmp(*names, name) == 0) {
+            return *values;
+        }
+    }
+    return "";
+}
+
+static TestCase *
+last_case(const Reading *reading)
+{
+    return &g_array_index(reading->cases, TestCase, reading->cases->len - 1);
+}
+
+/* Until the file ends, TestCase.earliest counts from the first case. */
+static void
+begin_case(Reading *reading, const char **names, const char **values)
+{
+    const char *class = attribute(names, values, "classname");
+    const char *name = attribute(names, values, "name");
+    double seconds = g_ascii_strtod(attribute(names, values, "time"), NULL);
+    g_autofree char *whole = *class == '\0' || g_str_has_prefix(name, class)
+                                 ? g_strdup(name)
+                                 : g_strconcat(class, ".", name, NULL);
+    TestCase one = {.name = commands_companion_clean(
+                        slice_text(*whole != '\0' ? whole : "without a name"))};
+
+    reading->total +=
+        seconds > 0 && seconds < 1e6 ? (SimTime)(seconds * 1e9) : 0;
+    one.earliest = reading->total;
+    g_array_append_val(reading->cases, one);
+    reading->in_case = true;
+}
+
+static void
+on_start(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
+         const char **names, const char **values, void *data,
+         G_GNUC_UNUSED GError **error)
+{
+    Reading *reading = data;
+    const char *message = attribute(names, values, "message");
+    const char *type = attribute(names, values, "type");
+
+    if (strcmp(element, "testcase") == 0) {
+        begin_case(reading, names, values);
+    } else if (!reading->in_case ||
+               last_case(reading)->outcome == TEST_FAILED) {
+        return;
+    } else if (strcmp(element, "skipped") == 0) {
+        last_case(reading)->outcome = TEST_SKIPPED;
+    } else if (g_str_equal(element, "failure") ||
+               g_str_equal(element, "error")) {
+        /* Java has the class of an exception only in `type`. */
+        bool typed = strchr(type, '.') != NULL && strstr(message, type) == NULL;
+
+        last_case(reading)->outcome = TEST_FAILED;
+        last_case(reading)->message =
+            typed ? g_strconcat(type, ": ", message, NULL) : g_strdup(message);
+        reading->wants_text =
+            *message == '\0' || g_ascii_strcasecmp(message, "failed") == 0;
+    }
+}
+
+static void
+on_end(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
+       void *data, G_GNUC_UNUSED GError **error)
+{
+    Reading *reading = data;
+
+    reading->wants_text = false;
+    reading->in_case &= strcmp(element, "testcase") != 0;
+}
+
+static void
+on_text(G_GNUC_UNUSED GMarkupParseContext *context, const char *text,
+        size_t size, void *data, G_GNUC_UNUSED GError **error)
+{
+    Reading *reading = data;
+
+    if (reading->wants_text && strspn(text, " \t\r\n") < size) {
+        g_free(last_case(reading)->message);
+        last_case(reading)->message = g_strchug(g_strndup(text, size));
+        reading->wants_text = false;
+    }
+}
+
+bool
+test_junit_read(TestReport *report, Slice xml, SimTime now, GError **error)
+{
+    static const GMarkupParser parser = {on_start, on_end, on_text, NULL, NULL};
+    Reading reading = {.cases = report->cases};
+    unsigned first = report->cases->len;
+    g_autoptr(GMarkupParseContext) context = g_markup_parse_context_new(
+        &parser, G_MARKUP_TREAT_CDATA_AS_TEXT, &reading, NULL);
+    g_autofree char *valid =
+        g_utf8_make_valid((const char *)xml.data, (gssize)xml.size);
+    g_autoptr(GString) text = g_string_new(strchr(valid, '<'));
+
+    if (!g_markup_parse_context_parse(context, text->str, (gssize)text->len,
+                                      error) ||
+        !g_markup_parse_context_end_parse(context, error)) {
+        g_array_set_size(report->cases, first);
+        return false;
+    }
+    for (unsigned i = first; i < report->cases->len; i++) {
+        TestCase *one = &g_array_index(report->cases, TestCase, i);
+
+        one->earliest = now - MIN(now, reading.total - one->earliest);
+        one->latest = now;
+    }
+    report->seen = true;
+    return true;
+}

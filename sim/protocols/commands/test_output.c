@@ -1,0 +1,390 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A table of patterns. Frameworks print the reason of a failure before or after
+ * its outcome, so reasons are kept by name until the end. */
+#include "sim/protocols/commands/test_output.h"
+
+#include <string.h>
+
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/scenario/scenario_command.h"
+
+#define REASON_SIZE 400u
+
+typedef enum Framework { ANY, PYTEST, GO, CARGO, TAP } Framework;
+
+typedef enum Action {
+    OPEN,     /* a run of tests begins */
+    CLOSE,    /* it ends; `count` tests have passed */
+    RESULT,   /* a test begins, or ends with an `outcome` */
+    ABOUT,    /* the next lines are about a test */
+    REASON,   /* `text` replaces the reason */
+    MORE,     /* `text` continues the reason */
+    SILENCE,  /* the next lines are no reason */
+    PACKAGE,  /* a package of Go has passed */
+    PLAN,     /* TAP announces `count` tests */
+    BAIL_OUT, /* TAP gives up */
+} Action;
+
+#define PYTEST_OUTCOME "(?<outcome>PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS)"
+
+/* The first row that matches counts. */
+static const struct {
+    Framework of;
+    bool anywhere; /* it also counts before that framework was recognised */
+    Action action;
+    const char *pattern;
+} rows[] = {
+    {PYTEST, true, OPEN,
+     "^=+ (test session starts|FAILURES|ERRORS|short test summary info) =+$"},
+    {PYTEST, true, CLOSE,
+     "^(=+ )?(no tests ran|((?=(?:.* )?(?<count>\\d+) passed)|)(\\d+ (failed|"
+     "passed|skipped|deselected|xfailed|xpassed|warnings?|errors?|rerun)(, )?)+"
+     ") in \\d+\\.\\d\\ds"},
+    {PYTEST, false, RESULT,
+     "^(?<outcome>FAILED|ERROR) (?<name>[^\\s[]+\\.py[^\\s[]*(\\[.*?\\])?)"
+     "( - (?<text>.*))?$"},
+    {PYTEST, false, RESULT,
+     "^(?<name>\\S+\\.py::[^\\s[]+(\\[.*?\\])?)( " PYTEST_OUTCOME "\\b|$)"},
+    {PYTEST, false, RESULT, "^" PYTEST_OUTCOME "( \\(.*\\))?( +\\[.*\\])?$"},
+    {PYTEST, false, ABOUT, "^_+ (ERROR at \\w+ of )?(?<name>[^_ ].*) _+$"},
+    {PYTEST, false, REASON, "^E   +(?<text>\\S.*)"},
+    {GO, true, RESULT, "^=== RUN   (?<name>\\S+)$"},
+    {GO, false, ABOUT, "^=== (CONT|NAME) +(?<name>\\S+)$"},
+    {GO, true, RESULT,
+     "^ *--- (?<outcome>PASS|FAIL|SKIP): (?<name>\\S+) \\([\\d.]+s\\)$"},
+    {GO, true, RESULT,
+     "^(?<outcome>FAIL) (?<name>\\S+) \\[(?<text>\\w+ failed)\\]$"},
+    {GO, true, CLOSE,
+     "^testing: warning: no tests to run|^(ok|\\?) +\\S+ .*\\[no test"},
+    {GO, true, PACKAGE, "^ok   \\S+ ([\\d.]+s|\\(cached\\))"},
+    {GO, false, REASON, "^( +(?=\\S+\\.go:\\d+:)|(?=panic: ))(?<text>.*)"},
+    {GO, false, MORE, "^ {8,}(?<text>.*)"},
+    {GO, false, SILENCE, "^goroutine \\d+ "},
+    {CARGO, true, OPEN, "^running \\d+ tests?$"},
+    {CARGO, false, CLOSE, "^test result: \\w+\\. (?<count>\\d+) passed"},
+    {CARGO, false, RESULT,
+     "^test (?<name>.+?)( - should panic)? \\.\\.\\."
+     "( (?<outcome>ok|FAILED|ignored)\\b)?"},
+    {CARGO, false, RESULT, "^(?<outcome>ok|FAILED)$"},
+    {CARGO, false, RESULT, "^(?<name>\\S+) --- (?<outcome>FAILED)$"},
+    {CARGO, false, ABOUT, "^---- (?<name>.+) stdout ----$"},
+    {CARGO, false, REASON,
+     "^(thread '(?<name>.*?)' (\\(\\d+\\) )?(?=panicked)|(?=Error: ))"
+     "(?<text>.*)"},
+    {CARGO, false, SILENCE, "^(note: |stack backtrace:|failures:)"},
+    {CARGO, false, MORE, "^ *(?<text>.+)"},
+    {TAP, true, PLAN, "^TAP version \\d+$|^1\\.\\.(?<count>\\d+)( *#.*)?$"},
+    {TAP, true, RESULT,
+     "^(?<indent> *)(?<outcome>ok|not ok) (?<count>\\d+)\\b *(- )?(?<name>.*?)"
+     " *(# *(?<skip>(?i)skip|todo).*)?$"},
+    {TAP, false, BAIL_OUT, "^Bail out!"},
+    {TAP, false, SILENCE,
+     "^ *(# (Subtest|tests |Looks like)|\\.\\.\\.$|(code|stack|at):)"},
+    {TAP, false, REASON, "^ +(error|message): *([|>]-?$)?(?<text>.*)"},
+    {TAP, false, MORE, "^( *#| ) *(?!-{3}$)(?<text>.+)"},
+};
+
+struct TestOutput {
+    TestReport report;
+    GRegex *patterns[G_N_ELEMENTS(rows)], *colour;
+    Framework framework;
+    GHashTable *reasons; /* name -> its reason */
+    GHashTable *results; /* name -> 1 + the index of its case, in this run */
+    char *running;       /* the test whose outcome is due, or NULL */
+    char *about;         /* the test that the lines are about, or NULL */
+    bool open;           /* a run of tests has begun and not ended */
+    bool in_reason;      /* the previous line was part of a reason */
+    bool bailed_out;
+    uint64_t passes; /* with a name, in this run */
+    uint64_t begun;  /* tests of Go without an outcome */
+    /* Of TAP. A program may print "ok 1" by chance, so it needs a plan. */
+    bool is_tap;
+    uint64_t planned, tap_results;
+    size_t failed_indent; /* of the last failure */
+};
+
+/* Returns "" if the pattern has no such group. The caller owns the text. */
+static char *
+group(const GMatchInfo *match, const char *name)
+{
+    return g_match_info_fetch_named(match, name) ?: g_strdup("");
+}
+
+static uint64_t
+count_of(const GMatchInfo *match)
+{
+    g_autofree char *digits = group(match, "count");
+
+    return g_ascii_strtoull(digits, NULL, 10);
+}
+
+static void
+set_text(char **place, const char *text)
+{
+    char *copy = g_strdup(text);
+
+    g_free(*place);
+    *place = copy;
+}
+
+static void
+add_reason(TestOutput *output, const char *text, bool replaces)
+{
+    const char *old;
+
+    if (output->about == NULL) {
+        return;
+    }
+    old = replaces ? NULL : g_hash_table_lookup(output->reasons, output->about);
+    if (old == NULL || strlen(old) < REASON_SIZE) {
+        g_hash_table_insert(output->reasons, g_strdup(output->about),
+                            g_strchug(g_strjoin(" ", old ?: "", text, NULL)));
+    }
+}
+
+/* pytest names a failure twice, and may add an error of its teardown. */
+static void
+add_case(TestOutput *output, const char *name, TestOutcome outcome,
+         const char *text, SimTime now)
+{
+    GArray *cases = output->report.cases;
+    unsigned known =
+        GPOINTER_TO_UINT(g_hash_table_lookup(output->results, name));
+    TestCase *one;
+
+    if (known == 0 || output->framework != PYTEST) {
+        TestCase added = {g_strdup(name), NULL, outcome, now, now};
+
+        known = g_array_append_val(cases, added)->len;
+        g_hash_table_insert(output->results, g_strdup(name),
+                            GUINT_TO_POINTER(known));
+        output->passes += outcome == TEST_PASSED;
+    }
+    one = &g_array_index(cases, TestCase, known - 1);
+    one->outcome = outcome;
+    if (*text != '\0') {
+        set_text(&one->message, text);
+    }
+}
+
+/* Returns false for a group of tests that fails because a subtest has. */
+static bool
+count_tap(TestOutput *output, const GMatchInfo *match, bool failed)
+{
+    g_autofree char *indent = group(match, "indent");
+    bool is_group = strlen(indent) < output->failed_indent;
+
+    output->tap_results += *indent == '\0';
+    if (failed || is_group) {
+        output->failed_indent = failed ? strlen(indent) : 0;
+    }
+    return !(failed && is_group);
+}
+
+static void
+on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
+{
+    static const char *const passed[] = {"PASSED", "XPASS", "PASS", "ok", NULL};
+    static const char *const failed[] = {"FAILED", "ERROR", "FAIL", "not ok",
+                                         NULL};
+    g_autofree char *name = group(match, "name"), *text = group(match, "text");
+    g_autofree char *word = group(match, "outcome");
+    g_autofree char *skip = group(match, "skip");
+    TestOutcome outcome = *skip != '\0'                   ? TEST_SKIPPED
+                          : g_strv_contains(passed, word) ? TEST_PASSED
+                          : g_strv_contains(failed, word) ? TEST_FAILED
+                                                          : TEST_SKIPPED;
+
+    if (*name == '\0') {
+        g_free(name);
+        name = output->framework == TAP
+                   ? g_strdup_printf("test %u", (unsigned)count_of(match))
+                   : g_strdup(output->running);
+    }
+    set_text(&output->running, *word == '\0' ? name : NULL);
+    set_text(&output->about, output->framework != CARGO ? name : NULL);
+    if (output->framework == GO) {
+        output->begun += *word == '\0';
+        output->begun -= *word != '\0' && output->begun > 0;
+    }
+    if (name != NULL && *word != '\0' &&
+        (output->framework != TAP ||
+         count_tap(output, match, outcome == TEST_FAILED))) {
+        add_case(output, name, outcome, text, now);
+    }
+}
+
+static void
+act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
+{
+    g_autofree char *name = group(match, "name"), *text = group(match, "text");
+
+    switch (action) {
+    case OPEN:
+        output->open = true;
+        break;
+    case PACKAGE:
+    case CLOSE:
+        output->report.unnamed +=
+            action == PACKAGE
+                ? output->passes == 0
+                : count_of(match) - MIN(count_of(match), output->passes);
+        output->passes = 0;
+        output->open = false;
+        g_hash_table_remove_all(output->results);
+        set_text(&output->about, NULL);
+        break;
+    case RESULT:
+        on_result(output, match, now);
+        break;
+    case ABOUT:
+    case SILENCE:
+        set_text(&output->about, action == ABOUT ? name : NULL);
+        break;
+    case REASON:
+        if (*name != '\0') {
+            set_text(&output->about, name);
+        }
+        /* Of a chain of exceptions, the first line of the last one counts. */
+        if (output->framework != PYTEST || !output->in_reason) {
+            add_reason(output, text, true);
+        }
+        break;
+    case MORE:
+        add_reason(output, text, false);
+        break;
+    case PLAN:
+        output->is_tap = true;
+        output->planned += count_of(match);
+        break;
+    case BAIL_OUT:
+        output->bailed_out = true;
+        break;
+    }
+}
+
+void
+test_output_line(TestOutput *output, Slice line, SimTime now)
+{
+    g_autofree char *plain =
+        g_regex_replace_literal(output->colour, (const char *)line.data,
+                                (gssize)MIN(line.size, 4096), 0, "", 0, NULL);
+    g_autofree char *text = commands_companion_clean(slice_text(plain ?: ""));
+    bool is_reason = false;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_autoptr(GMatchInfo) match = NULL;
+        /* A test of pytest may print the output of another framework. */
+        bool counts = rows[i].of == output->framework ||
+                      (rows[i].anywhere && !output->open);
+
+        if (counts && g_regex_match(output->patterns[i], text, 0, &match)) {
+            output->framework = rows[i].of;
+            output->report.seen |= rows[i].of != TAP || rows[i].action == PLAN;
+            act(output, rows[i].action, match, now);
+            is_reason = rows[i].action == REASON;
+            break;
+        }
+    }
+    output->in_reason = is_reason || (output->in_reason && text[0] == 'E');
+}
+
+bool
+test_output_owns_panic(const TestOutput *output)
+{
+    const GArray *cases = output->report.cases;
+
+    return output->framework == CARGO
+               ? output->open
+               : output->framework == GO && cases->len > 0 &&
+                     output->running == NULL &&
+                     g_array_index(cases, TestCase, cases->len - 1).outcome ==
+                         TEST_FAILED;
+}
+
+/* pytest heads the reason of "a.py::Class::test" with "Class.test". */
+static const char *
+reason_of(const TestOutput *output, const char *name)
+{
+    const char *file_end = strstr(name, ".py::");
+    g_autoptr(GString) head = g_string_new(file_end ? file_end + 5 : name);
+
+    g_string_replace(head, "::", ".", 0);
+    return g_hash_table_lookup(output->reasons, head->str)
+               ?: g_hash_table_lookup(output->reasons, name);
+}
+
+/* A test of Go fails with each of its subtests. */
+static bool
+has_failed_subtest(const GArray *cases, const char *name)
+{
+    for (unsigned i = 0; i < cases->len; i++) {
+        const TestCase *one = &g_array_index(cases, TestCase, i);
+
+        if (one->outcome == TEST_FAILED && g_str_has_prefix(one->name, name) &&
+            one->name[strlen(name)] == '/') {
+            return true;
+        }
+    }
+    return false;
+}
+
+const TestReport *
+test_output_end(TestOutput *output)
+{
+    TestReport *report = &output->report;
+
+    for (unsigned i = report->cases->len; i > 0; i--) {
+        TestCase *one = &g_array_index(report->cases, TestCase, i - 1);
+        const char *reason = reason_of(output, one->name);
+
+        if (one->outcome == TEST_FAILED && reason != NULL) {
+            set_text(&one->message, reason);
+        } else if (one->outcome == TEST_FAILED &&
+                   has_failed_subtest(report->cases, one->name)) {
+            g_array_remove_index(report->cases, i - 1);
+        }
+    }
+    if (output->open || output->begun > 0 || output->bailed_out) {
+        report->cut = g_strdup("the output ends before the last result");
+    } else if (output->is_tap && output->planned != output->tap_results) {
+        report->cut = g_strdup_printf("TAP has %u results, but a plan for %u",
+                                      (unsigned)output->tap_results,
+                                      (unsigned)output->planned);
+    }
+    return report;
+}
+
+TestOutput *
+test_output_new(void)
+{
+    TestOutput *output = g_new0(TestOutput, 1);
+
+    output->report = test_report_make();
+    output->colour = scenario_command_pattern("\\x1b\\[[\\d;]*m", NULL);
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        output->patterns[i] =
+            g_regex_new(rows[i].pattern, G_REGEX_RAW, 0, NULL);
+        g_assert(output->patterns[i] != NULL);
+    }
+    output->reasons =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    output->results =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    return output;
+}
+
+void
+test_output_free(TestOutput *output)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_regex_unref(output->patterns[i]);
+    }
+    g_regex_unref(output->colour);
+    g_hash_table_unref(output->reasons);
+    g_hash_table_unref(output->results);
+    test_report_clear(&output->report);
+    g_free(output->running);
+    g_free(output->about);
+    g_free(output);
+}

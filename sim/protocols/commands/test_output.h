@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Recognises what pytest, `go test`, `cargo test` and TAP producers print. */
+#ifndef SEEDBED_TEST_OUTPUT_H
+#define SEEDBED_TEST_OUTPUT_H
+
+#include "sim/protocols/commands/test_report.h"
+
+typedef struct TestOutput TestOutput;
+
+TestOutput *test_output_new(void);
+void test_output_free(TestOutput *output);
+void test_output_line(TestOutput *output, Slice line, SimTime now);
+/* Returns true if a panic that is printed now belongs to a test. */
+bool test_output_owns_panic(const TestOutput *output);
+/* Call it once, after the last line. The report is borrowed. */
+const TestReport *test_output_end(TestOutput *output);
+
+#endif

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The user's tests and assertions in a sweep: their sums, and the failures that
+ * a run has besides its first one. */
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+
+/* The databases of older builds lack both tables. */
+static bool
+has_tables(const Results *results)
+{
+    return sqlite3_table_column_metadata(results->database, NULL, "properties",
+                                         NULL, NULL, NULL, NULL, NULL,
+                                         NULL) != SQLITE_ERROR;
+}
+
+static bool
+add_sums(Results *results, const char *text, GError **error)
+{
+    sqlite3_stmt *add = results_prepare(
+        results,
+        "INSERT INTO properties VALUES (?, ?, ?, ?, ?) ON CONFLICT"
+        " " RESULTS_PROPERTIES_SUM,
+        error);
+    Property one;
+
+    while (add != NULL && properties_read(&text, &one)) {
+        sqlite3_bind_text(add, 1, one.kind, -1, SQLITE_TRANSIENT);
+        sqlite3_bind_text(add, 2, one.name, -1, SQLITE_TRANSIENT);
+        sqlite3_bind_int(add, 3, one.held > 0);
+        sqlite3_bind_int(add, 4, one.failed > 0);
+        sqlite3_bind_int(add, 5, one.tolerated > 0);
+        if (sqlite3_step(add) != SQLITE_DONE) {
+            break;
+        }
+        sqlite3_reset(add);
+    }
+    return results_end(results, add, error);
+}
+
+static bool
+add_further(Results *results, const ResultsRow *row,
+            const RunViolation *violation, GError **error)
+{
+    sqlite3_stmt *add = results_prepare(
+        results, "INSERT OR IGNORE INTO further_failures VALUES (?, ?, ?, ?)",
+        error);
+    char signature[SIGNATURE_SIZE];
+
+    signature_of_violation(violation, signature);
+    if (add != NULL) {
+        sqlite3_bind_text(add, 1, signature, -1, SQLITE_STATIC);
+        sqlite3_bind_int64(add, 2, row->variant);
+        sqlite3_bind_int64(add, 3, (sqlite3_int64)row->seed);
+        sqlite3_bind_text(add, 4, violation->message, -1, SQLITE_STATIC);
+        sqlite3_step(add);
+    }
+    return results_end(results, add, error);
+}
+
+bool
+results_add_properties(Results *results, const ResultsRow *row, GError **error)
+{
+    bool good = row->properties == NULL || row->properties[0] == '\0' ||
+                add_sums(results, row->properties, error);
+
+    for (unsigned i = 0; good && i < row->further_count; i++) {
+        good = add_further(results, row, &row->further[i], error);
+    }
+    return good;
+}
+
+sqlite3_stmt *
+results_prepare_failures(const Results *results, const char *query,
+                         GError **error)
+{
+    g_autofree char *text = g_strconcat(
+        "WITH failures AS NOT MATERIALIZED (SELECT signature, variant, seed,"
+        "  message, events, virtual_ns FROM runs WHERE signature IS NOT NULL",
+        has_tables(results)
+            ? " UNION ALL SELECT f.signature, variant, seed, f.message, events,"
+              "  virtual_ns FROM further_failures AS f"
+              "  JOIN runs USING(variant, seed)"
+              "  WHERE runs.signature <> f.signature"
+            : "",
+        ") ", query, NULL);
+
+    return results_prepare(results, text, error);
+}
+
+GArray *
+results_properties(Results *results, GError **error)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(Property));
+    sqlite3_stmt *list;
+
+    if (!has_tables(results)) {
+        return g_steal_pointer(&all);
+    }
+    list = results_prepare(results,
+                           "SELECT kind, name, held, failed, tolerated"
+                           "  FROM properties ORDER BY kind, name",
+                           error);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        Property one = {.held = (uint64_t)sqlite3_column_int64(list, 2),
+                        .failed = (uint64_t)sqlite3_column_int64(list, 3),
+                        .tolerated = (uint64_t)sqlite3_column_int64(list, 4)};
+
+        g_strlcpy(one.kind, results_column(list, 0), sizeof one.kind);
+        g_strlcpy(one.name, results_column(list, 1), sizeof one.name);
+        g_array_append_val(all, one);
+    }
+    return results_end(results, list, error) ? g_steal_pointer(&all) : NULL;
+}

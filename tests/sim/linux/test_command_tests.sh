@@ -1,0 +1,134 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The tests that a client runs: JUnit files, printed results, faults, sweeps.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+# exit code, options: the client runs the script on standard input.
+client() {
+    cat >c.sh
+    run "$@"
+}
+
+cat >s.yaml <<'END'
+duration: 60 s
+nodes: {count: 1, command: sleep 99}
+clients: [{command: . ./c.sh, share: [c.sh, junit.sh]}]
+faults: {timed: [{at: 1 s, kind: pause, nodes: n1, for: 2 s}]}
+END
+cat >junit.sh <<'END'
+# Each argument is NAME or NAME=MESSAGE. The file is written in pieces.
+printf '\357\273\277<?xml version="1.0"?>\r\n<testsuite>' >/tmp/any
+for test; do
+    echo "<testcase classname='k' name='${test%%=*}' time='${TIME:-0}'>"
+    case $test in *=*) echo "<failure message='${test#*=}'/>" ;; esac
+    echo '</testcase>'
+done >>/tmp/any
+echo '</testsuite>' >>/tmp/any
+END
+
+client 1 <<'END'
+sh junit.sh good 'a1=x &lt; 2' a2=wrong
+END
+says 'test at .*: k.a1: x < 2'
+says '1 passed, 2 failed'
+grep -q '"name" : "k.a2"' run/run.json || fail "run.json names no test"
+
+# Only a lost connection near a fault is tolerated.
+lost='sh junit.sh good "a=Connection refused"; exit 1'
+echo "sleep 12; $lost" | client 0
+says 'tolerated +k.a: Connection refused'
+run 1 --set clients.0.tests.tolerate=none
+run 1 --set clients.0.tests.recovery=5s
+run 0 --set clients.0.tests.tolerate=refused
+run 1 --set 'clients.0.log.violation=^never'
+says 'client-exit at'
+echo "$lost" | client 1
+echo "sleep 14; $lost" | client 1
+echo 'sleep 30; TIME=20 sh junit.sh "a=timed out" good' | client 0
+echo 'sleep 2; sh junit.sh good a=twice' | client 1
+
+echo 'sleep 2; sh junit.sh "a=timed out"' | client 2
+says 'has no test that passed'
+echo 'sh junit.sh' | client 2
+says 'ran no test'
+echo 'echo "<testsuite><testcase name=\"a\"/>" >r.xml' | client 2
+says 'has not reported all of its tests: .*r.xml'
+echo 'sh junit.sh good; exit 3' | client 1
+says 'client-exit at'
+echo 'sh junit.sh a=wrong; sleep 99' | client 1
+echo 'echo not ok 1' | client 0
+
+# exit code, pattern: the client prints standard input.
+prints() {
+    { echo "cat <<'EOF'" && cat && echo EOF; } | client "$1"
+    says "$2"
+}
+
+prints 1 't.py::K::b\[x - y\]: KeyError: 7$' <<'END'
+===== test session starts =====
+t.py::a
+PASSED   [ 50%]
+_____ K.b[x - y] _____
+E   TimeoutError
+
+E   KeyError: 7
+E   more
+FAILED t.py::K::b[x - y] - Key...
+===== 1 failed, 2 passed in 0.03s =====
+END
+says '2 passed, 1 failed'
+echo '== test session starts ==' | prints 2 'output ends before'
+echo 'no tests ran in 0.01s' | prints 2 'ran no test'
+prints 1 'TestA/b: a_test.go:5: lost 3 of 4$' <<'END'
+--- FAIL: TestA (0.00s)
+    --- FAIL: TestA/b (0.00s)
+        a_test.go:5: lost 3
+            of 4
+--- FAIL: TestC (0.00s)
+panic: oh [recovered]
+END
+says '0 passed, 2 failed'
+echo '=== RUN   TestA' | prints 2 'output ends before'
+prints 1 'm::b: panicked at t.rs:1:2: oh$' <<'END'
+running 2 tests
+test m::a ... ok
+test m::b ... FAILED
+---- m::b stdout ----
+thread 'm::b' panicked at t.rs:1:2:
+oh
+note: run with a backtrace
+test result: FAILED. 1 passed; 1 failed; 0 ignored
+END
+prints 1 ': adds: got 3$' <<'END'
+ok 1
+    not ok 1 - adds
+    # got 3
+not ok 2 - group
+not ok 3 later # TODO
+1..3
+END
+says '1 passed, 1 failed, 0 tolerated, 1 skipped'
+printf '1..2\nok 1\n' | prints 2 'a plan for 2'
+
+# Both tests fail in each run. Each gets a folder that keeps to its test.
+cat >c.sh <<'END'
+sh junit.sh good "a1=seed $(od -An -N2 -tx2 /dev/urandom)" a2=wrong
+END
+for shard in 1 2; do
+    expect 1 "$seedbed" sweep s.yaml --seeds 1..4 --shard $shard/2 --jobs 1 \
+        --out "part$shard"
+done
+expect 1 "$seedbed" merge all part1 part2 --junit all.xml
+says '^ +4 +0 +0  test: k.good$'
+says '^ +0 +4 +0  test: k.a2$'
+[ "$(grep -c '<testcase classname="s.test"' all.xml)" = 3 ] ||
+    fail "all.xml lacks a case for each test"
+grep -q '<failure type="test" message="k.a2: wrong"' all.xml ||
+    fail "all.xml lacks the second test"
+set -- all/failures/*
+[ $# = 2 ] || fail "found $# kinds of failure"
+second=$(dirname "$(grep -l '"test: k.a2"' all/failures/*/run.json)")
+expect 0 "$seedbed" shrink "$second" --jobs 1
+says 'now test at .*k.a2: wrong'
+nothing_left
