@@ -235,13 +235,15 @@ static void
 print_plan(const ShrinkResult *result)
 {
     Plan *plan = plan_parse(result->plan, strlen(result->plan), "plan", NULL);
+    SimTime origin = result->run.plan_origin;
 
     g_assert(plan != NULL);
     if (plan_fault_count(plan) == 0) {
         printf("  no fault is needed\n");
     }
     for (unsigned i = 0; i < plan->count; i++) {
-        g_autofree char *words = plan_words(&plan->faults[i]);
+        g_autofree char *words =
+            plan_words(&plan->faults[i], origin != SIM_NEVER ? origin : 0);
         /* The words "one node" do not say which group is hit. */
         g_autofree char *hit =
             story_fault(result->run.story, plan->faults[i].number);

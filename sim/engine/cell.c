@@ -126,6 +126,7 @@ deliver(Cell *cell, const Event *event)
     }
     switch (event->kind) {
     case EVENT_START:
+        cell->waits &= event->b == 0;
         return start(cell, false);
     case EVENT_SYNCED:
         return cell_disk_synced(cell, event);
@@ -263,7 +264,7 @@ start(Cell *cell, bool idle)
 
     cell->start_waits = cell->processes == CELL_PROCESSES_DYING;
     if (cell_runs(cell) || cell->start_waits || cell->failed ||
-        (!idle && (cell->held_down ||
+        (!idle && (cell->held_down || cell->waits ||
                    cell->now < scenario_command_start(cell->world->scenario,
                                                       cell->id)))) {
         return false;

@@ -30,7 +30,7 @@ typedef enum EventKind {
     EVENT_FAULT_STEP, /* a = plan index, b = step: flapping, swizzling */
     EVENT_END,
     /* events of a cell */
-    EVENT_START,         /* a = incarnation */
+    EVENT_START,         /* b = 1: the end of Cell.waits */
     EVENT_SYNCED,        /* a = disk operation, b = token, c = boot */
     EVENT_READ,          /* likewise */
     EVENT_DATAGRAM,      /* a = message id, b = channel; data = Bytes */
@@ -183,6 +183,7 @@ typedef struct Cell {
     bool failed;        /* the program crashed by itself: see `death` */
     bool wipe;          /* the disk is empty after the next crash */
     bool held_down;     /* a crash, kill or stop is in force: no start */
+    bool waits;         /* for other hosts, by the key `after`: no start */
     bool stopping;      /* the program was asked to stop */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
     CellProcesses processes;

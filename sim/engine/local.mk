@@ -30,6 +30,7 @@ libsim_a_SOURCES += %D%/tcp_read.c
 libsim_a_SOURCES += %D%/tcp_send.c
 libsim_a_SOURCES += %D%/tcp_socket.c
 libsim_a_SOURCES += %D%/tcp_timer.c
+libsim_a_SOURCES += %D%/waits.c %D%/waits.h
 libsim_a_SOURCES += %D%/ways.c %D%/ways.h
 libsim_a_SOURCES += %D%/window.c %D%/window.h
 libsim_a_SOURCES += %D%/workers.c %D%/workers.h
@@ -41,6 +42,7 @@ libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_state.c
 libsim_a_SOURCES += %D%/world_visit.c %D%/world_visit.h
+libsim_a_SOURCES += %D%/world_waits.c
 
 # They deal with the real machine.
 HOST_FILES += %D%/pace %D%/workers

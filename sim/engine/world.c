@@ -14,6 +14,7 @@
 #define SEQ_END ((uint64_t)1 << 40)
 
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
+static void push_line(World *world, unsigned index);
 static unsigned line_of(const World *world, const Event *event);
 static void on_fault(World *world, unsigned index);
 static void apply(World *world, unsigned index);
@@ -511,13 +512,32 @@ world_start(World *world)
     world_state_clocks(world);
     world_state_links(world);
     world_state_recompute(world);
-    for (unsigned i = 0; i < world->plan->count; i++) {
-        push(world, EVENT_FAULT, MAX(world->plan->faults[i].at, 1), i);
-    }
+    world_queue_plan(world);
     push(world, EVENT_END, shared->scenario->duration, 0);
     for (unsigned id = 1; id <= shared->host_count; id++) {
         cell_restart(shared->cells[id],
                      MAX(scenario_command_start(shared->scenario, id), 1));
+    }
+}
+
+void
+world_queue_plan(World *world)
+{
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        if (world->plan->faults[i].ordered == NULL) {
+            push_line(world, i);
+        }
+    }
+}
+
+static void
+push_line(World *world, unsigned index)
+{
+    const Fault *fault = &world->plan->faults[index];
+    SimTime at = world_line_at(world, fault);
+
+    if (at != SIM_NEVER) {
+        push(world, EVENT_FAULT, at + (fault->at == 0), index);
     }
 }
 
@@ -535,7 +555,7 @@ world_add_line(World *world, const Fault *fault)
         world->actives[i].fault = &world->plan->faults[i];
     }
     add_active(world, count);
-    push(world, EVENT_FAULT, MAX(fault->at, 1), count);
+    push_line(world, count);
 }
 
 /* The order of the lines decides which settings and words of netem count, and
@@ -600,8 +620,10 @@ world_end_line(World *world, unsigned index, SimTime at)
 void
 world_redraw(World *world, SimTime at, unsigned number, uint64_t salt)
 {
-    Fault fault = {
-        .number = number, .kind = FAULT_REDRAW, .at = at, .salt = salt};
+    Fault fault = {.number = number,
+                   .kind = FAULT_REDRAW,
+                   .at = world_plan_time(world, at),
+                   .salt = salt};
 
     world_add_line(world, &fault);
 }
@@ -661,6 +683,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
         add_active(world, i);
     }
     world_count_configured(world);
+    world_waits_begin(world);
     return world;
 }
 
@@ -679,6 +702,8 @@ world_free(World *world)
     plan_free(world->plan);
     g_free(world->error);
     g_free(world->guide);
+    g_free(world->waits);
+    g_free(world->waiting);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);
     g_free(world->drift_ppb);

@@ -41,6 +41,14 @@ const Fault *world_missed_order(const World *world);
  * was aimed. */
 char *world_plan_text(const World *world);
 
+/* Returns the moment from which the times of the plan count. That is 0 unless
+ * faults.start is `ready`; then it is SIM_NEVER until all nodes are ready. */
+SimTime world_origin(const World *world);
+/* Returns how long after that moment @at is, or 0 if it is earlier. */
+SimTime world_plan_time(const World *world, SimTime at);
+/* Returns true once all nodes have been ready, if the scenario waits for it. */
+bool world_all_ready(const World *world);
+
 /* Queues the plan, the end of the run and the first starts. */
 void world_start(World *world);
 /* Adds a line @number to the plan, a `redraw` at @at. */

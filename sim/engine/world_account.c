@@ -38,6 +38,9 @@ world_observe(World *world, Record *record)
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
+    if (RARE(world->waits != NULL)) {
+        world_waits_observe(world, record);
+    }
     if (RARE(world->guide != NULL)) {
         world_guide_observe(world, record);
     }

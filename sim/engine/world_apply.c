@@ -154,7 +154,8 @@ latest_upgrade(const World *world, NodeId id)
 
         if (active->in_force && active->nodes[id] &&
             active->fault->kind == FAULT_UPGRADE &&
-            (latest == NULL || active->fault->at >= latest->fault->at)) {
+            (latest == NULL || world_line_at(world, active->fault) >=
+                                   world_line_at(world, latest->fault))) {
             latest = active;
         }
     }

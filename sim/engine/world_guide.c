@@ -81,7 +81,7 @@ world_guide_observe(World *world, const Record *record)
     const Scenario *scenario = world->shared->scenario;
     WorldGuide *guide = world->guide;
     NodeId id = event_cell(record->event);
-    SimTime now = event_at(record->event);
+    SimTime now = world_plan_time(world, event_at(record->event));
     bool writes = false;
     unsigned kind;
 
@@ -92,6 +92,7 @@ world_guide_observe(World *world, const Record *record)
     guide->seen[kind]++;
     for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
         if (guide->uses[tactic] && (writes || tactic != TACTIC_INTERRUPT) &&
+            event_at(record->event) >= world->origin &&
             now >= scenario->fault_start && world->error == NULL &&
             wants_fault(guide, tactic, kind, now)) {
             const FaultRate *entry = choose_rate(world, tactic, id);

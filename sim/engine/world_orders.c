@@ -312,7 +312,7 @@ world_missed_order(const World *world)
             g_hash_table_add(hit, fault->ordered);
         }
         if (world->actives[i].applied && fault->kind == FAULT_HEAL_CORE) {
-            healed_at = fault->at;
+            healed_at = world_line_at(world, fault);
         }
     }
     for (unsigned i = 0; i < world->plan->count; i++) {
@@ -345,6 +345,9 @@ world_plan_text(const World *world)
 
         if (world->actives[i].ended_at != 0) {
             fault.duration = MAX(world->actives[i].ended_at - fault.at, 1);
+        }
+        if (fault.ordered != NULL) {
+            fault.at = world_plan_time(world, fault.at);
         }
         plan_add(plan, &fault);
         g_hash_table_add(numbers, GUINT_TO_POINTER(fault.number));

@@ -7,6 +7,7 @@
 #define SEEDBED_WORLD_PRIVATE_H
 
 #include "sim/engine/statements.h"
+#include "sim/engine/waits.h"
 #include "sim/engine/world.h"
 
 /* A line of the plan, from its beginning to its end. */
@@ -52,6 +53,10 @@ struct World {
     void *judge_user;
     char *error;       /* see world_error() */
     WorldGuide *guide; /* NULL: no faults are aimed */
+    Waits *waits;      /* NULL: nothing waits any more */
+    bool *waiting;     /* by index in Scenario.hosts */
+    bool all_ready;
+    SimTime origin; /* see world_origin() */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -81,6 +86,8 @@ char *world_text(const World *world, const Active *active);
 /* Tells every cell that the network has changed. */
 void world_network_changed(World *world);
 
+/* Queues the lines that are no orders, once their origin is known. */
+void world_queue_plan(World *world);
 /* Queue the beginning of a new line, and an end that the plan does not have. */
 void world_add_line(World *world, const Fault *fault);
 void world_end_line(World *world, unsigned index, SimTime at);
@@ -97,6 +104,13 @@ void world_orders_take(World *world, const Record *record);
 /* Returns false if @active, which is about to begin, must hit nobody because of
  * orders and the budget. May end other lines to make room for an order. */
 bool world_orders_admit(World *world, const Active *active);
+
+/* world_waits.c */
+void world_waits_begin(World *world);
+void world_waits_observe(World *world, const Record *record);
+/* Returns the time of @fault in the run, or SIM_NEVER if it is not known yet.
+ * In World.plan, the time of an order counts from the start of the run. */
+SimTime world_line_at(const World *world, const Fault *fault);
 
 /* In world_guide.c. Returns NULL unless @plan was drawn for a guided run. The
  * caller frees the guide with g_free(). It knows the steps that @earlier has

@@ -11,8 +11,8 @@ bool
 world_may_replace_plan(const World *world, SimTime now)
 {
     return world->order_at == 0 &&
-           (world->guide == NULL ||
-            now <= world->shared->scenario->fault_start);
+           (world->guide == NULL || world_plan_time(world, now) <=
+                                        world->shared->scenario->fault_start);
 }
 
 static void
@@ -66,7 +66,7 @@ world_replace_plan(World *world, const Plan *plan)
             continue;
         }
         if (index == world->plan->count) {
-            g_assert(fault->at >= world->now);
+            g_assert(world_line_at(world, fault) >= world->now);
             world_add_line(world, fault);
         }
         g_assert(world->plan->faults[index].number == fault->number);

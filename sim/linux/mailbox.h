@@ -148,7 +148,7 @@ enum {
     /* MailboxOutput, process; one line without its end */
     MAILBOX_PROBE_OUTPUT,
     /* process, status as of wait4(), 1 if it ran the node's command, parent
-     * or 0; the name of its program */
+     * or 0, MailboxEnd; the name of its program */
     MAILBOX_PROBE_EXIT,
     /* MailboxDefeat, address; one line. The run cannot be judged, and the node
      * halts. */
@@ -173,7 +173,30 @@ enum {
     MAILBOX_PROBE_VISITOR,
     /* the path of a JUnit file that a client has written, a NUL, its bytes */
     MAILBOX_PROBE_JUNIT,
+    /* the status of a health check as of wait4(), or MAILBOX_HEALTH_LATE; 1 if
+     * it has used up the retries; the end of its output */
+    MAILBOX_PROBE_HEALTH,
 };
+
+#define MAILBOX_HEALTH_LATE 0x10000u
+
+/* What follows when the node's command has ended. */
+typedef enum MailboxEnd {
+    MAILBOX_END_STAYS, /* it has ended by itself, and does not run again */
+    MAILBOX_END_AGAIN, /* it runs again after the setting "restart" */
+    MAILBOX_END_STOPPED,
+} MailboxEnd;
+
+/* Returns true if @probe says that the command has ended by itself with status
+ * 0. */
+static inline bool
+mailbox_is_success(const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+
+    return probe->probe.id == MAILBOX_PROBE_EXIT && values[1] == 0 &&
+           values[2] != 0 && values[4] != MAILBOX_END_STOPPED;
+}
 
 /* A visitor is a command that looks at a node after the run. An INPUT_LOCAL
  * from this channel is for it: a MailboxVisit, and then bytes. Those of the

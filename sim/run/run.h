@@ -191,6 +191,7 @@ typedef struct RunResult {
     uint64_t calls; /* system calls of Linux programs */
     uint64_t sent, delivered, dropped;
     SimTime virtual_ns;
+    SimTime plan_origin; /* world_origin() */
     uint64_t wall_ns;
     SimTime resumed_at; /* the time of the snapshot that it began with, or 0 */
     uint64_t mutation_times; /* how often the mutation took effect */

@@ -127,12 +127,18 @@ take_over(Branch *self, RunHere *here)
     }
 }
 
+static SimTime
+plan_time(const RunHere *here)
+{
+    return world_plan_time(engine_world(here->engine), here->now);
+}
+
 /* Returns true if the run of @next has the past of the paused one. */
 static bool
 has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
 {
     const RunSlotRequest *own = &self->request;
-    unsigned count = run_slot_lines_before(own, here->now);
+    unsigned count = run_slot_lines_before(own, plan_time(here));
 
     return next->key == own->key &&
            (here->shares || next->options.seed == own->options.seed) &&
@@ -141,7 +147,7 @@ has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
                 here->now) &&
            (next->options.event_limit == 0 ||
             next->options.event_limit > engine_record_count(here->engine)) &&
-           run_slot_lines_before(next, here->now) == count &&
+           run_slot_lines_before(next, plan_time(here)) == count &&
            memcmp(next->lines, own->lines, count * sizeof own->lines[0]) == 0;
 }
 
@@ -150,8 +156,8 @@ static bool
 serves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
 {
     return has_past(self, here, next) &&
-           (self->depth < MAILBOX_SNAPSHOTS_MAX || next->pause <= here->now ||
-            next->pause == SIM_NEVER);
+           (self->depth < MAILBOX_SNAPSHOTS_MAX ||
+            next->pause <= plan_time(here) || next->pause == SIM_NEVER);
 }
 
 static Outcome
@@ -259,8 +265,10 @@ drive(RunBody *work, RunHere *here)
     uint64_t bytes;
 
     here->cancelled = &self->slot->cancelled;
-    while (
-        run_engine_advance(here, self->request.pause, self->request.sooner)) {
+    while ((self->request.options.mutation_at != 0
+                ? run_engine_advance
+                : run_engine_advance_in_plan)(here, self->request.pause,
+                                              self->request.sooner)) {
         if (here->now <= MAX(self->resumed_at, 1) ||
             self->depth == MAILBOX_SNAPSHOTS_MAX ||
             !engine_may_replace_plan(here->engine, here->now) ||

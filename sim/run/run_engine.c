@@ -10,7 +10,6 @@
 
 #include "sim/carriers/mutant.h"
 #include "sim/protocols/commands/command_carrier.h"
-#include "sim/protocols/commands/command_checks.h"
 #include "sim/run/node_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
@@ -179,21 +178,26 @@ run_events(RunBody *work, RunHere *here)
     }
 }
 
+/* Returns the first tick after the next event. */
+static SimTime
+next_tick(const RunHere *here)
+{
+    SimTime at = MAX(here->now, engine_next_at(here->engine));
+
+    return at - at % READY_TICK + READY_TICK;
+}
+
 /* Returns when the shared start ends, or when to ask again. */
 static SimTime
 shares_until(const RunHere *here)
 {
-    SimTime tick = here->now - here->now % READY_TICK;
-
     if (here->shared_until != SHARED_START_READY) {
         return here->shared_until;
     }
-    if (tick == here->now &&
-        command_checks_all_ready(run_observer_checks(here->observer))) {
-        return tick;
-    }
-    tick = MAX(tick, engine_next_at(here->engine));
-    return tick - tick % READY_TICK + READY_TICK;
+    return here->now % READY_TICK == 0 &&
+                   world_all_ready(engine_world(here->engine))
+               ? here->now
+               : next_tick(here);
 }
 
 bool
@@ -215,6 +219,28 @@ run_engine_advance(RunHere *here, SimTime until, bool sooner)
         }
     }
     return true;
+}
+
+bool
+run_engine_advance_in_plan(RunHere *here, SimTime until, bool sooner)
+{
+    const World *world = engine_world(here->engine);
+    bool fresh = world_origin(world) == SIM_NEVER;
+
+    while (world_origin(world) == SIM_NEVER) {
+        SimTime tick = next_tick(here);
+
+        if (!run_engine_advance(here, tick, sooner)) {
+            return false;
+        }
+        if (here->now < tick) {
+            return true; /* a shared start has ended */
+        }
+    }
+    /* All plans have the same past up to their origin. */
+    until = fresh ? 0 : until;
+    return run_engine_advance(
+        here, until == SIM_NEVER ? until : world_origin(world) + until, sooner);
 }
 
 int

@@ -54,6 +54,9 @@ int run_engine_body(void *data);
 /* Handles the events before @until. With @sooner, it stops where a shared start
  * is about to end. Returns false if the run has ended. */
 bool run_engine_advance(RunHere *here, SimTime until, bool sooner);
+/* Does the same for a time of the plan (world_plan_time()). If the origin of
+ * the plan is not known yet, it stops there. */
+bool run_engine_advance_in_plan(RunHere *here, SimTime until, bool sooner);
 /* Runs from a pause to the end. */
 int run_engine_rest(RunBody *work);
 

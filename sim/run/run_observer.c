@@ -10,6 +10,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
 #include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/scripts/script_checks.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/run_interrupt.h"
@@ -114,7 +115,8 @@ run_observer_see(void *user, const Record *record)
         return false;
     }
     return !observer->cut && record->number != observer->options->stop_event &&
-           !(observer->end_when != NULL && is_over(observer, record));
+           !(observer->scenario->end_when.lines != NULL &&
+             is_over(observer, record));
 }
 
 static bool
@@ -166,17 +168,50 @@ add_cost(RunObserver *observer, const Record *record, unsigned weight)
 static void
 observe_commands(RunObserver *observer, const Record *record)
 {
+    SimTime origin = world_origin(engine_world(observer->engine));
+
+    if (!observer->told_origin && origin != 0 && origin <= observer->now) {
+        observer->told_origin = true;
+        story_tell(
+            observer->story, origin,
+            "all nodes are ready: the times of the plan count from here");
+    }
     host_files_observe(observer->host_files, record);
     add_cost(observer, record, 1);
     observer->cut |= command_checks_defeated(record);
+}
+
+static bool
+clients_ended(const RunObserver *observer)
+{
+    const Scenario *scenario = observer->scenario;
+    const ClientGroup *group;
+
+    for (NodeId id = scenario->node_count + 1;
+         (group = scenario_client_group(scenario, id)) != NULL; id++) {
+        if (!group->background &&
+            (group->command.text != NULL
+                 ? !command_checks_finished(observer->checks, id)
+                 : group->script.text != NULL &&
+                       !script_checks_finished(observer->checks, id))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Returns true if the scenario's condition for the end of the run is met. */
 static bool
 is_over(RunObserver *observer, const Record *record)
 {
-    criteria_observe(observer->end_when, record);
-    if (!criteria_met(observer->end_when)) {
+    bool met = observer->scenario->ends_with_clients;
+
+    if (observer->end_when != NULL) {
+        criteria_observe(observer->end_when, record);
+        met = criteria_met(observer->end_when);
+    }
+    if (!met ||
+        (observer->scenario->ends_with_clients && !clients_ended(observer))) {
         return false;
     }
     story_tell(observer->story, observer->now, "the run ends: end_when is met");

@@ -27,6 +27,7 @@ struct RunObserver {
     bool external;      /* the model belongs to the loaded companion */
     Criteria *criteria; /* or NULL */
     Criteria *end_when; /* or NULL */
+    bool told_origin;   /* the story has the moment of world_origin() */
     RunHistory *history;
     RunClients *clients;
     RunFiles *files;

@@ -16,7 +16,7 @@ typedef enum RunSlotState {
 
 /* A line of a plan. */
 typedef struct RunSlotLine {
-    SimTime at; /* when it takes effect */
+    SimTime at; /* when it takes effect, as a time of the plan */
     uint64_t hash;
 } RunSlotLine;
 

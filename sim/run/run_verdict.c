@@ -47,6 +47,9 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         (observer->linear != NULL && linear_stale(observer->linear))) {
         checks_cut(observer->checks);
     }
+    if (observer->scenario->expect.commands) {
+        command_checks_judge_waits(observer->checks);
+    }
     checks_finish(observer->checks, observer->now);
     doubt_missed_order(observer);
     if (observer->never_differed && checks_whole(observer->checks)) {
@@ -100,6 +103,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
                                 result->refusals);
     }
     result->virtual_ns = observer->now;
+    result->plan_origin = world_origin(engine_world(observer->engine));
     result->digest = digest_value(&observer->digest);
     memcpy(result->faults, world_counts(engine_world(observer->engine)),
            sizeof(result->faults));

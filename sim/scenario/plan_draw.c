@@ -167,7 +167,8 @@ timed_seed(const Draw *draw, SimTime at)
 {
     SimTime until = draw->scenario->shared_until;
 
-    return at < (until == SHARED_START_READY ? 1 : until)
+    return !draw->scenario->faults_wait &&
+                   at < (until == SHARED_START_READY ? 1 : until)
                ? shared_start_seed(draw->scenario, draw->seed)
                : draw->seed;
 }
@@ -228,8 +229,9 @@ core_at(const Scenario *scenario, const Plan *plan)
         at = MAX(at, plan->faults[i].at + SIM_MS);
     }
     /* A script or a command may order faults at any time, and a healed core is
-     * spared. */
-    if (has_scripts(scenario) && scenario->duration > needed) {
+     * spared. With faults.start `ready`, the time that is left is not known. */
+    if (has_scripts(scenario) && !scenario->faults_wait &&
+        scenario->duration > needed) {
         at = MAX(at, scenario->duration - needed);
     }
     return at;

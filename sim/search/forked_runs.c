@@ -306,7 +306,7 @@ forked_runs_trial(const ForkedRuns *forks, const ForkedRun *run)
     Trial *trial = trials_one_copy(forks->bases[run->base]);
     Fault fault = {.number = forks->number,
                    .kind = FAULT_REDRAW,
-                   .at = run->at,
+                   .at = run->at - forks->origin,
                    .salt = run->salt};
 
     if (run->at != SIM_NEVER) {

@@ -27,6 +27,7 @@ typedef struct ForkedRuns {
     Trial *const *bases; /* the pasts; borrowed */
     unsigned number;     /* of the `redraw`; larger than all others */
     bool from_zero;      /* never fork, because nodes are processes */
+    SimTime origin;      /* of the plans; each redraw is later */
     uint64_t limit_ns;   /* no run begins after this real time; 0: no limit */
     uint64_t runs, cpu_ns;
     Pool *pool;

@@ -315,7 +315,9 @@ static void
 cut(Shrink *shrink, bool exactly)
 {
     Scenario *scenario = shrink->best->scenario;
-    SimTime end = (shrink->answer.failed_at / SIM_MS + 1) * SIM_MS;
+    SimTime failed_at = shrink->answer.failed_at;
+    SimTime origin = shrink->answer.plan_origin;
+    SimTime end = (failed_at / SIM_MS + 1) * SIM_MS;
     g_autofree uint8_t *keep = g_new0(uint8_t, scenario->timed->count + 1);
 
     if (!ends_by_failure(shrink)) {
@@ -327,7 +329,10 @@ cut(Shrink *shrink, bool exactly)
         scenario->duration = 2 * end;
     }
     for (unsigned i = 0; i < scenario->timed->count; i++) {
-        keep[i] = scenario->timed->faults[i].at <= shrink->answer.failed_at;
+        const Fault *fault = &scenario->timed->faults[i];
+
+        keep[i] = origin <= failed_at ? fault->at <= failed_at - origin
+                                      : fault->ordered != NULL;
     }
     shrink_keep_lines(scenario, keep);
     shrink->best = trials_one_settle(shrink->best);

@@ -58,6 +58,8 @@ make_short(void *user, unsigned index)
     unsigned count = scenario->timed->count;
     unsigned place = index % (SHORT_SEEDS * G_N_ELEMENTS(short_parts));
     unsigned part = short_parts[place / SHORT_SEEDS];
+    SimTime failed_at = offer->shrink->answer.failed_at;
+    SimTime origin = MIN(offer->shrink->answer.plan_origin, failed_at);
     g_autofree uint8_t *keep = g_malloc(count + 1);
 
     memset(keep, place != index, count + 1);
@@ -66,7 +68,7 @@ make_short(void *user, unsigned index)
     }
     shrink_keep_lines(scenario, keep);
     scenario->duration =
-        (offer->shrink->answer.failed_at / part / SIM_MS + 1) * SIM_MS;
+        ((origin + (failed_at - origin) / part) / SIM_MS + 1) * SIM_MS;
     trial->seed = place % SHORT_SEEDS + 1;
     return trials_one_settle(trial);
 }

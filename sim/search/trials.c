@@ -379,6 +379,7 @@ trials_judge(const TrialsConfig *config, const RunResult *result,
         result->violation_count == 0 && lacked_data(config, result);
     find_alike(config, result, answer);
     answer->virtual_ns = result->virtual_ns;
+    answer->plan_origin = result->plan_origin;
     answer->events = result->events;
     answer->wall_ns = result->wall_ns;
     answer->operations = run_metric(result, "operations_ok") +

@@ -22,6 +22,7 @@ typedef struct TrialAnswer {
     char signature[SIGNATURE_SIZE]; /* "" if nothing was violated */
     SimTime failed_at;              /* of the first violation */
     SimTime virtual_ns;
+    SimTime plan_origin;         /* as in RunResult */
     uint64_t events, operations; /* operations that clients began and ended */
     uint64_t wall_ns;            /* real time that it took */
     /* For Linux programs, the CPU time of such a run from the start, estimated

@@ -150,6 +150,14 @@ reproduce(Odds *odds, GError **error)
         trials_tell_different(odds->folder, "no cause can be found", error);
         return 1;
     }
+    if (own.answer.plan_origin > own.answer.failed_at) {
+        g_set_error(error, ODDS_ERROR, 0,
+                    "%s: the run failed before faults.start, so the plan is "
+                    "not the cause",
+                    odds->options->folder);
+        return 1;
+    }
+    odds->forks.origin = own.answer.plan_origin;
     odds->result->failed_at = own.answer.failed_at;
     odds->config.event_limit = 8 * own.answer.events + 100000;
     odds->config.cpu_limit_s = 10 + 20 * odds->forks.cpu_ns / SIM_S;
@@ -175,21 +183,22 @@ find_curve(Odds *odds, GError **error)
                         odds->future_count);
     unsigned coarse = CLAMP(left / each / 2, 1, MIN(COARSE, most));
     SimTime end = result->failed_at;
+    SimTime origin = odds->forks.origin, first = origin + 1;
     g_autofree SimTime *at = g_new0(SimTime, plan->count + most + 2);
     unsigned count = 0;
     bool good;
 
     odds->progress.step = "measuring the curve";
-    at[count++] = MAX(end, 1);
+    at[count++] = MAX(end, first);
     for (unsigned i = 0; i < coarse; i++) {
-        SimTime point = end / coarse * i;
+        SimTime point = origin + (end - origin) / coarse * i;
 
         /* Whole milliseconds are easier to read. */
-        at[count++] = MAX(end > SIM_S ? point / SIM_MS * SIM_MS : point, 1);
+        at[count++] = MAX(end > SIM_S ? point / SIM_MS * SIM_MS : point, first);
     }
     for (unsigned i = 0; i < plan->count; i++) {
-        if (plan->faults[i].at < end) {
-            at[count++] = MAX(plan->faults[i].at, 1);
+        if (origin + plan->faults[i].at < end) {
+            at[count++] = MAX(origin + plan->faults[i].at, first);
         }
     }
     /* The curve needs both of its ends more than anything else. */
@@ -213,7 +222,7 @@ find_curve(Odds *odds, GError **error)
     }
     result->out_of_time |= each < odds->future_count;
     result->has_curve = failure_odds_point(odds, at[0]) != NULL &&
-                        failure_odds_point(odds, 1) != NULL;
+                        failure_odds_point(odds, first) != NULL;
     count = result->points->len;
     result->out_of_points =
         result->has_curve && count > 1 && rise_to(result, count - 1) > STEEP;

@@ -84,11 +84,11 @@ add_line(Odds *odds, GArray *suspects, unsigned index)
     const Fault *line = &plan->faults[index];
     OddsFault fault = {.number = line->number,
                        .words = fault_words(odds, line),
-                       .at = line->at,
+                       .at = odds->forks.origin + line->at,
                        .need = ODDS_LATER};
 
     g_array_append_val(odds->result->faults, fault);
-    if (line->at < odds->result->failed_at) {
+    if (fault.at < odds->result->failed_at) {
         Trial *without = trials_one_copy(base);
         g_autofree uint8_t *keep = g_malloc(plan->count);
 
@@ -106,7 +106,8 @@ fault_words(const Odds *odds, const Fault *line)
 {
     g_autofree char *path =
         g_build_filename(odds->options->folder, "story.txt", NULL);
-    g_autofree char *words = plan_words(line), *story = NULL, *hit = NULL;
+    g_autofree char *words = plan_words(line, odds->forks.origin),
+                    *story = NULL, *hit = NULL;
 
     if (g_file_get_contents(path, &story, NULL, NULL)) {
         hit = story_fault(story, line->number);
@@ -157,7 +158,8 @@ static void
 add_suspect(Odds *odds, GArray *suspects, unsigned fault, Trial *without)
 {
     SimTime at = g_array_index(odds->result->faults, OddsFault, fault).at;
-    Suspect suspect = {fault, odds->bases->len, {.at = MAX(at, 1)}};
+    Suspect suspect = {
+        fault, odds->bases->len, {.at = MAX(at, odds->forks.origin + 1)}};
 
     g_ptr_array_add(odds->bases, without);
     g_array_append_val(suspects, suspect);

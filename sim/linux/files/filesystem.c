@@ -136,14 +136,20 @@ fill_etc(void)
 
     append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
     append_settings(hosts, "host");
-    append(add_to_etc("/etc/hostname"), "%s\n", setting("name", "localhost"));
+    append(add_to_etc("/etc/hostname"), "%s\n",
+           setting("hostname", "localhost"));
     append_settings(add_to_etc("/etc/passwd"), "passwd");
     append_settings(add_to_etc("/etc/group"), "group");
     append_settings(add_fixed("/etc/shadow", VOLUME_SYSTEM, S_IFREG | 0640),
                     "shadow");
-    append(add_to_etc("/etc/nsswitch.conf"),
-           "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
-           "protocols: files\nservices: files\n");
+    /* Both texts have the same size. So names of groups do not change a run in
+     * which /etc/hosts answers every lookup. */
+    append(add_to_etc("/etc/nsswitch.conf"), "%sservices: files\n",
+           setting("dns", NULL) == NULL
+               ? "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
+                 "protocols: files\n"
+               : "passwd:files\ngroup:files\nhosts: files dns\nnetworks:files\n"
+                 "protocols:files\n");
     append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
     append(add_to_etc("/etc/machine-id"), "5eedbed0%024lx\n",
            base_number(setting("name", "n0") + 1));

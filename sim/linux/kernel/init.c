@@ -10,6 +10,7 @@
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/console.h"
+#include "sim/linux/kernel/health.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/kernel/trap.h"
@@ -21,6 +22,8 @@ static void begin_again(ThreadAlarm *alarm);
 static ThreadAlarm restart = {.ring = begin_again};
 static int first_id; /* 0: the command has ended, or a fault has killed it */
 static int first_status;
+static bool again;        /* the command that has ended runs again */
+static uint64_t restarts; /* since the simulator last started the command */
 static bool stopping;
 static bool detached; /* the last process takes the place of the first */
 
@@ -69,7 +72,8 @@ all_ended(void)
 {
     const Thread *thread = TAILQ_FIRST(&thread_all);
 
-    while (thread != NULL && thread->process->is_visitor) {
+    while (thread != NULL &&
+           (thread->process->is_visitor || thread->process->is_check)) {
         thread = TAILQ_NEXT(thread, link);
     }
     return thread == NULL;
@@ -84,6 +88,7 @@ begin(void)
     memcpy(procfs_init.limits, process->limits, sizeof process->limits);
     first_id = process->id;
     detached = stopping = false;
+    health_start();
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
 }
@@ -118,13 +123,14 @@ halt(const char *reason)
 static void
 on_all_ended(void)
 {
-    const char *delay = border_setting("restart", NULL);
     char reason[64];
 
     if (stopping) {
         halt("stopped");
-    } else if (delay != NULL) {
-        thread_alarm(&restart, thread_after(base_number(delay)));
+    } else if (again) {
+        restarts++;
+        thread_alarm(&restart, thread_after(base_number(
+                                   border_setting("restart", NULL))));
     } else if (border_setting("client", NULL) == NULL) {
         base_format(reason, sizeof reason, "its command ended %s %d",
                     WIFEXITED(first_status) ? "with status" : "by signal",
@@ -146,11 +152,23 @@ detach(void)
     }
 }
 
+static bool
+restarts_after(int status)
+{
+    const char *limit = border_setting("restart_limit", NULL);
+
+    return border_setting("restart", NULL) != NULL &&
+           (status != 0 ||
+            border_setting("restart_on_failure", NULL) == NULL) &&
+           (limit == NULL || restarts < base_number(limit));
+}
+
 static void
-on_ended(const Process *process)
+on_node_ended(const Process *process)
 {
     bool last = all_ended();
-    bool serves = !stopping && border_setting("client", NULL) == NULL;
+    bool serves = !stopping && border_setting("client", NULL) == NULL &&
+                  border_setting("job", NULL) == NULL;
     /* Nobody else would see that a daemon has failed. */
     bool failed = serves && first_id != 0 && process->is_daemon &&
                   WIFEXITED(process->status) && process->status != 0;
@@ -160,16 +178,21 @@ on_ended(const Process *process)
         detach();
         first = false;
     }
+    again = first ? restarts_after(process->status) : again;
     border_probe(
         MAILBOX_PROBE_EXIT,
         (uint64_t[]){(uint64_t)process->id, (uint64_t)process->status, first,
                      process->parent != NULL ? (uint64_t)process->parent->id
-                                             : 0},
-        4, process->program, strlen(process->program));
+                                             : 0,
+                     stopping ? MAILBOX_END_STOPPED
+                     : again  ? MAILBOX_END_AGAIN
+                              : MAILBOX_END_STAYS},
+        5, process->program, strlen(process->program));
     if (first) {
         first_id = 0;
         detached = false;
         first_status = process->status;
+        health_stop();
     }
     /* A shell ends at once with SIGTERM, but its children may need time. */
     if (first && !stopping) {
@@ -178,6 +201,12 @@ on_ended(const Process *process)
     if (last) {
         on_all_ended();
     }
+}
+
+static void
+on_ended(const Process *process)
+{
+    (process->is_check ? health_ended : on_node_ended)(process);
 }
 
 Space *
@@ -196,6 +225,7 @@ static void
 stop(int number)
 {
     stopping = true;
+    health_stop();
     signal_all(number);
     if (all_ended()) {
         on_all_ended();
@@ -210,6 +240,7 @@ init_input(const Input *input)
     } else if (input->kind == INPUT_CONFIG) {
         border_replace_settings(input->config.bytes);
         filesystem_restart();
+        restarts = 0;
         begin_again(&restart);
     } else if (input->timer.id == MAILBOX_TIMER_KILL) {
         first_id = 0;

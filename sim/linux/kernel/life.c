@@ -79,6 +79,7 @@ life_begin(Process *parent, int id)
         return process;
     }
     process->is_visitor = parent->is_visitor;
+    process->is_check = parent->is_check;
     process->group = parent->group;
     process->session = parent->session;
     process->left_terminal = parent->left_terminal;

@@ -9,6 +9,7 @@ seedbed_linux_SOURCES += %D%/counted_code.c %D%/counted_code.h
 seedbed_linux_SOURCES += %D%/delivery.c %D%/delivery.h
 seedbed_linux_SOURCES += %D%/emulation.c %D%/emulation.h
 seedbed_linux_SOURCES += %D%/fault_order.c %D%/fault_order.h
+seedbed_linux_SOURCES += %D%/health.c %D%/health.h
 seedbed_linux_SOURCES += %D%/init.c %D%/init.h
 seedbed_linux_SOURCES += %D%/inspect.c %D%/inspect.h
 seedbed_linux_SOURCES += %D%/instruction.c %D%/instruction.h

@@ -29,7 +29,7 @@ machine_facts_start(void)
     machine_facts.memory =
         memory != NULL ? base_page_up(base_number(memory)) : DEFAULT_MEMORY;
     base_format(machine_facts.names.nodename, _UTSNAME_LENGTH, "%s",
-                border_setting("name", NULL));
+                border_setting("hostname", NULL));
 }
 
 uint64_t

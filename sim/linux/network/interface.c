@@ -29,6 +29,54 @@ static const InterfaceAddress initial[] = {
 
 InterfaceAddress *interface_addresses;
 
+/* The fixed addresses of all hosts. */
+static struct Fixed {
+    Ip ip;
+    NodeId host;
+} * fixed;
+static size_t fixed_count;
+
+Ip
+interface_parse(const char *text)
+{
+    Ip ip = 0;
+
+    for (int i = 0; i < INTERFACE_DIGITS; i++) {
+        ip = ip << 4 | (unsigned)(text[i] - (text[i] > '9' ? 'a' - 10 : '0'));
+    }
+    return ip;
+}
+
+/* Each setting has an address, a prefix of three digits and a host, with spaces
+ * between them. */
+static void
+add_fixed(void)
+{
+    for (const char *at = NULL; (at = border_setting("address", at)) != NULL;) {
+        struct Fixed one = {interface_parse(at),
+                            (NodeId)base_number(at + INTERFACE_DIGITS + 5)};
+
+        fixed = base_resize(fixed, ++fixed_count * sizeof one);
+        fixed[fixed_count - 1] = one;
+        if (one.host == BORDER_MAILBOX->self) {
+            interface_add((InterfaceAddress){
+                one.ip, 0, INTERFACE_ETH,
+                .prefix = (uint8_t)base_number(at + INTERFACE_DIGITS + 1)});
+        }
+    }
+}
+
+static NodeId
+fixed_host(Ip ip)
+{
+    for (size_t i = 0; i < fixed_count; i++) {
+        if (fixed[i].ip == ip) {
+            return fixed[i].host;
+        }
+    }
+    return 0;
+}
+
 void
 interface_start(void)
 {
@@ -41,6 +89,7 @@ interface_start(void)
             address.interface == INTERFACE_ETH ? BORDER_MAILBOX->self : 0;
         interface_add(address);
     }
+    add_fixed();
 }
 
 const Interface *
@@ -85,7 +134,7 @@ interface_first_host(Ip ip)
             return (NodeId)(ip - initial[i].ip);
         }
     }
-    return 0;
+    return fixed_host(ip);
 }
 
 Ip
@@ -249,7 +298,8 @@ interface_route(Ip to, int index)
             best_rank = rank;
         }
     }
-    is_far = best != NULL && type == RTN_UNICAST && !contains(best, to);
+    is_far = best != NULL && type == RTN_UNICAST && !contains(best, to) &&
+             fixed_host(to) == 0;
     if (best == NULL || (is_far && !ip_is_v4(to))) {
         return (InterfaceRoute){.type = RTN_UNREACHABLE};
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interfaces lo and eth0, their addresses, and the routes that follow from
- * the addresses. Host N begins with 10.0.0.N/16, fd00::N/64 and fe80::N/64. */
+ * the addresses. Host N begins with 10.0.0.N/16, fd00::N/64 and fe80::N/64,
+ * and with the fixed addresses that the scenario gives it. */
 #ifndef SEEDBED_INTERFACE_H
 #define SEEDBED_INTERFACE_H
 
@@ -16,6 +17,7 @@ typedef enum { INTERFACE_RECEIVED, INTERFACE_SENT } InterfaceDirection;
 /* The default route of IPv4 leads here. Nothing is reachable through it. */
 #define INTERFACE_GATEWAY (INTERFACE_NETWORK + 0xfffe)
 #define INTERFACE_QUEUE   1000
+#define INTERFACE_DIGITS  32
 
 typedef struct Interface {
     const char *name;
@@ -45,6 +47,8 @@ typedef struct InterfaceRoute {
 } InterfaceRoute;
 
 void interface_start(void);
+/* Reads an address of a setting: INTERFACE_DIGITS hexadecimal digits. */
+Ip interface_parse(const char *text);
 /* Returns NULL if there is no such interface. */
 const Interface *interface_get(int index);
 /* Returns the index of "eth0" or "eth0:1", or 0. */

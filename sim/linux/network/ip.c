@@ -8,6 +8,7 @@
 #include <netinet/ip_icmp.h>
 #include <netinet/udp.h>
 
+#include "sim/linux/network/resolver.h"
 #include "sim/linux/network/sock.h"
 
 #define QUOTED_MAX 528u /* bytes of a payload in an error of ICMP */
@@ -235,7 +236,8 @@ deliver(const IpHeader *header, Slice payload)
     }
     sock_raw_arrive(header, payload);
     if (header->protocol == IPPROTO_UDP && take_ports(&data, ports) &&
-        !sock_udp_arrive(header, ports[0], ports[1], data) && is_own) {
+        !sock_udp_arrive(header, ports[0], ports[1], data) && is_own &&
+        !resolver_answer(header, ports, data)) {
         uint8_t head[ICMP_MINLEN + IP_HEADER_MAX] = {icmp->unreachable,
                                                      icmp->no_port};
         size_t size = ip_put_header(header, payload.size, head + ICMP_MINLEN);

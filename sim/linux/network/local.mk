@@ -6,6 +6,7 @@ seedbed_linux_SOURCES += %D%/ip.c %D%/ip.h
 seedbed_linux_SOURCES += %D%/netlink.c %D%/netlink_diag.c %D%/netlink.h
 seedbed_linux_SOURCES += %D%/netlink_route.c
 seedbed_linux_SOURCES += %D%/network.c %D%/network.h
+seedbed_linux_SOURCES += %D%/resolver.c %D%/resolver.h
 seedbed_linux_SOURCES += %D%/sock.c %D%/sock.h
 seedbed_linux_SOURCES += %D%/sock_address.c
 seedbed_linux_SOURCES += %D%/sock_bind.c

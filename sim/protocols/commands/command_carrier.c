@@ -30,7 +30,7 @@ typedef struct CommandCarrier {
     CommandHistory *history; /* NULL for a node */
     bool stopping;           /* this incarnation got INPUT_STOP */
     bool killed;             /* this incarnation got MAILBOX_TIMER_KILL */
-    bool finished;           /* the command of a client has ended for good */
+    bool finished;           /* a client or a job has ended for good */
     bool idle;               /* this incarnation has no command */
     uint64_t received;       /* messages of Maelstrom */
     GString *line;           /* of the last one */
@@ -211,7 +211,11 @@ translate(CommandCarrier *host, Effects *fx)
                 text.size > 0 ? command_log_failure(host->log, text) : 0;
         } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
                    effect->probe.values[COMMANDS_EXIT_FIRST] != 0) {
+            host->finished |= host->command->job && mailbox_is_success(effect);
             on_end(host, fx);
+        } else if (effect->probe.id == MAILBOX_PROBE_HEALTH &&
+                   effect->probe.values[0] == 0) {
+            command_log_ready(host->log, fx);
         } else if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
             host->base.has_kernel = false;
         }

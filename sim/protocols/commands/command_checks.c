@@ -9,6 +9,7 @@
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/command_progress.h"
 #include "sim/protocols/commands/command_settings.h"
+#include "sim/protocols/commands/command_waits.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
 
@@ -112,7 +113,7 @@ judge_tests(CommandChecks *self, NodeId id, uint64_t process, uint64_t status)
  * different signatures. */
 static void
 on_command_end(CommandChecks *self, NodeId id, uint64_t process,
-               uint64_t status)
+               uint64_t status, bool again)
 {
     const Scenario *scenario = checks_scenario(self->checks);
     CommandHost *host = &self->hosts[id];
@@ -133,7 +134,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     allowed |= client && judge_tests(self, id, process, status);
     host->finished = client;
     self->finished += client && status == 0;
-    self->restarts += restart != 0 && restart != SIM_NEVER;
+    self->restarts += again;
     commands_companion_ending(text, status);
     if (allowed) {
         g_autofree char *line = g_strconcat(name, ": ", text->str, NULL);
@@ -152,7 +153,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
             command_last_words_cause(self, id, process, "");
 
         command_starts_exit(&host->starts, command,
-                            status != 0 || command->maelstrom != NULL,
+                            status != 0 || command->maelstrom != NULL, again,
                             checks_now(self->checks), self->fault_at);
         g_free(host->error);
         g_free(host->error_words);
@@ -179,7 +180,9 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
         g_string_append(text, self->hosts[id].place);
         blame(self, "fatal-signal", id, process, text->str);
     } else if (probe->probe.values[COMMANDS_EXIT_FIRST] != 0) {
-        on_command_end(self, id, process, status);
+        on_command_end(self, id, process, status,
+                       probe->probe.values[COMMANDS_EXIT_END] ==
+                           MAILBOX_END_AGAIN);
     }
     command_refusals_exit(&self->hosts[id].refusals, probe,
                           checks_now(self->checks));
@@ -266,6 +269,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case MAILBOX_PROBE_EXIT:
         on_process_end(self, id, probe);
+        break;
+    case MAILBOX_PROBE_HEALTH:
+        command_waits_on_health(self, id, probe);
         break;
     case PROBE_READY:
         on_ready(self, id);
@@ -367,6 +373,10 @@ observe(void *family, const Record *record)
         self->host_count = command_settings_host_count(scenario);
         self->hosts = g_new0(CommandHost, self->host_count + 1);
         self->tests = command_tests_new(self->checks, self->host_count);
+        self->waits = waits_new(scenario);
+    }
+    if (self->waits != NULL) {
+        waits_observe(self->waits, record);
     }
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         const Fact *fact = &record->facts[i];
@@ -448,18 +458,19 @@ command_checks_excused(const Checks *checks)
 }
 
 bool
-command_checks_all_ready(const Checks *checks)
+command_checks_finished(const Checks *checks, NodeId id)
 {
     const CommandChecks *self = checks_family(checks, &command_checks_family);
-    const Scenario *scenario = checks_scenario(checks);
-    bool ready = self->hosts != NULL;
 
-    for (NodeId id = 1; ready && id <= scenario->node_count; id++) {
-        ready = self->hosts[id].was_ready ||
-                scenario_node_group(scenario, id)
-                        ->command.log[SCENARIO_LOG_READY] == NULL;
+    return self->hosts != NULL && self->hosts[id].finished;
+}
+
+void
+command_checks_judge_waits(Checks *checks)
+{
+    if (checks_whole(checks)) {
+        command_waits_judge(checks_family(checks, &command_checks_family));
     }
-    return ready;
 }
 
 void
@@ -560,10 +571,12 @@ destroy(void *family)
         g_free(self->hosts[id].open[1].text);
         command_refusals_clear(&self->hosts[id].refusals);
         g_free(self->hosts[id].error);
+        g_free(self->hosts[id].health);
         g_free(self->hosts[id].error_words);
     }
     g_clear_pointer(&self->tests, command_tests_free);
     g_string_free(self->last_words, TRUE);
+    g_free(self->waits);
     g_free(self->hosts);
     g_free(self);
 }

@@ -11,11 +11,15 @@ extern const CheckFamily command_checks_family;
 /* Returns true if a kernel cannot go on after @record. The run has to end
  * there, because the other hosts would be blamed for the missing one. */
 bool command_checks_defeated(const Record *record);
-/* Returns true if a program has given up right after a gap in Seedbed. The run
- * has to end, but its history so far can be judged. */
+/* Returns true if a program has given up right after a gap in Seedbed, or if a
+ * node that others wait for is unhealthy. The run has to end, but its history
+ * so far can be judged. */
 bool command_checks_excused(const Checks *checks);
-/* Returns true if each node with log.ready has matched it at least once. */
-bool command_checks_all_ready(const Checks *checks);
+/* Returns true if the Linux program of client @id has ended for good. */
+bool command_checks_finished(const Checks *checks, NodeId id);
+/* Makes the verdict unknown if a wait has not ended. Call it before
+ * checks_finish(), which would only name the consequences. */
+void command_checks_judge_waits(Checks *checks);
 /* Calls command_refusals_select() for all hosts, first for a failed one. */
 void command_checks_refusals(const Checks *checks, bool passed,
                              CommandRefusal *rows);

@@ -92,8 +92,7 @@ command_log_line(CommandLog *log, Slice line, Effects *fx)
         effects_probe(fx, failure, NULL, 0, line);
     }
     if (!log->ready && matches(log->patterns[SCENARIO_LOG_READY], line, NULL)) {
-        log->ready = true;
-        effects_probe(fx, PROBE_READY, NULL, 0, slice_text(""));
+        command_log_ready(log, fx);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(roles); i++) {
         g_autoptr(GMatchInfo) match = NULL;
@@ -103,6 +102,15 @@ command_log_line(CommandLog *log, Slice line, Effects *fx)
             break;
         }
     }
+}
+
+void
+command_log_ready(CommandLog *log, Effects *fx)
+{
+    if (!log->ready) {
+        effects_probe(fx, PROBE_READY, NULL, 0, slice_text(""));
+    }
+    log->ready = true;
 }
 
 void

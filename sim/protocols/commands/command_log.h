@@ -20,5 +20,7 @@ void command_log_end(CommandLog *log, Effects *fx);
 uint32_t command_log_failure(const CommandLog *log, Slice line);
 /* @line must stay valid as long as @fx. */
 void command_log_line(CommandLog *log, Slice line, Effects *fx);
+/* States that the node is ready, unless this start has done so already. */
+void command_log_ready(CommandLog *log, Effects *fx);
 
 #endif

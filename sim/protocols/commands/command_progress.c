@@ -3,6 +3,7 @@
 #include "sim/protocols/commands/command_progress.h"
 
 #include "sim/protocols/commands/command_last_words.h"
+#include "sim/protocols/commands/command_waits.h"
 #include "sim/scenario/scenario_command.h"
 
 static void
@@ -32,8 +33,9 @@ note_unready(CommandChecks *self, NodeId id)
     SimTime calm_at = MAX(host->starts.began, self->fault_at);
 
     if (self->ready > 0 && command != NULL &&
-        command->log[SCENARIO_LOG_READY] != NULL && host->state == NULL &&
-        host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
+        scenario_command_gets_ready(command) && !command->job &&
+        host->state == NULL && host->starts.ready_at == SIM_NEVER &&
+        calm_at != SIM_NEVER &&
         checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
         g_autofree char *name = command_state_name(self, id);
         g_autofree char *text = g_strdup_printf(
@@ -73,7 +75,7 @@ command_progress_judge_starts(CommandChecks *self)
 static void
 judge_patterns(CommandChecks *self, const ScenarioGroup *group)
 {
-    bool ready = group->command.log[SCENARIO_LOG_READY] == NULL;
+    bool ready = !scenario_command_gets_ready(&group->command);
     bool led = group->command.log[SCENARIO_LOG_LEADER] == NULL;
 
     for (NodeId id = group->first; id < group->first + group->count; id++) {
@@ -82,7 +84,11 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
     for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
         led |= self->hosts[id].has_led;
     }
-    if (!ready) {
+    if (!ready && group->command.health.command != NULL) {
+        g_autoptr(GString) why = g_string_new("no node became ready");
+
+        command_waits_doubt(self, why, group->first, SCENARIO_STAGE_READY);
+    } else if (!ready) {
         g_autofree char *why = g_strdup_printf(
             "no node became ready: no line matches %slog.ready; compare the "
             "pattern with what the nodes printed",

@@ -9,6 +9,7 @@
 #include "sim/engine/clock.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/maelstrom_message.h"
+#include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_command.h"
 
 #define HOME_FOLDER COMMAND_USERS_HOME
@@ -90,6 +91,111 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     }
 }
 
+/* Returns @address for interface_parse(). The caller owns the text. */
+static char *
+digits_of(const ScenarioAddress *address)
+{
+    GString *text = g_string_new(NULL);
+
+    for (size_t i = 0; i < sizeof address->bytes; i++) {
+        g_string_append_printf(text, "%02x", address->bytes[i]);
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* Lets the names of host @id resolve to @address. */
+static void
+add_names(GPtrArray *settings, const Scenario *scenario, NodeId id,
+          const ScenarioAddress *address)
+{
+    const NodeGroup *group =
+        node_group_of(scenario->hosts, scenario->host_group_count, id);
+    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    g_autofree char *digits = digits_of(address);
+    g_autofree char *aliases = command != NULL && command->aliases != NULL
+                                   ? g_strjoinv(" ", command->aliases)
+                                   : NULL;
+    g_autoptr(GString) all = g_string_new(aliases);
+    g_auto(GStrv) names = NULL;
+
+    if (group->name[0] != '\0') {
+        g_string_append_printf(all, " %s %s-%u", group->name, group->name,
+                               id - group->first + 1);
+    }
+    if (command != NULL && command->hostname != NULL) {
+        g_string_append_printf(all, " %s", command->hostname);
+    }
+    names = g_strsplit(g_string_ascii_down(all)->str, " ", -1);
+    for (char **name = names; *name != NULL; name++) {
+        if (**name != '\0' &&
+            !g_strv_contains((const char *const *)name + 1, *name)) {
+            ADD(settings, "dns=%s %s", digits, *name);
+        }
+    }
+}
+
+/* Tells the kernel of @self about the fixed addresses and the names of @id. */
+static void
+add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
+{
+    const char *own_name = scenario_command_of(scenario, self)->hostname;
+    ScenarioAddress first[2] = {
+        [true] = {{[10] = 255, 255, 10, 0, (uint8_t)(id >> 8), (uint8_t)id}}};
+    const uint8_t *ip = first[true].bytes + 12;
+    g_autofree char *name = host_name(scenario, id);
+    g_autofree char *plain = host_address(id);
+    ScenarioAddress address;
+
+    for (unsigned i = 0; scenario_addresses_at(scenario, id, i, &address);
+         i++) {
+        g_autofree char *digits = digits_of(&address);
+
+        ADD(settings, "address=%s %03u %u", digits, address.prefix, id);
+        if (first[address.is_v4].prefix == 0) {
+            first[address.is_v4] = address;
+        }
+    }
+    add_names(settings, scenario, id, &first[true]);
+    if (first[false].prefix != 0) {
+        add_names(settings, scenario, id, &first[false]);
+    }
+    if (id == self && own_name != NULL) {
+        ADD(settings, "host=%u.%u.%u.%u %s", ip[0], ip[1], ip[2], ip[3],
+            own_name);
+    }
+    ADD(settings, "host=%s %s", plain, name);
+}
+
+/* Adds when the command runs again, and its health check. */
+static void
+add_starts(GPtrArray *settings, const ScenarioCommand *command)
+{
+    const ScenarioHealth *health = &command->health;
+
+    if (command->restart != 0 && command->restart != SIM_NEVER) {
+        ADD(settings, "restart=%" PRIu64, command->restart);
+    }
+    if (command->job || g_strcmp0(command->restart_on, "failure") == 0) {
+        ADD(settings, "restart_on_failure=1");
+    }
+    if (command->restart_limit != 0) {
+        ADD(settings, "restart_limit=%u", command->restart_limit);
+    }
+    if (command->job) {
+        ADD(settings, "job=1");
+    }
+    if (health->command != NULL) {
+        ADD(settings, "health=%s", health->command);
+        ADD(settings, "health_interval=%" PRIu64,
+            health->interval ?: 30 * SIM_S);
+        ADD(settings, "health_timeout=%" PRIu64, health->timeout ?: 30 * SIM_S);
+        ADD(settings, "health_retries=%u", health->retries ?: 3);
+        ADD(settings, "health_start_period=%" PRIu64, health->start_period);
+        ADD(settings, "health_start_interval=%" PRIu64,
+            health->start_interval ?: 5 * SIM_S);
+    }
+}
+
 /* Takes @variables, and returns them with the name of a chosen user. */
 static char **
 add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
@@ -116,6 +222,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
 
     ADD(settings, "command=%s", text);
     ADD(settings, "name=%s", own_name);
+    ADD(settings, "hostname=%s", command->hostname ?: own_name);
     ADD(settings, "wall_ahead=%" PRIu64,
         scenario_command_date(scenario) - CLOCK_EPOCH);
     ADD(settings, "home=" HOME_FOLDER);
@@ -133,15 +240,10 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
 
         ADD(settings, "maelstrom=%s", init);
     }
-    if (command->restart != 0 && command->restart != SIM_NEVER) {
-        ADD(settings, "restart=%" PRIu64, command->restart);
-    }
+    add_starts(settings, command);
     for (NodeId host = 1; host <= command_settings_host_count(scenario);
          host++) {
-        g_autofree char *name = host_name(scenario, host);
-        g_autofree char *address = host_address(host);
-
-        ADD(settings, "host=%s %s", address, name);
+        add_host(settings, scenario, id, host);
         g_string_append_c(
             kernels, scenario_command_of(scenario, host) != NULL ? '1' : '0');
     }

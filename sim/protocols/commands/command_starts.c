@@ -3,6 +3,8 @@
  * gives up. */
 #include "sim/protocols/commands/command_starts.h"
 
+#include "sim/scenario/scenario_command.h"
+
 #define SETTLE_TIME     SIM_S
 #define ERRORS_IN_A_ROW 3u
 
@@ -37,10 +39,10 @@ command_starts_begin(CommandStarts *starts, SimTime at)
 
 void
 command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
-                    bool error, SimTime now, SimTime fault_at)
+                    bool error, bool again, SimTime now, SimTime fault_at)
 {
     SimTime life = time_since(starts->began, now);
-    bool disturbed = command->log[SCENARIO_LOG_READY] == NULL &&
+    bool disturbed = !scenario_command_gets_ready(command) &&
                      life >= SETTLE_TIME && fault_at > starts->began;
 
     g_assert(command->restart != 0);
@@ -60,9 +62,7 @@ command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
         starts->failed_at = now;
         starts->longest = MAX(starts->longest, life);
     }
-    command_starts_begin(starts, command->restart == SIM_NEVER
-                                     ? SIM_NEVER
-                                     : now + command->restart);
+    command_starts_begin(starts, again ? now + command->restart : SIM_NEVER);
 }
 
 void

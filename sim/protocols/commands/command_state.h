@@ -5,6 +5,7 @@
 
 #include "sim/checks/checks.h"
 #include "sim/companion/trace_words.h"
+#include "sim/engine/waits.h"
 #include "sim/protocols/commands/command_refusals.h"
 #include "sim/protocols/commands/command_starts.h"
 #include "sim/protocols/commands/command_tests.h"
@@ -32,6 +33,8 @@ typedef struct CommandHost {
     CommandRefusals refusals;
     /* The message and command_last_words_of() of the last allowed exit. */
     char *error, *error_words;
+    char *health; /* how the last failed health check ended, or NULL */
+    unsigned health_failures;
 } CommandHost;
 
 typedef struct CommandChecks {
@@ -39,15 +42,16 @@ typedef struct CommandChecks {
     CommandHost *hosts;  /* by id; NULL before the first record */
     unsigned host_count; /* 0 until then */
     CommandTests *tests; /* NULL until then */
+    Waits *waits;        /* may be NULL */
     GString *last_words; /* for the summary, about the first failure */
     NodeId first_failed; /* the host of last_words, or 0 */
-    bool excused;      /* a program has given up because of a gap in Seedbed */
-    unsigned finished; /* clients */
-    unsigned ready;    /* nodes that have been ready */
-    SimTime ready_at;  /* when the last of them was first ready */
-    unsigned restarts; /* because of the key restart */
-    bool memory_fault; /* a fault of the kind memory has hit a node */
-    SimTime fault_at;  /* when a fault last began or ended */
+    bool excused;        /* see command_checks_excused() */
+    unsigned finished;   /* clients */
+    unsigned ready;      /* nodes that have been ready */
+    SimTime ready_at;    /* when the last of them was first ready */
+    unsigned restarts;   /* because of the key restart */
+    bool memory_fault;   /* a fault of the kind memory has hit a node */
+    SimTime fault_at;    /* when a fault last began or ended */
 } CommandChecks;
 
 /* Returns "client 4 (writers:1)". The caller owns it. */

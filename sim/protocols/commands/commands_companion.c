@@ -21,7 +21,9 @@ commands_companion_ending(GString *out, uint64_t status)
         "ALRM", "TERM", [24] = "XCPU", "XFSZ", [31] = "SYS"};
     unsigned signal = (unsigned)WTERMSIG((int)status);
 
-    if (WIFEXITED((int)status)) {
+    if (status == MAILBOX_HEALTH_LATE) {
+        g_string_append(out, "took longer than health.timeout");
+    } else if (WIFEXITED((int)status)) {
         g_string_append_printf(out, "ended with status %d",
                                WEXITSTATUS((int)status));
     } else if (signal < G_N_ELEMENTS(signals) && signals[signal] != NULL) {
@@ -60,6 +62,13 @@ exit_words(GString *out, const uint64_t *values, Slice bytes)
                               values[COMMANDS_EXIT_STATUS]);
 }
 
+static void
+health_words(GString *out, const uint64_t *values, Slice bytes)
+{
+    commands_companion_ending(out, values[0]);
+    text_words(g_string_append(out, bytes.size > 0 ? ": " : ""), values, bytes);
+}
+
 static const CompanionProbe probes[] = {
 #define SAYS(id, text, words)                                                  \
     {                                                                          \
@@ -70,6 +79,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_OUTPUT, "history", text_words),
     SAYS(MAILBOX_PROBE_OPEN_LINE, "open line", text_words),
     SAYS(MAILBOX_PROBE_EXIT, "exit", exit_words),
+    SAYS(MAILBOX_PROBE_HEALTH, "health check", health_words),
     SAYS(MAILBOX_PROBE_DEFEAT, "cannot go on", text_words),
     SAYS(MAILBOX_PROBE_HOST_FILE, "host file", text_words),
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),

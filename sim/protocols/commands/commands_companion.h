@@ -19,13 +19,14 @@ enum {
     COMMANDS_EXIT_PROCESS,
     COMMANDS_EXIT_STATUS,
     COMMANDS_EXIT_FIRST,
-    COMMANDS_EXIT_PARENT
+    COMMANDS_EXIT_PARENT,
+    COMMANDS_EXIT_END
 };
 
 extern const Companion commands_companion;
 
 /* Appends "ended with status 1" or "was killed by SIGSEGV" for a @status of
- * wait4(). */
+ * wait4(), or words for MAILBOX_HEALTH_LATE. */
 void commands_companion_ending(GString *out, uint64_t status);
 /* Returns @bytes as one line of valid text. The caller owns it. */
 char *commands_companion_clean(Slice bytes);

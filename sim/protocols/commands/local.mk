@@ -11,6 +11,7 @@ libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
 libsim_a_SOURCES += %D%/command_state.h
 libsim_a_SOURCES += %D%/command_tests.c %D%/command_tests.h
 libsim_a_SOURCES += %D%/command_users.c %D%/command_users.h
+libsim_a_SOURCES += %D%/command_waits.c %D%/command_waits.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h

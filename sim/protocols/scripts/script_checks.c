@@ -328,6 +328,15 @@ observe(void *family, const Record *record)
     }
 }
 
+bool
+script_checks_finished(const Checks *checks, NodeId id)
+{
+    const ScriptHost *host =
+        host_of(checks_family(checks, &script_checks_family), id);
+
+    return host->begun && host->place == NULL;
+}
+
 /* Returns why the script of @host has not finished at @end. The caller owns the
  * text. */
 static char *
@@ -353,7 +362,7 @@ judge_client(ScriptChecks *self, NodeId id, const ClientGroup *group,
     g_autofree char *reason = NULL;
     g_autofree char *why = NULL;
 
-    if (host->begun && host->place == NULL) {
+    if (script_checks_finished(self->checks, id)) {
         self->finished++;
         return;
     }

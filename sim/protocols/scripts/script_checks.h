@@ -16,5 +16,7 @@ void script_checks_metric(void *family, NodeId host, const char *name,
 /* Reports that @host violates @check. @error is a line and a traceback. */
 void script_checks_fail(void *family, const char *check, NodeId host,
                         Slice error);
+/* Returns true if the script of host @id has finished. */
+bool script_checks_finished(const Checks *checks, NodeId id);
 
 #endif

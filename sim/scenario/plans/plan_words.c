@@ -58,9 +58,9 @@ static void append_amount(GString *out, const Fault *fault);
 static void append_settings(GString *out, const char *lines);
 
 char *
-plan_words(const Fault *fault)
+plan_words(const Fault *fault, SimTime origin)
 {
-    g_autofree char *at = time_text(fault->at);
+    g_autofree char *at = time_text(origin + fault->at);
     GString *out = g_string_new(NULL);
     const char *format = formats[fault->kind];
 

@@ -5,8 +5,8 @@
 
 #include "sim/scenario/plan.h"
 
-/* Returns "at 5.2 s power loss of the leader for 300 ms". The caller owns
- * it. */
-char *plan_words(const Fault *fault);
+/* Returns "at 5.2 s power loss of the leader for 300 ms". That is the time
+ * in a run whose plan counts from @origin. The caller owns the text. */
+char *plan_words(const Fault *fault, SimTime origin);
 
 #endif

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Starts the groups that wait for others, and the plan that waits for all
+ * nodes. As with orders, the cause is a record and the effect comes one window
+ * later. So the times do not depend on the workers. */
+#include "sim/engine/world_private.h"
+
+#include "sim/scenario/scenario_command.h"
+
+static void
+release(World *world, const NodeGroup *group, SimTime at)
+{
+    for (NodeId id = group->first; id < group->first + group->count; id++) {
+        Event event =
+            event_key(at + scenario_command_start(world->shared->scenario, id),
+                      id, EVENT_CLASS_START, 0, 0, 0);
+
+        event.kind = EVENT_START;
+        event.b = 1;
+        queue_push(world->queue, &event);
+    }
+}
+
+void
+world_waits_observe(World *world, const Record *record)
+{
+    const Scenario *scenario = world->shared->scenario;
+    SimTime at = event_at(record->event) + world_lookahead(world);
+    bool some_wait = false;
+    ScenarioWait wait;
+
+    if (!waits_observe(world->waits, record)) {
+        return;
+    }
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        if (world->waiting[i] &&
+            waits_blocker(world->waits, &scenario->hosts[i], &wait) == 0) {
+            world->waiting[i] = false;
+            release(world, &scenario->hosts[i], at);
+        }
+        some_wait |= world->waiting[i];
+    }
+    if (!world->all_ready && waits_blocker(world->waits, NULL, &wait) == 0) {
+        world->all_ready = true;
+        if (scenario->faults_wait) {
+            world->origin = at - at % SIM_MS + SIM_MS;
+            world_queue_plan(world);
+        }
+    }
+    if (world->all_ready && !some_wait) {
+        g_clear_pointer(&world->waits, g_free);
+    }
+}
+
+void
+world_waits_begin(World *world)
+{
+    const Scenario *scenario = world->shared->scenario;
+    ScenarioWait wait;
+
+    world->waits = waits_new(scenario);
+    world->waiting = g_new0(bool, scenario->host_group_count);
+    world->origin = scenario->faults_wait ? SIM_NEVER : 0;
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+
+        world->waiting[i] = scenario_waits_at(scenario, group, 0, &wait);
+        for (NodeId id = group->first; id < group->first + group->count; id++) {
+            world->shared->cells[id]->waits = world->waiting[i];
+        }
+    }
+}
+
+SimTime
+world_line_at(const World *world, const Fault *fault)
+{
+    return fault->ordered != NULL       ? fault->at
+           : world->origin == SIM_NEVER ? SIM_NEVER
+                                        : world->origin + fault->at;
+}
+
+SimTime
+world_plan_time(const World *world, SimTime at)
+{
+    return at - MIN(at, world->origin);
+}
+
+SimTime
+world_origin(const World *world)
+{
+    return world->origin;
+}
+
+bool
+world_all_ready(const World *world)
+{
+    return world->all_ready;
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The times are those of Docker: each interval begins when a check has ended,
+ * and no check begins in a paused node. */
+#include "sim/linux/kernel/health.h"
+
+#include "sim/linux/files/filesystem.h"
+#include "sim/linux/kernel/init.h"
+#include "sim/linux/kernel/life.h"
+
+static void ring(ThreadAlarm *alarm);
+
+static ThreadAlarm due = {.ring = ring}; /* the next check, or its timeout */
+static int first_id;                     /* 0: no check runs */
+static SimTime counts_from, began;
+static uint64_t failures;
+static char output[4096]; /* the end of what the check has printed */
+static size_t output_size;
+
+static uint64_t
+number(const char *key)
+{
+    return base_number(border_setting(key, NULL));
+}
+
+static long
+output_write(File *file, UserBytes *from, off_t offset)
+{
+    size_t size = MIN(from->left, sizeof output);
+    size_t kept = MIN(output_size, sizeof output - size);
+
+    (void)file, (void)offset;
+    memmove(output, output + output_size - kept, kept);
+    output_size = kept;
+    user_take(from, output + kept, size);
+    output_size += size;
+    return (long)size;
+}
+
+static long
+output_read(File *file, UserBytes *to, off_t offset)
+{
+    (void)file, (void)to, (void)offset;
+    return 0;
+}
+
+static void
+output_free(File *file)
+{
+    base_free(file);
+}
+
+static void
+run_first_thread(void)
+{
+    static const FileKind kind = {.name = "pipe",
+                                  .type = S_IFIFO,
+                                  .read = output_read,
+                                  .write = output_write,
+                                  .free = output_free};
+    Process *process = thread_current->process;
+
+    process->folder = filesystem_home();
+    for (int fd = 0; fd < 3; fd++) {
+        descriptor_install(
+            process, fd,
+            descriptor_file(&kind, sizeof(File), fd ? O_WRONLY : O_RDONLY),
+            false);
+    }
+    init_run_shell(border_setting("health", NULL));
+}
+
+static void
+wait_interval(void)
+{
+    thread_alarm(&due, thread_after(number(border_now < counts_from
+                                               ? "health_start_interval"
+                                               : "health_interval")));
+}
+
+/* @status is that of wait4(), or MAILBOX_HEALTH_LATE. */
+static void
+conclude(uint64_t status)
+{
+    health_stop();
+    failures += status != 0 && began >= counts_from;
+    border_probe(MAILBOX_PROBE_HEALTH,
+                 (uint64_t[]){status, failures == number("health_retries")}, 2,
+                 output, output_size);
+    if (status != 0) {
+        wait_interval();
+    }
+}
+
+static void
+ring(ThreadAlarm *alarm)
+{
+    Process *process;
+
+    if (first_id != 0) {
+        conclude(MAILBOX_HEALTH_LATE);
+        return;
+    }
+    if (thread_paused) {
+        wait_interval();
+        return;
+    }
+    process = life_begin(NULL, life_new_id());
+    process->is_check = true;
+    first_id = process->id;
+    began = border_now;
+    output_size = 0;
+    thread_alarm(alarm, thread_after(number("health_timeout")));
+    thread_new(process, process->id, run_first_thread);
+    thread_fork_space(life_new_space(process));
+}
+
+void
+health_start(void)
+{
+    assert(first_id == 0 && !due.set);
+    if (border_setting("health", NULL) != NULL) {
+        counts_from = thread_after(number("health_start_period"));
+        failures = 0;
+        wait_interval();
+    }
+}
+
+void
+health_stop(void)
+{
+    Process *process;
+
+    first_id = 0;
+    thread_alarm(&due, SIM_NEVER);
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        if (process->is_check && process->space != NULL) {
+            thread_signal(process, NULL, SIGKILL, SI_USER, 1, 0);
+        }
+    }
+}
+
+void
+health_ended(const Process *process)
+{
+    assert(process->is_check);
+    if (process->id == first_id) {
+        conclude((uint64_t)process->status);
+    }
+}

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A wait without an end is a lack of progress, so the verdict is unknown. */
+#include "sim/protocols/commands/command_waits.h"
+
+#include "sim/protocols/commands/command_last_words.h"
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/scenario/scenario_command.h"
+
+static void
+append_waiter(GString *why, const CommandChecks *self, const NodeGroup *waiter)
+{
+    g_autofree char *first =
+        waiter != NULL ? command_state_name(self, waiter->first) : NULL;
+
+    g_string_append(why, waiter == NULL            ? "faults.start"
+                         : waiter->name[0] != '\0' ? waiter->name
+                                                   : first);
+}
+
+static void
+append_wait(GString *why, ScenarioWait wait)
+{
+    static const char *const verbs[] = {"start", "be ready", "end"};
+
+    g_string_append_printf(why, " waits for %s to %s",
+                           wait.group->name[0] != '\0' ? wait.group->name
+                                                       : "the nodes",
+                           verbs[wait.stage]);
+}
+
+void
+command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
+                    ScenarioStage stage)
+{
+    const ScenarioCommand *command =
+        scenario_command_of(checks_scenario(self->checks), id);
+    const CommandHost *host = &self->hosts[id];
+    g_autofree char *name = command_state_name(self, id);
+
+    g_string_append_printf(why, ": %s ", name);
+    if (stage == SCENARIO_STAGE_STARTED || !host->begun) {
+        g_string_append(why, "has not started; raise the duration");
+    } else if (stage == SCENARIO_STAGE_READY && host->health != NULL) {
+        g_string_append_printf(why, "has failed %u health check%s; the last %s",
+                               host->health_failures,
+                               host->health_failures == 1 ? "" : "s",
+                               host->health);
+    } else if (host->error != NULL) {
+        g_string_append_printf(why, "has not got that far: %s", host->error);
+    } else if (host->state != NULL || stage == SCENARIO_STAGE_ENDED) {
+        g_string_append(why, host->state ?: "still runs; raise the duration");
+    } else if (command->health.command != NULL) {
+        g_string_append(why, "has not finished a health check; lower "
+                             "health.interval, or raise the duration");
+    } else {
+        g_string_append(why, "has printed no line that matches log.ready");
+    }
+    checks_doubt(self->checks, why->str);
+    if (command != NULL) {
+        command_last_words_note(self, id);
+    }
+}
+
+/* Returns the groups from the last to the first, and then NULL for the plan. So
+ * clients come first, whose waits tell the most. */
+static const NodeGroup *
+waiter_at(const Scenario *scenario, unsigned index)
+{
+    return index < scenario->host_group_count
+               ? &scenario->hosts[scenario->host_group_count - 1 - index]
+               : NULL;
+}
+
+void
+command_waits_judge(CommandChecks *self)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    g_autoptr(GString) why = g_string_new(NULL);
+    ScenarioWait wait, next;
+
+    for (unsigned i = 0; self->waits != NULL &&
+                         i < scenario->host_group_count + scenario->faults_wait;
+         i++) {
+        NodeId id = waits_blocker(self->waits, waiter_at(scenario, i), &wait);
+        NodeId cause;
+
+        if (id == 0) {
+            continue;
+        }
+        append_waiter(why, self, waiter_at(scenario, i));
+        append_wait(why, wait);
+        while ((cause = waits_blocker(self->waits, wait.group, &next)) != 0) {
+            id = cause;
+            wait = next;
+            append_wait(g_string_append(why, ", which"), wait);
+        }
+        command_waits_doubt(self, why, id, wait.stage);
+        return;
+    }
+}
+
+/* Compose gives up on a dependency that is unhealthy. */
+static void
+give_up(CommandChecks *self, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    g_autoptr(GString) why = g_string_new(NULL);
+    ScenarioWait wait;
+
+    for (unsigned i = 0; i < scenario->host_group_count + scenario->faults_wait;
+         i++) {
+        const NodeGroup *waiter = waiter_at(scenario, i);
+
+        for (unsigned k = 0; scenario_waits_at(scenario, waiter, k, &wait);
+             k++) {
+            if (wait.stage == SCENARIO_STAGE_READY &&
+                id - wait.group->first < wait.group->count) {
+                append_waiter(why, self, waiter);
+                append_wait(why, wait);
+                command_waits_doubt(self, why, id, wait.stage);
+                checks_cut(self->checks);
+                self->excused = true;
+                return;
+            }
+        }
+    }
+}
+
+void
+command_waits_on_health(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    CommandHost *host = &self->hosts[id];
+    g_autofree char *output = commands_companion_clean(record_payload(probe));
+    glong length = g_utf8_strlen(output, -1);
+    GString *text;
+
+    if (probe->probe.values[0] == 0) {
+        return;
+    }
+    text = g_string_new(NULL);
+    commands_companion_ending(text, probe->probe.values[0]);
+    g_string_append_printf(
+        text, " and printed%s%s",
+        length == 0    ? " nothing"
+        : length > 160 ? ": ..."
+                       : ": ",
+        g_utf8_offset_to_pointer(output, MAX(length - 160, 0)));
+    g_free(host->health);
+    host->health = g_string_free(text, FALSE);
+    host->health_failures++;
+    if (probe->probe.values[1] != 0 && !host->was_ready &&
+        self->fault_at == 0) {
+        give_up(self, id);
+    }
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Says who waits in vain for whom, and what the health check has printed. */
+#ifndef SEEDBED_COMMAND_WAITS_H
+#define SEEDBED_COMMAND_WAITS_H
+
+#include "sim/protocols/commands/command_state.h"
+
+/* Takes a MAILBOX_PROBE_HEALTH of node @id. May end the run as unknown. */
+void command_waits_on_health(CommandChecks *self, NodeId id,
+                             const Effect *probe);
+/* Makes the verdict unknown if a group or the plan still waits. */
+void command_waits_judge(CommandChecks *self);
+/* Appends to @why that host @id has not reached @stage, and the reason. Makes
+ * that the reason for an unknown verdict. */
+void command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
+                         ScenarioStage stage);
+
+#endif
