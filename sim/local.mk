@@ -5,6 +5,7 @@
 noinst_LIBRARIES += libsim.a
 libsim_a_SOURCES =
 include sim/util/local.mk
+include sim/image/local.mk
 include sim/scenario/local.mk
 include sim/disk/local.mk
 include sim/companion/local.mk

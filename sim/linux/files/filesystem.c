@@ -8,6 +8,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/host_view.h"
+#include "sim/linux/files/image_view.h"
 #include "sim/linux/files/initial_files.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
@@ -76,6 +77,9 @@ add_fixed(const char *path, Volume volume, mode_t mode)
     Lookup place;
 
     initial_files_place(inode_root, path, true, &place);
+    if (place.inode != NULL && image_view_is_on()) {
+        inode_ref(place.inode); /* a folder keeps its entries */
+    }
     return inode_add_fixed(place.folder, place.name, volume, mode);
 }
 
@@ -88,7 +92,7 @@ filesystem_add_device(const char *path, File *(*open)(int flags))
 void
 filesystem_make_root(const ProcfsRow *rows)
 {
-    host_view_start();
+    (border_setting("image", NULL) ? image_view_start : host_view_start)();
     procfs_add(inode_root, rows);
 }
 
@@ -114,10 +118,14 @@ filesystem_add_script(const char *path, const char *text)
     append(add_fixed(path, VOLUME_SYSTEM, S_IFREG | 0755), "%s", text);
 }
 
+/* In a container, root can write to these files. */
 static Inode *
 add_to_etc(const char *path)
 {
-    return add_fixed(path, VOLUME_SYSTEM, S_IFREG | 0644);
+    Inode *inode = add_fixed(path, VOLUME_SYSTEM, S_IFREG | 0644);
+
+    inode->volume = image_view_is_on() ? VOLUME_MEMORY : VOLUME_SYSTEM;
+    return inode;
 }
 
 /* Appends each value of the setting @key as a line. */
@@ -138,6 +146,10 @@ fill_etc(void)
     append_settings(hosts, "host");
     append(add_to_etc("/etc/hostname"), "%s\n",
            setting("hostname", "localhost"));
+    append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
+    if (image_view_is_on()) {
+        return;
+    }
     append_settings(add_to_etc("/etc/passwd"), "passwd");
     append_settings(add_to_etc("/etc/group"), "group");
     append_settings(add_fixed("/etc/shadow", VOLUME_SYSTEM, S_IFREG | 0640),
@@ -150,7 +162,6 @@ fill_etc(void)
                  "protocols: files\n"
                : "passwd:files\ngroup:files\nhosts: files dns\nnetworks:files\n"
                  "protocols:files\n");
-    append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
     append(add_to_etc("/etc/machine-id"), "5eedbed0%024lx\n",
            base_number(setting("name", "n0") + 1));
     append(add_to_etc("/etc/shells"), "/bin/sh\n/bin/bash\n/usr/bin/bash\n");
@@ -165,18 +176,30 @@ filesystem_start(const Input *start)
 
     assert(start->kind == INPUT_START && home == NULL);
     for (size_t i = 0; i < COUNT_OF(fixed_files); i++) {
-        Inode *inode = add_fixed(fixed_files[i].path, fixed_files[i].volume,
-                                 fixed_files[i].mode);
+        const char *path = fixed_files[i].path;
+        Inode *inode;
 
+        if (image_view_is_on() && !base_has_prefix(path, "/dev/") &&
+            strcmp(path, "/etc/mtab") != 0) {
+            continue;
+        }
+        inode = add_fixed(path, fixed_files[i].volume, fixed_files[i].mode);
         inode->device = fixed_files[i].device;
         if (fixed_files[i].target != NULL) {
             inode->target = base_strdup(fixed_files[i].target);
         }
     }
-    home = inode_ref(add_fixed(home_path, VOLUME_DISK, FOLDER));
-    fill_etc();
-    overlay_start(home);
-    initial_files_share();
+    if (image_view_is_on()) {
+        inode_entry(inode_root, "dev")->volume = VOLUME_MEMORY;
+        fill_etc();
+        initial_files_share();
+        home = inode_ref(initial_files_folder(home_path));
+    } else {
+        home = inode_ref(add_fixed(home_path, VOLUME_DISK, FOLDER));
+        fill_etc();
+        overlay_start(home);
+        initial_files_share();
+    }
     disk_file_count = start->start.file_count;
     disk_files = base_alloc((disk_file_count + 1) * sizeof(FileInfo));
     memcpy(disk_files, start->start.files, disk_file_count * sizeof(FileInfo));

@@ -11,6 +11,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/compiled_python.h"
+#include "sim/linux/files/image_view.h"
 #include "sim/linux/files/overlay.h"
 
 /* A star at the end stands for any text. */
@@ -290,6 +291,10 @@ host_view_open(Inode *inode)
     long fd;
 
     assert(S_ISREG(inode->mode) && inode->host_path != NULL && inode->real < 0);
+    if (image_view_is_on() && !inode->declared) {
+        image_view_open(inode);
+        return 0;
+    }
     fd = open_real(inode->host_path);
     if (fd < 0) {
         return fd;

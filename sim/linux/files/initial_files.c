@@ -4,6 +4,7 @@
 
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
+#include "sim/linux/files/image_view.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/overlay.h"
@@ -51,6 +52,17 @@ initial_files_place(Inode *start, const char *path, bool fixed, Lookup *place)
     }
 }
 
+Inode *
+initial_files_folder(const char *path)
+{
+    char inside[PATH_MAX];
+    Lookup place;
+
+    base_format(inside, sizeof inside, "%s/-", path);
+    initial_files_place(inode_root, inside, true, &place);
+    return place.folder;
+}
+
 /* Stores the first line of @value in @path, and returns the rest. */
 static const char *
 split(const char *value, char *path)
@@ -71,12 +83,55 @@ share(Inode *folder, const char *name, const char *host_path)
     return inode;
 }
 
+/* A volume is a share without a path of the host. It is a folder of the image,
+ * also where a shared folder hides the folders above it. */
+static void
+share_in_image(void)
+{
+    char path[PATH_MAX];
+    Fifo volumes = {0};
+    Lookup place;
+    Inode *inode;
+
+    for (const char *value = NULL; (value = border_setting("share", value));) {
+        if (*split(value, path) == '\0') {
+            inode = inode_ref(initial_files_folder(path));
+            fifo_push(&volumes, &inode, sizeof(Inode *));
+        }
+    }
+    for (const char *value = NULL; (value = border_setting("share", value));) {
+        const char *host_path = split(value, path);
+
+        initial_files_place(inode_root, path, true, &place);
+        if (place.inode != NULL) {
+            inode_ref(place.inode); /* a folder keeps its entries */
+        }
+        if (*host_path != '\0') {
+            share(place.folder, place.name, host_path);
+            continue;
+        }
+        memcpy(&inode, fifo_bytes(&volumes), sizeof(Inode *));
+        fifo_drop(&volumes, sizeof(Inode *));
+        if (place.folder->volume == VOLUME_SYSTEM && place.inode != inode &&
+            !inode_is_within(place.folder, inode)) {
+            inode_set_entry(inode->parent, inode->name, NULL);
+            inode_set_entry(place.folder, place.name, inode);
+        }
+        inode->fixed = true;
+    }
+    fifo_clear(&volumes);
+}
+
 void
 initial_files_share(void)
 {
     char path[PATH_MAX];
     Lookup place;
 
+    if (image_view_is_on()) {
+        share_in_image();
+        return;
+    }
     for (const char *value = NULL; (value = border_setting("share", value));) {
         const char *host_path = split(value, path);
 
@@ -155,9 +210,12 @@ void
 initial_files_write(Inode *home)
 {
     Inode *hidden = inode_ref(inode_new(VOLUME_SYSTEM, FOLDER));
+    Capabilities *rights = &thread_current->credentials.effective,
+                 own = *rights;
     char path[PATH_MAX];
     Lookup place;
 
+    *rights = CAPABILITIES_ALL; /* the folders may belong to other users */
     for (const char *value = NULL; (value = border_setting("copy", value));) {
         Inode *from = share(hidden, "copy", split(value, path));
 
@@ -173,5 +231,6 @@ initial_files_write(Inode *home)
         append(create(&place, S_IFREG | (is_script ? 0755 : 0644), NULL), text,
                strlen(text));
     }
+    *rights = own;
     inode_unref(hidden);
 }

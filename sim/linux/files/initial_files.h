@@ -10,7 +10,9 @@
  * They are @fixed, or else as if a program had made them. */
 void initial_files_place(Inode *start, const char *path, bool fixed,
                          Lookup *place);
-/* Shows the shared files of the host. */
+/* Returns the folder @path. Makes fixed folders for what is missing. */
+Inode *initial_files_folder(const char *path);
+/* Shows the shared files of the host, and the volumes of an image. */
 void initial_files_share(void);
 /* Writes the copies and texts. Other threads may run meanwhile. */
 void initial_files_write(Inode *home);

@@ -83,6 +83,8 @@ struct Inode {
     bool original; /* a regular file whose bytes the disk does not have */
     bool copying;  /* the disk has the bytes, but they are not durable yet */
 
+    uint64_t index_offset, index_size; /* of a folder; see image_view.h */
+
     /* Made up. */
     dev_t device;
     File *(*open)(int flags);

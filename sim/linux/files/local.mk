@@ -10,6 +10,8 @@ seedbed_linux_SOURCES += \
 	%D%/folder_log.h \
 	%D%/host_view.c \
 	%D%/host_view.h \
+	%D%/image_view.c \
+	%D%/image_view.h \
 	%D%/initial_files.c \
 	%D%/initial_files.h \
 	%D%/inode.c \

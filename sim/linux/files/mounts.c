@@ -4,6 +4,8 @@
 
 #include <linux/magic.h>
 
+#include "sim/linux/files/image_view.h"
+
 #define DISK_DEVICE   0xfe00
 #define MEMORY_DEVICE 21
 
@@ -11,6 +13,7 @@
 #define MEMORY VOLUME_MEMORY, MEMORY_DEVICE, "tmpfs", "tmpfs", TMPFS_MAGIC
 
 #define SYSTEM(device, type, magic) VOLUME_SYSTEM, device, type, type, magic
+#define MEMORY_MOUNTS               2 /* before those; an image has them on the disk */
 #define DISK_MOUNTS                 3
 
 static Mount mounts[] = {
@@ -35,7 +38,9 @@ mounts_all(void)
     /* If the root is on the disk, that is the disk's only mount. */
     if (inode_root->volume != mounts[0].volume) {
         mounts[0] = (Mount){"/", 2, 1, DISK, false};
-        mounts[COUNT_OF(mounts) - 1 - DISK_MOUNTS].path = NULL;
+        mounts[COUNT_OF(mounts) - 1 - DISK_MOUNTS -
+               (image_view_is_on() ? MEMORY_MOUNTS : 0)]
+            .path = NULL;
     }
     return mounts;
 }

@@ -7,13 +7,16 @@
 
 #include <sys/wait.h>
 
+#include "sim/linux/base/calls.h"
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/image_view.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/console.h"
 #include "sim/linux/kernel/health.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/kernel/trap.h"
+#include "sim/util/command_words.h"
 
 #define SHELL "/bin/sh"
 
@@ -27,35 +30,98 @@ static uint64_t restarts; /* since the simulator last started the command */
 static bool stopping;
 static bool detached; /* the last process takes the place of the first */
 
+/* Looks for the program in the folders @search, as execvp() does. */
 static long
-load_shell(const char *command)
+load_words(char *const *words, char *const *variables, const char *search)
 {
-    const char *arguments[] = {"sh", "-c", command, NULL};
-    const char **variables = base_new(const char *);
-    size_t count = 0;
+    char path[PATH_MAX];
+    long result = -ENOENT;
+
+    if (strchr(words[0], '/') != NULL) {
+        return loader_run(words[0], words, variables);
+    }
+    while (*search != '\0' && (result == -ENOENT || result == -EACCES)) {
+        const char *end = strchr(search, ':') ?: search + strlen(search);
+        long error;
+
+        base_format(path, sizeof path, "%.*s%s/%s", (int)(end - search), search,
+                    end == search ? "." : "", words[0]);
+        error = loader_run(path, words, variables);
+        result = error == -ENOENT || error == -ENOTDIR ? result : error;
+        search = end + (*end == ':');
+    }
+    return result;
+}
+
+/* Returns 0, or the exit status with which a shell would give up. */
+static int
+load(const char *command)
+{
+    char **words = init_words(command);
+    char *shell[] = {"sh", "-c", (char *)command, NULL};
+    const char *variable = NULL, *search = "";
+    Fifo list = {0}, message = {0};
+    char *const *variables;
     long error;
 
-    while ((variables[count] = border_setting(
-                "variable", count > 0 ? variables[count - 1] : NULL)) != NULL) {
-        count++;
-        variables = base_resize(variables, (count + 1) * sizeof *variables);
+    do {
+        variable = border_setting("variable", variable);
+        fifo_push(&list, &variable, sizeof variable);
+        search = variable && base_has_prefix(variable, "PATH=") ? variable + 5
+                                                                : search;
+    } while (variable != NULL);
+    variables = (char *const *)fifo_bytes(&list);
+    error = words == NULL      ? loader_run(SHELL, shell, variables)
+            : words[0] == NULL ? -ENOENT
+                               : load_words(words, variables, search);
+    if (error != 0) {
+        fifo_print(&message, "%.200s: %s\n", words ? words[0] ?: "" : SHELL,
+                   error == -ENOENT ? "not found, or its interpreter is missing"
+                   : error == -EACCES
+                       ? "permission denied"
+                       : "not a program for x86-64, or a script without #!");
+        sys_write(2, fifo_bytes(&message), message.size);
     }
-    error =
-        loader_run(SHELL, (char *const *)arguments, (char *const *)variables);
-    base_free(variables);
-    return error;
+    fifo_clear(&message);
+    fifo_clear(&list);
+    base_free(words);
+    return error == 0 ? 0 : error == -ENOENT ? 127 : 126;
+}
+
+char **
+init_words(const char *command)
+{
+    size_t size = strlen(command), count = 0;
+    char **words, *text, *end;
+
+    if (command[0] != COMMAND_WORDS_MARK[0]) {
+        return NULL;
+    }
+    words = base_alloc(size * sizeof *words + size);
+    text = memcpy(words + size, command + 1, size);
+    for (; (end = strchr(text, COMMAND_WORDS_MARK[0])) != NULL;
+         text = end + 1) {
+        *end = '\0';
+        words[count++] = text;
+    }
+    return words;
 }
 
 void
 init_run_shell(const char *command)
 {
-    if (__builtin_setjmp(thread_current->escape) != 0 ||
-        load_shell(command) != 0) {
+    int status;
+
+    if (__builtin_setjmp(thread_current->escape) != 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       SHELL " cannot be run, or its command or a variable has "
                             "more than 128 KiB");
     }
+    status = load(command);
     descriptor_release(thread_current);
+    if (status != 0) {
+        life_end_process(W_EXITCODE(status, 0));
+    }
     trap_leave();
 }
 
@@ -106,7 +172,12 @@ signal_all(int number)
     Process *process;
 
     TAILQ_FOREACH (process, &thread_processes, link) {
-        if (process->space != NULL && !process->is_visitor) {
+        /* An engine sends the stop signal only to the first process. */
+        bool spared = stopping && number != SIGKILL && number != SIGCONT &&
+                      !detached && image_view_is_on() &&
+                      process->id != first_id;
+
+        if (process->space != NULL && !process->is_visitor && !spared) {
             thread_signal(process, NULL, number, SI_USER, 1, 0);
         }
     }
@@ -195,7 +266,7 @@ on_node_ended(const Process *process)
         health_stop();
     }
     /* A shell ends at once with SIGTERM, but its children may need time. */
-    if (first && !stopping) {
+    if (first && (!stopping || image_view_is_on())) {
         signal_all(SIGKILL);
     }
     if (last) {
@@ -236,7 +307,8 @@ void
 init_input(const Input *input)
 {
     if (input->kind == INPUT_STOP) {
-        stop(SIGTERM);
+        stop((int)base_number(border_setting("stop_signal", NULL) ?: "0")
+                 ?: SIGTERM);
     } else if (input->kind == INPUT_CONFIG) {
         border_replace_settings(input->config.bytes);
         filesystem_restart();

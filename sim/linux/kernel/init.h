@@ -11,7 +11,10 @@ Space *init_start(void);
  * and pause the command (mailbox.h). */
 void init_input(const Input *input);
 /* Lets the current thread, the first of a new process, run @command with the
- * node's variables. */
+ * node's variables. It may be a list of words (sim/util/command_words.h). */
 _Noreturn void init_run_shell(const char *command);
+/* Returns the words of such a list and a NULL, as one block that the caller
+ * frees. Returns NULL if @command is text for a shell. */
+char **init_words(const char *command);
 
 #endif

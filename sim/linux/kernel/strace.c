@@ -6,6 +6,7 @@
 #include <fcntl.h>
 
 #include "sim/linux/base/fifo.h"
+#include "sim/linux/files/image_view.h"
 
 #define BYTES_SHOWN 64u
 #define TEXT_SHOWN  256u
@@ -129,6 +130,8 @@ note_error(const Call *call, const long *arguments, long error)
     char path[TEXT_SHOWN];
 
     if (error == ENOENT && find_path(call, arguments, path) &&
+        (!image_view_is_on() || base_has_prefix(path, "/dev/") ||
+         base_has_prefix(path, "/proc/") || base_has_prefix(path, "/sys/")) &&
         !base_has_prefix(path, "/lib/") &&
         (!base_has_prefix(path, "/usr/") ||
          base_has_prefix(path, "/usr/local/"))) {

@@ -10,6 +10,7 @@
 #include "sim/engine/record.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/protocols/commands/command_history.h"
+#include "sim/protocols/commands/command_image.h"
 #include "sim/protocols/commands/command_log.h"
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/command_users.h"
@@ -323,6 +324,20 @@ check_user(const Scenario *scenario, NodeId id, const char *user,
     return name != NULL;
 }
 
+static bool
+check_image(const Scenario *scenario, NodeId id, GError **error)
+{
+    const char *key;
+    g_autofree char *problem =
+        command_image_check(scenario_command_of(scenario, id), &key);
+    g_autofree char *place = problem ? place_of(scenario, id, key) : NULL;
+
+    if (problem != NULL) {
+        g_set_error(error, CARRIER_ERROR, 0, "%s: %s", place, problem);
+    }
+    return problem == NULL;
+}
+
 /* Checks that the files of the @key of host @id can be read. */
 static bool
 check_files(const Scenario *scenario, NodeId id, const char *key, char **files,
@@ -379,7 +394,9 @@ check_scenario(const Scenario *scenario, NodeId id, GError **error)
                           "require(\"maelstrom\").test(config)");
         return false;
     }
-    return check_user(scenario, id, command->user, error) &&
+    return (command->image != NULL
+                ? check_image(scenario, id, error)
+                : check_user(scenario, id, command->user, error)) &&
            check_files(scenario, id, "share", command->share, error) &&
            check_files(scenario, id, "copy", command->copy, error);
 }

@@ -44,7 +44,8 @@ command_last_words_of(const CommandChecks *self, NodeId id)
     }
     undeclared = scenario_share_missing(scenario->path,
                                         scenario_command_of(scenario, id));
-    if (undeclared[0] != NULL) {
+    if (undeclared[0] != NULL &&
+        scenario_command_of(scenario, id)->image == NULL) {
         g_string_append_printf(
             text,
             "  hint        its command names %.80s, but does "

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/engine/clock.h"
+#include "sim/protocols/commands/command_image.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_addresses.h"
@@ -76,9 +77,6 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     g_autoptr(GRegex) names =
         g_regex_new("\\$(?|(\\w+)|\\{(\\w+)\\})", G_REGEX_RAW, 0, NULL);
 
-    for (char **at = command->share; at != NULL && *at != NULL; at++) {
-        ADD(settings, "share=%s%s", **at == '/' ? "" : HOME_FOLDER "/", *at);
-    }
     for (char **at = command->copy; at != NULL && *at != NULL; at++) {
         ADD(settings, "copy=%s", *at);
     }
@@ -196,12 +194,16 @@ add_starts(GPtrArray *settings, const ScenarioCommand *command)
     }
 }
 
-/* Takes @variables, and returns them with the name of a chosen user. */
+/* Adds the user and the shared files of a command without an image. Takes
+ * @variables, and returns them with the name of a chosen user. */
 static char **
 add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
 {
     g_autofree char *name = command_users_add(settings, command->user);
 
+    for (char **at = command->share; at != NULL && *at != NULL; at++) {
+        ADD(settings, "share=%s%s", **at == '/' ? "" : HOME_FOLDER "/", *at);
+    }
     if (command->user != NULL && name != NULL) {
         variables = g_environ_setenv(variables, "USER", name, FALSE);
         variables = g_environ_setenv(variables, "LOGNAME", name, FALSE);
@@ -219,13 +221,14 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     g_autofree char *own_name = host_name(scenario, id);
     g_autoptr(GString) kernels = g_string_new(NULL); /* a digit for each host */
     GPtrArray *settings = g_ptr_array_new();
+    g_autofree char *whole = command_image_text(command, text);
 
-    ADD(settings, "command=%s", text);
+    ADD(settings, "command=%s", whole);
     ADD(settings, "name=%s", own_name);
     ADD(settings, "hostname=%s", command->hostname ?: own_name);
     ADD(settings, "wall_ahead=%" PRIu64,
         scenario_command_date(scenario) - CLOCK_EPOCH);
-    ADD(settings, "home=" HOME_FOLDER);
+    ADD(settings, "home=%s", command_image_home(command));
     ADD(settings, "disk=%s", command->disk_model ?: "ext4");
     ADD(settings, "disk_size=%" PRIu64,
         nodes != NULL ? nodes->disk_size : SCENARIO_COMMAND_CLIENT_DISK);
@@ -249,7 +252,8 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     }
     ADD(settings, "kernels=%s", kernels->str);
     add_files(settings, command, variables);
-    variables = add_user(settings, command, variables);
+    variables = (command->image != NULL ? command_image_add : add_user)(
+        settings, command, variables);
     variables = g_environ_setenv(variables, "HOME", HOME_FOLDER, FALSE);
     variables = g_environ_setenv(
         variables, "PATH",

@@ -13,7 +13,13 @@
     g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
 
 /* The fields of passwd(5) and group(5). */
-enum { NAME, PASSWORD, ID, GROUP, MEMBERS = GROUP };
+enum { NAME, PASSWORD, ID, GROUP, MEMBERS = GROUP, HOME = 5 };
+
+static bool
+is_id(const char *text)
+{
+    return g_ascii_string_to_unsigned(text, 10, 0, UINT32_MAX - 1, NULL, NULL);
+}
 
 static char **
 read_lines(const char *path)
@@ -134,8 +140,7 @@ command_users_add(GPtrArray *settings, const char *user)
     char **own = find(users, user ?: "node");
 
     if (user != NULL) {
-        if (own == NULL && !g_ascii_string_to_unsigned(
-                               user, 10, 0, UINT32_MAX - 1, NULL, NULL)) {
+        if (own == NULL && !is_id(user)) {
             return NULL;
         }
         ADD(settings, "user=%s", own != NULL ? own[ID] : user);
@@ -151,4 +156,58 @@ command_users_add(GPtrArray *settings, const char *user)
         ADD(settings, "shadow=%s:*:::::::", row[NAME]);
     }
     return g_strdup(own != NULL ? own[NAME] : user);
+}
+
+/* Returns the rows of the file @name in @folder with at least @count fields. */
+static GPtrArray *
+read_image_table(const char *folder, const char *name, unsigned count)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+    g_auto(GStrv) lines = read_lines(path);
+    GPtrArray *rows =
+        g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
+
+    for (char **line = lines; *line != NULL; line++) {
+        g_auto(GStrv) row = g_strsplit(g_strchomp(*line), ":", -1);
+
+        if (g_strv_length(row) >= count && is_id(row[ID])) {
+            g_ptr_array_add(rows, g_steal_pointer(&row));
+        }
+    }
+    return rows;
+}
+
+char *
+command_users_add_of_image(GPtrArray *settings, const char *folder,
+                           const char *value)
+{
+    g_autoptr(GPtrArray) users = read_image_table(folder, "passwd", HOME + 1);
+    g_autoptr(GPtrArray) groups =
+        read_image_table(folder, "group", MEMBERS + 1);
+    g_autofree char *name = g_strndup(value, strcspn(value, ":"));
+    const char *wanted = value + strlen(name) + (value[strlen(name)] == ':');
+    const char *key = name[0] == '\0' || strcmp(name, "root") == 0 ? "0" : name;
+    char **user = find(users, key), **group = find(groups, wanted);
+    const char *user_id = user != NULL ? user[ID] : key;
+    const char *group_id = wanted[0] == '\0'
+                               ? (user != NULL ? user[GROUP] : "0")
+                           : group != NULL ? group[ID]
+                                           : wanted;
+
+    if (!is_id(user_id) || !is_id(group_id)) {
+        return NULL;
+    }
+    ADD(settings, "user=%s", user_id);
+    ADD(settings, "user_group=%s", group_id);
+    for (unsigned i = 0; user != NULL && wanted[0] == '\0' && i < groups->len;
+         i++) {
+        char **row = groups->pdata[i];
+        g_auto(GStrv) members = g_strsplit(row[MEMBERS], ",", -1);
+
+        if (g_strv_contains((const char *const *)members, user[NAME]) &&
+            strcmp(row[ID], group_id) != 0) {
+            ADD(settings, "user_group=%s", row[ID]);
+        }
+    }
+    return g_strdup(user != NULL && user[HOME][0] != '\0' ? user[HOME] : "/");
 }

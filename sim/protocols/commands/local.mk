@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/command_carrier.c %D%/command_carrier.h
 libsim_a_SOURCES += %D%/command_checks.c %D%/command_checks.h
 libsim_a_SOURCES += %D%/command_history.c %D%/command_history.h
+libsim_a_SOURCES += %D%/command_image.c %D%/command_image.h
 libsim_a_SOURCES += %D%/command_last_words.c %D%/command_last_words.h
 libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
 libsim_a_SOURCES += %D%/command_progress.c %D%/command_progress.h

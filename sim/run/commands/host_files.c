@@ -8,6 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/hash.h"
+#include "sim/image/image.h"
 #include "sim/linux/mailbox.h"
 #include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
@@ -68,11 +70,35 @@ tree_hash(const char *root)
     return declared_tree_hash(tree);
 }
 
+/* Returns NULL if @command has no image, or if that is missing. */
+static const Image *
+image_of(const ScenarioCommand *command)
+{
+    return command->image != NULL ? image_get(command->image, NULL) : NULL;
+}
+
+uint64_t
+host_files_find_images(const Scenario *scenario)
+{
+    const ScenarioCommand *command;
+    uint64_t hash = 0;
+
+    for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
+        const Image *image = image_of(command);
+
+        if (image != NULL) {
+            hash = hash_bytes(image->digest, strlen(image->digest), hash);
+        }
+    }
+    return hash;
+}
+
 void
 host_files_watch(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
 
+    host_files_find_images(scenario);
     watched = watched ?: g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < roots->len; i++) {
         if (!g_hash_table_contains(watched, roots->pdata[i])) {
@@ -88,7 +114,7 @@ uint64_t
 host_files_hash(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
-    uint64_t hash = 0;
+    uint64_t hash = host_files_find_images(scenario);
 
     for (unsigned i = 0; i < roots->len; i++) {
         const char *root = roots->pdata[i];
@@ -194,6 +220,9 @@ host_files_rename(Scenario *inside, const Scenario *scenario,
          i++) {
         char ***list = i % 2 == 0 ? &command->share : &command->copy;
 
+        if (i % 2 == 1 && image_of(command) != NULL) {
+            command->image = image_of(command)->reference;
+        }
         *list = g_strdupv(*list);
         g_ptr_array_add(lists, *list);
         for (char **at = *list; at != NULL && *at != NULL; at++) {

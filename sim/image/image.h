@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds a container image, and brings it into the user's cache.
+ *
+ * A reference is a name such as postgres:15, or the absolute path of an OCI
+ * layout or an archive, to which ":NAME" may be added. It may end with a space
+ * and a digest; then only that image will do, wherever it is found. The digest
+ * is that of the image's configuration, which Docker calls the image ID. */
+#ifndef SEEDBED_IMAGE_H
+#define SEEDBED_IMAGE_H
+
+#include <glib.h>
+
+#define IMAGE_ERROR (g_quark_from_static_string("seedbed-image"))
+
+typedef enum ImageError {
+    IMAGE_ERROR_WRONG,
+    IMAGE_ERROR_MISSING, /* no source has an image with this name */
+} ImageError;
+
+/* Lists end with NULL. What the configuration lacks is empty, and not NULL. */
+typedef struct Image {
+    char *digest;    /* "sha256:..." */
+    char *reference; /* with the digest */
+    char *folder;    /* has IMAGE_INDEX_FILE, and any files passwd and group */
+    char **entrypoint, **command;
+    char **variables; /* "NAME=VALUE" */
+    char **volumes;
+    char *user, *workdir, *stop_signal;
+    char *configuration; /* all of it, as JSON */
+} Image;
+
+/* Returns the image of @reference, which is never freed. On an error, returns
+ * NULL and sets @error to one line. The first call may take long. Later ones,
+ * also of other threads and of forked processes, give the same answer. */
+const Image *image_get(const char *reference, GError **error);
+
+#endif

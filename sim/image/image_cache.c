@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The configuration names each layer by the digest of its tar archive. So the
+ * digest of the configuration covers all bytes of the image. */
+#include "sim/image/image_cache.h"
+
+#include <string.h>
+
+#include "sim/image/image_index.h"
+#include "sim/image/image_json.h"
+#include "sim/image/image_layer.h"
+#include "sim/image/image_tree.h"
+#include "sim/util/file_cache.h"
+#include "sim/util/whole_dir.h"
+
+#define CONFIGURATION "config.json"
+#define PREFIX        "sha256:"
+
+char *
+image_cache_path(const char *name)
+{
+    g_autofree char *cache = file_cache_folder();
+
+    /* Nothing can be made below a device. */
+    return g_build_filename(cache ?: "/dev/null", "images", name, NULL);
+}
+
+static bool
+is_digest(const char *text)
+{
+    return g_regex_match_simple("^" PREFIX "[0-9a-f]{64}\\z", text, G_REGEX_RAW,
+                                0);
+}
+
+/* Returns the folders of the layers below @start, or NULL if a digest is
+ * wrong. */
+static char **
+layers_of(JsonNode *configuration, const char *start)
+{
+    g_auto(GStrv) layers = image_json_texts(
+        image_json_member(configuration, "rootfs"), "diff_ids");
+
+    for (char **layer = layers; *layer != NULL; layer++) {
+        g_autofree char *digest = NULL;
+
+        if (!is_digest(*layer)) {
+            return NULL;
+        }
+        digest = *layer;
+        *layer = g_build_filename(start, digest + strlen(PREFIX), NULL);
+    }
+    return g_steal_pointer(&layers);
+}
+
+Image *
+image_cache_load(const char *digest)
+{
+    g_autofree char *folder =
+        image_cache_path(is_digest(digest) ? digest + strlen(PREFIX) : "none");
+    g_autofree char *path = g_build_filename(folder, CONFIGURATION, NULL);
+    g_autofree char *index = g_build_filename(folder, IMAGE_INDEX_FILE, NULL);
+    g_autofree char *start = image_cache_path("layers"), *text = NULL;
+    g_autoptr(JsonNode) json = g_file_get_contents(path, &text, NULL, NULL)
+                                   ? image_json_parse(text)
+                                   : NULL;
+    g_auto(GStrv) layers = layers_of(json, start);
+    JsonNode *config = image_json_member(json, "config");
+    bool complete = json != NULL && layers != NULL &&
+                    g_file_test(index, G_FILE_TEST_EXISTS);
+
+    for (char **layer = layers; complete && *layer != NULL; layer++) {
+        complete = image_layer_exists(*layer);
+    }
+    if (!complete) {
+        return NULL;
+    }
+    return g_memdup2(
+        &(Image){.digest = g_strdup(digest),
+                 .folder = g_steal_pointer(&folder),
+                 .entrypoint = image_json_texts(config, "Entrypoint"),
+                 .command = image_json_texts(config, "Cmd"),
+                 .variables = image_json_texts(config, "Env"),
+                 .volumes = image_json_texts(config, "Volumes"),
+                 .user = g_strdup(image_json_text(config, "User")),
+                 .workdir = g_strdup(image_json_text(config, "WorkingDir")),
+                 .stop_signal = g_strdup(image_json_text(config, "StopSignal")),
+                 .configuration = g_steal_pointer(&text)},
+        sizeof(Image));
+}
+
+static bool
+write_folder(const ImageManifest *manifest, JsonNode *json, GError **error)
+{
+    g_autofree char *folder =
+        image_cache_path(manifest->digest + strlen(PREFIX));
+    g_auto(GStrv) layers = layers_of(json, "../layers");
+    WholeDir *dir = whole_dir_new(folder, CONFIGURATION, error);
+    g_autofree char *path =
+        dir ? g_build_filename(whole_dir_path(dir), CONFIGURATION, NULL) : NULL;
+
+    if (dir == NULL || !image_tree_write(whole_dir_path(dir), layers, error) ||
+        !g_file_set_contents(path, manifest->configuration, -1, error)) {
+        whole_dir_free(dir);
+        return false;
+    }
+    return whole_dir_finish(dir, error);
+}
+
+Image *
+image_cache_add(const char *path, const ImageManifest *manifest, GError **error)
+{
+    g_autoptr(JsonNode) json = image_json_parse(manifest->configuration);
+    g_autofree char *start = image_cache_path("layers");
+    g_auto(GStrv) layers = layers_of(json, start);
+    Image *image = image_cache_load(manifest->digest);
+
+    if (image != NULL) {
+        return image;
+    }
+    if (layers == NULL ||
+        g_strv_length(layers) != g_strv_length(manifest->layers)) {
+        g_set_error(error, IMAGE_ERROR, 0,
+                    "its configuration lacks a SHA-256 digest for each layer");
+    } else if (image_source_unpack(path, manifest, layers, error) &&
+               write_folder(manifest, json, error) &&
+               (image = image_cache_load(manifest->digest)) == NULL) {
+        g_set_error(error, IMAGE_ERROR, 0, "it has vanished from %s", start);
+    }
+    return image;
+}
+
+void
+image_cache_free(Image *image)
+{
+    g_free(image->digest);
+    g_free(image->reference);
+    g_free(image->folder);
+    g_strfreev(image->entrypoint);
+    g_strfreev(image->command);
+    g_strfreev(image->variables);
+    g_strfreev(image->volumes);
+    g_free(image->user);
+    g_free(image->workdir);
+    g_free(image->stop_signal);
+    g_free(image->configuration);
+    g_free(image);
+}

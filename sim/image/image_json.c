@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The functions of json-glib complain about wrong types, so these check them
+ * first. */
+#include "sim/image/image_json.h"
+
+#include <string.h>
+
+#define DEPTH_MAX 1000 /* the parser is recursive */
+
+JsonNode *
+image_json_parse(const char *text)
+{
+    int depth = 0;
+
+    for (const char *at = text; at != NULL && *at != '\0'; at++) {
+        depth += (*at == '[' || *at == '{') - (*at == ']' || *at == '}');
+        if (depth > DEPTH_MAX) {
+            return NULL;
+        }
+    }
+    return text != NULL ? json_from_string(text, NULL) : NULL;
+}
+
+JsonNode *
+image_json_member(JsonNode *node, const char *name)
+{
+    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
+               ? json_object_get_member(json_node_get_object(node), name)
+               : NULL;
+}
+
+JsonNode *
+image_json_item(JsonNode *node, unsigned index)
+{
+    return node != NULL && JSON_NODE_HOLDS_ARRAY(node) &&
+                   index < json_array_get_length(json_node_get_array(node))
+               ? json_array_get_element(json_node_get_array(node), index)
+               : NULL;
+}
+
+static const char *
+text_of(JsonNode *node)
+{
+    return node != NULL && json_node_get_value_type(node) == G_TYPE_STRING
+               ? json_node_get_string(node)
+               : "";
+}
+
+const char *
+image_json_text(JsonNode *node, const char *name)
+{
+    return text_of(image_json_member(node, name));
+}
+
+char **
+image_json_texts(JsonNode *node, const char *name)
+{
+    g_autoptr(GStrvBuilder) texts = g_strv_builder_new();
+    JsonNode *list = image_json_member(node, name), *item;
+    g_autoptr(GList) keys =
+        list != NULL && JSON_NODE_HOLDS_OBJECT(list)
+            ? json_object_get_members(json_node_get_object(list))
+            : NULL;
+
+    keys = g_list_sort(keys, (GCompareFunc)strcmp);
+    for (const GList *key = keys; key != NULL; key = key->next) {
+        g_strv_builder_add(texts, key->data);
+    }
+    for (unsigned i = 0; (item = image_json_item(list, i)) != NULL; i++) {
+        g_strv_builder_add(texts, text_of(item));
+    }
+    return g_strv_builder_end(texts);
+}

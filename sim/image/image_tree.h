@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Applies the layers of an image to each other, as the OCI Image Format
+ * Specification says in "Image Layer Filesystem Changeset". */
+#ifndef SEEDBED_IMAGE_TREE_H
+#define SEEDBED_IMAGE_TREE_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+/* Writes the index (image_index.h) into @folder, and copies of /etc/passwd and
+ * /etc/group. @layers has the folders of the layers, lowest first, as paths from
+ * @folder. On an error, returns false and sets @error. */
+bool image_tree_write(const char *folder, char **layers, GError **error);
+
+#endif

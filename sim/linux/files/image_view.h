@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* With the setting "image", the node's root is that of a container image
+ * (sim/image/image_index.h). Its files belong to the node's disk, as those of
+ * overlay.h do. */
+#ifndef SEEDBED_IMAGE_VIEW_H
+#define SEEDBED_IMAGE_VIEW_H
+
+#include "sim/linux/files/inode.h"
+
+bool image_view_is_on(void);
+/* Makes inode_root. */
+void image_view_start(void);
+/* Sets inode->real for a regular file of the image. */
+void image_view_open(Inode *inode);
+
+#endif

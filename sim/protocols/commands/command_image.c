@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The fields of an image are those of the OCI Image Format Specification,
+ * "Image Configuration". */
+#include "sim/protocols/commands/command_image.h"
+
+#include <signal.h>
+#include <string.h>
+
+#include "sim/image/image.h"
+#include "sim/protocols/commands/command_users.h"
+#include "sim/util/command_words.h"
+
+#define ADD(settings, ...)                                                     \
+    g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
+
+static const Image *
+image_of(const ScenarioCommand *command)
+{
+    return command->image != NULL ? image_get(command->image, NULL) : NULL;
+}
+
+char *
+command_image_check(const ScenarioCommand *command, const char **key)
+{
+    g_autoptr(GPtrArray) unused = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GError) error = NULL;
+    const Image *image = image_get(command->image, &error);
+    g_autofree char *text = NULL, *home = NULL, *shown = NULL;
+    const char *user;
+
+    *key = "image";
+    if (image == NULL) {
+        return g_strdup(error->message);
+    }
+    text = command_image_text(command, command->text);
+    if (strcmp(text, COMMAND_WORDS_MARK) == 0) {
+        return g_strdup(
+            "found no command in the image, expected the key command");
+    }
+    user = command->user ?: image->user;
+    *key = command->user != NULL ? "user" : "image";
+    home = command_users_add_of_image(unused, image->folder, user);
+    shown = g_strescape(user, NULL);
+    return home != NULL
+               ? NULL
+               : g_strdup_printf("found the user \"%.80s\", expected "
+                                 "numbers, or names that the image has",
+                                 shown);
+}
+
+/* Entry points look at their first argument. So text reaches them as words,
+ * unless it needs a shell. */
+char *
+command_image_text(const ScenarioCommand *command, const char *text)
+{
+    const Image *image = image_of(command);
+    g_autofree char *entrypoint =
+        command->entrypoint != NULL || image == NULL
+            ? g_strdup(command->entrypoint ?: COMMAND_WORDS_MARK)
+            : command_words_join(image->entrypoint);
+    g_autofree char *words = NULL;
+
+    if (strcmp(text, COMMAND_WORDS_MARK) == 0 && image != NULL &&
+        command->entrypoint == NULL) {
+        words = command_words_join(image->command);
+    } else if (text[0] == '\0' || strcmp(entrypoint, COMMAND_WORDS_MARK) == 0) {
+        return g_strdup(text);
+    } else if (g_str_has_prefix(text, COMMAND_WORDS_MARK) ||
+               !g_regex_match_simple("[$`;&|<>()*?~#]|\\n.|^\\s*(\\w+=|exec )",
+                                     text, G_REGEX_RAW, 0)) {
+        words = command_words_parse(text);
+    }
+    words = words
+                ?: command_words_join(
+                       (char *[]){"/bin/sh", "-c", (char *)text, NULL});
+    return g_strconcat(entrypoint, words + 1, NULL);
+}
+
+const char *
+command_image_home(const ScenarioCommand *command)
+{
+    const Image *image = image_of(command);
+
+    return image == NULL ? COMMAND_USERS_HOME
+                         : command->workdir ?: image->workdir[0] == '/' ? image->workdir : "/";
+}
+
+/* @name is a number, or a name with or without SIG. */
+static int
+stop_signal(const char *name)
+{
+    name += g_str_has_prefix(name, "SIG") ? strlen("SIG") : 0;
+    for (int number = 1; number <= SIGSYS; number++) {
+        if (g_ascii_strcasecmp(name, sigabbrev_np(number) ?: "TERM") == 0 ||
+            g_ascii_strtoll(name, NULL, 10) == number) {
+            return number;
+        }
+    }
+    return SIGTERM;
+}
+
+/* A volume is a share without a file of the host. */
+static GSList *
+add_mounts(GSList *mounts, const char *home, char **items, bool are_volumes)
+{
+    for (; items != NULL && *items != NULL; items++) {
+        size_t length = strcspn(*items, "\n");
+        g_autofree char *name = g_strndup(*items, length);
+        g_autofree char *path = g_canonicalize_filename(name, home);
+        g_autofree char *start = g_strconcat("share=", path, "\n", NULL);
+        bool taken = strcmp(path, "/") == 0;
+
+        for (const GSList *at = mounts; at != NULL; at = at->next) {
+            taken |= g_str_has_prefix(at->data, start);
+        }
+        if (!taken) {
+            mounts = g_slist_insert_sorted(
+                mounts,
+                g_strconcat(start, are_volumes ? "" : *items + length + 1,
+                            NULL),
+                (GCompareFunc)strcmp);
+        }
+    }
+    return mounts;
+}
+
+char **
+command_image_add(GPtrArray *settings, const ScenarioCommand *command,
+                  char **variables)
+{
+    const Image *image = image_of(command);
+    const char *folder = command_image_home(command);
+    g_autofree char *home = command_users_add_of_image(
+        settings, image->folder, command->user ?: image->user);
+    g_autoptr(GSList) mounts = add_mounts(NULL, folder, command->share, false);
+
+    ADD(settings, "image=%s", image->folder);
+    ADD(settings, "stop_signal=%d", stop_signal(image->stop_signal));
+    /* A folder comes before what is in it. */
+    mounts = add_mounts(mounts, folder, command->volumes, true);
+    mounts = add_mounts(mounts, "/", image->volumes, true);
+    for (const GSList *at = mounts; at != NULL; at = at->next) {
+        g_ptr_array_add(settings, at->data);
+    }
+    for (unsigned i = g_strv_length(image->variables); i-- > 0;) {
+        g_auto(GStrv) pair = g_strsplit(image->variables[i], "=", 2);
+
+        if (g_strv_length(pair) == 2) {
+            variables = g_environ_setenv(variables, pair[0], pair[1], FALSE);
+        }
+    }
+    variables = g_environ_setenv(
+        variables, "HOSTNAME",
+        command->hostname ?: g_environ_getenv(variables, "NODE_NAME"), FALSE);
+    return g_environ_setenv(variables, "HOME", home, FALSE);
+}
