@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counting takes O(1) for each record, except for the rows of metrics.csv, one
  * for each interval. Nothing here influences the run. */
+#include "sim/linux/mailbox.h"
 #include "sim/metrics/metrics.h"
 
 #include "nodes/client.h"
@@ -54,6 +55,7 @@ COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
 COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
 COLD static void on_halt(Metrics *metrics, NodeId node);
 COLD static void on_members(Metrics *metrics);
+static void on_program(Metrics *metrics, const Record *record, NodeId node);
 static void on_invoke(Metrics *metrics, const uint64_t *values, NodeId client);
 static void on_outcome(Metrics *metrics, const uint64_t *values,
                        const Record *record);
@@ -82,6 +84,11 @@ metrics_observe(Metrics *metrics, const Record *record)
     if (metrics->roles != NULL &&
         membership_observe(&metrics->members, record)) {
         on_members(metrics);
+    }
+    if (metrics->roles != NULL && record->input != NULL &&
+        self <= metrics->node_count && metrics->scenario != NULL &&
+        metrics->scenario->expect.commands) {
+        on_program(metrics, record, self);
     }
     if (RARE(metrics->halted != 0)) {
         /* This comes after the node's statements in the same step. */
@@ -313,7 +320,8 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
                          metrics->now,
                          false,
                          state->stopping && role != ROLE_DOWN,
-                         state->outside};
+                         state->outside,
+                         false};
 }
 
 static void
@@ -352,6 +360,30 @@ on_members(Metrics *metrics)
             state->since = metrics->now;
             state->outside = !state->outside;
         }
+    }
+}
+
+/* Shows a node as down from the end of its command until a later step makes
+ * system calls, which is its restart. */
+static void
+on_program(Metrics *metrics, const Record *record, NodeId node)
+{
+    NodeState *state = &metrics->nodes[node];
+    bool ends = false, calls = false;
+
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->kind == EFFECT_PROBE) {
+            calls |= effect->probe.id == MAILBOX_PROBE_CALLS;
+            ends |= effect->probe.id == MAILBOX_PROBE_EXIT &&
+                    effect->probe.values[2] != 0;
+        }
+    }
+    if (state->exited ? calls && !ends : ends && !state->stopping) {
+        metrics_end_role(metrics, node);
+        state->since = metrics->now;
+        state->exited = !state->exited;
     }
 }
 

@@ -10,6 +10,9 @@
 static unsigned
 shown_role(const NodeState *state)
 {
+    if (state->exited) {
+        return ROLE_DOWN;
+    }
     return state->outside && state->role < ROLE_LEADER ? ROLE_OUTSIDE
                                                        : state->role;
 }

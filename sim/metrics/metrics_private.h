@@ -31,6 +31,7 @@ typedef struct NodeState {
     bool paused;
     bool stopping; /* it was told to stop */
     bool outside;  /* it is not a member */
+    bool exited;   /* its Linux program has ended, and its kernel runs on */
 } NodeState;
 
 typedef struct Operation {

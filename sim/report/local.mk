@@ -7,6 +7,8 @@ libsim_a_SOURCES += %D%/report_data.c %D%/report_data.h
 libsim_a_SOURCES += %D%/report_diagram.c %D%/report_diagram.h
 libsim_a_SOURCES += %D%/report_diagram_arrows.c %D%/report_diagram_private.h
 libsim_a_SOURCES += %D%/report_event.c %D%/report_event.h
+libsim_a_SOURCES += %D%/report_log.c %D%/report_log.h
+libsim_a_SOURCES += %D%/report_log_compare.c %D%/report_log_compare.h
 libsim_a_SOURCES += %D%/report_story.c %D%/report_story.h
 libsim_a_SOURCES += %D%/report_tables.c %D%/report_tables.h
 libsim_a_SOURCES += %D%/report_timeline.c %D%/report_timeline.h
@@ -20,19 +22,18 @@ libsim_a_SOURCES += %D%/report_chart.c %D%/report_chart.h
 HOST_FILES += %D%/gnuplot
 HOST_FILES += %D%/plot
 
-# The style sheet and the script of a report, as texts for C.
-EXTRA_DIST += %D%/report.css %D%/report.js
+# The style sheet and the scripts of a report, as texts for C.
+EXTRA_DIST += %D%/report.css %D%/report.js %D%/report_log.js
 BUILT_SOURCES += %D%/report_assets.h
 CLEANFILES += %D%/report_assets.h
-%D%/report_assets.h: %D%/report.css %D%/report.js
+%D%/report_assets.h: %D%/report.css %D%/report.js %D%/report_log.js
 	$(AM_V_GEN)$(MKDIR_P) %D% && { \
-	  echo '/* Generated from report.css and report.js. */'; \
-	  echo '#define REPORT_ASSETS_STYLE \'; \
-	  sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' $(srcdir)/%D%/report.css; \
-	  echo '""'; \
-	  echo '#define REPORT_ASSETS_SCRIPT \'; \
-	  sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' $(srcdir)/%D%/report.js; \
-	  echo '""'; } >$@.tmp && mv $@.tmp $@
-%D%/report.$(OBJEXT): %D%/report_assets.h
+	  echo '/* Generated from the style sheet and the scripts. */'; \
+	  for asset in STYLE:report.css SCRIPT:report.js LOG:report_log.js; do \
+	    printf '#define REPORT_ASSETS_%s \\\n' "$${asset%:*}"; \
+	    sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' "$(srcdir)/%D%/$${asset#*:}"; \
+	    echo '""'; \
+	  done; } >$@.tmp && mv $@.tmp $@
+%D%/report.$(OBJEXT) %D%/report_log.$(OBJEXT): %D%/report_assets.h
 
 EXTRA_DIST += %D%/README.md

@@ -14,6 +14,7 @@
 #include "sim/report/report_command.h"
 #include "sim/report/report_data.h"
 #include "sim/report/report_diagram.h"
+#include "sim/report/report_log.h"
 #include "sim/report/report_story.h"
 #include "sim/report/report_tables.h"
 #include "sim/report/report_timeline.h"
@@ -28,11 +29,14 @@
 
 static void put_head(GString *out, const ReportData *data);
 static void put_refusals(GString *out, const ReportData *data);
-static void put_failures(GString *out, const ReportData *data);
+static void put_failures(GString *out, const ReportData *data,
+                         const ReportLog *log);
 static void put_failure(GString *out, const ReportData *data,
                         JsonObject *violation, bool explain);
 static void put_host(GString *out, const ReportData *data,
                      JsonObject *violation);
+static NodeId host_of(JsonObject *violation);
+static bool is_named(const ReportData *data, NodeId host);
 static void put_headline(GString *out, const ReportData *data);
 static void put_history(GString *out, const ReportData *data,
                         const char *folder);
@@ -64,6 +68,7 @@ report_write_warned(const char *folder, const char *replay,
     g_autofree char *path = g_build_filename(folder, REPORT_FILE, NULL);
     g_autofree char *missing = NULL;
     g_autoptr(ReportData) data = NULL;
+    g_autoptr(ReportLog) log = NULL;
     GError *wrong = NULL;
     WholeFile *file;
     GString *out;
@@ -91,23 +96,27 @@ report_write_warned(const char *folder, const char *replay,
         return false;
     }
     out = g_string_new(NULL);
+    log = report_log_load(folder, data);
     put_head(out, data);
-    put_failures(out, data);
+    put_failures(out, data, log);
     if (data->crash != NULL) {
         g_string_append(out, "<pre class=\"death\">");
         html_text(out, data->crash);
         g_string_append(out, "</pre>\n");
     }
-    put_refusals(out, data);
     report_command(out, folder,
                    replay != NULL ? replay
                                   : report_json_text(data->run, "replay", ""),
                    warnings);
     put_history(out, data, folder);
     put_timeline(out, data);
+    report_log(out, log);
+    put_refusals(out, data);
     put_charts(out, data);
     report_tables_clocks(out, data);
-    put_diagram(out, data);
+    if (!report_log_has_messages(log)) {
+        put_diagram(out, data);
+    }
     report_story(out, data);
     report_tables_criteria(out, data);
     put_pictures(out, data, folder, missing);
@@ -192,8 +201,8 @@ put_head(GString *out, const ReportData *data)
                                                                        : "s");
 }
 
-/* Writes a headline such as "Node 5 (follower) violated durable-vote at 0.186
- * s". */
+/* Names the user's own test, property or line. Otherwise writes a headline such
+ * as "Node 5 (follower) violated durable-vote at 0.186 s". */
 static void
 put_headline(GString *out, const ReportData *data)
 {
@@ -201,6 +210,8 @@ put_headline(GString *out, const ReportData *data)
     JsonObject *first = array != NULL && json_array_get_length(array) > 0
                             ? report_json_item(array, 0)
                             : NULL;
+    static const char *const deaths[] = {"crash", "panic", "fatal-signal",
+                                         NULL};
     const CompanionCheck *known;
     const char *check;
 
@@ -213,13 +224,27 @@ put_headline(GString *out, const ReportData *data)
     }
     check = report_json_text(first, "check", "?");
     known = check_table_find(check);
+    if (report_json_text(first, "name", NULL) != NULL) {
+        html_printf(out, "%s failed: %s",
+                    strcmp(check, "test") == 0 ? "Test" : "Property",
+                    report_json_text(first, "name", ""));
+        return;
+    }
+    if (strcmp(check, "log-violation") == 0) {
+        html_text(out, report_json_text(first, "message", ""));
+        return;
+    }
     if (report_json_count(first, "node") > 0) {
         gsize start = out->len;
 
         put_host(out, data, first);
-        out->str[start] = g_ascii_toupper(out->str[start]);
-        if (strcmp(check, "crash") == 0) {
+        if (!is_named(data, host_of(first))) {
+            out->str[start] = g_ascii_toupper(out->str[start]);
+        }
+        if (g_strv_contains(deaths, check)) {
             g_string_append(out, " died");
+        } else if (g_str_has_suffix(check, "-exit")) {
+            g_string_append(out, " exited with an error");
         } else {
             html_printf(out, " violated %s", check);
         }
@@ -241,7 +266,7 @@ put_headline(GString *out, const ReportData *data)
 /* Shows the first violation and hides the others, which mostly follow from
  * it. Also shows why the verdict is unknown. */
 static void
-put_failures(GString *out, const ReportData *data)
+put_failures(GString *out, const ReportData *data, const ReportLog *log)
 {
     JsonArray *array = report_json_array(data->run, "violations");
     unsigned count = array != NULL ? json_array_get_length(array) : 0;
@@ -263,6 +288,9 @@ put_failures(GString *out, const ReportData *data)
             put_failure(out, data, violation,
                         told == NULL || strcmp(told, check) != 0);
             told = check;
+        }
+        if (violation != NULL && i == 0 && data->has_commands) {
+            report_log_last_lines(out, log, host_of(violation));
         }
     }
     g_string_append(out, count > 1 ? "</details>\n" : "");
@@ -290,7 +318,10 @@ put_refusals(GString *out, const ReportData *data)
         kind = report_json_text(row, "kind", "");
         program = report_json_text(row, "program", "");
         if (g_strcmp0(told, kind) != 0) {
-            g_string_append(out, told == NULL ? "<dl class=\"refusals\">" : "");
+            g_string_append(out, told == NULL
+                                     ? "<section><h2>What Seedbed "
+                                       "refused</h2><dl class=\"refusals\">"
+                                     : "");
             g_string_append(out, "<dt><b>");
             html_text(out, kind);
             g_string_append(out, "</b> <span class=\"note\">");
@@ -307,7 +338,7 @@ put_refusals(GString *out, const ReportData *data)
         html_time(out, report_json_count(row, "at_ns"), false);
         g_string_append(out, ")</span></dd>\n");
     }
-    g_string_append(out, told != NULL ? "</dl>\n" : "");
+    g_string_append(out, told != NULL ? "</dl></section>\n" : "");
 }
 
 /* With @explain, adds what the check demands. */
@@ -320,7 +351,9 @@ put_failure(GString *out, const ReportData *data, JsonObject *violation,
     uint64_t node = report_json_count(violation, "node");
 
     g_string_append(out, "<div class=\"failure\"><p class=\"message\">");
-    if (node > 0) { /* most messages don't name the node */
+    if (is_named(data, host_of(violation))) {
+        html_printf(out, "%s: ", data->names[host_of(violation)]);
+    } else if (node > 0) { /* most messages don't name the node */
         const char *member = report_data_member(data, (NodeId)node);
 
         html_printf(out, "%s %" PRIu64,
@@ -358,19 +391,37 @@ put_failure(GString *out, const ReportData *data, JsonObject *violation,
     g_string_append(out, "</p></div>\n");
 }
 
-/* Writes "node 5 (follower)" or "client 6". */
+/* Writes "node 5 (follower)", "client 6" or "api:2". */
 static void
 put_host(GString *out, const ReportData *data, JsonObject *violation)
 {
-    NodeId node = (NodeId)MIN(report_json_count(violation, "node"), UINT32_MAX);
+    NodeId node = host_of(violation);
     const char *role = report_json_text(violation, "role", "");
     const char *member = report_data_member(data, node);
 
+    if (is_named(data, node)) {
+        html_printf(out, role[0] != '\0' ? "%s (%s)" : "%s%s",
+                    data->names[node], role);
+        return;
+    }
     html_printf(out, "%s %u", trace_words_host(node, data->node_count), node);
     if (member != NULL || role[0] != '\0') {
         html_printf(out, " (%s%s%s)", member ?: "",
                     member != NULL && role[0] != '\0' ? ", " : "", role);
     }
+}
+
+static NodeId
+host_of(JsonObject *violation)
+{
+    return (NodeId)MIN(report_json_count(violation, "node"), NODE_ID_MAX);
+}
+
+/* Returns true if the page calls @host by the name of its service alone. */
+static bool
+is_named(const ReportData *data, NodeId host)
+{
+    return data->has_commands && data->members[host] != NULL;
 }
 
 static void

@@ -16,6 +16,10 @@ typedef enum ReportError {
 GQuark report_error_quark(void);
 
 #define REPORT_FILE "report.html"
+/* Every run with Linux programs writes this file, see run_messages.h. */
+#define REPORT_MESSAGES_FILE "messages.txt"
+/* In the folder of a shrunk run: output.txt of its seed without faults. */
+#define REPORT_NO_FAULTS_FILE "output_without_faults.txt"
 
 /* Writes @folder/report.html, which is never incomplete. Missing pictures are
  * drawn first; if gnuplot is missing, the page says so. Whatever the files

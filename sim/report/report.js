@@ -130,6 +130,7 @@ document.querySelectorAll('svg[data-span]').forEach(function (svg) {
     low = Math.max(0, Math.min(from, 1 - (to - from)));
     high = Math.min(1, low + (to - from));
     draw();
+    svg.dispatchEvent(new CustomEvent('span', { detail: [low, high] }));
   }
   function share(event) {
     var box = svg.getBoundingClientRect();

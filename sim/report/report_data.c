@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "sim/report/report.h"
+#include "sim/trace/story.h"
 #include "sim/util/json_text.h"
 
 #define DATA_ERROR (g_quark_from_static_string("seedbed-report-data"))
@@ -25,10 +27,12 @@ static bool read_rows(ReportData *data, const char *folder, const char *name,
                       GError **error);
 static bool role_row(ReportData *data, char **fields);
 static bool fault_row(ReportData *data, char **fields);
+static void add_hits(ReportData *data, const ReportFault *fault);
 static void read_members(ReportData *data, const char *folder);
 static void read_clocks(ReportData *data, const char *folder);
 static bool number(const char *text, uint64_t high, uint64_t *value);
 static char *read_text(const char *folder, const char *name, bool tail);
+static bool has_file(const char *folder, const char *name);
 static void find_pictures(ReportData *data, const char *folder);
 static gint by_name(gconstpointer left, gconstpointer right);
 static void clear_fault(gpointer fault);
@@ -39,6 +43,7 @@ report_data_load(const char *folder, GError **error)
     g_autoptr(ReportData) data = g_new0(ReportData, 1);
 
     data->roles = g_array_new(FALSE, FALSE, sizeof(ReportRole));
+    data->hits = g_array_new(FALSE, FALSE, sizeof(ReportHit));
     data->faults = g_array_new(FALSE, FALSE, sizeof(ReportFault));
     g_array_set_clear_func(data->faults, clear_fault);
     data->clocks = g_array_new(FALSE, FALSE, sizeof(ReportClock));
@@ -48,6 +53,9 @@ report_data_load(const char *folder, GError **error)
                     "%s: found no folder, expected a run folder", folder);
         return NULL;
     }
+    /* Folders of older builds have only the second file. */
+    data->has_commands = has_file(folder, REPORT_MESSAGES_FILE) ||
+                         has_file(folder, "host_files.txt");
     if (!read_run(data, folder, error) ||
         !read_rows(data, folder, "roles.csv", ROLES_COLUMNS, role_row, error) ||
         !read_rows(data, folder, "faults.csv", FAULTS_COLUMNS, fault_row,
@@ -238,7 +246,40 @@ fault_row(ReportData *data, char **fields)
     fault.kind = g_strdup(fields[1]);
     fault.whom = g_strdup(fields[4]);
     g_array_append_val(data->faults, fault);
+    if (strcmp(fault.kind, "pause") == 0 ||
+        (data->has_commands && strcmp(fault.kind, "partition") == 0)) {
+        add_hits(data, &fault);
+    }
     return true;
+}
+
+/* Only the first side of a partition counts. A hit ends if its node goes
+ * down. */
+static void
+add_hits(ReportData *data, const ReportFault *fault)
+{
+    g_auto(GStrv) words = g_strsplit_set(fault->whom, " :", -1);
+
+    for (char **word = words; *word != NULL && **word != '|'; word++) {
+        ReportHit hit = {.paused = strcmp(fault->kind, "pause") == 0,
+                         .start = fault->start,
+                         .end = fault->end};
+        uint64_t node;
+
+        if (**word != 'n' || !number(*word + 1, data->node_count, &node)) {
+            continue;
+        }
+        hit.node = (NodeId)node;
+        for (unsigned i = 0; i < data->roles->len; i++) {
+            const ReportRole *role = &g_array_index(data->roles, ReportRole, i);
+
+            if (role->node == node && role->role == REPORT_ROLE_DOWN &&
+                role->start > 0 && role->end > hit.start) {
+                hit.end = MIN(hit.end, role->start);
+            }
+        }
+        g_array_append_vals(data->hits, &hit, node > 0 && hit.end > hit.start);
+    }
 }
 
 /* Folders of older builds don't have this file. */
@@ -301,6 +342,14 @@ read_text(const char *folder, const char *name, bool tail)
                         : NULL;
 }
 
+static bool
+has_file(const char *folder, const char *name)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+
+    return g_file_test(path, G_FILE_TEST_IS_REGULAR);
+}
+
 /* Pictures of checks come first, then the series in the order in which they
  * explain each other. */
 static void
@@ -326,10 +375,9 @@ find_pictures(ReportData *data, const char *folder)
         g_dir_close(dir);
     }
     g_ptr_array_sort(data->pictures, by_name);
-    for (unsigned i = 0; i < G_N_ELEMENTS(series); i++) {
-        g_autofree char *path = g_build_filename(folder, series[i], NULL);
-
-        if (g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
+    /* For Linux programs, the timeline says more than roles.svg. */
+    for (unsigned i = 0; i + data->has_commands < G_N_ELEMENTS(series); i++) {
+        if (has_file(folder, series[i])) {
             g_ptr_array_add(data->pictures, g_strdup(series[i]));
         }
     }
@@ -445,12 +493,12 @@ report_data_free(ReportData *data)
     g_clear_object(&data->parser);
     g_free(data->title);
     charts_free(data->charts);
-    for (NodeId node = 1; data->members != NULL && node <= data->node_count;
-         node++) {
-        g_free(data->members[node]);
+    for (NodeId host = 0; host <= NODE_ID_MAX; host++) {
+        g_free(data->members[host]);
+        g_free(data->names[host]);
     }
-    g_free(data->members);
     g_array_unref(data->roles);
+    g_array_unref(data->hits);
     g_array_unref(data->faults);
     g_array_unref(data->clocks);
     g_free(data->scenario);
@@ -488,27 +536,59 @@ read_members(ReportData *data, const char *folder)
     g_autofree char *text = read_text(folder, "groups.csv", false);
     g_auto(GStrv) lines = g_strsplit(text != NULL ? text : "", "\n", -1);
 
-    if (text == NULL) {
-        return;
-    }
-    data->members = g_new0(char *, data->node_count + 1);
     for (char **line = lines; *line != NULL; line++) {
-        g_auto(GStrv) fields = g_strsplit(*line, ",", -1);
-        uint64_t node;
+        g_auto(GStrv) fields =
+            g_strsplit(g_strdelimit(*line, "\t", ' '), ",", -1);
+        uint64_t host;
 
         if (g_strv_length(fields) == 3 &&
-            number(fields[0], data->node_count, &node) && node > 0 &&
-            data->members[node] == NULL) {
-            data->members[node] =
+            number(fields[0], NODE_ID_MAX, &host) && host > 0 &&
+            data->members[host] == NULL) {
+            bool alone = strcmp(fields[2], "1") == 0 &&
+                         !g_str_has_suffix(line[1] ?: "", ",2");
+
+            data->members[host] =
                 g_strdup_printf("%.24s:%.4s", fields[1], fields[2]);
+            data->names[host] =
+                alone ? g_strdup(fields[1])
+                      : g_strjoin(":", fields[1], fields[2], NULL);
         }
     }
+    data->names[0] = g_strdup("");
+    for (NodeId host = 1; host <= NODE_ID_MAX; host++) {
+        if (data->names[host] == NULL) {
+            data->names[host] = g_strdup_printf(
+                "%c%u", host <= data->node_count ? 'n' : 'c', host);
+        }
+    }
+}
+
+char *
+report_data_fault(const ReportData *data, const ReportFault *fault)
+{
+    g_auto(GStrv) words = g_strsplit(fault->whom, " ", -1);
+    GString *text;
+
+    if (!data->has_commands) {
+        return story_fault(data->story ?: "", (unsigned)fault->line)
+                   ?: g_strjoin(" ", fault->kind, fault->whom, NULL);
+    }
+    text = g_string_new(fault->kind);
+    for (char **word = words; *word != NULL; word++) {
+        char *rest = *word;
+        guint64 host = (**word == 'n' || **word == 'c')
+                           ? g_ascii_strtoull(*word + 1, &rest, 10)
+                           : 0;
+        bool named = host > 0 && host <= NODE_ID_MAX;
+
+        g_string_append_printf(text, " %s%s", named ? data->names[host] : "",
+                               named ? rest : *word);
+    }
+    return g_string_free(text, FALSE);
 }
 
 const char *
 report_data_member(const ReportData *data, NodeId node)
 {
-    return data->members != NULL && node <= data->node_count
-               ? data->members[node]
-               : NULL;
+    return node <= data->node_count ? data->members[node] : NULL;
 }

@@ -28,6 +28,13 @@ typedef struct ReportFault {
     SimTime start, end;
 } ReportFault;
 
+/* A time in which a node is paused, or cut off by a partition. */
+typedef struct ReportHit {
+    NodeId node;
+    bool paused;
+    SimTime start, end;
+} ReportHit;
+
 /* A row of clocks.csv. */
 typedef struct ReportClock {
     NodeId node;
@@ -40,14 +47,18 @@ typedef struct ReportData {
     JsonObject *run; /* of run.json, borrowed from the parser */
     char *title;     /* of the scenario; if it has none, its name */
     unsigned node_count;
-    char *
-        *members; /* by node: "storage:2", or NULL. NULL: no group has a name */
+    char *members[NODE_ID_MAX + 1]; /* by host: "storage:2", or NULL */
+    /* By host: "worker", "api:2" in a group of several, or else "n3" or "c7".
+     * Host 0 has "". */
+    char *names[NODE_ID_MAX + 1];
+    bool has_commands; /* some hosts are Linux programs */
     SimTime end;
     /* When the first violation began and what happened then, if it was found
      * later. Otherwise `onset` is "". */
     SimTime since;
     const char *onset;     /* borrowed from the parser */
     GArray *roles;         /* ReportRole, by node and time as in the file */
+    GArray *hits;          /* ReportHit */
     GArray *faults;        /* ReportFault */
     GArray *clocks;        /* ReportClock; empty if all are exact */
     char *scenario, *plan; /* contents of the files; NULL: missing */
@@ -64,6 +75,9 @@ typedef struct ReportData {
 ReportData *report_data_load(const char *folder, GError **error);
 /* Returns "storage:2", or NULL if the group of @node has no name. Borrowed. */
 const char *report_data_member(const ReportData *data, NodeId node);
+/* Returns "crash redis" for Linux programs, and otherwise "crash n2 (redis)".
+ * The caller owns the result. */
+char *report_data_fault(const ReportData *data, const ReportFault *fault);
 void report_data_free(ReportData *data);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(ReportData, report_data_free)
 

@@ -50,12 +50,17 @@ report_event_parse(const char *line, size_t size, ReportEvent *event)
     if (take(&scan, "(") && (space = find(scan, " ")) != NULL) {
         scan.at = space + 1;
     }
-    if (cell > NODE_ID_MAX || scan.end - scan.at < 3 || scan.at[1] != ' ') {
+    if (cell > NODE_ID_MAX || scan.end - scan.at < 2 || scan.at[1] != ' ') {
         return false;
     }
     event->cell = (NodeId)cell;
     sign = scan.at[0];
     scan.at += 2;
+    event->sign = sign;
+    event->rest = scan.at;
+    if (sign == '|') {
+        return true;
+    }
     if (cell == 0) {
         read_fault(scan, event);
     } else if (!read_message(scan, sign, event)) {

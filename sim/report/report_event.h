@@ -35,6 +35,8 @@ typedef struct ReportEvent {
     ReportEventKind kind;
     SimTime at;
     NodeId cell;      /* 0: the world */
+    char sign;        /* such as '>' */
+    const char *rest; /* all that follows the sign and its space */
     NodeId peer;      /* of a message; for a vote, the candidate */
     const char *name; /* of a message or role, or the reason of a crash */
     size_t name_size;

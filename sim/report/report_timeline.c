@@ -8,13 +8,12 @@
 #include <string.h>
 
 #include "sim/scenario/nemesis.h"
-#include "sim/trace/story.h"
 #include "sim/util/html.h"
 
 #define WIDTH        900u
-#define LEFT         58u
+#define LEFT         58u /* without names of services */
+#define NAME_LETTERS 24
 #define RIGHT        12u
-#define PLOT_WIDTH   (WIDTH - LEFT - RIGHT)
 #define FAULT_HEIGHT 17u
 #define AXIS_HEIGHT  34u
 #define LANES_ROOM   832u /* lanes of faults get thinner to fit into it */
@@ -39,6 +38,7 @@ typedef struct Timeline {
     unsigned *lane_of;    /* by fault */
     GArray *rows;         /* Row */
     unsigned *row_of;     /* by node */
+    unsigned left, width; /* of the bars */
     unsigned fault_height, node_height, nodes_top, axis_top;
 } Timeline;
 
@@ -48,6 +48,7 @@ static bool continues(const GArray *faults, unsigned before,
                       const ReportFault *fault);
 static void draw_faults(const Timeline *timeline);
 static void draw_nodes(const Timeline *timeline);
+static void draw_hits(const Timeline *timeline);
 static void draw_axis(const Timeline *timeline);
 static void draw_onset(const Timeline *timeline);
 static void draw_violations(const Timeline *timeline);
@@ -71,6 +72,14 @@ report_timeline(GString *out, const ReportData *data)
     timeline.lane_of = g_new0(unsigned, data->faults->len + 1);
     pack_faults(&timeline);
     pack_nodes(&timeline);
+    timeline.left = LEFT;
+    for (NodeId node = 1; data->has_commands && node <= data->node_count;
+         node++) {
+        size_t letters = MIN(strlen(data->names[node]), NAME_LETTERS);
+
+        timeline.left = MAX(timeline.left, 7 * (unsigned)letters + 10);
+    }
+    timeline.width = WIDTH - timeline.left - RIGHT;
     timeline.fault_height = CLAMP(LANES_ROOM / MAX(timeline.fault_lanes, 1),
                                   LANE_LEAST, FAULT_HEIGHT);
     timeline.nodes_top = 22 + timeline.fault_lanes * timeline.fault_height +
@@ -87,11 +96,12 @@ report_timeline(GString *out, const ReportData *data)
         "0 %u %u\" data-left=\"%u\" data-width=\"%u\" data-span=\"%.9f\" "
         "data-axis=\"%u\" role=\"img\" aria-label=\"Roles of each node and "
         "faults over virtual time\">\n",
-        WIDTH, height, LEFT, PLOT_WIDTH,
+        WIDTH, height, timeline.left, timeline.width,
         timeline.span / (double)charts_axis_unit((SimTime)timeline.span).size,
         timeline.axis_top);
     draw_faults(&timeline);
     draw_nodes(&timeline);
+    draw_hits(&timeline);
     draw_axis(&timeline);
     draw_onset(&timeline);
     draw_violations(&timeline);
@@ -121,6 +131,12 @@ pack_nodes(Timeline *timeline)
         g_string_append_printf(bands[role->node],
                                "%u %" PRIu64 " %" PRIu64 " %" PRIu64 "\n",
                                role->role, role->term, role->start, role->end);
+    }
+    for (unsigned i = 0; i < data->hits->len; i++) {
+        const ReportHit *hit = &g_array_index(data->hits, ReportHit, i);
+
+        g_string_append_printf(bands[hit->node], "%" PRIu64 " %" PRIu64 "\n",
+                               hit->start, hit->end);
     }
     for (NodeId node = 1; node <= data->node_count; node++) {
         char *text = g_string_free(g_steal_pointer(&bands[node]), FALSE);
@@ -187,7 +203,7 @@ draw_faults(const Timeline *timeline)
         g_string_append_printf(out,
                                "<text class=\"who\" x=\"%u\" y=\"34\">faults"
                                "</text>\n",
-                               LEFT - 8);
+                               timeline->left - 8);
     }
     for (unsigned i = 0; i < MIN(faults->len, CROWD); i++) {
         const ReportFault *fault = &g_array_index(faults, ReportFault, i);
@@ -197,9 +213,7 @@ draw_faults(const Timeline *timeline)
         const char *package = nemesis_of(fault_kind_find(fault->kind));
         g_autofree char *class = g_strdup_printf("fault f-%s", package);
         g_autofree char *on = g_strdup_printf("faultname on-f-%s", package);
-        g_autofree char *text =
-            story_fault(timeline->data->story ?: "", (unsigned)fault->line)
-                ?: g_strjoin(" ", fault->kind, fault->whom, NULL);
+        g_autofree char *text = report_data_fault(timeline->data, fault);
         g_autofree char *label =
             g_strdup_printf("#%" PRIu64 " %s", fault->line, text);
 
@@ -236,9 +250,14 @@ draw_nodes(const Timeline *timeline)
         const Row *row = &g_array_index(timeline->rows, Row, i);
         double y = timeline->nodes_top + (double)i * timeline->node_height;
 
-        g_string_append_printf(
-            out, "<text class=\"who\" x=\"%u\" y=\"%.0f\">n%u", LEFT - 8,
-            y + (double)timeline->node_height / 2 + 2, row->first);
+        g_string_append_printf(out, "<text class=\"who\" x=\"%u\" y=\"%.0f\">",
+                               timeline->left - 8,
+                               y + (double)timeline->node_height / 2 + 2);
+        if (data->has_commands) {
+            html_text(out, data->names[row->first]);
+        } else {
+            g_string_append_printf(out, "n%u", row->first);
+        }
         if (row->count > 1) {
             g_string_append_printf(out, " +%u", row->count - 1);
         }
@@ -263,6 +282,9 @@ draw_nodes(const Timeline *timeline)
         if (role->role < REPORT_ROLE_DOWN && tall) {
             g_snprintf(label, sizeof(label), "%s%" PRIu64,
                        role->role == 3 ? "term " : "t", role->term);
+        } else if (role->role == REPORT_ROLE_DOWN && tall &&
+                   data->has_commands) {
+            g_strlcpy(label, "down", sizeof(label));
         }
         g_string_append(out, "<g><title>");
         html_printf(out, "n%u", role->node);
@@ -285,7 +307,7 @@ draw_nodes(const Timeline *timeline)
                 (double)timeline->node_height - (tall ? 4 : 2));
         g_snprintf(class, sizeof(class), "on%u", role->role);
         y += (double)timeline->node_height / 2 + 2;
-        if (member != NULL && tall && row->count == 1 &&
+        if (member != NULL && !data->has_commands && tall && row->count == 1 &&
             role->role != REPORT_ROLE_DOWN) {
             g_snprintf(named, sizeof(named), "%s %s", member, label);
             put_label(timeline, class, role->start, role->end, y,
@@ -294,6 +316,34 @@ draw_nodes(const Timeline *timeline)
         put_label(timeline, class, role->start, role->end, y, label,
                   named[0] != '\0' ? room_of(named) : 0);
         g_string_append(out, "</g>\n");
+    }
+}
+
+/* Covers the roles of nodes that are paused or cut off. */
+static void
+draw_hits(const Timeline *timeline)
+{
+    const GArray *hits = timeline->data->hits;
+    bool tall = timeline->node_height > 15;
+
+    for (unsigned i = 0; i < MIN(hits->len, CROWD); i++) {
+        const ReportHit *hit = &g_array_index(hits, ReportHit, i);
+        const char *state = hit->paused ? "paused" : "cut off";
+        double y = timeline->nodes_top +
+                   (double)timeline->row_of[hit->node] * timeline->node_height;
+
+        g_string_append(timeline->out, "<g><title>");
+        html_printf(timeline->out, "%s %s, %.3f s to %.3f s",
+                    timeline->data->names[hit->node], state,
+                    (double)hit->start / 1e9, (double)hit->end / 1e9);
+        g_string_append(timeline->out, "</title>");
+        put_bar(timeline, hit->paused ? "hit f-pause" : "hit f-partition",
+                hit->start, hit->end, y,
+                (double)timeline->node_height - (tall ? 4 : 2));
+        put_label(timeline, "faultname", hit->start, hit->end,
+                  y + (double)timeline->node_height / 2 + 2, tall ? state : "",
+                  0);
+        g_string_append(timeline->out, "</g>\n");
     }
 }
 
@@ -313,8 +363,9 @@ draw_axis(const Timeline *timeline)
     g_string_append_printf(out,
                            "<line class=\"axis\" x1=\"%u\" x2=\"%u\" y1=\"%u\" "
                            "y2=\"%u\"/>\n<g id=\"ticks\" data-ticks=\"%u\">",
-                           LEFT, LEFT + PLOT_WIDTH, timeline->axis_top,
-                           timeline->axis_top, timeline->axis_top);
+                           timeline->left, timeline->left + timeline->width,
+                           timeline->axis_top, timeline->axis_top,
+                           timeline->axis_top);
     for (uint64_t at = 0; (double)at <= timeline->span; at += step) {
         double x = place(timeline, at);
 
@@ -328,8 +379,8 @@ draw_axis(const Timeline *timeline)
     g_string_append_printf(out,
                            "</g>\n<text class=\"tick\" x=\"%u\" y=\"%u\">"
                            "virtual time (%s)</text>\n",
-                           LEFT + PLOT_WIDTH / 2, timeline->axis_top + 31,
-                           unit.name);
+                           timeline->left + timeline->width / 2,
+                           timeline->axis_top + 31, unit.name);
 }
 
 /* Draws a dashed line at the beginning of a failure that was found later. */
@@ -459,5 +510,5 @@ share(const Timeline *timeline, SimTime at)
 static double
 place(const Timeline *timeline, SimTime at)
 {
-    return LEFT + share(timeline, at) * PLOT_WIDTH;
+    return timeline->left + share(timeline, at) * timeline->width;
 }

@@ -335,6 +335,10 @@ capsule_made(const char *name)
         (g_str_has_suffix(name, ".svg") || g_str_has_suffix(name, ".png"))) {
         return true;
     }
+    if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
+        strcmp(name, REPORT_NO_FAULTS_FILE) == 0) {
+        return true;
+    }
     /* These are copied from the scenario. */
     return g_str_has_suffix(name, ".dist") || scenario_input_is_copy(name) ||
            stored_code_is_part(name) || strcmp(name, HOST_FILES_FOLDER) == 0 ||

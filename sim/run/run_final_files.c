@@ -54,6 +54,9 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     linear_free(observer->linear);
     good = run_clocks_close(observer->clocks, good ? error : NULL) && good;
     good = run_output_close(observer->output, good ? error : NULL) && good;
+    good = run_messages_close(observer->messages, observer->folder,
+                              good ? error : NULL) &&
+           good;
     if (observer->host_files != NULL) {
         g_strlcpy(result->changed_file,
                   host_files_changed_since(observer->host_files,

@@ -177,6 +177,9 @@ observe_commands(RunObserver *observer, const Record *record)
             "all nodes are ready: the times of the plan count from here");
     }
     host_files_observe(observer->host_files, record);
+    if (observer->messages != NULL) {
+        run_messages_observe(observer->messages, record);
+    }
     add_cost(observer, record, 1);
     observer->cut |= command_checks_defeated(record);
 }
@@ -479,6 +482,8 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     if (good && folder != NULL) {
         observer->output =
             run_output_new(folder, &about, scenario->expect.commands);
+        observer->messages =
+            scenario->expect.commands ? run_messages_new(&about) : NULL;
         observer->clocks = run_clocks_new(folder, error);
         good = observer->clocks != NULL;
     }

@@ -13,6 +13,7 @@
 #include "sim/run/run_cost.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_history.h"
+#include "sim/run/run_messages.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_output.h"
 
@@ -34,6 +35,7 @@ struct RunObserver {
     RunClocks *clocks;     /* or NULL */
     GPtrArray *host_files; /* paths that commands opened; or NULL */
     RunOutput *output;     /* or NULL */
+    RunMessages *messages; /* or NULL */
     Story *story;
     Metrics *metrics;
     Coverage *coverage; /* or NULL */

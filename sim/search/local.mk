@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/why_private.h
 libsim_a_SOURCES += %D%/forked_runs.c %D%/forked_runs.h
 libsim_a_SOURCES += %D%/mutate.c %D%/mutate.h
 libsim_a_SOURCES += %D%/shrink.c %D%/shrink.h
+libsim_a_SOURCES += %D%/shrink_baseline.c %D%/shrink_baseline.h
 libsim_a_SOURCES += %D%/shrink_budget.c
 libsim_a_SOURCES += %D%/shrink_expect.c %D%/shrink_expect.h
 libsim_a_SOURCES += %D%/shrink_knob.c %D%/shrink_knob.h

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/search/clock_lines.h"
+#include "sim/search/shrink_baseline.h"
 #include "sim/search/shrink_expect.h"
 #include "sim/search/shrink_removal.h"
 #include "sim/search/shrink_private.h"
@@ -397,6 +398,9 @@ confirm(Shrink *shrink, GError **error)
     }
     g_byte_array_unref(answer.reply);
     pool_free(pool);
+    if (status == SHRINK_DONE && !shrink->options->no_folder) {
+        shrink_baseline(shrink);
+    }
     result->runs++;
     result->seed = shrink->best->seed;
     result->after = size_of(shrink->best, &shrink->answer);

@@ -8,6 +8,7 @@ libsim_a_SOURCES += %D%/recent_records.c %D%/recent_records.h
 libsim_a_SOURCES += %D%/record_difference.c %D%/record_difference.h
 libsim_a_SOURCES += %D%/situation.c %D%/situation.h
 libsim_a_SOURCES += %D%/fault_names.c %D%/fault_names.h
+libsim_a_SOURCES += %D%/first_words.c %D%/first_words.h
 libsim_a_SOURCES += %D%/story.c %D%/story.h
 libsim_a_SOURCES += %D%/trace.c %D%/trace.h
 libsim_a_SOURCES += %D%/trace_binary.c %D%/trace_binary.h

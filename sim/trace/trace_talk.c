@@ -8,6 +8,7 @@
 #include "nodes/ports.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/tcp.h"
+#include "sim/trace/first_words.h"
 
 /* What to print about the messages of one link. */
 typedef struct Talk {
@@ -124,7 +125,7 @@ print_control(const Talk *talk, const Fact *fact)
 }
 
 /* Prints the text at the start of HTTP, or of a server's WebSocket message. Of
- * TCP it prints the ports and the first bytes. */
+ * TCP it prints the ports, and the first words or bytes. */
 static void
 print_first_line(const Talk *talk, Slice bytes)
 {
@@ -133,6 +134,9 @@ print_first_line(const Talk *talk, Slice bytes)
     if (talk->channel == CHANNEL_TCP || talk->channel == CHANNEL_URGENT) {
         g_string_append_printf(talk->line->out, " on stream %s: ",
                                trace_line_stream(talk->link).text);
+        if (first_words(talk->line->out, bytes, talk->to_opener)) {
+            return;
+        }
         trace_words_text(talk->line->out, (const char *)bytes.data,
                          MIN(bytes.size, 60));
         g_string_append(talk->line->out, bytes.size > 60 ? "..." : "");

@@ -21,7 +21,7 @@ check_LIBRARIES += %D%/libhelpers.a
 	tests/sim/checks/check_script.h
 %C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_client.c nodes/services/kv/tool/kv_client.h
 
-EXTRA_DIST += %D%/command.sh %D%/tshark.sh %D%/svg_only/gnuplot
+EXTRA_DIST += %D%/chromium.js %D%/command.sh %D%/tshark.sh %D%/svg_only/gnuplot
 check_PROGRAMS += %D%/check_json
 %C%_check_json_LDADD = $(JSON_LIBS) $(GLIB_LIBS)
 # A run made by hand, written by every observer into one folder.

@@ -1,35 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// browse.js URL SERVICES: uses the page through the DevTools protocol on a pipe.
+// browse.js URL SERVICES: uses the page in Chromium.
 "use strict";
 const [url, services] = process.argv.slice(2);
-const browser = require("child_process").spawn("chromium", [
-  "--headless", "--no-sandbox", "--disable-gpu", "--remote-debugging-pipe",
-  "--user-data-dir=profile", "--window-size=1000,800", "--no-first-run", "--no-proxy-server",
-  "--disable-background-networking", "--disable-component-update", "--disable-sync",
-  "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-], {stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"]});
-const waiting = [];
-let unread = "", sessionId;
-
-browser.stdio[4].setEncoding("utf8").on("data", bytes => {
-  const messages = (unread + bytes).split("\0");
-  unread = messages.pop();
-  for (const message of messages.map(JSON.parse)) waiting[message.id]?.(message.result);
-});
-
-const command = (method, params) => new Promise(resolve => browser.stdio[3].write(
-  JSON.stringify({id: waiting.push(resolve) - 1, method, params, sessionId}) + "\0"));
-const run = async expression =>
-  (await command("Runtime.evaluate", {expression, awaitPromise: true}))?.result.value;
+const {browse, run, until} = require("../../helpers/chromium.js");
 const post = (path, body) => run(`ask("api/${path}", ${JSON.stringify(body)})`);
 const shows = text => until(`document.body.innerText.includes(${JSON.stringify(text)})`);
-
-async function until(expression) {
-  for (let tries = 0; !await run(expression); tries++) {
-    if (tries > 600) throw new Error(expression + ": " + await run("document.body.innerText"));
-    await new Promise(resolve => setTimeout(resolve, 100));
-  }
-}
 
 async function logIn(password) {
   await shows("Password");
@@ -38,8 +13,6 @@ async function logIn(password) {
 }
 
 async function main() {
-  const {targetId} = await command("Target.createTarget", {url});
-  ({sessionId} = await command("Target.attachToTarget", {targetId, flatten: true}));
   const markup = "<img src=x onerror=window.ran=1>", script = "</td><script>ran=1</script>";
   await logIn("wrong");
   await shows("password is wrong");
@@ -60,13 +33,6 @@ async function main() {
   await shows(`"${script}"`);
   await until(`!window.ran && !$("main img, main script") &&
                $("section").hidden === ${services !== "all"}`);
-  if (process.env.SCREENSHOT) {
-    const {data} = await command("Page.captureScreenshot");
-    require("fs").writeFileSync(process.env.SCREENSHOT, data, "base64");
-  }
 }
 
-main().catch(error => { console.error(error); process.exitCode = 1; }).finally(() => {
-  sessionId = undefined;
-  command("Browser.close");
-});
+browse(url, main);

@@ -2,6 +2,7 @@
 UNIT_TESTS += %D%/test_cause
 UNIT_TESTS += %D%/test_digest
 UNIT_TESTS += %D%/test_digest_fields
+UNIT_TESTS += %D%/test_first_words
 UNIT_TESTS += %D%/test_last_step
 UNIT_TESTS += %D%/test_story
 UNIT_TESTS += %D%/test_trace
