@@ -18,6 +18,7 @@
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/scenario_keys.h"
 
@@ -39,6 +40,7 @@ static void add_nemesis(Table *table);
 static void add_sometimes(Table *table);
 static void add_buggify(Table *table);
 static void add_calls(Table *table);
+static void add_compose(Table *table);
 static void print_json(const Subject *subject);
 static void print_subjects(bool json);
 static void print_manual(void);
@@ -120,6 +122,10 @@ static const Subject subjects[] = {
      "system calls of Linux, and how Seedbed answers them",
      {"name", "status", "note"},
      add_calls},
+    {"compose",
+     "keys of a Compose file, and what Seedbed does with them",
+     {"map", "handling", "keys", "why"},
+     add_compose},
 };
 
 int
@@ -139,7 +145,7 @@ cmd_list(int argc, char **argv)
             &argc, &argv,
             "[scenarios|programs|clients|distributions|faults|regions|"
             "keys|topologies|checks|metrics|models|bugs|nemesis|"
-            "sometimes|buggify|calls]",
+            "sometimes|buggify|calls|compose]",
             "seedbed list faults", entries, NULL, 0, 1, operands, &status)) {
         return status;
     }
@@ -174,7 +180,7 @@ cmd_list(int argc, char **argv)
                      "found '%s', expected scenarios, programs, clients, "
                      "distributions, faults, regions, keys, topologies, "
                      "checks, metrics, models, bugs, nemesis, sometimes, "
-                     "buggify or calls",
+                     "buggify, calls or compose",
                      operands[0]);
     return RUN_BAD_ARGUMENTS;
 }
@@ -381,6 +387,17 @@ add_bugs(Table *table)
 
         list_table_add(table, row->name, row->protocol, row->broken,
                        row->source, NULL);
+    }
+}
+
+static void
+add_compose(Table *table)
+{
+    const ComposeKeys *row;
+
+    for (unsigned i = 0; (row = compose_keys_at(i)) != NULL; i++) {
+        list_table_add(table, row->map, row->handling, row->keys, row->why,
+                       NULL);
     }
 }
 

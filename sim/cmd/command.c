@@ -12,6 +12,7 @@
 #include "config.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/compose/compose.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/util/arguments.h"
 
@@ -52,6 +53,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
          "process events in another legal order, chosen by K", "K"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
+        {"tests", 0, 0, G_OPTION_ARG_STRING, &o->tests, COMMAND_TESTS_HELP,
+         "SERVICE"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &o->out, out_text(verb), "DIR"},
@@ -118,6 +121,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         operands[i] = (int)i + 1 < *argc ? (*argv)[i + 1] : NULL;
     }
     o->verb = verb;
+    command_add_tests(o);
     if (o->beyond_budget) {
         command_add_set(o, "faults.beyond_budget=true");
     }
@@ -148,6 +152,17 @@ command_add_set(CommandOptions *options, const char *set)
     options->sets = g_renew(char *, options->sets, count + 2);
     options->sets[count] = g_strdup(set);
     options->sets[count + 1] = NULL;
+}
+
+void
+command_add_tests(CommandOptions *options)
+{
+    if (options->tests != NULL) {
+        g_autofree char *set =
+            g_strconcat(COMPOSE_TESTS_SET, options->tests, NULL);
+
+        command_add_set(options, set);
+    }
 }
 
 /* Splits "-j2" into "-j 2", which GLib expects for this option. The words are
@@ -357,6 +372,7 @@ command_options_clear(CommandOptions *options)
     g_free(options->workers);
     g_free(options->plan);
     g_free(options->explore);
+    g_free(options->tests);
     g_strfreev(options->sets);
     g_strfreev(options->bugs);
     g_free(options->out);

@@ -34,9 +34,12 @@ int cmd_sbatch(int argc, char **argv);
 int cmd_script(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
+int cmd_translate(int argc, char **argv);
 int cmd_trend(int argc, char **argv);
 int cmd_verify(int argc, char **argv);
 int cmd_why(int argc, char **argv);
+
+#define COMMAND_TESTS_HELP "run this service of a Compose file as the tests"
 
 /* The options of run, verify and sweep, as the user gave them. */
 typedef struct CommandOptions {
@@ -46,6 +49,7 @@ typedef struct CommandOptions {
     char *workers;
     char *plan;
     char *explore;
+    char *tests; /* also in `sets` */
     char **sets;
     char **bugs;
     char *out;
@@ -59,6 +63,8 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
+/* Appends the --set that --tests stands for, if that option was given. */
+void command_add_tests(CommandOptions *options);
 /* Returns false if --guided would change no run of the scenario at @path.
  * Mistakes in the scenario are left to the run. */
 bool command_has_faults_to_aim(const char *path, char **sets, uint64_t seed);

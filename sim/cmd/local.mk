@@ -32,6 +32,7 @@ seedbed_SOURCES += %D%/slurm.c %D%/slurm.h
 seedbed_SOURCES += %D%/cmd_script.c
 seedbed_SOURCES += %D%/cmd_sweep.c
 seedbed_SOURCES += %D%/cmd_shrink.c
+seedbed_SOURCES += %D%/cmd_translate.c
 seedbed_SOURCES += %D%/cmd_trend.c
 seedbed_SOURCES += %D%/cmd_verify.c
 seedbed_SOURCES += %D%/cmd_why.c

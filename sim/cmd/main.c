@@ -39,6 +39,8 @@ static const Command commands[] = {
      cmd_bisect},
     {"shrink", "DIR", "find the smallest run that fails in the same way",
      cmd_shrink},
+    {"translate", "FILE", "print the scenario that a Compose file stands for",
+     cmd_translate},
     {"script", "FILE", "run a Lua script against live nodes, in real time",
      cmd_script},
     {"maelstrom", "test", "run a workload of Maelstrom, with its options",

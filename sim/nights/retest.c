@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/nights/work_signs.h"
+#include "sim/scenario/compose/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/pool.h"
 
@@ -194,8 +195,9 @@ run_twice(RunOptions *run, SweepReply *reply)
     g_autoptr(GByteArray) bytes = g_byte_array_new();
     g_autoptr(GError) error = NULL;
 
-    if (!g_file_get_contents(run->scenario, &work.scenario_text,
-                             &work.scenario_size, &error)) {
+    work.scenario_text = scenario_source_text(run->scenario, run->sets,
+                                              &work.scenario_size, &error);
+    if (work.scenario_text == NULL) {
         reply->status = RUN_BAD_ARGUMENTS;
         g_strlcpy(reply->error, error->message, sizeof(reply->error));
         return;

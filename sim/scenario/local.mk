@@ -1,5 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/catalogue.c %D%/catalogue.h
+libsim_a_SOURCES += %D%/compose/compose.c %D%/compose/compose.h
+libsim_a_SOURCES += %D%/compose/compose_keys.c %D%/compose/compose_keys.h
+libsim_a_SOURCES += %D%/compose/compose_mounts.c %D%/compose/compose_mounts.h
+libsim_a_SOURCES += %D%/compose/compose_project.c
+libsim_a_SOURCES += %D%/compose/compose_project.h
+libsim_a_SOURCES += %D%/compose/compose_service.c
+libsim_a_SOURCES += %D%/compose/compose_service.h
+libsim_a_SOURCES += %D%/compose/compose_tree.c %D%/compose/compose_tree.h
+libsim_a_SOURCES += %D%/compose/compose_variables.c
+libsim_a_SOURCES += %D%/compose/compose_variables.h
+libsim_a_SOURCES += %D%/compose/compose_keys.def
+libsim_a_SOURCES += %D%/compose/scenario_source.c
+libsim_a_SOURCES += %D%/compose/scenario_source.h
 libsim_a_SOURCES += %D%/faults.def
 libsim_a_SOURCES += %D%/mutation.c %D%/mutation.h
 libsim_a_SOURCES += %D%/nemesis.c %D%/nemesis.h
@@ -35,9 +48,11 @@ libsim_a_SOURCES += %D%/yaml/yaml_tree_anchor.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_private.h
 libsim_a_SOURCES += %D%/yaml/yaml_tree_problem.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_set.c
+libsim_a_SOURCES += %D%/yaml/yaml_tree_text.c
 libsim_a_SOURCES += %D%/yaml/yaml_tree_unfold.c
 
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue
+HOST_FILES += %D%/compose/compose_mounts %D%/compose/compose_variables
 
 EXTRA_DIST += %D%/README.md

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a scenario from its file and the options --set, with the table of keys.
- * Then it reads the items of the lists, and checks keys that depend on each
- * other. */
+/* Reads a scenario from its tree, with the table of keys. Then it reads the
+ * items of the lists, and checks keys that depend on each other. */
 #include "sim/scenario/scenario.h"
 
 #include <string.h>
 
 #include "netmodel/topology.h"
 #include "sim/scenario/plan_read.h"
-#include "sim/scenario/catalogue.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_chaos.h"
@@ -18,7 +16,6 @@
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_script.h"
-#include "sim/scenario/scenario_set.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
@@ -30,9 +27,6 @@
 typedef bool (*ItemReader)(ScenarioReader *reader, const Scenario *scenario,
                            const YamlNode *node, void *into);
 
-static Scenario *resolve(YamlTree *tree, const char *path,
-                         const char *const *sets, unsigned set_count,
-                         uint64_t seed, GError **error);
 static Scenario *read_tree(YamlTree *tree, const char *path, uint64_t start,
                            uint64_t seed, GError **error);
 static bool read_all(ScenarioReader *reader, const YamlNode *root,
@@ -62,37 +56,13 @@ static bool judge_rates(ScenarioReader *reader, const YamlNode *root,
                         const Scenario *scenario);
 
 Scenario *
-scenario_load(const char *path, const char *const *sets, unsigned set_count,
-              uint64_t seed, GError **error)
-{
-    YamlTree *tree = catalogue_load(path, error);
-
-    return resolve(tree, path, sets, set_count, seed, error);
-}
-
-Scenario *
-scenario_parse(const char *text, size_t size, const char *name,
-               const char *const *sets, unsigned set_count, uint64_t seed,
-               GError **error)
-{
-    YamlTree *tree = yaml_tree_parse(text, size, name, error);
-
-    return resolve(tree, name, sets, set_count, seed, error);
-}
-
-/* Takes @tree. If it is NULL, @error is already set. */
-static Scenario *
-resolve(YamlTree *tree, const char *path, const char *const *sets,
-        unsigned set_count, uint64_t seed, GError **error)
+scenario_resolve(YamlTree *tree, const char *path, uint64_t seed,
+                 GError **error)
 {
     Scenario *scenario;
-    bool good = tree != NULL;
     uint64_t start;
 
-    for (unsigned i = 0; good && i < set_count; i++) {
-        good = scenario_set(tree, sets[i], error);
-    }
-    scenario = good ? read_tree(tree, path, seed, seed, error) : NULL;
+    scenario = tree != NULL ? read_tree(tree, path, seed, seed, error) : NULL;
     start = scenario != NULL ? shared_start_seed(scenario, seed) : seed;
     if (start != seed) {
         scenario->tree = NULL;

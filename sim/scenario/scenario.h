@@ -281,9 +281,13 @@ typedef struct Scenario {
  * sets @error to one line: file:line: key: found ..., expected ... */
 Scenario *scenario_load(const char *path, const char *const *sets,
                         unsigned set_count, uint64_t seed, GError **error);
+/* Like scenario_load(), for a text that needs no translation from Compose. */
 Scenario *scenario_parse(const char *text, size_t size, const char *name,
                          const char *const *sets, unsigned set_count,
                          uint64_t seed, GError **error);
+/* The last step of both. Takes @tree. If it is NULL, @error is already set. */
+Scenario *scenario_resolve(struct YamlTree *tree, const char *path,
+                           uint64_t seed, GError **error);
 void scenario_free(Scenario *scenario);
 /* Returns "file:line:column: key", the place of the value of @key in the
  * scenario, or the place of the key itself if @of_key is true. Returns NULL if

@@ -10,7 +10,7 @@
 
 #include "sim/run/run_cost.h"
 #include "sim/run/run_snapshots.h"
-#include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/scenario_source.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/real_clock.h"
@@ -99,7 +99,7 @@ load(Sweep *sweep, GError **error)
 {
     const SweepOptions *options = sweep->options;
     uint64_t positions = options->seed_count;
-    YamlTree *tree;
+    g_auto(GStrv) sets = sweep_job_sets(options, 1);
 
     sweep->running = g_hash_table_new_full(NULL, NULL, NULL, sweep_job_free);
     sweep->kinds = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -115,15 +115,9 @@ load(Sweep *sweep, GError **error)
         sweep->total = UINT64_MAX;
     }
     sweep->progress.total = sweep->total;
-    /* Reports a missing or empty file with the same message as `seedbed
-     * run`. */
-    tree = catalogue_load(options->run->scenario, error);
-    if (tree == NULL) {
-        return false;
-    }
-    yaml_tree_free(tree);
-    if (!g_file_get_contents(options->run->scenario, &sweep->work.scenario_text,
-                             &sweep->work.scenario_size, error)) {
+    sweep->work.scenario_text = scenario_source_text(
+        options->run->scenario, sets, &sweep->work.scenario_size, error);
+    if (sweep->work.scenario_text == NULL) {
         return false;
     }
     if (options->run->plan != NULL) {

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "sim/scenario/compose/compose.h"
+
 #define VARY_ERROR (g_quark_from_static_string("seedbed-sweep"))
 
 typedef struct Axis {
@@ -80,6 +82,13 @@ read_axis(const char *option, Axis *axis, GError **error)
     if (equals == NULL || equals == option || equals[1] == '\0') {
         g_set_error(error, VARY_ERROR, 0,
                     "--vary: found '%s', expected path.to.key=VALUE,VALUE,...",
+                    option);
+        return false;
+    }
+    if (compose_takes_set(option)) {
+        g_set_error(error, VARY_ERROR, 0,
+                    "--vary: found '%s', expected a key of the translation; a "
+                    "sweep translates its Compose files once",
                     option);
         return false;
     }

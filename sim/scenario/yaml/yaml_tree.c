@@ -94,6 +94,33 @@ yaml_tree_load(const char *path, GError **error)
     return tree;
 }
 
+static YamlNode *
+copy_of(const YamlNode *node)
+{
+    YamlNode *copy = g_memdup2(node, sizeof(*node));
+
+    copy->text = g_strdup(node->text);
+    copy->unfolded = g_strdup(node->unfolded);
+    copy->key = g_strdup(node->key);
+    copy->source = g_intern_string(node->source);
+    copy->items = NULL;
+    copy->count = copy->capacity = 0;
+    for (unsigned i = 0; i < node->count; i++) {
+        yaml_tree_append(copy, copy_of(node->items[i]));
+    }
+    return copy;
+}
+
+YamlTree *
+yaml_tree_of(const YamlNode *root)
+{
+    YamlTree *tree = g_new0(YamlTree, 1);
+
+    tree->names = g_ptr_array_new_with_free_func(g_free);
+    tree->root = copy_of(root);
+    return tree;
+}
+
 const YamlNode *
 yaml_tree_root(const YamlTree *tree)
 {
@@ -312,14 +339,38 @@ take_event(Builder *builder, const yaml_event_t *event)
     }
 }
 
+static YamlTag
+tag_of(const yaml_char_t *tag)
+{
+    return g_strcmp0((const char *)tag, "!reset") == 0      ? YAML_TAG_RESET
+           : g_strcmp0((const char *)tag, "!override") == 0 ? YAML_TAG_OVERRIDE
+                                                            : YAML_TAG_NONE;
+}
+
+/* Makes the complete @node null if it has the tag !reset. */
+static void
+reset(Builder *builder, YamlNode *node)
+{
+    if (node->tag == YAML_TAG_RESET) {
+        while (node->count > 0) {
+            yaml_tree_set_aside(&builder->anchors, node->items[--node->count]);
+        }
+        g_free(node->text);
+        node->text = g_strdup("null");
+        node->kind = YAML_KIND_SCALAR;
+        node->quoted = false;
+    }
+}
+
 static bool
 take_scalar(Builder *builder, const yaml_event_t *event)
 {
     const char *text = (const char *)event->data.scalar.value;
     size_t size = event->data.scalar.length;
+    YamlTag tag = tag_of(event->data.scalar.tag);
     YamlNode *node = NULL;
 
-    if (event->data.scalar.tag != NULL) {
+    if (event->data.scalar.tag != NULL && tag == YAML_TAG_NONE) {
         return refuse(builder, event->start_mark,
                       "found a tag (!name), expected a plain value");
     }
@@ -332,6 +383,8 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
     node->unfolded = yaml_tree_unfold(&builder->cursor, event);
+    node->tag = tag;
+    reset(builder, node);
     yaml_tree_anchor(&builder->anchors, event->data.scalar.anchor, node);
     return wants_key(builder) ? take_key(builder, node, event->start_mark)
                               : take_value(builder, node);
@@ -396,6 +449,7 @@ close_node(Builder *builder)
     g_assert(builder->depth > 0);
     node = builder->open[--builder->depth];
     problem = yaml_tree_merge(&builder->anchors, node);
+    reset(builder, node);
     return problem == NULL || refuse(builder,
                                      (yaml_mark_t){.line = node->line - 1,
                                                    .column = node->column - 1},
@@ -443,7 +497,7 @@ open_node(Builder *builder, YamlKind kind, const yaml_event_t *event)
         list ? event->data.sequence_start.tag : event->data.mapping_start.tag;
     YamlNode *node = NULL;
 
-    if (tag != NULL) {
+    if (tag != NULL && tag_of(tag) == YAML_TAG_NONE) {
         return refuse(builder, event->start_mark,
                       "found a tag (!name), expected a plain value");
     }
@@ -453,6 +507,7 @@ open_node(Builder *builder, YamlKind kind, const yaml_event_t *event)
             "found more than 16 nested maps and lists, expected fewer");
     }
     node = node_new(builder, kind, event->start_mark);
+    node->tag = tag_of(tag);
     if (wants_key(builder)) {
         return take_key(builder, node, event->start_mark);
     }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parses YAML into a small tree that knows the place of every value, so that
  * errors can name file, line and column. It uses the events of libyaml (YAML
- * 1.1). Only one document is allowed, without tags. Aliases and merge keys (<<)
- * are replaced by copies, which have the places of their originals. Keys are
- * single words and may not be repeated. Size and depth are limited. */
+ * 1.1). Only one document is allowed. Aliases and merge keys (<<) are replaced
+ * by copies, which have the places of their originals. Keys are single words
+ * and may not be repeated. Size and depth are limited. */
 #ifndef SEEDBED_YAML_TREE_H
 #define SEEDBED_YAML_TREE_H
 
@@ -23,11 +23,19 @@ typedef enum YamlKind {
     YAML_KIND_MAP,
 } YamlKind;
 
+/* The only tags: those with which Compose merges files. */
+typedef enum YamlTag {
+    YAML_TAG_NONE,
+    YAML_TAG_OVERRIDE, /* !override: the value replaces an earlier one */
+    YAML_TAG_RESET,    /* !reset: the value is null, whatever the file has */
+} YamlTag;
+
 typedef struct YamlNode YamlNode;
 
 /* A value. If it belongs to a map, it also has its key. */
 struct YamlNode {
     YamlKind kind;
+    YamlTag tag;
     bool quoted;       /* scalar: in quotes or a block, "5" instead of 5 */
     bool literal;      /* scalar: a block after |, which keeps its lines */
     bool merges;       /* only while parsing: its key is a merge key */
@@ -55,6 +63,8 @@ YamlTree *yaml_tree_parse(const char *text, size_t size, const char *name,
                           GError **error);
 /* Reads and parses the file at @path. An empty file is an error. */
 YamlTree *yaml_tree_load(const char *path, GError **error);
+/* Returns a tree with a copy of @root. The caller owns it. */
+YamlTree *yaml_tree_of(const YamlNode *root);
 void yaml_tree_free(YamlTree *tree);
 
 /* Returns the root of the tree. Borrowed. */
@@ -80,6 +90,8 @@ bool yaml_tree_set(YamlTree *tree, const char *option, YamlKeyWords key_words,
  * layout. */
 uint64_t yaml_tree_hash(const YamlTree *tree);
 
+/* Returns the tree as YAML, without its tags. The caller owns the text. */
+char *yaml_tree_text(const YamlTree *tree);
 /* Appends @text as a double-quoted YAML scalar on one line. */
 void yaml_tree_quote(GString *out, const char *text);
 /* Returns "file:line:column: " of @node, or of its key. The caller owns it. */

@@ -53,8 +53,8 @@ replay run --json --print-trace|seedbed replay: --print-trace and --json: both p
 bisect run|seedbed bisect: found 1 operand, expected: seedbed bisect A B
 bisect run absent|seedbed bisect: absent: found no folder, expected a run folder
 bugs now|seedbed bugs: found 1 operand, expected: seedbed bugs
-list everything|seedbed list: found 'everything', expected scenarios, programs, clients, distributions, faults, regions, keys, topologies, checks, metrics, models, bugs, nemesis, sometimes, buggify or calls
-list faults keys|seedbed list: found 2 operands, expected: seedbed list [scenarios|programs|clients|distributions|faults|regions|keys|topologies|checks|metrics|models|bugs|nemesis|sometimes|buggify|calls]
+list everything|seedbed list: found 'everything', expected scenarios, programs, clients, distributions, faults, regions, keys, topologies, checks, metrics, models, bugs, nemesis, sometimes, buggify, calls or compose
+list faults keys|seedbed list: found 2 operands, expected: seedbed list [scenarios|programs|clients|distributions|faults|regions|keys|topologies|checks|metrics|models|bugs|nemesis|sometimes|buggify|calls|compose]
 list faults --man|seedbed list: --man: expected seedbed list keys --man
 plot|seedbed plot: found 0 operands, expected: seedbed plot DIR [SWEEP2]
 EOF

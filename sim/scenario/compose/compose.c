@@ -1,0 +1,327 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a group of each service, adds the default faults, and puts the user's
+ * keys on top: those of x-seedbed, and then those of the scenario. */
+#include "sim/scenario/compose/compose.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/compose_mounts.h"
+
+#define EXTENSION "x-seedbed"
+
+/* The duration, besides the waits for first health checks. Tests end a run
+ * sooner. */
+#define WITH_TESTS_S    600u
+#define WITHOUT_TESTS_S 60u
+
+static const char defaults[] = "shared_start: {until: ready}\n"
+                               "network: {links: delay 500us 250us}\n"
+                               "faults: {start: ready, stop: 10 s, overlap: 2}";
+
+/* Any service must survive these. They last long enough for the usual time-outs
+ * of a second or two, and end before those of half a minute. */
+static const char any_service[] =
+    "- {kind: partition, every: 6 s, nodes: one, for: 0.2..4 s}\n"
+    "- {kind: partition-one-way, every: 12 s, nodes: one, for: 0.2..4 s}\n"
+    "- {kind: pause, every: 6 s, nodes: one, for: 0.2..4 s}\n"
+    "- {kind: reset, every: 10 s, nodes: one}\n"
+    "- {kind: link, every: 15 s, nodes: one, netem: delay +100ms 50ms loss 5%,"
+    " for: 0.5..3 s}\n"
+    "- {kind: disk-slow, every: 20 s, nodes: one, amount: 10..200 ms,"
+    " for: 0.5..3 s}";
+/* Mean seconds between two kills of any service, and between two crashes. */
+#define KILL_EVERY_S 8u
+
+bool
+compose_is_in(const YamlTree *tree)
+{
+    const YamlNode *root = yaml_tree_root(tree);
+
+    return compose_tree_get(root, "services") != NULL ||
+           compose_tree_get(root, "include") != NULL ||
+           compose_tree_get(root, "compose") != NULL;
+}
+
+bool
+compose_takes_set(const char *set)
+{
+    return g_str_has_prefix(set, "compose.");
+}
+
+/* Returns the value of a key `compose` as a map. @node may be NULL. */
+static const YamlNode *
+read_settings(Compose *compose, const YamlNode *node)
+{
+    if (node != NULL && node->kind != YAML_KIND_MAP) {
+        YamlNode *map = compose_tree_new(compose, node, YAML_KIND_MAP);
+
+        compose_tree_put(compose, map, "files", node);
+        node = map;
+    }
+    return node != NULL ? compose_keys_read(compose, "compose", node, ".")
+                        : NULL;
+}
+
+static const YamlNode *
+settings_of_sets(Compose *compose, const char *const *sets, unsigned set_count)
+{
+    YamlTree *tree = yaml_tree_parse("{}", 2, "--set", NULL);
+    const YamlNode *root;
+
+    for (unsigned i = 0; i < set_count && compose->error == NULL; i++) {
+        if (compose_takes_set(sets[i])) {
+            yaml_tree_set(tree, sets[i], NULL, &compose->error);
+        }
+    }
+    root = compose_tree_copy(compose, yaml_tree_root(tree), NULL);
+    yaml_tree_free(tree);
+    return read_settings(compose, compose_tree_get(root, "compose"));
+}
+
+/* Returns the file that the user has named, and the override file that Compose
+ * reads with a file of this name. */
+static const YamlNode *
+own_files(Compose *compose, const YamlNode *file)
+{
+    static const char *const endings[] = {"yml", "yaml"};
+    YamlNode *files = compose_tree_new(compose, file, YAML_KIND_LIST);
+    g_auto(GStrv) parts = g_regex_split_simple(
+        "(?:^|(?<=/))((?:docker-)?compose)\\.ya?ml$", file->text, 0, 0);
+
+    compose_tree_put(compose, files, NULL, file);
+    for (unsigned i = 0; i < G_N_ELEMENTS(endings) && files->count == 1 &&
+                         g_strv_length(parts) > 1;
+         i++) {
+        const char *name = compose_tree_printf(compose, "%s%s.override.%s",
+                                               parts[0], parts[1], endings[i]);
+
+        if (g_file_test(compose_tree_path(compose, compose->folder, name),
+                        G_FILE_TEST_EXISTS)) {
+            compose_tree_put(compose, files, NULL,
+                             compose_tree_scalar(compose, file, name));
+        }
+    }
+    return files;
+}
+
+/* Returns the list @groups with those of @own: on top of the group of the same
+ * name, or else at the end. */
+static const YamlNode *
+merge_groups(Compose *compose, const YamlNode *groups, const YamlNode *own)
+{
+    YamlNode *all;
+
+    if (groups == NULL || own == NULL || own->kind != YAML_KIND_LIST ||
+        own->tag != YAML_TAG_NONE) {
+        return own ?: groups;
+    }
+    all = compose_tree_copy(compose, groups, NULL);
+    COMPOSE_EACH (item, own) {
+        const char *name = compose_tree_text(item, "name");
+        unsigned at = 0;
+
+        while (at < groups->count &&
+               g_strcmp0(compose_tree_text(groups->items[at], "name"), name)) {
+            at++;
+        }
+        if (at < groups->count) {
+            all->items[at] = compose_tree_copy(
+                compose,
+                compose_tree_merge(compose, all->items[at], item, false), NULL);
+        } else {
+            compose_tree_put(compose, all, NULL, item);
+        }
+    }
+    return all;
+}
+
+/* Returns @scenario with the keys of @own, which may be NULL. */
+static YamlNode *
+overlay(Compose *compose, const YamlNode *scenario, const YamlNode *own)
+{
+    YamlNode *all, *nodes;
+
+    if (own != NULL && own->kind != YAML_KIND_MAP) {
+        compose_tree_expect(compose, own, "a map with keys of a scenario");
+        own = NULL;
+    }
+    all = compose_tree_copy(
+        compose, compose_tree_merge(compose, scenario, own, false), NULL);
+    nodes = (YamlNode *)compose_tree_get(all, "nodes");
+    if (nodes != NULL && nodes->kind == YAML_KIND_MAP) {
+        compose_tree_put(
+            compose, nodes, "groups",
+            merge_groups(compose, compose_tree_get(scenario, "nodes.groups"),
+                         compose_tree_get(own, "nodes.groups")));
+    }
+    if (all->kind == YAML_KIND_MAP) {
+        compose_tree_put(compose, all, "clients",
+                         merge_groups(compose,
+                                      compose_tree_get(scenario, "clients"),
+                                      compose_tree_get(own, "clients")));
+        compose_tree_put(compose, all, "compose", NULL);
+    }
+    return all;
+}
+
+/* Only the groups of @mortal are killed or lose power. */
+static YamlNode *
+default_faults(Compose *compose, const YamlNode *place, const YamlNode *mortal)
+{
+    YamlNode *faults = compose_tree_yaml(compose, place, "%s", any_service);
+
+    for (unsigned i = 0; i < 2 * mortal->count; i++) {
+        compose_tree_put(
+            compose, faults, NULL,
+            compose_tree_yaml(
+                compose, place,
+                "{kind: %s, every: %u s, nodes: \"%s:one\", for: 0.1..3 s}",
+                i % 2 == 0 ? "kill" : "crash", KILL_EVERY_S * mortal->count,
+                mortal->items[i / 2]->text));
+    }
+    return faults;
+}
+
+/* Adds the groups and the duration to @scenario. Returns the names of the
+ * groups that are made to come back: they restart, or keep data in a volume. */
+static YamlNode *
+add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
+{
+    Compose *compose = service.compose;
+    YamlNode *mortal = compose_tree_new(compose, scenario, YAML_KIND_LIST);
+    YamlNode *nodes = compose_tree_yaml(compose, scenario, "{groups: []}");
+    YamlNode *clients = compose_tree_new(compose, scenario, YAML_KIND_LIST);
+    uint64_t seconds = tests != NULL ? WITH_TESTS_S : WITHOUT_TESTS_S;
+
+    COMPOSE_EACH (node, service.services) {
+        service.node = node;
+        service.tests = tests != NULL && strcmp(node->key, tests->key) == 0;
+        if (compose_service_count(compose, node) == 0) {
+            continue;
+        }
+        compose_service_translate(&service);
+        seconds += compose_service_wait(&service) / SIM_S;
+        compose_tree_put(
+            compose, service.tests ? clients : nodes->items[0], NULL,
+            compose_tree_merge(compose, service.group,
+                               compose_tree_get(node, EXTENSION), false));
+        if (!service.tests && (compose_tree_get(service.group, "restart") ||
+                               compose_mounts_persist(&service))) {
+            compose_tree_put(compose, mortal, NULL,
+                             compose_tree_get(service.group, "name"));
+        }
+    }
+    if (nodes->items[0]->count == 0) {
+        compose_tree_fail(compose, scenario,
+                          "found no service to test, expected one in services "
+                          "or in a profile of COMPOSE_PROFILES");
+    }
+    compose_tree_put(
+        compose, scenario, "duration",
+        compose_tree_yaml(compose, scenario, "%" PRIu64 " s", seconds));
+    compose_tree_put(compose, scenario, "nodes", nodes);
+    if (tests != NULL) {
+        compose_tree_put(compose, scenario, "clients", clients);
+        compose_tree_put(compose, scenario, "end_when",
+                         compose_tree_yaml(compose, tests, "[clients]"));
+    }
+    return mortal;
+}
+
+/* Returns the service that @settings name as the tests, or NULL. */
+static const YamlNode *
+tests_of(Compose *compose, const ComposeProject *project,
+         const YamlNode *settings)
+{
+    const YamlNode *name = compose_tree_get(settings, "tests");
+    const YamlNode *services = compose_tree_get(project->root, "services");
+    const YamlNode *tests =
+        compose_tree_named(services, compose_tree_text(name, ""));
+    const char *expected = "one of the services";
+
+    if (name != NULL && tests == NULL) {
+        COMPOSE_EACH (service, services) {
+            expected =
+                compose_tree_printf(compose, "%s %s", expected, service->key);
+        }
+        compose_tree_expect(compose, name, expected);
+    }
+    return tests;
+}
+
+static bool
+has_own_faults(const YamlNode *own)
+{
+    return compose_tree_get(own, "faults.random") != NULL ||
+           compose_tree_get(own, "faults.nemesis") != NULL ||
+           compose_tree_get(own, "faults.timed") != NULL;
+}
+
+/* @own is the scenario with the key `compose`, or NULL. */
+static const YamlNode *
+translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
+          const YamlNode *own)
+{
+    const ComposeProject project = compose_project_read(compose, files);
+    const YamlNode *extension = compose_tree_get(project.root, EXTENSION);
+    ComposeService service = {.compose = compose, .project = &project};
+    const YamlNode *tests, *mortal;
+    YamlNode *scenario;
+
+    settings = compose_tree_merge(
+        compose, read_settings(compose, compose_tree_get(extension, "compose")),
+        settings, false);
+    tests = tests_of(compose, &project, settings);
+    if (compose->error != NULL) {
+        return NULL;
+    }
+    service.services = compose_project_services(
+        compose, &project, compose_tree_get(settings, "profiles"), tests);
+    scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
+    mortal = add_groups(service, tests, scenario);
+    if (!has_own_faults(extension) && !has_own_faults(own)) {
+        compose_tree_put(compose,
+                         (YamlNode *)compose_tree_get(scenario, "faults"),
+                         "random", default_faults(compose, scenario, mortal));
+    }
+    return overlay(compose, overlay(compose, scenario, extension), own);
+}
+
+YamlTree *
+compose_translate(const YamlTree *tree, const char *path,
+                  const char *const *sets, unsigned set_count, GError **error)
+{
+    g_autofree char *name = g_path_get_basename(path);
+    const YamlNode *root, *key, *settings, *files, *scenario = NULL;
+    YamlTree *result = NULL;
+    Compose compose;
+
+    g_assert(compose_is_in(tree));
+    compose_tree_init(&compose, path);
+    root = compose_tree_copy(&compose, yaml_tree_root(tree), NULL);
+    key = compose_tree_get(root, "compose");
+    settings =
+        compose_tree_merge(&compose, read_settings(&compose, key),
+                           settings_of_sets(&compose, sets, set_count), false);
+    files = compose_tree_get(settings, "files");
+    if (files == NULL && key == NULL) {
+        files = own_files(&compose, compose_tree_scalar(&compose, root, name));
+    } else if (files == NULL || files->count == 0) {
+        compose_tree_expect(&compose, files ?: key,
+                            "the path of a Compose file");
+    } else if (key != NULL && key->text != NULL && files->count == 1) {
+        files = own_files(&compose, files->items[0]);
+    }
+    if (compose.error == NULL) {
+        scenario = translate(&compose, files, settings, key ? root : NULL);
+    }
+    if (compose.error == NULL) {
+        result = yaml_tree_of(scenario);
+    } else {
+        g_propagate_error(error, g_steal_pointer(&compose.error));
+    }
+    compose_tree_clear(&compose);
+    return result;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads Compose files into one map, as `docker compose config` does. */
+#ifndef SEEDBED_COMPOSE_PROJECT_H
+#define SEEDBED_COMPOSE_PROJECT_H
+
+#include "sim/scenario/compose/compose_tree.h"
+
+typedef struct ComposeProject {
+    const YamlNode *root;      /* in the forms of compose_keys_read() */
+    const YamlNode *variables; /* see compose_variables.h */
+    const char *name;          /* the names of built images begin with it */
+} ComposeProject;
+
+/* Reads and merges the files of the list @files, which is not empty. Resolves
+ * variables, extends and include. */
+ComposeProject compose_project_read(Compose *compose, const YamlNode *files);
+/* Returns a map of the services that run: those without profiles, those with
+ * one of the list @profiles, and those with a profile of the service @tests.
+ * Both may be NULL. */
+YamlNode *compose_project_services(Compose *compose,
+                                   const ComposeProject *project,
+                                   const YamlNode *profiles,
+                                   const YamlNode *tests);
+
+#endif

@@ -1,0 +1,415 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each function takes some keys of the service, and writes those of the group.
+ * Values that a scenario writes in the same way are left to its reader. */
+#include "sim/scenario/compose/compose_service.h"
+
+#include <string.h>
+
+#include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/compose_mounts.h"
+#include "sim/scenario/compose/compose_variables.h"
+#include "sim/scenario/scenario_value.h"
+#include "sim/scenario/selector.h"
+
+/* Sets @key of the group to @value, unless that is NULL. */
+static void
+put(ComposeService *service, const char *key, const YamlNode *value)
+{
+    if (value != NULL) {
+        compose_tree_put(service->compose, service->group, key, value);
+    }
+}
+
+static void
+put_text(ComposeService *service, const char *key, const YamlNode *place,
+         const char *text)
+{
+    put(service, key, compose_tree_scalar(service->compose, place, text));
+}
+
+/* Returns NULL also for an empty text, which a variable without a value
+ * leaves. */
+static const YamlNode *
+get(const ComposeService *service, const char *path)
+{
+    const YamlNode *node = compose_tree_get(service->node, path);
+
+    return node != NULL && g_strcmp0(node->text, "") != 0 ? node : NULL;
+}
+
+YamlNode *
+compose_service_part(ComposeService *service, const char *key, YamlKind kind)
+{
+    return (YamlNode *)compose_tree_get(service->group, key)
+               ?: compose_tree_put(
+                      service->compose, service->group, key,
+                      compose_tree_new(service->compose, service->node, kind));
+}
+
+const char *
+compose_service_name(Compose *compose, const char *name)
+{
+    char *lower = compose_tree_keep(compose, g_ascii_strdown(name, -1));
+
+    g_strcanon(lower, "abcdefghijklmnopqrstuvwxyz0123456789-_", '-');
+    if (selector_name_wanted(lower) == NULL) {
+        return lower;
+    }
+    /* The hash keeps long names with the same beginning apart. */
+    return strlen(lower) <= 22
+               ? compose_tree_printf(compose, "s-%s", lower)
+               : compose_tree_printf(compose, "s-%.17s-%04x", lower,
+                                     g_str_hash(name) & 0xffff);
+}
+
+/* Returns the sum of the numbers in @node, each times the factor of its unit.
+ * @units has a unit for each of @factors. */
+static uint64_t
+quantity(Compose *compose, const YamlNode *node, const char *const *units,
+         const double *factors, const char *expected)
+{
+    g_autofree char *text = g_ascii_strdown(node->text, -1);
+    const char *at = text;
+    double sum = 0;
+
+    while (g_ascii_isdigit(*at) || *at == '.') {
+        g_autofree char *digits = g_strndup(at, strspn(at, "0123456789."));
+        const char *unit = at + strlen(digits) + (at[strlen(digits)] == ' ');
+        size_t length = strcspn(unit, "0123456789.");
+        unsigned i = 0;
+
+        while (units[i] != NULL && (strlen(units[i]) != length ||
+                                    strncmp(units[i], unit, length) != 0)) {
+            i++;
+        }
+        if (units[i] == NULL) {
+            break;
+        }
+        sum += g_ascii_strtod(digits, NULL) * factors[i];
+        at = unit + length;
+    }
+    if (at == text || *at != '\0' || sum > 1e18) {
+        compose_tree_expect(compose, node, expected);
+        return 0;
+    }
+    return (uint64_t)(sum + 0.5);
+}
+
+static uint64_t
+number_of(Compose *compose, const YamlNode *node, double factor)
+{
+    return quantity(compose, node, (const char *const[]){"", NULL}, &factor,
+                    "a number");
+}
+
+/* Returns 0 if @node is NULL. */
+static SimTime
+duration_of(Compose *compose, const YamlNode *node)
+{
+    static const char *const units[] = {"ns", "us", "ms", "s", "m", "h", NULL};
+    static const double factors[] = {1, 1e3, 1e6, 1e9, 60e9, 3600e9};
+
+    return node == NULL || strcmp(node->text, "0") == 0
+               ? 0
+               : quantity(compose, node, units, factors,
+                          "a duration such as 500ms or 1m30s");
+}
+
+/* Returns NULL for 0, which stands for the default in a Compose file. */
+static const YamlNode *
+value_of(Compose *compose, const YamlNode *place, ScenarioType type,
+         uint64_t value)
+{
+    g_autofree char *text = scenario_value_text(type, (int64_t)value);
+
+    return value > 0 ? compose_tree_yaml(compose, place, "%s", text) : NULL;
+}
+
+unsigned
+compose_service_count(Compose *compose, const YamlNode *node)
+{
+    const YamlNode *count = compose_tree_get(node, "deploy.replicas")
+                                ?: compose_tree_get(node, "scale");
+    uint64_t number = count != NULL ? number_of(compose, count, 1) : 1;
+
+    return (unsigned)MIN(number, G_MAXUINT);
+}
+
+static void
+add_program(ComposeService *service)
+{
+    const YamlNode *image = get(service, "image");
+    const YamlNode *build = get(service, "build");
+
+    if (image == NULL && build == NULL) {
+        compose_tree_fail(service->compose, service->node,
+                          "services.%s: found no image and no build, expected "
+                          "one of them",
+                          service->node->key);
+    } else if (image == NULL) {
+        put_text(service, "image", build,
+                 compose_tree_printf(service->compose, "%s-%s",
+                                     service->project->name,
+                                     service->node->key));
+    }
+    put(service, "image", image);
+    put(service, "entrypoint", get(service, "entrypoint"));
+    put(service, "command", get(service, "command"));
+    put(service, "workdir", get(service, "working_dir"));
+    put(service, "user", get(service, "user"));
+}
+
+static void
+add_variables(ComposeService *service)
+{
+    Compose *compose = service->compose;
+    YamlNode *all = compose_tree_new(compose, service->node, YAML_KIND_MAP);
+
+    COMPOSE_EACH (file, get(service, "env_file")) {
+        compose_variables_read(compose, service->project->variables, file, all);
+    }
+    COMPOSE_EACH (item, get(service, "environment")) {
+        compose_tree_put(compose, all, item->key, compose_tree_get(item, ""));
+    }
+    put(service, "variables", all->count > 0 ? all : NULL);
+}
+
+/* Appends a copy of @text to the list @key, unless it is there or NULL. */
+static void
+add_word(ComposeService *service, const char *key, const YamlNode *place,
+         const char *text)
+{
+    if (text != NULL && text[0] != '\0' &&
+        !compose_tree_has(compose_tree_get(service->group, key), text) &&
+        strcmp(text, compose_tree_text(service->group, "name")) != 0) {
+        compose_tree_put(service->compose,
+                         compose_service_part(service, key, YAML_KIND_LIST),
+                         NULL,
+                         compose_tree_scalar(service->compose, place, text));
+    }
+}
+
+static void
+add_names(ComposeService *service)
+{
+    const YamlNode *node = service->node;
+    size_t length = strlen(node->key);
+
+    put(service, "hostname", get(service, "hostname"));
+    add_word(service, "aliases", node, node->key);
+    add_word(service, "aliases", node,
+             compose_tree_text(node, "container_name"));
+    COMPOSE_EACH (network, get(service, "networks")) {
+        COMPOSE_EACH (item, network) {
+            if (g_str_has_suffix(item->key, "_address")) {
+                add_word(service, "addresses", item, item->text);
+            }
+        }
+        COMPOSE_EACH (alias, compose_tree_get(network, "aliases")) {
+            add_word(service, "aliases", alias, alias->text);
+        }
+    }
+    COMPOSE_EACH (other, service->services) {
+        COMPOSE_EACH (link, compose_tree_get(other, "links")) {
+            if (g_str_has_prefix(link->text, node->key) &&
+                link->text[length] == ':') {
+                add_word(service, "aliases", link, link->text + length + 1);
+            }
+        }
+    }
+}
+
+/* Returns the health check of the service @node, or NULL if it has none. */
+static const YamlNode *
+test_of(const YamlNode *node)
+{
+    const YamlNode *test = compose_tree_get(node, "healthcheck.test");
+
+    return test == NULL || test->count == 0 ||
+                   strcmp(test->items[0]->text, "NONE") == 0 ||
+                   compose_tree_flag(node, "healthcheck.disable", false)
+               ? NULL
+               : test;
+}
+
+static void
+add_health(ComposeService *service)
+{
+    static const char *const keys[] = {"interval", "timeout", "start_period",
+                                       "start_interval"};
+    Compose *compose = service->compose;
+    const YamlNode *test = test_of(service->node);
+    const YamlNode *retries = get(service, "healthcheck.retries");
+    YamlNode *health, *command;
+
+    if (test == NULL) {
+        return;
+    }
+    command = compose_tree_new(compose, test, YAML_KIND_LIST);
+    for (unsigned i = 1; i < test->count; i++) {
+        compose_tree_put(compose, command, NULL, test->items[i]);
+    }
+    if (test->count > 1 && strcmp(test->items[0]->text, "CMD-SHELL") == 0) {
+        command = command->items[0];
+    } else if (test->count == 1 || strcmp(test->items[0]->text, "CMD") != 0) {
+        compose_tree_expect(compose, test->items[0],
+                            "CMD or CMD-SHELL and a command, or NONE");
+    }
+    health = compose_service_part(service, "health", YAML_KIND_MAP);
+    compose_tree_put(compose, health, "command", command);
+    for (size_t i = 0; i < G_N_ELEMENTS(keys); i++) {
+        const YamlNode *value =
+            compose_tree_get(get(service, "healthcheck"), keys[i]);
+
+        compose_tree_put(compose, health, keys[i],
+                         value_of(compose, value, SCENARIO_TYPE_DURATION,
+                                  duration_of(compose, value)));
+    }
+    compose_tree_put(compose, health, "retries",
+                     value_of(compose, retries, SCENARIO_TYPE_COUNT,
+                              retries ? number_of(compose, retries, 1) : 0));
+}
+
+SimTime
+compose_service_wait(const ComposeService *service)
+{
+    bool starts = get(service, "healthcheck.start_period") != NULL;
+    const YamlNode *interval =
+        get(service,
+            starts ? "healthcheck.start_interval" : "healthcheck.interval");
+
+    return test_of(service->node) == NULL
+               ? 0
+               : (duration_of(service->compose, interval)
+                      ?: (starts ? 5 : 30) * SIM_S);
+}
+
+/* @entry is an item of depends_on or links. */
+static void
+add_wait(ComposeService *service, const char *name, const YamlNode *entry)
+{
+    Compose *compose = service->compose;
+    const YamlNode *other = compose_tree_named(service->services, name);
+    const char *condition =
+        compose_tree_text(entry, "condition") ?: "service_started";
+    const char *state =
+        strcmp(condition, "service_started") == 0                  ? "started"
+        : strcmp(condition, "service_healthy") == 0                ? "ready"
+        : strcmp(condition, "service_completed_successfully") == 0 ? "ended"
+                                                                   : NULL;
+
+    if (state == NULL) {
+        compose_tree_expect(compose, compose_tree_get(entry, "condition"),
+                            "service_started, service_healthy or "
+                            "service_completed_successfully");
+    } else if (other == NULL && compose_tree_flag(entry, "required", true)) {
+        compose_tree_fail(compose, entry,
+                          "services.%s depends on \"%.60s\", which does not "
+                          "exist or is not in an active profile",
+                          service->node->key, name);
+    } else if (other != NULL && compose_service_count(compose, other) > 0) {
+        compose_tree_put(compose,
+                         compose_service_part(service, "after", YAML_KIND_MAP),
+                         compose_service_name(compose, name),
+                         compose_tree_yaml(compose, entry, "%s", state));
+    }
+}
+
+static void
+add_waits(ComposeService *service)
+{
+    COMPOSE_EACH (link, get(service, "links")) {
+        g_autofree char *name = g_strndup(link->text, strcspn(link->text, ":"));
+
+        add_wait(service, name, link);
+    }
+    COMPOSE_EACH (entry, get(service, "depends_on")) {
+        add_wait(service, entry->key, entry);
+    }
+}
+
+static void
+add_restart(ComposeService *service)
+{
+    Compose *compose = service->compose;
+    const YamlNode *policy = get(service, "deploy.restart_policy");
+    const YamlNode *word = policy != NULL
+                               ? compose_tree_get(policy, "condition")
+                               : get(service, "restart");
+    const char *text = word != NULL ? word->text : policy ? "any" : "no";
+    const YamlNode *limit = compose_tree_get(policy, "max_attempts");
+
+    if (g_regex_match_simple("^(no|none|false)$", text, 0, 0)) {
+        return;
+    }
+    if (g_regex_match_simple("^on-failure(:\\d+)?$", text, 0, 0)) {
+        put_text(service, "restart_on", word, "failure");
+        if (strchr(text, ':') != NULL) {
+            limit = compose_tree_scalar(compose, word, strchr(text, ':') + 1);
+        }
+    } else if (!g_regex_match_simple("^(always|unless-stopped|any)$", text, 0,
+                                     0)) {
+        compose_tree_expect(compose, word,
+                            "no, always, on-failure or unless-stopped");
+    }
+    put(service, "restart",
+        value_of(compose, word ?: policy, SCENARIO_TYPE_DURATION,
+                 duration_of(compose, compose_tree_get(policy, "delay"))
+                     ?: SIM_S));
+    put(service, "restart_limit",
+        value_of(compose, limit, SCENARIO_TYPE_COUNT,
+                 limit != NULL ? number_of(compose, limit, 1) : 0));
+}
+
+static void
+add_limits(ComposeService *service)
+{
+    static const char *const units[] = {"",   "b",   "k", "kb", "kib", "m",
+                                        "mb", "mib", "g", "gb", "gib", NULL};
+    static const double factors[] = {1,      1,      0x1p10, 0x1p10,
+                                     0x1p10, 0x1p20, 0x1p20, 0x1p20,
+                                     0x1p30, 0x1p30, 0x1p30};
+    Compose *compose = service->compose;
+    const YamlNode *memory = get(service, "deploy.resources.limits.memory")
+                                 ?: get(service, "mem_limit");
+    const YamlNode *cpus =
+        get(service, "deploy.resources.limits.cpus") ?: get(service, "cpus");
+
+    if (memory != NULL) {
+        put(service, "memory",
+            value_of(compose, memory, SCENARIO_TYPE_SIZE,
+                     quantity(compose, memory, units, factors,
+                              "a size such as 512m or 2g")));
+    }
+    if (cpus != NULL) {
+        uint64_t whole = (number_of(compose, cpus, 1000) + 999) / 1000;
+
+        put(service, "cpus",
+            value_of(compose, cpus, SCENARIO_TYPE_COUNT, MIN(whole, 64)));
+    }
+}
+
+void
+compose_service_translate(ComposeService *service)
+{
+    Compose *compose = service->compose;
+    const YamlNode *node = service->node;
+
+    compose_keys_refuse(compose, "services", node,
+                        compose_tree_printf(compose, "services.%s", node->key));
+    service->group = compose_tree_new(compose, node, YAML_KIND_MAP);
+    put_text(service, "name", node, compose_service_name(compose, node->key));
+    put(service, "count",
+        value_of(compose, node, SCENARIO_TYPE_COUNT,
+                 compose_service_count(compose, node)));
+    add_program(service);
+    add_variables(service);
+    compose_mounts_translate(service);
+    add_names(service);
+    add_waits(service);
+    if (!service->tests) {
+        add_health(service);
+        add_restart(service);
+        add_limits(service);
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Translates a service of a Compose project into a group of a scenario. */
+#ifndef SEEDBED_COMPOSE_SERVICE_H
+#define SEEDBED_COMPOSE_SERVICE_H
+
+#include "nodes/node.h"
+#include "sim/scenario/compose/compose_project.h"
+
+typedef struct ComposeService {
+    Compose *compose;
+    const ComposeProject *project;
+    const YamlNode *services; /* all that run */
+    const YamlNode *node;     /* this one; its key is its name */
+    bool tests;               /* it becomes a group of clients */
+    YamlNode *group;          /* the result */
+} ComposeService;
+
+/* Sets @service->group. */
+void compose_service_translate(ComposeService *service);
+/* Returns the name of the group for the service @name. */
+const char *compose_service_name(Compose *compose, const char *name);
+/* Returns the number of replicas of the service @node, which may be 0. */
+unsigned compose_service_count(Compose *compose, const YamlNode *node);
+/* Returns the time until the first health check, or 0 if there is none. */
+SimTime compose_service_wait(const ComposeService *service);
+/* Returns the map or list @key of the group, and adds it if it is missing. */
+YamlNode *compose_service_part(ComposeService *service, const char *key,
+                               YamlKind kind);
+
+#endif

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A sweep keeps the text of a translation, so that all its runs have the same
+ * scenario even if a Compose file or a .env changes meanwhile. */
+#include "sim/scenario/compose/scenario_source.h"
+
+#include <string.h>
+
+#include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose.h"
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/scenario_set.h"
+
+/* Applies @sets to @tree, except those that are for a translation. */
+static bool
+apply_sets(YamlTree *tree, const char *const *sets, unsigned set_count,
+           GError **error)
+{
+    for (unsigned i = 0; i < set_count; i++) {
+        if (!compose_takes_set(sets[i]) &&
+            !scenario_set(tree, sets[i], error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+Scenario *
+scenario_load(const char *path, const char *const *sets, unsigned set_count,
+              uint64_t seed, GError **error)
+{
+    YamlTree *tree = scenario_source_tree(path, sets, set_count, error);
+
+    return scenario_resolve(tree, path, seed, error);
+}
+
+Scenario *
+scenario_parse(const char *text, size_t size, const char *name,
+               const char *const *sets, unsigned set_count, uint64_t seed,
+               GError **error)
+{
+    YamlTree *tree = yaml_tree_parse(text, size, name, error);
+
+    if (tree != NULL && !apply_sets(tree, sets, set_count, error)) {
+        g_clear_pointer(&tree, yaml_tree_free);
+    }
+    return scenario_resolve(tree, name, seed, error);
+}
+
+static YamlTree *
+load(const char *path, const char *const *sets, unsigned set_count,
+     bool *translated, GError **error)
+{
+    YamlTree *tree = catalogue_load(path, error);
+
+    *translated = tree != NULL && compose_is_in(tree);
+    if (*translated) {
+        YamlTree *file = tree;
+
+        tree = compose_translate(file, path, sets, set_count, error);
+        yaml_tree_free(file);
+    }
+    for (unsigned i = 0; tree != NULL && !*translated && i < set_count; i++) {
+        if (compose_takes_set(sets[i])) {
+            g_set_error(error, YAML_TREE_ERROR, 0,
+                        "%s: found a scenario without the key compose, "
+                        "expected a Compose file for --tests or --set compose",
+                        path);
+            g_clear_pointer(&tree, yaml_tree_free);
+        }
+    }
+    return tree;
+}
+
+YamlTree *
+scenario_source_tree(const char *path, const char *const *sets,
+                     unsigned set_count, GError **error)
+{
+    bool translated;
+    YamlTree *tree = load(path, sets, set_count, &translated, error);
+
+    if (tree != NULL && !apply_sets(tree, sets, set_count, error)) {
+        g_clear_pointer(&tree, yaml_tree_free);
+    }
+    return tree;
+}
+
+char *
+scenario_source_text(const char *path, char **sets, size_t *size,
+                     GError **error)
+{
+    const char *const *words = (const char *const *)sets;
+    unsigned count = sets != NULL ? g_strv_length(sets) : 0;
+    bool translated;
+    YamlTree *tree = load(path, words, count, &translated, error);
+    char *text = NULL;
+
+    if (tree != NULL && translated) {
+        /* Only this tree has the lines of the user's files, for errors. */
+        Scenario *scenario = scenario_load(path, words, count, 0, error);
+
+        text = scenario != NULL ? yaml_tree_text(tree) : NULL;
+        *size = text != NULL ? strlen(text) : 0;
+        scenario_free(scenario);
+    } else if (tree != NULL) {
+        g_file_get_contents(path, &text, size, error);
+    }
+    yaml_tree_free(tree);
+    return text;
+}

@@ -1,0 +1,156 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Compose files: their translation, and their mistakes. The values below agree
+# with `docker compose config`.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+unset COMPOSE_PROFILES COMPOSE_PROJECT_NAME
+mkdir -p "$folder/My App/base" "$folder/My App/part" "$folder/My App/out"
+cd "$folder/My App"
+
+# Each line of standard input is a part of a line of the last output.
+has() {
+    while IFS= read -r part; do
+        grep -qF -- "$part" "$folder/stdout" ||
+            fail "no '$part' in: $(cat "$folder/stdout")"
+    done
+}
+
+cat >compose.yaml <<'END'
+include: [part/cache.yaml]
+x-usual: &usual {restart: "on-failure:3", environment: {GONE: a, ONE: , UNSET: }}
+services:
+  Web.App:
+    <<: *usual
+    build: .
+    command: sh -c 'echo "$$X"' a\ b "" "c\"d" && more
+    env_file: [web.env, {path: none, required: false}]
+    ports: ["80:80"]
+    volumes: ["./base:/base:ro", "./part:/part"]
+    deploy: {replicas: 2}
+    links: ["db:database"]
+    secrets: [key]
+    configs: [{source: motd, target: /etc/motd}]
+  db:
+    extends: {file: base/base.yaml, service: db}
+    environment: ["B=${ONE:+yes}${EMPTY:+no}${EMPTY-x}${EMPTY:-${SHELL_VALUE}}"]
+    volumes: ["data:/data"]
+    networks: {back: {aliases: [sql], ipv4_address: 172.28.0.5}}
+    pid: host
+    x-seedbed: {disk: {sync: 5 ms}}
+  tests:
+    image: tests
+    profiles: [test]
+    volumes: [".:/app:ro", "./results:/results"]
+    depends_on: {db: {condition: service_healthy}}
+  debug: {image: debug, profiles: [debug], network_mode: host}
+volumes: {data: }
+networks: {back: }
+secrets: {key: {file: web.env}}
+configs: {motd: {content: hello $ONE}}
+END
+cat >compose.override.yaml <<'END'
+services:
+  Web.App: {environment: {GONE: !reset null}, volumes: ["./base:/part:ro"]}
+  db: {pid: !reset null, command: [new], tmpfs: !override [/new]}
+x-seedbed: {faults: {stop: 20 s}}
+END
+cat >base/base.yaml <<'END'
+services:
+  root: {image: db, mem_limit: 1.5g, cpus: 1.5, volumes: ["./base.yaml:/conf"]}
+  db:
+    extends: root
+    command: [old]
+    tmpfs: /old
+    environment: {A: 1, B: 2}
+    healthcheck: {test: is ready, interval: 1m30s}
+END
+cat >web.env <<'END'
+# a comment
+SINGLE='It\'s $ONE'
+DOUBLE="a\t\$ONE $ONE" # more
+export PLAIN = a#b $SINGLE #c
+END
+printf '\357\273\277ONE=1\r\nEMPTY=\r\nSHELL_VALUE=file\r\n' >.env
+echo 'services: {cache: {image: "cache:$ONE$OWN"}}' >part/cache.yaml
+echo OWN=2 >part/.env
+
+expect 0 env SHELL_VALUE=shell "$seedbed" translate compose.yaml --tests tests
+has <<'END'
+{name: "cache", count: 1, image: "cache:12"}
+- name: "web-app"
+  count: 2
+image: "myapp-Web.App"
+command: ["sh", "-c", "echo \"$X\"", "a b", "", "c\"d"]
+variables: {SINGLE: "It's $ONE", DOUBLE: "a\t$ONE 1", PLAIN: "a#b It's $ONE", ONE: "1"}
+share: {/base: "base", /part: "base", /run/secrets/key: "web.env"}
+texts: {/etc/motd: "hello 1"}
+aliases: ["Web.App"]
+after: {db: started}
+restart_on: "failure"
+restart_limit: 3
+command: ["new"]
+variables: {A: "1", B: "yesshell"}
+copy: {/conf: "base/base.yaml"}
+volumes: ["/data", "/new"]
+aliases: ["sql", "database"]
+addresses: ["172.28.0.5"]
+health: {command: "is ready", interval: 1.5 min}
+memory: 1.5 GiB
+cpus: 2
+disk: {sync: 5 ms}
+stop: 20 s
+kind: crash, every: 16 s, nodes: "db:one"
+kind: kill, every: 16 s, nodes: "web-app:one"
+end_when: [clients]
+after: {db: ready}
+volumes: ["/app", "/results"]
+/app/web.env: "web.env"
+END
+says_not 'cache:one|debug|/app/out'
+
+# A scenario changes the translation, and its own faults replace the mix.
+cat >own.yaml <<'END'
+compose: {files: [part/cache.yaml]}
+nodes: {groups: [{name: cache, count: 3}, {name: more, count: 1}]}
+faults: {nemesis: [pause]}
+END
+expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
+has <<'END'
+{name: cache, count: 3, image: "cache:2", cpus: 4}, {name: more, count: 1}
+END
+says_not 'random|compose|end_when'
+
+expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
+complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service is a host of its own on one network'
+expect 254 "$seedbed" run compose.yaml --tests test
+complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
+expect 254 "$seedbed" run "$folder/true.yaml" --tests tests
+expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
+grep -q 'translates its Compose files once' "$folder/stderr" || fail "--vary"
+
+# A sweep names the lines of the Compose file too, not those of the translation.
+while IFS='|' read -r services message; do
+    printf 'volumes: {v: , e: {external: true}}\nservices: %s\n' "$services" >x.yaml
+    expect 254 "$seedbed" sweep x.yaml
+    complains "seedbed sweep: x.yaml:$message"
+done <<'END'
+{a: {imag: x}}|2:16: found the unknown key "imag"; did you mean "image"?
+{a: {image: [x]}}|2:16: image: found a list, expected a text
+{a: {}}|2:12: services.a: found no image and no build, expected one of them
+{a: {image: "${NO:?set it}"}}|2:16: the variable NO needs a value: set it
+{a: {image: "${NO"}}|2:16: found "${NO", expected ${NAME}, ${NAME:-default} or ${NAME:?message}; write $$ for a $
+{a: {image: x, command: "a 'b"}}|2:26: command: found "a 'b", expected a command with closed quotes
+{a: {extends: a}}|2:16: extends: the service "a" extends itself
+{a: {image: x, env_file: no}}|2:36: env_file: cannot read no
+{a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
+{a: {image: x, mem_limit: 5x}}|2:26: mem_limit: found "5x", expected a size such as 512m or 2g
+{a: {image: x, volumes: ["v:/v"]}, b: {image: x, volumes: ["v:/w:ro"]}}|2:36: services.a.volumes cannot be honoured: "v" is shared with b, but each has a disk of its own
+{a: {image: x, scale: 2, volumes: ["v:/v"]}}|2:46: services.a.volumes cannot be honoured: "v" is shared with the other replicas of a, but each has a disk of its own
+{a: {image: x, volumes: ["/run/docker.sock:/s"]}}|2:36: services.a.volumes cannot be honoured: /run/docker.sock belongs to this machine, which a service cannot reach
+{a: {image: x, volumes: ["e:/v"]}}|1:20: volumes.e.external cannot be honoured: a volume is a new folder on the service's disk; for existing files, use a bind mount
+{a: {image: x, working_dir: app}}|2:39: nodes.groups.0.workdir: found a relative path, expected one such as /app
+END
+echo 'include: [x.yaml]' >x.yaml
+expect 254 "$seedbed" translate x.yaml
+complains 'seedbed translate: x.yaml:1:11: include: a file includes itself'
