@@ -14,6 +14,7 @@
 #include "sim/engine/world_visit.h"
 #include "sim/run/node_files.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/command_words.h"
 #include "sim/util/shell_word.h"
 
 #define SHELL     "test -x /bin/bash && exec /bin/bash; exec /bin/sh"
@@ -54,6 +55,7 @@ execute(Shared *self, Visit *visit, GError **error)
 {
     g_autoptr(GString) command = g_string_new(NULL);
     char **word = self->given->words;
+    g_autofree char *list = command_words_join(word);
     struct termios raw = self->modes;
     int status;
 
@@ -69,7 +71,12 @@ execute(Shared *self, Visit *visit, GError **error)
     for (; *word != NULL; word++) {
         shell_word(command, *word);
     }
-    visit->command = command->str;
+    /* An image may have no shell. */
+    visit->command =
+        scenario_command_of(self->scenario, visit->host)->image != NULL &&
+                !self->terminal && *self->given->words != NULL
+            ? list
+            : command->str;
     visit->terminal = self->terminal;
     visit->notes = self->given->quiet ? NULL : diversion_error();
     visit->output = print;
@@ -80,11 +87,11 @@ execute(Shared *self, Visit *visit, GError **error)
 }
 
 static int
-copy(const ReplayVisit *given, const Visit *visit, GError **error)
+copy(const Shared *self, const Visit *visit, GError **error)
 {
     g_autoptr(GString) problems = g_string_new(NULL);
-    int status =
-        node_files_copy(visit, given->words, given->out, problems, error);
+    int status = node_files_copy(visit, self->scenario, self->given->words,
+                                 self->given->out, problems, error);
 
     fputs(problems->str, diversion_error());
     return *error != NULL ? status : status != 0;
@@ -129,7 +136,7 @@ on_stop(void *user, World *world, const RunResult *result)
     if (!given->quiet) {
         say_moment(self, &visit);
     }
-    self->status = given->out != NULL ? copy(given, &visit, &error)
+    self->status = given->out != NULL ? copy(self, &visit, &error)
                                       : execute(self, &visit, &error);
     g_snprintf(self->error, sizeof self->error, "%s%s",
                error != NULL ? error->message : "",

@@ -1,40 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A visit runs tar in the node, while all else stands still. */
+/* A visit lets the kernel write an archive, while all else stands still. */
 #include "sim/run/node_files.h"
 
+#include "sim/protocols/commands/command_image.h"
 #include "sim/protocols/commands/command_settings.h"
-#include "sim/protocols/commands/command_users.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/command_words.h"
 #include "sim/util/untar.h"
-
-#define TAR                                                                    \
-    "cd / && exec /bin/tar -cf - --format=gnu --blocking-factor=128 "          \
-    "--hard-dereference --warning=no-file-ignored --"
 
 typedef struct Copy {
     Untar *untar;
     GString *problems;
 } Copy;
-
-/* Quotes all but the characters of a pattern. */
-static void
-append_pattern(GString *command, const char *pattern)
-{
-    g_autofree char *path =
-        g_canonicalize_filename(pattern, COMMAND_USERS_HOME);
-    const char *at = path + strspn(path, "/");
-
-    g_string_append(command, *at == '\0' ? " ." : " ");
-    for (; *at != '\0'; at++) {
-        if (*at == '\n') {
-            g_string_append(command, "'\n'");
-        } else {
-            g_string_append_printf(command, "%s%c",
-                                   strchr("*?[]!-", *at) ? "" : "\\", *at);
-        }
-    }
-}
 
 static bool
 on_output(void *user, int fd, Slice bytes, GError **error)
@@ -50,10 +28,14 @@ on_output(void *user, int fd, Slice bytes, GError **error)
 }
 
 int
-node_files_copy(const Visit *where, char *const *patterns, const char *target,
-                GString *problems, GError **error)
+node_files_copy(const Visit *where, const Scenario *scenario,
+                char *const *patterns, const char *target, GString *problems,
+                GError **error)
 {
-    g_autoptr(GString) command = g_string_new(TAR);
+    const char *home =
+        command_image_home(scenario_command_of(scenario, where->host));
+    g_autoptr(GString) command =
+        g_string_new(COMMAND_WORDS_MARK COMMAND_WORDS_MARK);
     g_autoptr(Untar) untar = untar_new(target, error);
     Visit visit = {where->world,
                    where->host,
@@ -62,23 +44,19 @@ node_files_copy(const Visit *where, char *const *patterns, const char *target,
                    .alone = true,
                    .output = on_output,
                    .user = &(Copy){untar, problems}};
-    int status;
 
     g_assert(patterns[0] != NULL);
     if (untar == NULL) {
         return RUN_INTERNAL;
     }
     for (; *patterns != NULL; patterns++) {
-        append_pattern(command, *patterns);
+        g_autofree char *path = g_canonicalize_filename(*patterns, home);
+
+        g_string_append_printf(command, "/%s" COMMAND_WORDS_MARK,
+                               path + strspn(path, "/"));
     }
     visit.command = command->str;
-    status = visit_run(&visit, error);
-    g_string_replace(problems,
-                     "/bin/tar: Exiting with failure status due to "
-                     "previous errors\n",
-                     "", 0);
-    g_string_replace(problems, "/bin/tar: ", "/", 0);
-    return status;
+    return visit_run(&visit, error);
 }
 
 bool
@@ -97,7 +75,7 @@ node_files_keep(World *world, const Scenario *scenario, SimTime at,
         target = g_strdup_printf("%s/" NODE_FILES_FOLDER "/%c%u", folder,
                                  id <= scenario->node_count ? 'n' : 'c', id);
         list = g_strconcat(target, ".txt", NULL);
-        node_files_copy(&(Visit){world, id, at, .limit = VISIT_LIMIT},
+        node_files_copy(&(Visit){world, id, at, .limit = VISIT_LIMIT}, scenario,
                         command->keep, target, problems, &wrong);
         if (wrong != NULL) {
             g_string_append_printf(problems, "%s\n", wrong->message);

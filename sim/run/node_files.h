@@ -12,8 +12,9 @@
  * @target. Of @where it uses world, host, at and limit. Appends a line to
  * @problems for each file that is missing or unreadable. Returns like
  * visit_run(). */
-int node_files_copy(const Visit *where, char *const *patterns,
-                    const char *target, GString *problems, GError **error);
+int node_files_copy(const Visit *where, const Scenario *scenario,
+                    char *const *patterns, const char *target,
+                    GString *problems, GError **error);
 /* Copies the files of all keys `keep` into the run folder @folder. Returns
  * false and sets @error if the folder cannot take them. */
 bool node_files_keep(World *world, const Scenario *scenario, SimTime at,

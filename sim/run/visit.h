@@ -18,7 +18,9 @@ typedef struct Visit {
     /* The most virtual time after the start or the latest input, or
      * SIM_NEVER. */
     SimTime limit;
-    const char *command; /* for /bin/sh -c */
+    /* For /bin/sh -c, or words (command_words.h). If the first word is empty,
+     * the others are patterns for sim/linux/kernel/packer.h. */
+    const char *command;
     /* All else stands still, and standard input is empty. Otherwise the command
      * reads that of this process, and no time passes while it waits for it. */
     bool alone;

@@ -75,7 +75,7 @@ load(const char *command)
             : words[0] == NULL ? -ENOENT
                                : load_words(words, variables, search);
     if (error != 0) {
-        fifo_print(&message, "%.200s: %s\n", words ? words[0] ?: "" : SHELL,
+        fifo_print(&message, "%.*s: %s\n", 200, words ? words[0] ?: "" : SHELL,
                    error == -ENOENT ? "not found, or its interpreter is missing"
                    : error == -EACCES
                        ? "permission denied"

@@ -18,6 +18,7 @@ seedbed_linux_SOURCES += %D%/life.c %D%/life.h
 seedbed_linux_SOURCES += %D%/loader.c %D%/loader.h
 seedbed_linux_SOURCES += %D%/loop_proof.c %D%/loop_proof.h
 seedbed_linux_SOURCES += %D%/machine_facts.c %D%/machine_facts.h
+seedbed_linux_SOURCES += %D%/packer.c %D%/packer.h
 seedbed_linux_SOURCES += %D%/pidfd.c %D%/pidfd.h
 seedbed_linux_SOURCES += %D%/mappings.c %D%/mappings.h
 seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h

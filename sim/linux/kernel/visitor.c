@@ -9,6 +9,7 @@
 #include "sim/linux/files/pty.h"
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
+#include "sim/linux/kernel/packer.h"
 
 static MailboxVisit visit;
 static char *command; /* NULL before the first input */
@@ -66,6 +67,7 @@ static void
 run_first_thread(void)
 {
     Process *process = thread_current->process;
+    char **words;
 
     process->folder = filesystem_home();
     if (__builtin_setjmp(thread_current->escape) != 0) {
@@ -73,6 +75,11 @@ run_first_thread(void)
     }
     (visit.terminal ? open_terminal : open_pipes)(process);
     descriptor_release(thread_current);
+    words = init_words(command);
+    if (words != NULL && words[0] != NULL && words[0][0] == '\0') {
+        packer_run(words + 1);
+    }
+    base_free(words);
     init_run_shell(command);
 }
 
