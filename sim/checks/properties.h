@@ -10,7 +10,8 @@
 
 #define PROPERTIES_NAME_SIZE 256u
 
-#define PROPERTIES_TEST "test"
+#define PROPERTIES_TEST  "test"
+#define PROPERTIES_CHECK "property" /* the check for the other kinds */
 
 typedef struct Property {
     /* PROPERTIES_TEST, "always", "always-or-unreachable", "sometimes",

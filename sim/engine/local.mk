@@ -40,6 +40,7 @@ libsim_a_SOURCES += %D%/world_apply.c
 libsim_a_SOURCES += %D%/world_core.c %D%/world_guide.c %D%/world_orders.c
 libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c
+libsim_a_SOURCES += %D%/world_setup.c
 libsim_a_SOURCES += %D%/world_state.c
 libsim_a_SOURCES += %D%/world_visit.c %D%/world_visit.h
 libsim_a_SOURCES += %D%/world_waits.c

@@ -7,6 +7,7 @@
 
 struct Waits {
     const Scenario *scenario;
+    bool setup_complete; /* so all nodes count as ready for the plan */
     uint8_t stages[NODE_ID_MAX + 1]; /* by host: a bit for each ScenarioStage */
 };
 
@@ -28,6 +29,9 @@ waits_observe(Waits *waits, const Record *record)
         }
         if (effect->probe.id == PROBE_READY) {
             *stages |= 1u << SCENARIO_STAGE_READY;
+        } else if (effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
+            waits->setup_complete |=
+                effect->probe.values[0] == MAILBOX_TEMPLATE_SETUP;
         } else if (mailbox_is_success(effect)) {
             *stages |= 1u << SCENARIO_STAGE_ENDED;
         }
@@ -38,6 +42,9 @@ waits_observe(Waits *waits, const Record *record)
 NodeId
 waits_blocker(const Waits *waits, const NodeGroup *waiter, ScenarioWait *wait)
 {
+    if (waiter == NULL && waits->setup_complete) {
+        return 0;
+    }
     for (unsigned i = 0; scenario_waits_at(waits->scenario, waiter, i, wait);
          i++) {
         const NodeGroup *group = wait->group;

@@ -85,6 +85,10 @@ on_fault(World *world, unsigned index)
 
     active->begun = true;
     resolve(world, active);
+    if (fault->ordered == NULL && fault->kind != FAULT_REDRAW &&
+        fault->kind != FAULT_HEAL_CORE && world_orders_quiet(world)) {
+        active->applied = false;
+    }
     if (active->applied && world->order_count > 0) {
         active->applied = world_orders_admit(world, active);
     }
@@ -704,6 +708,8 @@ world_free(World *world)
     g_free(world->guide);
     g_free(world->waits);
     g_free(world->waiting);
+    g_free(world->setup);
+    g_clear_pointer(&world->quiets, g_array_unref);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);
     g_free(world->drift_ppb);

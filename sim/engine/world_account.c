@@ -41,6 +41,9 @@ world_observe(World *world, Record *record)
     if (RARE(world->waits != NULL)) {
         world_waits_observe(world, record);
     }
+    if (RARE(world->setup != NULL)) {
+        world_setup_observe(world, record);
+    }
     if (RARE(world->guide != NULL)) {
         world_guide_observe(world, record);
     }

@@ -18,6 +18,7 @@ static void take(World *world, const Record *record, const Effect *effect);
 static void take_short(World *world, NodeId client, const Effect *effect);
 static void begin(World *world, Fault *fault, NodeId orderer, uint64_t handle);
 static void end(World *world, NodeId orderer, uint64_t handle);
+static void begin_quiet(World *world, SimTime time);
 static unsigned last_number(const Plan *plan);
 static char *host_words(const World *world, NodeId id, uint64_t line);
 static void refuse(World *world, const Fault *fault, const char *reason);
@@ -53,7 +54,10 @@ take(World *world, const Record *record, const Effect *effect)
     g_autoptr(GError) error = NULL;
     Fault fault;
 
-    if (effects_parts_size(effect) == 0) {
+    /* A fifth value is the length of a quiet period. */
+    if (effect->probe.count > 4 && effects_parts_size(effect) == 0) {
+        begin_quiet(world, values[4]);
+    } else if (effects_parts_size(effect) == 0) {
         end(world, id, values[1]);
     } else {
         bool good = plan_order_read(world->shared->scenario,
@@ -74,14 +78,64 @@ take(World *world, const Record *record, const Effect *effect)
         plan_fault_clear(&fault);
     }
     if (effect->probe.count > 3) {
-        Event event = event_key(world->order_at + OBEYED_AFTER, id,
-                                EVENT_CLASS_TIMER, 0, world->obeyed_count++, 0);
-
-        event.kind = EVENT_OBEYED;
-        event.a = values[3];
-        event.b = event_at(record->event);
-        queue_push(world->queue, &event);
+        world_orders_answer(world, id, world->order_at + OBEYED_AFTER,
+                            values[3], event_at(record->event));
     }
+}
+
+void
+world_orders_answer(World *world, NodeId id, SimTime at, uint64_t timer,
+                    SimTime asked_at)
+{
+    Event event =
+        event_key(at, id, EVENT_CLASS_TIMER, 0, world->obeyed_count++, 0);
+
+    event.kind = EVENT_OBEYED;
+    event.a = timer;
+    event.b = asked_at;
+    queue_push(world->queue, &event);
+}
+
+/* The world may not have handled all lines before the order yet. So the plan
+ * tells which of them are in force then. */
+static void
+begin_quiet(World *world, SimTime time)
+{
+    WorldQuiet quiet = {
+        world->order_at,
+        world->order_at + MAX(MIN(time, world->shared->scenario->duration), 1)};
+    GArray *all = world->quiets =
+        world->quiets ?: g_array_new(FALSE, FALSE, sizeof quiet);
+    bool again =
+        all->len > 0 &&
+        g_array_index(all, WorldQuiet, all->len - 1).from == quiet.from;
+
+    g_array_append_val(all, quiet);
+    for (unsigned i = 0; !again && i < world->plan->count; i++) {
+        Active *active = &world->actives[i];
+        const Fault *fault = active->fault;
+        SimTime at = world_line_at(world, fault);
+
+        if (at < quiet.from && fault_kind_is(fault->kind, FAULT_FOR) &&
+            active->ended_at != quiet.from &&
+            (fault->duration == 0 || quiet.from < at + fault->duration)) {
+            active->ordered = false;
+            world_end_line(world, i, quiet.from);
+        }
+    }
+}
+
+bool
+world_orders_quiet(const World *world)
+{
+    for (unsigned i = 0; world->quiets != NULL && i < world->quiets->len; i++) {
+        const WorldQuiet *quiet = &g_array_index(world->quiets, WorldQuiet, i);
+
+        if (world->now >= quiet->from && world->now < quiet->until) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The form with a node and a kind. The node is its handle. */

@@ -42,6 +42,13 @@ typedef struct WorldRole {
 
 typedef struct WorldGuide WorldGuide;
 
+typedef struct WorldSetup WorldSetup;
+
+/* A time without faults, which a program has ordered. */
+typedef struct WorldQuiet {
+    SimTime from, until;
+} WorldQuiet;
+
 struct World {
     CellWorld *shared;
     const Plan *given;
@@ -55,6 +62,8 @@ struct World {
     WorldGuide *guide; /* NULL: no faults are aimed */
     Waits *waits;      /* NULL: nothing waits any more */
     bool *waiting;     /* by index in Scenario.hosts */
+    WorldSetup *setup; /* NULL without the interface of Antithesis */
+    GArray *quiets;    /* of WorldQuiet, in order; NULL before the first */
     bool all_ready;
     SimTime origin; /* see world_origin() */
     Queue *queue;
@@ -105,9 +114,23 @@ void world_orders_take(World *world, const Record *record);
  * orders and the budget. May end other lines to make room for an order. */
 bool world_orders_admit(World *world, const Active *active);
 
+/* Returns true if no line of the plan may begin now. */
+bool world_orders_quiet(const World *world);
+/* Gives host @id INPUT_TIMER at @at, unless it has booted after @asked_at. */
+void world_orders_answer(World *world, NodeId id, SimTime at, uint64_t timer,
+                         SimTime asked_at);
+
+/* world_setup.c. The caller frees the result, which may be NULL. */
+WorldSetup *world_setup_new(const Scenario *scenario);
+void world_setup_observe(World *world, const Record *record);
+/* Returns true if the plan waits for setup_complete or for first commands. */
+bool world_setup_holds(const World *world);
+
 /* world_waits.c */
 void world_waits_begin(World *world);
 void world_waits_observe(World *world, const Record *record);
+/* Starts whatever need not wait any more after @record. */
+void world_waits_update(World *world, const Record *record);
 /* Returns the time of @fault in the run, or SIM_NEVER if it is not known yet.
  * In World.plan, the time of an order counts from the start of the run. */
 SimTime world_line_at(const World *world, const Fault *fault);

@@ -23,14 +23,19 @@ release(World *world, const NodeGroup *group, SimTime at)
 void
 world_waits_observe(World *world, const Record *record)
 {
+    if (waits_observe(world->waits, record)) {
+        world_waits_update(world, record);
+    }
+}
+
+void
+world_waits_update(World *world, const Record *record)
+{
     const Scenario *scenario = world->shared->scenario;
     SimTime at = event_at(record->event) + world_lookahead(world);
     bool some_wait = false;
     ScenarioWait wait;
 
-    if (!waits_observe(world->waits, record)) {
-        return;
-    }
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         if (world->waiting[i] &&
             waits_blocker(world->waits, &scenario->hosts[i], &wait) == 0) {
@@ -39,7 +44,8 @@ world_waits_observe(World *world, const Record *record)
         }
         some_wait |= world->waiting[i];
     }
-    if (!world->all_ready && waits_blocker(world->waits, NULL, &wait) == 0) {
+    if (!world->all_ready && waits_blocker(world->waits, NULL, &wait) == 0 &&
+        !world_setup_holds(world)) {
         world->all_ready = true;
         if (scenario->faults_wait) {
             world->origin = at - at % SIM_MS + SIM_MS;
@@ -58,6 +64,7 @@ world_waits_begin(World *world)
     ScenarioWait wait;
 
     world->waits = waits_new(scenario);
+    world->setup = world_setup_new(scenario);
     world->waiting = g_new0(bool, scenario->host_group_count);
     world->origin = scenario->faults_wait ? SIM_NEVER : 0;
     for (unsigned i = 0; i < scenario->host_group_count; i++) {

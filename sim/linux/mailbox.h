@@ -37,6 +37,9 @@ enum {
     MAILBOX_TIMER_KILL,   /* kill all processes, then HALT */
     MAILBOX_TIMER_PAUSE,  /* run no thread until a resume, a kill or a HALT */
     MAILBOX_TIMER_RESUME,
+    /* The setup is complete. The bits above the first 8 choose a template. */
+    MAILBOX_TIMER_SETUP,
+    MAILBOX_TIMER_DRIVE, /* the first commands of all templates have ended */
 };
 
 typedef enum MailboxTurn {
@@ -173,6 +176,10 @@ enum {
     MAILBOX_PROBE_VISITOR,
     /* the path of a JUnit file that a client has written, a NUL, its bytes */
     MAILBOX_PROBE_JUNIT,
+    /* a line that a program has written for Antithesis */
+    MAILBOX_PROBE_SDK,
+    /* MailboxTemplate, its value; the name of a command, or nothing */
+    MAILBOX_PROBE_TEMPLATE,
     /* the status of a health check as of wait4(), or MAILBOX_HEALTH_LATE; 1 if
      * it has used up the retries; the end of its output */
     MAILBOX_PROBE_HEALTH,
@@ -197,6 +204,20 @@ mailbox_is_success(const Effect *probe)
     return probe->probe.id == MAILBOX_PROBE_EXIT && values[1] == 0 &&
            values[2] != 0 && values[4] != MAILBOX_END_STOPPED;
 }
+
+#define MAILBOX_SDK_FOLDER      "/dev/antithesis"
+#define MAILBOX_SDK_STOP_FAULTS MAILBOX_SDK_FOLDER "/stop-faults"
+
+/* The steps of test templates (kernel/test_template.h). */
+typedef enum MailboxTemplate {
+    MAILBOX_TEMPLATE_SETUP,    /* the simulator has read setup_complete */
+    MAILBOX_TEMPLATE_WAITS,    /* for MAILBOX_TIMER_SETUP */
+    MAILBOX_TEMPLATE_HAS,      /* a command exists */
+    MAILBOX_TEMPLATE_PREPARED, /* 1: it waits for MAILBOX_TIMER_DRIVE */
+    MAILBOX_TEMPLATE_BEGINS,
+    MAILBOX_TEMPLATE_ENDED, /* the command's status as of wait4() */
+    MAILBOX_TEMPLATE_DONE,
+} MailboxTemplate;
 
 /* A visitor is a command that looks at a node after the run. An INPUT_LOCAL
  * from this channel is for it: a MailboxVisit, and then bytes. Those of the

@@ -220,6 +220,7 @@ typedef struct Scenario {
     char *date;            /* of commands; see scenario_command_date() */
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;
+    char *antithesis;       /* "true", "false" or NULL */
     ScenarioLines end_when; /* criteria_read_end() judges them */
     bool ends_with_clients; /* the first line of end_when is `clients` */
     uint64_t extra_steps;   /* 0: the default of sim/run/run_cost.c */

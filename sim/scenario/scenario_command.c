@@ -379,6 +379,13 @@ scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
     unsigned commands = 0;
     bool good = true;
 
+    if (scenario->antithesis != NULL &&
+        strcmp(scenario->antithesis, "true") != 0 &&
+        strcmp(scenario->antithesis, "false") != 0) {
+        return scenario_read_fail(reader,
+                                  scenario_read_find(root, "antithesis"),
+                                  "antithesis", "true or false");
+    }
     if (scenario->date != NULL && scenario_command_date(scenario) == 0) {
         return scenario_read_fail(reader, scenario_read_find(root, "date"),
                                   "date",
@@ -468,6 +475,18 @@ scenario_command_gets_ready(const ScenarioCommand *command)
 {
     return command->log[SCENARIO_LOG_READY] != NULL ||
            command->health.command != NULL;
+}
+
+bool
+scenario_command_has_antithesis(const Scenario *scenario)
+{
+    const ScenarioCommand *command;
+    bool found = false;
+
+    for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
+        found |= command->image != NULL || scenario->antithesis != NULL;
+    }
+    return found && g_strcmp0(scenario->antithesis, "false") != 0;
 }
 
 const char *

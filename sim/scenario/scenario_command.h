@@ -45,5 +45,7 @@ ScenarioCommand *scenario_command_at(const Scenario *scenario, unsigned number);
 const char *scenario_command_find(char **list, const char *name);
 /* Compiles a pattern of ScenarioCommand.log. Returns NULL if it is wrong. */
 GRegex *scenario_command_pattern(const char *pattern, GError **error);
+/* Returns true if Linux programs get the interface of Antithesis. */
+bool scenario_command_has_antithesis(const Scenario *scenario);
 
 #endif

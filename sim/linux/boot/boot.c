@@ -15,8 +15,10 @@
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/sdk_files.h"
 #include "sim/linux/kernel/snapshot.h"
 #include "sim/linux/kernel/sys_credentials.h"
+#include "sim/linux/kernel/test_template.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/kernel/visitor.h"
@@ -92,6 +94,7 @@ handle(const Input *input)
         break;
     case INPUT_TIMER:
         fault_order_input(input);
+        test_template_input(input);
         init_input(input);
         break;
     case INPUT_STOP:
@@ -139,6 +142,7 @@ run(void)
     fault_order_start();
     interface_start();
     filesystem_start(start);
+    sdk_files_start();
     snapshot_start(prepare_process);
     thread_schedule(init_start(), prepare_process, handle);
 }

@@ -83,6 +83,12 @@ add_fixed(const char *path, Volume volume, mode_t mode)
     return inode_add_fixed(place.folder, place.name, volume, mode);
 }
 
+Inode *
+filesystem_add_fixed(const char *path, Volume volume, mode_t mode)
+{
+    return add_fixed(path, volume, mode);
+}
+
 void
 filesystem_add_device(const char *path, File *(*open)(int flags))
 {

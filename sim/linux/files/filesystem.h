@@ -23,7 +23,9 @@ long filesystem_open_program(const char *path, File **file, char *resolved);
 /* Adds a file that the kernel makes up, with its folders, before
  * filesystem_start(). @open returns a new open file each time. */
 void filesystem_add_device(const char *path, File *(*open)(int flags));
-/* The same for a short @text that can be executed. */
+/* The same for any kind of file, at any time before the first thread. */
+Inode *filesystem_add_fixed(const char *path, Volume volume, mode_t mode);
+/* Adds a short @text that can be executed, like a device. */
 void filesystem_add_script(const char *path, const char *text);
 
 /* Call it before the command runs again. If the setting "damaged" is there, it

@@ -88,6 +88,9 @@ struct Inode {
     /* Made up. */
     dev_t device;
     File *(*open)(int flags);
+    /* NULL, or takes the bytes that are written to a regular file. @from is
+     * NULL when the file is closed. */
+    long (*sink)(File *file, UserBytes *from);
     const struct ProcfsRow *row;
     int process_id, thread_id, item; /* as in ProcfsFile; 0: none */
 };

@@ -102,6 +102,10 @@ opened_write(Opened *opened, UserBytes *from, off_t offset, uint64_t *start)
                       ? inode->size
                       : (uint64_t)(offset < 0 ? opened->offset : offset);
 
+    if (inode->sink != NULL) {
+        *start = 0;
+        return inode->sink(&opened->file, from);
+    }
     if (error != 0 || from->left == 0 ||
         (error = opened_check_size(at + 1)) != 0) {
         return error;
@@ -409,6 +413,9 @@ opened_free(File *file)
 
     assert(inode->opens > 0);
     sys_lock_release(inode, file);
+    if (inode->sink != NULL) {
+        inode->sink(file, NULL);
+    }
     if (opened->written) {
         junit_watch_closed(inode);
     }

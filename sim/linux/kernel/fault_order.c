@@ -16,7 +16,6 @@ static uint64_t ordered, obeyed;
 static long
 order_write(File *file, UserBytes *from, off_t offset)
 {
-    uint64_t number = ordered + 1;
     size_t size = from->left;
     char text[ORDER_SIZE_MAX];
 
@@ -27,11 +26,26 @@ order_write(File *file, UserBytes *from, off_t offset)
     user_take(from, text, size);
     border_probe(PROBE_FAULT, (uint64_t[]){0, HANDLE, 0, MAILBOX_TIMER_OBEYED},
                  4, text, size - (text[size - 1] == '\n'));
-    ordered = number;
+    fault_order_await(++ordered);
+    return (long)size;
+}
+
+uint64_t
+fault_order_quiet(SimTime time)
+{
+    border_probe(PROBE_FAULT,
+                 (uint64_t[]){0, HANDLE, 0, MAILBOX_TIMER_OBEYED, time}, 5, "",
+                 0);
+    return ++ordered;
+}
+
+void
+fault_order_await(uint64_t number)
+{
+    assert(number <= ordered);
     while (obeyed < number) {
         thread_wait_firmly(&obeyed);
     }
-    return (long)size;
 }
 
 static void

@@ -10,5 +10,10 @@
 void fault_order_start(void);
 /* Handles INPUT_TIMER. */
 void fault_order_input(const Input *input);
+/* Orders that all faults end, and that none begins for @time. Returns the
+ * number of the order. */
+uint64_t fault_order_quiet(SimTime time);
+/* Waits until that order has taken effect. @number may be 0. */
+void fault_order_await(uint64_t number);
 
 #endif

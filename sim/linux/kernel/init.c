@@ -15,18 +15,21 @@
 #include "sim/linux/kernel/health.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
+#include "sim/linux/kernel/test_template.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/util/command_words.h"
 
 #define SHELL "/bin/sh"
 
 static void begin_again(ThreadAlarm *alarm);
+static void complete(void);
 
 static ThreadAlarm restart = {.ring = begin_again};
 static int first_id; /* 0: the command has ended, or a fault has killed it */
 static int first_status;
 static bool again;        /* the command that has ended runs again */
 static uint64_t restarts; /* since the simulator last started the command */
+static bool completed;    /* a test template has ended the command */
 static bool stopping;
 static bool detached; /* the last process takes the place of the first */
 
@@ -130,6 +133,7 @@ run_first_thread(void)
 {
     thread_current->process->folder = filesystem_home();
     console_open(thread_current->process);
+    test_template_start(complete);
     init_run_shell(border_setting("command", NULL));
 }
 
@@ -153,7 +157,7 @@ begin(void)
     /* PAM gives each session the limits of process 1. */
     memcpy(procfs_init.limits, process->limits, sizeof process->limits);
     first_id = process->id;
-    detached = stopping = false;
+    detached = stopping = completed = false;
     health_start();
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
@@ -181,6 +185,13 @@ signal_all(int number)
             thread_signal(process, NULL, number, SI_USER, 1, 0);
         }
     }
+}
+
+static void
+complete(void)
+{
+    completed = true;
+    signal_all(SIGKILL);
 }
 
 static void
@@ -244,25 +255,28 @@ on_node_ended(const Process *process)
     bool failed = serves && first_id != 0 && process->is_daemon &&
                   WIFEXITED(process->status) && process->status != 0;
     bool first = process->id == first_id || (detached && last) || failed;
+    int status = first && completed ? 0 : process->status;
 
     if (first && !last && serves && process->status == 0) {
         detach();
         first = false;
     }
-    again = first ? restarts_after(process->status) : again;
-    border_probe(
-        MAILBOX_PROBE_EXIT,
-        (uint64_t[]){(uint64_t)process->id, (uint64_t)process->status, first,
-                     process->parent != NULL ? (uint64_t)process->parent->id
-                                             : 0,
-                     stopping ? MAILBOX_END_STOPPED
-                     : again  ? MAILBOX_END_AGAIN
-                              : MAILBOX_END_STAYS},
-        5, process->program, strlen(process->program));
+    test_template_ended(process);
+    again = first ? !completed && restarts_after(status) : again;
+    border_probe(MAILBOX_PROBE_EXIT,
+                 (uint64_t[]){(uint64_t)process->id, (uint64_t)status, first,
+                              process->parent != NULL
+                                  ? (uint64_t)process->parent->id
+                                  : 0,
+                              stopping ? MAILBOX_END_STOPPED
+                              : again  ? MAILBOX_END_AGAIN
+                                       : MAILBOX_END_STAYS},
+                 5, process->program, strlen(process->program));
     if (first) {
         first_id = 0;
         detached = false;
-        first_status = process->status;
+        first_status = status;
+        test_template_stop();
         health_stop();
     }
     /* A shell ends at once with SIGTERM, but its children may need time. */
@@ -296,6 +310,7 @@ static void
 stop(int number)
 {
     stopping = true;
+    test_template_stop();
     health_stop();
     signal_all(number);
     if (all_ended()) {

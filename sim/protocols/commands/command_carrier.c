@@ -16,6 +16,7 @@
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/maelstrom_message.h"
+#include "sim/protocols/commands/sdk_line.h"
 #include "sim/scenario/scenario_command.h"
 
 typedef struct CommandCarrier {
@@ -184,6 +185,8 @@ drop_output(Effects *fx)
 
         if (effect->kind != EFFECT_PROBE ||
             (effect->probe.id != MAILBOX_PROBE_OUTPUT &&
+             effect->probe.id != MAILBOX_PROBE_SDK &&
+             effect->probe.id != MAILBOX_PROBE_JUNIT &&
              effect->probe.id != MAILBOX_PROBE_OPEN_LINE)) {
             fx->items[kept++] = *effect;
         }
@@ -204,6 +207,8 @@ translate(CommandCarrier *host, Effects *fx)
         }
         if (effect->probe.id == MAILBOX_PROBE_OUTPUT) {
             on_output(host, fx, i);
+        } else if (effect->probe.id == MAILBOX_PROBE_SDK) {
+            sdk_line_state(record_payload(effect), fx);
         } else if (effect->probe.id == MAILBOX_PROBE_OPEN_LINE) {
             Slice text = record_payload(effect);
 

@@ -8,6 +8,7 @@
 
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/command_progress.h"
+#include "sim/protocols/commands/command_properties.h"
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/command_waits.h"
 #include "sim/protocols/commands/commands_companion.h"
@@ -287,6 +288,17 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         line = commands_companion_clean(record_payload(probe));
         violate(self, "maelstrom-protocol", id, line);
         break;
+    case COMMANDS_PROBE_PROPERTY:
+        command_properties_assert(self, id, probe);
+        break;
+    case MAILBOX_PROBE_TEMPLATE:
+        command_properties_template(self, id, probe);
+        break;
+    case COMMANDS_PROBE_BAD_SDK:
+        doubt(self, id, "a wrong line in sdk.jsonl", record_payload(probe),
+              "write one JSON value in each line, and give an assertion its "
+              "assert_type and condition");
+        break;
     case MAILBOX_PROBE_JUNIT:
         command_tests_junit(self->tests, id, record_payload(probe));
         break;
@@ -514,6 +526,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
         command_tests_judge(self->tests, id, false);
     }
     doubt_spinners(self);
+    command_properties_judge_end(self);
     command_progress_judge_end(self);
     if (self->memory_fault) {
         checks_tell_idle(self->checks,

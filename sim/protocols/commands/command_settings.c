@@ -8,6 +8,7 @@
 
 #include "sim/engine/clock.h"
 #include "sim/protocols/commands/command_image.h"
+#include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_addresses.h"
@@ -211,6 +212,34 @@ add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     return variables;
 }
 
+/* Takes @variables, and returns them with those of Antithesis. */
+static char **
+add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
+               char **variables)
+{
+    static const char *const own[][2] = {
+        {"ANTITHESIS_OUTPUT_DIR", MAILBOX_SDK_FOLDER},
+        {"ANTITHESIS_SDK_LOCAL_OUTPUT", MAILBOX_SDK_FOLDER "/sdk.jsonl"},
+        {"ANTITHESIS_STOP_FAULTS", MAILBOX_SDK_STOP_FAULTS}};
+
+    if (!scenario_command_has_antithesis(scenario)) {
+        return variables;
+    }
+    ADD(settings, "antithesis=1");
+    if (id > scenario->node_count) {
+        ADD(settings, "template_time=%" PRIu64,
+            MIN(scenario->fault_stop, scenario->duration / 2));
+        if (scenario_client_group(scenario, id - 1) !=
+            scenario_client_group(scenario, id)) {
+            ADD(settings, "template_first=1");
+        }
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(own); i++) {
+        variables = g_environ_setenv(variables, own[i][0], own[i][1], TRUE);
+    }
+    return variables;
+}
+
 char **
 command_settings_new(const Scenario *scenario, NodeId id, const char *text,
                      const char *config)
@@ -258,6 +287,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     variables = g_environ_setenv(
         variables, "PATH",
         "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", FALSE);
+    variables = add_antithesis(settings, scenario, id, variables);
     for (char **variable = variables; *variable != NULL; variable++) {
         ADD(settings, "variable=%s", *variable);
     }

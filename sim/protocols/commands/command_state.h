@@ -18,6 +18,7 @@ typedef struct CommandHost {
               [COMMAND_LINE_SIZE]; /* a ring, since its last start */
     unsigned line_count;
     bool begun, stopping, finished, was_ready, has_led;
+    bool in_template; /* it has a test template that has not ended */
     bool failed; /* since its last start; what follows is no new violation */
     const char *state; /* the fault that keeps it from running, or NULL */
     char place[COMMAND_LINE_SIZE]; /* " in FUNCTION at ADDRESS", or "" */
@@ -50,6 +51,7 @@ typedef struct CommandChecks {
     unsigned ready;      /* nodes that have been ready */
     SimTime ready_at;    /* when the last of them was first ready */
     unsigned restarts;   /* because of the key restart */
+    bool setup_complete; /* a program has reported it */
     bool memory_fault;   /* a fault of the kind memory has hit a node */
     SimTime fault_at;    /* when a fault last began or ended */
 } CommandChecks;

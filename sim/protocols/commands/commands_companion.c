@@ -10,6 +10,7 @@
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/protocols/commands/maelstrom_metrics.h"
+#include "sim/protocols/commands/sdk_line.h"
 
 void
 commands_companion_ending(GString *out, uint64_t status)
@@ -69,6 +70,34 @@ health_words(GString *out, const uint64_t *values, Slice bytes)
     text_words(g_string_append(out, bytes.size > 0 ? ": " : ""), values, bytes);
 }
 
+static void
+property_words(GString *out, const uint64_t *values, Slice bytes)
+{
+    g_string_append_printf(out, "%s %s: ", sdk_line_kind(values[0]),
+                           values[1] == SDK_DECLARED ? "is declared"
+                           : values[1] == SDK_HELD   ? "holds"
+                                                     : "fails");
+    path_words(out, values, bytes);
+}
+
+static void
+template_words(GString *out, const uint64_t *values, Slice bytes)
+{
+    static const char *const news[] = {"the setup is complete",
+                                       "waits for the setup",
+                                       "has ",
+                                       "is prepared",
+                                       "begins ",
+                                       "",
+                                       "is done"};
+
+    g_string_append(out, news[MIN(values[0], MAILBOX_TEMPLATE_DONE)]);
+    text_words(out, values, bytes);
+    if (values[0] == MAILBOX_TEMPLATE_ENDED) {
+        commands_companion_ending(g_string_append_c(out, ' '), values[1]);
+    }
+}
+
 static const CompanionProbe probes[] = {
 #define SAYS(id, text, words)                                                  \
     {                                                                          \
@@ -91,6 +120,10 @@ static const CompanionProbe probes[] = {
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),
     SAYS(COMMANDS_PROBE_BAD_HISTORY, "bad history", text_words),
     SAYS(COMMANDS_PROBE_BAD_MESSAGE, "bad message", text_words),
+    SAYS(MAILBOX_PROBE_SDK, "SDK", text_words),
+    SAYS(MAILBOX_PROBE_TEMPLATE, "template", template_words),
+    SAYS(COMMANDS_PROBE_BAD_SDK, "bad SDK line", text_words),
+    SAYS(COMMANDS_PROBE_PROPERTY, "property", property_words),
 #undef SAYS
     {0}};
 
@@ -120,6 +153,8 @@ static const CompanionCheck check_names[] = {
     {"node-exit", "the command of a node does not end with an error", MANUAL},
     {"client-exit", "the command of a client ends with status 0", MANUAL},
     {PROPERTIES_TEST, "no test that a client runs fails", "docs/tests.md"},
+    {PROPERTIES_CHECK, "no assertion for Antithesis is broken",
+     "docs/tests.md"},
     {"maelstrom-protocol",
      "a Maelstrom node answers init, and prints only messages",
      "docs/maelstrom.md"},

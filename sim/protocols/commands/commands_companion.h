@@ -6,12 +6,15 @@
 #include "sim/companion/companion.h"
 #include "sim/linux/mailbox.h"
 
-/* Probes that are added to those of the kernel. None has values. */
+/* Probes that are added to those of the kernel. */
 enum {
     COMMANDS_PROBE_PANIC = 950, /* the line */
     COMMANDS_PROBE_VIOLATION,   /* the line that matches log.violation */
     COMMANDS_PROBE_BAD_HISTORY, /* why a line is no operation */
     COMMANDS_PROBE_BAD_MESSAGE, /* why a line is no message of Maelstrom */
+    COMMANDS_PROBE_BAD_SDK,     /* a line for Antithesis that cannot be read */
+    /* SdkKind, SdkOutcome; the name of an assertion, a NUL, its details */
+    COMMANDS_PROBE_PROPERTY,
 };
 
 /* The values of MAILBOX_PROBE_EXIT. */

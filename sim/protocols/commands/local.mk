@@ -6,6 +6,7 @@ libsim_a_SOURCES += %D%/command_image.c %D%/command_image.h
 libsim_a_SOURCES += %D%/command_last_words.c %D%/command_last_words.h
 libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
 libsim_a_SOURCES += %D%/command_progress.c %D%/command_progress.h
+libsim_a_SOURCES += %D%/command_properties.c %D%/command_properties.h
 libsim_a_SOURCES += %D%/command_refusals.c %D%/command_refusals.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h
 libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
@@ -16,6 +17,7 @@ libsim_a_SOURCES += %D%/command_waits.c %D%/command_waits.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
+libsim_a_SOURCES += %D%/sdk_line.c %D%/sdk_line.h
 libsim_a_SOURCES += %D%/test_junit.c %D%/test_junit.h
 libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h %D%/test_report.h
 

@@ -133,8 +133,9 @@ is_broken(const Property *one)
 static void
 write_broken(FILE *stream, const SweepSummary *summary, const Property *one)
 {
-    const char *check =
-        g_str_equal(one->kind, PROPERTIES_TEST) ? PROPERTIES_TEST : "property";
+    const char *check = g_str_equal(one->kind, PROPERTIES_TEST)
+                            ? PROPERTIES_TEST
+                            : PROPERTIES_CHECK;
     g_autofree char *message = NULL, *command = NULL;
 
     for (unsigned i = 0; message == NULL && i < summary->groups->len; i++) {

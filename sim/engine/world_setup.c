@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells the clients with test templates when the setup is complete, and when
+ * all of them have run their first commands. As in world_waits.c, the effect
+ * comes one window after its cause. */
+#include "sim/engine/world_private.h"
+
+#include "sim/linux/mailbox.h"
+#include "sim/scenario/scenario_command.h"
+#include "sim/util/streams.h"
+
+typedef enum Stage { UNHEARD, WAITS, PREPARES, GATHERED, PREPARED } Stage;
+
+struct WorldSetup {
+    bool complete;
+    uint8_t stages[NODE_ID_MAX + 1]; /* of clients */
+};
+
+static void
+answer(World *world, const Record *record, Stage from, Stage to, uint64_t timer)
+{
+    SimTime now = event_at(record->event);
+
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        if (world->setup->stages[id] == from) {
+            world->setup->stages[id] = (uint8_t)to;
+            world_orders_answer(world, id, now + world_lookahead(world), timer,
+                                now);
+        }
+    }
+}
+
+void
+world_setup_observe(World *world, const Record *record)
+{
+    WorldSetup *setup = world->setup;
+    uint8_t *stage = &setup->stages[event_cell(record->event)];
+    bool changed = false, prepares = false;
+
+    for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
+            const uint64_t *values = effect->probe.values;
+
+            changed = true;
+            setup->complete |= values[0] == MAILBOX_TEMPLATE_SETUP;
+            if (values[0] == MAILBOX_TEMPLATE_WAITS) {
+                *stage = WAITS;
+            } else if (values[0] == MAILBOX_TEMPLATE_PREPARED) {
+                *stage = values[1] != 0 ? GATHERED : PREPARED;
+            }
+        }
+    }
+    if (!changed) {
+        return;
+    }
+    if (setup->complete) {
+        uint64_t draw = streams_key(world->shared->seed, "template", 0, 0);
+
+        answer(world, record, WAITS, PREPARES,
+               (draw >> 40) << 8 | MAILBOX_TIMER_SETUP);
+    }
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        prepares |= setup->stages[id] == PREPARES;
+    }
+    if (!prepares) {
+        answer(world, record, GATHERED, PREPARED, MAILBOX_TIMER_DRIVE);
+    }
+    if (world->waits != NULL) {
+        world_waits_update(world, record);
+    }
+}
+
+/* A client that is about to start may still turn out to have templates. */
+bool
+world_setup_holds(const World *world)
+{
+    const Scenario *scenario = world->shared->scenario;
+    const WorldSetup *setup = world->setup;
+
+    if (setup == NULL) {
+        return false;
+    }
+    for (unsigned i = scenario->group_count; i < scenario->host_group_count;
+         i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+        bool is_due = scenario_command_of(scenario, group->first) != NULL &&
+                      !world->waiting[i] &&
+                      scenario_command_start(scenario, group->first) == 0;
+
+        for (NodeId id = group->first; id < group->first + group->count; id++) {
+            if (setup->stages[id] == UNHEARD ? is_due
+                                             : setup->stages[id] < GATHERED) {
+                return true;
+            }
+        }
+    }
+    return scenario->antithesis != NULL && !setup->complete;
+}
+
+WorldSetup *
+world_setup_new(const Scenario *scenario)
+{
+    return scenario_command_has_antithesis(scenario) ? g_new0(WorldSetup, 1)
+                                                     : NULL;
+}

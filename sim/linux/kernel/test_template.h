@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the commands of one test template of Antithesis beside the command of a
+ * client. */
+#ifndef SEEDBED_TEST_TEMPLATE_H
+#define SEEDBED_TEST_TEMPLATE_H
+
+#include "sim/linux/base/thread.h"
+
+/* Call it in the first thread of the client's command. Does nothing without the
+ * setting "template_time". @done is called when the template has ended. */
+void test_template_start(void (*done)(void));
+/* The client's command has ended, so no further command begins. */
+void test_template_stop(void);
+/* Call it for each process that has ended. */
+void test_template_ended(const Process *process);
+/* Handles INPUT_TIMER. */
+void test_template_input(const Input *input);
+
+#endif

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each command of a template is a test, which passes with status 0. */
+#include "sim/protocols/commands/command_properties.h"
+
+#include <string.h>
+
+#include "sim/protocols/commands/command_last_words.h"
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/sdk_line.h"
+#include "sim/scenario/scenario_command.h"
+
+void
+command_properties_assert(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+    Slice payload = record_payload(probe);
+    size_t length = strnlen((const char *)payload.data, payload.size);
+    size_t rest = MIN(length + 1, payload.size);
+    g_autofree char *name =
+        commands_companion_clean(slice_sub(payload, 0, length));
+    g_autofree char *details =
+        commands_companion_clean(slice_sub(payload, rest, payload.size - rest));
+    Property *property = properties_get(checks_properties(self->checks),
+                                        sdk_line_kind(values[0]), name);
+
+    checks_read_fact(self->checks);
+    if (values[1] == SDK_HELD) {
+        property->held++;
+    } else if (values[1] == SDK_FAILED && values[0] == SDK_SOMETIMES) {
+        property->failed++;
+    } else if (values[1] == SDK_FAILED) {
+        checks_break(self->checks, PROPERTIES_CHECK, id, property, details);
+        command_last_words_note(self, id);
+    }
+}
+
+static void
+on_failure(CommandChecks *self, NodeId id, Property *property, uint64_t status)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_autofree char *cause = command_last_words_cause(self, id, 0, "");
+
+    commands_companion_ending(text, status);
+    if (self->hosts[id].line_count > 0) {
+        g_string_append_printf(text, "; the last line: %s",
+                               command_last_words_latest(&self->hosts[id]));
+    }
+    if (cause != NULL) {
+        g_autofree char *why =
+            g_strdup_printf("%s %s; %s", property->name, text->str, cause);
+
+        checks_doubt(self->checks, why);
+    } else if (!command_tests_judge(self->tests, id, false)) {
+        checks_break(self->checks, PROPERTIES_TEST, id, property, text->str);
+    }
+    command_last_words_note(self, id);
+}
+
+void
+command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+    g_autofree char *name = commands_companion_clean(record_payload(probe));
+    Property *property = *name != '\0'
+                             ? properties_get(checks_properties(self->checks),
+                                              PROPERTIES_TEST, name)
+                             : NULL;
+
+    if (values[0] == MAILBOX_TEMPLATE_SETUP && !self->setup_complete) {
+        self->setup_complete = true;
+        checks_tell(self->checks, "the setup is complete");
+    } else if (values[0] == MAILBOX_TEMPLATE_WAITS ||
+               values[0] == MAILBOX_TEMPLATE_DONE) {
+        self->hosts[id].in_template = values[0] == MAILBOX_TEMPLATE_WAITS;
+    } else if (values[0] == MAILBOX_TEMPLATE_ENDED && property != NULL) {
+        checks_read_fact(self->checks);
+        property->held += values[1] == 0;
+        if (values[1] != 0) {
+            on_failure(self, id, property, values[1]);
+        }
+    }
+}
+
+void
+command_properties_judge_end(CommandChecks *self)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    bool waits = scenario->faults_wait && scenario->antithesis != NULL &&
+                 scenario_command_has_antithesis(scenario);
+
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        const CommandHost *host = &self->hosts[id];
+
+        waits |= host->in_template;
+        if (host->in_template && (self->setup_complete || host->finished)) {
+            g_autofree char *name = command_state_name(self, id);
+            g_autofree char *why = g_strdup_printf(
+                "the test template of %s has not ended: %s", name,
+                host->finished ? "the client's own command has ended before; "
+                                 "let it end with `sleep infinity`"
+                               : "a command still runs; raise the duration");
+
+            checks_doubt(self->checks, why);
+            command_last_words_note(self, id);
+        }
+    }
+    if (waits && !self->setup_complete) {
+        checks_doubt(self->checks,
+                     "no program has reported setup_complete, so faults and "
+                     "test templates have not begun");
+    }
+}
