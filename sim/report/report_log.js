@@ -3,7 +3,7 @@
 // which stay empty until they are nearly in sight.
 (function () {
   'use strict';
-  const BLOCK = 100, AT_ONCE = 10, BEFORE_TROUBLE = 6;
+  const BLOCK = 100, AT_ONCE = 1000, BEFORE_TROUBLE = 6;
   const looks = { '|': 'printed', '+': 'extra', '-': 'missing', '>': 'sent',
     '!': 'sent trouble', '*': 'fault', 'X': 'failed', '.': 'remark' };
   const signs = { '+': '+', '-': '−', '!': '!', '*': '⚡', 'X': '✗' };
@@ -77,7 +77,7 @@
       const block = add(box, 'div', 'block');
       block.first = first;
       block.style.height = Math.min(BLOCK, shown.length - first) * 19 + 'px';
-      if (first < AT_ONCE * BLOCK) { fill(block); } else { watcher.observe(block); }
+      if (first === 0 || shown.length <= AT_ONCE) { fill(block); } else { watcher.observe(block); }
     }
     box.scrollTop = 0;
     part('count').textContent = shown.length.toLocaleString('en') + ' of ' +

@@ -44,7 +44,8 @@ report_log_compare(const ReportData *data, GArray *lines, GArray *calm)
 static void
 pair(const ReportData *data, GArray *lines, GArray *calm, const char *pattern)
 {
-    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+    g_autoptr(GRegex) regex =
+        g_regex_new(pattern, G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
     g_autoptr(GHashTable) waiting = g_hash_table_new_full(
         g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_queue_free);
 

@@ -25,8 +25,23 @@ grep -E '^[|*]~' stdout | cut -d '~' -f 5 | cut -d , -f 1 | head -n 4 >found
 printf '%s\n' 'charged order-1' 'fault 1: pause till' 'fault 1 ends: pause till' \
     'charged order-2' | cmp - found || fail "the order is wrong: $(cat found)"
 
+# The heading names a test, and a node that waits for another is not up yet.
+cat >s.yaml <<'END'
+duration: 5 s
+nodes:
+  groups:
+    - {name: db, count: 1, command: sleep 1; echo up; sleep 9, log: {ready: up}}
+    - {name: api, count: 1, command: sleep 9, after: {db: ready}}
+clients: [{command: 'sleep 2; printf "1..1\nnot ok 1 - paid once\n"; exit 1'}]
+END
+run 1
+page run
+says '^<h1>Test failed: paid once</h1>'
+says '<title>n2 .api:1. down, 0.000 s to 1.00. s'
+
 # Keys and receipts differ too, but only the second charge is marked.
 if [ "${TEST_FULL:-}" = 1 ]; then
+    expect 1 "$seedbed" run "$till" --out run
     expect 0 "$seedbed" shrink run --jobs 1
 else
     expect 0 "$seedbed" run "$till" --out calm --set faults=null
