@@ -34,9 +34,11 @@ end
 local FIRST_SOURCE, SOURCES = 49152, 16384 -- the ports of streams that we open
 
 local last_node, last_host = 0, 0 -- clients follow the nodes
+local named = {} -- the groups
 for _, group in ipairs(core.groups) do
   last_host = group.first + group.count - 1
   last_node = group.clients and last_node or last_host
+  named[group.name or ""] = group
 end
 
 local function is_address(text)
@@ -53,13 +55,27 @@ local function check_port(digits, text, example)
   return port
 end
 
--- Returns the host and the port of "n1:80", "c4:80", "1:80" or "10.0.0.1:80". The
--- third result is true for an address in 10.0.0.0/16 with which no host begins.
+-- Returns a random member of the group "db", the member "db-2", or nil.
+local function member(name)
+  local base, number = name:match("^(.+)%-([1-9]%d*)$")
+  local group = named[name] or named[base]
+  if group then
+    number = named[name] and math.random(group.count) or tonumber(number)
+    return number <= group.count and group.first + number - 1 or nil
+  end
+end
+
+-- Returns the host and the port of "n1:80", "c4:80", "1:80", "db:80" or "10.0.0.1:80".
+-- The third result is true for an address in 10.0.0.0/16 with which no host begins.
 local function parse_address(text)
   local high, low, digits = text:match("^10%.0%.(%d%d?%d?)%.(%d%d?%d?):(%d+)$")
   local is_ip = high and tonumber(high) < 256 and tonumber(low) < 256
   if not high then
     high, low, digits = 0, text:match("^[nc]?(%d+):(%d+)$")
+  end
+  if not low then
+    low = member(text:match("^(.+):") or text)
+    digits = low and text:match(":(%d+)$")
   end
   local port = check_port(digits, text, 'an address such as "n1:6379"')
   local host = tonumber(high) * 256 + tonumber(low)

@@ -400,7 +400,7 @@ world_plan_text(const World *world)
         if (world->actives[i].ended_at != 0) {
             fault.duration = MAX(world->actives[i].ended_at - fault.at, 1);
         }
-        if (fault.ordered != NULL) {
+        if (fault.ordered != NULL && world->origin != SIM_NEVER) {
             fault.at = world_plan_time(world, fault.at);
         }
         plan_add(plan, &fault);

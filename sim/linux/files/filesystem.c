@@ -160,8 +160,8 @@ fill_etc(void)
     append_settings(add_to_etc("/etc/group"), "group");
     append_settings(add_fixed("/etc/shadow", VOLUME_SYSTEM, S_IFREG | 0640),
                     "shadow");
-    /* Both texts have the same size. So names of groups do not change a run in
-     * which /etc/hosts answers every lookup. */
+    /* Reading takes time, so both texts have the same size. Then names of
+     * groups do not change the course of a program that never asks for them. */
     append(add_to_etc("/etc/nsswitch.conf"), "%sservices: files\n",
            setting("dns", NULL) == NULL
                ? "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"

@@ -45,6 +45,8 @@ command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
                                host->health_failures,
                                host->health_failures == 1 ? "" : "s",
                                host->health);
+    } else if (host->finished) {
+        g_string_append(why, "has ended with an error");
     } else if (host->error != NULL) {
         g_string_append_printf(why, "has not got that far: %s", host->error);
     } else if (host->state != NULL || stage == SCENARIO_STAGE_ENDED) {

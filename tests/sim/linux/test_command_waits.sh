@@ -39,6 +39,10 @@ clients:
       getent hosts db
       for _ in $(seq 20); do echo first $(getent hosts api); done
       bash -c 'cat </dev/tcp/db/80'
+  - start: 1 s
+    script: |
+      print(connect("db:81"))
+      print(pcall(connect, "api-3:80"))
 end_when: [clients]
 END
 run 0
@@ -51,6 +55,8 @@ printed 'fd12::5 *db'
 printed 'first 10.0.0.1'
 printed 'first 10.0.0.2'
 printed hello
+printed 'nil.*refused'
+printed 'found "api-3:80", expected an address'
 says ' 1\.[0-9]* s.*end_when is met'
 
 # The database is healthy at its third check. The job needs two attempts.
