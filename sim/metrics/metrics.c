@@ -339,13 +339,16 @@ on_pause(Metrics *metrics, NodeId node, bool paused)
     }
 }
 
-/* If the node is down already, the simulator has refused to start it. */
+/* If the node is down already, the simulator has refused to start it. A job is
+ * meant to end. */
 static void
 on_halt(Metrics *metrics, NodeId node)
 {
-    metrics->halts += node <= metrics->node_count &&
-                      metrics->nodes[node].role != ROLE_DOWN &&
-                      !metrics->nodes[node].stopping;
+    metrics->halts +=
+        node <= metrics->node_count && metrics->nodes[node].role != ROLE_DOWN &&
+        !metrics->nodes[node].stopping &&
+        (metrics->scenario == NULL ||
+         !scenario_node_group(metrics->scenario, node)->command.job);
     on_role(metrics, node, ROLE_DOWN, 0);
 }
 

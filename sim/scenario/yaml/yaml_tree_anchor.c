@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Resolves aliases and merge keys (yaml.org/type/merge.html) by copying. A few
- * lines can stand for billions of values, so the copies have a limit. */
+/* Resolves the aliases and merge keys of YAML 1.1 by copying. A few lines can
+ * stand for billions of values, so the copies have a limit. */
 #include <string.h>
 
 #include "sim/scenario/yaml/yaml_tree_private.h"
