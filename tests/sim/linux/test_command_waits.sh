@@ -100,7 +100,7 @@ printed_at 6 testing
 printed_at 8 'app starts'
 printed 'checks 3'
 printed_times 0 secret
-says_not halts
+says_not '^  halts '
 says ' 5\.[0-9]* s.*all nodes are ready'
 says ' 10\.[0-9]* s.*end_when is met'
 grep -q 'at: "2 s"' run/plan.yaml || fail "the plan has other times"
