@@ -22,14 +22,14 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.ignore",   "log.violation", "log.ready",     "log.leader",
     "log.follower", "log.candidate", "tests.tolerate"};
 
-static const char *const image_keys[] = {"workdir", "volumes", NULL};
+static const char *const image_keys[] = {"build", "workdir", "volumes", NULL};
 
 static const char *const command_keys[] = {
     "variables", "share",      "copy",          "texts",      "versions",
     "restart",   "cpus",       "log",           "disk.model", "user",
     "keep",      "restart_on", "restart_limit", "job",        "health",
     "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
-    "workdir",   "volumes",    "tests",         NULL};
+    "workdir",   "volumes",    "tests",         "build",      NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -436,6 +436,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_free(command->entrypoint);
     g_free(command->image);
     g_free(command->workdir);
+    g_free(command->build);
     g_strfreev(command->volumes);
     g_free(command->maelstrom);
     g_strfreev(command->variables.lines);

@@ -486,7 +486,9 @@ draw_config(ScenarioReader *reader, const char *key, const YamlNode *node)
             return NULL;
         }
         if (node->kind != YAML_KIND_SCALAR ||
-            strpbrk(node->text, "\n\r") != NULL) {
+            (strpbrk(node->text, "\n\r") != NULL &&
+             !g_str_has_prefix(key, "variables.") &&
+             !g_str_has_prefix(key, "nodes.variables."))) {
             scenario_read_fail(reader, node, key,
                                "text of one line, {draw: \"A..B\"} or "
                                "{choose: [...]}");

@@ -31,6 +31,20 @@ host_address(NodeId id)
     return g_strdup_printf("10.0.%u.%u", id >> 8, id & 255);
 }
 
+/* Takes @variables, and returns them with each NAME=VALUE of @lines. */
+static char **
+with_lines(char **variables, char **lines)
+{
+    for (; lines != NULL && *lines != NULL; lines++) {
+        g_auto(GStrv) pair = g_strsplit(*lines, "=", 2);
+
+        if (g_strv_length(pair) == 2) {
+            variables = g_environ_setenv(variables, pair[0], pair[1], TRUE);
+        }
+    }
+    return variables;
+}
+
 /* Returns the variables that the scenario defines for host @id. */
 static char **
 variables_of(const Scenario *scenario, NodeId id, const char *config)
@@ -39,7 +53,7 @@ variables_of(const Scenario *scenario, NodeId id, const char *config)
     g_autofree char *name = host_name(scenario, id);
     g_autofree char *address = host_address(id);
     g_autoptr(GString) lines = g_string_new(NULL);
-    char **variables = g_new0(char *, 1);
+    g_auto(GStrv) changed = g_strsplit(config, "\n", -1);
     g_auto(GStrv) list = NULL;
 
     g_string_printf(lines, "NODE=%u\nNODE_NAME=%s\nNODE_IP=%s\nNODE_COUNT=%u\n",
@@ -47,19 +61,9 @@ variables_of(const Scenario *scenario, NodeId id, const char *config)
     if (id > scenario->node_count) {
         g_string_append_printf(lines, "CLIENT=%u\n", id - scenario->node_count);
     }
-    for (; own != NULL && *own != NULL; own++) {
-        g_string_append_printf(lines, "%s\n", *own);
-    }
-    list = g_strsplit(g_string_append(lines, config)->str, "\n", -1);
-    for (char **line = list; *line != NULL; line++) {
-        char *equals = strchr(*line, '=');
-
-        if (equals != NULL) {
-            *equals = '\0';
-            variables = g_environ_setenv(variables, *line, equals + 1, TRUE);
-        }
-    }
-    return variables;
+    list = g_strsplit(lines->str, "\n", -1);
+    return with_lines(with_lines(with_lines(g_new0(char *, 1), list), own),
+                      changed);
 }
 
 static gboolean

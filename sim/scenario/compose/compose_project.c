@@ -222,7 +222,7 @@ compose_project_read(Compose *compose, const YamlNode *files)
     variables =
         read_variables(compose, entry, project_folder(compose, entry), NULL);
     root = read_files(compose, entry, variables, 0);
-    return (ComposeProject){root, variables,
+    return (ComposeProject){files, root, variables,
                             compose_variables_get(variables, NAME)};
 }
 

@@ -6,6 +6,7 @@
 #include "sim/scenario/compose/compose_tree.h"
 
 typedef struct ComposeProject {
+    const YamlNode *files;
     const YamlNode *root;      /* in the forms of compose_keys_read() */
     const YamlNode *variables; /* see compose_variables.h */
     const char *name;          /* the names of built images begin with it */

@@ -10,6 +10,7 @@
 #include "sim/scenario/compose/compose_variables.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/selector.h"
+#include "sim/util/shell_word.h"
 
 /* Sets @key of the group to @value, unless that is NULL. */
 static void
@@ -135,6 +136,19 @@ compose_service_count(Compose *compose, const YamlNode *node)
     return (unsigned)MIN(number, G_MAXUINT);
 }
 
+/* Returns the command that builds the image, in the scenario's folder. */
+static const char *
+build_command(const ComposeService *service)
+{
+    GString *text = g_string_new("docker compose");
+
+    COMPOSE_EACH (file, service->project->files) {
+        shell_word(g_string_append(text, " -f"), file->text);
+    }
+    shell_word(g_string_append(text, " build"), service->node->key);
+    return compose_tree_keep(service->compose, g_string_free(text, FALSE));
+}
+
 static void
 add_program(ComposeService *service)
 {
@@ -153,6 +167,9 @@ add_program(ComposeService *service)
                                      service->node->key));
     }
     put(service, "image", image);
+    if (build != NULL) {
+        put_text(service, "build", build, build_command(service));
+    }
     put(service, "entrypoint", get(service, "entrypoint"));
     put(service, "command", get(service, "command"));
     put(service, "workdir", get(service, "working_dir"));
@@ -307,6 +324,14 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
                           "services.%s depends on \"%.60s\", which does not "
                           "exist or is not in an active profile",
                           service->node->key, name);
+    } else if (other != NULL && strcmp(state, "ready") == 0 &&
+               test_of(other) == NULL &&
+               compose_tree_get(other, "x-seedbed") == NULL) {
+        compose_tree_fail(compose, entry,
+                          "service_healthy cannot be honoured: services.%s "
+                          "has no healthcheck.test; if its image has a "
+                          "HEALTHCHECK, repeat it there",
+                          name);
     } else if (other != NULL && compose_service_count(compose, other) > 0) {
         compose_tree_put(compose,
                          compose_service_part(service, "after", YAML_KIND_MAP),

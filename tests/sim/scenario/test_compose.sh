@@ -8,6 +8,8 @@ unset COMPOSE_PROFILES COMPOSE_PROJECT_NAME
 mkdir -p "$folder/My App/base" "$folder/My App/part" "$folder/My App/out"
 cd "$folder/My App"
 
+echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >"$folder/true.yaml"
+
 # Each line of standard input is a part of a line of the last output.
 has() {
     while IFS= read -r part; do
@@ -126,6 +128,7 @@ complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode ca
 expect 254 "$seedbed" run compose.yaml --tests test
 complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
 expect 254 "$seedbed" run "$folder/true.yaml" --tests tests
+grep -q "expected a Compose file" "$folder/stderr" || fail "--tests"
 expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
 grep -q 'translates its Compose files once' "$folder/stderr" || fail "--vary"
 
@@ -144,6 +147,7 @@ done <<'END'
 {a: {extends: a}}|2:16: extends: the service "a" extends itself
 {a: {image: x, env_file: no}}|2:36: env_file: cannot read no
 {a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
+{a: {image: x, depends_on: {b: {condition: service_healthy}}}, b: {image: x}}|2:39: service_healthy cannot be honoured: services.b has no healthcheck.test; if its image has a HEALTHCHECK, repeat it there
 {a: {image: x, mem_limit: 5x}}|2:26: mem_limit: found "5x", expected a size such as 512m or 2g
 {a: {image: x, volumes: ["v:/v"]}, b: {image: x, volumes: ["v:/w:ro"]}}|2:36: services.a.volumes cannot be honoured: "v" is shared with b, but each has a disk of its own
 {a: {image: x, scale: 2, volumes: ["v:/v"]}}|2:46: services.a.volumes cannot be honoured: "v" is shared with the other replicas of a, but each has a disk of its own
@@ -154,3 +158,33 @@ END
 echo 'include: [x.yaml]' >x.yaml
 expect 254 "$seedbed" translate x.yaml
 complains 'seedbed translate: x.yaml:1:11: include: a file includes itself'
+
+if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'; then
+    exit 0
+fi
+printf 'services: {a: {build: .}}' >x.yaml
+expect 254 env PATH=/nowhere "$seedbed" run x.yaml
+complains 'seedbed run: x.yaml:1:23: nodes.groups.0.image: myapp-a: this machine lacks it; make it with `docker compose -f x.yaml build a`'
+
+# A sweep in the mounted folder, with this machine's programs in place of images.
+# The tests need a variable with two lines, and see no results of Seedbed.
+cat >x.yaml <<'END'
+x-here: &here {image: none, x-seedbed: {image: null, volumes: null}}
+services:
+  server:
+    <<: *here
+    command: sh -c 'sleep 2; touch /tmp/up; sleep 999'
+    healthcheck: {test: [CMD, test, -e, /tmp/up], interval: 1s}
+  tests:
+    <<: *here
+    environment: {TEXT: "a\nb=c"}
+    volumes: [".:/srv/app:ro"]
+    command: [sh, -c, 'test -e /srv/app/.env -a ! -e /srv/app/out && echo "$$TEXT" | grep -x b=c && exit 7']
+    depends_on: {server: {condition: service_healthy}}
+END
+disable_tools gnuplot
+expect 1 "$seedbed" sweep x.yaml --tests tests --seeds 1..2 --jobs 1
+says '2 violated'
+says 'its last line: b=c'
+rm x.yaml
+expect 1 "$seedbed" replay "$(find out/x/sweep/failures -mindepth 1 -maxdepth 1 | head -n 1)"

@@ -214,9 +214,10 @@ END_TEST
 static bool
 needs_more(const char *path)
 {
-    return g_regex_match_simple("_file$|\\.(after|workdir|volumes|restart_.*|"
-                                "health\\.[^c].*)$|^shared_start.seeds",
-                                path, 0, 0);
+    return g_regex_match_simple(
+        "_file$|\\.(after|build|workdir|volumes|"
+        "restart_.*|health\\.[^c].*)$|^shared_start.seeds",
+        path, 0, 0);
 }
 
 static bool
