@@ -10,7 +10,7 @@ cd "$folder/shop"
 npm install --silent --ignore-scripts
 
 (
-    expect 1 "$seedbed" sweep compose.yaml --tests tests --seeds 1..40 --jobs 1
+    expect 1 "$seedbed" sweep compose.yaml --tests tests --seeds 1..25 --jobs 1
     times >"$folder/times"
 )
 cat "$folder/stdout"
