@@ -19,6 +19,7 @@ static const Unit duration_units[] = {
     {"ms", UINT64_C(1000000), 0},
     {"us", UINT64_C(1000), 0},
     {"ns", UINT64_C(1), 0},
+    {"m", UINT64_C(60000000000), 1},
     {NULL, 0, 0},
 };
 

@@ -24,6 +24,7 @@ static const struct {
     {quantity_duration, "20\u00a0ms\u202f", 20000000},
     {quantity_duration, "7 ns", 7},
     {quantity_duration, "2 min", UINT64_C(120000000000)},
+    {quantity_duration, "10m", UINT64_C(600000000000)},
     {quantity_duration, "8 h", UINT64_C(28800000000000)},
     {quantity_duration, "1 d", UINT64_C(86400000000000)},
     {quantity_duration, "0", 0},

@@ -383,7 +383,7 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
     node->unfolded = yaml_tree_unfold(&builder->cursor, event);
-    node->tag = tag;
+    node->tag = (uint8_t)tag;
     reset(builder, node);
     yaml_tree_anchor(&builder->anchors, event->data.scalar.anchor, node);
     return wants_key(builder) ? take_key(builder, node, event->start_mark)
@@ -507,7 +507,7 @@ open_node(Builder *builder, YamlKind kind, const yaml_event_t *event)
             "found more than 16 nested maps and lists, expected fewer");
     }
     node = node_new(builder, kind, event->start_mark);
-    node->tag = tag_of(tag);
+    node->tag = (uint8_t)tag_of(tag);
     if (wants_key(builder)) {
         return take_key(builder, node, event->start_mark);
     }

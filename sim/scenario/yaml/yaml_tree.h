@@ -35,7 +35,7 @@ typedef struct YamlNode YamlNode;
 /* A value. If it belongs to a map, it also has its key. */
 struct YamlNode {
     YamlKind kind;
-    YamlTag tag;
+    uint8_t tag;       /* a YamlTag */
     bool quoted;       /* scalar: in quotes or a block, "5" instead of 5 */
     bool literal;      /* scalar: a block after |, which keeps its lines */
     bool merges;       /* only while parsing: its key is a merge key */

@@ -183,7 +183,7 @@ services:
     depends_on: {server: {condition: service_healthy}}
 END
 disable_tools gnuplot
-expect 1 "$seedbed" sweep x.yaml --tests tests --seeds 1..2 --jobs 1
+expect 1 "$seedbed" sweep x.yaml --tests tests --seeds 1..2 --jobs 1 --for 10m
 says '2 violated'
 says 'its last line: b=c'
 rm x.yaml
