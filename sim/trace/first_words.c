@@ -66,7 +66,7 @@ read_redis(GString *words, Slice bytes)
 {
     bool any = false;
 
-    while (words->len <= WORDS_MAX && bytes.size >= 3 &&
+    while (words->len <= WORDS_MAX && bytes.size >= 3 && bytes.data[0] != 0 &&
            memmem(bytes.data, bytes.size, "\r\n", 2) != NULL) {
         const char *space = words->len > 0 ? " " : "";
         int type = (int)take_number(&bytes, 1);
@@ -85,11 +85,11 @@ read_redis(GString *words, Slice bytes)
                 g_string_append_printf(words, "%s(%s bytes)", space, digits);
             }
             (void)take(&bytes, 2);
-        } else if (counted && memchr("*%~>", type, 4) != NULL) {
+        } else if (counted && strchr("*%~>", type) != NULL) {
             if (count == 0) {
                 g_string_append_printf(words, "%s(empty)", space);
             }
-        } else if (memchr("+-:,#(", type, 6) == NULL ||
+        } else if (strchr("+-:,#(", type) == NULL ||
                    !put_text(words, space, line)) {
             break;
         }
