@@ -207,7 +207,8 @@ translate(CommandCarrier *host, Effects *fx)
         }
         if (effect->probe.id == MAILBOX_PROBE_OUTPUT) {
             on_output(host, fx, i);
-        } else if (effect->probe.id == MAILBOX_PROBE_SDK) {
+        } else if (effect->probe.id == MAILBOX_PROBE_SDK &&
+                   !command_log_ignores(host->log, record_payload(effect))) {
             sdk_line_state(record_payload(effect), fx);
         } else if (effect->probe.id == MAILBOX_PROBE_OPEN_LINE) {
             Slice text = record_payload(effect);

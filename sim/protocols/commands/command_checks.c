@@ -553,6 +553,11 @@ summarise(const void *family, GString *out)
         g_string_append_printf(out, "  commands    %u client%s finished\n",
                                self->finished, self->finished == 1 ? "" : "s");
     }
+    if (self->assertions + self->template_commands > 0) {
+        g_string_append_printf(
+            out, "  antithesis  assertions: %u, commands of a template: %u\n",
+            self->assertions, self->template_commands);
+    }
     if (self->tests != NULL) {
         command_tests_summarise(self->tests, out);
     }

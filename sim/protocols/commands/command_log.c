@@ -66,6 +66,12 @@ change_role(CommandLog *log, ProbeRole role, const GMatchInfo *match,
     }
 }
 
+bool
+command_log_ignores(const CommandLog *log, Slice line)
+{
+    return matches(log->patterns[SCENARIO_LOG_IGNORE], line, NULL);
+}
+
 uint32_t
 command_log_failure(const CommandLog *log, Slice line)
 {
@@ -75,9 +81,7 @@ command_log_failure(const CommandLog *log, Slice line)
             ? COMMANDS_PROBE_VIOLATION
             : 0;
 
-    return probe != 0 && matches(log->patterns[SCENARIO_LOG_IGNORE], line, NULL)
-               ? 0
-               : probe;
+    return probe != 0 && command_log_ignores(log, line) ? 0 : probe;
 }
 
 void
@@ -85,7 +89,7 @@ command_log_line(CommandLog *log, Slice line, Effects *fx)
 {
     uint32_t failure;
 
-    if (matches(log->patterns[SCENARIO_LOG_IGNORE], line, NULL)) {
+    if (command_log_ignores(log, line)) {
         return;
     }
     if ((failure = command_log_failure(log, line)) != 0) {

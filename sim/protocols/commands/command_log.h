@@ -15,6 +15,8 @@ void command_log_free(CommandLog *log);
 void command_log_start(CommandLog *log, Effects *fx);
 /* The command has ended, and may run again on the same machine. */
 void command_log_end(CommandLog *log, Effects *fx);
+/* Returns true if @line matches log.ignore. */
+bool command_log_ignores(const CommandLog *log, Slice line);
 /* Returns COMMANDS_PROBE_PANIC or COMMANDS_PROBE_VIOLATION if @line is one, or
  * else 0. */
 uint32_t command_log_failure(const CommandLog *log, Slice line);

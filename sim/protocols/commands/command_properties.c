@@ -24,6 +24,7 @@ command_properties_assert(CommandChecks *self, NodeId id, const Effect *probe)
                                         sdk_line_kind(values[0]), name);
 
     checks_read_fact(self->checks);
+    self->assertions += values[1] != SDK_DECLARED;
     if (values[1] == SDK_HELD) {
         property->held++;
     } else if (values[1] == SDK_FAILED && values[0] == SDK_SOMETIMES) {
@@ -72,6 +73,12 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
     } else if (values[0] == MAILBOX_TEMPLATE_WAITS ||
                values[0] == MAILBOX_TEMPLATE_DONE) {
         self->hosts[id].in_template = values[0] == MAILBOX_TEMPLATE_WAITS;
+    } else if (values[0] == MAILBOX_TEMPLATE_BEGINS) {
+        g_autofree char *host = command_state_name(self, id);
+        g_autofree char *line = g_strconcat(host, " runs ", name, NULL);
+
+        checks_tell_detail(self->checks, line);
+        self->template_commands++;
     } else if (values[0] == MAILBOX_TEMPLATE_ENDED && property != NULL) {
         checks_read_fact(self->checks);
         property->held += values[1] == 0;

@@ -52,8 +52,9 @@ typedef struct CommandChecks {
     SimTime ready_at;    /* when the last of them was first ready */
     unsigned restarts;   /* because of the key restart */
     bool setup_complete; /* a program has reported it */
-    bool memory_fault;   /* a fault of the kind memory has hit a node */
-    SimTime fault_at;    /* when a fault last began or ended */
+    unsigned assertions, template_commands; /* evaluated, and begun */
+    bool memory_fault; /* a fault of the kind memory has hit a node */
+    SimTime fault_at;  /* when a fault last began or ended */
 } CommandChecks;
 
 /* Returns "client 4 (writers:1)". The caller owns it. */

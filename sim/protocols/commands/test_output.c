@@ -263,6 +263,18 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
     }
 }
 
+/* Most clients run no tests, and so need few of the patterns. */
+static const GRegex *
+pattern_of(TestOutput *output, unsigned row)
+{
+    if (output->patterns[row] == NULL) {
+        output->patterns[row] =
+            g_regex_new(rows[row].pattern, G_REGEX_RAW, 0, NULL);
+    }
+    g_assert(output->patterns[row] != NULL);
+    return output->patterns[row];
+}
+
 void
 test_output_line(TestOutput *output, Slice line, SimTime now)
 {
@@ -278,7 +290,7 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
         bool counts = rows[i].of == output->framework ||
                       (rows[i].anywhere && !output->open);
 
-        if (counts && g_regex_match(output->patterns[i], text, 0, &match)) {
+        if (counts && g_regex_match(pattern_of(output, i), text, 0, &match)) {
             output->framework = rows[i].of;
             output->report.seen |= rows[i].of != TAP || rows[i].action == PLAN;
             act(output, rows[i].action, match, now);
@@ -362,11 +374,6 @@ test_output_new(void)
 
     output->report = test_report_make();
     output->colour = scenario_command_pattern("\\x1b\\[[\\d;]*m", NULL);
-    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
-        output->patterns[i] =
-            g_regex_new(rows[i].pattern, G_REGEX_RAW, 0, NULL);
-        g_assert(output->patterns[i] != NULL);
-    }
     output->reasons =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     output->results =
@@ -378,7 +385,7 @@ void
 test_output_free(TestOutput *output)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
-        g_regex_unref(output->patterns[i]);
+        g_clear_pointer(&output->patterns[i], g_regex_unref);
     }
     g_regex_unref(output->colour);
     g_hash_table_unref(output->reasons);

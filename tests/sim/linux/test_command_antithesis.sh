@@ -52,6 +52,7 @@ echo '[ ! -e /usr/lib/libvoidstar.so ] && ! env | grep ANTI' |
 
 echo 'state always true "Sum: 42" false' | client 1
 says 'property at .*: Sum: 42: \{"n":7,"sum":null\}'
+run 0 --set clients.0.log.ignore=Sum
 echo 'state reachability false never false' | client 1
 echo 'emit {broken' | client 2
 says 'a wrong line in sdk.jsonl'
