@@ -61,8 +61,8 @@ has_name(const char *path, const ImageManifest *manifest, const char *name)
     return found || (!named && is_same(stem[0], name));
 }
 
-/* Returns NULL without an error if @path lacks the image @name. If that is NULL,
- * any name will do. */
+/* Returns NULL without an error if @path lacks the image @name. If that is
+ * NULL, any name will do. */
 static Image *
 from_source(const char *path, GPtrArray *manifests, const char *name,
             GError **error)
@@ -140,16 +140,17 @@ set_missing(const char *name, const char *digest, const char *answers,
     g_autofree char *from = g_strconcat("docker://", name, NULL);
     g_autofree char *to = g_strconcat("oci:images:", name, NULL);
 
+    shell_word(g_string_append(pull, " pull"), name);
     if (digest != NULL) {
+        g_string_append(g_string_prepend(pull, "; or try `"), "`");
         g_set_error(
             error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
             "this machine lacks the image with this digest; get it "
             "with `docker save -o image.tar %s` where the run was made, "
-            "and set " VARIABLE "=image.tar%s",
-            digest, answers);
+            "and set " VARIABLE "=image.tar%s%s",
+            digest, name[0] != '/' ? pull->str : "", answers);
         return;
     }
-    shell_word(g_string_append(pull, " pull"), name);
     shell_word(g_string_append(copy, " copy"), from);
     shell_word(copy, to);
     g_set_error(
@@ -193,16 +194,23 @@ find(const char *name, const char *digest, GError **error)
     return image;
 }
 
+char *
+image_name(const char *reference)
+{
+    const char *end = g_strrstr(reference, " sha256:");
+
+    return end != NULL ? g_strndup(reference, (size_t)(end - reference))
+                       : g_strdup(reference);
+}
+
 static Answer *
 answer_new(const char *reference)
 {
-    const char *space = g_strrstr(reference, " sha256:");
-    g_autofree char *name = g_strndup(
-        reference, space ? (size_t)(space - reference) : strlen(reference));
+    g_autofree char *name = image_name(reference);
+    const char *rest = reference + strlen(name);
     Answer *answer = g_new0(Answer, 1);
 
-    answer->image =
-        find(name, space != NULL ? space + 1 : NULL, &answer->error);
+    answer->image = find(name, *rest != '\0' ? rest + 1 : NULL, &answer->error);
     if (answer->image != NULL) {
         answer->image->reference =
             g_strconcat(name, " ", answer->image->digest, NULL);

@@ -33,5 +33,7 @@ typedef struct Image {
  * NULL and sets @error to one line. The first call may take long. Later ones,
  * also of other threads and of forked processes, give the same answer. */
 const Image *image_get(const char *reference, GError **error);
+/* Returns @reference without its digest. The caller owns the text. */
+char *image_name(const char *reference);
 
 #endif

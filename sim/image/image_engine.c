@@ -9,6 +9,9 @@
 #include "sim/util/file_cache.h"
 #include "sim/util/whole_dir.h"
 
+/* How the programs say that they lack an image, which needs no mention. */
+#define LACKS "no such image|image not known|does not resolve"
+
 /* In a command, NAME and FILE at the end of a word are replaced. */
 static const struct {
     const char *inspect, *save;
@@ -41,12 +44,14 @@ ask(const char *command, const char *name, const char *file, GString *answers)
                       &output, &errors, &status, NULL)) {
         return NULL;
     }
-    if (status != 0) {
+    if (status != 0 &&
+        (file != NULL ||
+         !g_regex_match_simple(LACKS, errors, G_REGEX_RAW | G_REGEX_CASELESS,
+                               0))) {
         g_string_append_printf(answers, "; %s says: %.200s", words[0],
                                g_strdelimit(g_strstrip(errors), "\r\n", ' '));
-        return NULL;
     }
-    return g_steal_pointer(&output);
+    return status == 0 ? g_steal_pointer(&output) : NULL;
 }
 
 /* The archive may be large, so it is written beside the cache's images. */

@@ -8,7 +8,7 @@
 
 /* Returns the image @name as image_cache_add() does. If @digest is not NULL,
  * other images do not count. Returns NULL without an error if no program has
- * it, and appends to @answers what the programs said. */
+ * it, and appends to @answers what went wrong in them. */
 Image *image_engine_find(const char *name, const char *digest, GString *answers,
                          GError **error);
 

@@ -8,8 +8,8 @@
 #include <stdbool.h>
 
 /* Writes the index (image_index.h) into @folder, and copies of /etc/passwd and
- * /etc/group. @layers has the folders of the layers, lowest first, as paths from
- * @folder. On an error, returns false and sets @error. */
+ * /etc/group. @layers has the folders of the layers, lowest first, as paths
+ * from @folder. On an error, returns false and sets @error. */
 bool image_tree_write(const char *folder, char **layers, GError **error);
 
 #endif

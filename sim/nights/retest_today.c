@@ -6,6 +6,7 @@
 
 #include "nodes/scripts/bundle.h"
 #include "sim/nights/retest.h"
+#include "sim/image/image.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/yaml/yaml_tree.h"
@@ -63,8 +64,14 @@ add_command(GStrvBuilder *sets, const char *path, const ScenarioCommand *today)
     static const char *const keys[] = {"share", "copy", "texts", "versions"};
     char **const lists[] = {today->share, today->copy, today->texts,
                             today->versions};
+    g_autoptr(GString) text = g_string_new(path);
 
-    add_text(sets, path, scenario_command_key(today), today->text);
+    g_string_append_printf(text, "%s=", scenario_command_key(today));
+    scenario_command_append_text(text, today->text);
+    g_strv_builder_add(sets, text->str);
+    if (today->image != NULL) {
+        add_text(sets, path, "image", today->image);
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         g_autoptr(GString) set = g_string_new(NULL);
 
@@ -197,6 +204,23 @@ add_originals(RetestPlan *plan, const char *path, const char *key, char **old)
     }
 }
 
+/* Without its digest, a name means today's image. */
+static void
+add_image_name(RetestPlan *plan, const char *path, const char *reference)
+{
+    g_autofree char *name = reference != NULL ? image_name(reference) : NULL;
+    unsigned count = g_strv_length(plan->sets);
+
+    if (name != NULL) {
+        GString *set = g_string_new(path);
+
+        yaml_tree_quote(g_string_append(set, "image="), name);
+        plan->sets = g_renew(char *, plan->sets, count + 2);
+        plan->sets[count] = g_string_free(set, FALSE);
+        plan->sets[count + 1] = NULL;
+    }
+}
+
 void
 retest_today_files(RetestPlan *plan, const Scenario *scenario)
 {
@@ -205,11 +229,13 @@ retest_today_files(RetestPlan *plan, const Scenario *scenario)
 
         add_originals(plan, group->path, "share", group->command.share);
         add_originals(plan, group->path, "copy", group->command.copy);
+        add_image_name(plan, group->path, group->command.image);
     }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         g_autofree char *path = g_strdup_printf("clients.%u.", i);
 
         add_originals(plan, path, "share", scenario->clients[i].command.share);
         add_originals(plan, path, "copy", scenario->clients[i].command.copy);
+        add_image_name(plan, path, scenario->clients[i].command.image);
     }
 }

@@ -247,6 +247,7 @@ filesystem_home(void)
 long
 filesystem_open_program(const char *path, File **file, char *resolved)
 {
+    size_t length;
     Lookup found;
     long error = lookup_at(AT_FDCWD, path, LOOKUP_FOLLOW, &found);
 
@@ -256,7 +257,12 @@ filesystem_open_program(const char *path, File **file, char *resolved)
     if (!S_ISREG(found.inode->mode) || inode_permits(found.inode, X_OK) != 0) {
         return -EACCES;
     }
-    inode_path(found.inode, resolved);
+    /* The file may have several names, as BusyBox has. */
+    length = inode_path(found.folder ?: found.inode, resolved);
+    if (found.folder != NULL) {
+        length -= found.folder == inode_root;
+        base_format(resolved + length, PATH_MAX - length, "/%s", found.name);
+    }
     return opened_new(found.inode, O_RDONLY, file);
 }
 

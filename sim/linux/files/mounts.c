@@ -13,7 +13,7 @@
 #define MEMORY VOLUME_MEMORY, MEMORY_DEVICE, "tmpfs", "tmpfs", TMPFS_MAGIC
 
 #define SYSTEM(device, type, magic) VOLUME_SYSTEM, device, type, type, magic
-#define MEMORY_MOUNTS               2 /* before those; an image has them on the disk */
+#define MEMORY_MOUNTS               2 /* /tmp and /run */
 #define DISK_MOUNTS                 3
 
 static Mount mounts[] = {

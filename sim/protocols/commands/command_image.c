@@ -87,8 +87,10 @@ command_image_home(const ScenarioCommand *command)
 {
     const Image *image = image_of(command);
 
-    return image == NULL ? COMMAND_USERS_HOME
-                         : command->workdir ?: image->workdir[0] == '/' ? image->workdir : "/";
+    if (image == NULL || command->workdir != NULL) {
+        return command->workdir ?: COMMAND_USERS_HOME;
+    }
+    return image->workdir[0] == '/' ? image->workdir : "/";
 }
 
 /* @name is a number, or a name with or without SIG. */

@@ -114,7 +114,7 @@ uint64_t
 host_files_hash(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
-    uint64_t hash = host_files_find_images(scenario);
+    uint64_t hash = 0;
 
     for (unsigned i = 0; i < roots->len; i++) {
         const char *root = roots->pdata[i];

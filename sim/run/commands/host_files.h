@@ -17,7 +17,7 @@ uint64_t host_files_find_images(const Scenario *scenario);
 /* Watches the declared files of @scenario (pinned_file.h), also those below
  * declared folders. */
 void host_files_watch(const Scenario *scenario);
-/* Returns a hash of their contents and of the images, or 0 if there are none. */
+/* Returns a hash of their contents, or 0 if there are none. */
 uint64_t host_files_hash(const Scenario *scenario);
 
 /* Returns false and sets @error if the run folder @folder would be in a
@@ -29,7 +29,8 @@ bool host_files_check(const Scenario *scenario, const char *folder,
 bool host_files_store(const Scenario *scenario, const char *folder,
                       GError **error);
 /* Makes the commands of @inside, a shallow copy of @scenario and its groups,
- * name the copies in @folder, and images by digest. The new lists are added to @lists. */
+ * name the copies in @folder, and images by digest. The new lists are added to
+ * @lists. */
 void host_files_rename(Scenario *inside, const Scenario *scenario,
                        const char *folder, GPtrArray *lists);
 

@@ -34,6 +34,7 @@ sweep_conditions_note_files(GString *files, const Scenario *scenario,
                             EngineIsolation isolation)
 {
     uint64_t declared = host_files_hash(scenario);
+    uint64_t images = host_files_find_images(scenario);
     const Distribution *table;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
@@ -41,6 +42,9 @@ sweep_conditions_note_files(GString *files, const Scenario *scenario,
     }
     if (declared != 0) {
         note(files, "share and copy", declared);
+    }
+    if (images != 0) {
+        note(files, "images", images);
     }
     for (unsigned i = 0;
          (table = distribution_files_at(scenario->files, i)) != NULL; i++) {

@@ -19,7 +19,7 @@ refused() {
 
 # The engines are mocks, and only podman has an image.
 mkdir bin outside
-printf '#!/bin/sh\necho "no such image" >&2; exit 1\n' | tee bin/docker >bin/skopeo
+printf '#!/bin/sh\necho "the daemon is down" >&2; exit 1\n' | tee bin/docker >bin/skopeo
 cat >bin/podman <<END
 #!/bin/sh
 echo "\$1" >>"$folder/asked"
@@ -36,6 +36,7 @@ cat >entries <<END
 c 755 0 usr/bin/busybox $busybox
 l 777 0 bin usr/bin
 l 777 0 bin/sh busybox
+h 0 0 bin/readlink bin/busybox
 f 644 0 etc/passwd root:x:0:0::/root:/bin/sh\\napp:x:70:71::/home/app:/bin/sh
 f 644 0 etc/group app:x:71:\\nextra:x:72:app
 f 755 0 own/enter #!/bin/sh\\necho "enter \$# \$1"; exec "\$@"
@@ -82,6 +83,7 @@ clients:
       echo files $(find . | sort) $(ls /out /app)
       stat -c '%n %a %u %h %Y' . first /var/second
       echo two >>first; cat /var/second | xargs
+      /bin/readlink /proc/self/exe; /bin/busybox readlink /proc/self/exe
       echo x >/results/r; test ! -w /etc/passwd; test ! -e /usr/bin/env; grep -q n1 /etc/hosts
 END
 run 0
@@ -96,6 +98,7 @@ printed 'files . ./becomes-file ./first ./größe ./opaque ./opaque/new ./secret
 printed '\| \. 750 70 1 1234567890$'
 printed_times 2 '(first|second) 4711 70 2 1234567890$'
 printed '\| one two$'
+printed_times 1 '\| /usr/bin/readlink$'
 [ -f run/kept/c5/results/r ] && [ -f run/kept/c5/srv/opaque/new ]
 [ -z "$(ls outside)$(find "$cache" ! -type f ! -type d)" ] || fail "an entry has left the cache"
 
@@ -125,7 +128,7 @@ nodes:
 faults:
   timed: [{at: 1 s, kind: crash, nodes: n1, for: 1 s}, {at: 3 s, kind: stop, nodes: n1}]
 END
-refused 's.yaml:4:3: nodes.image: app:1: .*`docker pull app:1`.*docker says: no such image'
+refused 's.yaml:4:3: nodes.image: app:1: .*`docker pull app:1`.*docker says: the daemon is down'
 export SEEDBED_IMAGES="$folder/moved"
 for _ in 1 2; do
     run 0
@@ -155,6 +158,16 @@ expect 254 "$seedbed" sweep s.yaml --seeds 1..3 --out sweep --resume
 expect 0 "$seedbed" replay run
 run 0
 printed '\| new$'
+
+# retest takes the image that the name means today.
+echo "c 755 0 false $busybox" | image docker engine.tar engine:1 '{"Cmd": ["/false"]}' >first
+expect 1 "$seedbed" run s.yaml --out failed
+expect 1 "$seedbed" retest failed --repeat 1 --jobs 1
+echo "c 755 0 true $busybox" | image docker engine.tar engine:1 '{"Cmd": ["/true"]}' >first
+expect 0 "$seedbed" retest failed --repeat 1 --jobs 1
+rm s.yaml
+expect 0 "$seedbed" retest failed --repeat 1 --jobs 1
+echo '{duration: 1 s, nodes: {count: 1, image: "./glibc:1", job: true}}' >s.yaml
 
 # With glibc, the loader and the libraries are the image's, too.
 {
