@@ -306,6 +306,10 @@ test_template_start(void (*done)(void))
     Inode *all;
 
     if (border_setting("template_time", NULL) == NULL) {
+        if (border_setting("antithesis", NULL) != NULL &&
+            list(inode_root, FOLDER) != NULL) {
+            tell(MAILBOX_TEMPLATE_HAS, 0, "");
+        }
         return;
     }
     all = commands == NULL ? list(inode_root, FOLDER) : NULL;

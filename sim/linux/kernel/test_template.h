@@ -6,8 +6,8 @@
 
 #include "sim/linux/base/thread.h"
 
-/* Call it in the first thread of the client's command. Does nothing without the
- * setting "template_time". @done is called when the template has ended. */
+/* Call it in the first thread of the host's command. Without the setting
+ * "template_time", it only states MAILBOX_TEMPLATE_HAS without a name if there are templates. @done is called when the template has ended. */
 void test_template_start(void (*done)(void));
 /* The client's command has ended, so no further command begins. */
 void test_template_stop(void);

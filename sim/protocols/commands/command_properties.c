@@ -73,6 +73,8 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
     } else if (values[0] == MAILBOX_TEMPLATE_WAITS ||
                values[0] == MAILBOX_TEMPLATE_DONE) {
         self->hosts[id].in_template = values[0] == MAILBOX_TEMPLATE_WAITS;
+    } else if (values[0] == MAILBOX_TEMPLATE_HAS && property == NULL) {
+        self->node_has_templates = true;
     } else if (values[0] == MAILBOX_TEMPLATE_BEGINS) {
         g_autofree char *host = command_state_name(self, id);
         g_autofree char *line = g_strconcat(host, " runs ", name, NULL);
@@ -110,6 +112,11 @@ command_properties_judge_end(CommandChecks *self)
             checks_doubt(self->checks, why);
             command_last_words_note(self, id);
         }
+    }
+    if (self->node_has_templates && self->template_commands == 0) {
+        checks_tell_idle(self->checks,
+                         "a node has test templates, but only clients run "
+                         "them; with Compose, name its service in --tests");
     }
     if (waits && !self->setup_complete) {
         checks_doubt(self->checks,

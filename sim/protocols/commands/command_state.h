@@ -52,6 +52,7 @@ typedef struct CommandChecks {
     SimTime ready_at;    /* when the last of them was first ready */
     unsigned restarts;   /* because of the key restart */
     bool setup_complete; /* a program has reported it */
+    bool node_has_templates;
     unsigned assertions, template_commands; /* evaluated, and begun */
     bool memory_fault; /* a fault of the kind memory has hit a node */
     SimTime fault_at;  /* when a fault last began or ended */

@@ -130,6 +130,9 @@ says ' 1[12]\.[0-9]+ s .*(heal|ends|resume|over)'
 expect 0 "$seedbed" verify s.yaml
 run 2 --set clients.0.command=true
 says 'own command has ended before'
+run 0 --set 'nodes.share={sdk.sh: sdk.sh, /opt/antithesis/test/v1: v1}' \
+    --set clients.0.share=null --set 'clients.0.command=sleep 3'
+says 'a node has test templates'
 echo 'echo lost; exit 3' >>v1/a/finally_f
 run 1
 says 'test at .*: a/finally_f: ended with status 3; the last line: lost'

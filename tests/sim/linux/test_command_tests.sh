@@ -131,4 +131,6 @@ set -- all/failures/*
 second=$(dirname "$(grep -l '"test: k.a2"' all/failures/*/run.json)")
 expect 0 "$seedbed" shrink "$second" --jobs 1
 says 'now test at .*k.a2: wrong'
+expect 0 "$seedbed" why "$second" --jobs 1 --futures 4
+says 'test: k.a2'
 nothing_left

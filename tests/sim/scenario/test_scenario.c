@@ -226,7 +226,7 @@ needs_command(const char *path)
     return g_regex_match_simple(
         "\\.(variables|share|copy|texts|versions|"
         "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
-        "entrypoint|health.command)$|^disk.model|^shared_start",
+        "entrypoint|health.command|tests\\..*)$|^disk.model|^shared_start",
         path, 0, 0);
 }
 
