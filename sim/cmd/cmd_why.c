@@ -329,6 +329,13 @@ print_faults(const OddsResult *result)
 {
     unsigned counts[4] = {0};
 
+    if (result->faults_until == 0) {
+        printf("  It also fails without any of the faults.\n");
+    } else if (result->faults_until != SIM_NEVER) {
+        printf("  Several faults can take each other's place. Without those "
+               "after %.3f s:\n",
+               (double)result->faults_until / 1e9);
+    }
     for (unsigned i = 0; i < result->faults->len; i++) {
         const OddsFault *fault = &g_array_index(result->faults, OddsFault, i);
 

@@ -39,6 +39,7 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
     int status = RUN_BAD_ARGUMENTS;
 
     memset(result, 0, sizeof(*result));
+    result->faults_until = SIM_NEVER;
     odds->options = options;
     odds->result = result;
     odds->bases =

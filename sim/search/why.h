@@ -83,6 +83,9 @@ typedef struct OddsResult {
     SimTime failed_at;
     GArray *points; /* of OddsPoint, by time */
     GArray *faults; /* of OddsFault, by time */
+    /* If not SIM_NEVER, no single fault is needed, and those up to this time
+     * were judged without the later ones. 0: it fails without all of them. */
+    SimTime faults_until;
     /* The failure became likely between the points with these indexes. They are
      * equal if it was likely from the start or no moment stands out. If `after`
      * is the last point, which is the failure itself, no earlier point made it

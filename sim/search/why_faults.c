@@ -3,7 +3,10 @@
  * Both have the same past, so only the fault makes the difference. If it was
  * removed earlier, the rest of the run would change, and a rare failure would
  * always seem to need the fault. The futures with the fault are those of the
- * curve. */
+ * curve.
+ *
+ * If several faults cause the failure each by itself, none is needed. Then the
+ * plan is cut after the first of them, and the faults up to it are judged. */
 #include <string.h>
 
 #include "nodes/quantity.h"
@@ -22,11 +25,15 @@
 /* On a budget, a fault that seems to make no difference gets one future for so
  * many of another fault. */
 #define IDLE_PACE 4u
+/* If so many futures fail without a fault, another one may take its place. */
+#define STILL_FAILING 0.9
 
 /* A fault, and the futures without it. */
 typedef struct Suspect {
     unsigned fault, base; /* indexes in OddsResult.faults and Odds.bases */
     OddsPoint without;
+    unsigned with_base; /* of a cut plan; 0: the curve has these futures */
+    OddsPoint with;
 } Suspect;
 
 static void add_line(Odds *odds, GArray *suspects, unsigned index);
@@ -35,10 +42,16 @@ static void add_clock(Odds *odds, GArray *suspects, NodeId node);
 static char *clock_words(const Odds *odds, NodeId node);
 static void add_suspect(Odds *odds, GArray *suspects, unsigned fault,
                         Trial *without);
+static bool none_needed(const GArray *suspects);
+static bool cut_plan(Odds *odds, GArray *suspects, GError **error);
+static unsigned add_cut(Odds *odds, unsigned base, SimTime last);
 static bool find_needs(Odds *odds, GArray *suspects, GError **error);
 static bool measure_all(Odds *odds, GArray *suspects, GError **error);
 static bool measure_round(Odds *odds, GArray *suspects, unsigned round,
                           GError **error);
+static bool measure_with(Odds *odds, Suspect *suspect, unsigned futures,
+                         GError **error);
+static void judge_all(Odds *odds, const GArray *suspects);
 static OddsShare share_with(const Odds *odds, const Suspect *suspect);
 static void judge_fault(OddsFault *fault, unsigned fault_count);
 
@@ -62,7 +75,10 @@ failure_odds_faults(Odds *odds, GError **error)
             add_line(odds, suspects, i);
         }
     }
-    if (!find_needs(odds, suspects, error)) {
+    if (!(failure_odds_limited(odds) ? measure_round(odds, suspects, 1, error)
+                                     : measure_all(odds, suspects, error)) ||
+        (none_needed(suspects) && !cut_plan(odds, suspects, error)) ||
+        !find_needs(odds, suspects, error)) {
         return false;
     }
     odds->progress.faults = odds->progress.fault_count;
@@ -158,11 +174,81 @@ static void
 add_suspect(Odds *odds, GArray *suspects, unsigned fault, Trial *without)
 {
     SimTime at = g_array_index(odds->result->faults, OddsFault, fault).at;
-    Suspect suspect = {
-        fault, odds->bases->len, {.at = MAX(at, odds->forks.origin + 1)}};
+    OddsPoint start = {.at = MAX(at, odds->forks.origin + 1)};
+    Suspect suspect = {fault, odds->bases->len, start, 0, start};
 
     g_ptr_array_add(odds->bases, without);
     g_array_append_val(suspects, suspect);
+}
+
+static bool
+none_needed(const GArray *suspects)
+{
+    for (unsigned i = 0; i < suspects->len; i++) {
+        const Suspect *suspect = &g_array_index(suspects, Suspect, i);
+
+        if (failure_odds_share(&suspect->without.share) < STILL_FAILING) {
+            return false;
+        }
+    }
+    return suspects->len > 1;
+}
+
+/* Drops the last fault as long as one of two futures fails without it. If one
+ * stays, @suspects become those of the plan that ends with it. */
+static bool
+cut_plan(Odds *odds, GArray *suspects, GError **error)
+{
+    Suspect *all = (void *)suspects->data;
+
+    judge_all(odds, suspects);
+    for (unsigned last = suspects->len - 1; last-- > 0;) {
+        OddsPoint point = {.at = all[last].without.at};
+        OddsWish wish = {add_cut(odds, all[last].base, point.at), &point, 0};
+        unsigned with_base;
+
+        while (point.share.alike == 0 && ++wish.futures <= 2) {
+            if (!failure_odds_measure(odds, &wish, 1, error)) {
+                return false;
+            }
+        }
+        if (point.share.alike > 0) {
+            continue;
+        }
+        if (point.share.futures == 0) {
+            return true; /* the time is over */
+        }
+        with_base = add_cut(odds, 0, point.at);
+        for (unsigned i = 0; i <= last; i++) {
+            all[i].base = add_cut(odds, all[i].base, point.at);
+            all[i].with_base = with_base;
+            all[i].without = all[i].with;
+        }
+        odds->result->faults_until = point.at;
+        g_array_set_size(suspects, last + 1);
+        return true;
+    }
+    odds->result->faults_until = 0;
+    g_array_set_size(suspects, 0);
+    return true;
+}
+
+/* Adds a copy of @base without the faults that begin after @last. Returns its
+ * index. */
+static unsigned
+add_cut(Odds *odds, unsigned base, SimTime last)
+{
+    Trial *cut = trials_one_copy(odds->bases->pdata[base]);
+    const Plan *plan = cut->scenario->timed;
+    g_autofree uint8_t *keep = g_malloc(plan->count + 1);
+
+    for (unsigned i = 0; i < plan->count; i++) {
+        keep[i] = plan->faults[i].at <= last ||
+                  plan->faults[i].kind == FAULT_HEAL_CORE;
+    }
+    shrink_keep_lines(cut->scenario, keep);
+    g_ptr_array_add(odds->bases, cut);
+    return odds->bases->len - 1;
 }
 
 /* Each fault is tested once, at the end. To stop as soon as a difference is
@@ -185,6 +271,13 @@ find_needs(Odds *odds, GArray *suspects, GError **error)
         round += round / 4 + 1;
         good = measure_round(odds, suspects, round, error);
     }
+    judge_all(odds, suspects);
+    return good;
+}
+
+static void
+judge_all(Odds *odds, const GArray *suspects)
+{
     for (unsigned i = 0; i < suspects->len; i++) {
         const Suspect *suspect = &g_array_index(suspects, Suspect, i);
         OddsFault *fault =
@@ -194,7 +287,6 @@ find_needs(Odds *odds, GArray *suspects, GError **error)
         fault->without = suspect->without.share;
         judge_fault(fault, odds->progress.fault_count);
     }
-    return good;
 }
 
 /* Runs all futures with each fault, and those without it if enough fail. */
@@ -207,10 +299,9 @@ measure_all(Odds *odds, GArray *suspects, GError **error)
         Suspect *suspect = &g_array_index(suspects, Suspect, i);
         OddsWish wish = {suspect->base, &suspect->without, odds->future_count};
 
-        good =
-            failure_odds_fill(odds, &wish.point->at, 1, wish.futures, error) &&
-            (share_with(odds, suspect).alike < FAILING_MIN ||
-             failure_odds_measure(odds, &wish, 1, error));
+        good = measure_with(odds, suspect, wish.futures, error) &&
+               (share_with(odds, suspect).alike < FAILING_MIN ||
+                failure_odds_measure(odds, &wish, 1, error));
         odds->progress.faults = MIN(i + 1, odds->progress.fault_count);
     }
     return good;
@@ -240,19 +331,32 @@ measure_round(Odds *odds, GArray *suspects, unsigned round, GError **error)
 
         if (without->share.alike < without->tried ||
             without->tried == odds->future_count) {
-            good =
-                failure_odds_fill(odds, &without->at, 1, without->tried, error);
+            good = measure_with(odds, &g_array_index(suspects, Suspect, i),
+                                without->tried, error);
         }
     }
     return good;
 }
 
+static bool
+measure_with(Odds *odds, Suspect *suspect, unsigned futures, GError **error)
+{
+    OddsWish wish = {suspect->with_base, &suspect->with, futures};
+
+    return suspect->with_base != 0
+               ? failure_odds_measure(odds, &wish, 1, error)
+               : failure_odds_fill(odds, &suspect->with.at, 1, futures, error);
+}
+
 static OddsShare
 share_with(const Odds *odds, const Suspect *suspect)
 {
-    const OddsPoint *point = failure_odds_point(odds, suspect->without.at);
+    const OddsPoint *point = suspect->with_base != 0
+                                 ? &suspect->with
+                                 : failure_odds_point(odds, suspect->with.at);
 
-    return point != NULL ? point->share : (OddsShare){.interval = {0, 1}};
+    return point != NULL && point->tried > 0 ? point->share
+                                             : (OddsShare){.interval = {0, 1}};
 }
 
 /* Computes the attributable fraction: the share of the failures that need the

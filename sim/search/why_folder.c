@@ -231,6 +231,9 @@ failure_odds_json(const OddsResult *result)
     MEMBER("out_of_points", boolean, result->out_of_points);
     MEMBER("out_of_time", boolean, result->out_of_time);
     json_faults(json, result);
+    if (result->faults_until != SIM_NEVER) {
+        MEMBER("faults_until_ns", int, (gint64)result->faults_until);
+    }
     MEMBER("runs", int, (gint64)result->runs);
     MEMBER("lost", int, result->lost);
     MEMBER("checked", int, result->checked);
