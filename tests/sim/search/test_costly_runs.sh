@@ -69,6 +69,6 @@ for budget in '' --for=1h; do
     says '^  2 other faults: no clear difference'
 done
 run 1 --quiet --set 'nodes.command=sleep 2; exit 3'
-expect 0 "$seedbed" why run -n 2 -k 1 --no-pictures --json
+expect 0 "$seedbed" why run -n 5 -k 1 --no-pictures --json
 json faults_until_ns=0
 nothing_left
