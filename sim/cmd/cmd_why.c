@@ -54,8 +54,8 @@ cmd_why(int argc, char **argv)
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the folder for numbers, pictures and plans (default DIR/why)", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
-         "number of parallel runs (default: one per core); the result does not "
-         "depend on it",
+         "number of parallel runs (default: one per core); it changes the "
+         "result only with --for",
          "N"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
@@ -332,9 +332,8 @@ print_faults(const OddsResult *result)
     if (result->faults_until == 0) {
         printf("  It also fails without any of the faults.\n");
     } else if (result->faults_until != SIM_NEVER) {
-        printf("  Several faults can take each other's place. Without those "
-               "after %.3f s:\n",
-               (double)result->faults_until / 1e9);
+        printf("  Several faults can take each other's place. This is the "
+               "first, judged\n  without the later ones:\n");
     }
     for (unsigned i = 0; i < result->faults->len; i++) {
         const OddsFault *fault = &g_array_index(result->faults, OddsFault, i);
@@ -356,7 +355,8 @@ print_faults(const OddsResult *result)
     }
     if (result->faults->len == 0) {
         printf("  The plan has no faults.\n");
-    } else if (counts[ODDS_NEEDED] == 0 && counts[ODDS_UNCLEAR] > 0) {
+    } else if (counts[ODDS_NEEDED] + counts[ODDS_RARE] == 0 &&
+               counts[ODDS_UNCLEAR] > 0) {
         printf("  No single fault was found to be needed.\n");
     }
     print_others(result, counts[ODDS_UNCLEAR],
@@ -423,8 +423,8 @@ print_futures(const OddsResult *result)
     if (result->interrupted) {
         printf("  interrupted: some points were not measured\n");
     } else if (result->out_of_time) {
-        printf("  the time ran out; --for TIME sets another, and --futures N "
-               "alone has no limit\n");
+        printf("  the time ran out; give it more with --for TIME, or a number "
+               "of --futures\n");
     }
     if (result->unjudged > 0) {
         printf("  %u of %u futures could not judge this check, and count as "

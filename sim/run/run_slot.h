@@ -25,8 +25,8 @@ typedef struct RunSlotRequest {
     uint64_t key;       /* equal for runs that may share a past */
     RunOptions options; /* without pointers */
     uint64_t mutation;  /* a hash of its name */
-    bool swarm_asked;   /* these two are not part of the texts */
-    unsigned aimed_max;
+    bool swarm_asked;   /* not part of the scenario's text */
+    unsigned aimed_max; /* not part of the plan's text */
     /* The first lines of the plan, without orders. No snapshot lies behind the
      * last one that fits. */
     RunSlotLine lines[RUN_SLOT_LINES];

@@ -399,9 +399,9 @@ run_snapshots_free(RunSnapshots *snapshots)
         fprintf(
             stderr,
             "seedbed: some runs were slower, because snapshots need %" PRIu64
-            " MiB and may have %" PRIu64 " MiB; use fewer jobs, or raise "
-            "" RUN_SNAPSHOTS_MEMORY "\n",
-            snapshots->bytes_lacking >> 20, snapshots->bytes_max >> 20);
+            " MiB and may have %" PRIu64 " MiB; use fewer jobs, or raise %s\n",
+            snapshots->bytes_lacking >> 20, snapshots->bytes_max >> 20,
+            RUN_SNAPSHOTS_MEMORY);
     }
     close(snapshots->locks);
     munmap(snapshots, size_of(SLOTS_MAX));

@@ -44,7 +44,7 @@ static void add_suspect(Odds *odds, GArray *suspects, unsigned fault,
                         Trial *without);
 static bool none_needed(const GArray *suspects);
 static bool cut_plan(Odds *odds, GArray *suspects, GError **error);
-static unsigned add_cut(Odds *odds, unsigned base, SimTime last);
+static unsigned add_cut(Odds *odds, unsigned base, unsigned last);
 static bool find_needs(Odds *odds, GArray *suspects, GError **error);
 static bool measure_all(Odds *odds, GArray *suspects, GError **error);
 static bool measure_round(Odds *odds, GArray *suspects, unsigned round,
@@ -204,7 +204,8 @@ cut_plan(Odds *odds, GArray *suspects, GError **error)
     judge_all(odds, suspects);
     for (unsigned last = suspects->len - 1; last-- > 0;) {
         OddsPoint point = {.at = all[last].without.at};
-        OddsWish wish = {add_cut(odds, all[last].base, point.at), &point, 0};
+        OddsWish wish = {add_cut(odds, all[last].base, all[last].fault), &point,
+                         0};
         unsigned with_base;
 
         while (point.share.alike == 0 && ++wish.futures <= 2) {
@@ -218,9 +219,9 @@ cut_plan(Odds *odds, GArray *suspects, GError **error)
         if (point.share.futures == 0) {
             return true; /* the time is over */
         }
-        with_base = add_cut(odds, 0, point.at);
+        with_base = add_cut(odds, 0, all[last].fault);
         for (unsigned i = 0; i <= last; i++) {
-            all[i].base = add_cut(odds, all[i].base, point.at);
+            all[i].base = add_cut(odds, all[i].base, all[last].fault);
             all[i].with_base = with_base;
             all[i].without = all[i].with;
         }
@@ -233,18 +234,22 @@ cut_plan(Odds *odds, GArray *suspects, GError **error)
     return true;
 }
 
-/* Adds a copy of @base without the faults that begin after @last. Returns its
- * index. */
+/* Adds a copy of @base without the faults that follow the one with the index
+ * @last. Returns its index. */
 static unsigned
-add_cut(Odds *odds, unsigned base, SimTime last)
+add_cut(Odds *odds, unsigned base, unsigned last)
 {
     Trial *cut = trials_one_copy(odds->bases->pdata[base]);
     const Plan *plan = cut->scenario->timed;
     g_autofree uint8_t *keep = g_malloc(plan->count + 1);
+    const GArray *faults = odds->result->faults;
 
+    memset(keep, 1, plan->count);
     for (unsigned i = 0; i < plan->count; i++) {
-        keep[i] = plan->faults[i].at <= last ||
-                  plan->faults[i].kind == FAULT_HEAL_CORE;
+        for (unsigned k = last + 1; k < faults->len; k++) {
+            keep[i] &= plan->faults[i].number !=
+                       g_array_index(faults, OddsFault, k).number;
+        }
     }
     shrink_keep_lines(cut->scenario, keep);
     g_ptr_array_add(odds->bases, cut);
@@ -322,17 +327,19 @@ measure_round(Odds *odds, GArray *suspects, unsigned round, GError **error)
                     failure_odds_share(&with);
         unsigned futures = idle ? (round - 1) / IDLE_PACE + 1 : round;
 
-        wishes[i] = (OddsWish){suspect->base, &suspect->without,
-                               MIN(futures, odds->future_count)};
+        /* If the budget ends, the faults next to the failure have had their
+         * turn. */
+        wishes[suspects->len - 1 - i] = (OddsWish){
+            suspect->base, &suspect->without, MIN(futures, odds->future_count)};
     }
     good = failure_odds_measure(odds, wishes, suspects->len, error);
-    for (unsigned i = 0; good && i < suspects->len; i++) {
-        const OddsPoint *without = wishes[i].point;
+    for (unsigned i = suspects->len; good && i-- > 0;) {
+        Suspect *suspect = &g_array_index(suspects, Suspect, i);
+        const OddsPoint *without = &suspect->without;
 
         if (without->share.alike < without->tried ||
             without->tried == odds->future_count) {
-            good = measure_with(odds, &g_array_index(suspects, Suspect, i),
-                                without->tried, error);
+            good = measure_with(odds, suspect, without->tried, error);
         }
     }
     return good;

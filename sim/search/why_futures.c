@@ -83,6 +83,13 @@ count_future(Odds *odds, const ForkedRun *run, OddsPoint *point)
         statistics_share(share->alike, share->futures, STATISTICS_Z95);
 }
 
+/* The samples have different salts. */
+static const ForkedRun *
+sample(const ForkedRun *list, unsigned count, unsigned number)
+{
+    return &list[MIN(number * CHECK_EVERY + number % CHECK_EVERY, count - 1)];
+}
+
 /* Repeats the first and one in a hundred futures from the start, with the plan
  * that a user would get. The digests must be the same. */
 static bool
@@ -97,9 +104,8 @@ check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
     bool good;
 
     for (unsigned i = 0; i < count; i += CHECK_EVERY) {
-        /* So that the salts differ. */
-        again[checked++] =
-            list[MIN(i + i / CHECK_EVERY % CHECK_EVERY, count - 1)];
+        again[checked] = *sample(list, count, checked);
+        checked++;
     }
     forks->from_zero = true;
     forks->limit_ns = 0;
@@ -112,8 +118,7 @@ check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
         return false;
     }
     for (unsigned i = 0; good && i < checked; i++) {
-        const ForkedRun *forked =
-            &list[MIN(i * CHECK_EVERY + i % CHECK_EVERY, count - 1)];
+        const ForkedRun *forked = sample(list, count, i);
 
         good = forked->answer.complete == again[i].answer.complete &&
                digest_equal(forked->answer.digest, again[i].answer.digest);
@@ -202,7 +207,9 @@ failure_odds_left(const Odds *odds)
     double runs = (double)odds->forks.runs, spent = failure_odds_spent(odds);
 
     if (odds->runs_max != 0) {
-        return (unsigned)(odds->runs_max - odds->forks.runs);
+        /* A check may come on top. */
+        return (unsigned)(odds->runs_max -
+                          MIN(odds->forks.runs, odds->runs_max));
     }
     return spent == 0 ? UINT_MAX
                       : (unsigned)CLAMP(runs / spent - runs, 0, UINT_MAX);

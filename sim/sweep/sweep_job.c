@@ -41,9 +41,7 @@
 /* One of this many seeds is run twice, and one of PROCESS_ONE_IN of those has
  * its nodes in processes the second time. */
 #define RECHECK_ONE_IN 100u
-/* With snapshots, the seed so far after the first is repeated, too. */
-#define RECHECK_RESUMED 9u
-#define PROCESS_ONE_IN  10u
+#define PROCESS_ONE_IN 10u
 /* The content of fresh memory the second time. */
 #define RECHECK_FILL 165
 /* The stack is this many bytes deeper then. */
@@ -59,7 +57,6 @@ static void run_one(const SweepJob *job, unsigned at, SweepReply *reply,
                     GByteArray *tail);
 static void add_tail(SweepReply *reply, const RunResult *result,
                      GByteArray *tail);
-static bool rechecks(const SweepWork *work, uint64_t seed);
 static void run_again(const SweepJob *job, unsigned at, SweepReply *reply);
 static int run_elsewhere(const SweepWork *work, const SweepUnit *unit,
                          RunOptions *options, RunResult *result,
@@ -84,6 +81,7 @@ sweep_job(void *data, GByteArray *bytes)
     struct rlimit no_core = {0, 0};
     g_autoptr(GByteArray) tail = g_byte_array_new();
     SweepReply *replies;
+    unsigned first_resumed = 0; /* of the sweep, counted from 1 */
 
     g_byte_array_set_size(bytes, (guint)size);
     replies = (SweepReply *)(void *)memset(bytes->data, 0, size);
@@ -94,12 +92,17 @@ sweep_job(void *data, GByteArray *bytes)
     setrlimit(RLIMIT_CORE, &no_core);
     for (unsigned i = 0; i < job->count; i++) {
         run_one(job, i, &replies[i], tail);
+        if (replies[i].resumed && first_resumed == 0 &&
+            !job->work->has_resumed) {
+            first_resumed = i + 1;
+        }
     }
     for (unsigned i = job->count; i > 0 && job->capsule == NULL; i--) {
         if (replies[i - 1].status < RUN_BAD_ARGUMENTS &&
             job->work->options->variants[job->units[i - 1].variant - 1].build ==
                 'A' &&
-            rechecks(job->work, job->units[i - 1].seed)) {
+            (i == first_resumed || sweep_rechecks(job->work->options->run->seed,
+                                                  job->units[i - 1].seed))) {
             run_again(job, i - 1, &replies[i - 1]);
         }
     }
@@ -393,16 +396,6 @@ differ(ResultsRow *row, const RunResult *second)
                row->by_process ? " by process" : "", is, second->events, was,
                row->events, before);
     signature_of_violation(&row->violation, row->signature);
-}
-
-/* The first seed cannot continue from the snapshot of another one. */
-static bool
-rechecks(const SweepWork *work, uint64_t seed)
-{
-    uint64_t first = work->options->run->seed;
-
-    return sweep_rechecks(first, seed) ||
-           (work->snapshots != NULL && seed - first == RECHECK_RESUMED);
 }
 
 bool

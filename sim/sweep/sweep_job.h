@@ -19,6 +19,7 @@ typedef struct SweepWork {
     char *against_build;     /* build id of SweepOptions.against, or "" */
     uint64_t began;          /* real_clock_date() */
     RunSnapshots *snapshots; /* for shared starts; or NULL */
+    bool has_resumed;        /* a run has continued from one */
 } SweepWork;
 
 typedef struct SweepUnit {

@@ -97,6 +97,7 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
         good = results_add(sweep->folder.results, row, &error);
         sweep->progress.done++;
         sweep->outcome->resumed += replies[i].resumed;
+        sweep->work.has_resumed |= replies[i].resumed;
         if (row->verdict == RESULTS_VIOLATED || row->verdict == RESULTS_ERROR) {
             note_failure(sweep, row);
         }

@@ -68,26 +68,37 @@ process_tree_usage(pid_t root)
     return sum;
 }
 
-uint64_t
-process_tree_memory_max(void)
+/* Returns the least of @most and the limits in the files @name of this
+ * process's cgroup and those above it. @mark precedes its path. */
+static uint64_t
+cgroup_limit(const char *mark, const char *root, const char *name,
+             uint64_t most)
 {
     g_autofree char *groups = read_text(g_strdup("/proc/self/cgroup"));
-    char *path = strstr(groups, "0::/");
-    uint64_t most =
-        (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+    char *path = strstr(groups, mark);
 
     if (path == NULL) {
         return most;
     }
-    path += strlen("0::");
+    path += strlen(mark);
     for (char *end = path + strcspn(path, "\n"); end != NULL;
          end = strrchr(path, '/')) {
         g_autofree char *text = NULL;
 
         *end = '\0';
-        text =
-            read_text(g_strconcat("/sys/fs/cgroup", path, "/memory.max", NULL));
+        text = read_text(g_strconcat(root, path, name, NULL));
         most = MIN(most, number_after(text, "") ?: most);
     }
     return most;
+}
+
+uint64_t
+process_tree_memory_max(void)
+{
+    uint64_t most =
+        (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
+
+    most = cgroup_limit("0::", "/sys/fs/cgroup", "/memory.max", most);
+    return cgroup_limit(":memory:", "/sys/fs/cgroup/memory",
+                        "/memory.limit_in_bytes", most);
 }

@@ -57,7 +57,7 @@ store e
 expect 0 env SEEDBED_FILES_SINCE="$since" "$seedbed" run d/run/scenario.yaml --no-out --json
 says_not declared/
 
-# A full cache loses its oldest entries.
+# A cache that is too full loses entries.
 truncate -s 5G "$cache/old"
 rm "$cache/used"
 echo three >env/data

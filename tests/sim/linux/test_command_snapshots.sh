@@ -31,8 +31,8 @@ rows plain >rows
 expect 1 "$seedbed" sweep s.yaml --seeds 1..18 --jobs 1 --out one
 says 'saved the start of 14 of 18 runs' # not 1, 9, 17 and 18
 rows one | cmp - rows || fail "snapshots change runs"
-[ "$(sqlite3 one/results.sqlite 'select recheck from runs where seed = 10')" = same ] ||
-    fail "no run from a snapshot was checked"
+[ "$(sqlite3 one/results.sqlite 'select recheck from runs where seed = 2')" = same ] ||
+    fail "the first run from a snapshot was not checked"
 for shard in 1 2; do
     "$seedbed" sweep s.yaml --seeds 1..18 --jobs 3 --shard $shard/2 --out part$shard >/dev/null || :
 done
@@ -45,9 +45,10 @@ numbers() {
     grep -oE '[0-9]{6} [0-9]{6}' "run$1/output.txt" | tr -d ' ' | xargs
 }
 # shellcheck disable=SC2046  # two words for each seed
-set -- $(numbers 2) $(numbers 3) $(numbers 9) $(numbers 17) $(numbers 18)
+set -- $(numbers 2) $(numbers 3) $(numbers 9) $(numbers 34) $(numbers 35)
 [ "$1" = "$3" ] && [ "$2" != "$4" ] || fail "seeds 2 and 3 do not branch: $*"
 [ "$1" != "$5" ] || fail "seed 9 has the start of seed 2"
+[ "$7" != "$9" ] || fail "seed 34 has no start of its own"
 "$seedbed" run s.yaml --seed 5 --no-out --json >json || :
 grep -q "$(grep '^5|' rows | cut -d '|' -f 3)" json || fail "run differs from sweep"
 

@@ -106,8 +106,9 @@ if command -v script >/dev/null; then
 fi
 diff -r run before
 
-expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- 'sta*' /etc/hosts
-[ "$(wc -l <got/home/node/starts)" -eq 2 ] && grep -q n2 got/etc/hosts
+expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- '[^x][[:lower:]]a*' /etc/hosts
+[ "$(wc -l <got/home/node/starts)" -eq 2 ]
+grep -q n2 got/etc/hosts
 expect 1 "$seedbed" replay run -q --until 1 --copy 1 --out got -- absent
 complains '/home/node/absent: Cannot stat: No such file or directory'
 
@@ -144,7 +145,8 @@ d=run/kept/n1/home/node/d
 cmp bytes "$d/$long/a 'b'"
 cmp bytes $d/hard
 head -c 1048576 /dev/zero | cmp - $d/zeros
-[ -d $d/empty ] && [ "$(readlink $d/far)" = "$long/$long" ]
+[ -d $d/empty ]
+[ "$(readlink $d/far)" = "$long/$long" ]
 [ "$(cat run/kept/n1/tmp/log run/kept/c2/home/node/report)" = 'early
 x' ]
 grep -q absent run/kept/n1.txt

@@ -47,26 +47,36 @@ if [ "${TEST_FULL:-}" = 1 ]; then
     says '^     1 +not run +[2-5] of [2-5] +at 300 ms '
     says '^  4[0-9] runs in '
     says '^  the time ran out'
+    # The budget holds if there are more faults than futures.
+    for n in $(seq 10 69); do
+        echo "    - {at: 1$n ms, kind: reset, nodes: poller}" >>s.yaml
+    done
+    run 1 --quiet
+    expect 0 "$seedbed" why run --no-pictures --jobs 1
+    says '^  [45][0-9] runs in '
+    says_not 'No single fault'
+    says ' 0 of 1 +at 2 s kill'
 fi
 
 # Each kill causes the failure by itself, so none is needed.
 cat >s.yaml <<'YAML'
 duration: 5 s
 nodes:
-  count: 1
+  count: 2
   command: 'echo >>starts; sleep 2; [ $(wc -l <starts) = 1 ] || exit 3; sleep 9'
 faults:
   timed:
     - {at: 100 ms, kind: pause, nodes: n1, for: 10 ms}
     - {at: 500 ms, kind: kill, nodes: n1, for: 10 ms}
+    - {at: 500 ms, kind: kill, nodes: n2, for: 10 ms}
     - {at: 800 ms, kind: kill, nodes: n1, for: 10 ms}
 YAML
 run 1 --quiet
 for budget in '' --for=1h; do
     expect 0 "$seedbed" why run -n 6 -k 1 --no-pictures $budget
-    says "each other's place. Without those after 0.500 s:$"
+    says "take each other's place"
     says '^     2      100 %  ->    0 %      100 %  at 500 ms kill'
-    says '^  2 other faults: no clear difference'
+    says '^  3 other faults: no clear difference'
 done
 run 1 --quiet --set 'nodes.command=sleep 2; exit 3'
 expect 0 "$seedbed" why run -n 5 -k 1 --no-pictures --json
