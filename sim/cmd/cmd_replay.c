@@ -287,8 +287,13 @@ judge_visit(const ReplayOptions *given, ReplayVisit *visit)
     } else if (given->exec != NULL && visit->out != NULL) {
         wrong = "--out: expected --copy";
     } else if (given->copy != NULL &&
-               (visit->out == NULL || visit->words[0] == NULL)) {
+               (visit->out == NULL || visit->words[0] == NULL ||
+                g_strv_contains((const char *const *)visit->words, ""))) {
         wrong = "--copy: expected --copy NODE --out FOLDER -- PATH...";
+    } else if (visit->out != NULL &&
+               (visit->out[0] == '\0' ||
+                g_file_test(visit->out, G_FILE_TEST_IS_REGULAR))) {
+        wrong = "--out: expected a folder";
     } else if (given->limit != NULL &&
                (!parse_until(given->limit, &visit->limit) ||
                 visit->limit == 0 || visit->limit == SIM_NEVER)) {

@@ -143,7 +143,7 @@ void
 engine_end_shared_start(Engine *engine)
 {
     if (engine->shared.own_seed != engine->shared.seed) {
-        world_change_salt(engine->world, "seed", engine->shared.own_seed);
+        world_end_shared_start(engine->world);
     }
 }
 

@@ -13,6 +13,8 @@
 /* Larger than the numbers of all lines, which have 32 bits. */
 #define SEQ_END ((uint64_t)1 << 40)
 
+static void change_salt(World *world, const char *purpose, uint64_t salt,
+                        SimTime more);
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void push_line(World *world, unsigned index);
 static unsigned line_of(const World *world, const Event *event);
@@ -177,7 +179,8 @@ apply(World *world, unsigned index)
         world_core_heal(world, active);
         break;
     case FAULT_REDRAW:
-        world_change_salt(world, "redraw", fault->salt);
+        change_salt(world, "redraw", fault->salt, 0);
+        world->redrawn_at = world->now;
         active->mattered = true;
         break;
     default:
@@ -188,13 +191,21 @@ apply(World *world, unsigned index)
 
 /* The salt is hashed. Otherwise two lines with the same salt would cancel each
  * other, and one seed could get the random numbers of its neighbour. */
-void
-world_change_salt(World *world, const char *purpose, uint64_t salt)
+static void
+change_salt(World *world, const char *purpose, uint64_t salt, SimTime more)
 {
-    world->shared->salt = streams_key(world->shared->salt, purpose, salt, 0);
+    world->shared->salt = streams_key(world->shared->salt, purpose, salt, more);
     for (unsigned id = 1; id <= world->shared->host_count; id++) {
         cell_redraw(world->shared->cells[id]);
     }
+}
+
+/* All streams begin anew. So futures with one salt from different times would
+ * be alike from here on, if the time did not count. */
+void
+world_end_shared_start(World *world)
+{
+    change_salt(world, "seed", world->shared->own_seed, world->redrawn_at);
 }
 
 void

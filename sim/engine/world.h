@@ -53,8 +53,8 @@ bool world_all_ready(const World *world);
 void world_start(World *world);
 /* Adds a line @number to the plan, a `redraw` at @at. */
 void world_redraw(World *world, SimTime at, unsigned number, uint64_t salt);
-/* Gives all cells other random numbers, which depend on @purpose and @salt. */
-void world_change_salt(World *world, const char *purpose, uint64_t salt);
+/* Gives all cells the random numbers of the run's own seed. */
+void world_end_shared_start(World *world);
 /* See engine_may_replace_plan() and engine_replace_plan(). */
 bool world_may_replace_plan(const World *world, SimTime now);
 void world_replace_plan(World *world, const Plan *plan);

@@ -70,6 +70,7 @@ struct World {
     Statements *statements;
     uint64_t next_seq;
     SimTime now;
+    SimTime redrawn_at; /* the time of the latest `redraw`, or 0 */
     Active *actives;    /* by plan index */
     int64_t *drift_ppb; /* by host: without faults */
     unsigned *down;     /* by node: crash, kill and stop lines in force */

@@ -173,7 +173,11 @@ run_events(RunBody *work, RunHere *here)
     } else {
         (void)run_engine_advance(here, end, false);
     }
-    if (here->shares) {
+    /* Only sweeps claim many runs. The end is a record, too. */
+    if (options->coverage &&
+        (here->shares ||
+         (here->shared_records != 0 &&
+          engine_record_count(here->engine) <= here->shared_records + 1))) {
         run_observer_never_differed(here->observer);
     }
 }
@@ -212,6 +216,7 @@ run_engine_advance(RunHere *here, SimTime until, bool sooner)
         if (end == here->now) {
             engine_end_shared_start(here->engine);
             here->shares = false;
+            here->shared_records = engine_record_count(here->engine);
         } else if (engine_run_until(here->engine, MIN(end, until))) {
             here->now = MIN(end, until);
         } else {

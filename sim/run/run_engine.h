@@ -17,10 +17,11 @@
 struct RunHere {
     Engine *engine;
     struct RunObserver *observer;
-    struct RunWatch *watch; /* or NULL */
-    SimTime now;            /* all earlier events are handled */
-    SimTime shared_until;   /* as in Scenario */
-    bool shares;            /* its shared start has not ended yet */
+    struct RunWatch *watch;  /* or NULL */
+    SimTime now;             /* all earlier events are handled */
+    SimTime shared_until;    /* as in Scenario */
+    bool shares;             /* its shared start has not ended yet */
+    uint64_t shared_records; /* the number of records when it ended */
     /* If not NULL, the run ends as soon as this is not 0. */
     const volatile uint32_t *cancelled;
 };

@@ -54,7 +54,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     doubt_missed_order(observer);
     if (observer->never_differed && checks_whole(observer->checks)) {
         checks_doubt(observer->checks,
-                     "the run ended before shared_start.until, so many seeds "
+                     "nothing happened after shared_start.until, so many seeds "
                      "are alike; choose an earlier moment");
     }
     run_expect_idle_faults(observer->checks, observer->scenario);

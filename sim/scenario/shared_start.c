@@ -67,7 +67,7 @@ set_until(Scenario *scenario)
     }
     if (!scenario_value_parse(SCENARIO_TYPE_DURATION, text, &time) ||
         time <= 0) {
-        return "ready, faults, or a time such as 2 s";
+        return "ready, faults, or a time above 0 such as 2 s";
     }
     scenario->shared_until = (SimTime)time;
     return NULL;

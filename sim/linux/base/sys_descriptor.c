@@ -270,7 +270,13 @@ sys_fcntl(int fd, int command, void *argument)
         if (((command >= F_GETLK && command <= F_SETLKW) ||
              (command >= F_OFD_GETLK && command <= F_OFD_SETLKW)) &&
             !file->kind->closed) {
-            return refusal_error(EINVAL, "a lock on a %s", file->kind->name);
+            if (command != F_GETLK && command != F_OFD_GETLK) {
+                return refusal_error(EINVAL, "a lock on a %s",
+                                     file->kind->name);
+            }
+            /* So nobody has one. */
+            USER_PUT(&((struct flock *)argument)->l_type, F_UNLCK);
+            return 0;
         }
         return file->kind->fcntl != NULL
                    ? file->kind->fcntl(file, command, argument)

@@ -399,26 +399,57 @@ change_of(uint64_t hash, const char *kind, const char *path)
     return build_id_file(path) != hash ? changed : NULL;
 }
 
+/* Returns the next copy in @folder after the one with *@number, which was made
+ * of @source. Returns NULL if there is none. */
+static char *
+next_copy(const char *folder, unsigned *number, const char *source)
+{
+    g_autofree char *name = g_path_get_basename(source);
+
+    while (++*number <= 9999) {
+        g_autofree char *place =
+            g_strdup_printf("%s/" HOST_FILES_FOLDER "/%u", folder, *number);
+
+        if (g_file_test(place, G_FILE_TEST_EXISTS)) {
+            return g_build_filename(place, name, NULL);
+        }
+    }
+    return NULL;
+}
+
 char **
 host_files_changes(const char *folder, bool *matters)
 {
     g_autoptr(GStrvBuilder) changes = g_strv_builder_new();
     g_auto(GStrv) lines = read_list(folder);
+    unsigned number = 0;
 
     *matters = false;
     for (char **line = lines; *line != NULL; line++) {
         g_auto(GStrv) words = g_strsplit(*line, " ", 3);
-        const char *change =
-            g_strv_length(words) == 3
-                ? change_of(g_ascii_strtoull(words[0], NULL, 16), words[1],
-                            words[2])
-                : NULL;
+        g_autofree char *copy = NULL;
+        const char *change;
+        uint64_t hash;
 
+        if (g_strv_length(words) != 3) {
+            continue;
+        }
+        hash = g_ascii_strtoull(words[0], NULL, 16);
+        change = change_of(hash, words[1], words[2]);
         if (change != NULL) {
             g_autofree char *sentence = g_strconcat(words[2], change, NULL);
 
             g_strv_builder_add(changes, sentence);
             *matters |= strcmp(words[1], "copied") != 0;
+        }
+        if (strcmp(words[1], "copied") == 0 &&
+            (copy = next_copy(folder, &number, words[2])) != NULL &&
+            tree_hash(copy) != hash) {
+            g_autofree char *sentence = g_strconcat(
+                "the stored copy ", copy, " has changed since the run", NULL);
+
+            g_strv_builder_add(changes, sentence);
+            *matters = true;
         }
     }
     return g_strv_builder_end(changes);

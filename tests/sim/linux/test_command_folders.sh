@@ -57,6 +57,11 @@ cd ..
 rm -r work
 expect 1 "$seedbed" replay run
 says '^the same: VIOLATED'
+says_not 'stored copy'
+cp -r run damaged
+rm damaged/declared/*/lib/.data
+"$seedbed" replay damaged >"$folder/stdout" || :
+says 'the stored copy damaged/declared/.*/lib has changed'
 expect 0 "$seedbed" why run --futures 1
 says "of them repeated from the start"
 expect 0 "$seedbed" shrink run

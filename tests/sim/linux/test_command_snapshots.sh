@@ -39,16 +39,18 @@ done
 expect 1 "$seedbed" merge merged part1 part2
 rows merged | cmp - rows || fail "jobs or shards change runs"
 
-# seed: the random numbers before and after the node is ready.
+# seed, options: the random numbers before and after the node is ready.
 numbers() {
-    "$seedbed" run s.yaml --seed "$1" --set faults.random=null --out "run$1" >/dev/null
-    grep -oE '[0-9]{6} [0-9]{6}' "run$1/output.txt" | tr -d ' ' | xargs
+    "$seedbed" run s.yaml --set faults.random=null --out numbers --seed "$@" >/dev/null
+    grep -oE '[0-9]{6} [0-9]{6}' numbers/output.txt | tr -d ' ' | xargs
 }
 # shellcheck disable=SC2046  # two words for each seed
 set -- $(numbers 2) $(numbers 3) $(numbers 9) $(numbers 34) $(numbers 35)
 [ "$1" = "$3" ] && [ "$2" != "$4" ] || fail "seeds 2 and 3 do not branch: $*"
 [ "$1" != "$5" ] || fail "seed 9 has the start of seed 2"
 [ "$7" != "$9" ] || fail "seed 34 has no start of its own"
+redrawn() { numbers 2 --set "faults.timed=[{at: $1, kind: redraw, salt: 1}]"; }
+[ "$(redrawn 100ms)" != "$(redrawn 200ms)" ] || fail "futures end with the shared start"
 "$seedbed" run s.yaml --seed 5 --no-out --json >json || :
 grep -q "$(grep '^5|' rows | cut -d '|' -f 3)" json || fail "run differs from sweep"
 
@@ -80,8 +82,11 @@ run 254 --set shared_start.until=soon
 warns 'expected ready, faults, or a time'
 run 254 --set nodes.log.ready=null
 warns 'only with nodes.log.ready'
-run 2 --set shared_start.until=9s --set faults.random=null
-says 'ended before shared_start.until'
+run 0 --set shared_start.until=9s --set faults.random=null
+for until in 4s 9s; do
+    expect 2 "$seedbed" sweep run/scenario.yaml --seeds 1..2 --no-out --set shared_start.until=$until
+    says 'nothing happened after shared_start.until'
+done
 
 # All processes of the sweep have this folder as theirs, or one below it.
 mkdir killed

@@ -64,6 +64,7 @@ ranges(int a, int b)
     SHOW(lock(a, F_SETLK, F_RDLCK, 1, -2));
     SHOW(lock(a, F_SETLK, F_RDLCK, __LONG_MAX__, 2));
     SHOW(lock(a, F_GETLK, F_UNLCK, 0, 0));
+    SHOW(lock(STDOUT_FILENO, F_OFD_GETLK, F_RDLCK, 0, 0));
     SHOW(lock(a, F_SETLK, F_WRLCK, 10, 10) +
          lock(b, F_SETLK, F_WRLCK, 30, -10));
     look(b, 15);
