@@ -106,7 +106,7 @@ if command -v script >/dev/null; then
 fi
 diff -r run before
 
-expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- '[^x][[:lower:]]a*' /etc/hosts
+expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- '[^x][a-z]a*' /etc/hosts
 [ "$(wc -l <got/home/node/starts)" -eq 2 ]
 grep -q n2 got/etc/hosts
 expect 1 "$seedbed" replay run -q --until 1 --copy 1 --out got -- absent
