@@ -107,7 +107,9 @@ put_regular(Inode *inode)
 static const char *
 match_letter(const char *pattern, char letter)
 {
-    bool negated = pattern[0] == '[' && pattern[1] == '!', found = false;
+    bool negated =
+        pattern[0] == '[' && (pattern[1] == '!' || pattern[1] == '^');
+    bool found = false;
     const char *at = pattern + 1 + negated;
     const char *end = pattern[0] == '[' && *at ? strchr(at + 1, ']') : NULL;
 

@@ -27,12 +27,12 @@ faults:
 YAML
 run 1 --quiet
 
-# Five runs: the original, without the idle faults, the kill alone, no fault,
-# and the one that writes the folder.
+# Six runs: the original, without the idle faults, the kill alone, no fault,
+# the one that writes the folder, and the one for the log without faults.
 expect 0 "$seedbed" shrink run --jobs 1
 says '^  faults +4 +1$'
 says '^  at 2 s kill of server for 100 ms$'
-says '^  5 runs in '
+says '^  6 runs in '
 says '^  further attempts are not worth their cost'
 expect 1 "$seedbed" replay run/shrunk
 says '^the same: VIOLATED'
