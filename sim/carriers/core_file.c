@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <glib.h>
 #include <inttypes.h>
+#include <link.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/procfs.h>
@@ -298,6 +299,61 @@ provide(const Target *self, const Mapping *file, const char *folder,
                      g_file_set_contents(to, bytes, (gssize)size, NULL);
 }
 
+/* Returns the address of the first item in the dynamic loader's list, or 0. */
+static uint64_t
+first_library(const Target *self, const Mapping *program)
+{
+    Elf64_Ehdr header = {0};
+    Elf64_Phdr part;
+    Elf64_Dyn item = {0};
+    struct r_debug list = {0};
+
+    peek(self, program->start, &header, sizeof header);
+    for (unsigned i = 0;
+         i < header.e_phnum &&
+         peek(self, program->start + header.e_phoff + i * sizeof part, &part,
+              sizeof part);
+         i++) {
+        uint64_t at =
+            part.p_vaddr + (header.e_type == ET_DYN ? program->start : 0);
+
+        while (part.p_type == PT_DYNAMIC &&
+               peek(self, at, &item, sizeof item) && item.d_tag != DT_NULL &&
+               item.d_tag != DT_DEBUG) {
+            at += sizeof item;
+        }
+    }
+    return item.d_tag == DT_DEBUG &&
+                   peek(self, item.d_un.d_ptr, &list, sizeof list)
+               ? (uint64_t)list.r_map
+               : 0;
+}
+
+/* The files of an image have only numbers on this machine, so their names come
+ * from the dynamic loader. */
+static void
+provide_from_image(const Target *self, const Mapping *program,
+                   const char *folder)
+{
+    g_autofree char *root = g_build_filename(folder, CORE_FILE_ROOT, NULL);
+    uint64_t at = first_library(self, program);
+    struct link_map item;
+
+    for (unsigned i = 0;
+         i < self->mappings->len && peek(self, at, &item, sizeof item); i++) {
+        const Mapping *file = file_at(self, (uint64_t)item.l_ld);
+        char name[1024] = "";
+
+        peek(self, (uint64_t)item.l_name, name, sizeof name - 1);
+        if (file != NULL && strstr(file->path, "/images/layers/") != NULL &&
+            strchr(name, '/') != NULL &&
+            g_mkdir_with_parents(root, 0700) == 0) {
+            provide(self, file, root, strrchr(name, '/') + 1);
+        }
+        at = (uint64_t)item.l_next;
+    }
+}
+
 void
 core_file_write(pid_t pid, const MailboxView *view, const char *folder)
 {
@@ -335,6 +391,9 @@ core_file_write(pid_t pid, const MailboxView *view, const char *folder)
         if (one->rights[2] == 'x' && strstr(one->path, ".so") != NULL) {
             provide(&self, one, folder, strrchr(one->path, '/') + 1);
         }
+    }
+    if (program != NULL) {
+        provide_from_image(&self, program, folder);
     }
     close(core);
     target_close(&self);

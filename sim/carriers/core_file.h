@@ -7,6 +7,9 @@
 
 #include "sim/linux/mailbox.h"
 
+/* Beside a core file: the folder with the libraries of an image, if any. */
+#define CORE_FILE_ROOT "image"
+
 /* Fills in @view->place for its first thread. @pid is the real process. */
 void core_file_name_place(pid_t pid, MailboxView *view);
 /* Writes the files `core` and `program` into @folder, and links to the

@@ -324,13 +324,17 @@ debugger_show_core(Debugger *debugger, GError **error)
     g_autofree char *program = g_build_filename(folder, "program", NULL);
     g_autofree char *kernel = build_id_helper("seedbed-linux");
     g_autofree char *quoted = g_shell_quote(kernel ?: "");
+    g_autofree char *root = g_build_filename(folder, CORE_FILE_ROOT, NULL);
+    /* This machine's libraries must not stand in for those of an image. */
+    g_autofree char *sysroot =
+        g_strconcat("set sysroot ", access(root, R_OK) == 0 ? root : "", NULL);
     g_autofree char *libraries =
-        g_strconcat("set solib-search-path ", folder, NULL);
+        g_strconcat("set solib-search-path ", folder, ":", root, NULL);
     g_autofree char *symbols =
         g_strconcat("with confirm off -- add-symbol-file ", quoted, NULL);
-    const char *words[] = {"gdb",   "-q",    "-iex", libraries,
-                           "-ex",   symbols, "-ex",  "backtrace",
-                           program, core,    NULL};
+    const char *words[] = {"gdb",     "-q",  "-iex",  sysroot, "-iex",
+                           libraries, "-ex", symbols, "-ex",   "backtrace",
+                           program,   core,  NULL};
 
     if (debugger->attached != NULL) {
         return wait_for_attached(debugger, error);

@@ -69,7 +69,8 @@ save(const char *command, const char *name, GError **error)
         return NULL;
     }
     file = g_build_filename(whole_dir_path(dir), "image.tar", NULL);
-    if ((output = ask(command, name, file, answer)) == NULL) {
+    output = ask(command, name, file, answer);
+    if (output == NULL) {
         g_set_error(error, IMAGE_ERROR, 0, "cannot save it%s", answer->str);
     } else if ((manifests = image_source_list(file, error)) != NULL) {
         const ImageManifest *manifest = image_source_choose(manifests, error);

@@ -112,6 +112,7 @@ share_in_image(void)
         }
         memcpy(&inode, fifo_bytes(&volumes), sizeof(Inode *));
         fifo_drop(&volumes, sizeof(Inode *));
+        assert(inode != NULL);
         if (place.folder->volume == VOLUME_SYSTEM && place.inode != inode &&
             !inode_is_within(place.folder, inode)) {
             inode_set_entry(inode->parent, inode->name, NULL);
