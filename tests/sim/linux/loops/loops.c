@@ -223,7 +223,7 @@ main(int argc, char **argv)
     for (int round = 0; strcmp(argv[1], "attached") == 0; round++) {
         if (sleep_and_double(round) == 2) {
             start_setter(2000);
-            while (!flag) {
+            while (!shared.flag) {
             }
         }
     }
