@@ -43,7 +43,7 @@ properties_write(const Properties *properties, char *out, size_t size)
     size_t used = 0;
 
     for (unsigned i = 0; i < 2 * count; i++) {
-        const Property *one = properties->all->pdata[i % count];
+        const Property *one = properties->all->pdata[i < count ? i : i - count];
 
         if ((one->failed > 0) == (i < count) && used + 2 * sizeof *one < size) {
             used += (size_t)g_snprintf(

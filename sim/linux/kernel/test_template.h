@@ -6,8 +6,9 @@
 
 #include "sim/linux/base/thread.h"
 
-/* Call it in the first thread of the host's command. Without the setting
- * "template_time", it only states MAILBOX_TEMPLATE_HAS without a name if there are templates. @done is called when the template has ended. */
+/* Call it in the first thread of the host's command. @done is called when the
+ * template has ended. Without the setting "template_time", no template runs:
+ * if there is one, MAILBOX_TEMPLATE_HAS is stated without a name. */
 void test_template_start(void (*done)(void));
 /* The client's command has ended, so no further command begins. */
 void test_template_stop(void);

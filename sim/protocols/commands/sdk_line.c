@@ -86,7 +86,8 @@ append_details(GString *out, JsonNode *assertion)
                                 ? json_to_string(details, FALSE)
                                 : NULL;
 
-    g_string_append(out, text != NULL && strcmp(text, "{}") ? text : "failed");
+    g_string_append(out,
+                    text != NULL && strcmp(text, "{}") != 0 ? text : "failed");
     if (*file != '\0' && line != NULL && JSON_NODE_HOLDS_VALUE(line)) {
         g_string_append_printf(out, " at %s:%d", file,
                                (int)json_node_get_int(line));
