@@ -10,6 +10,11 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
 
+/* The last translation that was given out as a text. Only its tree has the lines
+ * of the user's files, which errors name. */
+static char *kept_text;
+static YamlTree *kept_tree;
+
 /* Applies @sets to @tree, except those that are for a translation. */
 static bool
 apply_sets(YamlTree *tree, const char *const *sets, unsigned set_count,
@@ -38,7 +43,10 @@ scenario_parse(const char *text, size_t size, const char *name,
                const char *const *sets, unsigned set_count, uint64_t seed,
                GError **error)
 {
-    YamlTree *tree = yaml_tree_parse(text, size, name, error);
+    YamlTree *tree = kept_text != NULL && strlen(kept_text) == size &&
+                             memcmp(kept_text, text, size) == 0
+                         ? yaml_tree_of(yaml_tree_root(kept_tree))
+                         : yaml_tree_parse(text, size, name, error);
 
     if (tree != NULL && !apply_sets(tree, sets, set_count, error)) {
         g_clear_pointer(&tree, yaml_tree_free);
@@ -95,12 +103,12 @@ scenario_source_text(const char *path, char **sets, size_t *size,
     char *text = NULL;
 
     if (tree != NULL && translated) {
-        /* Only this tree has the lines of the user's files, for errors. */
-        Scenario *scenario = scenario_load(path, words, count, 0, error);
-
-        text = scenario != NULL ? yaml_tree_text(tree) : NULL;
-        *size = text != NULL ? strlen(text) : 0;
-        scenario_free(scenario);
+        g_free(kept_text);
+        yaml_tree_free(kept_tree);
+        kept_text = yaml_tree_text(tree);
+        kept_tree = g_steal_pointer(&tree);
+        text = g_strdup(kept_text);
+        *size = strlen(text);
     } else if (tree != NULL) {
         g_file_get_contents(path, &text, size, error);
     }
