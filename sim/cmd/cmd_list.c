@@ -124,7 +124,7 @@ static const Subject subjects[] = {
      add_calls},
     {"compose",
      "keys of a Compose file, and what Seedbed does with them",
-     {"map", "handling", "keys", "why"},
+     {"key", "handling", "why"},
      add_compose},
 };
 
@@ -396,8 +396,14 @@ add_compose(Table *table)
     const ComposeKeys *row;
 
     for (unsigned i = 0; (row = compose_keys_at(i)) != NULL; i++) {
-        list_table_add(table, row->map, row->handling, row->keys, row->why,
-                       NULL);
+        g_auto(GStrv) keys = g_strsplit(row->keys, " ", -1);
+
+        for (char **key = keys; *key != NULL; key++) {
+            g_autofree char *path =
+                g_strconcat(row->map, row->map[0] != '\0' ? "." : "", *key, NULL);
+
+            list_table_add(table, path, row->handling, row->why, NULL);
+        }
     }
 }
 

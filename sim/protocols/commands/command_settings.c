@@ -31,7 +31,7 @@ host_address(NodeId id)
     return g_strdup_printf("10.0.%u.%u", id >> 8, id & 255);
 }
 
-/* Takes @variables, and returns them with each NAME=VALUE of @lines. */
+/* Takes @variables, which may be NULL, and adds each NAME=VALUE of @lines. */
 static char **
 with_lines(char **variables, char **lines)
 {
@@ -62,8 +62,7 @@ variables_of(const Scenario *scenario, NodeId id, const char *config)
         g_string_append_printf(lines, "CLIENT=%u\n", id - scenario->node_count);
     }
     list = g_strsplit(lines->str, "\n", -1);
-    return with_lines(with_lines(with_lines(g_new0(char *, 1), list), own),
-                      changed);
+    return with_lines(with_lines(with_lines(NULL, list), own), changed);
 }
 
 static gboolean

@@ -10,8 +10,8 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
 
-/* The last translation that was given out as a text. Only its tree has the lines
- * of the user's files, which errors name. */
+/* The last translation that was given out as a text. Only its tree has the
+ * lines of the user's files, which errors name. */
 static char *kept_text;
 static YamlTree *kept_tree;
 

@@ -132,6 +132,9 @@ grep -q "expected a Compose file" "$folder/stderr" || fail "--tests"
 expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
 grep -q 'translates its Compose files once' "$folder/stderr" || fail "--vary"
 
+expect 0 "$seedbed" list compose
+says '^services.ports +ignored'
+
 # A sweep names the lines of the Compose file too, not those of the translation.
 while IFS='|' read -r services message; do
     printf 'volumes: {v: , e: {external: true}}\nservices: %s\n' "$services" >x.yaml
