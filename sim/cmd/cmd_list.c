@@ -399,8 +399,8 @@ add_compose(Table *table)
         g_auto(GStrv) keys = g_strsplit(row->keys, " ", -1);
 
         for (char **key = keys; *key != NULL; key++) {
-            g_autofree char *path =
-                g_strconcat(row->map, row->map[0] != '\0' ? "." : "", *key, NULL);
+            g_autofree char *path = g_strconcat(
+                row->map, row->map[0] != '\0' ? "." : "", *key, NULL);
 
             list_table_add(table, path, row->handling, row->why, NULL);
         }

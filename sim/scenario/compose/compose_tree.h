@@ -18,7 +18,7 @@ typedef struct Compose {
 /* Visits the items of a list or map, except those that !reset has removed. */
 #define COMPOSE_EACH(item, node)                                               \
     for (const YamlNode *item##_all = (node),                                  \
-                        *(item) = NULL, *const *item##_at = NULL;                \
+                        *(item) = NULL, *const *item##_at = NULL;              \
          ((item) = compose_tree_next(item##_all, &item##_at)) != NULL;)
 
 void compose_tree_init(Compose *compose, const char *path);
