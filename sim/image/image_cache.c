@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/image/image_index.h"
-#include "sim/image/image_json.h"
+#include "sim/util/json_read.h"
 #include "sim/image/image_layer.h"
 #include "sim/image/image_tree.h"
 #include "sim/util/file_cache.h"
@@ -36,8 +36,8 @@ is_digest(const char *text)
 static char **
 layers_of(JsonNode *configuration, const char *start)
 {
-    g_auto(GStrv) layers = image_json_texts(
-        image_json_member(configuration, "rootfs"), "diff_ids");
+    g_auto(GStrv) layers =
+        json_read_texts(json_read_member(configuration, "rootfs"), "diff_ids");
 
     for (char **layer = layers; *layer != NULL; layer++) {
         g_autofree char *digest = NULL;
@@ -60,10 +60,10 @@ image_cache_load(const char *digest)
     g_autofree char *index = g_build_filename(folder, IMAGE_INDEX_FILE, NULL);
     g_autofree char *start = image_cache_path("layers"), *text = NULL;
     g_autoptr(JsonNode) json = g_file_get_contents(path, &text, NULL, NULL)
-                                   ? image_json_parse(text)
+                                   ? json_read_parse(text)
                                    : NULL;
     g_auto(GStrv) layers = layers_of(json, start);
-    JsonNode *config = image_json_member(json, "config");
+    JsonNode *config = json_read_member(json, "config");
     bool complete = json != NULL && layers != NULL &&
                     g_file_test(index, G_FILE_TEST_EXISTS);
 
@@ -76,13 +76,13 @@ image_cache_load(const char *digest)
     return g_memdup2(
         &(Image){.digest = g_strdup(digest),
                  .folder = g_steal_pointer(&folder),
-                 .entrypoint = image_json_texts(config, "Entrypoint"),
-                 .command = image_json_texts(config, "Cmd"),
-                 .variables = image_json_texts(config, "Env"),
-                 .volumes = image_json_texts(config, "Volumes"),
-                 .user = g_strdup(image_json_text(config, "User")),
-                 .workdir = g_strdup(image_json_text(config, "WorkingDir")),
-                 .stop_signal = g_strdup(image_json_text(config, "StopSignal")),
+                 .entrypoint = json_read_texts(config, "Entrypoint"),
+                 .command = json_read_texts(config, "Cmd"),
+                 .variables = json_read_texts(config, "Env"),
+                 .volumes = json_read_texts(config, "Volumes"),
+                 .user = g_strdup(json_read_text(config, "User")),
+                 .workdir = g_strdup(json_read_text(config, "WorkingDir")),
+                 .stop_signal = g_strdup(json_read_text(config, "StopSignal")),
                  .configuration = g_steal_pointer(&text)},
         sizeof(Image));
 }
@@ -108,7 +108,7 @@ write_folder(const ImageManifest *manifest, JsonNode *json, GError **error)
 Image *
 image_cache_add(const char *path, const ImageManifest *manifest, GError **error)
 {
-    g_autoptr(JsonNode) json = image_json_parse(manifest->configuration);
+    g_autoptr(JsonNode) json = json_read_parse(manifest->configuration);
     g_autofree char *start = image_cache_path("layers");
     g_auto(GStrv) layers = layers_of(json, start);
     Image *image = image_cache_load(manifest->digest);

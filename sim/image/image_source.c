@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "sim/image/image.h"
-#include "sim/image/image_json.h"
+#include "sim/util/json_read.h"
 #include "sim/image/image_layer.h"
 #include "sim/util/file_cache.h"
 
@@ -185,14 +185,14 @@ read_json(const Source *source, const char *name)
 {
     g_autofree char *text = read_text(source, name);
 
-    return image_json_parse(text);
+    return json_read_parse(text);
 }
 
 static char *
 blob_of(JsonNode *descriptor)
 {
     return g_strdelimit(
-        g_strconcat("blobs/", image_json_text(descriptor, "digest"), NULL), ":",
+        g_strconcat("blobs/", json_read_text(descriptor, "digest"), NULL), ":",
         '/');
 }
 
@@ -202,7 +202,7 @@ add_manifest(Source *source, const char *configuration, char **names,
              char **layers)
 {
     g_autofree char *text = read_text(source, configuration), *hash = NULL;
-    g_autoptr(JsonNode) json = image_json_parse(text);
+    g_autoptr(JsonNode) json = json_read_parse(text);
     ImageManifest *manifest;
 
     if (json == NULL) {
@@ -219,8 +219,8 @@ add_manifest(Source *source, const char *configuration, char **names,
     manifest = g_new(ImageManifest, 1);
     *manifest = (ImageManifest){
         g_strconcat("sha256:", hash, NULL), g_steal_pointer(&text),
-        g_strdup_printf("%s/%s", image_json_text(json, "os"),
-                        image_json_text(json, "architecture")),
+        g_strdup_printf("%s/%s", json_read_text(json, "os"),
+                        json_read_text(json, "architecture")),
         names, layers};
     g_ptr_array_add(source->manifests, manifest);
 }
@@ -230,14 +230,14 @@ add_manifest(Source *source, const char *configuration, char **names,
 static void
 add_oci(Source *source, JsonNode *json, const char *names, unsigned depth)
 {
-    JsonNode *list = image_json_member(json, "manifests"), *item;
+    JsonNode *list = json_read_member(json, "manifests"), *item;
 
-    if (image_json_member(json, "config") != NULL) {
-        g_autofree char *blob = blob_of(image_json_member(json, "config"));
+    if (json_read_member(json, "config") != NULL) {
+        g_autofree char *blob = blob_of(json_read_member(json, "config"));
         g_autoptr(GStrvBuilder) layers = g_strv_builder_new();
 
-        list = image_json_member(json, "layers");
-        for (unsigned i = 0; (item = image_json_item(list, i)) != NULL; i++) {
+        list = json_read_member(json, "layers");
+        for (unsigned i = 0; (item = json_read_item(list, i)) != NULL; i++) {
             g_autofree char *layer = blob_of(item);
 
             g_strv_builder_add(layers, layer);
@@ -247,16 +247,16 @@ add_oci(Source *source, JsonNode *json, const char *names, unsigned depth)
         return;
     }
     for (unsigned i = 0;
-         (item = image_json_item(list, i)) != NULL && depth < NESTING_MAX &&
+         (item = json_read_item(list, i)) != NULL && depth < NESTING_MAX &&
          ++source->visited < MANIFESTS_MAX;
          i++) {
-        JsonNode *notes = image_json_member(item, "annotations");
+        JsonNode *notes = json_read_member(item, "annotations");
         g_autofree char *blob = blob_of(item);
         g_autoptr(JsonNode) below = read_json(source, blob);
         g_autofree char *more = g_strjoin(
-            "\n", names, image_json_text(notes, "io.containerd.image.name"),
-            image_json_text(notes, "org.opencontainers.image.ref.name"),
-            image_json_text(item, "digest"), NULL);
+            "\n", names, json_read_text(notes, "io.containerd.image.name"),
+            json_read_text(notes, "org.opencontainers.image.ref.name"),
+            json_read_text(item, "digest"), NULL);
 
         add_oci(source, below, more, depth + 1);
     }
@@ -289,11 +289,10 @@ image_source_list(const char *path, GError **error)
     }
     docker = read_json(&source, "manifest.json");
     for (unsigned i = 0;
-         (item = image_json_item(docker, i)) != NULL && i < MANIFESTS_MAX;
-         i++) {
-        add_manifest(&source, image_json_text(item, "Config"),
-                     image_json_texts(item, "RepoTags"),
-                     image_json_texts(item, "Layers"));
+         (item = json_read_item(docker, i)) != NULL && i < MANIFESTS_MAX; i++) {
+        add_manifest(&source, json_read_text(item, "Config"),
+                     json_read_texts(item, "RepoTags"),
+                     json_read_texts(item, "Layers"));
     }
     index = read_json(&source, "index.json");
     add_oci(&source, index, "", 0);

@@ -3,7 +3,6 @@ libsim_a_SOURCES += %D%/image.c %D%/image.h
 libsim_a_SOURCES += %D%/image_cache.c %D%/image_cache.h
 libsim_a_SOURCES += %D%/image_engine.c %D%/image_engine.h
 libsim_a_SOURCES += %D%/image_index.h
-libsim_a_SOURCES += %D%/image_json.c %D%/image_json.h
 libsim_a_SOURCES += %D%/image_layer.c %D%/image_layer.h
 libsim_a_SOURCES += %D%/image_source.c %D%/image_source.h
 libsim_a_SOURCES += %D%/image_tree.c %D%/image_tree.h

@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/heap.c %D%/heap.h
 libsim_a_SOURCES += %D%/histogram.c %D%/histogram.h
 libsim_a_SOURCES += %D%/html.c %D%/html.h
 libsim_a_SOURCES += %D%/index_ring.h
+libsim_a_SOURCES += %D%/json_read.c %D%/json_read.h
 libsim_a_SOURCES += %D%/json_text.c %D%/json_text.h
 libsim_a_SOURCES += %D%/list_table.c %D%/list_table.h
 libsim_a_SOURCES += %D%/network_fs.c %D%/network_fs.h

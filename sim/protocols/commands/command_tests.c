@@ -11,12 +11,14 @@
 #include "sim/protocols/commands/test_output.h"
 #include "sim/scenario/scenario_command.h"
 
-/* The defaults of clients[].tests. */
+/* The defaults of clients[].tests. A test that has waited for a result in vain
+ * may have found a loss, so only the timeouts of calls match. */
 #define RECOVERY (10 * SIM_S)
 #define TOLERATED                                                              \
     "E(CONN(REFUSED|RESET|ABORTED)|TIMEDOUT|PIPE|HOSTUNREACH|NETUNREACH)|"     \
     "Connect(ion)?(Error|Exception)|(Read|Connect|Socket)Timeout|"             \
-    "Timeout(Error|Exception)|: EOF\\b|(?i)timed out|i/o timeout|"             \
+    "(^|: )timed out$|: EOF\\b|"                                               \
+    "(?i)(connect|connection|read|request|operation) timed out|i/o timeout|"   \
     "deadline ?exceeded|connection (was )?(refused|reset|aborted|closed|lost|" \
     "terminated)|closed the connection|broken pipe|no route to host|"          \
     "(network|host) is unreachable|unexpected EOF|socket hang up|"             \
@@ -221,7 +223,8 @@ command_tests_judge(CommandTests *tests, NodeId id, bool ended)
     }
     clear_client(client);
     client->junit = test_report_make();
-    return tests->failed + tests->tolerated > before.failed + before.tolerated;
+    return tests->failed > before.failed ||
+           (ended && tests->tolerated > before.tolerated);
 }
 
 void

@@ -19,8 +19,8 @@ void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
 /* Returns true if the panic that host @id has printed belongs to a test. */
 bool command_tests_own_panic(const CommandTests *tests, NodeId id);
 /* Judges what host @id has reported since the last call. Unless its command has
- * @ended by itself, tests may be missing. Returns true if a test has failed,
- * even if that is tolerated. */
+ * @ended by itself, tests may be missing. Returns true if a test has failed; a
+ * tolerated one counts only if the command has @ended. */
 bool command_tests_judge(CommandTests *tests, NodeId id, bool ended);
 void command_tests_summarise(const CommandTests *tests, GString *out);
 

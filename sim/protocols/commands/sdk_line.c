@@ -2,12 +2,12 @@
 /* The message of an assertion is its name, as in Antithesis's reports. */
 #include "sim/protocols/commands/sdk_line.h"
 
-#include <json-glib/json-glib.h>
 #include <string.h>
 
 #include "nodes/probes.h"
 #include "sim/history/form.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/util/json_read.h"
 
 const char *
 sdk_line_kind(uint64_t kind)
@@ -46,29 +46,11 @@ parse(Slice line)
     return reader.at == reader.end ? json_from_string(text->str, NULL) : NULL;
 }
 
-/* Returns NULL unless @node is an object with this member. */
-static JsonNode *
-member(JsonNode *node, const char *name)
-{
-    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
-               ? json_object_get_member(json_node_get_object(node), name)
-               : NULL;
-}
-
-static const char *
-text_of(JsonNode *node, const char *name)
-{
-    node = member(node, name);
-    return node != NULL && json_node_get_value_type(node) == G_TYPE_STRING
-               ? json_node_get_string(node)
-               : "";
-}
-
 /* Returns 0 or 1, or @otherwise if the member is no Boolean. */
 static int
 flag_of(JsonNode *node, const char *name, int otherwise)
 {
-    node = member(node, name);
+    node = json_read_member(node, name);
     return node != NULL && json_node_get_value_type(node) == G_TYPE_BOOLEAN
                ? json_node_get_boolean(node) != FALSE
                : otherwise;
@@ -78,10 +60,10 @@ flag_of(JsonNode *node, const char *name, int otherwise)
 static void
 append_details(GString *out, JsonNode *assertion)
 {
-    JsonNode *details = member(assertion, "details");
-    JsonNode *place = member(assertion, "location");
-    JsonNode *line = member(place, "begin_line");
-    const char *file = text_of(place, "file");
+    JsonNode *details = json_read_member(assertion, "details");
+    JsonNode *place = json_read_member(assertion, "location");
+    JsonNode *line = json_read_member(place, "begin_line");
+    const char *file = json_read_text(place, "file");
     g_autofree char *text = details != NULL && !JSON_NODE_HOLDS_NULL(details)
                                 ? json_to_string(details, FALSE)
                                 : NULL;
@@ -98,13 +80,13 @@ append_details(GString *out, JsonNode *assertion)
 static bool
 state_assertion(JsonNode *assertion, Effects *fx)
 {
-    const char *type = text_of(assertion, "assert_type");
-    const char *name = text_of(assertion, "message");
+    const char *type = json_read_text(assertion, "assert_type");
+    const char *name = json_read_text(assertion, "message");
     bool must_hit = flag_of(assertion, "must_hit", 1);
     bool hit = flag_of(assertion, "hit", 1);
     int condition = flag_of(assertion, "condition", hit ? -1 : 0);
     g_autoptr(GString) text =
-        g_string_new(*name != '\0' ? name : text_of(assertion, "id"));
+        g_string_new(*name != '\0' ? name : json_read_text(assertion, "id"));
     uint64_t kind;
 
     if (strcmp(type, "always") == 0) {
@@ -146,17 +128,19 @@ sdk_line_state(Slice line, Effects *fx)
         return;
     }
     root = parse(line);
-    assertion = member(root, "antithesis_assert");
+    assertion = json_read_member(root, "antithesis_assert");
     if (root == NULL ||
         (assertion != NULL && !state_assertion(assertion, fx))) {
         effects_probe(fx, COMMANDS_PROBE_BAD_SDK, NULL, 0, line);
-    } else if (strcmp(text_of(member(root, "antithesis_setup"), "status"),
+    } else if (strcmp(json_read_text(json_read_member(root, "antithesis_setup"),
+                                     "status"),
                       "complete") == 0) {
         effects_probe(fx, MAILBOX_PROBE_TEMPLATE,
                       (uint64_t[]){MAILBOX_TEMPLATE_SETUP, 0}, 2,
                       slice_text(""));
-    } else if (assertion == NULL && member(root, "antithesis_sdk") == NULL &&
-               member(root, "antithesis_guidance") == NULL) {
+    } else if (assertion == NULL &&
+               json_read_member(root, "antithesis_sdk") == NULL &&
+               json_read_member(root, "antithesis_guidance") == NULL) {
         effects_probe(fx, PROBE_PRINTED, (uint64_t[]){0}, 1, line);
     }
 }

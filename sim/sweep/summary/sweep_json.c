@@ -250,7 +250,6 @@ add_criteria(JsonBuilder *json, const SweepSummary *summary)
     json_builder_end_array(json);
 }
 
-/* The invariants that judged nothing, and in how many runs. */
 static void
 add_properties(JsonBuilder *json, const GArray *properties)
 {
@@ -271,6 +270,7 @@ add_properties(JsonBuilder *json, const GArray *properties)
     json_builder_end_array(json);
 }
 
+/* The invariants that judged nothing, and in how many runs. */
 static void
 add_idle(JsonBuilder *json, const SweepSummary *summary)
 {

@@ -453,7 +453,7 @@ print_properties(FILE *stream, const SweepSummary *summary)
         const Property *one = &g_array_index(all, Property, i);
 
         if (tests > TESTS_SHOWN && g_str_equal(one->kind, PROPERTIES_TEST) &&
-            one->failed + one->tolerated == 0) {
+            one->held > 0 && one->failed + one->tolerated == 0) {
             hidden++;
             continue;
         }

@@ -99,7 +99,8 @@ printed '\| \. 750 70 1 1234567890$'
 printed_times 2 '(first|second) 4711 70 2 1234567890$'
 printed '\| one two$'
 printed_times 1 '\| /usr/bin/readlink$'
-[ -f run/kept/c5/results/r ] && [ -f run/kept/c5/srv/opaque/new ]
+[ -f run/kept/c5/results/r ]
+[ -f run/kept/c5/srv/opaque/new ]
 [ -z "$(ls outside)$(find "$cache" ! -type f ! -type d)" ] || fail "an entry has left the cache"
 
 # A run folder needs only the cache, or any source with the digest.

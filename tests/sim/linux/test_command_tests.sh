@@ -47,6 +47,7 @@ echo "$lost" | client 1
 echo "sleep 14; $lost" | client 1
 echo 'sleep 30; TIME=20 sh junit.sh "a=timed out" good' | client 0
 echo 'sleep 2; sh junit.sh good a=twice' | client 1
+echo 'sleep 2; sh junit.sh good "a=TimeoutError: timed out waiting for mail"' | client 1
 
 echo 'sleep 2; sh junit.sh "a=timed out"' | client 2
 says 'has no test that passed'

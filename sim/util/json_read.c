@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The functions of json-glib complain about wrong types, so these check them
  * first. */
-#include "sim/image/image_json.h"
+#include "sim/util/json_read.h"
 
 #include <string.h>
 
 #define DEPTH_MAX 1000 /* the parser is recursive */
 
 JsonNode *
-image_json_parse(const char *text)
+json_read_parse(const char *text)
 {
     int depth = 0;
 
@@ -22,7 +22,7 @@ image_json_parse(const char *text)
 }
 
 JsonNode *
-image_json_member(JsonNode *node, const char *name)
+json_read_member(JsonNode *node, const char *name)
 {
     return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
                ? json_object_get_member(json_node_get_object(node), name)
@@ -30,7 +30,7 @@ image_json_member(JsonNode *node, const char *name)
 }
 
 JsonNode *
-image_json_item(JsonNode *node, unsigned index)
+json_read_item(JsonNode *node, unsigned index)
 {
     return node != NULL && JSON_NODE_HOLDS_ARRAY(node) &&
                    index < json_array_get_length(json_node_get_array(node))
@@ -47,16 +47,16 @@ text_of(JsonNode *node)
 }
 
 const char *
-image_json_text(JsonNode *node, const char *name)
+json_read_text(JsonNode *node, const char *name)
 {
-    return text_of(image_json_member(node, name));
+    return text_of(json_read_member(node, name));
 }
 
 char **
-image_json_texts(JsonNode *node, const char *name)
+json_read_texts(JsonNode *node, const char *name)
 {
     g_autoptr(GStrvBuilder) texts = g_strv_builder_new();
-    JsonNode *list = image_json_member(node, name), *item;
+    JsonNode *list = json_read_member(node, name), *item;
     g_autoptr(GList) keys =
         list != NULL && JSON_NODE_HOLDS_OBJECT(list)
             ? json_object_get_members(json_node_get_object(list))
@@ -66,7 +66,7 @@ image_json_texts(JsonNode *node, const char *name)
     for (const GList *key = keys; key != NULL; key = key->next) {
         g_strv_builder_add(texts, key->data);
     }
-    for (unsigned i = 0; (item = image_json_item(list, i)) != NULL; i++) {
+    for (unsigned i = 0; (item = json_read_item(list, i)) != NULL; i++) {
         g_strv_builder_add(texts, text_of(item));
     }
     return g_strv_builder_end(texts);
