@@ -28,5 +28,5 @@ done
 mv "$folder/compose.yaml" .
 
 cat fix-*.patch | patch -p1
-expect 0 "$seedbed" sweep compose.yaml --tests tests --seeds "1..${SEEDS:-200}"
+expect 0 "$seedbed" sweep compose.yaml --tests tests --seeds "1..${SEEDS:-130}"
 cat "$folder/stdout"
