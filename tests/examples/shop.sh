@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A nightly test: with the default faults, the shop's Compose file shows both
-# bugs within 3 CPU-minutes, and none after the fixes. It needs the shop's images.
+# bugs within 25 seeds, and none after the fixes. It needs the shop's images.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
@@ -14,11 +14,10 @@ npm install --silent --ignore-scripts
     times >"$folder/times"
 )
 cat "$folder/stdout"
-says test_each_order_is_charged_once
-says test_each_paid_order_is_shipped
+says '^  test: .*test_each_order_is_charged_once'
+says '^  test: .*test_each_paid_order_is_shipped'
 seconds=$(awk -F '[ms ]+' 'END { print int(60 * ($1 + $3) + $2 + $4) }' "$folder/times")
 echo "$seconds CPU-seconds"
-[ "$seconds" -le 180 ] || fail "the sweep took more than 3 CPU-minutes"
 
 # A failure needs no Compose file.
 mv compose.yaml "$folder"

@@ -259,10 +259,22 @@ has_own_faults(const YamlNode *own)
            compose_tree_get(own, "faults.timed") != NULL;
 }
 
+static bool
+sets_faults(const char *const *sets, unsigned count)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < count; i++) {
+        found |= g_str_has_prefix(sets[i], "faults.nemesis=") ||
+                 g_str_has_prefix(sets[i], "faults.timed=");
+    }
+    return found;
+}
+
 /* @own is the scenario with the key `compose`, or NULL. */
 static const YamlNode *
 translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
-          const YamlNode *own)
+          const YamlNode *own, bool faults_set)
 {
     const ComposeProject project = compose_project_read(compose, files);
     const YamlNode *extension = compose_tree_get(project.root, EXTENSION);
@@ -281,7 +293,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose, &project, compose_tree_get(settings, "profiles"), tests);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     mortal = add_groups(service, tests, scenario);
-    if (!has_own_faults(extension) && !has_own_faults(own)) {
+    if (!faults_set && !has_own_faults(extension) && !has_own_faults(own)) {
         compose_tree_put(compose,
                          (YamlNode *)compose_tree_get(scenario, "faults"),
                          "random", default_faults(compose, scenario, mortal));
@@ -315,7 +327,8 @@ compose_translate(const YamlTree *tree, const char *path,
         files = own_files(&compose, files->items[0]);
     }
     if (compose.error == NULL) {
-        scenario = translate(&compose, files, settings, key ? root : NULL);
+        scenario = translate(&compose, files, settings, key ? root : NULL,
+                             sets_faults(sets, set_count));
     }
     if (compose.error == NULL) {
         result = yaml_tree_of(scenario);

@@ -185,6 +185,19 @@ add_tree(ComposeService *service, const YamlNode *mount, const char *target,
     }
 }
 
+/* Git can keep a folder only with a file such as .gitkeep. */
+static bool
+is_empty(GDir *entries)
+{
+    const char *name;
+
+    do {
+        name = g_dir_read_name(entries);
+    } while (name != NULL &&
+             (g_str_has_prefix(name, ".git") || strcmp(name, ".keep") == 0));
+    return name == NULL;
+}
+
 static void
 add_bind(ComposeService *service, const YamlNode *mount)
 {
@@ -198,7 +211,7 @@ add_bind(ComposeService *service, const YamlNode *mount)
                           "services.%s.volumes cannot be honoured: %s belongs "
                           "to this machine, which a service cannot reach",
                           service->node->key, whole);
-    } else if (entries != NULL ? g_dir_read_name(entries) == NULL
+    } else if (entries != NULL ? is_empty(entries)
                                : !g_file_test(whole, G_FILE_TEST_EXISTS)) {
         refuse_if_shared(service, mount);
         add_folder(service, mount, mount->key);

@@ -221,6 +221,19 @@ compose_project_read(Compose *compose, const YamlNode *files)
     compose_tree_put(compose, entry, "path", files);
     variables =
         read_variables(compose, entry, project_folder(compose, entry), NULL);
+    /* The last name counts, also for the variables of earlier files. */
+    for (unsigned i = files->count; i-- > 1;) {
+        YamlTree *tree = yaml_tree_load(
+            compose_tree_path(compose, compose->folder, files->items[i]->text),
+            NULL);
+
+        if (tree != NULL && compose_tree_get(yaml_tree_root(tree), "name")) {
+            name_project(compose,
+                         compose_tree_copy(compose, yaml_tree_root(tree), NULL),
+                         project_folder(compose, entry), variables);
+        }
+        yaml_tree_free(tree);
+    }
     root = read_files(compose, entry, variables, 0);
     return (ComposeProject){files, root, variables,
                             compose_variables_get(variables, NAME)};

@@ -162,8 +162,21 @@ echo 'include: [x.yaml]' >x.yaml
 expect 254 "$seedbed" translate x.yaml
 complains 'seedbed translate: x.yaml:1:11: include: a file includes itself'
 
+mkdir -p named/inbox
+touch named/inbox/.gitkeep
+echo '{name: first, services: {a: {build: .}}}' >named/compose.yaml
+echo 'name: last' >named/compose.override.yaml
+expect 0 "$seedbed" translate named/compose.yaml
+says 'last-a'
+says 'kind: "?partition'
+expect 0 "$seedbed" translate named/compose.yaml --set 'faults.timed=[{at: 1 s, kind: kill, nodes: a}]'
+says_not partition
+echo 'services: {a: {scale: 2, volumes: ["./inbox:/in"]}}' >named/compose.override.yaml
+expect 254 "$seedbed" translate named/compose.yaml
+grep -q 'is shared with the other replicas' "$folder/stderr"
+
 if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'; then
-    exit 0
+    exit 77
 fi
 printf 'services: {a: {build: .}}' >x.yaml
 expect 254 env PATH=/nowhere "$seedbed" sweep x.yaml
