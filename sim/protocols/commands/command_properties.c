@@ -81,6 +81,7 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
 
         checks_tell_detail(self->checks, line);
         self->template_commands++;
+        self->past_first |= strstr(name, "/first_") == NULL;
     } else if (values[0] == MAILBOX_TEMPLATE_ENDED && property != NULL) {
         checks_read_fact(self->checks);
         property->held += values[1] == 0;
@@ -117,6 +118,18 @@ command_properties_judge_end(CommandChecks *self)
         checks_tell_idle(self->checks,
                          "a node has test templates, but only clients run "
                          "them; with Compose, name its service in --tests");
+    }
+    if (self->template_commands > 0 && !self->past_first &&
+        !command_tests_have_passed(self->tests)) {
+        checks_doubt(self->checks,
+                     "the test template has run only its first_ command; add "
+                     "a driver, or an eventually_ or finally_ command");
+    }
+    if (self->assertions + self->template_commands == 0 &&
+        command_tests_only_status(self->tests)) {
+        checks_tell_idle(self->checks,
+                         "no test results were recognised; of the tests, only "
+                         "the exit status was judged");
     }
     if (waits && !self->setup_complete) {
         checks_doubt(self->checks,

@@ -53,6 +53,7 @@ typedef struct CommandChecks {
     unsigned restarts;   /* because of the key restart */
     bool setup_complete; /* a program has reported it */
     bool node_has_templates;
+    bool past_first; /* a template has begun a command other than first_ */
     unsigned assertions, template_commands; /* evaluated, and begun */
     bool memory_fault; /* a fault of the kind memory has hit a node */
     SimTime fault_at;  /* when a fault last began or ended */

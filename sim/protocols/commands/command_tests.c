@@ -23,6 +23,10 @@
     "terminated)|closed the connection|broken pipe|no route to host|"          \
     "(network|host) is unreachable|unexpected EOF|socket hang up|"             \
     "fetch failed|service unavailable|bad gateway|gateway time-?out"
+/* The default tolerates no failed assertion, whatever words it quotes. */
+#define ASSERTION                                                              \
+    "(?i)Assertion(Failed)?(Error|Exception)|ComparisonFailure|^assert |"      \
+    "assertion (`.*` )?failed|\\bexpect\\("
 
 typedef struct Client {
     TestOutput *output; /* NULL before the first line */
@@ -42,6 +46,7 @@ struct CommandTests {
     GArray *faults; /* of FaultSpan */
     uint64_t passed, failed, tolerated, skipped;
     char *first_tolerated; /* its name and reason, or NULL */
+    bool by_status; /* a client has ended without results that were read */
 };
 
 static bool
@@ -51,6 +56,16 @@ is_read(const CommandTests *tests, NodeId id)
         scenario_client_group(checks_scenario(tests->checks), id);
 
     return group != NULL && group->command.log[SCENARIO_LOG_VIOLATION] == NULL;
+}
+
+/* Returns true if the run exists for the tests of host @id. */
+static bool
+is_awaited(const CommandTests *tests, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(tests->checks);
+
+    return scenario->ends_with_clients && is_read(tests, id) &&
+           !scenario_client_group(scenario, id)->background;
 }
 
 void
@@ -130,7 +145,8 @@ is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
 {
     const ScenarioCommand *command =
         scenario_command_of(checks_scenario(tests->checks), id);
-    const char *pattern = command->log[SCENARIO_LOG_TOLERATE] ?: TOLERATED;
+    const char *pattern = command->log[SCENARIO_LOG_TOLERATE]
+                              ?: "(?s)^(?!.*(" ASSERTION ")).*(" TOLERATED ")";
     const char *message = one->message ?: "";
     g_autoptr(GRegex) regex = NULL;
     bool near = false;
@@ -220,11 +236,29 @@ command_tests_judge(CommandTests *tests, NodeId id, bool ended)
         doubt(tests, id, none ? "ran no test" : "has no test that passed",
               none ? "all were skipped, or none was found"
                    : "all failures were tolerated; let the tests retry");
+    } else if (good && !report->seen && is_awaited(tests, id)) {
+        if (report->says_none && !report->says_some) {
+            doubt(tests, id, "ran no test", "its output says so");
+        } else {
+            tests->by_status = true;
+        }
     }
     clear_client(client);
     client->junit = test_report_make();
     return tests->failed > before.failed ||
            (ended && tests->tolerated > before.tolerated);
+}
+
+bool
+command_tests_have_passed(const CommandTests *tests)
+{
+    return tests->passed > 0;
+}
+
+bool
+command_tests_only_status(const CommandTests *tests)
+{
+    return tests->by_status && tests->passed + tests->failed == 0;
 }
 
 void

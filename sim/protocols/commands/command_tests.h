@@ -22,6 +22,9 @@ bool command_tests_own_panic(const CommandTests *tests, NodeId id);
  * @ended by itself, tests may be missing. Returns true if a test has failed; a
  * tolerated one counts only if the command has @ended. */
 bool command_tests_judge(CommandTests *tests, NodeId id, bool ended);
+bool command_tests_have_passed(const CommandTests *tests);
+/* Returns true if the run waits for clients that gave only an exit status. */
+bool command_tests_only_status(const CommandTests *tests);
 void command_tests_summarise(const CommandTests *tests, GString *out);
 
 #endif

@@ -8,7 +8,10 @@
 
 typedef struct Reading {
     GArray *cases;
+    GArray *due;     /* of unsigned: `found` at the end of each open suite */
     SimTime total;   /* the durations of the cases so far */
+    unsigned found;  /* failures and errors so far */
+    bool lacks;      /* a suite counts more of them than it has */
     bool in_case;    /* within <testcase> */
     bool wants_text; /* within a failure whose attributes say nothing */
 } Reading;
@@ -24,6 +27,13 @@ attribute(const char **names, const char **values, const char *name)
     return "";
 }
 
+static unsigned
+number(const char **names, const char **values, const char *name)
+{
+    return (unsigned)MIN(
+        g_ascii_strtoull(attribute(names, values, name), NULL, 10), 1u << 24);
+}
+
 static TestCase *
 last_case(const Reading *reading)
 {
@@ -32,7 +42,8 @@ last_case(const Reading *reading)
 
 /* Until the file ends, TestCase.earliest counts from the first case. */
 static void
-begin_case(Reading *reading, const char **names, const char **values)
+begin_case(Reading *reading, const char **names, const char **values,
+           const char *nameless)
 {
     const char *class = attribute(names, values, "classname");
     const char *name = attribute(names, values, "name");
@@ -41,13 +52,16 @@ begin_case(Reading *reading, const char **names, const char **values)
                                  ? g_strdup(name)
                                  : g_strconcat(class, ".", name, NULL);
     TestCase one = {.name = commands_companion_clean(
-                        slice_text(*whole != '\0' ? whole : "without a name"))};
+                        slice_text(*whole != '\0' ? whole : nameless))};
+    static const char *const idle[] = {"notrun", "disabled", "skipped", NULL};
 
+    if (g_strv_contains(idle, attribute(names, values, "status"))) {
+        one.outcome = TEST_SKIPPED;
+    }
     reading->total +=
         seconds > 0 && seconds < 1e6 ? (SimTime)(seconds * 1e9) : 0;
     one.earliest = reading->total;
     g_array_append_val(reading->cases, one);
-    reading->in_case = true;
 }
 
 static void
@@ -58,18 +72,31 @@ on_start(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
     Reading *reading = data;
     const char *message = attribute(names, values, "message");
     const char *type = attribute(names, values, "type");
+    bool fails =
+        g_str_equal(element, "failure") || g_str_equal(element, "error");
 
-    if (strcmp(element, "testcase") == 0) {
-        begin_case(reading, names, values);
-    } else if (!reading->in_case ||
+    reading->found += fails;
+    if (fails && !reading->in_case) {
+        begin_case(reading, names, values, "the suite itself");
+    }
+    if (g_str_has_prefix(element, "testsuite")) {
+        unsigned due = reading->found + number(names, values, "failures") +
+                       number(names, values, "errors");
+
+        g_array_append_val(reading->due, due);
+    } else if (strcmp(element, "testcase") == 0) {
+        begin_case(reading, names, values, "without a name");
+        reading->in_case = true;
+    } else if (!(reading->in_case || fails) ||
                last_case(reading)->outcome == TEST_FAILED) {
         return;
     } else if (strcmp(element, "skipped") == 0) {
         last_case(reading)->outcome = TEST_SKIPPED;
-    } else if (g_str_equal(element, "failure") ||
-               g_str_equal(element, "error")) {
+    } else if (fails) {
         /* Java has the class of an exception only in `type`. */
-        bool typed = strchr(type, '.') != NULL && strstr(message, type) == NULL;
+        bool typed =
+            (strchr(type, '.') != NULL || strstr(type, "Assertion") != NULL) &&
+            strstr(message, type) == NULL;
 
         last_case(reading)->outcome = TEST_FAILED;
         last_case(reading)->message =
@@ -87,6 +114,13 @@ on_end(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
 
     reading->wants_text = false;
     reading->in_case &= strcmp(element, "testcase") != 0;
+    if (g_str_has_prefix(element, "testsuite")) {
+        unsigned last = reading->due->len - 1;
+
+        reading->lacks |=
+            g_array_index(reading->due, unsigned, last) > reading->found;
+        g_array_set_size(reading->due, last);
+    }
 }
 
 static void
@@ -102,16 +136,34 @@ on_text(G_GNUC_UNUSED GMarkupParseContext *context, const char *text,
     }
 }
 
+/* Without a byte order mark, the zero byte of the first character shows UTF-16.
+ * The caller owns the text. */
+static char *
+as_utf8(Slice xml)
+{
+    const char *bytes = (const char *)xml.data;
+    const char *wide = xml.size < 2          ? NULL
+                       : xml.data[0] >= 0xfe ? "UTF-16"
+                       : bytes[0] == '\0'    ? "UTF-16BE"
+                       : bytes[1] == '\0'    ? "UTF-16LE"
+                                             : NULL;
+    char *text = wide != NULL ? g_convert(bytes, (gssize)xml.size, "UTF-8",
+                                          wide, NULL, NULL, NULL)
+                              : NULL;
+
+    return text ?: g_utf8_make_valid(bytes, (gssize)xml.size);
+}
+
 bool
 test_junit_read(TestReport *report, Slice xml, SimTime now, GError **error)
 {
     static const GMarkupParser parser = {on_start, on_end, on_text, NULL, NULL};
-    Reading reading = {.cases = report->cases};
+    g_autoptr(GArray) due = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    Reading reading = {.cases = report->cases, .due = due};
     unsigned first = report->cases->len;
     g_autoptr(GMarkupParseContext) context = g_markup_parse_context_new(
         &parser, G_MARKUP_TREAT_CDATA_AS_TEXT, &reading, NULL);
-    g_autofree char *valid =
-        g_utf8_make_valid((const char *)xml.data, (gssize)xml.size);
+    g_autofree char *valid = as_utf8(xml);
     g_autoptr(GString) text = g_string_new(strchr(valid, '<'));
 
     if (!g_markup_parse_context_parse(context, text->str, (gssize)text->len,
@@ -125,6 +177,9 @@ test_junit_read(TestReport *report, Slice xml, SimTime now, GError **error)
 
         one->earliest = now - MIN(now, reading.total - one->earliest);
         one->latest = now;
+    }
+    if (reading.lacks && report->cut == NULL) {
+        report->cut = g_strdup(TEST_REPORT_LACKS);
     }
     report->seen = true;
     return true;

@@ -14,7 +14,7 @@ typedef enum Framework { ANY, PYTEST, GO, CARGO, TAP } Framework;
 
 typedef enum Action {
     OPEN,     /* a run of tests begins */
-    CLOSE,    /* it ends; `count` tests have passed */
+    CLOSE,    /* it ends; `count` tests have passed, and some `failed` */
     RESULT,   /* a test begins, or ends with an `outcome` */
     ABOUT,    /* the next lines are about a test */
     REASON,   /* `text` replaces the reason */
@@ -23,6 +23,7 @@ typedef enum Action {
     PACKAGE,  /* a package of Go has passed */
     PLAN,     /* TAP announces `count` tests */
     BAIL_OUT, /* TAP gives up */
+    TOTAL,    /* another framework has run `count` tests */
 } Action;
 
 #define PYTEST_OUTCOME "(?<outcome>PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS)"
@@ -37,7 +38,8 @@ static const struct {
     {PYTEST, true, OPEN,
      "^=+ (test session starts|FAILURES|ERRORS|short test summary info) =+$"},
     {PYTEST, true, CLOSE,
-     "^(=+ )?(no tests ran|((?=(?:.* )?(?<count>\\d+) passed)|)(\\d+ (failed|"
+     "^(=+ )?(no tests ran|((?=(?:|.*? )(?<failed>\\d+) (failed|error))|)"
+     "((?=(?:.* )?(?<count>\\d+) passed)|)(\\d+ (failed|"
      "passed|skipped|deselected|xfailed|xpassed|warnings?|errors?|rerun)(, )?)+"
      ") in \\d+\\.\\d\\ds"},
     {PYTEST, false, RESULT,
@@ -61,7 +63,8 @@ static const struct {
     {GO, false, MORE, "^ {8,}(?<text>.*)"},
     {GO, false, SILENCE, "^goroutine \\d+ "},
     {CARGO, true, OPEN, "^running \\d+ tests?$"},
-    {CARGO, false, CLOSE, "^test result: \\w+\\. (?<count>\\d+) passed"},
+    {CARGO, false, CLOSE,
+     "^test result: \\w+\\. (?<count>\\d+) passed(; (?<failed>\\d+) failed)?"},
     {CARGO, false, RESULT,
      "^test (?<name>.+?)( - should panic)? \\.\\.\\."
      "( (?<outcome>ok|FAILED|ignored)\\b)?"},
@@ -82,6 +85,9 @@ static const struct {
      "^ *(# (Subtest|tests |Looks like)|\\.\\.\\.$|(code|stack|at):)"},
     {TAP, false, REASON, "^ +(error|message): *([|>]-?$)?(?<text>.*)"},
     {TAP, false, MORE, "^( *#| ) *(?!-{3}$)(?<text>.+)"},
+    {ANY, true, TOTAL,
+     "^(Ran |Tests:.* | *)(?<count>\\d+) (tests?( in |$)|total$|passing\\b|"
+     "examples?, )|^(?i)no test(s| files)\\b(?!.*(fail|skip|error))"},
 };
 
 struct TestOutput {
@@ -95,8 +101,9 @@ struct TestOutput {
     bool open;           /* a run of tests has begun and not ended */
     bool in_reason;      /* the previous line was part of a reason */
     bool bailed_out;
-    uint64_t passes; /* with a name, in this run */
-    uint64_t begun;  /* tests of Go without an outcome */
+    bool lacks; /* a run of tests has counted failures without a name */
+    uint64_t passes, failures; /* with a name, in this run */
+    uint64_t begun;            /* tests of Go without an outcome */
     /* Of TAP. A program may print "ok 1" by chance, so it needs a plan. */
     bool is_tap;
     uint64_t planned, tap_results;
@@ -111,9 +118,9 @@ group(const GMatchInfo *match, const char *name)
 }
 
 static uint64_t
-count_of(const GMatchInfo *match)
+number(const GMatchInfo *match, const char *name)
 {
-    g_autofree char *digits = group(match, "count");
+    g_autofree char *digits = group(match, name);
 
     return g_ascii_strtoull(digits, NULL, 10);
 }
@@ -150,9 +157,10 @@ add_case(TestOutput *output, const char *name, TestOutcome outcome,
     GArray *cases = output->report.cases;
     unsigned known =
         GPOINTER_TO_UINT(g_hash_table_lookup(output->results, name));
+    bool is_new = known == 0 || output->framework != PYTEST;
     TestCase *one;
 
-    if (known == 0 || output->framework != PYTEST) {
+    if (is_new) {
         TestCase added = {g_strdup(name), NULL, outcome, now, now};
 
         known = g_array_append_val(cases, added)->len;
@@ -161,6 +169,8 @@ add_case(TestOutput *output, const char *name, TestOutcome outcome,
         output->passes += outcome == TEST_PASSED;
     }
     one = &g_array_index(cases, TestCase, known - 1);
+    output->failures +=
+        outcome == TEST_FAILED && (is_new || one->outcome != outcome);
     one->outcome = outcome;
     if (*text != '\0') {
         set_text(&one->message, text);
@@ -197,9 +207,10 @@ on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
 
     if (*name == '\0') {
         g_free(name);
-        name = output->framework == TAP
-                   ? g_strdup_printf("test %u", (unsigned)count_of(match))
-                   : g_strdup(output->running);
+        name =
+            output->framework == TAP
+                ? g_strdup_printf("test %u", (unsigned)number(match, "count"))
+                : g_strdup(output->running);
     }
     set_text(&output->running, *word == '\0' ? name : NULL);
     set_text(&output->about, output->framework != CARGO ? name : NULL);
@@ -218,6 +229,7 @@ static void
 act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
 {
     g_autofree char *name = group(match, "name"), *text = group(match, "text");
+    uint64_t count = number(match, "count");
 
     switch (action) {
     case OPEN:
@@ -225,11 +237,11 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         break;
     case PACKAGE:
     case CLOSE:
-        output->report.unnamed +=
-            action == PACKAGE
-                ? output->passes == 0
-                : count_of(match) - MIN(count_of(match), output->passes);
-        output->passes = 0;
+        output->report.unnamed += action == PACKAGE
+                                      ? output->passes == 0
+                                      : count - MIN(count, output->passes);
+        output->lacks |= number(match, "failed") > output->failures;
+        output->passes = output->failures = 0;
         output->open = false;
         g_hash_table_remove_all(output->results);
         set_text(&output->about, NULL);
@@ -255,10 +267,14 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         break;
     case PLAN:
         output->is_tap = true;
-        output->planned += count_of(match);
+        output->planned += count;
         break;
     case BAIL_OUT:
         output->bailed_out = true;
+        break;
+    case TOTAL:
+        output->report.says_none |= count == 0;
+        output->report.says_some |= count > 0;
         break;
     }
 }
@@ -291,8 +307,11 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
                       (rows[i].anywhere && !output->open);
 
         if (counts && g_regex_match(pattern_of(output, i), text, 0, &match)) {
-            output->framework = rows[i].of;
-            output->report.seen |= rows[i].of != TAP || rows[i].action == PLAN;
+            if (rows[i].of != ANY) {
+                output->framework = rows[i].of;
+                output->report.seen |=
+                    rows[i].of != TAP || rows[i].action == PLAN;
+            }
             act(output, rows[i].action, match, now);
             is_reason = rows[i].action == REASON;
             break;
@@ -363,6 +382,8 @@ test_output_end(TestOutput *output)
         report->cut = g_strdup_printf("TAP has %u results, but a plan for %u",
                                       (unsigned)output->tap_results,
                                       (unsigned)output->planned);
+    } else if (output->lacks) {
+        report->cut = g_strdup(TEST_REPORT_LACKS);
     }
     return report;
 }

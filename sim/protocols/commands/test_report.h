@@ -7,6 +7,8 @@
 
 #include "nodes/effects.h"
 
+#define TEST_REPORT_LACKS "it counts more failures than it names"
+
 typedef enum TestOutcome { TEST_PASSED, TEST_FAILED, TEST_SKIPPED } TestOutcome;
 
 typedef struct TestCase {
@@ -21,6 +23,8 @@ typedef struct TestReport {
     bool seen;        /* a framework has spoken, even if it ran no test */
     uint64_t unnamed; /* tests that passed, but are not among the cases */
     char *cut;        /* why the report is incomplete, or NULL */
+    /* What frameworks have said whose results are not read. */
+    bool says_none, says_some;
 } TestReport;
 
 static inline void

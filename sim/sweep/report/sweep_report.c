@@ -156,6 +156,9 @@ put_warnings(const SweepReport *report)
         results_unjudged(report->summary->criteria);
     GString *out = report->out;
 
+    if (report->summary->doubt != NULL) {
+        warn(out, "The verdict is unknown: %s.", report->summary->doubt);
+    }
     if (unjudged != NULL) {
         warn(out, "No run judged the criterion %s.", unjudged->text);
     }

@@ -102,6 +102,9 @@ add_verdict(JsonBuilder *json, const SweepSummary *summary)
     int status = sweep_summary_status(summary);
 
     MEMBER("verdict", string, status < 3 ? words[status] : "error");
+    if (summary->doubt != NULL) {
+        MEMBER("doubt", string, summary->doubt);
+    }
     json_builder_set_member_name(json, "verdicts");
     json_builder_begin_object(json);
     for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {

@@ -229,7 +229,7 @@ whole_trouble(const SweepSummary *summary)
     }
     return summary->outcome.interrupted       ? "the sweep was interrupted"
            : sweep_summary_runs(summary) == 0 ? "the sweep has no runs"
-                                              : NULL;
+                                              : summary->doubt;
 }
 
 static void
@@ -373,7 +373,7 @@ write_outcome(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
 }
 
 /* Escapes @text. Characters that XML forbids, even as references, are
- * removed. */
+ * replaced. */
 static char *
 escaped(const char *text)
 {
@@ -382,6 +382,9 @@ escaped(const char *text)
     for (char *at = valid; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' && *at != '\n' && *at != '\t') {
             *at = '?';
+        } else if (strncmp(at, "\xef\xbf\xbe", 3) == 0 ||
+                   strncmp(at, "\xef\xbf\xbf", 3) == 0) {
+            at[2] = '\xbd'; /* U+FFFE and U+FFFF become U+FFFD */
         }
     }
     return g_markup_escape_text(valid, -1);

@@ -15,6 +15,7 @@ static bool read_rechecks(SweepSummary *summary, Results *results,
                           GError **error);
 static bool read_error(SweepSummary *summary, Results *results, GError **error);
 static void compare(SweepSummary *summary);
+static char *find_doubt(const SweepSummary *summary);
 
 SweepSummary *
 sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
@@ -42,7 +43,39 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
         return NULL;
     }
     compare(summary);
+    if (summary->counts[RESULTS_PASS] > 0 &&
+        summary->counts[RESULTS_VIOLATED] == 0) {
+        summary->doubt = find_doubt(summary);
+    }
     return summary;
+}
+
+static char *
+find_doubt(const SweepSummary *summary)
+{
+    const char *end = conditions_value(summary->conditions, "end_when");
+    uint64_t drawn = 0, applied = 0;
+
+    for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
+        drawn += summary->faults[i].drawn;
+        applied += summary->faults[i].applied;
+    }
+    if (drawn > 0 && applied == 0 && end != NULL &&
+        g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
+        return g_strdup("in every run, the clients ended before a fault began; "
+                        "let the tests run longer, or repeat them in a loop");
+    }
+    for (unsigned i = 0; i < summary->properties->len; i++) {
+        const Property *one = &g_array_index(summary->properties, Property, i);
+
+        if (one->tolerated > 0 && one->held == 0) {
+            return g_strdup_printf(
+                "the test %s was tolerated, and passed in no run; try it "
+                "without faults, and let it retry",
+                one->name);
+        }
+    }
+    return NULL;
 }
 
 static bool
@@ -273,7 +306,7 @@ sweep_summary_status(const SweepSummary *summary)
         return RUN_UNKNOWN;
     }
     return summary->counts[RESULTS_UNKNOWN] > 0 ||
-                   summary->outcome.interrupted ||
+                   summary->outcome.interrupted || summary->doubt != NULL ||
                    results_unjudged(summary->criteria) != NULL ||
                    sweep_summary_runs(summary) == 0
                ? RUN_UNKNOWN
@@ -314,6 +347,7 @@ sweep_summary_free(SweepSummary *summary)
     g_array_unref(summary->news);
     g_ptr_array_unref(summary->resolved);
     g_array_unref(summary->missed);
+    g_free(summary->doubt);
     g_free(summary->scenario);
     g_free(summary->error_message);
     g_free(summary);

@@ -52,6 +52,7 @@ typedef struct SweepSummary {
     char *error_message; /* of the first seed that ended in an error, or NULL */
     uint64_t error_seed;
     unsigned error_variant;
+    char *doubt; /* why the runs that passed prove too little, or NULL */
     ResultsFault faults[FAULT_KIND_COUNT];
     GArray *criteria;   /* of ResultsCriterion */
     GArray *properties; /* of Property */
@@ -93,8 +94,8 @@ double sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was
- * violated, else 2 if a verdict is unknown, no run judged a criterion, runs
- * are missing, or they are of different builds. */
+ * violated, else 2 if a verdict is unknown, no run judged a criterion, there
+ * is a `doubt`, runs are missing, or they are of different builds. */
 int sweep_summary_status(const SweepSummary *summary);
 void sweep_summary_print(FILE *stream, const SweepSummary *summary);
 /* Prints only what the runs tested: the two builds, faults, criteria, links,

@@ -113,6 +113,9 @@ print_head(FILE *stream, const SweepSummary *summary)
             summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
             summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR],
             summary->counts[RESULTS_ERROR] == 1 ? "" : "s");
+    if (summary->doubt != NULL) {
+        fprintf(stream, "  unknown: %s\n\n", summary->doubt);
+    }
     if (unjudged != NULL && summary->counts[RESULTS_PASS] == runs) {
         fprintf(stream,
                 "  unknown: no run judged %s; run more seeds, or change the "

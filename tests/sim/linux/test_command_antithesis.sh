@@ -136,4 +136,7 @@ says 'a node has test templates'
 echo 'echo lost; exit 3' >>v1/a/finally_f
 run 1
 says 'test at .*: a/finally_f: ended with status 3; the last line: lost'
+rm v1/a/*driver* v1/a/anytime_t v1/a/finally_f
+run 2
+says 'only its first_ command'
 nothing_left

@@ -112,6 +112,56 @@ END
 says '1 passed, 1 failed, 0 tolerated, 1 skipped'
 printf '1..2\nok 1\n' | prints 2 'a plan for 2'
 
+# Failures count although the command ends with status 0.
+echo '1 failed, 1 passed in 0.01s' | prints 2 'more failures than it names'
+echo '= 1 passed, 2 errors in 0.01s =' | prints 2 'more failures than it names'
+# exit code, pattern: the client copies standard input to a file.
+writes() {
+    cat >r.xml
+    echo 'sleep 2; cat r.xml >/tmp/r' |
+        client "$1" --set 'clients.0.share=[c.sh, r.xml]'
+    says "$2"
+}
+good='<testcase name="a"/>'
+bad="<testsuite>$good<testcase name='b'><error message='oh'/></testcase></testsuite>"
+for code in UTF-16 UTF-16LE UTF-16BE; do
+    echo "$bad" | iconv -t $code | writes 1 'b: oh'
+done
+printf '<!-- <a> %9000s -->\n%s' '' "$bad" | writes 1 'b: oh'
+echo "<testsuite>$good<error>oh</error></testsuite>" | writes 1 'itself: oh'
+echo "<testsuite errors='4'>$good</testsuite>" | writes 2 'more failures than'
+echo '<testsuite><testcase status="notrun"/></testsuite>' | writes 2 'ran no test'
+echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/oh/EPIPE/' |
+    writes 0 '1 tolerated'
+echo 'sleep 2; sh junit.sh good "a=AssertionError: 50 after EPIPE"' | client 1
+run 0 --set clients.0.tests.tolerate=EPIPE
+
+# Runs and sweeps that prove nothing.
+awaited='--set=end_when=[clients]'
+for line in 'No tests found, exiting with code 0' 'Ran 0 tests in 0.000s'; do
+    echo "echo $line" | client 2 "$awaited"
+    says 'ran no test'
+done
+run 0
+echo 'echo Ran 0 tests; echo Ran 2 tests' | client 0 "$awaited"
+says 'only the exit status was judged'
+sweep() {
+    status=$1 && shift
+    expect "$status" "$seedbed" sweep s.yaml --seeds 1..2 --jobs 1 --restart \
+        --out vain --junit vain.xml "$@"
+}
+sweep 2 "$awaited"
+says 'unknown: in every run, the clients ended before a fault began'
+sweep 0 "$awaited" --set faults=null
+sweep 0 --set duration=1s
+echo 'sleep 2' >c.sh
+sweep 0 "$awaited"
+printf 'sleep 2; sh junit.sh good "a\357\277\277=EPIPE"' >c.sh
+sweep 2
+grep -q '<error .*the test k.a.* passed in no run' vain.xml ||
+    fail "vain.xml lacks the reason"
+! grep -q "$(printf '\357\277\277')" vain.xml || fail "vain.xml has U+FFFF"
+
 # Both tests fail in each run. Each gets a folder that keeps to its test.
 cat >c.sh <<'END'
 sh junit.sh good "a1=seed $(od -An -N2 -tx2 /dev/urandom)" a2=wrong
