@@ -10,6 +10,7 @@
 #define LAST_BYTES   8192u
 
 SimTime border_now;
+bool border_first_boot;
 void (*border_give_core)(void);
 static SimTime step_end, wall_offset;
 static SimTime wall_ahead; /* of that of other programs */
@@ -182,6 +183,7 @@ border_start(void)
     border_now = MAX(border_now, input->now);
     step_end = input->now + BORDER_STEP;
     if (input->kind == INPUT_START) {
+        border_first_boot = input->start.incarnation == 1;
         wall_ahead = base_number(border_setting("wall_ahead", NULL));
     }
     wall_offset = input->wall + wall_ahead - input->now;

@@ -4,15 +4,20 @@
 #include "sim/linux/kernel/health.h"
 
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/image_view.h"
+#include "sim/linux/files/mapped_file.h"
+#include "sim/linux/files/mirror.h"
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
 
 static void ring(ThreadAlarm *alarm);
+static void conclude(uint64_t status);
 
 static ThreadAlarm due = {.ring = ring}; /* the next check, or its timeout */
 static int first_id;                     /* 0: no check runs */
 static SimTime counts_from, began;
 static uint64_t failures;
+static bool was_healthy, syncing;
 static char output[4096]; /* the end of what the check has printed */
 static size_t output_size;
 
@@ -77,11 +82,29 @@ wait_interval(void)
                                                : "health_interval")));
 }
 
-/* @status is that of wait4(), or MAILBOX_HEALTH_LATE. */
+static void
+on_synced(void *owner, long error)
+{
+    (void)owner, (void)error;
+    if (syncing) {
+        conclude(0);
+    }
+}
+
+/* @status is that of wait4(), or MAILBOX_HEALTH_LATE. Entry points of images do
+ * not sync what they set up, since that is long ago when a real fault comes. */
 static void
 conclude(uint64_t status)
 {
     health_stop();
+    if (status == 0 && !was_healthy && image_view_is_on() &&
+        border_first_boot) {
+        was_healthy = syncing = true;
+        mapped_file_flush_all();
+        mirror_sync(NULL, 0, UINT64_MAX, false,
+                    &(MirrorReply){on_synced, NULL});
+        return;
+    }
     failures += status != 0 && began >= counts_from;
     border_probe(MAILBOX_PROBE_HEALTH,
                  (uint64_t[]){status, failures == number("health_retries")}, 2,
@@ -131,6 +154,7 @@ health_stop(void)
     Process *process;
 
     first_id = 0;
+    syncing = false;
     thread_alarm(&due, SIM_NEVER);
     TAILQ_FOREACH (process, &thread_processes, link) {
         if (process->is_check && process->space != NULL) {

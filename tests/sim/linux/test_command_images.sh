@@ -137,6 +137,15 @@ for _ in 1 2; do
     printed 'start /tmp/t /moved: new /srv: becomes-file first größe 5 2 one two$'
     printed stopped
 done
+# Only what was written before the node first was healthy is synced for it.
+for seed in 1 2 3 4 5 6; do
+    run 0 --seed $seed --set 'nodes.health={command: "true", interval: 100 ms}' \
+        --set 'nodes.command="echo files $(ls early late 2>&-); touch early; sleep 0.5; touch late; sleep 9"' \
+        --set 'faults.timed=[{at: 1 s, kind: crash, nodes: n1, for: 1 s}]'
+    printed 'files early'
+    cat run/output.txt >>all
+done
+grep -q 'files early$' all || fail "a power loss takes nothing"
 refused 'nodes.user: found the user "postgres"' --set nodes.user=postgres
 refused 'nodes.workdir: found a relative path' --set nodes.workdir=app
 run 1 --set 'nodes.command=[absent]'
