@@ -12,6 +12,7 @@
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
+#include "sim/sweep/summary/sweep_summary.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/shell_word.h"
 
@@ -237,6 +238,22 @@ read_conditions(const Reading *reading, GError **error)
 }
 
 static bool
+read_doubt(const Reading *reading, char **doubt, GError **error)
+{
+    g_autoptr(Conditions) own = sweep_conditions_read(reading->results, error);
+    g_autoptr(GArray) properties =
+        own != NULL ? results_properties(reading->results, error) : NULL;
+    ResultsFault faults[FAULT_KIND_COUNT] = {0};
+
+    if (properties == NULL ||
+        !results_faults(reading->results, faults, error)) {
+        return false;
+    }
+    *doubt = sweep_summary_doubt(own, faults, properties);
+    return true;
+}
+
+static bool
 read_troubles(const Reading *reading, GError **error)
 {
     const MergePart *part = reading->part;
@@ -244,8 +261,10 @@ read_troubles(const Reading *reading, GError **error)
     TrendNight *night = reading->night;
     g_autoptr(GArray) criteria = results_criteria(reading->results, error);
     ResultsRate rates[RATES_COUNT];
+    g_autofree char *doubt = NULL;
 
-    if (criteria == NULL || !results_rates(reading->results, rates, error)) {
+    if (criteria == NULL || !results_rates(reading->results, rates, error) ||
+        !read_doubt(reading, &doubt, error)) {
         return false;
     }
     /* With --canary, a sweep begins only after the canary has failed. */
@@ -267,6 +286,9 @@ read_troubles(const Reading *reading, GError **error)
                (part->own_shards <= 1 || trend_is_merge(part))) {
         trend_trouble(night, NULL, "%s: no run judged %s", name,
                       results_unjudged(criteria)->text);
+    } else if (doubt != NULL &&
+               (part->own_shards <= 1 || trend_is_merge(part))) {
+        trend_trouble(night, NULL, "%s: %s", name, doubt);
     }
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         if (rates[i].out_of_band) {

@@ -63,7 +63,7 @@ is_junit(Inode *inode)
         }
         skip_to(&reader, '<', 0xff);
     }
-    for (; *root != '\0' && byte == *root; root++) {
+    for (; *root != '\0' && byte == (uint8_t)*root; root++) {
         byte = next(&reader);
     }
     return *root == '\0';

@@ -15,7 +15,6 @@ static bool read_rechecks(SweepSummary *summary, Results *results,
                           GError **error);
 static bool read_error(SweepSummary *summary, Results *results, GError **error);
 static void compare(SweepSummary *summary);
-static char *find_doubt(const SweepSummary *summary);
 
 SweepSummary *
 sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
@@ -45,30 +44,33 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     compare(summary);
     if (summary->counts[RESULTS_PASS] > 0 &&
         summary->counts[RESULTS_VIOLATED] == 0) {
-        summary->doubt = find_doubt(summary);
+        summary->doubt = sweep_summary_doubt(
+            summary->conditions, summary->faults, summary->properties);
     }
     return summary;
 }
 
-static char *
-find_doubt(const SweepSummary *summary)
+char *
+sweep_summary_doubt(const Conditions *conditions,
+                    const ResultsFault faults[FAULT_KIND_COUNT],
+                    const GArray *properties)
 {
-    const char *end = conditions_value(summary->conditions, "end_when");
+    const char *end = conditions_value(conditions, "end_when");
     uint64_t drawn = 0, applied = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
-        drawn += summary->faults[i].drawn;
-        applied += summary->faults[i].applied;
+        drawn += faults[i].drawn;
+        applied += faults[i].applied;
     }
     if (drawn > 0 && applied == 0 && end != NULL &&
         g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
         return g_strdup("in every run, the clients ended before a fault began; "
                         "let the tests run longer, or repeat them in a loop");
     }
-    for (unsigned i = 0; i < summary->properties->len; i++) {
-        const Property *one = &g_array_index(summary->properties, Property, i);
+    for (unsigned i = 0; i < properties->len; i++) {
+        const Property *one = &g_array_index(properties, Property, i);
 
-        if (one->tolerated > 0 && one->held == 0) {
+        if (one->tolerated > 0 && one->held + one->failed == 0) {
             return g_strdup_printf(
                 "the test %s was tolerated, and passed in no run; try it "
                 "without faults, and let it retry",

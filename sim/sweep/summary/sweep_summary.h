@@ -91,6 +91,11 @@ void sweep_summary_free(SweepSummary *summary);
 /* Returns the chance that @since runs miss a failure only by luck, if it
  * happened in @failures of @before earlier runs. */
 double sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since);
+/* Returns why runs with these sums prove too little, or NULL. The caller owns
+ * the text. */
+char *sweep_summary_doubt(const Conditions *conditions,
+                          const ResultsFault faults[FAULT_KIND_COUNT],
+                          const GArray *properties);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was
