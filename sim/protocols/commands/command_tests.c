@@ -26,7 +26,7 @@
 /* The default tolerates no failed assertion, whatever words it quotes. */
 #define ASSERTION                                                              \
     "(?i)Assertion(Failed)?(Error|Exception)|ComparisonFailure|^assert |"      \
-    "assertion (`.*` )?failed|\\bexpect\\("
+    "assertion (`.*` )?failed|\\bexpect\\(|Expected values to be"
 
 typedef struct Client {
     TestOutput *output; /* NULL before the first line */

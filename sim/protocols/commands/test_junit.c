@@ -12,6 +12,8 @@ typedef struct Reading {
     SimTime total;   /* the durations of the cases so far */
     unsigned found;  /* failures and errors so far */
     bool lacks;      /* a suite counts more of them than it has */
+    char suite[256]; /* its name, until a suite ends */
+    bool is_todo;    /* the case is expected to fail */
     bool in_case;    /* within <testcase> */
     bool wants_text; /* within a failure whose attributes say nothing */
 } Reading;
@@ -45,7 +47,9 @@ static void
 begin_case(Reading *reading, const char **names, const char **values,
            const char *nameless)
 {
-    const char *class = attribute(names, values, "classname");
+    const char *given = attribute(names, values, "classname");
+    /* Node.js gives all tests this class. */
+    const char *class = strcmp(given, "test") == 0 ? reading->suite : given;
     const char *name = attribute(names, values, "name");
     double seconds = g_ascii_strtod(attribute(names, values, "time"), NULL);
     g_autofree char *whole = *class == '\0' || g_str_has_prefix(name, class)
@@ -58,6 +62,7 @@ begin_case(Reading *reading, const char **names, const char **values,
     if (g_strv_contains(idle, attribute(names, values, "status"))) {
         one.outcome = TEST_SKIPPED;
     }
+    reading->is_todo = false;
     reading->total +=
         seconds > 0 && seconds < 1e6 ? (SimTime)(seconds * 1e9) : 0;
     one.earliest = reading->total;
@@ -84,6 +89,8 @@ on_start(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
                        number(names, values, "errors");
 
         g_array_append_val(reading->due, due);
+        g_strlcpy(reading->suite, attribute(names, values, "name"),
+                  sizeof reading->suite);
     } else if (strcmp(element, "testcase") == 0) {
         begin_case(reading, names, values, "without a name");
         reading->in_case = true;
@@ -92,7 +99,8 @@ on_start(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
         return;
     } else if (strcmp(element, "skipped") == 0) {
         last_case(reading)->outcome = TEST_SKIPPED;
-    } else if (fails) {
+        reading->is_todo = strcmp(type, "todo") == 0;
+    } else if (fails && !reading->is_todo) {
         /* Java has the class of an exception only in `type`. */
         bool typed =
             (strchr(type, '.') != NULL || strstr(type, "Assertion") != NULL) &&
@@ -120,6 +128,7 @@ on_end(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
         reading->lacks |=
             g_array_index(reading->due, unsigned, last) > reading->found;
         g_array_set_size(reading->due, last);
+        reading->suite[0] = '\0';
     }
 }
 

@@ -107,7 +107,7 @@ struct TestOutput {
     /* Of TAP. A program may print "ok 1" by chance, so it needs a plan. */
     bool is_tap;
     uint64_t planned, tap_results;
-    size_t failed_indent; /* of the last failure */
+    size_t indent, failed_indent; /* of the last result, and the last failure */
 };
 
 /* Returns "" if the pattern has no such group. The caller owns the text. */
@@ -177,18 +177,36 @@ add_case(TestOutput *output, const char *name, TestOutcome outcome,
     }
 }
 
-/* Returns false for a group of tests that fails because a subtest has. */
+/* Returns false for a group of tests, unless it fails although none of them
+ * has. */
 static bool
 count_tap(TestOutput *output, const GMatchInfo *match, bool failed)
 {
     g_autofree char *indent = group(match, "indent");
-    bool is_group = strlen(indent) < output->failed_indent;
+    bool is_group = strlen(indent) < output->indent;
+    bool has_failure = strlen(indent) < output->failed_indent;
 
+    output->indent = strlen(indent);
     output->tap_results += *indent == '\0';
-    if (failed || is_group) {
+    if (failed || has_failure) {
         output->failed_indent = failed ? strlen(indent) : 0;
     }
-    return !(failed && is_group);
+    return failed ? !has_failure : !is_group;
+}
+
+/* Groups of TAP may have tests with equal names. After many of these, numbers
+ * jump, so that the search stays short. Takes @name. */
+static char *
+distinct(const TestOutput *output, char *name)
+{
+    g_autofree char *first = g_strdup(name);
+
+    for (unsigned i = 2; g_hash_table_contains(output->results, name); i++) {
+        g_free(name);
+        name = g_strdup_printf("%s (%u)", first,
+                               i < 100 ? i : output->report.cases->len + i);
+    }
+    return name;
 }
 
 static void
@@ -211,6 +229,9 @@ on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
             output->framework == TAP
                 ? g_strdup_printf("test %u", (unsigned)number(match, "count"))
                 : g_strdup(output->running);
+    }
+    if (output->framework == TAP) {
+        name = distinct(output, name);
     }
     set_text(&output->running, *word == '\0' ? name : NULL);
     set_text(&output->about, output->framework != CARGO ? name : NULL);

@@ -110,6 +110,27 @@ not ok 3 later # TODO
 1..3
 END
 says '1 passed, 1 failed, 0 tolerated, 1 skipped'
+prints 2 'ran no test' <<'END'
+    ok 1 - b # SKIP
+ok 1 - group
+1..1
+END
+prints 1 'works \(2\): twice$' <<'END'
+    ok 1 - works
+ok 1 - reads
+    not ok 1 - works
+    # twice
+not ok 2 - writes
+1..2
+END
+says '1 passed, 1 failed'
+client 1 <<'END'
+sleep 2; echo '<testsuite name="writes"><testcase name="known" classname="test">
+<skipped type="todo"/><failure/></testcase><testcase name="works" classname="test">
+<failure message="Expected values to be equal: ECONNRESET"/></testcase></testsuite>' >r.xml
+END
+says 'writes.works: Expected'
+says '0 passed, 1 failed, 0 tolerated, 1 skipped'
 printf '1..2\nok 1\n' | prints 2 'a plan for 2'
 
 # Failures count although the command ends with status 0.
