@@ -11,6 +11,7 @@
 #include "sim/cmd/command.h"
 #include "sim/engine/client_program.h"
 #include "sim/engine/ways.h"
+#include "sim/scenario/compose/compose.h"
 
 static bool warn_about(const char *verb, const Scenario *scenario,
                        const Ways *ways, const char *variant);
@@ -40,6 +41,9 @@ client_warning_print(const char *verb, const RunOptions *options, char **sets,
 
         warned = warn_about(verb, scenario, ways, variant);
         ways_free(ways);
+    } else if (compose_warning() != NULL) {
+        command_complain(verb, "%s", compose_warning());
+        warned = true;
     }
     scenario_free(scenario);
     return warned;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Warns about clients that give up a node before its answer can arrive. Their
- * outages look like a fault of the protocol. */
+ * outages look like a fault of the protocol. Also warns about a Compose file
+ * without tests. */
 #ifndef SEEDBED_CLIENT_WARNING_H
 #define SEEDBED_CLIENT_WARNING_H
 

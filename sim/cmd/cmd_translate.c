@@ -11,8 +11,8 @@ cmd_translate(int argc, char **argv)
 {
     g_auto(CommandOptions) given = {0};
     const GOptionEntry entries[] = {
-        {"tests", 0, 0, G_OPTION_ARG_STRING, &given.tests, COMMAND_TESTS_HELP,
-         "SERVICE"},
+        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &given.tests,
+         COMMAND_TESTS_HELP, "SERVICE"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &given.sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};

@@ -53,8 +53,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
          "process events in another legal order, chosen by K", "K"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
-        {"tests", 0, 0, G_OPTION_ARG_STRING, &o->tests, COMMAND_TESTS_HELP,
-         "SERVICE"},
+        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->tests,
+         COMMAND_TESTS_HELP, "SERVICE"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &o->out, out_text(verb), "DIR"},
@@ -157,9 +157,8 @@ command_add_set(CommandOptions *options, const char *set)
 void
 command_add_tests(CommandOptions *options)
 {
-    if (options->tests != NULL) {
-        g_autofree char *set =
-            g_strconcat(COMPOSE_TESTS_SET, options->tests, NULL);
+    for (char **name = options->tests; name != NULL && *name != NULL; name++) {
+        g_autofree char *set = g_strconcat(COMPOSE_TESTS_SET, *name, NULL);
 
         command_add_set(options, set);
     }
@@ -372,7 +371,7 @@ command_options_clear(CommandOptions *options)
     g_free(options->workers);
     g_free(options->plan);
     g_free(options->explore);
-    g_free(options->tests);
+    g_strfreev(options->tests);
     g_strfreev(options->sets);
     g_strfreev(options->bugs);
     g_free(options->out);

@@ -49,7 +49,7 @@ typedef struct CommandOptions {
     char *workers;
     char *plan;
     char *explore;
-    char *tests; /* also in `sets` */
+    char **tests; /* also in `sets` */
     char **sets;
     char **bugs;
     char *out;
@@ -63,7 +63,7 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
-/* Appends the --set that --tests stands for, if that option was given. */
+/* Appends the --set that --tests stands for, each time that it was given. */
 void command_add_tests(CommandOptions *options);
 /* Returns false if --guided would change no run of the scenario at @path.
  * Mistakes in the scenario are left to the run. */

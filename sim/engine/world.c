@@ -411,8 +411,12 @@ resolve(World *world, Active *active)
         if (fault->peers != NULL) {
             resolve_selector(fault->peers, &view, &stream, active->peers);
         } else {
-            for (unsigned id = 1; id <= shared->scenario->node_count; id++) {
-                active->peers[id] = !active->nodes[id];
+            const Scenario *scenario = shared->scenario;
+            NodeId last = scenario->cut_clients ? hosts : scenario->node_count;
+
+            for (NodeId id = 1; id <= last; id++) {
+                active->peers[id] =
+                    !active->nodes[id] && scenario_machine(scenario, id) == id;
             }
         }
     }

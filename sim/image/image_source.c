@@ -24,6 +24,7 @@ typedef struct Source {
     GVariant *texts; /* of an archive, by path; NULL for a folder */
     GPtrArray *manifests;
     unsigned visited;
+    bool damaged; /* a configuration does not have the digest in its name */
 } Source;
 
 static ImageReader *
@@ -216,6 +217,9 @@ add_manifest(Source *source, const char *configuration, char **names,
         *layer = resolve(source, name);
     }
     hash = g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
+    source->damaged |= g_regex_match_simple("\\b[0-9a-f]{64}(\\.json)?$",
+                                            configuration, G_REGEX_RAW, 0) &&
+                       strstr(configuration, hash) == NULL;
     manifest = g_new(ImageManifest, 1);
     *manifest = (ImageManifest){
         g_strconcat("sha256:", hash, NULL), g_steal_pointer(&text),
@@ -297,6 +301,12 @@ image_source_list(const char *path, GError **error)
     index = read_json(&source, "index.json");
     add_oci(&source, index, "", 0);
     g_clear_pointer(&source.texts, g_variant_unref);
+    if (source.damaged) {
+        g_set_error(error, IMAGE_ERROR, 0,
+                    "it is damaged: a configuration has another digest than "
+                    "its name says; save the image again");
+        return NULL;
+    }
     if (manifests->len == 0) {
         g_set_error(error, IMAGE_ERROR, 0,
                     "found no image in it, expected an OCI layout or an "

@@ -12,6 +12,7 @@
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/signature.h"
+#include "sim/scenario/shared_start.h"
 
 /* Where the metrics of a run are collected. */
 typedef struct Totals {
@@ -28,6 +29,36 @@ static void judge_expectations(const RunObserver *observer, RunResult *result);
 static void add_metric(void *data, const char *name, uint64_t value);
 static void set_metric(void *data, const char *name, uint64_t value);
 static void add_failovers(const RunObserver *observer, RunResult *result);
+
+/* Nothing has happened since the shared start. That is only bad luck if most
+ * seeds would have had a random fault by now. */
+static void
+doubt_alike(RunObserver *observer)
+{
+    const Scenario *scenario = observer->scenario;
+    SimTime origin = world_origin(engine_world(observer->engine));
+    SimTime stop =
+        MIN(scenario->fault_stop, observer->now - MIN(origin, observer->now));
+    SimTime span = stop - MIN(scenario->fault_start, stop);
+    uint64_t thousandths = 0;
+
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        thousandths += span / (scenario->rates[i].mean_between / 1000);
+    }
+    if (thousandths >= 1000) {
+        return;
+    }
+    checks_doubt(
+        observer->checks,
+        !scenario->faults_wait || scenario->shared_until != SHARED_START_READY
+            ? "nothing happened after shared_start.until, so many seeds are "
+              "alike; choose an earlier moment"
+        : origin > observer->now
+            ? "the run ended before faults could begin, so many seeds are "
+              "alike; let the tests wait for all services, and then use them"
+            : "nothing happened once all services were ready, so many seeds "
+              "are alike; add faults, or tests that use the services");
+}
 
 bool
 run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
@@ -53,9 +84,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     checks_finish(observer->checks, observer->now);
     doubt_missed_order(observer);
     if (observer->never_differed && checks_whole(observer->checks)) {
-        checks_doubt(observer->checks,
-                     "nothing happened after shared_start.until, so many seeds "
-                     "are alike; choose an earlier moment");
+        doubt_alike(observer);
     }
     run_expect_idle_faults(observer->checks, observer->scenario);
     run_expect_idle_bugs(observer->checks, observer->scenario);

@@ -267,6 +267,7 @@ typedef struct Scenario {
      * the moment when all nodes are ready. */
     bool faults_wait;
     unsigned fault_overlap_max; /* at the same time; 0: any number */
+    bool cut_clients;           /* see faults.cut_clients */
     bool quorum_budget; /* at most a minority is down at the same time */
     bool beyond_budget; /* faults that no system survives are allowed */
     bool guided;        /* random faults are aimed at rare steps */

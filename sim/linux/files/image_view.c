@@ -31,7 +31,8 @@ insist(bool good, long fd, const char *path)
     }
     if (!good) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the cache of images is damaged; remove the folder of %s",
+                      "the cache of images is damaged; remove the folder that "
+                      "holds %s",
                       path);
     }
 }

@@ -134,6 +134,10 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     }
     allowed |= client && judge_tests(self, id, process, status);
     host->finished = client;
+    /* A pause makes a life seem long. */
+    host->quit =
+        status == 0 && (checks_now(self->checks) < host->starts.began + SIM_S ||
+                        (host->quit && self->fault_at > host->starts.began));
     self->finished += client && status == 0;
     self->restarts += again;
     commands_companion_ending(text, status);
@@ -229,12 +233,19 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
     uint64_t kind = probe->probe.values[0];
     g_autofree char *line = commands_companion_clean(record_payload(probe)),
                     *text = NULL;
+    char *advice;
 
     /* A program can overwrite the mailbox. */
     kind = kind == 0 || kind >= G_N_ELEMENTS(kinds) ? MAILBOX_DEFEAT_BUG : kind;
     text = g_strconcat(
         line, kind == MAILBOX_DEFEAT_STUCK ? self->hosts[id].place : "", NULL);
-    doubt(self, id, kinds[kind].what, slice_text(text), kinds[kind].advice);
+    advice = kind == MAILBOX_DEFEAT_LIMIT ? strstr(text, "; ") : NULL;
+    if (advice != NULL) {
+        *advice = '\0'; /* the machine is at fault, and the kernel knows why */
+        doubt(self, id, "it cannot go on", slice_text(text), advice + 2);
+    } else {
+        doubt(self, id, kinds[kind].what, slice_text(text), kinds[kind].advice);
+    }
     command_last_words_note(self, id);
 }
 

@@ -20,9 +20,32 @@
     g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
 
 static char *
-host_name(const Scenario *scenario, NodeId id)
+node_name(const Scenario *scenario, NodeId id)
 {
     return g_strdup_printf("%c%u", id <= scenario->node_count ? 'n' : 'c', id);
+}
+
+/* The name in /etc/hosts would hide another host's alias, so it gives way. */
+static char *
+host_name(const Scenario *scenario, NodeId id)
+{
+    g_autofree char *name = node_name(scenario, id);
+    bool taken = false;
+
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+        const ScenarioCommand *other =
+            scenario_command_of(scenario, group->first);
+
+        if (other == NULL || (group->first == id && group->count == 1)) {
+            continue;
+        }
+        taken |= g_ascii_strcasecmp(other->hostname ?: "", name) == 0;
+        for (char **at = other->aliases; at != NULL && *at != NULL; at++) {
+            taken |= g_ascii_strcasecmp(*at, name) == 0;
+        }
+    }
+    return g_strconcat(name, taken ? "-host" : "", NULL);
 }
 
 static char *
@@ -250,13 +273,14 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     const ScenarioCommand *command = scenario_command_of(scenario, id);
     const ScenarioGroup *nodes = scenario_node_group(scenario, id);
     g_auto(GStrv) variables = variables_of(scenario, id, config);
+    g_autofree char *name = node_name(scenario, id);
     g_autofree char *own_name = host_name(scenario, id);
     g_autoptr(GString) kernels = g_string_new(NULL); /* a digit for each host */
     GPtrArray *settings = g_ptr_array_new();
     g_autofree char *whole = command_image_text(command, text);
 
     ADD(settings, "command=%s", whole);
-    ADD(settings, "name=%s", own_name);
+    ADD(settings, "name=%s", name);
     ADD(settings, "hostname=%s", command->hostname ?: own_name);
     ADD(settings, "wall_ahead=%" PRIu64,
         scenario_command_date(scenario) - CLOCK_EPOCH);

@@ -18,6 +18,7 @@ typedef struct CommandHost {
               [COMMAND_LINE_SIZE]; /* a ring, since its last start */
     unsigned line_count;
     bool begun, stopping, finished, was_ready, has_led;
+    bool quit;        /* its last exit was with 0, right after its start */
     bool in_template; /* it has a test template that has not ended */
     bool failed; /* since its last start; what follows is no new violation */
     const char *state; /* the fault that keeps it from running, or NULL */

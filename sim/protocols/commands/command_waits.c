@@ -73,6 +73,40 @@ waiter_at(const Scenario *scenario, unsigned index)
                : NULL;
 }
 
+/* A node without a health check counts as ready when it has started, even if it
+ * ends at once. That may be a job, unless all nodes do so. */
+static void
+doubt_quitters(CommandChecks *self)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    g_autofree char *name = NULL, *why = NULL;
+
+    for (NodeId id = 1; id <= scenario->node_count; id++) {
+        const ScenarioCommand *command = scenario_command_of(scenario, id);
+        const CommandHost *host = &self->hosts[id];
+        SimTime now = checks_now(self->checks), began = host->starts.began;
+
+        if (command == NULL) {
+            return;
+        }
+        if (command->job) {
+            continue;
+        }
+        if (!host->quit || (command->restart != 0 && host->state == NULL &&
+                            now - MIN(began, now) >= SIM_S)) {
+            return;
+        }
+        name = name ?: command_state_name(self, id);
+    }
+    if (name != NULL) {
+        why = g_strconcat("no service stays up: ", name,
+                          " ends with status 0 right after its start; let its "
+                          "command run in the foreground",
+                          NULL);
+        checks_doubt(self->checks, why);
+    }
+}
+
 void
 command_waits_judge(CommandChecks *self)
 {
@@ -89,6 +123,18 @@ command_waits_judge(CommandChecks *self)
         if (id == 0) {
             continue;
         }
+        if (waiter_at(scenario, i) == NULL && self->finished > 0 &&
+            checks_now(self->checks) < scenario->duration &&
+            self->hosts[id].health == NULL && self->hosts[id].error == NULL) {
+            g_autofree char *name = command_state_name(self, id);
+
+            g_string_printf(why,
+                            "the run ended before faults could begin; let the "
+                            "tests wait for %s, with depends_on or after",
+                            name);
+            checks_doubt(self->checks, why->str);
+            return;
+        }
         append_waiter(why, self, waiter_at(scenario, i));
         append_wait(why, wait);
         while ((cause = waits_blocker(self->waits, wait.group, &next)) != 0) {
@@ -98,6 +144,9 @@ command_waits_judge(CommandChecks *self)
         }
         command_waits_doubt(self, why, id, wait.stage);
         return;
+    }
+    if (scenario->faults_wait && self->hosts != NULL) {
+        doubt_quitters(self);
     }
 }
 

@@ -16,9 +16,10 @@
 #define WITH_TESTS_S    600u
 #define WITHOUT_TESTS_S 60u
 
-static const char defaults[] = "shared_start: {until: ready}\n"
-                               "network: {links: delay 500us 250us}\n"
-                               "faults: {start: ready, stop: 10 s, overlap: 2}";
+static const char defaults[] =
+    "shared_start: {until: ready}\n"
+    "network: {links: delay 500us 250us}\n"
+    "faults: {start: ready, stop: 10 s, overlap: 2, cut_clients: true}";
 
 /* Any service must survive these. They last long enough for the usual time-outs
  * of a second or two, and end before those of half a minute. */
@@ -31,8 +32,22 @@ static const char any_service[] =
     " for: 0.5..3 s}\n"
     "- {kind: disk-slow, every: 20 s, nodes: one, amount: 10..200 ms,"
     " for: 0.5..3 s}";
+/* The first of those comes after a second or so, when a quick suite has ended.
+ * These begin at any scale of time. */
+#define SOON "at: {choose: [0 s, 0..10 ms, 0..300 ms, 0..10 s, 0..10 s]}"
+static const char early[] =
+    "- {kind: partition, " SOON ", nodes: one, for: 0.2..4 s}\n"
+    "- {kind: pause, " SOON ", nodes: one, for: 0.2..4 s}";
 /* Mean seconds between two kills of any service, and between two crashes. */
 #define KILL_EVERY_S 8u
+
+static char *warning; /* about the last translation */
+
+const char *
+compose_warning(void)
+{
+    return warning;
+}
 
 bool
 compose_is_in(const YamlTree *tree)
@@ -69,9 +84,18 @@ settings_of_sets(Compose *compose, const char *const *sets, unsigned set_count)
 {
     YamlTree *tree = yaml_tree_parse("{}", 2, "--set", NULL);
     const YamlNode *root;
+    const char *tests = NULL;
 
     for (unsigned i = 0; i < set_count && compose->error == NULL; i++) {
-        if (compose_takes_set(sets[i])) {
+        bool names = g_str_has_prefix(sets[i], COMPOSE_TESTS_SET);
+        bool empty = strcmp(sets[i], COMPOSE_TESTS_SET) == 0;
+
+        if (empty || (names && tests != NULL && strcmp(tests, sets[i]) != 0)) {
+            g_set_error(&compose->error, YAML_TREE_ERROR, 0,
+                        "--tests: found %s, expected the name of one service",
+                        empty ? "nothing" : "two names");
+        } else if (compose_takes_set(sets[i])) {
+            tests = names ? sets[i] : tests;
             yaml_tree_set(tree, sets[i], NULL, &compose->error);
         }
     }
@@ -197,8 +221,14 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
 
     COMPOSE_EACH (node, service.services) {
         service.node = node;
-        service.tests = tests != NULL && strcmp(node->key, tests->key) == 0;
+        service.tests = g_strcmp0(node->key, service.tests_name) == 0;
         if (compose_service_count(compose, node) == 0) {
+            if (service.tests) {
+                compose_tree_fail(compose, node,
+                                  "services.%s: found 0 replicas, expected at "
+                                  "least 1 to run the tests",
+                                  node->key);
+            }
             continue;
         }
         compose_service_translate(&service);
@@ -251,6 +281,23 @@ tests_of(Compose *compose, const ComposeProject *project,
     return tests;
 }
 
+static char *
+warn_of_no_tests(const ComposeProject *project)
+{
+    const char *likely = "SERVICE";
+
+    COMPOSE_EACH (service, compose_tree_get(project->root, "services")) {
+        if (g_regex_match_simple("(^|[^a-z])(tests?|e2e|specs?)($|[^a-z])",
+                                 service->key, G_REGEX_CASELESS, 0) ||
+            compose_tree_has(compose_tree_get(service, "profiles"), "test")) {
+            likely = service->key;
+        }
+    }
+    return g_strconcat("warning: no service runs as the tests; name it with "
+                       "--tests ",
+                       likely, NULL);
+}
+
 static bool
 has_own_faults(const YamlNode *own)
 {
@@ -266,6 +313,7 @@ sets_faults(const char *const *sets, unsigned count)
 
     for (unsigned i = 0; i < count; i++) {
         found |= g_str_has_prefix(sets[i], "faults.nemesis=") ||
+                 g_str_has_prefix(sets[i], "faults.random=") ||
                  g_str_has_prefix(sets[i], "faults.timed=");
     }
     return found;
@@ -280,6 +328,8 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     const YamlNode *extension = compose_tree_get(project.root, EXTENSION);
     ComposeService service = {.compose = compose, .project = &project};
     const YamlNode *tests, *mortal;
+    bool usual =
+        !faults_set && !has_own_faults(extension) && !has_own_faults(own);
     YamlNode *scenario;
 
     settings = compose_tree_merge(
@@ -289,16 +339,27 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     if (compose->error != NULL) {
         return NULL;
     }
+    service.tests_name = tests != NULL ? tests->key : NULL;
     service.services = compose_project_services(
         compose, &project, compose_tree_get(settings, "profiles"), tests);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     mortal = add_groups(service, tests, scenario);
-    if (!faults_set && !has_own_faults(extension) && !has_own_faults(own)) {
+    if (usual) {
         compose_tree_put(compose,
                          (YamlNode *)compose_tree_get(scenario, "faults"),
                          "random", default_faults(compose, scenario, mortal));
     }
-    return overlay(compose, overlay(compose, scenario, extension), own);
+    scenario = overlay(compose, overlay(compose, scenario, extension), own);
+    if (usual && compose_tree_get(scenario, "faults.random") != NULL) {
+        compose_tree_put(
+            compose, (YamlNode *)compose_tree_get(scenario, "faults"), "timed",
+            compose_tree_yaml(compose, scenario, "%s", early));
+    }
+    g_free(warning);
+    warning = compose_tree_get(scenario, "clients") == NULL
+                  ? warn_of_no_tests(&project)
+                  : NULL;
+    return scenario;
 }
 
 YamlTree *

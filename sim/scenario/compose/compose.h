@@ -21,5 +21,7 @@ bool compose_takes_set(const char *set);
 YamlTree *compose_translate(const YamlTree *tree, const char *path,
                             const char *const *sets, unsigned set_count,
                             GError **error);
+/* Returns a line for the user about the last translation, or NULL. */
+const char *compose_warning(void);
 
 #endif

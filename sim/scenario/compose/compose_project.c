@@ -248,6 +248,19 @@ compose_project_services(Compose *compose, const ComposeProject *project,
         compose_variables_get(project->variables, "COMPOSE_PROFILES") ?: "",
         ", ", -1);
 
+    COMPOSE_EACH (profile, profiles) {
+        bool known = strcmp(profile->text, "*") == 0;
+
+        COMPOSE_EACH (service, compose_tree_get(project->root, "services")) {
+            known |= compose_tree_has(compose_tree_get(service, "profiles"),
+                                      profile->text);
+        }
+        if (!known) {
+            compose_tree_fail(compose, profile,
+                              "no service has the profile \"%.60s\"",
+                              profile->text);
+        }
+    }
     COMPOSE_EACH (service, compose_tree_get(project->root, "services")) {
         const YamlNode *own = compose_tree_get(service, "profiles");
         bool runs = own == NULL || own->count == 0;

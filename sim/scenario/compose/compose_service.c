@@ -227,6 +227,14 @@ add_names(ComposeService *service)
         }
     }
     COMPOSE_EACH (other, service->services) {
+        if (other != node &&
+            strcmp(compose_service_name(service->compose, other->key),
+                   compose_tree_text(service->group, "name")) == 0) {
+            compose_tree_fail(service->compose, other,
+                              "services.%s and services.%s: found names that "
+                              "differ only in case or punctuation; rename one",
+                              node->key, other->key);
+        }
         COMPOSE_EACH (link, compose_tree_get(other, "links")) {
             if (g_str_has_prefix(link->text, node->key) &&
                 link->text[length] == ':') {
@@ -324,6 +332,12 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
                           "services.%s depends on \"%.60s\", which does not "
                           "exist or is not in an active profile",
                           service->node->key, name);
+    } else if (strcmp(state, "ready") == 0 &&
+               g_strcmp0(name, service->tests_name) == 0) {
+        compose_tree_fail(compose, entry,
+                          "service_healthy cannot be honoured: services.%s "
+                          "runs the tests, and so gets no health check",
+                          name);
     } else if (other != NULL && strcmp(state, "ready") == 0 &&
                test_of(other) == NULL &&
                compose_tree_get(other, "x-seedbed") == NULL) {

@@ -11,6 +11,7 @@ typedef struct ComposeService {
     const ComposeProject *project;
     const YamlNode *services; /* all that run */
     const YamlNode *node;     /* this one; its key is its name */
+    const char *tests_name;   /* the service that runs the tests, or NULL */
     bool tests;               /* it becomes a group of clients */
     YamlNode *group;          /* the result */
 } ComposeService;

@@ -214,11 +214,14 @@ sed -i s/genuine/changed/ bad.tar
 refused 'has another digest' --set nodes.image=bad.tar
 truncate -s 1000 bad.tar
 refused 'damaged' --set nodes.image=bad.tar
+echo 'f 644 0 a x' | image oci flipped 1 '{"User": "genuine"}' >first
+sed -i s/genuine/changed/ flipped/blobs/sha256/*
+refused 'a configuration has another digest' --set nodes.image=./flipped
 refused 'cannot read' --set nodes.image=./s.yaml
 refused 'found no image in it' --set nodes.image=./bin
 [ -z "$(find "$cache" -name '*.partial')" ] || fail "a refused image has left files"
 
 rm -f "$cache"/layers/*/0
 run 2
-says 'the cache of images is damaged'
+says 'cannot go on: the cache of images is damaged; remove the folder that holds [^;]*$'
 nothing_left

@@ -127,6 +127,17 @@ expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
 complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service is a host of its own on one network'
 expect 254 "$seedbed" run compose.yaml --tests test
 complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
+expect 254 "$seedbed" run compose.yaml --tests ''
+complains 'seedbed run: --tests: found nothing, expected the name of one service'
+expect 254 "$seedbed" run compose.yaml --tests tests --tests db
+complains 'seedbed run: --tests: found two names, expected the name of one service'
+expect 254 "$seedbed" translate compose.yaml --set 'compose.profiles=[tset]'
+grep -q 'no service has the profile "tset"' "$folder/stderr" || fail "a profile"
+expect 254 "$seedbed" translate compose.yaml --tests db --set 'compose.profiles=[test]'
+grep -q 'services.db runs the tests' "$folder/stderr" || fail "healthy tests"
+echo 'services: {a: {image: x}, t: {image: x, scale: 0}}' >x.yaml
+expect 254 "$seedbed" run x.yaml --tests t
+grep -q 'services.t: found 0 replicas' "$folder/stderr" || fail "no replicas"
 expect 254 "$seedbed" run "$folder/true.yaml" --tests tests
 grep -q "expected a Compose file" "$folder/stderr" || fail "--tests"
 expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
@@ -147,6 +158,7 @@ done <<'END'
 {a: {image: "${NO:?set it}"}}|2:16: the variable NO needs a value: set it
 {a: {image: "${NO"}}|2:16: found "${NO", expected ${NAME}, ${NAME:-default} or ${NAME:?message}; write $$ for a $
 {a: {image: x, command: "a 'b"}}|2:26: command: found "a 'b", expected a command with closed quotes
+{a: {image: x}, A: {image: x}}|2:27: services.a and services.A: found names that differ only in case or punctuation; rename one
 {a: {extends: a}}|2:16: extends: the service "a" extends itself
 {a: {image: x, env_file: no}}|2:36: env_file: cannot read no
 {a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
@@ -179,7 +191,7 @@ if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'
     exit 77
 fi
 printf 'services: {a: {build: .}}' >x.yaml
-expect 254 env PATH=/nowhere "$seedbed" sweep x.yaml
+expect 254 env PATH=/nowhere "$seedbed" sweep x.yaml --quiet
 complains 'seedbed sweep: x.yaml:1:23: nodes.groups.0.image: myapp-a: this machine lacks it; make it with `docker compose -f x.yaml build a`'
 
 # A sweep in the mounted folder, with this machine's programs in place of images.
@@ -204,3 +216,34 @@ says '2 violated'
 says 'its last line: b=c'
 rm x.yaml
 expect 1 "$seedbed" replay "$(find out/x/sweep/failures -mindepth 1 -maxdepth 1 | head -n 1)"
+
+# exit code, command of the server, command of the tests, options
+sweep() {
+    cat >y.yaml <<END
+x-here: &here {image: none, x-seedbed: {image: null}}
+services:
+  db: {<<: *here, command: [sh, -c, '$2']}
+  n1: {<<: *here, command: [sh, -c, '$2'], restart: always}
+  e2e: {<<: *here, command: [bash, -c, '$3']}
+END
+    code=$1
+    shift 3
+    expect "$code" "$seedbed" sweep y.yaml --seeds 1..4 --jobs 1 --no-out "$@"
+}
+# A closed port answers at once, unless its service is cut off.
+knock='sleep 0.02; timeout 0.1 bash -c "</dev/tcp/n1/1"; [ $$? != 124 ]'
+sweep 0 'sleep 99' "$knock" --tests e2e --set faults.random=null
+sweep 1 'sleep 99' "$knock" --tests e2e --set 'faults.timed=[{at: 0 s, kind: partition, nodes: s-n1}]'
+sweep 1 'sleep 99' "$knock" --tests e2e --seeds 1..12
+sweep 0 'sleep 99' true
+grep -q 'warning: .* --tests e2e$' "$folder/stderr" || fail "no tests, and no warning"
+sweep 2 true 'sleep 5' --tests e2e
+says '4 unknown'
+says 'no service stays up: node 1'
+sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'nodes.groups.db.health={command: "true", interval: 1 s}'
+says 'the run ended before faults could begin; let the tests wait for node 1'
+sweep 2 'sleep 99' 'exit 0' --tests e2e
+says 'the run ended before faults could begin, so many seeds'
+sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
+says 'nothing happened once all services were ready'
+sweep 0 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: reset, every: 10 s}]'
