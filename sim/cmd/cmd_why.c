@@ -361,9 +361,12 @@ print_faults(const OddsResult *result)
     }
     print_others(result, counts[ODDS_UNCLEAR],
                  "no clear difference when removed");
-    print_others(result, counts[ODDS_RARE],
-                 "not judged, as too few futures fail in the same way (try "
-                 "more --futures)");
+    print_others(
+        result, counts[ODDS_RARE],
+        result->out_of_time
+            ? "not judged, as too few futures fitted into the time"
+            : "not judged, as too few futures fail in the same way (try "
+              "more --futures)");
     print_others(result, counts[ODDS_LATER],
                  "not judged, as the failure came before");
 }

@@ -21,8 +21,10 @@ failure_odds_measure(Odds *odds, const OddsWish *wishes, unsigned count,
     ForkedRun *list;
 
     for (const OddsWish *wish = wishes; wish < wishes + count; wish++) {
-        ForkedRun run = {.base = wish->base, .at = wish->point->at};
+        ForkedRun run = {.base = wish->base};
 
+        g_assert(wish->point != NULL);
+        run.at = wish->point->at;
         while (wish->point->tried < wish->futures && runs->len < most) {
             run.salt = ++wish->point->tried;
             g_array_append_val(runs, run);

@@ -120,7 +120,8 @@ take_header(Untar *self, const char *bytes, size_t size)
     self->link = self->link ?: g_strndup(header->link, sizeof header->link);
     self->size = length;
     self->done = 0;
-    if (memchr("025", header->type, 3) != NULL && !create(self, header)) {
+    if ((header->type == '0' || header->type == '2' || header->type == '5') &&
+        !create(self, header)) {
         return -1;
     }
     if (length == 0) {

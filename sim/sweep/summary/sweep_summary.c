@@ -56,16 +56,20 @@ sweep_summary_doubt(const Conditions *conditions,
                     const GArray *properties)
 {
     const char *end = conditions_value(conditions, "end_when");
-    uint64_t drawn = 0, applied = 0;
+    uint64_t drawn = 0, applied = 0, mattered = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
         drawn += faults[i].drawn;
         applied += faults[i].applied;
+        mattered += faults[i].mattered;
     }
-    if (drawn > 0 && applied == 0 && end != NULL &&
+    if (drawn > 0 && mattered == 0 && end != NULL &&
         g_regex_match_simple("(^|[[ ])clients([],]|$)", end, G_REGEX_RAW, 0)) {
-        return g_strdup("in every run, the clients ended before a fault began; "
-                        "let the tests run longer, or repeat them in a loop");
+        return g_strconcat(
+            applied == 0
+                ? "in every run, the clients ended before a fault began"
+                : "no fault mattered in any run",
+            "; let the tests run longer, or repeat them in a loop", NULL);
     }
     for (unsigned i = 0; i < properties->len; i++) {
         const Property *one = &g_array_index(properties, Property, i);

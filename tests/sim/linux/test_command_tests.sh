@@ -178,8 +178,10 @@ mkdir -p nights/2026-01-01 && cp -r vain nights/2026-01-01/s
     fail "trend lacks the reason"
 sweep 0 "$awaited" --set faults=null
 sweep 0 --set duration=1s
-echo 'sleep 2' >c.sh
-sweep 0 "$awaited"
+echo 'sleep 4' >c.sh
+sweep 2 "$awaited"
+says 'unknown: no fault mattered'
+sweep 0 "$awaited" --set faults.timed.0.kind=kill
 printf 'sleep 2; sh junit.sh good "a\357\277\277=EPIPE"' >c.sh
 sweep 2
 grep -q '<error .*the test k.a.* passed in no run' vain.xml ||

@@ -246,4 +246,4 @@ sweep 2 'sleep 99' 'exit 0' --tests e2e
 says 'the run ended before faults could begin, so many seeds'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
 says 'nothing happened once all services were ready'
-sweep 0 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: reset, every: 10 s}]'
+sweep 0 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: kill, every: 10 s, for: 1 s}]'
