@@ -10,6 +10,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/lookup.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/life.h"
 
 #define BLOCK 512u
@@ -78,7 +79,8 @@ put_text(char type, const char *text)
 static void
 put_regular(Inode *inode)
 {
-    uint64_t size = inode->row == NULL ? inode->size : 0;
+    Fifo text = {0}; /* of a file that is made up when it is read */
+    uint64_t size;
     long error = inode_permits(inode, R_OK);
     File *file;
 
@@ -86,20 +88,27 @@ put_regular(Inode *inode)
         complain(path, "Cannot open: Permission denied");
         return;
     }
-    error = content_load(inode);
+    error =
+        inode->row != NULL ? procfs_read(inode, &text) : content_load(inode);
+    size = inode->row != NULL ? text.size : inode->size;
     put_text('L', path + (path[0] == '/'));
     put_header('0', inode->mode, error == 0 ? size : 0);
     for (uint64_t at = 0; error == 0 && at < size; at += CHUNK) {
         void *bytes = base_alloc(CHUNK);
         UserBytes to = user_bytes(bytes, CHUNK);
 
-        content_read(inode, &to, at);
+        if (inode->row != NULL) {
+            memcpy(bytes, fifo_bytes(&text) + at, MIN(CHUNK, size - at));
+        } else {
+            content_read(inode, &to, at);
+        }
         put(bytes, MIN(CHUNK, size - at));
         base_free(bytes);
     }
     if (error != 0) {
         complain(path, "Cannot read: Input/output error");
     }
+    fifo_clear(&text);
     descriptor_unref(file);
 }
 

@@ -13,8 +13,8 @@
 #define ADD(settings, ...)                                                     \
     g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
 
-static const Image *
-image_of(const ScenarioCommand *command)
+const Image *
+command_image_of(const ScenarioCommand *command)
 {
     return command->image != NULL ? image_get(command->image, NULL) : NULL;
 }
@@ -59,7 +59,7 @@ command_image_check(const ScenarioCommand *command, const char **key)
 char *
 command_image_text(const ScenarioCommand *command, const char *text)
 {
-    const Image *image = image_of(command);
+    const Image *image = command_image_of(command);
     g_autofree char *entrypoint =
         command->entrypoint != NULL || image == NULL
             ? g_strdup(command->entrypoint ?: COMMAND_WORDS_MARK)
@@ -85,7 +85,7 @@ command_image_text(const ScenarioCommand *command, const char *text)
 const char *
 command_image_home(const ScenarioCommand *command)
 {
-    const Image *image = image_of(command);
+    const Image *image = command_image_of(command);
 
     if (image == NULL || command->workdir != NULL) {
         return command->workdir ?: COMMAND_USERS_HOME;
@@ -136,7 +136,7 @@ char **
 command_image_add(GPtrArray *settings, const ScenarioCommand *command,
                   char **variables)
 {
-    const Image *image = image_of(command);
+    const Image *image = command_image_of(command);
     const char *folder = command_image_home(command);
     g_autofree char *home = command_users_add_of_image(
         settings, image->folder, command->user ?: image->user);

@@ -4,8 +4,11 @@
 #ifndef SEEDBED_COMMAND_IMAGE_H
 #define SEEDBED_COMMAND_IMAGE_H
 
+#include "sim/image/image.h"
 #include "sim/scenario/scenario.h"
 
+/* Returns NULL if @command has no image, or if that is missing. */
+const Image *command_image_of(const ScenarioCommand *command);
 /* Returns NULL if @command, which has an image, can run. Otherwise returns the
  * reason, which the caller owns, and sets *@key to the key that is wrong. */
 char *command_image_check(const ScenarioCommand *command, const char **key);

@@ -11,6 +11,7 @@
 #include "nodes/hash.h"
 #include "sim/image/image.h"
 #include "sim/linux/mailbox.h"
+#include "sim/protocols/commands/command_image.h"
 #include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
@@ -70,13 +71,6 @@ tree_hash(const char *root)
     return declared_tree_hash(tree);
 }
 
-/* Returns NULL if @command has no image, or if that is missing. */
-static const Image *
-image_of(const ScenarioCommand *command)
-{
-    return command->image != NULL ? image_get(command->image, NULL) : NULL;
-}
-
 uint64_t
 host_files_find_images(const Scenario *scenario)
 {
@@ -84,7 +78,7 @@ host_files_find_images(const Scenario *scenario)
     uint64_t hash = 0;
 
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
-        const Image *image = image_of(command);
+        const Image *image = command_image_of(command);
 
         if (image != NULL) {
             hash = hash_bytes(image->digest, strlen(image->digest), hash);
@@ -220,8 +214,8 @@ host_files_rename(Scenario *inside, const Scenario *scenario,
          i++) {
         char ***list = i % 2 == 0 ? &command->share : &command->copy;
 
-        if (i % 2 == 1 && image_of(command) != NULL) {
-            command->image = image_of(command)->reference;
+        if (i % 2 == 1 && command_image_of(command) != NULL) {
+            command->image = command_image_of(command)->reference;
         }
         *list = g_strdupv(*list);
         g_ptr_array_add(lists, *list);

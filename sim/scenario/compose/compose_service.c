@@ -47,8 +47,9 @@ compose_service_part(ComposeService *service, const char *key, YamlKind kind)
                       compose_tree_new(service->compose, service->node, kind));
 }
 
-const char *
-compose_service_name(Compose *compose, const char *name)
+/* Returns the name of the group for the service @name. */
+static const char *
+group_name(Compose *compose, const char *name)
 {
     char *lower = compose_tree_keep(compose, g_ascii_strdown(name, -1));
 
@@ -228,7 +229,7 @@ add_names(ComposeService *service)
     }
     COMPOSE_EACH (other, service->services) {
         if (other != node &&
-            strcmp(compose_service_name(service->compose, other->key),
+            strcmp(group_name(service->compose, other->key),
                    compose_tree_text(service->group, "name")) == 0) {
             compose_tree_fail(service->compose, other,
                               "services.%s and services.%s: found names that "
@@ -349,7 +350,7 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
     } else if (other != NULL && compose_service_count(compose, other) > 0) {
         compose_tree_put(compose,
                          compose_service_part(service, "after", YAML_KIND_MAP),
-                         compose_service_name(compose, name),
+                         group_name(compose, name),
                          compose_tree_yaml(compose, entry, "%s", state));
     }
 }
@@ -437,7 +438,7 @@ compose_service_translate(ComposeService *service)
     compose_keys_refuse(compose, "services", node,
                         compose_tree_printf(compose, "services.%s", node->key));
     service->group = compose_tree_new(compose, node, YAML_KIND_MAP);
-    put_text(service, "name", node, compose_service_name(compose, node->key));
+    put_text(service, "name", node, group_name(compose, node->key));
     put(service, "count",
         value_of(compose, node, SCENARIO_TYPE_COUNT,
                  compose_service_count(compose, node)));

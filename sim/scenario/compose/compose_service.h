@@ -18,8 +18,6 @@ typedef struct ComposeService {
 
 /* Sets @service->group. */
 void compose_service_translate(ComposeService *service);
-/* Returns the name of the group for the service @name. */
-const char *compose_service_name(Compose *compose, const char *name);
 /* Returns the number of replicas of the service @node, which may be 0. */
 unsigned compose_service_count(Compose *compose, const YamlNode *node);
 /* Returns the time until the first health check, or 0 if there is none. */

@@ -106,9 +106,10 @@ if command -v script >/dev/null; then
 fi
 diff -r run before
 
-expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- '[^x][a-z]a*' /etc/hosts
+expect 0 "$seedbed" replay run --until 3.3 --copy n1 --out got -- '[^x][a-z]a*' /etc/hosts /proc/meminfo
 [ "$(wc -l <got/home/node/starts)" -eq 2 ]
 grep -q n2 got/etc/hosts
+grep -q MemTotal got/proc/meminfo
 expect 1 "$seedbed" replay run -q --until 1 --copy 1 --out got -- absent
 complains '/home/node/absent: Cannot stat: No such file or directory'
 
