@@ -425,6 +425,10 @@ add_nemesis(Table *table)
         list_table_add(table, nemesis->name, nemesis->does, text->str, NULL);
         g_string_free(text, TRUE);
     }
+    list_table_add(table, NEMESIS_ALL,
+                   "each seed draws some of the packages that a correct system "
+                   "must survive; their faults end at faults.stop",
+                   "", NULL);
 }
 
 static void

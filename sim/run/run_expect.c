@@ -344,6 +344,7 @@ run_expect_idle_faults(Checks *checks, const Scenario *scenario)
         const FaultRate *rate = &scenario->rates[i];
 
         if (scenario->node_count == 1 &&
+            g_strcmp0(rate->peers, "clients") != 0 &&
             (g_strcmp0(rate->package, "partition") == 0 ||
              g_strcmp0(rate->package, "packet") == 0)) {
             checks_tell_idle(checks,

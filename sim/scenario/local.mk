@@ -16,6 +16,7 @@ libsim_a_SOURCES += %D%/compose/scenario_source.h
 libsim_a_SOURCES += %D%/faults.def
 libsim_a_SOURCES += %D%/mutation.c %D%/mutation.h
 libsim_a_SOURCES += %D%/nemesis.c %D%/nemesis.h
+libsim_a_SOURCES += %D%/nemesis_fit.c %D%/nemesis_fit.h
 libsim_a_SOURCES += %D%/plan.c %D%/plan.h
 libsim_a_SOURCES += %D%/plan_draw.c %D%/plan_draw.h
 libsim_a_SOURCES += %D%/plans/plan_order.c %D%/plans/plan_order.h

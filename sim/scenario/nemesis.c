@@ -72,6 +72,27 @@ static const Nemesis packages[] = {
      "faults.programs; some try it for up to two seconds before, and go back",
      "- {kind: upgrade, every: 1500 ms, nodes: one}\n"
      "- {kind: upgrade, every: 2 s, nodes: one, for: 0.2..2 s}\n"},
+    {"reset", "connections are reset, between nodes and with clients",
+     "- {kind: reset, every: 4 s, nodes: one}\n"
+     "- {kind: reset, every: 4 s, nodes: one, to: clients}\n"
+     "- {kind: reset, every: 12 s, nodes: all, to: all}\n"},
+    {"slow-disk", "disks are slow for a while, or hang for up to two seconds",
+     "- {kind: disk-slow, every: 6 s, nodes: one, amount: 10..200 ms,"
+     " for: 0.5..3 s}\n"
+     "- {kind: disk-slow, every: 12 s, nodes: leader, amount: 0.2..2 s,"
+     " for: 0.1..1 s}\n"
+     "- {kind: disk-slow, every: 15 s, nodes: all, amount: 1..50 ms,"
+     " for: 1..5 s}\n"},
+    {"blackout",
+     "all nodes lose power or are killed at once; they restart within two "
+     "seconds",
+     "- {kind: crash, every: 8 s, nodes: all, for: 0.1..2 s}\n"
+     "- {kind: kill, every: 20 s, nodes: all, for: 0.05..1 s}\n"},
+    {"loss", "all links lose packets, for up to twenty seconds",
+     "- {kind: link, every: 5 s, nodes: all, to: all, netem: loss 15%,"
+     " for: 5..20 s}\n"
+     "- {kind: link, every: 20 s, nodes: all, to: all, netem: loss 3%,"
+     " for: 5..20 s}\n"},
 };
 
 const Nemesis *

@@ -9,6 +9,9 @@
 
 #include "sim/scenario/plan.h"
 
+/* In faults.nemesis: every package that a correct system must survive. */
+#define NEMESIS_ALL "all"
+
 typedef struct Nemesis {
     const char *name;
     const char *does;    /* one line about its faults and how they heal */

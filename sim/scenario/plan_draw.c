@@ -49,6 +49,7 @@ static bool has_scripts(const Scenario *scenario);
 static void draw_rate(Draw *draw, unsigned index);
 static bool draw_fault(Draw *draw, const FaultRate *rate, uint64_t key,
                        uint64_t index, Fault *fault);
+static void end_at(Fault *fault, SimTime stop);
 static uint64_t draw_range(uint64_t key, uint64_t index, uint64_t field,
                            uint64_t low, uint64_t high);
 static void add_span(Draw *draw, const Fault *fault);
@@ -305,6 +306,9 @@ draw_fault(Draw *draw, const FaultRate *rate, uint64_t key, uint64_t index,
         draw_range(key, index, 1, rate->duration_min, rate->duration_max);
     fault->amount = (int64_t)draw_range(
         key, index, 2, (uint64_t)rate->amount_min, (uint64_t)rate->amount_max);
+    if (rate->ends_at_stop) {
+        end_at(fault, draw->scenario->fault_stop);
+    }
     fault->peers = rate->peers;
     fault->netem = rate->netem;
     fault->file = rate->file;
@@ -323,6 +327,21 @@ draw_fault(Draw *draw, const FaultRate *rate, uint64_t key, uint64_t index,
     good = fits(draw, &span);
     g_free(span.down);
     return good;
+}
+
+static void
+end_at(Fault *fault, SimTime stop)
+{
+    SimTime left = stop - fault->at;
+
+    g_assert(fault->at < stop);
+    if (stop == SIM_NEVER || !fault_kind_is(fault->kind, FAULT_FOR)) {
+        return;
+    }
+    fault->duration = MIN(fault->duration ?: left, left);
+    if (fault->kind == FAULT_STOP) {
+        fault->amount = MIN(fault->amount, (int64_t)left);
+    }
 }
 
 /* Returns a number from @low to @high, including both: draw number @field of

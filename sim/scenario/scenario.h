@@ -52,6 +52,7 @@ typedef enum ScenarioLog {
     SCENARIO_LOG_LEADER,
     SCENARIO_LOG_FOLLOWER,
     SCENARIO_LOG_CANDIDATE,
+    SCENARIO_LOG_APPLIED,
     SCENARIO_LOG_TOLERATE, /* the key tests.tolerate */
     SCENARIO_LOG_COUNT
 } ScenarioLog;
@@ -104,6 +105,7 @@ typedef struct ScenarioGroup {
     NodeId first;
     unsigned count;
     bool outside;    /* it does not belong to the cluster */
+    bool never_kill; /* by the packages of faults.nemesis */
     char *program;   /* "raft-kv", "echo", or the path of a shared object */
     char *companion; /* path of a shared object (nodes/node_companion.h), or
                       * NULL: the program's own, if it has one */
@@ -163,6 +165,7 @@ typedef struct FaultRate {
     FaultKind kind;
     SimTime mean_between; /* intervals have an exponential distribution */
     bool regular;         /* or are all equal */
+    bool ends_at_stop;    /* no fault outlasts faults.stop */
     SimTime duration_min, duration_max;
     int64_t amount_min, amount_max;
     char *nodes; /* selector; NULL: the kind's default */

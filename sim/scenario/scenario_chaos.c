@@ -6,18 +6,37 @@
 #include <string.h>
 
 #include "sim/scenario/nemesis.h"
+#include "sim/scenario/nemesis_fit.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/selector.h"
 
-#define DAYS (30 * 86400 * SIM_S)
+#define DAYS    (30 * 86400 * SIM_S)
+#define BILLION 1000000000u
+/* A correct system need not survive the kinds with these flags. */
+#define NOT_IN_ALL (FAULT_DESTROYS | FAULT_SYNC_FAILS | FAULT_PROGRAM)
 
-static bool add_packages(ScenarioReader *reader, const YamlNode *root,
+typedef struct Swarm {
+    uint64_t on_ppb;
+    uint64_t weakest, strongest; /* thousandths */
+} Swarm;
+
+static bool read_rate(ScenarioReader *reader, const YamlNode *node,
+                      FaultRate *rate);
+static bool exceeds_budget(const Scenario *scenario, const FaultRate *rate);
+static bool add_packages(ScenarioReader *reader, const YamlNode *list,
                          Scenario *scenario);
-static bool add_package(ScenarioReader *reader, const YamlNode *name,
-                        const char *path, Scenario *scenario);
+static bool is_named(const YamlNode *list, const char *name);
+static void add_all(ScenarioReader *reader, const YamlNode *list,
+                    Scenario *scenario);
+static void add_package(ScenarioReader *reader, const Nemesis *nemesis,
+                        Scenario *scenario);
 static bool refuse_name(ScenarioReader *reader, const YamlNode *name,
                         const char *path);
-static void swarm(ScenarioReader *reader, Scenario *scenario);
+static Swarm draw_swarm(ScenarioReader *reader, const Scenario *scenario,
+                        unsigned first);
+static uint64_t coin_of(const ScenarioReader *reader, const char *unit);
+static void swarm(ScenarioReader *reader, Scenario *scenario, unsigned first,
+                  Swarm how);
 static char *unit_of(const Scenario *scenario, unsigned index);
 static uint64_t draw_strength(uint64_t word, uint64_t low, uint64_t high);
 static uint64_t log2_of(uint64_t value);
@@ -28,9 +47,18 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
                     const YamlNode *node, void *into)
 {
     FaultRate *rate = into;
-    Selector selector = {0};
+
+    return read_rate(reader, node, rate) &&
+           (!exceeds_budget(scenario, rate) ||
+            scenario_read_fail(
+                reader, scenario_read_find(node, "nodes"), "nodes",
+                "at most a minority, because faults.budget is quorum"));
+}
+
+static bool
+read_rate(ScenarioReader *reader, const YamlNode *node, FaultRate *rate)
+{
     const char *usual = "one";
-    bool big = false;
 
     if (!plan_read_takes(reader, node) ||
         !scenario_read_map(reader, SCENARIO_RANDOM, node, rate) ||
@@ -56,10 +84,19 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
     if (plan_read_stops(rate->kind) && rate->amount_max == 0) {
         rate->amount_min = rate->amount_max = FAULT_STOP_TIME;
     }
+    return true;
+}
+
+static bool
+exceeds_budget(const Scenario *scenario, const FaultRate *rate)
+{
+    Selector selector = {0};
+    bool big = false;
+
     if (!scenario->quorum_budget || rate->nodes == NULL ||
         (rate->kind != FAULT_CRASH && rate->kind != FAULT_KILL &&
          rate->kind != FAULT_PAUSE && rate->kind != FAULT_STOP)) {
-        return true;
+        return false;
     }
     if (selector_parse(rate->nodes, NULL, &selector, NULL)) {
         unsigned minority = (scenario->cluster_count - 1) / 2;
@@ -77,20 +114,31 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
         }
         selector_clear(&selector);
     }
-    return !big || scenario_read_fail(
-                       reader, scenario_read_find(node, "nodes"), "nodes",
-                       "at most a minority, because faults.budget is quorum");
+    return big;
 }
 
 bool
 scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
                     Scenario *scenario)
 {
-    if (!add_packages(reader, root, scenario)) {
+    const YamlNode *list = scenario_read_find(root, "faults.nemesis");
+    Swarm asked = {scenario->swarm_on_ppb, scenario->swarm_strength_min,
+                   scenario->swarm_strength_max};
+
+    if (!add_packages(reader, list, scenario)) {
         return false;
     }
-    if (scenario->swarm_on_ppb != 0) {
-        swarm(reader, scenario);
+    if (is_named(list, NEMESIS_ALL)) {
+        unsigned first = scenario->rate_count;
+
+        add_all(reader, list, scenario);
+        if (asked.on_ppb == 0) {
+            swarm(reader, scenario, first, draw_swarm(reader, scenario, first));
+        }
+        scenario->swarm_asked = true;
+    }
+    if (asked.on_ppb != 0) {
+        swarm(reader, scenario, 0, asked);
     }
     /* The result is in faults.random now. */
     scenario->swarm_on_ppb = 0;
@@ -99,55 +147,109 @@ scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
 }
 
 static bool
-add_packages(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+add_packages(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
 {
-    const YamlNode *list = scenario_read_find(root, "faults.nemesis");
-    bool good = true;
-
-    for (unsigned i = 0; good && list != NULL && i < list->count; i++) {
+    for (unsigned i = 0; list != NULL && i < list->count; i++) {
         const YamlNode *name = list->items[i];
+        const char *text = name->kind == YAML_KIND_SCALAR ? name->text : "";
+        const Nemesis *nemesis = nemesis_find(text);
         g_autofree char *path = g_strdup_printf("faults.nemesis.%u", i);
+        unsigned first = scenario->rate_count;
 
-        for (unsigned k = 0; good && k < i; k++) {
-            if (name->kind == YAML_KIND_SCALAR &&
-                strcmp(name->text, list->items[k]->text) == 0) {
-                good = scenario_read_fail(reader, name, path,
+        for (unsigned k = 0; k < i; k++) {
+            if (strcmp(text, list->items[k]->text) == 0) {
+                return scenario_read_fail(reader, name, path,
                                           "each package at most once");
             }
         }
-        good = good && add_package(reader, name, path, scenario);
+        if (strcmp(text, NEMESIS_ALL) == 0) {
+            continue;
+        }
+        if (nemesis == NULL) {
+            return refuse_name(reader, name, path);
+        }
+        add_package(reader, nemesis, scenario);
+        for (unsigned k = first; k < scenario->rate_count; k++) {
+            if (exceeds_budget(scenario, &scenario->rates[k])) {
+                return scenario_read_fail(reader, name, path,
+                                          "a package that takes down at most a "
+                                          "minority, because faults.budget is "
+                                          "quorum");
+            }
+        }
     }
-    return good;
+    return true;
 }
 
+/* Returns true if @list, which may be NULL, has the package @name. */
 static bool
-add_package(ScenarioReader *reader, const YamlNode *name, const char *path,
-            Scenario *scenario)
+is_named(const YamlNode *list, const char *name)
 {
-    const Nemesis *nemesis =
-        name->kind == YAML_KIND_SCALAR ? nemesis_find(name->text) : NULL;
-    YamlTree *tree = NULL;
-    const YamlNode *list = NULL;
-    bool good = true;
+    bool found = false;
 
-    if (nemesis == NULL) {
-        return refuse_name(reader, name, path);
+    for (unsigned i = 0; list != NULL && i < list->count; i++) {
+        found |= strcmp(list->items[i]->text, name) == 0;
     }
-    tree = yaml_tree_parse(nemesis->entries, strlen(nemesis->entries),
-                           nemesis->name, NULL);
+    return found;
+}
+
+/* Adds the packages of `all` that @list does not name. */
+static void
+add_all(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
+{
+    const Nemesis *nemesis;
+
+    for (unsigned i = 0; (nemesis = nemesis_at(i)) != NULL; i++) {
+        unsigned first = scenario->rate_count, kept = first;
+        bool joins = !is_named(list, nemesis->name);
+
+        add_package(reader, nemesis, scenario);
+        for (unsigned k = first; k < scenario->rate_count; k++) {
+            joins &= !fault_kind_is(scenario->rates[k].kind, NOT_IN_ALL);
+        }
+        for (unsigned k = first; k < scenario->rate_count; k++) {
+            FaultRate rate = scenario->rates[k];
+
+            if (joins && nemesis_fit_all(scenario, &rate) &&
+                !exceeds_budget(scenario, &rate)) {
+                scenario->rates[kept++] = rate;
+            } else {
+                scenario_chaos_rate_clear(&rate);
+            }
+        }
+        scenario->rate_count = kept;
+    }
+}
+
+static void
+add_package(ScenarioReader *reader, const Nemesis *nemesis, Scenario *scenario)
+{
+    YamlTree *tree = yaml_tree_parse(nemesis->entries, strlen(nemesis->entries),
+                                     nemesis->name, NULL);
+    const YamlNode *list = NULL;
+    ScenarioReader plain;
+
     g_assert(tree != NULL); /* it is a constant of the program */
     list = yaml_tree_root(tree);
+    /* This reader knows no scenario, which may lack the clients of an entry. */
+    scenario_read_init(&plain, "", NULL);
     scenario->rates =
         g_renew(FaultRate, scenario->rates, scenario->rate_count + list->count);
-    for (unsigned i = 0; good && i < list->count; i++) {
-        FaultRate *rate = &scenario->rates[scenario->rate_count++];
+    for (unsigned i = 0; i < list->count; i++) {
+        FaultRate rate = {.package = nemesis->name};
+        bool good = read_rate(&plain, list->items[i], &rate);
 
-        *rate = (FaultRate){0};
-        good = scenario_chaos_rate(reader, scenario, list->items[i], rate);
-        rate->package = nemesis->name;
+        g_assert(good);
+        if (nemesis_fit(scenario,
+                        scenario_read_word(reader->seed, nemesis->name, i),
+                        &rate)) {
+            scenario->rates[scenario->rate_count++] = rate;
+        } else {
+            scenario_chaos_rate_clear(&rate);
+        }
     }
+    scenario_read_clear(&plain);
     yaml_tree_free(tree);
-    return good;
 }
 
 static bool
@@ -161,30 +263,57 @@ refuse_name(ScenarioReader *reader, const YamlNode *name, const char *path)
     for (unsigned i = 0; (nemesis = nemesis_at(i)) != NULL; i++) {
         g_ptr_array_add(names, (char *)nemesis->name);
     }
+    g_ptr_array_add(names, NEMESIS_ALL);
     list = scenario_keys_join((const char *const *)names->pdata, names->len);
     expected = g_strconcat("one of ", list, NULL);
     return scenario_read_fail(reader, name, path, expected);
 }
 
-/* Each entry or package remains with a certain chance. For those that remain,
- * draws how much more or less frequent their faults are. */
-static void
-swarm(ScenarioReader *reader, Scenario *scenario)
+/* Draws the swarm of `all`, whose entries begin at @first. The fewer packages a
+ * seed keeps, the more frequent their faults. It keeps at least one. */
+static Swarm
+draw_swarm(ScenarioReader *reader, const Scenario *scenario, unsigned first)
 {
-    unsigned kept = 0;
+    static const Swarm swarms[] = {{BILLION / 100 * 15, 1000, 4000},
+                                   {BILLION / 100 * 35, 500, 3000},
+                                   {BILLION / 100 * 60, 500, 2000}};
+    uint64_t word = scenario_read_word(reader->seed, "faults.nemesis all", 0);
+    Swarm drawn = swarms[dice_below(word, G_N_ELEMENTS(swarms))];
+    uint64_t lowest = BILLION;
+
+    for (unsigned i = first; i < scenario->rate_count; i++) {
+        g_autofree char *unit = unit_of(scenario, i);
+        uint64_t coin = coin_of(reader, unit);
+
+        lowest = MIN(lowest, coin);
+    }
+    drawn.on_ppb = MAX(drawn.on_ppb, lowest + 1);
+    return drawn;
+}
+
+static uint64_t
+coin_of(const ScenarioReader *reader, const char *unit)
+{
+    return dice_below(scenario_read_word(reader->seed, unit, 0), BILLION);
+}
+
+/* Each entry or package from @first on remains with a certain chance. For those
+ * that remain, draws how much more or less frequent their faults are. */
+static void
+swarm(ScenarioReader *reader, Scenario *scenario, unsigned first, Swarm how)
+{
+    unsigned kept = first;
     g_autofree char **units = g_new0(char *, scenario->rate_count + 1);
 
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         units[i] = unit_of(scenario, i);
     }
-    for (unsigned i = 0; i < scenario->rate_count; i++) {
+    for (unsigned i = first; i < scenario->rate_count; i++) {
         FaultRate rate = scenario->rates[i];
-        uint64_t coin = scenario_read_word(reader->seed, units[i], 0);
         uint64_t word = scenario_read_word(reader->seed, units[i], 1);
-        uint64_t strength = draw_strength(word, scenario->swarm_strength_min,
-                                          scenario->swarm_strength_max);
+        uint64_t strength = draw_strength(word, how.weakest, how.strongest);
 
-        if (dice_below(coin, 1000000000) >= scenario->swarm_on_ppb) {
+        if (coin_of(reader, units[i]) >= how.on_ppb) {
             scenario_chaos_rate_clear(&rate);
             continue;
         }

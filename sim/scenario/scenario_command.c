@@ -19,8 +19,8 @@ typedef struct Keys {
 } Keys;
 
 static const char *const log_keys[SCENARIO_LOG_COUNT] = {
-    "log.ignore",   "log.violation", "log.ready",     "log.leader",
-    "log.follower", "log.candidate", "tests.tolerate"};
+    "log.ignore",   "log.violation", "log.ready",   "log.leader",
+    "log.follower", "log.candidate", "log.applied", "tests.tolerate"};
 
 static const char *const image_keys[] = {"build", "workdir", "volumes", NULL};
 

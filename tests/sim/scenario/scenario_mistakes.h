@@ -92,7 +92,11 @@ static const struct {
      "packages such as [partition, kill]"},
     {"faults: {nemesis: [partition, earthquake]}\n", NULL,
      "x.yaml:1:31: faults.nemesis.1: found \"earthquake\", expected one of "
-     "partition, kill, pause, clock, packet, disk, upkeep, upgrade"},
+     "partition, kill, pause, clock, packet, disk, upkeep, upgrade, "
+     "reset, slow-disk, blackout, loss, all"},
+    {"faults: {nemesis: [blackout], budget: quorum}\n", NULL,
+     "x.yaml:1:20: faults.nemesis.0: found \"blackout\", expected a package "
+     "that takes down at most a minority, because faults.budget is quorum"},
     {"faults: {nemesis: [kill, kill]}\n", NULL,
      "x.yaml:1:26: faults.nemesis.1: found \"kill\", expected each package at "
      "most once"},

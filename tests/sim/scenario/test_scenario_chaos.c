@@ -36,8 +36,8 @@ START_TEST(packages_are_what_they_say)
     ck_assert_uint_ge(scenario->rate_count, 2);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
-        bool is_own = strcmp(nemesis_of(rate->kind), nemesis->name) == 0 ||
-                      strcmp(fault_kind_name(rate->kind), nemesis->name) == 0;
+        bool is_own = strcmp(nemesis_of(rate->kind),
+                             nemesis_of(scenario->rates[0].kind)) == 0;
 
         own += is_own;
         ck_assert(is_own || rate->kind == FAULT_CRASH);
@@ -188,6 +188,65 @@ START_TEST(what_was_drawn_is_told)
 }
 END_TEST
 
+/* Returns the plans of 200 seeds as one text, which the caller owns. */
+static char *
+plans_of(const char *text)
+{
+    GString *all = g_string_new(NULL);
+    unsigned least = UINT_MAX, most = 0;
+
+    for (uint64_t seed = 0; seed < 200; seed++) {
+        Scenario *drawn = parse(text, seed);
+        g_autofree char *resolved = scenario_text(drawn);
+        Scenario *scenario = parse(resolved, 0);
+        Plan *plan = scenario_plan(scenario, seed);
+        g_autofree char *lines = plan_text(plan);
+
+        least = MIN(least, scenario->rate_count);
+        most = MAX(most, scenario->rate_count);
+        for (unsigned i = 0; i < plan->count; i++) {
+            const Fault *fault = &plan->faults[i];
+
+            ck_assert_uint_le(fault->at + fault->duration, 8 * SIM_S);
+        }
+        g_string_append(all, lines);
+        plan_free(plan);
+        scenario_free(scenario);
+        scenario_free(drawn);
+    }
+    ck_assert(least > 0 && least <= 3 && most >= 15);
+    return g_string_free(all, FALSE);
+}
+
+#define ALL "faults: {stop: 8 s, nemesis: [all]"
+static const struct {
+    const char *scenario, *has, *lacks; /* the last two are patterns */
+} alls[] = {
+    {ALL "}",
+     "(?s)^(?=.*reset)(?=.*disk-slow)(?=.*kind: stop)(?=.*leader)"
+     "(?=.*crash, nodes: all)(?=.*all, to: all, netem: .loss 15%)",
+     "disk-[^s]|upgrade|clients"},
+    {ALL ", budget: quorum}", "crash", "(crash|kill), nodes: all"},
+    {ALL "}\nnetwork: {checksums: false}", "duplicate", "corrupt"},
+    {ALL "}\nnodes: {count: 1}\nclients: [{count: 1}]",
+     "partition, nodes: one, to: clients", "leader|to: all|ring"},
+    {ALL ", cut_clients: true}\nnodes: {command: x}\nclients: [{command: x}]",
+     "all, clients", "leader|followers|to: all"},
+    {ALL "}\nnodes: {groups: [{name: a, count: 2, never_kill: true}, "
+         "{name: b, count: 2}, {count: 1}]}",
+     "(?s)^(?=.*kill, nodes: .?b:one)(?=.*crash, nodes: .?.b, n5)",
+     "(crash|kill|stop), nodes: .?(a|one|leader)"},
+};
+
+START_TEST(all_suits_the_scenario)
+{
+    g_autofree char *plans = plans_of(alls[_i].scenario);
+
+    ck_assert(g_regex_match_simple(alls[_i].has, plans, 0, 0));
+    ck_assert(!g_regex_match_simple(alls[_i].lacks, plans, 0, 0));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -205,6 +264,7 @@ main(void)
     tcase_add_test(test, a_package_shares_its_coin);
     tcase_add_test(test, one_more_changes_no_other);
     tcase_add_test(test, what_was_drawn_is_told);
+    tcase_add_loop_test(test, all_suits_the_scenario, 0, G_N_ELEMENTS(alls));
     suite_add_tcase(suite, test);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The packages are written for a cluster with a leader, whose nodes all come
+ * back. Other systems get the nearest faults that can hit them. */
+#include "sim/scenario/nemesis_fit.h"
+
+#include <string.h>
+
+/* Docker waits as long for a program to stop. */
+#define LINUX_STOP_TIME ((int64_t)(10 * SIM_S))
+
+static bool
+is(const char *selector, const char *text)
+{
+    return g_strcmp0(selector, text) == 0;
+}
+
+static void
+replace(char **selector, const char *text)
+{
+    g_free(*selector);
+    *selector = g_strdup(text);
+}
+
+/* Keeps @rate away from the groups with never_kill. */
+static bool
+spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
+{
+    g_autoptr(GPtrArray) terms = g_ptr_array_new_with_free_func(g_free);
+    bool all = is(rate->nodes, "all"), spared = false;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+
+        if (group->outside && !all) {
+            continue;
+        }
+        if (group->never_kill) {
+            spared = true;
+        } else if (group->name != NULL) {
+            g_ptr_array_add(terms,
+                            g_strconcat(group->name, all ? "" : ":one", NULL));
+        } else {
+            for (unsigned k = 0; k < group->count; k++) {
+                g_ptr_array_add(terms,
+                                g_strdup_printf("n%u", group->first + k));
+            }
+        }
+    }
+    if (spared && terms->len > 0 && (!all || terms->len == 1)) {
+        replace(&rate->nodes, terms->pdata[dice_below(word, terms->len)]);
+    } else if (spared && terms->len > 0) {
+        g_autofree char *list = NULL;
+
+        g_ptr_array_add(terms, NULL);
+        list = g_strjoinv(", ", (char **)terms->pdata);
+        g_free(rate->nodes);
+        rate->nodes = g_strconcat("[", list, "]", NULL);
+    }
+    return terms->len > 0;
+}
+
+bool
+nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
+{
+    if (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL ||
+        rate->kind == FAULT_STOP) {
+        return spare(scenario, word, rate);
+    }
+    return !is(rate->peers, "clients") || scenario->client_group_count > 0;
+}
+
+static bool
+may_state_leader(const Scenario *scenario)
+{
+    bool may = false;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+
+        may |= !group->outside &&
+               (!is(group->program, SCENARIO_COMMAND_PROGRAM) ||
+                group->command.log[SCENARIO_LOG_LEADER] != NULL);
+    }
+    return may && scenario->cluster_count > 1;
+}
+
+bool
+nemesis_fit_all(const Scenario *scenario, FaultRate *rate)
+{
+    bool alone = scenario->node_count == 1;
+    bool clients = scenario->client_group_count > 0;
+
+    rate->ends_at_stop = true;
+    if (is(rate->nodes, "leader") && !may_state_leader(scenario)) {
+        replace(&rate->nodes, "one");
+        if (is(rate->peers, "followers")) {
+            replace(&rate->peers, NULL);
+        }
+    }
+    if (rate->kind == FAULT_STOP && scenario->expect.commands) {
+        rate->amount_max = LINUX_STOP_TIME;
+    }
+    if (rate->kind == FAULT_PARTITION_BRIDGE ||
+        rate->kind == FAULT_PARTITION_RING ||
+        rate->kind == FAULT_CLOG_SWIZZLE) {
+        return scenario->cluster_count > 2;
+    }
+    if (!fault_kind_is(rate->kind, FAULT_PEERS)) {
+        return true;
+    }
+    if (alone) {
+        replace(&rate->peers, "clients");
+    } else if (scenario->cut_clients && clients && is(rate->peers, "all")) {
+        replace(&rate->peers, "[all, clients]");
+    }
+    /* Without checksums, programs would get damaged messages. */
+    return (clients || !alone) && (scenario->checksums || rate->netem == NULL ||
+                                   strstr(rate->netem, "corrupt") == NULL);
+}
