@@ -35,6 +35,7 @@ include tests/docs/local.mk
 include tests/fuzz/local.mk
 include tests/golden/local.mk
 include tests/helpers/local.mk
+include tests/hunt/local.mk
 include tests/mutants/local.mk
 include tests/mycelium/local.mk
 include tests/netmodel/local.mk

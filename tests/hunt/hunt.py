@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Sweeps the scenarios of this folder, and tells how soon each bug of bugs.ini is found.
+Start it in a build folder. README.md describes it."""
+import argparse
+import collections
+import configparser
+import contextlib
+import math
+import os
+import re
+import shutil
+import signal
+import sqlite3
+import subprocess
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+SEEDBED = Path("seedbed").resolve()
+GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
+
+
+def missing_packages(scenario):
+    needs = re.match("# Needs:(.*)", scenario.read_text())[1].split()
+    ask = ["dpkg-query", "-W", "-f", "${db:Status-Status}"]
+    return [name for name in needs if subprocess.run(ask + [name], capture_output=True).stdout != b"installed"]
+
+
+def prepare(scenario, folder):
+    """Puts the scenario, the modules and the server, if it has one, into one folder."""
+    folder.mkdir(parents=True, exist_ok=True)
+    for file in [*HERE.glob("../scenarios/linux/*.lua"), *scenario.parent.glob("*.lua"), scenario]:
+        shutil.copyfile(file, folder / file.name)
+    if scenario.with_suffix(".go").exists():
+        subprocess.run(["go", "build", "-trimpath", "-tags", "libsqlite3,netgo", "-o", folder / scenario.stem,
+                        scenario.with_suffix(".go")], env=os.environ | GO, check=True)
+
+
+def rows(folder, query):
+    with contextlib.closing(sqlite3.connect(f"file:{folder}/results.sqlite?mode=ro", uri=True)) as database:
+        return database.execute(query).fetchall()
+
+
+def spent(folder):
+    """Returns the number of runs and their CPU seconds."""
+    try:
+        return rows(folder, "SELECT count(*), total(cpu_ns) / 1e9 FROM runs")[0]
+    except sqlite3.OperationalError:  # The sweep has not made its tables yet.
+        return 0, 0
+
+
+def sweep(words, folder, options):
+    if spent(folder)[1] >= options.minutes * 60:
+        return
+    with open(folder.parent / "sweep.txt", "w") as summary:
+        process = subprocess.Popen([SEEDBED, "sweep", *words, "--seed", options.seed, "--jobs", options.jobs,
+                                    "--for", "1000h", "--resume", "--out", folder], stdout=summary)
+    while process.poll() is None and spent(folder)[1] < options.minutes * 60:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(0.5)
+    if process.poll() is not None:
+        sys.exit(f"hunt: the sweep has ended early; see {summary.name}")
+    process.send_signal(signal.SIGINT)
+    process.wait()
+
+
+def printed(words, seed, digest, folder):
+    """Returns the story and the output of a run. A sweep keeps neither, so this repeats the run."""
+    if not (folder / "run.json").exists():
+        subprocess.run([SEEDBED, "run", *words, "--seed", str(seed), "--out", folder], stdout=subprocess.DEVNULL)
+    if not (folder / "run.json").exists() or digest not in (folder / "run.json").read_text():
+        sys.exit(f"hunt: {folder} does not repeat the run of the sweep")
+    return "".join(file.read_text(errors="replace") for file in (folder / "story.txt", folder / "output.txt")
+                   if file.exists())
+
+
+def matches(bug, message, log):
+    return (re.search(bug["message"], message)
+            and all(re.search(line, log, re.M) for line in bug.get("log", "").splitlines())
+            and not any(re.search(line, log, re.M) for line in bug.get("unless", "").splitlines()))
+
+
+def poisson_mean(count, probability):
+    """Returns the mean at which at most `count` events have this probability."""
+    low, high = 0, 2 * count + 10
+    for _ in range(50):
+        mean = (low + high) / 2
+        below = sum(math.exp(k * math.log(mean) - mean - math.lgamma(k + 1)) for k in range(count + 1))
+        low, high = (mean, high) if below > probability else (low, mean)
+    return mean
+
+
+def time_to_find(finds, seconds):
+    least = seconds / poisson_mean(finds, 0.025)
+    if finds == 0:
+        return f"missed (over {least:.0f} s)"
+    return f"{seconds / finds:.0f} s ({least:.0f} to {seconds / poisson_mean(finds - 1, 0.975):.0f})"
+
+
+def hunt(system, bugs, options):
+    """Prints a row for each bug. Returns the number of bugs that were found."""
+    folder, words = options.out / system / "sweep", [options.out / system / f"{system}.yaml", *options.words]
+    sweep(words, folder, options)
+    runs, seconds = spent(folder)
+    seeds, others = {name: [] for name in bugs}, collections.defaultdict(list)
+    for seed, digest, kind, message in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message "
+                                                    "FROM runs WHERE verdict != 'pass' ORDER BY seed"):
+        names = [name for name in bugs if re.search(bugs[name]["message"], message)]
+        log = names and printed(words, seed, digest, folder.parent / "seeds" / str(seed))
+        names = [name for name in names if matches(bugs[name], message, log)]
+        if len(names) == 1:
+            seeds[names[0]].append(seed)
+        else:
+            others[" or ".join(names) or kind].append(seed)
+    print(f"\n{system}: {runs} seeds in {seconds:.0f} CPU seconds")
+    for name, found in seeds.items():
+        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3])
+    for kind, found in sorted(others.items()):
+        print(f"  not counted, {len(found)} seeds ({' '.join(map(str, found[:3]))}): {kind}")
+    return sum(map(bool, seeds.values()))
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("systems", nargs="*", help="default: all")
+    parser.add_argument("--minutes", type=float, default=10, help="CPU minutes for each system; 0 only prepares")
+    parser.add_argument("--seed", default="1", help="the first seed")
+    parser.add_argument("--jobs", default=str(os.cpu_count()))
+    parser.add_argument("--guided", dest="words", action="append_const", const="--guided", default=[])
+    parser.add_argument("--resume", action="store_true", help="keep the runs of the last hunt")
+    parser.add_argument("--out", type=Path, default=Path("hunt"), help="gets a folder for each system")
+    parser.add_argument("--from", dest="source", type=Path, default=HERE, help="the folder with bugs.ini and scenarios")
+    options = parser.parse_args()
+    bugs = configparser.ConfigParser(interpolation=None)
+    bugs.read_string((options.source / "bugs.ini").read_text())
+    scenarios = {file.stem: file for file in sorted(options.source.glob("*.yaml"))}
+    systems = options.systems or list(scenarios)
+    for system in systems:
+        if system not in scenarios:
+            parser.error(f"no system {system}; expected one of {', '.join(scenarios)}")
+    missing = sorted({name for system in systems for name in missing_packages(scenarios[system])})
+    if missing:
+        sys.exit(f"hunt: packages are missing; install them with: ./autogen.sh setup {' '.join(missing)}")
+    found = total = 0
+    for system in systems:
+        if not options.resume:
+            for old in ("sweep", "seeds"):
+                shutil.rmtree(options.out / system / old, ignore_errors=True)
+            prepare(scenarios[system], options.out / system)
+        if options.minutes > 0:
+            own = {name: bugs[name] for name in bugs.sections() if name.split()[0] == system}
+            found, total = found + hunt(system, own, options), total + len(own)
+    print(f"\n{found} of {total} bugs found" if options.minutes > 0 else f"the scenarios are in {options.out}")
+
+
+if __name__ == "__main__":
+    main()
