@@ -112,7 +112,7 @@ func main() {
 	}
 	id, own := member(setting("NODE"))
 	timeout := time.Duration(setting("TIMEOUT_MS")) * time.Millisecond
-	config.LocalID, config.LogLevel = id, "INFO"
+	config.LocalID, config.LogLevel, config.ShutdownOnRemove = id, "INFO", false
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = timeout, timeout, timeout/2
 	config.SnapshotThreshold, config.SnapshotInterval = setting("SNAPSHOT_ENTRIES"), timeout
 	config.TrailingLogs, config.MaxAppendEntries = setting("TRAILING_LOGS"), int(setting("BATCH"))
