@@ -9,6 +9,7 @@
 #define SEEDBED_IMAGE_H
 
 #include <glib.h>
+#include <stdint.h>
 
 #define IMAGE_ERROR (g_quark_from_static_string("seedbed-image"))
 
@@ -16,6 +17,13 @@ typedef enum ImageError {
     IMAGE_ERROR_WRONG,
     IMAGE_ERROR_MISSING, /* no source has an image with this name */
 } ImageError;
+
+/* A health check. A member that is 0 is not set. Times are nanoseconds. */
+typedef struct ImageHealth {
+    char *command; /* text for a shell, or words (command_words.h) */
+    uint64_t interval, timeout, start_period, start_interval;
+    unsigned retries;
+} ImageHealth;
 
 /* Lists end with NULL. What the configuration lacks is empty, and not NULL. */
 typedef struct Image {
@@ -26,7 +34,7 @@ typedef struct Image {
     char **variables; /* "NAME=VALUE" */
     char **volumes;
     char *user, *workdir, *stop_signal;
-    char *configuration; /* all of it, as JSON */
+    ImageHealth health; /* HEALTHCHECK */
 } Image;
 
 /* Returns the image of @reference, which is never freed. On an error, returns

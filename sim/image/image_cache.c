@@ -9,6 +9,7 @@
 #include "sim/util/json_read.h"
 #include "sim/image/image_layer.h"
 #include "sim/image/image_tree.h"
+#include "sim/util/command_words.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/whole_dir.h"
 
@@ -51,6 +52,39 @@ layers_of(JsonNode *configuration, const char *start)
     return g_steal_pointer(&layers);
 }
 
+/* Returns 0 if the number is missing or below @min. */
+static uint64_t
+number_of(JsonNode *check, const char *name, int64_t min)
+{
+    JsonNode *node = json_read_member(check, name);
+    int64_t number =
+        node && JSON_NODE_HOLDS_VALUE(node) ? json_node_get_int(node) : 0;
+
+    return number < min ? 0 : (uint64_t)MIN(number, min * 1000000000);
+}
+
+static ImageHealth
+health_of(JsonNode *config)
+{
+    JsonNode *check = json_read_member(config, "Healthcheck");
+    g_auto(GStrv) test = json_read_texts(check, "Test");
+    g_auto(GStrv) shell = json_read_texts(config, "Shell");
+    g_autofree char *start = command_words_join(shell);
+    const char *kind = g_strv_length(test) > 1 ? test[0] : "NONE";
+
+    return (ImageHealth){
+        strcmp(kind, "CMD") == 0         ? command_words_join(test + 1)
+        : strcmp(kind, "CMD-SHELL") != 0 ? NULL
+        : shell[0] == NULL
+            ? g_strdup(test[1])
+            : g_strconcat(start, test[1], COMMAND_WORDS_MARK, NULL),
+        number_of(check, "Interval", 1000000),
+        number_of(check, "Timeout", 1000000),
+        number_of(check, "StartPeriod", 1000000),
+        number_of(check, "StartInterval", 1000000),
+        (unsigned)number_of(check, "Retries", 1)};
+}
+
 Image *
 image_cache_load(const char *digest)
 {
@@ -83,7 +117,7 @@ image_cache_load(const char *digest)
                  .user = g_strdup(json_read_text(config, "User")),
                  .workdir = g_strdup(json_read_text(config, "WorkingDir")),
                  .stop_signal = g_strdup(json_read_text(config, "StopSignal")),
-                 .configuration = g_steal_pointer(&text)},
+                 .health = health_of(config)},
         sizeof(Image));
 }
 
@@ -141,6 +175,6 @@ image_cache_free(Image *image)
     g_free(image->user);
     g_free(image->workdir);
     g_free(image->stop_signal);
-    g_free(image->configuration);
+    g_free(image->health.command);
     g_free(image);
 }

@@ -9,6 +9,7 @@
 
 #include "netmodel/netem.h"
 #include "nodes/node.h"
+#include "sim/image/image.h"
 #include "sim/scenario/plan.h"
 
 /* The default of network.stream.reset for step programs. */
@@ -57,13 +58,6 @@ typedef enum ScenarioLog {
     SCENARIO_LOG_COUNT
 } ScenarioLog;
 
-/* The keys below `health`. A member that is 0 has Docker's default. */
-typedef struct ScenarioHealth {
-    char *command; /* NULL: there is no health check */
-    SimTime interval, timeout, start_period, start_interval;
-    unsigned retries;
-} ScenarioHealth;
-
 /* The key `command` and those that go with it, see scenario_command.h. Members
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
@@ -83,7 +77,8 @@ typedef struct ScenarioCommand {
     char *restart_on;
     unsigned restart_limit;
     bool job; /* the node has done its work when it ends with status 0 */
-    ScenarioHealth health;
+    ImageHealth health; /* its keys only; see scenario_command_health() */
+    bool image_health;  /* the image's HEALTHCHECK counts: this is no client */
     char *hostname;
     char **aliases, **addresses; /* see scenario_addresses.h */
     SimTime recovery;            /* the key tests.recovery */

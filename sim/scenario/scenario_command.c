@@ -258,7 +258,7 @@ check_lists(const Keys *keys, const ScenarioCommand *command)
 static bool
 check_starts(const Keys *keys, const ScenarioCommand *command)
 {
-    const ScenarioHealth *health = &command->health;
+    const ImageHealth *health = &command->health;
     const char *on = command->restart_on;
 
     if (on != NULL && strcmp(on, "exit") != 0 && strcmp(on, "failure") != 0) {
@@ -269,7 +269,7 @@ check_starts(const Keys *keys, const ScenarioCommand *command)
         return refuse(keys, on != NULL ? "restart_on" : "restart_limit",
                       "found no key \"restart\" beside it, expected one");
     }
-    if (health->command == NULL &&
+    if (health->command == NULL && command->image == NULL &&
         (health->interval | health->timeout | health->start_period |
          health->start_interval | health->retries) != 0 &&
         (keys->item == NULL || scenario_read_find(keys->item, "health"))) {
@@ -312,6 +312,7 @@ read_image(const Keys *keys, ScenarioCommand *command)
             .text = path, .line = image->line, .source = image->source});
     }
     command->text = command->text ?: g_strdup(COMMAND_WORDS_MARK);
+    command->image_health = keys->root != NULL;
     return command->workdir == NULL || command->workdir[0] == '/' ||
            refuse(keys, "workdir",
                   "found a relative path, expected one such as /app");
@@ -471,11 +472,28 @@ scenario_command_of(const Scenario *scenario, NodeId id)
     return command != NULL && command->text != NULL ? command : NULL;
 }
 
+ImageHealth
+scenario_command_health(const ScenarioCommand *command)
+{
+    const Image *image =
+        command->image_health ? image_get(command->image, NULL) : NULL;
+    ImageHealth base = image != NULL ? image->health : (ImageHealth){0};
+    const ImageHealth *own = &command->health;
+
+    return (ImageHealth){
+        g_strcmp0(own->command, "NONE") == 0 ? NULL : own->command ?: base.command,
+        own->interval ?: base.interval ?: 30 * SIM_S,
+        own->timeout ?: base.timeout ?: 30 * SIM_S,
+        own->start_period ?: base.start_period,
+        own->start_interval ?: base.start_interval ?: 5 * SIM_S,
+        own->retries ?: base.retries ?: 3};
+}
+
 bool
 scenario_command_gets_ready(const ScenarioCommand *command)
 {
     return command->log[SCENARIO_LOG_READY] != NULL ||
-           command->health.command != NULL;
+           scenario_command_health(command).command != NULL;
 }
 
 bool

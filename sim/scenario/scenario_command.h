@@ -31,7 +31,12 @@ void scenario_command_clear(ScenarioCommand *command);
 
 /* Returns the command of the node or client @id, or NULL if it has none. */
 const ScenarioCommand *scenario_command_of(const Scenario *scenario, NodeId id);
-/* Returns true if a pattern or a health check tells when @command is ready. */
+/* Returns the keys below `health`; those that are missing come from the image,
+ * or else are Docker's defaults. The result's command is borrowed, or NULL.
+ * This looks for the image, which only a run may do. */
+ImageHealth scenario_command_health(const ScenarioCommand *command);
+/* Returns true if a pattern or a health check tells when @command is ready.
+ * This also looks for the image. */
 bool scenario_command_gets_ready(const ScenarioCommand *command);
 /* Returns the name of the key that has the text of @command. */
 const char *scenario_command_key(const ScenarioCommand *command);

@@ -47,7 +47,8 @@ scenario_text(const Scenario *scenario)
 
         if (!is_asked(scenario, field->path) || is_replaced(scenario, field) ||
             (g_str_has_prefix(field->path, "nodes.health.") &&
-             scenario->plain.command.health.command == NULL) ||
+             scenario->plain.command.health.command == NULL &&
+             scenario->plain.command.image == NULL) ||
             (g_str_has_prefix(field->path, "nodes.log.") &&
              G_STRUCT_MEMBER(const char *, scenario, field->offset) == NULL)) {
             continue;

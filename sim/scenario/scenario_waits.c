@@ -51,6 +51,24 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
     return true;
 }
 
+const char *
+scenario_waits_for_ready(const Scenario *scenario, NodeId id)
+{
+    ScenarioWait wait;
+
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *waiter = &scenario->hosts[i];
+
+        for (unsigned k = 0; scenario_waits_at(scenario, waiter, k, &wait);
+             k++) {
+            if (wait.stage == SCENARIO_STAGE_READY && wait.group->first == id) {
+                return after_of(scenario, waiter)->places[k];
+            }
+        }
+    }
+    return NULL;
+}
+
 /* Returns what is wrong with @wait, or NULL. */
 static const char *
 problem_of(const Scenario *scenario, ScenarioWait wait)
@@ -63,7 +81,8 @@ problem_of(const Scenario *scenario, ScenarioWait wait)
     }
     command = scenario_command_of(scenario, wait.group->first);
     if (wait.stage == SCENARIO_STAGE_READY &&
-        (command == NULL || !scenario_command_gets_ready(command))) {
+        (command == NULL ||
+         !(command->image_health || scenario_command_gets_ready(command)))) {
         return "found a group without log.ready or health, expected one of "
                "these keys there, or `started` here";
     }

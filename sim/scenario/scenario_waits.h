@@ -24,6 +24,9 @@ typedef struct ScenarioWait {
  * false after the last. */
 bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
                        unsigned index, ScenarioWait *wait);
+/* Returns the start of a message about a key that waits for the group that
+ * begins with @id to be ready, or NULL if none does. The text is borrowed. */
+const char *scenario_waits_for_ready(const Scenario *scenario, NodeId id);
 /* Returns the lines of end_when without `clients`. They are borrowed. */
 ScenarioLines scenario_waits_end_criteria(const Scenario *scenario);
 /* Judges the keys and completes @scenario. Call it when all groups are read. */

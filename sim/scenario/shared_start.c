@@ -35,7 +35,8 @@ states_ready(const Scenario *scenario)
     bool found = scenario->faults_wait;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        found |= scenario_command_gets_ready(&scenario->groups[i].command) ||
+        found |= scenario->groups[i].command.image_health ||
+                 scenario_command_gets_ready(&scenario->groups[i].command) ||
                  scenario->groups[i].command.job;
     }
     return found;

@@ -18,6 +18,7 @@
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/protocols/commands/sdk_line.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_waits.h"
 
 typedef struct CommandCarrier {
     Carrier base;
@@ -333,13 +334,20 @@ check_user(const Scenario *scenario, NodeId id, const char *user,
 static bool
 check_image(const Scenario *scenario, NodeId id, GError **error)
 {
-    const char *key;
-    g_autofree char *problem =
-        command_image_check(scenario_command_of(scenario, id), &key);
+    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    const char *key, *wait = scenario_waits_for_ready(scenario, id);
+    g_autofree char *problem = command_image_check(command, &key);
     g_autofree char *place = problem ? place_of(scenario, id, key) : NULL;
 
     if (problem != NULL) {
         g_set_error(error, CARRIER_ERROR, 0, "%s: %s", place, problem);
+    } else if (wait != NULL && !scenario_command_gets_ready(command)) {
+        g_set_error(
+            error, CARRIER_ERROR, 0,
+            "%sfound no health check to wait for, expected a HEALTHCHECK in "
+            "the image, or health (in Compose, healthcheck)",
+            wait);
+        return false;
     }
     return problem == NULL;
 }

@@ -84,7 +84,7 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
     for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
         led |= self->hosts[id].has_led;
     }
-    if (!ready && group->command.health.command != NULL) {
+    if (!ready && scenario_command_health(&group->command).command != NULL) {
         g_autoptr(GString) why = g_string_new("no node became ready");
 
         command_waits_doubt(self, why, group->first, SCENARIO_STAGE_READY);

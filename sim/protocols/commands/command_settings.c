@@ -195,7 +195,7 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
 static void
 add_starts(GPtrArray *settings, const ScenarioCommand *command)
 {
-    const ScenarioHealth *health = &command->health;
+    ImageHealth health = scenario_command_health(command);
 
     if (command->restart != 0 && command->restart != SIM_NEVER) {
         ADD(settings, "restart=%" PRIu64, command->restart);
@@ -209,15 +209,13 @@ add_starts(GPtrArray *settings, const ScenarioCommand *command)
     if (command->job) {
         ADD(settings, "job=1");
     }
-    if (health->command != NULL) {
-        ADD(settings, "health=%s", health->command);
-        ADD(settings, "health_interval=%" PRIu64,
-            health->interval ?: 30 * SIM_S);
-        ADD(settings, "health_timeout=%" PRIu64, health->timeout ?: 30 * SIM_S);
-        ADD(settings, "health_retries=%u", health->retries ?: 3);
-        ADD(settings, "health_start_period=%" PRIu64, health->start_period);
-        ADD(settings, "health_start_interval=%" PRIu64,
-            health->start_interval ?: 5 * SIM_S);
+    if (health.command != NULL) {
+        ADD(settings, "health=%s", health.command);
+        ADD(settings, "health_interval=%" PRIu64, health.interval);
+        ADD(settings, "health_timeout=%" PRIu64, health.timeout);
+        ADD(settings, "health_retries=%u", health.retries);
+        ADD(settings, "health_start_period=%" PRIu64, health.start_period);
+        ADD(settings, "health_start_interval=%" PRIu64, health.start_interval);
     }
 }
 

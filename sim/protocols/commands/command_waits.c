@@ -51,7 +51,7 @@ command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
         g_string_append_printf(why, "has not got that far: %s", host->error);
     } else if (host->state != NULL || stage == SCENARIO_STAGE_ENDED) {
         g_string_append(why, host->state ?: "still runs; raise the duration");
-    } else if (command->health.command != NULL) {
+    } else if (scenario_command_health(command).command != NULL) {
         g_string_append(why, "has not finished a health check; lower "
                              "health.interval, or raise the duration");
     } else {

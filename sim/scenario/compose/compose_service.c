@@ -245,17 +245,32 @@ add_names(ComposeService *service)
     }
 }
 
-/* Returns the health check of the service @node, or NULL if it has none. */
+/* Returns health.command for the service @node, or NULL for the image's. */
 static const YamlNode *
-test_of(const YamlNode *node)
+test_of(Compose *compose, const YamlNode *node)
 {
     const YamlNode *test = compose_tree_get(node, "healthcheck.test");
+    const char *kind = test && test->count > 0 ? test->items[0]->text : NULL;
+    YamlNode *words = compose_tree_new(compose, test ?: node, YAML_KIND_LIST);
 
-    return test == NULL || test->count == 0 ||
-                   strcmp(test->items[0]->text, "NONE") == 0 ||
-                   compose_tree_flag(node, "healthcheck.disable", false)
-               ? NULL
-               : test;
+    if (g_strcmp0(kind, "NONE") == 0 ||
+        compose_tree_flag(node, "healthcheck.disable", false)) {
+        return compose_tree_scalar(compose, node, "NONE");
+    }
+    if (kind == NULL) {
+        return NULL;
+    }
+    for (unsigned i = 1; i < test->count; i++) {
+        compose_tree_put(compose, words, NULL, test->items[i]);
+    }
+    if (test->count > 1 && strcmp(kind, "CMD-SHELL") == 0) {
+        return test->items[1];
+    }
+    if (test->count == 1 || strcmp(kind, "CMD") != 0) {
+        compose_tree_expect(compose, test->items[0],
+                            "CMD or CMD-SHELL and a command, or NONE");
+    }
+    return words;
 }
 
 static void
@@ -264,25 +279,15 @@ add_health(ComposeService *service)
     static const char *const keys[] = {"interval", "timeout", "start_period",
                                        "start_interval"};
     Compose *compose = service->compose;
-    const YamlNode *test = test_of(service->node);
     const YamlNode *retries = get(service, "healthcheck.retries");
-    YamlNode *health, *command;
+    YamlNode *health;
 
-    if (test == NULL) {
+    if (get(service, "healthcheck") == NULL) {
         return;
     }
-    command = compose_tree_new(compose, test, YAML_KIND_LIST);
-    for (unsigned i = 1; i < test->count; i++) {
-        compose_tree_put(compose, command, NULL, test->items[i]);
-    }
-    if (test->count > 1 && strcmp(test->items[0]->text, "CMD-SHELL") == 0) {
-        command = command->items[0];
-    } else if (test->count == 1 || strcmp(test->items[0]->text, "CMD") != 0) {
-        compose_tree_expect(compose, test->items[0],
-                            "CMD or CMD-SHELL and a command, or NONE");
-    }
     health = compose_service_part(service, "health", YAML_KIND_MAP);
-    compose_tree_put(compose, health, "command", command);
+    compose_tree_put(compose, health, "command",
+                     test_of(compose, service->node));
     for (size_t i = 0; i < G_N_ELEMENTS(keys); i++) {
         const YamlNode *value =
             compose_tree_get(get(service, "healthcheck"), keys[i]);
@@ -304,7 +309,7 @@ compose_service_wait(const ComposeService *service)
         get(service,
             starts ? "healthcheck.start_interval" : "healthcheck.interval");
 
-    return test_of(service->node) == NULL
+    return get(service, "healthcheck") == NULL
                ? 0
                : (duration_of(service->compose, interval)
                       ?: (starts ? 5 : 30) * SIM_S);
@@ -338,14 +343,6 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
         compose_tree_fail(compose, entry,
                           "service_healthy cannot be honoured: services.%s "
                           "runs the tests, and so gets no health check",
-                          name);
-    } else if (other != NULL && strcmp(state, "ready") == 0 &&
-               test_of(other) == NULL &&
-               compose_tree_get(other, "x-seedbed") == NULL) {
-        compose_tree_fail(compose, entry,
-                          "service_healthy cannot be honoured: services.%s "
-                          "has no healthcheck.test; if its image has a "
-                          "HEALTHCHECK, repeat it there",
                           name);
     } else if (other != NULL && compose_service_count(compose, other) > 0) {
         compose_tree_put(compose,

@@ -20,7 +20,7 @@ typedef struct ComposeService {
 void compose_service_translate(ComposeService *service);
 /* Returns the number of replicas of the service @node, which may be 0. */
 unsigned compose_service_count(Compose *compose, const YamlNode *node);
-/* Returns the time until the first health check, or 0 if there is none. */
+/* Returns the time until the first health check, or 0 if the file has none. */
 SimTime compose_service_wait(const ComposeService *service);
 /* Returns the map or list @key of the group, and adds it if it is missing. */
 YamlNode *compose_service_part(ComposeService *service, const char *key,

@@ -151,6 +151,28 @@ refused 'nodes.workdir: found a relative path' --set nodes.workdir=app
 run 1 --set 'nodes.command=[absent]'
 printed 'absent: not found'
 
+# HEALTHCHECK, the service's healthcheck, exit code, pattern
+healthy() {
+    rm -rf checked && image oci checked 1 "{\"Env\": [\"PATH=/bin\"], $1}" <entries >first
+    cat >s.yaml <<END
+services:
+  db: {image: ./checked, command: sh -c 'sleep 2.5; touch /up; sleep 99', healthcheck: $2}
+  t: {image: ./checked, command: [busybox, date, +at %S], depends_on: {db: {condition: service_healthy}}}
+END
+    run "$3" --tests t --set faults=null
+    cat stdout stderr run/output.txt | grep -q "$4" || fail "$1 and $2 do not give '$4'"
+}
+check='"Healthcheck": {"Test": ["CMD-SHELL", "test -e /up"], "Interval": 2000000000, "Retries": 2}'
+healthy "$check" null 0 'at 04'
+expect 0 "$seedbed" replay run
+healthy "$check" '{interval: 3s}' 0 'at 03'
+healthy "$check" '{interval: 1s}' 2 'has failed 2 health checks'
+healthy "$check" '{test: "true"}' 0 'at 02'
+healthy "$check"', "Shell": ["busybox", "echo"]' null 0 'at 02'
+healthy '"Healthcheck": {"Test": ["CMD", "busybox", "true"], "Interval": []}' null 0 'at 30'
+healthy "$check" '{disable: true}' 254 's.yaml:3:.*found no health check'
+healthy '"Healthcheck": {"Test": ["NONE"]}' null 254 'found no health check'
+
 # An image of one static program. A sweep asks for its name once.
 echo "c 755 0 echo $busybox" | image docker engine.tar engine:1 '{"Cmd": ["/echo", "hi"]}' >first
 echo '{duration: 1 s, nodes: {count: 1, image: "engine:1", job: true, keep: [/etc/hostname]}}' >s.yaml
