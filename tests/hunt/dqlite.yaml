@@ -33,5 +33,5 @@ clients:
       for _, node in ipairs(nodes) do
         eventually("40 s", function() lines.ask(node, "transact", {{"append", 0, now()}}) end, "500 ms")
       end
-faults: {start: 5 s, stop: 20 s, nemesis: [partition, kill, pause, packet, clock, upkeep], swarm: {on: 60%, strength: 0.5..2}}
+faults: {start: 5 s, stop: 20 s, nemesis: [all]}
 end_when: [clients]

@@ -45,5 +45,5 @@ clients:
       transfer: {choose: [0, 0, 1]}
       lease: {choose: [0, 1]}
       watches: {choose: [true, false]}
-faults: {start: 3 s, stop: 13 s, nemesis: [partition, kill, pause, packet, clock, upkeep], swarm: {on: 60%, strength: 0.5..2}}
+faults: {start: 3 s, stop: 13 s, nemesis: [all]}
 end_when: [clients]

@@ -56,7 +56,7 @@ clients:
           assert(good, "a node cannot lead: " .. why)
         end)
       end
-faults: {start: 2 s, stop: 12 s, nemesis: [partition, kill, pause, packet, clock, upkeep], swarm: {on: 60%, strength: 0.5..2}}
+faults: {start: 2 s, stop: 12 s, nemesis: [all]}
 end_when: [clients]
 expect:
   script: |

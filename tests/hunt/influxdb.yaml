@@ -75,5 +75,5 @@ clients:
       end
       owned.check(eventually("30 s", points, "500 ms"))
       eventually("30 s", function() write(1, 1) end, "500 ms")
-faults: {start: 2 s, stop: 18 s, nemesis: [partition, kill, pause, packet, clock, upkeep], swarm: {on: 60%, strength: 0.5..2}}
+faults: {start: 2 s, stop: 18 s, nemesis: [all]}
 end_when: [clients]

@@ -2,7 +2,8 @@
 # Published bugs that general scenarios have to find.
 EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/bugs.ini %D%/lines.lua %D%/owned.lua \
 	%D%/dqlite.go %D%/dqlite.yaml %D%/etcd-mix.lua %D%/etcd.yaml %D%/hashicorp-raft.go \
-	%D%/hashicorp-raft.yaml %D%/influxdb.yaml %D%/tarantool-server.lua %D%/tarantool.yaml
+	%D%/hashicorp-raft.yaml %D%/influxdb.yaml %D%/redis.yaml \
+	%D%/tarantool-server.lua %D%/tarantool.yaml
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux

@@ -50,5 +50,5 @@ clients:
           assert(json.encode(ask(node, "lists")) == json.encode(ask(1, "lists")), "the lists of two nodes differ")
         end
       end, "1 s")
-faults: {start: 4 s, stop: 18 s, nemesis: [partition, kill, pause, packet, clock, upkeep], swarm: {on: 60%, strength: 0.5..2}}
+faults: {start: 4 s, stop: 18 s, nemesis: [all]}
 end_when: [clients]
