@@ -3,6 +3,8 @@
  * that time. */
 #include "sim/checks/catch_up.h"
 
+#include "sim/scenario/scenario_command.h"
+
 #define GRAIN (10 * SIM_MS)
 
 /* At time @at, the highest commit index was @index. */
@@ -13,6 +15,7 @@ typedef struct Step {
 
 struct CatchUp {
     const ClusterView *view;
+    const Scenario *scenario;
     GArray *steps;    /* Step; both members increase */
     uint64_t highest; /* ever committed */
 };
@@ -27,10 +30,25 @@ catch_up_observe(CatchUp *catch_up, const Record *record)
         return;
     }
     catch_up->highest = step.index;
-    if (steps->len == 0 ||
-        step.at - g_array_index(steps, Step, steps->len - 1).at >= GRAIN) {
-        g_array_append_val(steps, step);
+    /* The latest commit is always kept, because no other may follow. */
+    if (steps->len > 1 &&
+        g_array_index(steps, Step, steps->len - 1).at -
+                g_array_index(steps, Step, steps->len - 2).at <
+            GRAIN) {
+        g_array_set_size(steps, steps->len - 1);
     }
+    g_array_append_val(steps, step);
+}
+
+/* A cluster may also have Linux programs that replicate nothing. */
+static bool
+has_log(const CatchUp *catch_up, NodeId id)
+{
+    const ScenarioCommand *command =
+        catch_up->scenario != NULL ? scenario_command_of(catch_up->scenario, id)
+                                   : NULL;
+
+    return command == NULL || command->log[SCENARIO_LOG_APPLIED] != NULL;
 }
 
 bool
@@ -49,7 +67,7 @@ catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag)
         const ClusterNode *node = &catch_up->view->nodes[id];
 
         if (cluster_view_replicates(catch_up->view, id, step->index) &&
-            node->applied < step->index) {
+            node->applied < step->index && has_log(catch_up, id)) {
             *lag = (CatchUpLag){id, node->applied, step->index, step->at};
             return true;
         }
@@ -58,11 +76,12 @@ catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag)
 }
 
 CatchUp *
-catch_up_new(const ClusterView *view)
+catch_up_new(const ClusterView *view, const Scenario *scenario)
 {
     CatchUp *catch_up = g_new0(CatchUp, 1);
 
     catch_up->view = view;
+    catch_up->scenario = scenario;
     catch_up->steps = g_array_new(FALSE, FALSE, sizeof(Step));
     return catch_up;
 }

@@ -7,6 +7,7 @@
 #define SEEDBED_CATCH_UP_H
 
 #include "sim/metrics/cluster_view.h"
+#include "sim/scenario/scenario.h"
 
 typedef struct CatchUp CatchUp;
 
@@ -17,8 +18,9 @@ typedef struct CatchUpLag {
     SimTime at; /* latest time at which that was committed */
 } CatchUpLag;
 
-/* @view is borrowed. Update it with each record before catch_up_observe(). */
-CatchUp *catch_up_new(const ClusterView *view);
+/* @view is borrowed. Update it with each record before catch_up_observe().
+ * @scenario is borrowed, and may be NULL. */
+CatchUp *catch_up_new(const ClusterView *view, const Scenario *scenario);
 void catch_up_free(CatchUp *catch_up);
 /* O(1) amortised; an entry is kept for each 10 ms of commits. */
 void catch_up_observe(CatchUp *catch_up, const Record *record);

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/after_faults.h
 libsim_a_SOURCES += %D%/catch_up.c %D%/catch_up.h
 libsim_a_SOURCES += %D%/check_table.c %D%/check_table.h
 libsim_a_SOURCES += %D%/checks.c %D%/checks.h %D%/checks.def

@@ -32,8 +32,12 @@ waits_observe(Waits *waits, const Record *record)
         } else if (effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
             waits->setup_complete |=
                 effect->probe.values[0] == MAILBOX_TEMPLATE_SETUP;
-        } else if (mailbox_is_success(effect)) {
-            *stages |= 1u << SCENARIO_STAGE_ENDED;
+        } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
+                   effect->probe.values[2] != 0 &&
+                   effect->probe.values[4] != MAILBOX_END_STOPPED) {
+            /* The first process has ended by itself. */
+            *stages |= 1u << SCENARIO_STAGE_EXITED;
+            *stages |= mailbox_is_success(effect) << SCENARIO_STAGE_ENDED;
         }
     }
     return *stages != before;
@@ -61,8 +65,9 @@ waits_blocker(const Waits *waits, const NodeGroup *waiter, ScenarioWait *wait)
 Waits *
 waits_new(const Scenario *scenario)
 {
-    bool any =
-        scenario->faults_wait || scenario->shared_until == SHARED_START_READY;
+    bool any = scenario->faults_wait ||
+               scenario->shared_until == SHARED_START_READY ||
+               scenario_waits_calm(scenario, NULL) > 0;
     ScenarioWait wait;
     Waits *waits;
 

@@ -36,14 +36,6 @@ world_waits_update(World *world, const Record *record)
     bool some_wait = false;
     ScenarioWait wait;
 
-    for (unsigned i = 0; i < scenario->host_group_count; i++) {
-        if (world->waiting[i] &&
-            waits_blocker(world->waits, &scenario->hosts[i], &wait) == 0) {
-            world->waiting[i] = false;
-            release(world, &scenario->hosts[i], at);
-        }
-        some_wait |= world->waiting[i];
-    }
     if (!world->all_ready && waits_blocker(world->waits, NULL, &wait) == 0 &&
         !world_setup_holds(world)) {
         world->all_ready = true;
@@ -51,6 +43,18 @@ world_waits_update(World *world, const Record *record)
             world->origin = at - at % SIM_MS + SIM_MS;
             world_queue_plan(world);
         }
+    }
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+        SimTime calm = scenario_waits_calm(scenario, group);
+
+        if (world->waiting[i] && (calm == 0 || world->origin != SIM_NEVER) &&
+            waits_blocker(world->waits, group, &wait) == 0) {
+            world->waiting[i] = false;
+            release(world, group,
+                    calm > 0 ? MAX(at, world->origin + calm) : at);
+        }
+        some_wait |= world->waiting[i];
     }
     if (world->all_ready && !some_wait) {
         g_clear_pointer(&world->waits, g_free);
@@ -70,7 +74,8 @@ world_waits_begin(World *world)
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         const NodeGroup *group = &scenario->hosts[i];
 
-        world->waiting[i] = scenario_waits_at(scenario, group, 0, &wait);
+        world->waiting[i] = scenario_waits_at(scenario, group, 0, &wait) ||
+                            scenario_waits_calm(scenario, group) > 0;
         for (NodeId id = group->first; id < group->first + group->count; id++) {
             world->shared->cells[id]->waits = world->waiting[i];
         }

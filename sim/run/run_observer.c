@@ -456,7 +456,8 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
         observer->coverage = coverage_new(checks_cluster(observer->checks));
     }
     if (scenario->expect.caught_up_within > 0) {
-        observer->catch_up = catch_up_new(checks_cluster(observer->checks));
+        observer->catch_up =
+            catch_up_new(checks_cluster(observer->checks), scenario);
     }
     metrics.startup = checks_startup(observer->checks);
     observer->metrics = metrics_new(folder, &metrics, error);

@@ -136,6 +136,7 @@ typedef struct ClientGroup {
     ScenarioScript script;
     ScenarioCommand command;
     ScenarioLines after;  /* see scenario_waits.h */
+    SimTime after_faults; /* 0: the group does not wait for their end */
     bool background;      /* its script or command need not finish */
     bool open_loop;       /* a rate is given: operations start on time */
     uint64_t rate_milli;  /* open loop: operations per 1,000 s and client */

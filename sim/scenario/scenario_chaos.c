@@ -8,6 +8,7 @@
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/nemesis_fit.h"
 #include "sim/scenario/plan_read.h"
+#include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
 #define DAYS    (30 * 86400 * SIM_S)
@@ -139,6 +140,10 @@ scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
     }
     if (asked.on_ppb != 0) {
         swarm(reader, scenario, 0, asked);
+    }
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        scenario->rates[i].ends_at_stop |=
+            scenario_waits_calm(scenario, NULL) > 0;
     }
     /* The result is in faults.random now. */
     scenario->swarm_on_ppb = 0;

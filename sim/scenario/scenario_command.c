@@ -221,6 +221,11 @@ check_patterns(const Keys *keys, const ScenarioCommand *command)
             return refuse(keys, log_keys[i],
                           "found nothing, expected a regular expression");
         }
+        if (regex != NULL && i == SCENARIO_LOG_APPLIED &&
+            g_regex_get_string_number(regex, "index") < 0) {
+            return refuse(keys, log_keys[i],
+                          "found no group `index`, expected (?<index>\\d+)");
+        }
     }
     return true;
 }

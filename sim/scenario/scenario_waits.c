@@ -23,7 +23,7 @@ bool
 scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
                   unsigned index, ScenarioWait *wait)
 {
-    static const char *const stages[] = {"started", "ready", "ended"};
+    static const char *const stages[] = {"started", "ready", "ended", "exited"};
     char **lines = waiter != NULL ? after_of(scenario, waiter)->lines : NULL;
     g_auto(GStrv) words = NULL;
 
@@ -86,11 +86,14 @@ problem_of(const Scenario *scenario, ScenarioWait wait)
         return "found a group without log.ready or health, expected one of "
                "these keys there, or `started` here";
     }
-    if (wait.stage == SCENARIO_STAGE_ENDED && command == NULL) {
+    if ((wait.stage == SCENARIO_STAGE_ENDED ||
+         wait.stage == SCENARIO_STAGE_EXITED) &&
+        command == NULL) {
         return "found a group without a Linux program, expected `started`";
     }
     return wait.stage == SCENARIO_STAGE_COUNT
-               ? "found an unknown word, expected started, ready or ended"
+               ? "found an unknown word, expected started, ready, ended or "
+                 "exited"
                : NULL;
 }
 
@@ -171,6 +174,46 @@ read_end(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
                "that is not in the background");
 }
 
+static bool
+judge_after_faults(ScenarioReader *reader, const YamlNode *root,
+                   const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        const ClientGroup *group = &scenario->clients[i];
+        g_autofree char *path = g_strdup_printf("clients.%u.after_faults", i);
+        const char *expected =
+            scenario->fault_stop == SIM_NEVER ? "it only with faults.stop"
+            : group->background ||
+                    (group->command.text == NULL && group->script.text == NULL)
+                ? "it only with a command or a script that is not in the "
+                  "background"
+                : NULL;
+
+        if (group->after_faults > 0 && expected != NULL) {
+            const YamlNode *item =
+                scenario_read_find(root, "clients")->items[i];
+
+            return scenario_read_fail(reader,
+                                      scenario_read_find(item, "after_faults"),
+                                      path, expected);
+        }
+    }
+    return true;
+}
+
+SimTime
+scenario_waits_calm(const Scenario *scenario, const NodeGroup *waiter)
+{
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        if (scenario->clients[i].after_faults > 0 &&
+            (waiter == NULL ||
+             waiter == &scenario->hosts[scenario->group_count + i])) {
+            return scenario->fault_stop + scenario->clients[i].after_faults;
+        }
+    }
+    return 0;
+}
+
 ScenarioLines
 scenario_waits_end_criteria(const Scenario *scenario)
 {
@@ -202,5 +245,6 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
             return false;
         }
     }
-    return read_end(reader, root, scenario);
+    return judge_after_faults(reader, root, scenario) &&
+           read_end(reader, root, scenario);
 }

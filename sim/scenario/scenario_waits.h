@@ -9,7 +9,8 @@
 typedef enum ScenarioStage {
     SCENARIO_STAGE_STARTED,
     SCENARIO_STAGE_READY,
-    SCENARIO_STAGE_ENDED, /* with status 0 */
+    SCENARIO_STAGE_ENDED,  /* with status 0 */
+    SCENARIO_STAGE_EXITED, /* with any status */
     SCENARIO_STAGE_COUNT
 } ScenarioStage;
 
@@ -27,6 +28,9 @@ bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
 /* Returns the start of a message about a key that waits for the group that
  * begins with @id to be ready, or NULL if none does. The text is borrowed. */
 const char *scenario_waits_for_ready(const Scenario *scenario, NodeId id);
+/* Returns the time of the plan at which @waiter may start because of its key
+ * after_faults, or 0 without that key. NULL stands for any group. */
+SimTime scenario_waits_calm(const Scenario *scenario, const NodeGroup *waiter);
 /* Returns the lines of end_when without `clients`. They are borrowed. */
 ScenarioLines scenario_waits_end_criteria(const Scenario *scenario);
 /* Judges the keys and completes @scenario. Call it when all groups are read. */

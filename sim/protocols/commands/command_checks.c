@@ -350,6 +350,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
         command_tests_judge(self->tests, id, false);
         host->refusals.restarted = host->begun;
         host->begun = true;
+        host->began = checks_now(self->checks);
         command_starts_begin(&host->starts, checks_now(self->checks));
         host->stopping = host->failed = false;
         host->line_count = 0;

@@ -17,6 +17,7 @@ struct CommandLog {
     bool has_roles, ready;
     ProbeRole role;
     uint64_t term;
+    uint64_t applied; /* the latest index of log.applied, of any start */
 };
 
 static const struct {
@@ -66,6 +67,29 @@ change_role(CommandLog *log, ProbeRole role, const GMatchInfo *match,
     }
 }
 
+static void
+find_applied(CommandLog *log, Slice line, Effects *fx)
+{
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autofree char *digits = NULL;
+    int from = -1, to = -1;
+    guint64 index;
+
+    if (!matches(log->patterns[SCENARIO_LOG_APPLIED], line, &match)) {
+        return;
+    }
+    digits = g_match_info_fetch_named(match, "index");
+    if (digits != NULL &&
+        g_ascii_string_to_unsigned(digits, 10, 0, INT64_MAX, &index, NULL)) {
+        log->applied = index;
+        g_match_info_fetch_named_pos(match, "hash", &from, &to);
+        effects_probe(fx, COMMANDS_PROBE_APPLIED, &log->applied, 1,
+                      from >= 0
+                          ? slice_sub(line, (size_t)from, (size_t)(to - from))
+                          : slice_text(""));
+    }
+}
+
 bool
 command_log_ignores(const CommandLog *log, Slice line)
 {
@@ -98,6 +122,7 @@ command_log_line(CommandLog *log, Slice line, Effects *fx)
     if (!log->ready && matches(log->patterns[SCENARIO_LOG_READY], line, NULL)) {
         command_log_ready(log, fx);
     }
+    find_applied(log, line, fx);
     for (unsigned i = 0; i < G_N_ELEMENTS(roles); i++) {
         g_autoptr(GMatchInfo) match = NULL;
 
@@ -122,6 +147,11 @@ command_log_start(CommandLog *log, Effects *fx)
 {
     log->ready = false;
     state_role(log, PROBE_ROLE_FOLLOWER, 0, fx);
+    /* A program that keeps its state on disk need not apply anything again. */
+    if (log->applied > 0) {
+        effects_probe(fx, COMMANDS_PROBE_APPLIED, &log->applied, 1,
+                      slice_text(""));
+    }
 }
 
 void

@@ -2,6 +2,7 @@
 /* A lack of progress makes the verdict unknown, never violated. */
 #include "sim/protocols/commands/command_progress.h"
 
+#include "sim/checks/after_faults.h"
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/command_waits.h"
 #include "sim/scenario/scenario_command.h"
@@ -19,6 +20,12 @@ doubt_unfinished(CommandChecks *self, NodeId id)
         : host->state != NULL ? "let it go on"
                               : "raise the duration");
 
+    if (host->begun && host->state == NULL) {
+        after_faults_judge(self->checks, id, host->began,
+                           host->line_count > 0
+                               ? command_last_words_latest(host)
+                               : "it has printed nothing");
+    }
     checks_doubt(self->checks, why);
     command_last_words_note(self, id);
 }

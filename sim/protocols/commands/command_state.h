@@ -30,6 +30,7 @@ typedef struct CommandHost {
         char *text;
         uint64_t failure; /* as from command_log_failure() */
     } open[2];
+    SimTime began;    /* its last start */
     SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
     CommandStarts starts;
     CommandRefusals refusals;

@@ -150,13 +150,15 @@ is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
     const char *message = one->message ?: "";
     g_autoptr(GRegex) regex = NULL;
     bool near = false;
+    SimTime recovery =
+        scenario_client_group(checks_scenario(tests->checks), id)->after_faults > 0
+            ? 0 : command->recovery ?: RECOVERY;
 
     for (unsigned i = 0; i < tests->faults->len; i++) {
         const FaultSpan *span = &g_array_index(tests->faults, FaultSpan, i);
 
         near |= span->began <= one->latest &&
-                one->earliest - MIN(one->earliest, span->ended) <=
-                    (command->recovery ?: RECOVERY);
+                one->earliest - MIN(one->earliest, span->ended) <= recovery;
     }
     if (!near || strcmp(pattern, "none") == 0) {
         return false;

@@ -20,7 +20,7 @@ append_waiter(GString *why, const CommandChecks *self, const NodeGroup *waiter)
 static void
 append_wait(GString *why, ScenarioWait wait)
 {
-    static const char *const verbs[] = {"start", "be ready", "end"};
+    static const char *const verbs[] = {"start", "be ready", "end", "exit"};
 
     g_string_append_printf(why, " waits for %s to %s",
                            wait.group->name[0] != '\0' ? wait.group->name
@@ -49,7 +49,7 @@ command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
         g_string_append(why, "has ended with an error");
     } else if (host->error != NULL) {
         g_string_append_printf(why, "has not got that far: %s", host->error);
-    } else if (host->state != NULL || stage == SCENARIO_STAGE_ENDED) {
+    } else if (host->state != NULL || stage >= SCENARIO_STAGE_ENDED) {
         g_string_append(why, host->state ?: "still runs; raise the duration");
     } else if (scenario_command_health(command).command != NULL) {
         g_string_append(why, "has not finished a health check; lower "

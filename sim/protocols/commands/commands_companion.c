@@ -8,6 +8,7 @@
 
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/command_replicas.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/protocols/commands/maelstrom_metrics.h"
 #include "sim/protocols/commands/sdk_line.h"
@@ -124,6 +125,10 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_TEMPLATE, "template", template_words),
     SAYS(COMMANDS_PROBE_BAD_SDK, "bad SDK line", text_words),
     SAYS(COMMANDS_PROBE_PROPERTY, "property", property_words),
+    {.probe = COMMANDS_PROBE_APPLIED,
+     .meaning = STATEMENT_APPLIED,
+     .name = "applied",
+     .values = "index"},
 #undef SAYS
     {0}};
 
@@ -139,6 +144,7 @@ static const CompanionChannel channels[] = {
     {0}};
 
 static const CheckFamily *const families[] = {&command_checks_family,
+                                              &command_replicas_family,
                                               &maelstrom_metrics_family, NULL};
 static const CheckGroup group = {.families = families};
 
@@ -149,6 +155,8 @@ static const CompanionCheck check_names[] = {
      "no process of a Linux program dies of SIGSEGV or the like", MANUAL},
     {"panic", "no Linux program prints a panic of Go or Rust", MANUAL},
     {"log-violation", "no line of a Linux program matches log.violation",
+     MANUAL},
+    {"replicas-agree", "lines of log.applied have one hash for each index",
      MANUAL},
     {"node-exit", "the command of a node does not end with an error", MANUAL},
     {"client-exit", "the command of a client ends with status 0", MANUAL},

@@ -8,6 +8,7 @@ libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
 libsim_a_SOURCES += %D%/command_progress.c %D%/command_progress.h
 libsim_a_SOURCES += %D%/command_properties.c %D%/command_properties.h
 libsim_a_SOURCES += %D%/command_refusals.c %D%/command_refusals.h
+libsim_a_SOURCES += %D%/command_replicas.c %D%/command_replicas.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h
 libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
 libsim_a_SOURCES += %D%/command_state.h

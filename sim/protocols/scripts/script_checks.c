@@ -8,6 +8,7 @@
 #include "nodes/probes.h"
 #include "nodes/scripts/runtime.h"
 #include "nodes/scripts/modules/script_operation.h"
+#include "sim/checks/after_faults.h"
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
 #include "sim/scenario/scenario.h"
@@ -35,6 +36,7 @@ typedef struct OpenOperation {
 typedef struct ScriptHost {
     GTree *open; /* OpenOperation, by key; may be NULL */
     bool begun;
+    SimTime began;
     char *place;       /* where its script waits; NULL: it has finished */
     const char *state; /* what keeps it from going on, or NULL */
 } ScriptHost;
@@ -320,6 +322,8 @@ observe(void *family, const Record *record)
     /* A script that finishes in its first step states nothing. */
     if (record->input != NULL && record->input->kind == INPUT_START) {
         host_of(family, event_cell(record->event))->begun = true;
+        host_of(family, event_cell(record->event))->began =
+            event_at(record->event);
         set_place(family, event_cell(record->event), NULL);
     }
     while ((probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) !=
@@ -365,6 +369,9 @@ judge_client(ScriptChecks *self, NodeId id, const ClientGroup *group,
     if (script_checks_finished(self->checks, id)) {
         self->finished++;
         return;
+    }
+    if (host->begun && host->state == NULL) {
+        after_faults_judge(self->checks, id, host->began, host->place);
     }
     reason = unfinished(host, group, end);
     why = g_strdup_printf("the script of client %u%s has not finished: %s, or "

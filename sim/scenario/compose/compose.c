@@ -281,6 +281,32 @@ tests_of(Compose *compose, const ComposeProject *project,
     return tests;
 }
 
+/* Lets the tests of @scenario run once more, @time after the faults. */
+static void
+add_second_run(Compose *compose, YamlNode *scenario, const YamlNode *time)
+{
+    static const char *const own_keys[] = {"aliases", "addresses", "hostname"};
+    YamlNode *clients = (YamlNode *)compose_tree_get(scenario, "clients");
+    YamlNode *group;
+
+    if (clients == NULL || clients->kind != YAML_KIND_LIST ||
+        clients->count == 0 || !compose_tree_text(clients->items[0], "name")) {
+        compose_tree_expect(compose, time, "it only with --tests");
+        return;
+    }
+    group = compose_tree_copy(compose, clients->items[0], NULL);
+    compose_tree_put(compose, group, "after",
+                     compose_tree_yaml(compose, time, "{\"%s\": exited}",
+                                       compose_tree_text(group, "name")));
+    compose_tree_put(compose, group, "name",
+                     compose_tree_scalar(compose, time, "after-faults"));
+    compose_tree_put(compose, group, "after_faults", time);
+    for (unsigned i = 0; i < G_N_ELEMENTS(own_keys); i++) {
+        compose_tree_put(compose, group, own_keys[i], NULL);
+    }
+    compose_tree_put(compose, clients, NULL, group);
+}
+
 static char *
 warn_of_no_tests(const ComposeProject *project)
 {
@@ -354,6 +380,10 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose_tree_put(
             compose, (YamlNode *)compose_tree_get(scenario, "faults"), "timed",
             compose_tree_yaml(compose, scenario, "%s", early));
+    }
+    if (compose_tree_get(settings, "after_faults") != NULL) {
+        add_second_run(compose, scenario,
+                       compose_tree_get(settings, "after_faults"));
     }
     g_free(warning);
     warning = compose_tree_get(scenario, "clients") == NULL

@@ -23,8 +23,8 @@ static const struct {
      ""},
     {"only what was committed before is asked for",
      "s1 s2 c1=7@50 a1=7 a2=7 c1=9@80 a1=9", 70, ""},
-    {"what came within 10 ms is one step", "s1 s2 c1=7@50 c1=9@55 a1=9 a2=7",
-     100, ""},
+    {"the last commit counts, however soon it came",
+     "s1 s2 c1=7@50 c1=8@52 c1=9@55 a1=9 a2=8", 100, "2 8 9"},
     {"a node that is down owes nothing", "s1 s2 c1=7@50 a1=7 x2", 100, ""},
     {"nor one that gave up", "s1 s2 c1=7@50 a1=7 h2", 100, ""},
     {"back again it starts from nothing", "s1 s2 c1=7@50 a1=7 a2=7 x2 s2", 100,
@@ -74,7 +74,7 @@ play(Maker *maker, const char *word)
 
 START_TEST(lags)
 {
-    CatchUp *catch_up = catch_up_new(&view);
+    CatchUp *catch_up = catch_up_new(&view, NULL);
     g_auto(GStrv) words = g_strsplit(rows[_i].script, " ", 0);
     char said[64] = "";
     CatchUpLag lag;

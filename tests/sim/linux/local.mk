@@ -34,6 +34,7 @@ SHELL_TESTS += %D%/test_command_snapshots.sh
 SHELL_TESTS += %D%/test_command_antithesis.sh
 SHELL_TESTS += %D%/test_command_tests.sh
 SHELL_TESTS += %D%/test_command_verdicts.sh
+SHELL_TESTS += %D%/test_command_recovery.sh
 SHELL_TESTS += %D%/test_command_waits.sh
 SHELL_TESTS += %D%/test_postgres.sh
 EXTRA_DIST += %D%/servers.sh %D%/zookeeper.sh

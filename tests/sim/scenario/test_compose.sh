@@ -111,6 +111,12 @@ volumes: ["/app", "/results"]
 END
 says_not 'cache:one|debug|/app/out'
 
+expect 0 env SHELL_VALUE= "$seedbed" translate compose.yaml --tests tests --set compose.after_faults=9s
+has <<'END'
+after: {tests: exited}
+after_faults: "9s"
+END
+
 # A scenario changes the translation, and its own faults replace the mix.
 cat >own.yaml <<'END'
 compose: {files: [part/cache.yaml]}

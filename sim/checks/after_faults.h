@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A client that does not finish leaves the verdict unknown. But one with the
+ * key after_faults shows that the system has not recovered. */
+#ifndef SEEDBED_AFTER_FAULTS_H
+#define SEEDBED_AFTER_FAULTS_H
+
+#include "sim/checks/checks.h"
+
+/* Client @id began at @began, and has not finished when the run ends. Reports a
+ * violation with the words @state if it has had enough time. */
+static inline void
+after_faults_judge(Checks *checks, NodeId id, SimTime began, const char *state)
+{
+    SimTime time =
+        scenario_client_group(checks_scenario(checks), id)->after_faults;
+
+    if (time > 0 && checks_now(checks) - began >= time) {
+        checks_violate(checks, "after-faults", id,
+                       "it began after the faults, and does not finish: %s",
+                       state);
+        checks_since(checks, began);
+    }
+}
+
+#endif

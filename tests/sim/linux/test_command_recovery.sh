@@ -1,0 +1,55 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The keys log.applied and after_faults.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+cat >s.yaml <<'END'
+duration: 20 s
+nodes:
+  groups:
+    - name: db
+      count: 2
+      command: '[ -e old ] || { eval "$SAY"; : >old; }; exec sleep 99'
+      variables: {SAY: echo at 1 a; echo at 2 b}
+      log: {applied: 'at (?<index>\d+) (?<hash>\w+)'}
+    - {name: other, count: 1, command: sleep 99}
+faults: {timed: [{at: 1 s, kind: kill, nodes: n2, for: 1 s}]}
+expect: {caught_up_within: 5 s}
+END
+say=nodes.groups.db.variables.SAY
+run 0
+run 1 --set "$say=echo at 1 a; echo at 2 b\$NODE"
+says 'replicas-agree'
+says 'index 2: "b2", but node 1 had "b1"'
+run 1 --set "$say=echo at 1 a; echo at \$NODE a"
+says 'has applied 1, but 2 was committed'
+run 2 --set "$say=echo at \$NODE a" --set expect=null
+says 'no two nodes stated a hash'
+run 2 --set "$say=echo 1 a" --set expect=null
+says 'no line matches nodes.groups.0.log.applied'
+run 254 --set 'nodes.groups.db.log.applied=at (\d+)'
+
+cat >s.yaml <<'END'
+duration: 30 s
+nodes: {count: 1, command: sleep 1; echo up; exec sleep 99, log: {ready: up}}
+clients:
+  - name: first
+    command: sleep 3; printf '1..2\nok 1\nnot ok 2 - b\n# connection refused\n'; exit 1
+  - {after_faults: 5 s, after: {first: exited}, command: echo command}
+  - {after_faults: 7 s, script: print "script"}
+faults: {start: ready, stop: 4 s, random: [{kind: pause, every: 1 s, regular: true}]}
+END
+run 0
+printed '^\[ *10\.0.*command'
+printed '^\[ *12\.0.*script'
+grep -q 'at: "*3 s"*, kind: pause.*for: "*1 s' run/plan.yaml || fail "$(cat run/plan.yaml)"
+run 1 --set "clients.1.command=printf '1..1\nnot ok 1 - c\n# connection refused\n'"
+says 'client 3: c: connection refused'
+run 1 --set 'clients.1.command=sleep 99'
+says 'after-faults'
+run 1 --set 'clients.2.script=sleep "99 s"'
+says 'after-faults'
+run 2 --set 'clients.2.script=sleep "99 s"' --set duration=15s
+run 2 --set duration=11s
+run 254 --set faults.stop=never
