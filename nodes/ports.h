@@ -20,9 +20,10 @@
  *
  * A Linux kernel gets no INPUT_ROOM. It describes a socket with a PortsSocket
  * in a LOCAL effect for CHANNEL_TCP. It gets a PortsStatus as INPUT_LOCAL when
- * it asks, when a quarter of the send buffer has become free, and when the
- * handshake of an accepted stream is complete. It refuses a request with a
- * CLOSE; without any answer, the peer tries again.
+ * it asks, when a quarter of the send buffer has become free, when half of
+ * `unsent_low` has left, and when the handshake of an accepted stream is
+ * complete. It refuses a request with a CLOSE; without any answer, the peer
+ * tries again.
  *
  * Between two kernels, an urgent byte is a message of its own in the stream,
  * with the channel CHANNEL_URGENT.
@@ -74,8 +75,13 @@ typedef struct PortsSocket {
     SimTime keep_interval;
     uint32_t keep_count, syn_retries;
     uint32_t send_buffer, receive_buffer; /* 0: it grows with the traffic */
-    uint32_t asks;                        /* not 0: wants a status now */
-    uint32_t lingers; /* not 0: wants a status when all is acknowledged */
+    /* As the options of tcp(7); 0: the default. */
+    uint32_t unsent_low, window_clamp;
+    uint16_t segment_max;
+    int16_t fin_wait_s; /* negative: resets in place of FIN-WAIT-2 */
+    uint16_t thin_linear;
+    uint8_t asks;    /* not 0: wants a status now */
+    uint8_t lingers; /* not 0: wants a status when all is acknowledged */
 } PortsSocket;
 
 typedef struct PortsStatus {
@@ -85,7 +91,8 @@ typedef struct PortsStatus {
     SimTime silence;                         /* since the peer's last packet */
     uint32_t send_buffer, receive_buffer, congestion_window, in_flight;
     uint32_t retransmits, total_retransmits, probes; /* as in TCP_INFO */
-    uint32_t drained; /* not 0: all is acknowledged, also a FIN */
+    uint16_t drained;     /* not 0: all is acknowledged, also a FIN */
+    uint16_t segment_max; /* the lower TCP_MAXSEG of both ends, or 0 */
 } PortsStatus;
 
 static inline PortsStatus
@@ -96,6 +103,22 @@ ports_first_status(LinkId link)
                              PORTS_FIRST_WINDOW * PORTS_WINDOWS_BUFFERED,
                          .receive_buffer = 128 << 10,
                          .congestion_window = PORTS_FIRST_WINDOW};
+}
+
+/* Returns the lower of two limits, where 0 is none. */
+static inline uint16_t
+ports_lower(uint16_t a, uint16_t b)
+{
+    return a != 0 && (b == 0 || a < b) ? a : b;
+}
+
+/* Returns the most bytes in a segment, at most @usual. Time stamps take 12
+ * bytes of a TCP_MAXSEG. */
+static inline unsigned
+ports_segment(unsigned segment_max, unsigned usual)
+{
+    return segment_max != 0 && segment_max - 12 < usual ? segment_max - 12
+                                                        : usual;
 }
 
 /* Returns @wait, doubled for each of @tries after the first @linear ones, up to

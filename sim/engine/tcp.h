@@ -44,7 +44,8 @@ typedef struct Chunk {
     GList unsent;      /* the link in StreamEnd.unsent */
     /* Only in a flow: */
     uint64_t acked, window_end;
-    SimTime stamp; /* when it left; an ACK echoes that, or has 0 */
+    uint16_t segment_max; /* of its sender, as in PortsSocket */
+    SimTime stamp;        /* when it left; an ACK echoes that, or has 0 */
 } Chunk;
 
 void tcp_chunk_free(Chunk *chunk);

@@ -72,20 +72,24 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
         flow->gap_probes++;
         send_control(cell, end, CHUNK_PROBE, 0);
     }
+    if (flow->socket.unsent_low != 0) {
+        tcp_socket_report(cell, end);
+    }
     tcp_timer_set(cell, end);
 }
 
 /* A link loses a chunk as a whole. So chunks are large, and save steps, only if
  * the link treats no packet by itself. */
 static size_t
-segment_size(const Cell *cell, NodeId peer)
+segment_size(const Cell *cell, const StreamEnd *end)
 {
-    const NetemConfig *config = ways_between(cell->world->ways, cell->id, peer);
+    const NetemConfig *config =
+        ways_between(cell->world->ways, cell->id, link_peer(end->link));
 
     return config != NULL &&
                    ((config->words & (NETEM_LOSS | NETEM_CORRUPT)) != 0 ||
                     config->mtu_drop)
-               ? PORTS_MSS
+               ? ports_segment(end->flow->status.segment_max, PORTS_MSS)
                : PORTS_BURST;
 }
 
@@ -112,7 +116,7 @@ next_segment(Cell *cell, StreamEnd *end)
     }
     g_assert(flow->sent <= flow->peer_window_end && size_of(chunk) > 0);
     room = flow->peer_window_end - flow->sent;
-    size = MIN(size_of(chunk), segment_size(cell, link_peer(end->link)));
+    size = MIN(size_of(chunk), segment_size(cell, end));
     if (room < (in_flight > 0 ? size : 1)) {
         return NULL;
     }
@@ -146,9 +150,13 @@ transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
     SimTime arrival = chunk->kind != CHUNK_ACK ? end->last_arrival : 0;
 
     if (chunk->kind != CHUNK_SYN) {
+        uint64_t clamp = flow->socket.window_clamp ?: UINT32_MAX;
+
         flow->window_end =
-            MAX(flow->window_end, read + flow->status.receive_buffer);
+            MAX(flow->window_end, MIN(read + flow->status.receive_buffer,
+                                      flow->received + clamp));
     }
+    chunk->segment_max = flow->socket.segment_max;
     chunk->acked = flow->received;
     chunk->window_end = flow->window_end;
     if (chunk->kind != CHUNK_ACK) {
@@ -264,6 +272,7 @@ receive(Cell *cell, const Chunk *chunk)
     if (chunk->kind != CHUNK_ACK) {
         send_control(cell, end, CHUNK_ACK, chunk->stamp);
     }
+    end->flow->peer_ended |= chunk->kind == CHUNK_FIN;
     on_ack(cell, end, chunk);
     return has_number && !end->closing;
 }
@@ -290,6 +299,8 @@ on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk)
     g_assert(chunk->acked <= flow->sent);
     flow->heard_at = cell->now;
     flow->unanswered = 0;
+    flow->status.segment_max =
+        ports_lower(flow->socket.segment_max, chunk->segment_max);
     flow->peer_window_end = MAX(flow->peer_window_end, chunk->window_end);
     if (echo != 0) {
         tcp_timer_measure(flow, cell->now - echo);

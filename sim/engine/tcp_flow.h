@@ -38,6 +38,7 @@ typedef struct Flow {
     bool resends_at_heal; /* does not wait for the timer after this partition */
 
     uint64_t received, window_end; /* sequence numbers */
+    bool peer_ended;               /* its FIN has arrived */
     uint64_t undelivered;          /* bytes that wait to become inputs */
     uint64_t tuned_read;           /* socket.read at tuned_at */
     SimTime tuned_at;
@@ -75,7 +76,7 @@ void tcp_timer_set(Cell *cell, StreamEnd *end);
 void tcp_timer_restart(const Cell *cell, Flow *flow);
 void tcp_timer_measure(Flow *flow, SimTime round_trip);
 /* Returns the retransmission time-out with its back-off. */
-SimTime tcp_timer_interval(const Cell *cell, const Flow *flow);
+SimTime tcp_timer_interval(const Cell *cell, const StreamEnd *end);
 void tcp_timer_ring(Cell *cell, StreamEnd *end);
 
 /* tcp_socket.c. Queues a PortsStatus for the kernel if it needs one. */

@@ -69,6 +69,27 @@ is_drained(const StreamEnd *end)
     return end->unsent->length == 0 && end->flow->acked == end->flow->sent;
 }
 
+/* Linux would have sent a window of bytes behind a lost chunk. */
+static uint32_t
+in_flight(const StreamEnd *end)
+{
+    uint64_t lost = end->flow->lost_at != 0 ? end->unsent_bytes : 0;
+
+    return (uint32_t)(end->unacked_bytes + MIN(lost, PORTS_FIRST_WINDOW));
+}
+
+/* Returns true if the kernel may be waiting for TCP_NOTSENT_LOWAT in vain. */
+static bool
+has_sent_enough(const StreamEnd *end)
+{
+    const Flow *flow = end->flow;
+    uint64_t low = flow->socket.unsent_low;
+
+    return low != 0 &&
+           2 * (flow->status.acked + in_flight(end)) >=
+               2 * (flow->reported.acked + flow->reported.in_flight) + low;
+}
+
 void
 tcp_socket_report(Cell *cell, StreamEnd *end)
 {
@@ -81,6 +102,7 @@ tcp_socket_report(Cell *cell, StreamEnd *end)
 
     if (!flow->report_queued && !end->closing &&
         (flow->socket.asks || (flow->socket.lingers && is_drained(end)) ||
+         has_sent_enough(end) ||
          flow->status.acked - flow->reported.acked >= buffer / 4)) {
         flow->report_queued = true;
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
@@ -93,15 +115,13 @@ take_status(const Cell *cell, const StreamEnd *end)
 {
     Flow *flow = end->flow;
     PortsStatus status = flow->status;
-    uint64_t lost = flow->lost_at != 0 ? end->unsent_bytes : 0;
 
+    status.in_flight = in_flight(end);
     flow->report_queued = false;
     flow->socket.asks = 0;
     flow->reported = status;
-    status.time_out = tcp_timer_interval(cell, flow);
+    status.time_out = tcp_timer_interval(cell, end);
     status.silence = cell->now - flow->heard_at;
-    status.in_flight =
-        (uint32_t)(end->unacked_bytes + MIN(lost, PORTS_FIRST_WINDOW));
     status.drained = is_drained(end);
     if (flow->wait == FLOW_ACK || flow->wait == FLOW_HANDSHAKE) {
         status.retransmits =

@@ -7,6 +7,9 @@
 #define ORPHAN_WAIT     (102 * SIM_S) /* tcp_orphan_retries */
 #define WINDOW_PROBES   15u           /* tcp_retries2 */
 #define SYN_ACK_RETRIES 5u            /* tcp_synack_retries */
+/* TCP_THIN_LINEAR_TIMEOUTS holds for so many tries, with so many bytes. */
+#define THIN_TRIES 6u
+#define THIN_BYTES (3 * PORTS_MSS)
 
 typedef struct Deadlines {
     SimTime next_try, give_up;
@@ -32,16 +35,20 @@ first_interval(const Cell *cell, const Flow *flow)
 }
 
 SimTime
-tcp_timer_interval(const Cell *cell, const Flow *flow)
+tcp_timer_interval(const Cell *cell, const StreamEnd *end)
 {
+    const Flow *flow = end->flow;
+    bool is_thin = flow->socket.thin_linear &&
+                   end->unacked_bytes + end->unsent_bytes <= THIN_BYTES;
+
     if (flow->wait == FLOW_HANDSHAKE && flow->is_linux) {
         return ports_back_off(SIM_S, flow->tries,
                               flow->received == 0 ? PORTS_LINEAR_SYNS : 0);
     }
     /* The first try is a tail loss probe, which does not back off. */
-    return ports_back_off(first_interval(cell, flow),
-                          flow->wait != FLOW_IDLE ? flow->tries : 0,
-                          flow->wait == FLOW_ACK);
+    return ports_back_off(
+        first_interval(cell, flow), flow->wait != FLOW_IDLE ? flow->tries : 0,
+        flow->wait == FLOW_ACK ? 1 + is_thin * THIN_TRIES : 0);
 }
 
 static Deadlines
@@ -68,12 +75,16 @@ deadlines_of_socket(const Cell *cell, const StreamEnd *end, bool has_limit)
 {
     const Flow *flow = end->flow;
     SimTime since = flow->waits_since, user = flow->socket.user_timeout;
-    Deadlines at = {flow->tried_at + tcp_timer_interval(cell, flow), SIM_NEVER};
+    Deadlines at = {flow->tried_at + tcp_timer_interval(cell, end), SIM_NEVER};
 
     if (flow->wait == FLOW_IDLE) {
         at = keep_alive(flow);
     } else if (flow->wait == FLOW_CLOSED) {
-        at = (Deadlines){SIM_NEVER, since + PORTS_TIME_WAIT};
+        int wait_s = flow->peer_ended ? 0 : flow->socket.fin_wait_s;
+
+        at = (Deadlines){SIM_NEVER,
+                         since + (wait_s != 0 ? (SimTime)MAX(wait_s, 0) * SIM_S
+                                              : PORTS_TIME_WAIT)};
     } else if (flow->wait == FLOW_HANDSHAKE) {
         unsigned most =
             flow->received == 0 ? flow->socket.syn_retries : SYN_ACK_RETRIES;
@@ -171,7 +182,9 @@ tcp_timer_ring(Cell *cell, StreamEnd *end)
     }
     flow->queued_at = SIM_NEVER;
     if (at.give_up <= cell->now) {
-        if (flow->wait == FLOW_IDLE) {
+        if (flow->wait == FLOW_IDLE ||
+            (flow->wait == FLOW_CLOSED && flow->socket.fin_wait_s < 0 &&
+             !flow->peer_ended)) {
             tcp_flow_reset(cell, end->link, end->instance, end->last_arrival);
         }
         tcp_break(cell, end, true);

@@ -136,7 +136,7 @@ descriptor_wait(File *file, SimTime deadline)
 void
 descriptor_stat(File *file, struct stat *out)
 {
-    *out = (struct stat){.st_dev = 12,
+    *out = (struct stat){.st_dev = DESCRIPTOR_DEVICE,
                          .st_ino = file->number,
                          .st_mode = file->kind->type | 0600,
                          .st_nlink = 1,

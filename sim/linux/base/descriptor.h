@@ -41,6 +41,8 @@ typedef struct FileKind {
     void (*free)(File *file);
 } FileKind;
 
+#define DESCRIPTOR_DEVICE 12 /* of the files that have no `stat` */
+
 /* Hears of changes of a file. */
 typedef struct FileWatcher {
     /* @events is 0 if the file is about to be freed: remove the watcher. */

@@ -15,6 +15,8 @@
 #define TICK        SIM_MS
 #define SKIPS_MAX   2u /* in a step */
 #define BUCKET_BITS 11
+/* A real-time thread that never waits lets others run after this time. */
+#define REAL_TIME_MAX (950 * SIM_MS)
 
 /* Threads that can run, except for the current one and the yielder. */
 typedef struct Ready {
@@ -30,7 +32,7 @@ void (*thread_on_resume)(void), (*thread_on_choice)(void);
 void (*thread_on_snapshot)(Space *here, bool leads);
 bool thread_has_wrfsbase;
 
-static Ready urgent, ordinary, visiting;
+static Ready real_time, urgent, ordinary, visiting;
 static Threads waiters[1u << BUCKET_BITS]; /* by the hash of their key */
 static Thread *stack_owners[THREADS_MAX];
 static void *scheduler; /* its stack pointer, the same in all real processes */
@@ -60,12 +62,20 @@ is_urgent(const Thread *thread)
            strcmp(thread->name + 2, " CompilerThre") == 0;
 }
 
+bool
+thread_is_real_time(const Thread *thread)
+{
+    return thread->scheduling.priority > 0 && thread->scheduling.has_one_cpu &&
+           thread->used - thread->used_at_wait < REAL_TIME_MAX;
+}
+
 static void
 add_ready(Thread *thread)
 {
-    Ready *ready = thread->process->is_visitor ? &visiting
-                   : is_urgent(thread)         ? &urgent
-                                               : &ordinary;
+    Ready *ready = thread->process->is_visitor   ? &visiting
+                   : thread_is_real_time(thread) ? &real_time
+                   : is_urgent(thread)           ? &urgent
+                                                 : &ordinary;
 
     assert(thread->ready == NULL && thread->waits_for == NULL);
     thread->ready = ready;
@@ -226,6 +236,7 @@ suspend(void)
 
     assert(self != NULL);
     if (self->waits_for != NULL) {
+        self->used_at_wait = self->used;
         self->waits++;
         self->process->waits++;
     } else if (self != yielder) {
@@ -239,20 +250,24 @@ suspend(void)
 void
 thread_yield(void)
 {
-    yielder = thread_current->process->is_visitor ? NULL : thread_current;
+    yielder = thread_current->process->is_visitor ||
+                      thread_is_real_time(thread_current)
+                  ? NULL
+                  : thread_current;
     suspend();
 }
 
-/* Like Linux, this raises the soft limit, so SIGXCPU comes once a second. */
+/* Like Linux, this raises the soft limit, so SIGXCPU comes once a second. The
+ * limit counts in @unit. */
 static void
-check_cpu_limit(Process *process)
+check_cpu_limit(Process *process, int resource, SimTime used, SimTime unit)
 {
-    struct rlimit *limit = &process->limits[RLIMIT_CPU];
+    struct rlimit *limit = &process->limits[resource];
 
-    if (process->used / SIM_S >= limit->rlim_max) {
+    if (used / unit >= limit->rlim_max) {
         thread_signal(process, NULL, SIGKILL, SI_KERNEL, 0, 0);
-    } else if (process->used / SIM_S >= limit->rlim_cur) {
-        limit->rlim_cur++;
+    } else if (used / unit >= limit->rlim_cur) {
+        limit->rlim_cur += SIM_S / unit;
         thread_signal(process, NULL, SIGXCPU, SI_KERNEL, 0, 0);
     }
 }
@@ -260,10 +275,16 @@ check_cpu_limit(Process *process)
 void
 thread_spend(SimTime time)
 {
+    Thread *self = thread_current;
+
     border_now += time;
-    thread_current->used += time;
-    thread_current->process->used += time;
-    check_cpu_limit(thread_current->process);
+    self->used += time;
+    self->process->used += time;
+    check_cpu_limit(self->process, RLIMIT_CPU, self->process->used, SIM_S);
+    if (self->scheduling.priority > 0) {
+        check_cpu_limit(self->process, RLIMIT_RTTIME,
+                        self->used - self->used_at_wait, SIM_US);
+    }
     if (--slice_left == 0 || !border_may_go_on()) {
         suspend();
     }
@@ -325,7 +346,8 @@ thread_wake_one(Thread *thread, ThreadWoken why)
     dequeue(thread);
     add_ready(thread);
     thread->woken = why;
-    slice_left = is_urgent(thread) ? 1 : slice_left;
+    slice_left =
+        is_urgent(thread) || thread_is_real_time(thread) ? 1 : slice_left;
     thread_alarm(&thread->deadline, SIM_NEVER);
 }
 
@@ -501,7 +523,8 @@ static bool
 node_is_ready(void)
 {
     return !thread_paused &&
-           (urgent.count + ordinary.count > 0 || yielder != NULL);
+           (real_time.count + urgent.count + ordinary.count > 0 ||
+            yielder != NULL);
 }
 
 /* Takes one of the threads that can run. There must be one. */
@@ -510,15 +533,22 @@ choose(void)
 {
     bool visits =
         visiting.count > 0 && (!node_is_ready() || border_random() % 2 == 0);
-    const Ready *ready = visits             ? &visiting
-                         : urgent.count > 0 ? &urgent
-                                            : &ordinary;
+    const Ready *ready = visits                ? &visiting
+                         : real_time.count > 0 ? &real_time
+                         : urgent.count > 0    ? &urgent
+                                               : &ordinary;
     Thread *chosen =
         ready->count == 0
             ? yielder
             : ready->threads[dice_below(border_random(), ready->count)];
 
     assert(chosen != NULL);
+    for (unsigned i = 0; ready == &real_time && i < ready->count; i++) {
+        if (ready->threads[i]->scheduling.priority >
+            chosen->scheduling.priority) {
+            chosen = ready->threads[i];
+        }
+    }
     if (yielder != NULL) {
         add_ready(yielder);
         yielder = NULL;

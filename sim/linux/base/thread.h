@@ -129,11 +129,12 @@ typedef enum ThreadWoken {
     THREAD_INTERRUPTED, /* by a signal */
 } ThreadWoken;
 
-/* What a thread has asked for. The seed alone decides which thread runs. */
+/* What a thread has asked for. The seed decides which thread runs, except that
+ * real-time priorities count for threads that have one CPU. */
 typedef struct Scheduling {
     int policy, priority, nice, io_priority;
     int memory_policy; /* for NUMA */
-    bool resets_on_fork;
+    bool resets_on_fork, has_one_cpu;
     SimTime timer_slack; /* 0: the default */
 } Scheduling;
 
@@ -154,6 +155,7 @@ typedef struct Thread {
     int *clear_id; /* of set_tid_address() */
     struct robust_list_head *robust_mutexes;
     SimTime started_at, used;
+    SimTime used_at_wait;
     uint64_t barred_cpus; /* by sched_setaffinity() */
     long waits;           /* voluntary context switches */
     Scheduling scheduling;
@@ -280,6 +282,8 @@ extern void (*thread_on_resume)(void);
 extern void (*thread_on_choice)(void);
 /* Returns true if a thread of a visitor can run. */
 bool thread_visitor_is_ready(void);
+/* Returns true if @thread runs before those of a lower priority. */
+bool thread_is_real_time(const Thread *thread);
 /* Parks the real process of @here for a snapshot, and returns in each future.
  * The process that has ended the last step @leads. */
 extern void (*thread_on_snapshot)(Space *here, bool leads);

@@ -29,6 +29,15 @@ typedef struct LockWait {
     LIST_ENTRY(LockWait) link;
 } LockWait;
 
+/* Releases the lock of a file without an inode when the file ends. */
+typedef struct LockWatch {
+    FileWatcher watcher;
+    const File *file;
+} LockWatch;
+
+/* Has the locks of pipes and other files without an inode. Each such file is
+ * one byte of it, at the file's number. */
+static Inode nameless;
 static LIST_HEAD(, LockWait) waits;
 static LIST_HEAD(, FileLock) all_locks;
 
@@ -177,13 +186,41 @@ acquire(Inode *inode, const FileLock *wanted, bool blocks)
     return 0;
 }
 
+static void
+on_change(FileWatcher *watcher, unsigned events)
+{
+    if (events == 0) {
+        sys_lock_release(&nameless, ((LockWatch *)watcher)->file);
+        LIST_REMOVE(watcher, link);
+        base_free(watcher);
+    }
+}
+
+static void
+watch(File *file)
+{
+    FileWatcher *watcher;
+    LockWatch *added;
+
+    LIST_FOREACH (watcher, &file->watchers, link) {
+        if (watcher->hear == on_change) {
+            return;
+        }
+    }
+    added = base_new(LockWatch);
+    *added = (LockWatch){{.hear = on_change}, file};
+    LIST_INSERT_HEAD(&file->watchers, &added->watcher, link);
+}
+
 long
 sys_flock(int fd, int operation)
 {
     int how = operation & ~LOCK_NB;
     Opened *opened = opened_get(fd);
+    File *file = opened != NULL ? &opened->file : descriptor_get(fd);
+    Inode *inode = opened != NULL ? opened->inode : &nameless;
     FileLock wanted = {
-        .owner = opened,
+        .owner = file,
         .process_id = -1,
         .of_flock = true,
         .type = (short)(how == LOCK_SH   ? F_RDLCK
@@ -196,23 +233,19 @@ sys_flock(int fd, int operation)
         return -EINVAL;
     }
     if (opened == NULL) {
-        const FileKind *kind = descriptor_get(fd)->kind;
-
-        /* A socket has no second open file that could conflict. */
-        if (kind->type != S_IFSOCK && how != LOCK_UN) {
-            refusal_note(MAILBOX_REFUSAL_GAP, "the effect of flock() on a %s",
-                         kind->name);
-        }
-        return 0;
+        /* On Linux, event counters, timers and the like share one inode. */
+        wanted.first = wanted.last =
+            file->kind->type != 0 ? (off_t)file->number : 0;
+        watch(file);
     }
     /* A conversion that has to wait gives up the old lock first. */
-    if (find_conflict(opened->inode, &wanted) != NULL) {
+    if (find_conflict(inode, &wanted) != NULL) {
         FileLock none = wanted;
 
         none.type = F_UNLCK;
-        apply(opened->inode, none);
+        apply(inode, none);
     }
-    return acquire(opened->inode, &wanted, (operation & LOCK_NB) == 0);
+    return acquire(inode, &wanted, (operation & LOCK_NB) == 0);
 }
 
 /* Returns the type and range of @asked. */
@@ -303,7 +336,9 @@ sys_lock_print(ProcfsFile *file)
     int line = 0;
 
     LIST_FOREACH (lock, &all_locks, all_link) {
-        dev_t device = mounts_device(lock->inode);
+        bool has_inode = lock->inode != &nameless;
+        dev_t device =
+            has_inode ? mounts_device(lock->inode) : DESCRIPTOR_DEVICE;
 
         PROCFS_PRINT(
             file, "%d: %-6s ADVISORY  %s %d %02lx:%02lx:%lu %ld ", ++line,
@@ -312,8 +347,11 @@ sys_lock_print(ProcfsFile *file)
                                    : "POSIX",
             lock->type == F_WRLCK ? "WRITE" : "READ",
             lock->of_flock ? lock->taker : lock->process_id, device >> 8,
-            device & 255, lock->inode->number, lock->first);
-        PROCFS_PRINT(file, lock->last == END_OF_ANY_FILE ? "EOF\n" : "%ld\n",
+            device & 255, has_inode ? lock->inode->number : (ino_t)lock->first,
+            lock->of_flock ? 0 : lock->first);
+        PROCFS_PRINT(file,
+                     lock->of_flock || lock->last == END_OF_ANY_FILE ? "EOF\n"
+                                                                     : "%ld\n",
                      lock->last);
     }
 }

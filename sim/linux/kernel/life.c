@@ -16,6 +16,8 @@
 #include "sim/linux/kernel/semaphores.h"
 #include "sim/linux/kernel/sys_time.h"
 
+#define STACK_SPARE ((uintptr_t)128 << 10) /* that Linux gives a new stack */
+
 /* Some programs take the low ids for signs of a container. */
 #define FIRST_ID 100
 
@@ -159,8 +161,9 @@ life_clear_handlers(Process *process)
 }
 
 void
-life_grow_stack(void)
+life_fit_stack(void)
 {
+    uintptr_t used = (uintptr_t)thread_current->registers->general[REG_RSP];
     const Process *process = thread_current->process;
     const Areas *areas = process->space->areas;
     uintptr_t end = areas->mapped[areas->count - 1].start;
@@ -171,6 +174,9 @@ life_grow_stack(void)
     if (start < end) {
         sys_mmap((char *)start, end - start, PROT_READ | PROT_WRITE,
                  MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
+    } else if (used > end + STACK_SPARE && start > end && end >= AREAS_TOP) {
+        start = MIN(start, base_page_up(used - STACK_SPARE));
+        sys_munmap((char *)end, start - end);
     }
 }
 

@@ -23,8 +23,9 @@ void life_reap(Process *process);
 /* Gives each signal that is not ignored its default action. */
 void life_clear_handlers(Process *process);
 #define LIFE_STACK_MAX ((rlim_t)256 << 20)
-/* Extends the first stack of the current process to RLIMIT_STACK. */
-void life_grow_stack(void);
+/* Gives the first stack of the current process the size of RLIMIT_STACK. It
+ * shrinks only if the current thread is on it. */
+void life_fit_stack(void);
 /* Lets the parent go on, if it waits in vfork(). */
 void life_end_vfork(Process *process);
 /* Tells those who wait for robust mutexes of @thread that their owner died. */

@@ -349,7 +349,6 @@ replace(const char *path, Image *program, Image *interpreter)
 
     map_or_die(AREAS_STACK_END - AREAS_STACK_SIZE, AREAS_STACK_SIZE,
                PROT_READ | PROT_WRITE, NULL, 0);
-    life_grow_stack();
     map_image(program, MOVABLE_BASE);
     if (interpreter->file != NULL) {
         map_image(interpreter, 0);
@@ -363,6 +362,7 @@ replace(const char *path, Image *program, Image *interpreter)
     self->registers->general[REG_RSP] = (greg_t)areas->first_stack_pointer;
     self->registers->general[REG_RIP] =
         (greg_t)first->bias + (greg_t)first->header.e_entry;
+    life_fit_stack();
 }
 
 long

@@ -21,11 +21,13 @@ charge(unsigned weight)
 {
     Thread *self = thread_current;
     uint64_t before = self->polled / ATTEMPT;
-    SimTime began = border_now;
+    SimTime began = border_now, used_at_wait = self->used_at_wait;
 
     self->polled += weight;
-    if (before >= FREE_ATTEMPTS && self->polled / ATTEMPT > before) {
+    if (before >= FREE_ATTEMPTS && self->polled / ATTEMPT > before &&
+        !thread_is_real_time(self)) {
         thread_wait(self, thread_after((before - FREE_ATTEMPTS + 1) * SIM_US));
+        self->used_at_wait = used_at_wait; /* the program has not waited */
         self->used += border_now - began;
         self->process->used += border_now - began;
     }

@@ -69,13 +69,11 @@ sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,
             (resource == RLIMIT_NOFILE && given.rlim_max > DESCRIPTORS_MAX)) {
             return given.rlim_cur > given.rlim_max ? -EINVAL : -EPERM;
         }
-        if (resource == RLIMIT_STACK && (given.rlim_cur < AREAS_STACK_SIZE ||
-                                         given.rlim_cur > LIFE_STACK_MAX)) {
-            refusal_note(MAILBOX_REFUSAL_GAP,
-                         "the effect of RLIMIT_STACK outside 8 to 256 MiB");
+        if (resource == RLIMIT_STACK && given.rlim_cur > LIFE_STACK_MAX) {
+            refusal_note(MAILBOX_REFUSAL_GAP, "a stack of more than 256 MiB");
         }
         process->limits[resource] = given;
-        life_grow_stack();
+        life_fit_stack();
     }
     if (old != NULL) {
         USER_PUT(old, before);

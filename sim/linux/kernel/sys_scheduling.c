@@ -58,6 +58,14 @@ sys_sched_get_priority_min(int policy)
     return MIN(sys_sched_get_priority_max(policy), 1);
 }
 
+static void
+count_cpus(Thread *thread)
+{
+    uint64_t cpus = machine_facts_affinity(thread);
+
+    thread->scheduling.has_one_cpu = (cpus & (cpus - 1)) == 0;
+}
+
 static long
 set_policy(Thread *thread, int policy, int priority, int nice)
 {
@@ -88,11 +96,14 @@ set_policy(Thread *thread, int policy, int priority, int nice)
     if (!may_change(thread) || (gains && !credentials_capable(CAP_SYS_NICE))) {
         return -EPERM;
     }
-    if (priority > 0) {
-        refusal_note(MAILBOX_REFUSAL_GAP,
-                     "the effect of real-time priorities and RLIMIT_RTTIME");
+    if (old.priority == 0) {
+        thread->used_at_wait = thread->used;
     }
     thread->scheduling = new;
+    count_cpus(thread);
+    if (priority != old.priority && thread->scheduling.has_one_cpu) {
+        thread_yield();
+    }
     return 0;
 }
 
@@ -293,6 +304,7 @@ sys_sched_setaffinity(int id, unsigned size, const uint64_t *cpus)
         return -EINVAL;
     }
     thread->barred_cpus = ~wanted;
+    count_cpus(thread);
     return 0;
 }
 

@@ -494,6 +494,11 @@ describe(Sock *sock, LinkId link)
     out->keep_interval = options[SOCK_KEEP_INTERVAL] * SIM_S;
     out->keep_count = options[SOCK_KEEP_COUNT];
     out->syn_retries = options[SOCK_SYN_RETRIES];
+    out->unsent_low = options[SOCK_UNSENT_LOW];
+    out->window_clamp = options[SOCK_WINDOW_CLAMP];
+    out->segment_max = (uint16_t)options[SOCK_SEGMENT_MAX];
+    out->fin_wait_s = (int16_t)sock->options[SOCK_FIN_WAIT];
+    out->thin_linear = (uint16_t)options[SOCK_THIN_LINEAR];
     if (options[SOCK_SEND_BUFFER] != SOCK_BUFFER_TUNED) {
         out->send_buffer = (uint32_t)network_send_buffer(sock);
     }

@@ -233,10 +233,8 @@ on_ioctl(File *file, unsigned request, void *argument)
     }
     if ((request == SIOCOUTQ || request == SIOCOUTQNSD) && has_connections) {
         network_refresh(sock);
-        count = sock_stream_unacked(sock);
-        if (request == SIOCOUTQNSD) {
-            count -= sock->status.in_flight;
-        }
+        count = request == SIOCOUTQ ? sock_stream_unacked(sock)
+                                    : sock_stream_unsent(sock);
     } else if (request == SIOCATMARK) {
         count = sock_urgent_is_at_mark(sock);
     } else if (request == FIONREAD && sock->urgent != SOCK_URGENT_NONE &&

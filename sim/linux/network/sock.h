@@ -101,7 +101,14 @@ typedef enum SockOption {
     SOCK_KEEP_INTERVAL,
     SOCK_KEEP_COUNT,
     SOCK_SYN_RETRIES,
+    SOCK_UNSENT_LOW,
+    SOCK_WINDOW_CLAMP,
+    SOCK_FIN_WAIT,
+    SOCK_THIN_LINEAR,
     SOCK_USER_TIMEOUT,
+    SOCK_SEGMENT_MAX,
+    SOCK_NO_GATEWAY,
+    SOCK_V6_MTU,
     SOCK_LOW_WATER,
     SOCK_BROADCAST,
     SOCK_DEVICE,
@@ -389,6 +396,10 @@ unsigned sock_stream_poll(Sock *sock);
 size_t sock_stream_queued(const Sock *sock);
 /* Returns the number of bytes that SIOCOUTQ and monitors show. */
 size_t sock_stream_unacked(const Sock *sock);
+/* Returns how many of those have not left yet. */
+size_t sock_stream_unsent(const Sock *sock);
+/* Returns the most bytes in a segment, as of the latest status. */
+unsigned sock_stream_segment(const Sock *sock);
 
 /* sock_urgent.c: the urgent byte of TCP */
 /* Makes the last byte of the inbox the urgent one. */

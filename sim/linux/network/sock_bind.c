@@ -304,6 +304,7 @@ sock_route(const Sock *sock, const SockAddress *to, IpHeader *header)
     }
     route = interface_route(header->to, index);
     if (route.type == RTN_UNREACHABLE ||
+        (route.by_gateway && is_v4 && sock->options[SOCK_NO_GATEWAY]) ||
         (is_v4 && sock->options[SOCK_V6_ONLY]) ||
         (from != 0 && ip_is_v4(from) != is_v4) ||
         (from != 0 && own == NULL && !has_either(sock, SOCK_TRANSPARENT)) ||

@@ -88,13 +88,14 @@ may_send(Sock *sock, const IpHeader *header, uint16_t port, size_t size)
 {
     int finding = sock_ip_option(sock, SOCK_FIND_MTU, header->to);
     size_t whole = ip_header_size(header->to) + size;
+    size_t mtu = ip_is_v4(header->to) ? 0 : (size_t)sock->options[SOCK_V6_MTU];
     bool leaves = header->interface == INTERFACE_ETH &&
                   interface_holding(header->to) == NULL;
 
     if ((ip_is_v4(header->to) ? whole : size) > UINT16_MAX) {
         return -EMSGSIZE;
     }
-    if (leaves && whole > ETH_DATA_LEN &&
+    if (((leaves && whole > ETH_DATA_LEN) || (mtu != 0 && whole > mtu)) &&
         (finding == IP_PMTUDISC_DO || finding == IP_PMTUDISC_PROBE ||
          sock->options[SOCK_NO_FRAGMENTS])) {
         queue_error(sock, EMSGSIZE, header, port, (Slice){0});
@@ -211,8 +212,11 @@ open_raw(Sock *sock)
     if (sock->protocol <= 0 || sock->protocol > IPPROTO_RAW) {
         return -EPROTONOSUPPORT;
     }
-    if (sock->protocol == IPPROTO_TCP || sock->protocol == IPPROTO_UDP) {
-        refusal_note(MAILBOX_REFUSAL_GAP, "TCP and UDP on a raw socket");
+    if (sock->protocol == IPPROTO_TCP && credentials_capable(CAP_NET_RAW)) {
+        return refusal_error(EPERM, "TCP on a raw socket");
+    }
+    if (sock->protocol == IPPROTO_UDP) {
+        refusal_note(MAILBOX_REFUSAL_GAP, "some UDP on a raw socket");
     }
     sock->local.port = (uint16_t)sock->protocol;
     sock->keeps_port = true;

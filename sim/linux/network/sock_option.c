@@ -31,6 +31,13 @@ static Option options[] = {
     [SOCK_KEEP_INTERVAL] = {SOL_TCP, TCP_KEEPINTVL, 75, 1, 32767},
     [SOCK_KEEP_COUNT] = {SOL_TCP, TCP_KEEPCNT, 9, 1, 127},
     [SOCK_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 6, 1, 127},
+    [SOCK_UNSENT_LOW] = {SOL_TCP, TCP_NOTSENT_LOWAT, 0, INT32_MIN, INT32_MAX},
+    [SOCK_WINDOW_CLAMP] = {SOL_TCP, TCP_WINDOW_CLAMP, 0, 1152, INT32_MAX},
+    [SOCK_FIN_WAIT] = {SOL_TCP, TCP_LINGER2, 60, 0, 120},
+    [SOCK_THIN_LINEAR] = {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, 0, 1},
+    [SOCK_SEGMENT_MAX] = {SOL_TCP, TCP_MAXSEG, 0, 0, 32767},
+    [SOCK_NO_GATEWAY] = {SOL_SOCKET, SO_DONTROUTE, 0, 0, FLAG},
+    [SOCK_V6_MTU] = {SOL_IPV6, IPV6_MTU, 0, 0, INT32_MAX},
     [SOCK_USER_TIMEOUT] = {SOL_TCP, TCP_USER_TIMEOUT, 0, 0, INT32_MAX},
     [SOCK_LOW_WATER] = {SOL_SOCKET, SO_RCVLOWAT, 1, 0, 0},
     [SOCK_BROADCAST] = {SOL_SOCKET, SO_BROADCAST, 0, 0, FLAG},
@@ -68,16 +75,15 @@ static Option options[] = {
     [SOCK_TELL_CLASS] = BOTH(IP_RECVTOS, IPV6_RECVTCLASS, 0, 0, FLAG),
     [SOCK_TELL_TARGET] =
         BOTH(IP_RECVORIGDSTADDR, IPV6_RECVORIGDSTADDR, 0, 0, FLAG),
-    /* The rest is only stored. It tunes real packets, or it asks for something
-     * that never arrives here. */
+    /* The rest is only stored. It is about something that does not exist here,
+     * such as queues of packets, delayed acknowledgements and the cookies of
+     * Fast Open, or sys_sockopt.c refuses to change it. */
     BOTH(IP_RECVOPTS, IPV6_RECVHOPOPTS, 0, 0, FLAG),
     BOTH(IP_RETOPTS, IPV6_RECVDSTOPTS, 0, 0, FLAG),
     {SOL_IPV6, IPV6_RECVRTHDR, 0, 0, FLAG},
     {SOL_IPV6, IPV6_RECVPATHMTU, 0, 0, FLAG},
-    {SOL_IPV6, IPV6_MTU, 0, 0, INT32_MAX},
     {SOL_IPV6, IPV6_ADDR_PREFERENCES, 0x500, 0, INT32_MAX},
     {SOL_SOCKET, SO_DEBUG, 0, 0, FLAG},
-    {SOL_SOCKET, SO_DONTROUTE, 0, 0, FLAG},
     {SOL_SOCKET, SO_NO_CHECK, 0, 0, FLAG},
     {SOL_SOCKET, SO_PASSSEC, 0, 0, FLAG},
     {SOL_SOCKET, SO_BSDCOMPAT, 0, 0, FLAG},
@@ -87,13 +93,8 @@ static Option options[] = {
     {SOL_SOCKET, SO_INCOMING_CPU, -1, -1, INT32_MAX},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, INT32_MIN, INT32_MAX},
     {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
-    {SOL_TCP, TCP_MAXSEG, 1448, 88, 32767},
     {SOL_TCP, TCP_FASTOPEN, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, 0, 1},
-    {SOL_TCP, TCP_NOTSENT_LOWAT, 0, 0, INT32_MAX},
-    {SOL_TCP, TCP_LINGER2, 60, INT32_MIN, INT32_MAX},
-    {SOL_TCP, TCP_WINDOW_CLAMP, 0, 0, INT32_MAX},
-    {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, 0, 1},
     {SOL_UDP, UDP_GRO, 0, 0, FLAG},
     {SOL_NETLINK, NETLINK_CAP_ACK, 0, 0, FLAG},
     {SOL_NETLINK, NETLINK_EXT_ACK, 0, 0, FLAG},
@@ -168,6 +169,12 @@ check(const Sock *sock, const Option *option, int value)
         return value > 1 && sock->operations == &sock_unix_stream
                    ? refusal_error(ENOPROTOOPT, "SO_RCVLOWAT on a Unix socket")
                    : 0;
+    case SOCK_KEY(SOL_TCP, TCP_MAXSEG):
+        return value != 0 && value < 88 ? -EINVAL : 0;
+    case SOCK_KEY(SOL_IPV6, IPV6_MTU):
+        return value != 0 && value < 1280 ? -EINVAL : 0;
+    case SOCK_KEY(SOL_TCP, TCP_WINDOW_CLAMP):
+        return value == 0 && sock->state != SOCK_IDLE ? -EINVAL : 0;
     case SOCK_KEY(SOL_IP, IP_TTL):
         return value == 0 ? -EINVAL : 0;
     case SOCK_KEY(SOL_IP, IP_HDRINCL):
@@ -196,6 +203,10 @@ sock_option_set(Sock *sock, int index, int value)
         value = (int)MIN(
             (unsigned)value ?: 1,
             MIN((unsigned)sock->options[SOCK_RECEIVE_BUFFER] / 2, PORTS_ROOM));
+    } else if (index == SOCK_WINDOW_CLAMP) {
+        value = value != 0 ? MAX(value, option->least) : 0;
+    } else if (index == SOCK_FIN_WAIT) {
+        value = MAX(MIN(value, option->most), -1) ?: option->initial;
     } else if (index == SOCK_CLASS) {
         value &= sock->type == SOCK_STREAM ? 0xfc : 0xff;
     } else if (option->most == FLAG) {
@@ -203,12 +214,16 @@ sock_option_set(Sock *sock, int index, int value)
     } else if (value < option->least || value > option->most) {
         return -EINVAL;
     }
+    if (index == SOCK_SEGMENT_MAX && sock->state >= SOCK_CONNECTING) {
+        return 0; /* as on Linux, only the handshake uses it */
+    }
     sock->options[index] =
         value == -1 && option->least == -1 ? option->initial : value;
     if (index >= SOCK_SEND_BUFFER && index <= SOCK_USER_TIMEOUT) {
         network_configure(sock);
     }
-    if (index == SOCK_SEND_BUFFER || index == SOCK_LOW_WATER) {
+    if (index == SOCK_SEND_BUFFER || index == SOCK_UNSENT_LOW ||
+        index == SOCK_LOW_WATER) {
         descriptor_changed(&sock->file,
                            index == SOCK_LOW_WATER ? POLLIN : POLLOUT);
     } else if (index == SOCK_CORK && value == 0) {

@@ -8,6 +8,13 @@ static long may_send_tcp(Sock *sock);
 static long nothing_to_receive(Sock *sock);
 static size_t capacity(const Sock *sock);
 static bool is_writable(const Sock *sock);
+static size_t waiting_bytes(const Sock *sock);
+
+static size_t
+unsent_low(const Sock *sock)
+{
+    return (unsigned)sock->options[SOCK_UNSENT_LOW] ?: UINT32_MAX;
+}
 
 void
 sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size, bool urgent)
@@ -72,6 +79,7 @@ long
 sock_stream_send(Sock *sock, SockTransfer *transfer)
 {
     size_t size = transfer->bytes->left, queued = sock_stream_queued(sock);
+    size_t low = unsent_low(sock), unsent = waiting_bytes(sock);
     bool urgent = (transfer->flags & MSG_OOB) != 0;
     bool corks = sock->options[SOCK_TCP_CORK] || (transfer->flags & MSG_MORE);
     long refusal = may_send_tcp(sock);
@@ -79,10 +87,11 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
     if (refusal < 0 || size == 0) {
         return refusal;
     }
-    if (queued >= capacity(sock)) {
+    if (queued >= capacity(sock) || unsent >= low) {
         return -EAGAIN;
     }
-    size = MIN(size, capacity(sock) - queued);
+    /* Linux tests the limit only before each large segment. */
+    size = MIN(MIN(size, capacity(sock) - queued), low - unsent + PORTS_BURST);
     fifo_push_user(&sock->corked, transfer->bytes, size);
     push(sock, corks && !urgent ? sock->corked.size % PORTS_MSS : 0, urgent);
     if (sock->corked.size > 0 && !sock->retry.set) {
@@ -186,6 +195,37 @@ sock_stream_unacked(const Sock *sock)
            (sock->link != 0 ? count : count - count % PORTS_ROOM);
 }
 
+/* Returns the bytes that wait for a window. */
+static size_t
+waiting_bytes(const Sock *sock)
+{
+    size_t queued = sock_stream_queued(sock);
+    size_t gone = sock->peer != NULL
+                      ? (size_t)sock->peer->options[SOCK_RECEIVE_BUFFER]
+                      : sock->status.in_flight;
+
+    return queued - MIN(queued, gone);
+}
+
+size_t
+sock_stream_unsent(const Sock *sock)
+{
+    return sock->corked.size + waiting_bytes(sock);
+}
+
+unsigned
+sock_stream_segment(const Sock *sock)
+{
+    const Sock *peer = sock->peer ?: sock;
+
+    return sock->link != 0
+               ? ports_segment(sock->status.segment_max, PORTS_MSS)
+               : ports_segment(
+                     ports_lower((uint16_t)sock->options[SOCK_SEGMENT_MAX],
+                                 (uint16_t)peer->options[SOCK_SEGMENT_MAX]),
+                     PORTS_ROOM / 2);
+}
+
 /* Returns how many bytes may be queued. */
 static size_t
 capacity(const Sock *sock)
@@ -203,5 +243,6 @@ capacity(const Sock *sock)
 static bool
 is_writable(const Sock *sock)
 {
-    return sock_stream_queued(sock) <= capacity(sock) / 3 * 2;
+    return sock_stream_queued(sock) <= capacity(sock) / 3 * 2 &&
+           2 * waiting_bytes(sock) < unsent_low(sock);
 }

@@ -306,6 +306,9 @@ disconnect(Sock *sock, bool abort)
     if (peer != NULL) {
         sock->peer = peer->peer = NULL;
         (abort ? sock_on_reset : sock_on_end)(peer);
+        if (sock->options[SOCK_FIN_WAIT] < 0 && peer->state == SOCK_CONNECTED) {
+            sock_on_reset(peer);
+        }
     }
 }
 
@@ -375,7 +378,8 @@ sock_tcp_info(const Sock *sock, struct tcp_info *info)
     info->tcpi_rtt = (uint32_t)(status->round_trip / SIM_US);
     info->tcpi_rttvar = (uint32_t)(status->variation / SIM_US);
     info->tcpi_last_ack_recv = (uint32_t)(status->silence / SIM_MS);
-    info->tcpi_snd_mss = info->tcpi_rcv_mss = info->tcpi_advmss = PORTS_MSS;
+    info->tcpi_snd_mss = info->tcpi_rcv_mss = info->tcpi_advmss =
+        sock_stream_segment(sock);
     info->tcpi_unacked = howmany(status->in_flight, PORTS_MSS);
     info->tcpi_snd_cwnd =
         MAX((status->congestion_window ?: PORTS_FIRST_WINDOW) / PORTS_MSS, 1);

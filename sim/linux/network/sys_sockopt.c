@@ -25,8 +25,7 @@ typedef union Value {
     struct sock_fprog filter;
 } Value;
 
-/* Options that Seedbed lacks. Those that sock_option.c stores have no effect,
- * but succeed, since servers set them only for speed. */
+/* Options that Seedbed lacks. Those in sock_option.c keep their first value. */
 #define LACKS(level, name)                                                     \
     {                                                                          \
         level, name, #name                                                     \
@@ -35,7 +34,6 @@ static const struct {
     int level, name;
     const char *text;
 } lacking[] = {
-    LACKS(SOL_SOCKET, SO_DONTROUTE),
     LACKS(SOL_SOCKET, SO_INCOMING_CPU),
     LACKS(SOL_SOCKET, SO_LOCK_FILTER),
     LACKS(SOL_SOCKET, SO_MAX_PACING_RATE),
@@ -45,15 +43,8 @@ static const struct {
     LACKS(SOL_SOCKET, SO_ZEROCOPY),
     LACKS(SOL_IP, IP_MINTTL),
     LACKS(SOL_IP, IP_OPTIONS),
-    LACKS(SOL_IPV6, IPV6_MTU),
-    LACKS(SOL_TCP, TCP_FASTOPEN_CONNECT),
-    LACKS(SOL_TCP, TCP_LINGER2),
-    LACKS(SOL_TCP, TCP_MAXSEG),
     LACKS(SOL_TCP, TCP_MD5SIG),
-    LACKS(SOL_TCP, TCP_NOTSENT_LOWAT),
-    LACKS(SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS),
     LACKS(SOL_TCP, TCP_ULP),
-    LACKS(SOL_TCP, TCP_WINDOW_CLAMP),
     LACKS(SOL_UDP, UDP_SEGMENT),
 };
 
@@ -99,15 +90,9 @@ set_number(Sock *sock, int level, int name, int number)
         number = number < 0 ? most : MIN(number, most);
     }
     for (size_t i = 0; i < COUNT_OF(lacking); i++) {
-        if (lacking[i].level != level || lacking[i].name != name) {
-            continue;
-        }
-        if (index < 0) {
+        if (lacking[i].level == level && lacking[i].name == name &&
+            (index < 0 || number != sock_option_initial(index))) {
             return refusal_error(ENOPROTOOPT, "%s", lacking[i].text);
-        }
-        if (number != sock_option_initial(index)) {
-            refusal_note(MAILBOX_REFUSAL_GAP, "the effect of %s",
-                         lacking[i].text);
         }
     }
     return index >= 0
@@ -301,6 +286,10 @@ get_number(Sock *sock, int level, int name)
         return sock->state == SOCK_LISTENING;
     case SOCK_KEY(SOL_SOCKET, SO_SNDLOWAT):
         return 1;
+    case SOCK_KEY(SOL_TCP, TCP_MAXSEG):
+        network_refresh(sock);
+        return sock->state == SOCK_CONNECTED ? (int)sock_stream_segment(sock)
+                                             : sock->options[index] ?: 536;
     case SOCK_KEY(SOL_IP, IP_MULTICAST_IF):
         return (int)__builtin_bswap32((uint32_t)sock->group_source);
     case SOCK_KEY(SOL_IP, IP_MTU):

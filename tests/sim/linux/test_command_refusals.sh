@@ -34,7 +34,7 @@ int main(int argc, char **argv)
     while (*++argv != NULL) {
         if (IS("ask")) syscall(SYS_modify_ldt, 0, NULL, 0), perror("ask");
         else if (IS("probe")) syscall(SYS_modify_ldt, 0, NULL, 0), close(open("/sys/class/dmi/none", 0));
-        else if (IS("tune")) SET(SOL_TCP, TCP_LINGER2), SET(SOL_TCP, TCP_MAXSEG);
+        else if (IS("pace")) SET(SOL_SOCKET, SO_MAX_PACING_RATE);
         else if (IS("peek")) SET(SOL_SOCKET, SO_PEEK_OFF);
         else if (IS("acl")) return setxattr(".", "system.posix_acl_access", (char[44]){2}, 44, 0), perror("."), 1;
         else if (IS("sctp")) return socket(AF_INET, SOCK_STREAM, 132), perror("listen"), 1;
@@ -88,16 +88,10 @@ node 2 'fallocate -l 1100M /dev/shm/large'
 says '^  refused     more than 1 GiB'
 node 2 './does peek'
 says '^  refused     SO_PEEK_OFF'
-node 0 './does tune'
-says_not refused
-node 1 './does tune fail'
-for option in LINGER2 MAXSEG; do
-    says "^  refused     the effect of TCP_$option"
-done
-node 1 'ulimit -s unlimited; chrt -f 1 true; echo | flock 0; exit 1' --set nodes.user=root
-for effect in RLIMIT_STACK real-time 'flock\(\) on a pipe'; do
-    says "^  refused     the effect of $effect"
-done
+node 2 './does pace'
+says '^  refused     SO_MAX_PACING_RATE'
+node 1 'ulimit -s unlimited; exit 1' --set nodes.user=root
+says '^  refused     a stack of more than 256 MiB'
 node 2 'ln -s does alias; ./alias sctp'
 says 'which alias had just asked for'
 node 2 './does acl'

@@ -1,22 +1,23 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The key `user`: credentials, owners, changes of the system's files, and the
-# clock. With TEST_NATIVE_ROOT=1, root also tries credentials.c on real Linux.
+# clock. With TEST_NATIVE_ROOT=1, root also tries two programs on real Linux.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
 compile "$srcdir/tests/sim/linux/root/credentials.c" credentials
+compile "$srcdir/tests/sim/linux/root/real_time.c" real_time
 if [ -n "${TEST_NATIVE_ROOT:-}" ]; then
     mkdir -m 755 real
-    (cp credentials real && cd real && ./credentials) || fail "Linux differs"
+    (cp credentials real && cd real && ./credentials && ../real_time) || fail "Linux differs"
 fi
 find /var/lib -maxdepth 2 -perm /o=rwx -type d,l -print -perm -o=rx -o -prune >of-packages
 cat >s.yaml <<'END'
 duration: 100 s
 nodes: {count: 1, user: daemon, command: id; touch /var/lib/own; sleep 999}
 clients:
-  - {user: root, copy: [credentials], command: ./credentials}
+  - {user: root, copy: [credentials, real_time], command: ./credentials && ./real_time}
   - {user: 4711, command: 'id; touch own && ! touch /etc/new'}
   - {user: root, share: [of-packages], command: xargs -d '\n' ls -d <of-packages >/dev/null}
   - command: id; ! test -e /etc/pam.d

@@ -11,7 +11,7 @@ import subprocess
 from socket import AF_INET, AF_INET6, AF_UNIX, IPPROTO_IPV6, SOCK_DGRAM, SOL_IP, SOL_SOCKET
 
 IP_PKTINFO, IP_MTU_DISCOVER, IP_RECVERR, IP_RECVTTL, IP_FREEBIND = 8, 10, 11, 12, 15
-IP_ADD_SOURCE_MEMBERSHIP, IP_MULTICAST_ALL, SO_TIMESTAMP = 39, 49, 29
+IP_ADD_SOURCE_MEMBERSHIP, IP_MULTICAST_ALL, SO_TIMESTAMP, IPV6_MTU = 39, 49, 29, 24
 OWN = s.inet_aton("10.0.0.2")
 
 
@@ -141,6 +141,17 @@ def check_addresses():
     fails(errno.EADDRNOTAVAIL, udp, "10.0.0.50")
     assert "10.0.0.0/16 dev eth0 proto kernel scope link src 10.0.0.2" in shell("ip route")
     assert "10.0.0.7 dev eth0 src 10.0.0.2" in shell("ip route get 10.0.0.7")
+
+
+def check_limits_of_packets():
+    six = udp("::1", 0, (IPPROTO_IPV6, s.IPV6_DONTFRAG))
+    fails(errno.EINVAL, six.setsockopt, IPPROTO_IPV6, IPV6_MTU, 1279)
+    six.setsockopt(IPPROTO_IPV6, IPV6_MTU, 1280)
+    six.sendto(bytes(1232), six.getsockname())
+    fails(errno.EMSGSIZE, six.sendto, bytes(1233), six.getsockname())
+    near = udp("", 0, (SOL_SOCKET, s.SO_DONTROUTE))
+    near.connect(("10.0.0.7", 9))
+    fails(errno.ENETUNREACH, near.connect, ("192.0.2.1", 9))
 
 
 def check_raw():

@@ -16,6 +16,8 @@ from time import monotonic, sleep
 
 HOST, PORT, NARROW_PORT, CLOSED_PORT = "10.0.0.1", 46020, 7001, 7002
 ONE_WAY = "partition-one-way"  # the server's packets are lost
+OTHER_WAY = "partition-other-way"  # the client's packets are lost
+THIN_LINEAR_TIMEOUTS = 16  # Python lacks this name
 fault_ends, arrivals = [0], []
 
 
@@ -36,6 +38,13 @@ def serve(stream):
         stream.send(b"answer")
     elif order in b"bB":  # sends more than the client's window
         stream.sendall(bytes(200_000))
+    elif order == b"d":  # sends much, but late
+        sleep(1)
+        stream.sendall(bytes(200_000))
+    elif order == b"m":  # tells its size of segments
+        stream.send(b"mss=%d" % stream.getsockopt(socket.SOL_TCP, socket.TCP_MAXSEG))
+    elif order == b"l":  # closes, and forgets the connection early
+        configure(stream, TCP_LINGER2=int(stream.recv(9)))
     elif order == b"u":  # leaves a byte unread
         stream.recv(1, socket.MSG_PEEK)
     if order.isupper():
@@ -54,8 +63,10 @@ def server():
 
 
 def fault(kind, seconds):
-    peers = ", to: c2" if "partition" in kind else ""
-    assert os.system(f"seedbed-fault 'kind: {kind}, nodes: n1{peers}, for: {seconds} s'") == 0
+    hosts = "n1, to: c2" if "partition" in kind else "n1"
+    if kind == OTHER_WAY:
+        kind, hosts = ONE_WAY, "c2, to: n1"
+    assert os.system(f"seedbed-fault 'kind: {kind}, nodes: {hosts}, for: {seconds} s'") == 0
     fault_ends.append(monotonic() + seconds)
 
 
@@ -75,7 +86,7 @@ def timed(action, *arguments):
 def configure(stream, **options):
     for name, value in options.items():
         level = socket.SOL_SOCKET if name.startswith("SO_") else socket.SOL_TCP
-        stream.setsockopt(level, getattr(socket, name), value)
+        stream.setsockopt(level, getattr(socket, name, THIN_LINEAR_TIMEOUTS), value)
     return stream
 
 
@@ -214,6 +225,48 @@ def closed_udp_port():
     return f"{unconnected} then {ask(udp)}"
 
 
+def prepared(order, **options):
+    stream = configure(socket.socket(), **options)
+    stream.connect((HOST, PORT))
+    stream.send(order)
+    return stream
+
+
+def segments():
+    stream = prepared(b"m", TCP_MAXSEG=500)
+    return f"{attempt(stream.recv, 9)} mss={stream.getsockopt(socket.SOL_TCP, socket.TCP_MAXSEG)}"
+
+
+def clamped_window():
+    """The server hears no acknowledgement, so it sends one window."""
+    stream = prepared(b"", TCP_WINDOW_CLAMP=4000)
+    sleep(0.5)
+    stream.send(b"d")
+    sleep(0.2)
+    fault(OTHER_WAY, 4)
+    sleep(2)
+    return "%d bytes" % len(stream.recv(1 << 20))
+
+
+def forgotten(seconds):
+    stream = connect(b"l%d" % seconds, SO_KEEPALIVE=1, TCP_KEEPIDLE=1, TCP_KEEPINTVL=1)
+    poll = select.poll()
+    poll.register(stream, 0)
+    return timed(lambda: "reset" if poll.poll(20_000) else "nothing")
+
+
+def unsent_limit():
+    stream = connect(b"r", "partition", 3, TCP_NOTSENT_LOWAT=30_000)
+    return f"{fill(stream)} then {timed(stream.sendall, bytes(500_000))}"
+
+
+def thin_stream():
+    stream = connect(b"w", "partition", 9, TCP_CONGESTION=b"reno", TCP_THIN_LINEAR_TIMEOUTS=1)
+    stream.send(b"x")
+    sleep(2.5)
+    return "retransmits %d" % stream.getsockopt(socket.SOL_TCP, socket.TCP_INFO, 3)[2]
+
+
 CASES = {
     "connect-to-paused": lambda: connect_during("pause", 9),
     "send-to-paused": lambda: fill(connect(b"w", "pause", 9)),
@@ -252,6 +305,12 @@ CASES = {
     "local-backlog": local_backlog,
     "bind-again-with-reuse": lambda: bind_again(7004, SO_REUSEADDR=1),
     "closed-udp-port": closed_udp_port,
+    "small-segments": segments,
+    "clamped-window": clamped_window,
+    "no-fin-wait": lambda: forgotten(-1),
+    "short-fin-wait": lambda: forgotten(4),
+    "unsent-limit": unsent_limit,
+    "thin-stream": thin_stream,
 }
 
 if __name__ == "__main__":

@@ -51,7 +51,8 @@ def start_server():
 
 def fault(kind, seconds):
     """No case needs the end of a pause or a kill."""
-    hosts = {"kill": [], "pause": [], tcp_probe.ONE_WAY: [SERVER]}.get(kind, [SERVER, CLIENT])
+    hosts = {"kill": [], "pause": [], tcp_probe.ONE_WAY: [SERVER],
+             tcp_probe.OTHER_WAY: [CLIENT]}.get(kind, [SERVER, CLIENT])
     route(hosts, False)
     if kind == "pause":
         server.send_signal(signal.SIGSTOP)

@@ -113,11 +113,26 @@ waiting(int a, int b)
     look(b, 1);
 }
 
+static void
+pipes(void)
+{
+    int one[2], other[2];
+
+    SHOW(pipe(one) + pipe(other));
+    SHOW(flock(one[0], LOCK_EX) + flock(other[0], LOCK_EX | LOCK_NB));
+    SHOW(flock(one[1], LOCK_SH | LOCK_NB));
+    SHOW(flock(one[0], LOCK_SH) + flock(one[1], LOCK_SH | LOCK_NB));
+    SHOW(flock(other[1], LOCK_EX | LOCK_NB));
+    close(other[0]);
+    SHOW(flock(other[1], LOCK_EX | LOCK_NB));
+}
+
 int
 main(void)
 {
     int a, b;
 
+    pipes();
     whole_files();
     a = opened(O_RDWR);
     b = opened(O_RDWR);

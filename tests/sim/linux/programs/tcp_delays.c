@@ -23,6 +23,36 @@ dial(int listener)
     return connect(fd, AT(address)) == 0 ? fd : -1;
 }
 
+static void
+tuning(void)
+{
+    static const int names[] = {TCP_MAXSEG, TCP_LINGER2, TCP_WINDOW_CLAMP,
+                                TCP_NOTSENT_LOWAT};
+    static const int values[] = {0, -5, 87, 500, 32768};
+    int listener = bound(SOCK_STREAM), client = bound(SOCK_STREAM), server;
+    int unsent;
+
+    for (size_t i = 0; i < 4 * 5; i++) {
+        SHOW(set_option(client, SOL_TCP, names[i / 5], values[i % 5]));
+        SHOW(option(client, SOL_TCP, names[i / 5]));
+    }
+    set_option(listener, SOL_TCP, TCP_MAXSEG, 9000);
+    listen(listener, 5);
+    client = dial(listener);
+    server = accept(listener, NULL, NULL);
+    SHOW(option(client, SOL_TCP, TCP_MAXSEG));
+    set_option(client, SOL_TCP, TCP_LINGER2, -1);
+    close(client);
+    SHOW(events(server, POLLERR) & (POLLERR | POLLHUP));
+    SHOW(option(server, SOL_SOCKET, SO_ERROR));
+
+    client = dial(listener);
+    set_option(client, SOL_TCP, TCP_NOTSENT_LOWAT, 4096);
+    fill(client);
+    ioctl(client, SIOCOUTQNSD, &unsent);
+    SHOW(unsent < 100000);
+}
+
 int
 main(void)
 {
@@ -32,6 +62,7 @@ main(void)
     long began;
 
     signal(SIGPIPE, SIG_IGN);
+    tuning();
     listen(listener, 5);
     SHOW(set_option(listener, SOL_TCP, TCP_DEFER_ACCEPT, 60));
     dial(listener);
