@@ -65,8 +65,10 @@ struct Carrier {
     /* If not NULL, start() runs this instead of CarrierConfig.program. It must
      * have been checked. Borrowed. */
     const char *program;
-    bool disk_full;    /* that fault is in force */
-    bool disk_damaged; /* by a fault; the carrier clears it at INPUT_START */
+    bool disk_full;     /* that fault is in force */
+    bool lists_points;  /* as in the Mailbox of a kernel */
+    const char *points; /* for Mailbox.points, or NULL; never freed */
+    bool disk_damaged;  /* by a fault; the carrier clears it at INPUT_START */
     /* The carrier sets this while it runs a kernel for Linux programs. Only
      * kill() ends a kernel: it takes inputs after a HALT, and start() then runs
      * the program in it again. */
@@ -113,5 +115,14 @@ void carrier_death_describe(CarrierDeath *death, const char *words);
 /* Fills in the text of @death if it is empty: the signal and the function in
  * which it occurred, the exit status, or that the program hung. */
 void carrier_death_text(CarrierDeath *death);
+
+/* Gives @inner what the world has set in @outer, which wraps it. */
+static inline void
+carrier_pass_on(const Carrier *outer, Carrier *inner)
+{
+    inner->disk_full = outer->disk_full;
+    inner->lists_points = outer->lists_points;
+    inner->points = outer->points;
+}
 
 #endif

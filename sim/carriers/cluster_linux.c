@@ -450,6 +450,9 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     g_assert(count >= 1 && self->group != 0);
     effects_reset(fx);
     self->mailbox->disk_full = carrier->disk_full;
+    self->mailbox->lists_points = carrier->lists_points;
+    g_strlcpy(self->mailbox->points, carrier->points ?: "",
+              MAILBOX_POINTS_SIZE);
     put_input(self, inputs);
     served =
         serve(self, debugger_core_folder(self->debugger, carrier->node, inputs),

@@ -3,14 +3,16 @@
 #include "sim/carriers/input_log.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #define BYTES_MAX ((uint64_t)256 << 20)
 
-/* In the file, the input's bytes follow it. */
+/* In the file, Mailbox.points and the input's bytes follow it. */
 typedef struct Entry {
     Input input;
     bool disk_full;
+    unsigned points_size;
     size_t size;
     uint64_t before; /* from outcome(), of the previous step */
 } Entry;
@@ -56,14 +58,16 @@ outcome(const Mailbox *mailbox)
 bool
 input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
 {
-    const Entry entry = {mailbox->input, mailbox->disk_full, size,
+    unsigned points = (unsigned)strlen(mailbox->points);
+    const Entry entry = {mailbox->input, mailbox->disk_full, points, size,
                          outcome(mailbox)};
 
     log->count++;
-    log->bytes += sizeof entry + size;
+    log->bytes += sizeof entry + size + points;
     if (log->file != NULL &&
         (log->bytes > BYTES_MAX ||
          fwrite_unlocked(&entry, sizeof entry, 1, log->file) != 1 ||
+         fwrite_unlocked(mailbox->points, 1, points, log->file) != points ||
          fwrite_unlocked(mailbox->input_bytes, 1, size, log->file) != size)) {
         g_clear_pointer(&log->file, fclose);
     }
@@ -92,7 +96,10 @@ input_log_read(InputLog *log, Mailbox *mailbox)
     }
     mailbox->input = entry.input;
     mailbox->disk_full = entry.disk_full;
-    return fread(mailbox->input_bytes, 1, entry.size, log->file) ==
+    mailbox->points[entry.points_size] = '\0';
+    return fread(mailbox->points, 1, entry.points_size, log->file) ==
+               entry.points_size &&
+           fread(mailbox->input_bytes, 1, entry.size, log->file) ==
                entry.size &&
            fseek(log->file, 0, SEEK_CUR) == 0;
 }

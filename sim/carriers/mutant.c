@@ -397,7 +397,7 @@ step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
         *done = 1;
         return 1;
     }
-    self->inner->disk_full = carrier->disk_full;
+    carrier_pass_on(carrier, self->inner);
     if (self->inner->ops->step(self->inner, &input, 1, fx, done, death) == 0) {
         return 0;
     }

@@ -25,7 +25,7 @@
 /* event.flags is the cell that emitted the event. */
 typedef enum EventKind {
     /* events of the world */
-    EVENT_FAULT = 1,  /* a = plan index */
+    EVENT_FAULT = 1,  /* a = plan index, b = the host at its point or 0 */
     EVENT_HEAL,       /* a = plan index */
     EVENT_FAULT_STEP, /* a = plan index, b = step: flapping, swizzling */
     EVENT_END,

@@ -38,6 +38,7 @@ libsim_a_SOURCES += %D%/world.c %D%/world.h
 libsim_a_SOURCES += %D%/world_account.c
 libsim_a_SOURCES += %D%/world_apply.c
 libsim_a_SOURCES += %D%/world_core.c %D%/world_guide.c %D%/world_orders.c
+libsim_a_SOURCES += %D%/world_points.c
 libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_setup.c

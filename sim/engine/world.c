@@ -7,6 +7,7 @@
 
 #include "sim/engine/cell_private.h"
 #include "sim/engine/resolve.h"
+#include "sim/scenario/plans/plan_point.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 
@@ -84,14 +85,20 @@ on_fault(World *world, unsigned index)
     Active *active = &world->actives[index];
     const Fault *fault = active->fault;
     g_autofree char *text = NULL;
+    bool due = plan_point(fault) == NULL || world_points_unwatch(world, active);
 
+    if (!due && !active->begun && world_points_watch(world, active)) {
+        active->begun = true;
+        return;
+    }
     active->begun = true;
     resolve(world, active);
+    active->applied &= due;
     if (fault->ordered == NULL && fault->kind != FAULT_REDRAW &&
         fault->kind != FAULT_HEAL_CORE && world_orders_quiet(world)) {
         active->applied = false;
     }
-    if (active->applied && world->order_count > 0) {
+    if (active->applied && (world->order_count > 0 || world->point_at > 0)) {
         active->applied = world_orders_admit(world, active);
     }
     active->cost_before = world_account_cost(world, active);
@@ -172,6 +179,10 @@ apply(World *world, unsigned index)
     case FAULT_RESET:
         world_apply_reset(world, active);
         break;
+    case FAULT_CALL_SLOW:
+    case FAULT_CALL_ERROR:
+        world_points_tell_call(world, active, true);
+        break;
     case FAULT_LINK:
         world_state_links(world);
         break;
@@ -214,6 +225,7 @@ world_heal_line(World *world, unsigned index)
     Active *active = &world->actives[index];
     CellWorld *shared = world->shared;
 
+    (void)world_points_unwatch(world, active);
     if (active->for_good || !active->in_force) {
         return;
     }
@@ -249,6 +261,9 @@ world_heal_line(World *world, unsigned index)
             if (--world->still[id] == 0) {
                 cell_pause(cell, false, world->now);
             }
+            break;
+        case FAULT_CALL_SLOW:
+            world_points_tell_call(world, active, false);
             break;
         case FAULT_MEMORY:
             world_apply_memory(world, cell);
@@ -347,6 +362,7 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
     event.kind = kind;
     if (kind != EVENT_END && kind != EVENT_FAULT_STEP) {
         event.a = world->actives[a].serial;
+        event.b = world->actives[a].reached_by;
     }
     queue_push(world->queue, &event);
 }
@@ -406,8 +422,12 @@ resolve(World *world, Active *active)
     } else if (fault->groups != NULL) {
         resolve_groups(fault->groups, &view, &stream, active->nodes);
     } else {
-        resolve_selector(all ? "all" : fault->nodes, &view, &stream,
-                         active->nodes);
+        if (plan_point_hits_one(fault)) {
+            active->nodes[active->reached_by] = active->reached_by != 0;
+        } else {
+            resolve_selector(all ? "all" : fault->nodes, &view, &stream,
+                             active->nodes);
+        }
         if (fault->peers != NULL) {
             resolve_selector(fault->peers, &view, &stream, active->peers);
         } else {
@@ -445,7 +465,8 @@ static bool
 hits_clients(FaultKind kind)
 {
     return kind == FAULT_SLOW ||
-           fault_kind_is(kind, FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS);
+           fault_kind_is(kind,
+                         FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS | FAULT_CALL);
 }
 
 /* A fault of links needs hosts on both sides. Otherwise it cuts nothing. */
@@ -507,6 +528,11 @@ world_text(const World *world, const Active *active)
                 some = true;
             }
         }
+    }
+    if (plan_point(active->fault) != NULL) {
+        g_string_append_printf(text, " %s \"%s\"",
+                               active->fault->before ? "before" : "after",
+                               plan_point(active->fault));
     }
     if (active->fault->netem != NULL) {
         g_string_append_printf(text, ": %s", active->fault->netem);
@@ -631,6 +657,12 @@ add_active(World *world, unsigned index)
 }
 
 void
+world_strike_line(World *world, unsigned index, SimTime at)
+{
+    push(world, EVENT_FAULT, at, index);
+}
+
+void
 world_end_line(World *world, unsigned index, SimTime at)
 {
     push(world, EVENT_HEAL, at, index);
@@ -714,6 +746,7 @@ world_free(World *world)
         g_free(world->actives[i].peers);
         g_free(world->actives[i].damage);
         g_free(world->actives[i].work);
+        g_free(world->actives[i].watched);
     }
     g_free(world->actives);
     statements_free(world->statements);

@@ -38,6 +38,9 @@ world_observe(World *world, Record *record)
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
+    if (RARE(world->has_points)) {
+        world_points_observe(world, record);
+    }
     if (RARE(world->waits != NULL)) {
         world_waits_observe(world, record);
     }
@@ -394,7 +397,7 @@ world_counts(const World *world)
         count->mattered += active->mattered;
         count->mattered_lines |= (uint64_t)active->mattered
                                  << active->fault->number % 64;
-        count->late += !active->begun;
+        count->late += !active->begun || active->watched != NULL;
         count->cut +=
             active->applied && active->for_good && active->fault->duration > 0;
     }

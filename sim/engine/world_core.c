@@ -122,6 +122,9 @@ release(World *world, Active *active, NodeId id)
             cell_pause(cell, false, world->now);
         }
         break;
+    case FAULT_CALL_SLOW:
+        world_points_tell_call(world, active, false);
+        break;
     case FAULT_MEMORY:
         world_apply_memory(world, cell);
         break;

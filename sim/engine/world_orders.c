@@ -8,6 +8,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/engine/world_private.h"
 #include "sim/scenario/plans/plan_order.h"
+#include "sim/scenario/plans/plan_point.h"
 
 /* The work for each fault grows with the number of lines. */
 #define ORDERS_MAX 10000u
@@ -118,7 +119,8 @@ begin_quiet(World *world, SimTime time)
 
         if (at < quiet.from && fault_kind_is(fault->kind, FAULT_FOR) &&
             active->ended_at != quiet.from &&
-            (fault->duration == 0 || quiet.from < at + fault->duration)) {
+            (fault->duration == 0 || plan_point(fault) != NULL ||
+             quiet.from < at + fault->duration)) {
             active->ordered = false;
             world_end_line(world, i, quiet.from);
         }
@@ -203,7 +205,7 @@ end(World *world, NodeId orderer, uint64_t handle)
         if (active->ordered && active->orderer == orderer &&
             active->handle == handle &&
             fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM) &&
-            (fault->duration == 0 ||
+            (fault->duration == 0 || plan_point(fault) != NULL ||
              world->order_at < fault->at + fault->duration)) {
             active->ordered = false;
             active->ended_at = world->order_at;
@@ -260,8 +262,15 @@ refuse(World *world, const Fault *fault, const char *reason)
     }
 }
 
-/* The plan was drawn without the orders. So its lines give way to them here, as
- * random faults give way to timed ones. */
+/* Returns true if the time of @active was not known when the plan was drawn. */
+static bool
+is_sudden(const Active *active)
+{
+    return active->orderer != 0 || active->reached_by != 0;
+}
+
+/* The plan was drawn without the orders and the times of points. So its lines
+ * give way to them here, as random faults give way to timed ones. */
 bool
 world_orders_admit(World *world, const Active *active)
 {
@@ -283,7 +292,7 @@ world_orders_admit(World *world, const Active *active)
         }
         return false;
     }
-    if (!scenario->quorum_budget || active->orderer == 0) {
+    if (!scenario->quorum_budget || !is_sudden(active)) {
         return !scenario->quorum_budget || !exceeds(world, active, down, false);
     }
     for (unsigned i = 0; i < world->plan->count; i++) {
@@ -323,7 +332,7 @@ exceeds(const World *world, const Active *next, unsigned flags,
         for (unsigned id = 1; id <= nodes; id++) {
             count += active->nodes[id] && !taken[id];
             taken[id] |= active->nodes[id];
-            by_order |= active->nodes[id] && active->orderer != 0;
+            by_order |= active->nodes[id] && is_sudden(active);
         }
     }
     return by_order && count > (nodes - 1) / 2;

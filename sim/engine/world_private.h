@@ -31,6 +31,9 @@ typedef struct Active {
     NodeId orderer;       /* that program; 0 if the order names only a node */
     uint64_t handle;      /* of the order, or its node */
     SimTime ended_at;     /* by an order; 0: its end was not ordered */
+    uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
+    NodeId reached_by;    /* the first host at its point, or 0 */
+    SimTime reached_at;
 } Active;
 
 typedef struct WorldRole {
@@ -56,6 +59,8 @@ struct World {
     unsigned order_count;  /* faults that programs have ordered */
     uint64_t obeyed_count; /* events of the kind EVENT_OBEYED */
     SimTime order_at;      /* when the last order takes effect */
+    SimTime point_at;      /* when the fault of the last point begins, or 0 */
+    bool has_points;       /* a line has waited for one */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
     char *error;       /* see world_error() */
@@ -101,6 +106,8 @@ void world_queue_plan(World *world);
 /* Queue the beginning of a new line, and an end that the plan does not have. */
 void world_add_line(World *world, const Fault *fault);
 void world_end_line(World *world, unsigned index, SimTime at);
+/* Queues the beginning of a line whose point has been reached. */
+void world_strike_line(World *world, unsigned index, SimTime at);
 /* Like world_add_line(), but the line gets the place that it would have had in
  * the given plan. The indexes of later lines change. */
 void world_insert_line(World *world, const Fault *fault);
@@ -120,6 +127,16 @@ bool world_orders_quiet(const World *world);
 /* Gives host @id INPUT_TIMER at @at, unless it has booted after @asked_at. */
 void world_orders_answer(World *world, NodeId id, SimTime at, uint64_t timer,
                          SimTime asked_at);
+
+/* In world_points.c. Lets @active wait for its point. Returns false if there is
+ * no host to watch. */
+bool world_points_watch(World *world, Active *active);
+/* Ends the wait of @active. Returns false if it has not waited, or if its point
+ * came after faults.stop. */
+bool world_points_unwatch(World *world, Active *active);
+void world_points_observe(World *world, const Record *record);
+/* Tells the kernel that the fault of a call begins, or that it ends. */
+void world_points_tell_call(World *world, Active *active, bool begins);
 
 /* world_setup.c. The caller frees the result, which may be NULL. */
 WorldSetup *world_setup_new(const Scenario *scenario);

@@ -22,7 +22,8 @@ unqueue_lines(Queue *queue)
     Event event;
 
     while (queue_pop(queue, &event)) {
-        if (event_cell(&event) != 0 || event.kind != EVENT_FAULT) {
+        if (event_cell(&event) != 0 || event.kind != EVENT_FAULT ||
+            event.b != 0) {
             g_array_append_val(others, event);
         }
     }

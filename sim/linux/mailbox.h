@@ -21,6 +21,7 @@
 
 #define MAILBOX_EFFECTS_MAX   16384u
 #define MAILBOX_MARKS_MAX     4u
+#define MAILBOX_POINTS_SIZE   32768u
 #define MAILBOX_SNAPSHOTS_MAX 6u
 #define MAILBOX_THREADS_MAX   4096u
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
@@ -40,6 +41,13 @@ enum {
     /* The setup is complete. The bits above the first 8 choose a template. */
     MAILBOX_TIMER_SETUP,
     MAILBOX_TIMER_DRIVE, /* the first commands of all templates have ended */
+    /* Answers MAILBOX_PROBE_POINT: the threads go on. */
+    MAILBOX_TIMER_POINT,
+    /* For the call at a point. The bits above the first 8 are the errno value,
+     * or the number of the line that makes the call slow. */
+    MAILBOX_TIMER_CALL_FAILS,
+    MAILBOX_TIMER_CALL_WAITS,
+    MAILBOX_TIMER_CALL_GOES,
 };
 
 typedef enum MailboxTurn {
@@ -116,6 +124,7 @@ typedef struct Mailbox {
     unsigned host_count; /* nodes and clients */
     bool traces_calls;   /* state MAILBOX_PROBE_CALL */
     bool disk_full;      /* that fault is in force */
+    bool lists_points;   /* state the points of calls that have an effect */
     bool wants_core;     /* make MAILBOX_REQUEST_CORE in this step */
     char core_of[16];    /* that process's number or name; "": any */
     int tracer;          /* a real process that may attach; 0: none */
@@ -132,6 +141,9 @@ typedef struct Mailbox {
     bool can_rewind; /* the carrier has kept all inputs */
     MailboxSnapshot snapshots[MAILBOX_SNAPSHOTS_MAX];
     bool snapshots_spoiled; /* a future has done what cannot be undone */
+    /* A line for each fault that waits for a point, such as "3 after send *":
+     * its number, and a pattern in which * stands for any bytes. */
+    char points[MAILBOX_POINTS_SIZE];
     MailboxView view;
     MailboxScan scan;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
@@ -183,6 +195,8 @@ enum {
     /* the status of a health check as of wait4(), or MAILBOX_HEALTH_LATE; 1 if
      * it has used up the retries; the end of its output */
     MAILBOX_PROBE_HEALTH,
+    /* a number of Mailbox.points, or 0 for Mailbox.lists_points; the point */
+    MAILBOX_PROBE_POINT,
 };
 
 #define MAILBOX_HEALTH_LATE 0x10000u

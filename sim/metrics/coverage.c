@@ -158,6 +158,7 @@ trouble_of(uint32_t kind)
     case FAULT_LINK:
         return TROUBLE_LINK;
     case FAULT_PAUSE:
+    case FAULT_CALL_SLOW:
     case FAULT_SLOW:
     case FAULT_MEMORY:
     case FAULT_CONFIG:
@@ -171,6 +172,7 @@ trouble_of(uint32_t kind)
     case FAULT_DISK_SLOW:
     case FAULT_DISK_FULL:
     case FAULT_DISK_EIO:
+    case FAULT_CALL_ERROR:
     case FAULT_DISK_LOST_SYNC:
     case FAULT_DISK_BIT_FLIP:
     case FAULT_DISK_MISDIRECT:

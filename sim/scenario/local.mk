@@ -20,6 +20,7 @@ libsim_a_SOURCES += %D%/nemesis_fit.c %D%/nemesis_fit.h
 libsim_a_SOURCES += %D%/plan.c %D%/plan.h
 libsim_a_SOURCES += %D%/plan_draw.c %D%/plan_draw.h
 libsim_a_SOURCES += %D%/plans/plan_order.c %D%/plans/plan_order.h
+libsim_a_SOURCES += %D%/plans/plan_point.c %D%/plans/plan_point.h
 libsim_a_SOURCES += %D%/plan_read.c %D%/plan_read.h
 libsim_a_SOURCES += %D%/plans/plan_words.c %D%/plans/plan_words.h
 libsim_a_SOURCES += %D%/scenario.c %D%/scenario.h %D%/scenario.def

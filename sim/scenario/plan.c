@@ -60,6 +60,10 @@ append(Plan *plan, const Fault *fault)
     copy->file = g_strdup(fault->file);
     copy->config = g_strdup(fault->config);
     copy->program = g_strdup(fault->program);
+    copy->before = g_strdup(fault->before);
+    copy->after = g_strdup(fault->after);
+    copy->by = g_strdup(fault->by);
+    copy->error = g_strdup(fault->error);
     copy->ordered = g_strdup(fault->ordered);
     if (copy->number == 0) {
         copy->number = plan->number_max + 1;
@@ -246,6 +250,10 @@ fault_kind_example(FaultKind kind)
                                 "one, for: \"1 s\"}",
         [FAULT_UPGRADE] = "{at: \"5 s\", kind: upgrade, nodes: one, program: "
                           "raft-kv, for: \"3 s\"}",
+        [FAULT_CALL_SLOW] = "{at: \"5 s\", kind: call-slow, nodes: leader, "
+                            "before: \"write *.wal\", for: \"5 s\"}",
+        [FAULT_CALL_ERROR] = "{at: \"5 s\", kind: call-error, nodes: one, "
+                             "before: \"sync *.wal\", error: ENOSPC}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
     };
@@ -297,5 +305,9 @@ plan_fault_clear(Fault *fault)
     g_free(fault->file);
     g_free(fault->config);
     g_free(fault->program);
+    g_free(fault->before);
+    g_free(fault->after);
+    g_free(fault->by);
+    g_free(fault->error);
     g_free(fault->ordered);
 }

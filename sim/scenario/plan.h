@@ -54,6 +54,8 @@ enum {
     FAULT_LINKS = 1 << 17,   /* its messages may be lost or late */
     /* `program` and `for`. The fault and its undoing are over at once. */
     FAULT_PROGRAM = 1 << 18,
+    FAULT_CALL = 1 << 24,  /* it hits the system call at its point */
+    FAULT_ERRNO = 1 << 25, /* `error`; its point must be `before` */
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,
@@ -62,15 +64,18 @@ typedef struct Fault {
     unsigned number; /* 1, 2, ...; kept when a plan is edited */
     FaultKind kind;
     SimTime at;
-    SimTime duration; /* 0: for ever, or a kind without an end */
-    char *nodes;      /* selector; NULL if the kind needs none */
-    char *peers;      /* selector; NULL: all other nodes */
-    char *groups;     /* "[[n1, n2], rest]" as text, or NULL */
-    char *netem;      /* or NULL */
-    char *file;       /* or NULL */
-    char *config;     /* "key=value\n" lines, or NULL */
-    char *program;    /* a name for scenario_programs_find(), or NULL */
-    int64_t amount;   /* in the kind's unit: ns, ppb, bytes, factor x 1000 */
+    SimTime duration;     /* 0: for ever, or a kind without an end */
+    char *nodes;          /* selector; NULL if the kind needs none */
+    char *peers;          /* selector; NULL: all other nodes */
+    char *groups;         /* "[[n1, n2], rest]" as text, or NULL */
+    char *netem;          /* or NULL */
+    char *file;           /* or NULL */
+    char *config;         /* "key=value\n" lines, or NULL */
+    char *program;        /* a name for scenario_programs_find(), or NULL */
+    char *before, *after; /* a point (plan_point.h); at most one is not NULL */
+    char *by;       /* selector of who may reach the point; NULL: `nodes` */
+    char *error;    /* the name of an errno value, or NULL */
+    int64_t amount; /* in the kind's unit: ns, ppb, bytes, factor x 1000 */
     SimTime period;
     uint64_t salt; /* for REDRAW and the line's own draws (which sector, ...) */
     unsigned line; /* in the file; 0: it was drawn */

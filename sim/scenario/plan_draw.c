@@ -12,6 +12,7 @@
 #include <xxhash.h>
 
 #include "netmodel/distribution.h"
+#include "sim/scenario/plans/plan_point.h"
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
 
@@ -42,7 +43,7 @@ typedef struct Draw {
 } Draw;
 
 static void clear_spans(Draw *draw);
-static void draw_timed(Draw *draw);
+static void draw_timed(Draw *draw, bool late);
 static void draw_core(Draw *draw);
 static SimTime core_at(const Scenario *scenario, const Plan *plan);
 static bool has_scripts(const Scenario *scenario);
@@ -72,11 +73,13 @@ scenario_plan(const Scenario *scenario, uint64_t seed)
     Plan *plan = draw.plan;
 
     draw.spans = g_array_new(FALSE, FALSE, sizeof(Span));
-    draw_timed(&draw);
+    draw_timed(&draw, false);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         draw_rate(&draw, i);
     }
     draw_core(&draw);
+    draw_timed(&draw, true);
+    plan_add_ignored(plan, scenario->timed);
     clear_spans(&draw);
     plan_sort(plan);
     return plan;
@@ -89,6 +92,15 @@ scenario_plan_judge(const Scenario *scenario, const Plan *plan, GError **error)
     unsigned most = (scenario->cluster_count - 1) / 2;
     unsigned count;
 
+    for (unsigned i = 0; !scenario->expect.commands && i < plan->count; i++) {
+        if (plan_point(&plan->faults[i]) != NULL) {
+            g_set_error(error, g_quark_from_static_string("seedbed-plan"), 0,
+                        "line %u of the plan: found a point, expected one only "
+                        "in a scenario with Linux programs",
+                        plan->faults[i].number);
+            return false;
+        }
+    }
     if (scenario->beyond_budget) {
         return true;
     }
@@ -174,15 +186,19 @@ timed_seed(const Draw *draw, SimTime at)
                : draw->seed;
 }
 
+/* Lines that wait for a point are added @late, so that they change no other
+ * line. The world keeps them within the budget, except for destroyed data. */
 static void
-draw_timed(Draw *draw)
+draw_timed(Draw *draw, bool late)
 {
     const Plan *timed = draw->scenario->timed;
 
     for (unsigned i = 0; i < timed->count; i++) {
         Fault fault = timed->faults[i];
 
-        if (fault.ordered != NULL) {
+        if (fault.ordered != NULL ||
+            late != (plan_point(&fault) != NULL &&
+                     !fault_kind_is(fault.kind, FAULT_DESTROYS))) {
             continue;
         }
         if (fault.salt == 0) {
@@ -191,10 +207,14 @@ draw_timed(Draw *draw)
 
             fault.salt = draw_range(key, 0, 0, 1, UINT32_MAX);
         }
+        for (unsigned k = 0; late && k < draw->plan->count; k++) {
+            if (draw->plan->faults[k].number == fault.number) {
+                fault.number = 0; /* a drawn line has taken it */
+            }
+        }
         plan_add(draw->plan, &fault);
         add_span(draw, &fault);
     }
-    plan_add_ignored(draw->plan, timed);
 }
 
 /* Adds heal-core after all other faults, unless the scenario has its own. */
@@ -228,6 +248,16 @@ core_at(const Scenario *scenario, const Plan *plan)
 
     for (unsigned i = 0; i < plan->count; i++) {
         at = MAX(at, plan->faults[i].at + SIM_MS);
+    }
+    for (unsigned i = 0; i < scenario->timed->count; i++) {
+        const Fault *fault = &scenario->timed->faults[i];
+
+        if (fault->ordered == NULL && plan_point(fault) != NULL) {
+            at = MAX(at, scenario->fault_stop != SIM_NEVER &&
+                                 scenario->fault_stop > fault->at
+                             ? scenario->fault_stop
+                             : fault->at + SIM_MS);
+        }
     }
     /* A script or a command may order faults at any time, and a healed core is
      * spared. With faults.start `ready`, the time that is left is not known. */
@@ -371,6 +401,7 @@ span_of(Draw *draw, const Fault *fault)
                  .end = fault->at + fault->duration,
                  .destroys = fault_kind_is(fault->kind, FAULT_DESTROYS)};
     Selector selector = {0};
+    unsigned count;
     bool for_ever = fault->duration == 0 &&
                     (fault_kind_needs(fault->kind) & FAULT_FOR) != 0;
 
@@ -389,6 +420,14 @@ span_of(Draw *draw, const Fault *fault)
         count_term(draw, &selector.terms[i], &span);
     }
     selector_clear(&selector);
+    count = span.unknown;
+    for (unsigned node = 1; node <= draw->scenario->cluster_count; node++) {
+        count += span.down[node];
+    }
+    if (count > 1 && plan_point_hits_one(fault)) {
+        memset(span.down, 0, draw->scenario->cluster_count + 1);
+        span.unknown = 1;
+    }
     return span;
 }
 

@@ -3,6 +3,7 @@
  * kinds. */
 #include "sim/scenario/plan_read.h"
 
+#include "sim/scenario/plans/plan_point.h"
 #include "sim/scenario/scenario_value.h"
 
 static const struct {
@@ -19,6 +20,7 @@ static const struct {
     {"period", FAULT_PERIOD, true},
     {"config", FAULT_SETTINGS, true},
     {"program", FAULT_PROGRAM, false},
+    {"error", FAULT_ERRNO, false},
 };
 
 static Plan *parse_tree(YamlTree *tree, const char *name,
@@ -127,6 +129,17 @@ plan_read_check(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
             missing = keys[i].key;
         }
     }
+    if ((needs & FAULT_CALL) != 0 && random) {
+        return scenario_read_refuse(reader, node, false, "",
+                                    "found the fault of one call, expected it "
+                                    "only in faults.timed");
+    }
+    if ((needs & FAULT_CALL) != 0 &&
+        scenario_read_find(node, "before") == NULL &&
+        ((needs & FAULT_ERRNO) != 0 ||
+         scenario_read_find(node, "after") == NULL)) {
+        missing = "before";
+    }
     if (groups && (nodes || scenario_read_find(node, "to") != NULL)) {
         return scenario_read_refuse(reader, node, false, "",
                                     "found groups beside nodes or to, "
@@ -208,6 +221,7 @@ plan_read_fault(ScenarioReader *reader, const YamlNode *node, Fault *fault)
     good = plan_read_takes(reader, node) &&
            scenario_read_map(reader, SCENARIO_TIMED, node, fault) &&
            plan_read_check(reader, node, fault->kind, false) &&
+           plan_point_check(reader, node, fault) &&
            plan_read_cycle(reader, node, fault->kind, fault->amount,
                            fault->amount, fault->period);
     fault->line = node->line;

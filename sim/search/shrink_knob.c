@@ -418,6 +418,7 @@ shrink_knob_resize(Scenario *scenario, unsigned index, unsigned count)
 
         rename_hosts(&fault->nodes, scenario, group, count);
         rename_hosts(&fault->peers, scenario, group, count);
+        rename_hosts(&fault->by, scenario, group, count);
         rename_hosts(&fault->groups, scenario, group, count);
     }
     for (unsigned i = 0; i < scenario->rule_count; i++) {

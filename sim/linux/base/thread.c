@@ -28,6 +28,7 @@ Threads thread_all = TAILQ_HEAD_INITIALIZER(thread_all);
 Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
 Thread *thread_current;
 bool thread_paused;
+unsigned thread_holds;
 void (*thread_on_resume)(void), (*thread_on_choice)(void);
 void (*thread_on_snapshot)(Space *here, bool leads);
 bool thread_has_wrfsbase;
@@ -522,7 +523,7 @@ thread_visitor_is_ready(void)
 static bool
 node_is_ready(void)
 {
-    return !thread_paused &&
+    return !thread_paused && thread_holds == 0 &&
            (real_time.count + urgent.count + ordinary.count > 0 ||
             yielder != NULL);
 }

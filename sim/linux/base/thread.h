@@ -187,6 +187,7 @@ typedef struct Thread {
     SimTime last_deadline;
     bool keeps_deadline;
     bool meets_stop; /* its process was stopped during its current call */
+    int call_error;  /* that a fault has given to its current call, or 0 */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */
@@ -199,6 +200,7 @@ extern Threads thread_all;
 extern Processes thread_processes; /* also those that have ended */
 extern Thread *thread_current;     /* NULL during inputs and alarms */
 extern bool thread_paused; /* only visitors run, but inputs and alarms go on */
+extern unsigned thread_holds; /* not 0: as if paused, see kernel/point.h */
 
 /* Returns the process @id, which may have ended, or NULL. */
 Process *thread_find_process(int id);

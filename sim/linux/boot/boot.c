@@ -15,6 +15,7 @@
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/sdk_files.h"
 #include "sim/linux/kernel/snapshot.h"
 #include "sim/linux/kernel/sys_credentials.h"
@@ -94,6 +95,7 @@ handle(const Input *input)
         break;
     case INPUT_TIMER:
         fault_order_input(input);
+        point_input(input);
         test_template_input(input);
         init_input(input);
         break;

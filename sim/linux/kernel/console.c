@@ -6,6 +6,7 @@
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/fifo.h"
+#include "sim/linux/kernel/point.h"
 
 #define LINE_MAX_SIZE 65536u /* a longer line is split */
 /* A write of this size is atomic, and a step has room for its lines. */
@@ -73,6 +74,7 @@ state_line(Console *console, size_t size)
                  (uint64_t[]){console->output, (uint64_t)console->writer}, 2,
                  fifo_bytes(&console->line), size);
     border_hash_bytes(fifo_bytes(&console->line), size);
+    point_line(fifo_bytes(&console->line), size);
     border_now += LINE_TIME;
 }
 
@@ -118,6 +120,7 @@ console_write(File *file, UserBytes *from, off_t offset)
         fifo_drop(line, (size_t)(end - fifo_bytes(line)) + 1);
         searched = 0;
     }
+    (void)point_wait();
     if (console->messages) {
         check_size(line->size);
         return (long)size;

@@ -21,6 +21,7 @@ seedbed_linux_SOURCES += %D%/machine_facts.c %D%/machine_facts.h
 seedbed_linux_SOURCES += %D%/packer.c %D%/packer.h
 seedbed_linux_SOURCES += %D%/pidfd.c %D%/pidfd.h
 seedbed_linux_SOURCES += %D%/mappings.c %D%/mappings.h
+seedbed_linux_SOURCES += %D%/point.c %D%/point.h
 seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h
 seedbed_linux_SOURCES += %D%/sdk_files.c %D%/sdk_files.h
 seedbed_linux_SOURCES += %D%/semaphores.c %D%/semaphores.h

@@ -19,6 +19,7 @@
 #include "sim/linux/kernel/delivery.h"
 #include "sim/linux/kernel/emulation.h"
 #include "sim/linux/kernel/instruction.h"
+#include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
@@ -128,7 +129,7 @@ run(const Call *call, const long *a)
     }
 }
 
-/* Returns false if a filter has answered. Then EINTR repeats nothing. */
+/* Returns false if a filter or a fault has answered. Then EINTR repeats nothing. */
 static bool
 answer(long number)
 {
@@ -145,6 +146,7 @@ answer(long number)
     bool leaves = number == SYS_execve || number == SYS_execveat ||
                   number == SYS_exit || number == SYS_exit_group;
     unsigned readings = vdso_rest();
+    long error;
     bool allowed;
 
     if (cause.si_arch != AUDIT_ARCH_X86_64) {
@@ -156,14 +158,18 @@ answer(long number)
     if (leaves) {
         strace_call(number, call, arguments, STRACE_NO_RESULT);
     }
-    allowed = call_filter_allows(number, arguments);
-    if (allowed) {
+    error = point_before(number, arguments);
+    allowed = error == 0 && call_filter_allows(number, arguments);
+    if (error != 0) {
+        self->registers->general[REG_RAX] = error;
+    } else if (allowed) {
         run(call, arguments);
     }
     if (!leaves || general[REG_RAX] != 0) {
         strace_call(number, call, arguments, general[REG_RAX]);
     }
     descriptor_release(self);
+    point_after(number, arguments, general[REG_RAX]);
     polling_after_call(number, readings);
     return allowed;
 }

@@ -256,7 +256,7 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
     } else if (input->kind == INPUT_START && host->restart->len > 0) {
         given = restart_input(host, input);
     }
-    host->kernel->disk_full = carrier->disk_full;
+    carrier_pass_on(carrier, host->kernel);
     if (host->kernel->ops->step(host->kernel, &given, 1, fx, done, death) ==
         0) {
         return 0;

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
- * words, %i for the files, %g for the program and %s for the settings. */
+ * words, %i for the files, %g for the program, %r for the error and %s for the settings. */
 #include "sim/scenario/plans/plan_words.h"
 
 #include <string.h>
 
 #include "nodes/quantity.h"
+#include "sim/scenario/plans/plan_point.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/selector.h"
@@ -46,6 +47,8 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_BLOCK_SEND] = "%n: sending is blocked",
     [FAULT_BLOCK_RECEIVE] = "%n: receiving is blocked",
     [FAULT_UPGRADE] = "upgrade of %n to %g",
+    [FAULT_CALL_SLOW] = "%n: the thread waits",
+    [FAULT_CALL_ERROR] = "%n: the call fails with %r",
     [FAULT_RESET] = "connections between %n and %t are reset",
 };
 
@@ -64,7 +67,18 @@ plan_words(const Fault *fault, SimTime origin)
     GString *out = g_string_new(NULL);
     const char *format = formats[fault->kind];
 
-    g_string_printf(out, "at %s ", at);
+    if (plan_point(fault) != NULL) {
+        g_autoptr(GString) who = g_string_new(NULL);
+
+        append_selector(who, fault->by ?: fault->nodes);
+        g_string_replace(who, "all nodes", "any node", 0);
+        g_string_replace(who, " and ", " or ", 0);
+        g_string_printf(out, "from %s on, %s \"%s\" by %s: ", at,
+                        fault->before != NULL ? "before" : "after",
+                        plan_point(fault), who->str);
+    } else {
+        g_string_printf(out, "at %s ", at);
+    }
     append_format(out, fault,
                   format != NULL ? format : fault_kind_name(fault->kind));
     if (fault_kind_is(fault->kind, FAULT_CYCLES) && fault->period > 0) {
@@ -103,6 +117,8 @@ append_format(GString *out, const Fault *fault, const char *format)
         case 'n':
             if (fault->groups != NULL) {
                 g_string_append(out, fault->groups);
+            } else if (plan_point_hits_one(fault)) {
+                g_string_append(out, "that node");
             } else {
                 append_selector(out, fault->nodes);
             }
@@ -124,6 +140,9 @@ append_format(GString *out, const Fault *fault, const char *format)
             break;
         case 'g':
             g_string_append(out, fault->program ?: "the first program");
+            break;
+        case 'r':
+            g_string_append(out, fault->error ?: "EIO");
             break;
         case 's':
             append_settings(out, fault->config);

@@ -53,6 +53,7 @@ while read -r line; do
     more=
     effect='1 1 1'
     case $kind in
+    call-*) continue ;; # test_points.sh has them
     clock-step) # Raft never looks at the wall clock
         effect='1 1 0'
         ;;

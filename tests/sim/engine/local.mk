@@ -14,6 +14,7 @@ UNIT_TESTS += %D%/test_world
 SHELL_TESTS += %D%/test_client_faults.sh
 SHELL_TESTS += %D%/test_guided.sh
 SHELL_TESTS += %D%/test_guided_linux.sh
+SHELL_TESTS += %D%/test_points.sh
 SHELL_TESTS += %D%/test_orders.sh
 SHELL_TESTS += %D%/test_upgrade_fault.sh
 

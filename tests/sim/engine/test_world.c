@@ -111,7 +111,8 @@ line_of(unsigned index)
 START_TEST(every_kind_is_in_this_test)
 {
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
-        bool found = false;
+        /* test_points.sh has the faults of calls. */
+        bool found = fault_kind_is((FaultKind)kind, FAULT_CALL);
 
         for (unsigned i = 0; i < G_N_ELEMENTS(kinds); i++) {
             found = found || kinds[i].kind == (FaultKind)kind;

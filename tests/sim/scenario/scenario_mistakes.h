@@ -268,7 +268,8 @@ static const struct {
      "partition-bridge, partition-ring, flap, clog, clog-swizzle, link, "
      "clock-step, clock-drift, disk-slow, disk-full, disk-eio, disk-lost-sync, "
      "disk-bit-flip, disk-misdirect, disk-wipe, heal-core, redraw, "
-     "stop, config, block, block-send, block-receive, upgrade, reset"},
+     "stop, config, block, block-send, block-receive, upgrade, reset, "
+     "call-slow, call-error"},
     {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
      "block, nodes: one}\n",
      NULL,

@@ -298,6 +298,10 @@ START_TEST(every_key_has_an_example_that_parses)
                         ? "{n: 1, at: 1 s, kind: kill, nodes: n1, ordered: x}"
                     : strcmp(key, "ordered") == 0
                         ? "{n: 1, at: 1 s, kind: kill, nodes: n1}"
+                    : strcmp(key, "by") == 0
+                        ? "{at: 1 s, kind: kill, nodes: n1, after: sync a}"
+                    : strcmp(key, "error") == 0 ? "{at: 1 s, kind: call-error, "
+                                                  "nodes: n1, before: sync a}"
                     : strcmp(key, "groups") == 0
                         ? "{at: 1 s, kind: partition}"
                         : "{at: 1 s, kind: partition, nodes: n1}";

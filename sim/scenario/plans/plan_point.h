@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The point that a line of a plan waits for, such as "rename *.wal". */
+#ifndef SEEDBED_PLAN_POINT_H
+#define SEEDBED_PLAN_POINT_H
+
+#include "sim/scenario/scenario_read.h"
+
+/* Returns the point of @fault, or NULL if it waits for none. Borrowed. */
+static inline const char *
+plan_point(const Fault *fault)
+{
+    return fault->before != NULL ? fault->before : fault->after;
+}
+
+/* Returns true if @fault hits only the host that has reached its point. */
+static inline bool
+plan_point_hits_one(const Fault *fault)
+{
+    return plan_point(fault) != NULL && fault->by == NULL &&
+           fault->nodes != NULL;
+}
+
+/* Checks the keys of @fault that concern its point. @node is its line. */
+bool plan_point_check(ScenarioReader *reader, const YamlNode *node,
+                      const Fault *fault);
+/* Returns the point of @fault as a pattern of Mailbox.points. The caller owns
+ * it. */
+char *plan_point_pattern(const Fault *fault);
+/* Returns the errno value of a call-error, or 0 if its name is unknown. */
+int plan_point_error(const Fault *fault);
+
+#endif
