@@ -19,24 +19,38 @@ sdk_line_kind(uint64_t kind)
     return names[MIN(kind, SDK_UNREACHABLE)];
 }
 
+/* Replaces @pattern outside of strings. Takes @json. */
+static char *
+replace(char *json, const char *pattern, const char *by)
+{
+    g_autofree char *old = json;
+    g_autofree char *whole =
+        g_strconcat("\"(?:[^\"\\\\]++|\\\\.)*+\"(*SKIP)(*F)|", pattern, NULL);
+    g_autoptr(GRegex) regex = g_regex_new(whole, 0, 0, NULL);
+
+    return g_regex_replace(regex, old, -1, 0, by, 0, NULL) ?: g_strdup("");
+}
+
 /* Returns NULL if @line is no JSON. form_read() limits the depth. Python writes
- * NaN and Infinity, which JSON lacks. */
+ * NaN and Infinity, which JSON lacks. json-glib wraps numbers at 2^63. */
 static JsonNode *
 parse(Slice line)
 {
     g_autofree char *valid =
         g_utf8_make_valid((const char *)line.data, (gssize)line.size);
     g_autoptr(GString) text = g_string_new(NULL);
+    size_t digits = 0;
     FormReader reader;
 
     if (strstr(valid, "NaN") != NULL || strstr(valid, "Infinity") != NULL) {
-        g_autoptr(GRegex) odd =
-            g_regex_new("\"(?:[^\"\\\\]++|\\\\.)*+\"(*SKIP)(*F)|NaN|-?Infinity",
-                        0, 0, NULL);
-        g_autofree char *old = valid;
-
-        valid = g_regex_replace_literal(odd, old, -1, 0, "null", 0, NULL)
-                    ?: g_strdup("");
+        valid = replace(valid, "NaN|-?Infinity", "null");
+    }
+    for (const char *at = valid; *at != '\0' && digits < 19; at++) {
+        digits = g_ascii_isdigit(*at) ? digits + 1 : 0;
+    }
+    if (digits == 19) {
+        valid = replace(valid, "(?<![-+.\\w])-?(9|\\d\\d)\\d{18,}+(?![.eE])",
+                        "\"\\0\"");
     }
     reader = (FormReader){.at = valid, .end = valid + strlen(valid)};
     if (!form_read(&reader, text)) {

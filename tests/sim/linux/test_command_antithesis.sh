@@ -11,7 +11,7 @@ emit() { echo "$1" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"; }
 state() {
     emit '{"antithesis_assert": {"assert_type": "'$1'", "must_hit": '$2',
         "message": "'"$3"'", "condition": '$4', "hit": '${5:-true}',
-        "details": {"sum": NaN, "n": 7}}}'
+        "details": {"sum": NaN, "n": 7, "u": 18446744073709551615}}}'
 }
 setup() { emit '{"antithesis_setup": {"status": "complete"}}'; }
 END
@@ -51,7 +51,7 @@ echo '[ ! -e /usr/lib/libvoidstar.so ] && ! env | grep ANTI' |
     client 0 --set antithesis=null
 
 echo 'state always true "Sum: 42" false' | client 1
-says 'property at .*: Sum: 42: \{"n":7,"sum":null\}'
+says 'property at .*: Sum: 42: \{"n":7,"sum":null,"u":"18446744073709551615"\}'
 run 0 --set clients.0.log.ignore=Sum
 echo 'state reachability false never false' | client 1
 echo 'emit {broken' | client 2
