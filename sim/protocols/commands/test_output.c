@@ -10,7 +10,16 @@
 
 #define REASON_SIZE 400u
 
-typedef enum Framework { ANY, PYTEST, GO, CARGO, TAP } Framework;
+typedef enum Framework {
+    ANY,
+    PYTEST,
+    GO,
+    CARGO,
+    TAP,
+    UNITTEST,
+    JEST,
+    MOCHA
+} Framework;
 
 typedef enum Action {
     OPEN,     /* a run of tests begins */
@@ -23,6 +32,11 @@ typedef enum Action {
     PACKAGE,  /* a package of Go has passed */
     PLAN,     /* TAP announces `count` tests */
     BAIL_OUT, /* TAP gives up */
+    FAILURE,  /* the heading of a failed test; the next FIRST is its reason */
+    TITLE,    /* a part of such a heading of Mocha; the last ends with ":" */
+    TRACE,    /* the next FIRST replaces the reason */
+    FIRST,    /* `text` may be the reason */
+    SUMMARY,  /* it counts tests that have `failed`, before or after FAILURE */
     TOTAL,    /* another framework has run `count` tests */
 } Action;
 
@@ -85,6 +99,25 @@ static const struct {
      "^ *(# (Subtest|tests |Looks like)|\\.\\.\\.$|(code|stack|at):)"},
     {TAP, false, REASON, "^ +(error|message): *([|>]-?$)?(?<text>.*)"},
     {TAP, false, MORE, "^( *#| ) *(?!-{3}$)(?<text>.+)"},
+    {UNITTEST, true, FAILURE,
+     "^(FAIL|ERROR): (?<name>\\w+ "
+     "\\((?=\\S*(?i:test)|__main__)\\w+\\.[\\w.]+\\).*)"},
+    {UNITTEST, true, SUMMARY, "^Ran (?<count>[1-9]\\d*) tests? in [\\d.]+s$"},
+    {UNITTEST, false, SUMMARY,
+     "^(OK|FAILED) \\((failures=(?<failed>\\d+)(, )?)?"
+     "(errors=(?<errors>\\d+)(, )?)?(skipped=(?<skipped>\\d+))?"},
+    {UNITTEST, false, TRACE, "^Traceback \\(most recent call last\\):$"},
+    {UNITTEST, false, FIRST, "^(?<text>[A-Za-z_][\\w.]*(: .*)?)$"},
+    {JEST, true, SILENCE, "^ ?FAIL +(\\S+ +)?\\S+\\.[cm]?[jt]sx?( \\(.*\\))?$"},
+    {JEST, true, SUMMARY,
+     "^Tests: +((?<failed>\\d+) failed, )?(\\d+ (skipped|todo), )*"
+     "((?<count>\\d+) passed, )?[1-9]\\d* total$"},
+    {JEST, false, FAILURE, "^  ● (?!Console$)(?<name>\\S.*)"},
+    {JEST, false, FIRST, "^    (?<text>\\S.*)"},
+    {MOCHA, true, SUMMARY,
+     "^  ((?<count>[1-9]\\d*) passing \\(\\w+\\)|(?<failed>\\d+) failing)$"},
+    {MOCHA, false, TITLE, "^(?<indent>  \\d+\\) | {7,})(?<name>\\S.*)"},
+    {MOCHA, false, FIRST, "^ {5,6}(?<text>\\S.*)"},
     {ANY, true, TOTAL,
      "^(Ran |Tests:.* | *)(?<count>\\d+) (tests?( in |$)|total$|passing\\b|"
      "examples?, )|^(?i)no test(s| files)\\b(?!.*(fail|skip|error))"},
@@ -103,6 +136,9 @@ struct TestOutput {
     bool bailed_out;
     bool lacks; /* a run of tests has counted failures without a name */
     uint64_t passes, failures; /* with a name, in this run */
+    int64_t nameless;          /* failures of SUMMARY, less those of FAILURE */
+    bool wants_first;          /* the last case lacks its reason */
+    unsigned settled;          /* so many cases have their reason */
     uint64_t begun;            /* tests of Go without an outcome */
     /* Of TAP. A program may print "ok 1" by chance, so it needs a plan. */
     bool is_tap;
@@ -246,6 +282,75 @@ on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
     }
 }
 
+/* pytest heads the reason of "a.py::Class::test" with "Class.test". */
+static const char *
+reason_of(const TestOutput *output, const char *name)
+{
+    const char *file_end = strstr(name, ".py::");
+    g_autoptr(GString) head = g_string_new(file_end ? file_end + 5 : name);
+
+    g_string_replace(head, "::", ".", 0);
+    return g_hash_table_lookup(output->reasons, head->str)
+               ?: g_hash_table_lookup(output->reasons, name);
+}
+
+/* In a later run of the suite, a test may fail for another reason. */
+static void
+settle(TestOutput *output)
+{
+    GArray *cases = output->report.cases;
+
+    for (; output->settled < cases->len; output->settled++) {
+        TestCase *one = &g_array_index(cases, TestCase, output->settled);
+
+        if (one->outcome == TEST_FAILED) {
+            set_text(&one->message,
+                     reason_of(output, one->name) ?: one->message);
+        }
+    }
+    g_hash_table_remove_all(output->reasons);
+}
+
+static void
+add_failure(TestOutput *output, const char *name, SimTime now)
+{
+    settle(output);
+    add_case(output, name, TEST_FAILED, "", now);
+    set_text(&output->about, name);
+    output->wants_first = true;
+    output->nameless--;
+}
+
+static void
+on_title(TestOutput *output, const GMatchInfo *match, SimTime now)
+{
+    g_autofree char *indent = group(match, "indent"),
+                    *part = group(match, "name");
+    const char *start = strchr(indent, ')') != NULL ? "" : output->running;
+    g_autofree char *title = g_strchug(g_strjoin(" ", start, part, NULL));
+
+    set_text(&output->running, start != NULL ? title : NULL);
+    if (output->nameless > 0 && g_str_has_suffix(title, ":")) {
+        title[strlen(title) - 1] = '\0';
+        add_failure(output, title, now);
+        set_text(&output->running, NULL);
+    }
+}
+
+/* unittest first counts all tests, and then those that have not passed. */
+static void
+on_summary(TestOutput *output, const GMatchInfo *match)
+{
+    uint64_t failed = number(match, "failed") + number(match, "errors");
+    uint64_t *passed = &output->report.unnamed;
+
+    *passed += number(match, "count");
+    if (output->framework == UNITTEST) {
+        *passed -= MIN(*passed, failed + number(match, "skipped"));
+    }
+    output->nameless += (int64_t)MIN(failed, G_MAXINT);
+}
+
 static void
 act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
 {
@@ -265,6 +370,7 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         output->passes = output->failures = 0;
         output->open = false;
         g_hash_table_remove_all(output->results);
+        settle(output);
         set_text(&output->about, NULL);
         break;
     case RESULT:
@@ -292,6 +398,22 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         break;
     case BAIL_OUT:
         output->bailed_out = true;
+        break;
+    case FAILURE:
+        add_failure(output, name, now);
+        break;
+    case TITLE:
+        on_title(output, match, now);
+        break;
+    case TRACE:
+    case FIRST:
+        if (action == FIRST && output->wants_first) {
+            add_reason(output, text, true);
+        }
+        output->wants_first = action == TRACE;
+        break;
+    case SUMMARY:
+        on_summary(output, match);
         break;
     case TOTAL:
         output->report.says_none |= count == 0;
@@ -354,18 +476,6 @@ test_output_owns_panic(const TestOutput *output)
                          TEST_FAILED;
 }
 
-/* pytest heads the reason of "a.py::Class::test" with "Class.test". */
-static const char *
-reason_of(const TestOutput *output, const char *name)
-{
-    const char *file_end = strstr(name, ".py::");
-    g_autoptr(GString) head = g_string_new(file_end ? file_end + 5 : name);
-
-    g_string_replace(head, "::", ".", 0);
-    return g_hash_table_lookup(output->reasons, head->str)
-               ?: g_hash_table_lookup(output->reasons, name);
-}
-
 /* A test of Go fails with each of its subtests. */
 static bool
 has_failed_subtest(const GArray *cases, const char *name)
@@ -386,14 +496,12 @@ test_output_end(TestOutput *output)
 {
     TestReport *report = &output->report;
 
+    settle(output);
     for (unsigned i = report->cases->len; i > 0; i--) {
         TestCase *one = &g_array_index(report->cases, TestCase, i - 1);
-        const char *reason = reason_of(output, one->name);
 
-        if (one->outcome == TEST_FAILED && reason != NULL) {
-            set_text(&one->message, reason);
-        } else if (one->outcome == TEST_FAILED &&
-                   has_failed_subtest(report->cases, one->name)) {
+        if (one->outcome == TEST_FAILED && one->message == NULL &&
+            has_failed_subtest(report->cases, one->name)) {
             g_array_remove_index(report->cases, i - 1);
         }
     }
@@ -403,7 +511,7 @@ test_output_end(TestOutput *output)
         report->cut = g_strdup_printf("TAP has %u results, but a plan for %u",
                                       (unsigned)output->tap_results,
                                       (unsigned)output->planned);
-    } else if (output->lacks) {
+    } else if (output->lacks || output->nameless > 0) {
         report->cut = g_strdup(TEST_REPORT_LACKS);
     }
     return report;

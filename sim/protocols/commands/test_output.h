@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognises what pytest, `go test`, `cargo test` and TAP producers print. */
+/* Recognises what the usual test frameworks print; see docs/tests.md. */
 #ifndef SEEDBED_TEST_OUTPUT_H
 #define SEEDBED_TEST_OUTPUT_H
 

@@ -136,6 +136,41 @@ printf '1..2\nok 1\n' | prints 2 'a plan for 2'
 # Failures count although the command ends with status 0.
 echo '1 failed, 1 passed in 0.01s' | prints 2 'more failures than it names'
 echo '= 1 passed, 2 errors in 0.01s =' | prints 2 'more failures than it names'
+prints 1 'test_b \(t.A.test_b\): Away: now$' <<'END'
+ERROR: test_b (t.A.test_b)
+Traceback (most recent call last):
+  File "t.py", line 7, in test_b
+Away: now
+more
+Ran 4 tests in 0.001s
+FAILED (errors=1, skipped=1)
+END
+says '2 passed, 1 failed'
+prints 1 'a › b: Error: oh$' <<'END'
+FAIL ./a.test.js
+  ● Console
+  ● a › b
+    Error: oh
+    more
+Tests:       1 failed, 1 skipped, 2 passed, 4 total
+END
+says '2 passed, 1 failed'
+prints 1 ': a b: Error: oh$' <<'END'
+  2 passing (8ms)
+  1 failing
+  1) a
+       b:
+     Error: oh
+      at a.js:1:2
+END
+says '2 passed, 1 failed'
+printf '  2 passing (8ms)\n  1 failing\n' | prints 2 'more failures than it names'
+# A later run of the suite does not excuse an earlier one.
+client 1 <<'END'
+sleep 2
+printf '== FAILURES ==\n__ a __\nE   %s\nFAILED t.py::a\n1 failed, 1 passed in 0.01s\n' wrong EPIPE
+END
+says '1 failed, 1 tolerated'
 # exit code, pattern: the client copies standard input to a file.
 writes() {
     cat >r.xml
