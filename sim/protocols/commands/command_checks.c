@@ -105,7 +105,9 @@ judge_tests(CommandChecks *self, NodeId id, uint64_t process, uint64_t status)
 {
     g_autofree char *cause =
         status != 0 ? command_last_words_cause(self, id, process, "") : NULL;
-    bool failed = cause == NULL && command_tests_judge(self->tests, id, true);
+    bool failed =
+        cause == NULL &&
+        command_tests_judge(self->tests, id, WEXITSTATUS((int)status));
 
     return failed && WIFEXITED((int)status);
 }
@@ -347,7 +349,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
 
     if (record->input->kind == INPUT_START) {
         checks_read_fact(self->checks);
-        command_tests_judge(self->tests, id, false);
+        command_tests_judge(self->tests, id, -1);
         host->refusals.restarted = host->begun;
         host->begun = true;
         host->began = checks_now(self->checks);
@@ -535,7 +537,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     }
     for (NodeId id = 1; id <= self->host_count; id++) {
         end_open_lines(self, id);
-        command_tests_judge(self->tests, id, false);
+        command_tests_judge(self->tests, id, -1);
     }
     doubt_spinners(self);
     command_properties_judge_end(self);

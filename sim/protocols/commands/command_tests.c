@@ -212,8 +212,18 @@ clear_client(Client *client)
     test_report_clear(&client->junit);
 }
 
+/* Returns true if a runner may end with @status because @count tests have
+ * failed. Besides 1, these are of make, CTest, nextest, Cargo and Mocha. */
+static bool
+is_status_of(int status, uint64_t count)
+{
+    return count > 0 &&
+           (status == 1 || status == 2 || status == 8 || status == 100 ||
+            status == 101 || (uint64_t)status == count);
+}
+
 bool
-command_tests_judge(CommandTests *tests, NodeId id, bool ended)
+command_tests_judge(CommandTests *tests, NodeId id, int status)
 {
     const CommandTests before = *tests;
     Client *client = &tests->clients[id];
@@ -222,7 +232,7 @@ command_tests_judge(CommandTests *tests, NodeId id, bool ended)
     const TestReport *report =
         client->junit.seen || printed == NULL ? &client->junit : printed;
     const char *cut = client->junit.cut ?: report->cut;
-    bool good;
+    bool ended = status >= 0, good;
 
     for (unsigned i = 0; report->seen && i < report->cases->len; i++) {
         judge_case(tests, id, &g_array_index(report->cases, TestCase, i));
@@ -248,7 +258,7 @@ command_tests_judge(CommandTests *tests, NodeId id, bool ended)
     clear_client(client);
     client->junit = test_report_make();
     return tests->failed > before.failed ||
-           (ended && tests->tolerated > before.tolerated);
+           is_status_of(status, tests->tolerated - before.tolerated);
 }
 
 bool

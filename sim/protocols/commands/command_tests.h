@@ -18,10 +18,10 @@ void command_tests_line(CommandTests *tests, NodeId id, Slice line);
 void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
 /* Returns true if the panic that host @id has printed belongs to a test. */
 bool command_tests_own_panic(const CommandTests *tests, NodeId id);
-/* Judges what host @id has reported since the last call. Unless its command has
- * @ended by itself, tests may be missing. Returns true if a test has failed; a
- * tolerated one counts only if the command has @ended. */
-bool command_tests_judge(CommandTests *tests, NodeId id, bool ended);
+/* Judges what host @id has reported since the last call. @status is the exit
+ * status of its command, or -1 if that has not ended by itself; then tests may
+ * be missing. Returns true if failed tests explain the status. */
+bool command_tests_judge(CommandTests *tests, NodeId id, int status);
 bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */
 bool command_tests_only_status(const CommandTests *tests);

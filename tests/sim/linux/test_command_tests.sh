@@ -43,6 +43,8 @@ run 1 --set clients.0.tests.recovery=5s
 run 0 --set clients.0.tests.tolerate=refused
 run 1 --set 'clients.0.log.violation=^never'
 says 'client-exit at'
+echo "sleep 2; ${lost%1}127" | client 1
+says 'client-exit at'
 echo "$lost" | client 1
 echo "sleep 14; $lost" | client 1
 echo 'sleep 30; TIME=20 sh junit.sh "a=timed out" good' | client 0
