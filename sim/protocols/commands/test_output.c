@@ -71,7 +71,8 @@ static const struct {
     {GO, true, RESULT,
      "^(?<outcome>FAIL) (?<name>\\S+) \\[(?<text>\\w+ failed)\\]$"},
     {GO, true, CLOSE,
-     "^testing: warning: no tests to run|^(ok|\\?) +\\S+ .*\\[no test"},
+     "^testing: warning: no tests to run|^(ok|\\?) +\\S+ .*\\[no test|"
+     "^FAIL \\S+ [\\d.]+s$"},
     {GO, true, PACKAGE, "^ok   \\S+ ([\\d.]+s|\\(cached\\))"},
     {GO, false, REASON, "^( +(?=\\S+\\.go:\\d+:)|(?=panic: ))(?<text>.*)"},
     {GO, false, MORE, "^ {8,}(?<text>.*)"},
