@@ -64,6 +64,7 @@ typedef struct ScenarioCommand {
     char *text;              /* for /bin/sh -c, or words (command_words.h) */
     char *entrypoint;        /* always words */
     char *image, *workdir;   /* `image` is a reference of sim/image/image.h */
+    bool init;               /* the command is not process 1 of its image */
     char *build;             /* how the user makes `image` */
     char **volumes;          /* paths in the machine, ended by NULL */
     char *maelstrom;         /* a copy of `text` if that key has given it */

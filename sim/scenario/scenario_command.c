@@ -22,14 +22,16 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.ignore",   "log.violation", "log.ready",   "log.leader",
     "log.follower", "log.candidate", "log.applied", "tests.tolerate"};
 
-static const char *const image_keys[] = {"build", "workdir", "volumes", NULL};
+static const char *const image_keys[] = {"build", "workdir", "volumes", "init",
+                                         NULL};
 
 static const char *const command_keys[] = {
     "variables", "share",      "copy",          "texts",      "versions",
     "restart",   "cpus",       "log",           "disk.model", "user",
     "keep",      "restart_on", "restart_limit", "job",        "health",
     "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
-    "workdir",   "volumes",    "tests",         "build",      NULL};
+    "workdir",   "volumes",    "tests",         "build",      "init",
+    NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 

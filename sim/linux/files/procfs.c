@@ -19,9 +19,9 @@ find_subject(const Inode *inode, ProcfsFile *file)
     if (inode->process_id == 0) {
         return true;
     }
-    file->process = inode->process_id == procfs_init.id
-                        ? &procfs_init
-                        : thread_find_process(inode->process_id);
+    file->process = thread_find_process(inode->process_id)
+                        ?: inode->process_id == procfs_init.id ? &procfs_init
+                                                               : NULL;
     file->thread = inode->thread_id != 0 ? thread_find(inode->thread_id) : NULL;
     return file->process != NULL &&
            (file->thread != NULL || inode->thread_id == 0);

@@ -39,7 +39,8 @@ typedef struct ProcfsRow {
     bool inert; /* a setting that affects nothing: a write replaces `text` */
 } ProcfsRow;
 
-/* Process 1. It only shows in /proc, as the parent of orphans. */
+/* Process 1, unless the command has that id. It only shows in /proc, as the
+ * parent of orphans. */
 extern Process procfs_init;
 
 /* Adds @rows to @folder. */

@@ -152,7 +152,8 @@ all_ended(void)
 static Space *
 begin(void)
 {
-    Process *process = life_begin(NULL, life_new_id());
+    bool is_init = image_view_is_on() && border_setting("init", NULL) == NULL;
+    Process *process = life_begin(NULL, is_init ? 1 : life_new_id());
 
     /* PAM gives each session the limits of process 1. */
     memcpy(procfs_init.limits, process->limits, sizeof process->limits);

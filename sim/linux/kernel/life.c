@@ -263,7 +263,7 @@ abandon_children(const Process *parent)
 {
     Process *reaper = parent->parent, *next;
 
-    while (reaper != NULL && !reaper->is_subreaper) {
+    while (reaper != NULL && !reaper->is_subreaper && reaper->id != 1) {
         reaper = reaper->parent;
     }
     for (Process *one = TAILQ_FIRST(&thread_processes); one != NULL;

@@ -332,7 +332,7 @@ sys_getppid(void)
 {
     const Process *parent = thread_current->process->parent;
 
-    return parent != NULL ? parent->id : 1;
+    return parent != NULL ? parent->id : thread_current->process->id != 1;
 }
 
 long

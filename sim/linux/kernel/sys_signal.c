@@ -156,6 +156,18 @@ may_signal(const Process *process, int number)
            (number == SIGCONT && process->session == self->session);
 }
 
+/* Process 1 gets only the signals that it handles, blocks or waits for. In
+ * Linux, abort() then ends it with SIGSEGV; SIGABRT says more. */
+static bool
+is_immune(const Process *process, int number)
+{
+    const Thread *first = TAILQ_FIRST(&process->threads);
+
+    return process->id == 1 && number != SIGABRT && number != SIGCONT &&
+           process->actions[number].handler == (uintptr_t)SIG_DFL &&
+           ((first->blocked | first->awaited) & SIGNAL_BIT(number)) == 0;
+}
+
 /* @given is in the program's memory. Each pointer may be NULL. */
 static long
 send_signal(Process *process, Thread *thread, int number,
@@ -179,6 +191,7 @@ send_signal(Process *process, Thread *thread, int number,
         return -EPERM;
     }
     return number == 0 || process->space == NULL ||
+                   is_immune(process, number) ||
                    thread_queue_signal(process, thread, &info)
                ? 0
                : -EAGAIN;
@@ -195,7 +208,7 @@ sys_kill(int id, int number)
         return send_signal(life_find(id), NULL, number, NULL);
     }
     TAILQ_FOREACH (process, &thread_processes, link) {
-        if (id == -1 ? process != self
+        if (id == -1 ? process != self && process->id != 1
                      : -process->group == (id ?: -self->group)) {
             long error = send_signal(process, NULL, number, NULL);
 

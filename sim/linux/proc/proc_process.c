@@ -42,7 +42,7 @@ id_of(const ProcfsFile *file)
 static int
 parent_of(const Process *process)
 {
-    return process == &procfs_init ? 0 : (process->parent ?: &procfs_init)->id;
+    return process->id == 1 ? 0 : (process->parent ?: &procfs_init)->id;
 }
 
 /* Returns the signals that @process ignores, or else those that it catches. */

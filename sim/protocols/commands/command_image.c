@@ -143,6 +143,9 @@ command_image_add(GPtrArray *settings, const ScenarioCommand *command,
     g_autoptr(GSList) mounts = add_mounts(NULL, folder, command->share, false);
 
     ADD(settings, "image=%s", image->folder);
+    if (command->init) {
+        ADD(settings, "init=1");
+    }
     ADD(settings, "stop_signal=%d", stop_signal(image->stop_signal));
     /* A folder comes before what is in it. */
     mounts = add_mounts(mounts, folder, command->volumes, true);

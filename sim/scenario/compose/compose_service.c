@@ -175,6 +175,10 @@ add_program(ComposeService *service)
     put(service, "command", get(service, "command"));
     put(service, "workdir", get(service, "working_dir"));
     put(service, "user", get(service, "user"));
+    if (compose_tree_flag(service->node, "init", false)) {
+        put(service, "init",
+            compose_tree_yaml(service->compose, service->node, "true"));
+    }
 }
 
 static void
