@@ -9,6 +9,8 @@
 
 /* Its name in the image's folder. Change it with the format. */
 #define IMAGE_INDEX_FILE "index-1"
+/* The file of a layer's folder that is written last. */
+#define IMAGE_INDEX_LIST "list-1"
 
 typedef struct ImageEntry {
     uint64_t size;   /* of a file, or of a folder's entries */

@@ -11,9 +11,10 @@
 #include <unistd.h>
 
 #include "sim/image/image.h"
+#include "sim/image/image_index.h"
 #include "sim/util/whole_dir.h"
 
-#define LIST           "list-1"
+#define LIST           IMAGE_INDEX_LIST
 #define ATTRIBUTES_MAX 4000u /* bytes; as in ext4, they must fit a page */
 
 /* Gives the bytes of one reader's entry to another reader. */

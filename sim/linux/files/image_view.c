@@ -156,10 +156,19 @@ void
 image_view_open(Inode *inode)
 {
     long fd = REAL(openat, AT_FDCWD, inode->host_path, O_RDONLY | O_CLOEXEC);
+    char *list = join(inode->host_path, IMAGE_INDEX_LIST);
+    struct stat file, layer;
 
     assert(inode->original && inode->real < 0);
-    insist(REAL(lseek, fd, 0, SEEK_END) == (long)inode->size, fd,
-           inode->host_path);
+    memcpy(list + (strrchr(inode->host_path, '/') - inode->host_path),
+           "/" IMAGE_INDEX_LIST, sizeof "/" IMAGE_INDEX_LIST);
+    /* A file that is newer than its layer has been changed. */
+    insist(REAL(newfstatat, fd, "", &file, AT_EMPTY_PATH) == 0 &&
+               REAL(newfstatat, AT_FDCWD, list, &layer, 0) == 0 &&
+               file.st_size == (long)inode->size &&
+               file.st_mtime <= layer.st_mtime,
+           fd, inode->host_path);
+    base_free(list);
     inode->real = (int)fd;
     real_file_adopt(inode->real);
 }

@@ -261,6 +261,9 @@ refused 'cannot read' --set nodes.image=./s.yaml
 refused 'found no image in it' --set nodes.image=./bin
 [ -z "$(find "$cache" -name '*.partial')" ] || fail "a refused image has left files"
 
+touch -c -d tomorrow "$cache"/layers/*/0
+run 2
+says 'the cache of images is damaged'
 rm -f "$cache"/layers/*/0
 run 2
 says 'cannot go on: the cache of images is damaged; remove the folder that holds [^;]*$'
