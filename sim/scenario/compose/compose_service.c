@@ -211,6 +211,42 @@ add_word(ComposeService *service, const char *key, const YamlNode *place,
     }
 }
 
+/* Returns true if the service @node has @name in the network @network. If that
+ * is NULL, any network will do. */
+static bool
+has_name(const YamlNode *node, const char *name, const char *network)
+{
+    const YamlNode *networks = compose_tree_get(node, "networks");
+    bool own = strcmp(node->key, name) == 0 ||
+               g_strcmp0(compose_tree_text(node, "container_name"), name) == 0;
+    bool found =
+        own && networks == NULL && strcmp(network ?: "default", "default") == 0;
+
+    COMPOSE_EACH (one, networks) {
+        found |=
+            strcmp(network ?: one->key, one->key) == 0 &&
+            (own || compose_tree_has(compose_tree_get(one, "aliases"), name));
+    }
+    return found;
+}
+
+/* All services share one network, so a name must mean the same in each. */
+static void
+add_alias(ComposeService *service, const YamlNode *alias, const char *network)
+{
+    COMPOSE_EACH (other, service->services) {
+        if (has_name(other, alias->text, NULL) &&
+            !has_name(other, alias->text, network) && other != service->node) {
+            compose_tree_fail(
+                service->compose, alias,
+                "the alias \"%.60s\" cannot be honoured: it means services.%s "
+                "in another network, but there is only one; rename it",
+                alias->text, other->key);
+        }
+    }
+    add_word(service, "aliases", alias, alias->text);
+}
+
 static void
 add_names(ComposeService *service)
 {
@@ -228,7 +264,7 @@ add_names(ComposeService *service)
             }
         }
         COMPOSE_EACH (alias, compose_tree_get(network, "aliases")) {
-            add_word(service, "aliases", alias, alias->text);
+            add_alias(service, alias, network->key);
         }
     }
     COMPOSE_EACH (other, service->services) {

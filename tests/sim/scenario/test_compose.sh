@@ -168,6 +168,7 @@ done <<'END'
 {a: {extends: a}}|2:16: extends: the service "a" extends itself
 {a: {image: x, env_file: no}}|2:36: env_file: cannot read no
 {a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
+{a: {image: x, networks: {n: {aliases: [b]}}}, b: {image: x}}|2:51: the alias "b" cannot be honoured: it means services.b in another network, but there is only one; rename it
 {a: {image: x, mem_limit: 5x}}|2:26: mem_limit: found "5x", expected a size such as 512m or 2g
 {a: {image: x, volumes: ["v:/v"]}, b: {image: x, volumes: ["v:/w:ro"]}}|2:36: services.a.volumes cannot be honoured: "v" is shared with b, but each has a disk of its own
 {a: {image: x, scale: 2, volumes: ["v:/v"]}}|2:46: services.a.volumes cannot be honoured: "v" is shared with the other replicas of a, but each has a disk of its own
