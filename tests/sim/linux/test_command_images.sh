@@ -148,21 +148,21 @@ done
 grep -q 'files early$' all || fail "a power loss takes nothing"
 # Process 1 adopts orphans, and takes only the signals that it handles.
 cat >one.yaml <<'END'
-nodes: {count: 1, command: sleep 9}
 duration: 3 s
-clients:
-  - image: app:1
-    user: root
-    restart: 1 s
-    command: |
-      (sleep 1 & echo $! >/pid); kill -9 $$
-      echo "ids $$ $PPID $(cut -d' ' -f4 /proc/$(cat /pid)/stat)" >/proc/1/fd/1
-      trap 'echo handled; exit' TERM; (kill -TERM -1; sleep 1; kill 1) & wait
+nodes:
+  count: 1
+  image: app:1
+  user: root
+  restart: 1 s
+  command: |
+    (sleep 1 & echo $! >/pid); kill -9 $$; sleep 0.1
+    echo "ids $$ $PPID $(cut -d' ' -f4 /proc/$(cat /pid)/stat)" >/proc/1/fd/1
+    trap 'echo handled; exit' TERM; (kill -TERM -1; sleep 1; kill 1) & wait
 END
 expect 0 "$seedbed" run one.yaml --out run
 printed_times 2 'ids 1 0 1$'
-printed '^\[ +1\.0.*handled'
-"$seedbed" run one.yaml --out run --set clients.0.init=true >stdout || :
+printed '^\[ +1\.1.*handled'
+expect 1 "$seedbed" run one.yaml --set nodes.init=true --set nodes.restart=null
 says 'SIGKILL|signal 9'
 refused 'nodes.user: found the user "postgres"' --set nodes.user=postgres
 refused 'nodes.workdir: found a relative path' --set nodes.workdir=app
