@@ -60,9 +60,9 @@ static const Option options[] = {
     {"latency-dist", 0, USE_OTHER, "NAME",
      "its distribution (default constant)", "constant|uniform|exponential",
      "constant, uniform or exponential"},
-    {"nemesis", 0, USE_SETTING, "FAULTS", "any of partition,pause,kill",
-     "(partition|pause|kill)( *, *(?1))*",
-     "partition, pause or kill, or several with commas"},
+    {"nemesis", 0, USE_SETTING, "FAULTS", "any of partition,pause,kill,all",
+     "(partition|pause|kill|all)( *, *(?1))*",
+     "partition, pause, kill or all, or several with commas"},
     {"nemesis-interval", 0, USE_SETTING, "SECONDS",
      "mean time until a fault begins or ends (default 10)", DECIMAL},
     {"availability", 0, USE_SETTING, "SHARE",
@@ -95,6 +95,7 @@ static const Option options[] = {
     {"quiet", 'q', USE_RUN, NULL, "as for run", ANY},
     {"seeds", 0, USE_SWEEP, "A..B", "as for sweep", ANY},
     {"for", 0, USE_SWEEP, "TIME", "as for sweep", ANY},
+    {"guided", 0, USE_RUN, NULL, "as for run; needs --nemesis", ANY},
     {"vary", 0, USE_SWEEP, "path.to.key=V,V,...", "as for sweep", ANY},
     {"jobs", 'j', USE_SWEEP, "N", "as for sweep", ANY},
     {"fail-fast", 0, USE_SWEEP, "N", "as for sweep", ANY},
@@ -267,6 +268,20 @@ add_cluster(GPtrArray *words)
     }
 }
 
+/* The workload orders faults as Jepsen does. But only those of the scenario can
+ * be aimed, or drawn from all packages. */
+static void
+add_packages(GPtrArray *words)
+{
+    const char *names = last_value("nemesis", NULL);
+
+    if (names != NULL && (find("guided")->flag || strstr(names, "all"))) {
+        SET(words, "faults.nemesis=[%s]", names);
+        SET(words, "faults.start=100ms");
+        SET(words, "clients.workload.config.planned=1");
+    }
+}
+
 /* Returns true if the options ask for a sweep. */
 static bool
 add_options(GPtrArray *words)
@@ -345,6 +360,7 @@ cmd_maelstrom(int argc, char **argv)
     }
     add_program(words, operands + 1);
     add_cluster(words);
+    add_packages(words);
     sweeps = add_options(words);
     g_ptr_array_insert(words, 0, g_strdup(sweeps ? "sweep" : "run"));
     g_ptr_array_add(words, NULL);

@@ -131,6 +131,20 @@ print_row(const RunOptions *run, const MutateRow *row, bool power_loss)
     }
 }
 
+/* Returns true if the nodes write files, but no seed had a power loss. */
+static bool
+lacks_power_loss(const MutateResult *result)
+{
+    bool writes = false;
+
+    for (unsigned i = 0; i < result->rows->len; i++) {
+        const MutateRow *row = result->rows->pdata[i];
+
+        writes |= mutation_kind(row->name) <= MUTATION_LOST_FILE;
+    }
+    return writes && !result->power_loss;
+}
+
 static void
 print_text(const RunOptions *run, const MutateResult *result,
            const unsigned *totals)
@@ -149,6 +163,10 @@ print_text(const RunOptions *run, const MutateResult *result,
     printf("The scenario noticed %u of %u mutations in %" PRIu64 " seed%s.\n",
            totals[MUTATE_NOTICED], at, result->seeds,
            result->seeds == 1 ? "" : "s");
+    if (lacks_power_loss(result)) {
+        puts("The nodes write files, but none lost power, so a missing sync "
+             "goes unnoticed.\nAdd a fault `crash`, or `nemesis: [all]`.");
+    }
     if (totals[MUTATE_GOT_AWAY] > 0) {
         puts("A mutation that got away may need another check, fault or seed "
              "(try --only NAME --guided).\nOr it is harmless: a correct system "
@@ -172,6 +190,8 @@ print_json(const RunOptions *run, const MutateResult *result,
 
     json_text_member(json, "problem", problem);
     add_number(json, "seeds", result->seeds);
+    json_builder_set_member_name(json, "lacks_power_loss");
+    json_builder_add_boolean_value(json, lacks_power_loss(result));
     for (unsigned i = 0; i < MUTATE_OUTCOMES; i++) {
         add_number(json, outcomes[i].json, totals[i]);
     }

@@ -59,16 +59,6 @@ spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
     return terms->len > 0;
 }
 
-bool
-nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
-{
-    if (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL ||
-        rate->kind == FAULT_STOP) {
-        return spare(scenario, word, rate);
-    }
-    return !is(rate->peers, "clients") || scenario->client_group_count > 0;
-}
-
 static bool
 may_state_leader(const Scenario *scenario)
 {
@@ -85,10 +75,12 @@ may_state_leader(const Scenario *scenario)
 }
 
 bool
-nemesis_fit_all(const Scenario *scenario, FaultRate *rate)
+nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
 {
     bool alone = scenario->node_count == 1;
-    bool clients = scenario->client_group_count > 0;
+    /* Maelstrom's nodes expect each request of a client exactly once. */
+    bool clients =
+        scenario->client_group_count > 0 && !scenario->expect.maelstrom;
 
     rate->ends_at_stop = true;
     if (is(rate->nodes, "leader") && !may_state_leader(scenario)) {
@@ -99,6 +91,10 @@ nemesis_fit_all(const Scenario *scenario, FaultRate *rate)
     }
     if (rate->kind == FAULT_STOP && scenario->expect.commands) {
         rate->amount_max = LINUX_STOP_TIME;
+    }
+    if (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL ||
+        rate->kind == FAULT_STOP) {
+        return spare(scenario, word, rate);
     }
     if (rate->kind == FAULT_PARTITION_BRIDGE ||
         rate->kind == FAULT_PARTITION_RING ||
@@ -114,6 +110,7 @@ nemesis_fit_all(const Scenario *scenario, FaultRate *rate)
         replace(&rate->peers, "[all, clients]");
     }
     /* Without checksums, programs would get damaged messages. */
-    return (clients || !alone) && (scenario->checksums || rate->netem == NULL ||
-                                   strstr(rate->netem, "corrupt") == NULL);
+    return (clients || !is(rate->peers, "clients")) &&
+           (scenario->checksums || rate->netem == NULL ||
+            strstr(rate->netem, "corrupt") == NULL);
 }

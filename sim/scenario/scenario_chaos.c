@@ -29,8 +29,7 @@ static bool add_packages(ScenarioReader *reader, const YamlNode *list,
 static bool is_named(const YamlNode *list, const char *name);
 static void add_all(ScenarioReader *reader, const YamlNode *list,
                     Scenario *scenario);
-static void add_package(ScenarioReader *reader, const Nemesis *nemesis,
-                        Scenario *scenario);
+static void add_package(const Nemesis *nemesis, Scenario *scenario);
 static bool refuse_name(ScenarioReader *reader, const YamlNode *name,
                         const char *path);
 static Swarm draw_swarm(ScenarioReader *reader, const Scenario *scenario,
@@ -173,7 +172,7 @@ add_packages(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
         if (nemesis == NULL) {
             return refuse_name(reader, name, path);
         }
-        add_package(reader, nemesis, scenario);
+        add_package(nemesis, scenario);
         for (unsigned k = first; k < scenario->rate_count; k++) {
             if (exceeds_budget(scenario, &scenario->rates[k])) {
                 return scenario_read_fail(reader, name, path,
@@ -208,14 +207,16 @@ add_all(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
         unsigned first = scenario->rate_count, kept = first;
         bool joins = !is_named(list, nemesis->name);
 
-        add_package(reader, nemesis, scenario);
+        add_package(nemesis, scenario);
         for (unsigned k = first; k < scenario->rate_count; k++) {
             joins &= !fault_kind_is(scenario->rates[k].kind, NOT_IN_ALL);
         }
         for (unsigned k = first; k < scenario->rate_count; k++) {
             FaultRate rate = scenario->rates[k];
+            uint64_t word =
+                scenario_read_word(reader->seed, nemesis->name, k - first);
 
-            if (joins && nemesis_fit_all(scenario, &rate) &&
+            if (joins && nemesis_fit(scenario, word, &rate) &&
                 !exceeds_budget(scenario, &rate)) {
                 scenario->rates[kept++] = rate;
             } else {
@@ -227,7 +228,7 @@ add_all(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
 }
 
 static void
-add_package(ScenarioReader *reader, const Nemesis *nemesis, Scenario *scenario)
+add_package(const Nemesis *nemesis, Scenario *scenario)
 {
     YamlTree *tree = yaml_tree_parse(nemesis->entries, strlen(nemesis->entries),
                                      nemesis->name, NULL);
@@ -245,9 +246,8 @@ add_package(ScenarioReader *reader, const Nemesis *nemesis, Scenario *scenario)
         bool good = read_rate(&plain, list->items[i], &rate);
 
         g_assert(good);
-        if (nemesis_fit(scenario,
-                        scenario_read_word(reader->seed, nemesis->name, i),
-                        &rate)) {
+        if (g_strcmp0(rate.peers, "clients") != 0 ||
+            scenario->client_group_count > 0) {
             scenario->rates[scenario->rate_count++] = rate;
         } else {
             scenario_chaos_rate_clear(&rate);

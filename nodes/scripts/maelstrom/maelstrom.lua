@@ -22,6 +22,7 @@ local DEFAULTS = {
   nemesis = "", ["nemesis-interval"] = 10, availability = 0, topology = "grid",
   ["consistency-models"] = "strict-serializable", ["key-count"] = 10,
   ["max-txn-length"] = 4, ["max-writes-per-key"] = 16,
+  planned = 0, -- 1: the scenario has the faults of `nemesis`, so the workload orders none
 }
 
 local function read_options(given)
@@ -165,7 +166,9 @@ function maelstrom.test(given)
   end
   start(workload.greeting)
   local finish = now() + math.floor(options["time-limit"] * SECOND)
-  nemesis(options.nemesis, math.ceil(options["nemesis-interval"] * SECOND), finish)
+  if options.planned == 0 then
+    nemesis(options.nemesis, math.ceil(options["nemesis-interval"] * SECOND), finish)
+  end
   generate(workload, table.move(all, 1, options.concurrency, 1, {}), options.rate, finish)
   if not next(clients.tallies) then
     clients.doubt("there was no operation; raise the rate")

@@ -6,7 +6,7 @@ local text = require("maelstrom.messages").text
 local workloads = {}
 
 function workloads.echo(options)
-  if not (options.nemesis:find("kill") or options.nemesis:find("pause")) then
+  if not (options.nemesis:find("kill") or options.nemesis:find("pause") or options.nemesis:find("all")) then
     options.availability = 1 -- Maelstrom's checker demands every answer
   end
   return {operate = function(client)

@@ -46,6 +46,12 @@ expect 0 "$seedbed" check run/history.jsonl
 expect 0 "$seedbed" verify linux/maelstrom --set nodes.count=2 \
     --set clients.workload.config.time-limit=4
 
+change ''
+try 0 lin-kv --nemesis all --seeds 1..2 --jobs 1 --out all
+try 0 lin-kv --nemesis partition,kill --guided --time-limit 10 --rate 5
+grep -q 'guided: true' run/scenario.yaml || fail "not guided"
+! grep -q ordered run/plan.yaml || fail "the workload orders faults, too"
+
 careless='s/type="cas", \*\*swap)\["type"\] == "cas_ok"/type="write", key=key, value=new)/'
 sequential='s/^STORE = .*/STORE = "seq-kv"/'
 wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo

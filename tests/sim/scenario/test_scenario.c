@@ -215,7 +215,7 @@ static bool
 needs_more(const char *path)
 {
     return g_regex_match_simple(
-        "_file$|\\.(after|build|workdir|volumes|"
+        "_file$|\\.(after|after_faults|build|workdir|volumes|"
         "restart_.*|health\\.[^c].*)$|^shared_start.seeds",
         path, 0, 0);
 }
@@ -249,7 +249,7 @@ START_TEST(every_key_has_an_example_that_parses)
                       "%s has no example", path);
         ck_assert_uint_gt(strlen(keys[i].manual), 10);
         ck_assert_uint_ge(strlen(keys[i].type), 3);
-        if (needs_more(path) || g_str_has_suffix(path, "after_faults")) {
+        if (needs_more(path)) {
             continue;
         }
         if (item == NULL) {

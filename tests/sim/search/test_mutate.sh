@@ -53,10 +53,12 @@ says 'noticed 6 of 6 mutations in 1 seed'
 
 mutate 1 store.yaml --set clients.0.config.checks=false
 says '^6 got away'
+says_not 'The nodes write files'
 mutate 1 store.yaml --set clients.0.config.crashes=false --repeat 3
 says '^2 got away'
 says 'took effect 30 times in 3 seeds; no node lost power'
 says '^1 never took effect'
+says '^The nodes write files, but none lost power'
 command=$(grep 'mutation=no-sync' stdout)
 expect 0 sh -c "$command"
 says '^  mutation    no-sync'
