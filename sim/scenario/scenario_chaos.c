@@ -11,8 +11,9 @@
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
-#define DAYS    (30 * 86400 * SIM_S)
-#define BILLION 1000000000u
+#define DAYS     (30 * 86400 * SIM_S)
+#define LEFT_OUT "no-" /* before the name of a package */
+#define BILLION  1000000000u
 /* A correct system need not survive the kinds with these flags. */
 #define NOT_IN_ALL (FAULT_DESTROYS | FAULT_SYNC_FAILS | FAULT_PROGRAM)
 
@@ -166,7 +167,10 @@ add_packages(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
                                           "each package at most once");
             }
         }
-        if (strcmp(text, NEMESIS_ALL) == 0) {
+        if (strcmp(text, NEMESIS_ALL) == 0 ||
+            (g_str_has_prefix(text, LEFT_OUT) &&
+             nemesis_find(text + strlen(LEFT_OUT)) != NULL &&
+             is_named(list, NEMESIS_ALL))) {
             continue;
         }
         if (nemesis == NULL) {
@@ -192,7 +196,7 @@ is_named(const YamlNode *list, const char *name)
     bool found = false;
 
     for (unsigned i = 0; list != NULL && i < list->count; i++) {
-        found |= strcmp(list->items[i]->text, name) == 0;
+        found |= g_strcmp0(list->items[i]->text, name) == 0;
     }
     return found;
 }
@@ -205,7 +209,9 @@ add_all(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
 
     for (unsigned i = 0; (nemesis = nemesis_at(i)) != NULL; i++) {
         unsigned first = scenario->rate_count, kept = first;
-        bool joins = !is_named(list, nemesis->name);
+        g_autofree char *left_out = g_strconcat(LEFT_OUT, nemesis->name, NULL);
+        bool joins =
+            !is_named(list, nemesis->name) && !is_named(list, left_out);
 
         add_package(nemesis, scenario);
         for (unsigned k = first; k < scenario->rate_count; k++) {

@@ -226,6 +226,7 @@ static const struct {
      "(?s)^(?=.*reset)(?=.*disk-slow)(?=.*kind: stop)(?=.*leader)"
      "(?=.*crash, nodes: all)(?=.*all, to: all, netem: .loss 15%)",
      "disk-[^s]|upgrade|clients"},
+    {"faults: {stop: 8 s, nemesis: [no-clock, all]}", "pause", "clock"},
     {ALL ", budget: quorum}", "crash", "(crash|kill), nodes: all"},
     {ALL "}\nnetwork: {checksums: false}", "duplicate", "corrupt"},
     {ALL "}\nnodes: {count: 1}\nclients: [{count: 1}]",
