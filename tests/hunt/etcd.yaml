@@ -12,7 +12,7 @@ nodes:
   variables:
     ETCD_ELECTION_TIMEOUT: {choose: [500, 1000]}
     ETCD_PRE_VOTE: {choose: [true, false]}
-    ETCD_SNAPSHOT_COUNT: {choose: [5, 50, 100000]}
+    ETCD_SNAPSHOT_COUNT: {choose: [2, 10, 100000]}
     ETCD_BACKEND_BATCH_INTERVAL: {choose: [10ms, 100ms]}
     ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: {choose: [1, 10, 1000]}
     ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: {choose: [200ms, 10m]}
@@ -44,6 +44,6 @@ clients:
       defragment: {choose: [0, 0, 1]}
       transfer: {choose: [0, 0, 1]}
       lease: {choose: [0, 1]}
-      watches: {choose: [true, false]}
+      watches: {choose: [true, true, false]}
 faults: {start: 3 s, stop: 13 s, nemesis: [all]}
 end_when: [clients]

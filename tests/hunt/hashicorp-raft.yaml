@@ -12,6 +12,7 @@ nodes:
   restart: 300 ms
   log:
     ready: ^listening
+    applied: ^applied (?<index>\d+) (?<hash>\w+)
     leader: entering leader state
     follower: entering follower state
     candidate: entering candidate state
@@ -58,13 +59,3 @@ clients:
       end
 faults: {start: 2 s, stop: 12 s, nemesis: [all]}
 end_when: [clients]
-expect:
-  script: |
-    local hashes = {}
-    on("printed", function(line)
-      local index, hash = line.payload:match("^applied (%d+) (%x+)")
-      if index then
-        hashes[index] = hashes[index] or hash
-        assert(hashes[index] == hash, "two hashes at index " .. index)
-      end
-    end)

@@ -109,13 +109,14 @@ def hunt(system, bugs, options):
         names = [name for name in bugs if re.search(bugs[name]["message"], message)]
         log = names and printed(words, seed, digest, folder.parent / "seeds" / str(seed))
         names = [name for name in names if matches(bugs[name], message, log)]
-        if len(names) == 1:
+        if len(names) == 1 and "checked" in bugs[names[0]]:
             seeds[names[0]].append(seed)
         else:
-            others[" or ".join(names) or kind].append(seed)
+            others["perhaps " + " or ".join(names) if names else kind].append(seed)
     print(f"\n{system}: {runs} seeds in {seconds:.0f} CPU seconds")
     for name, found in seeds.items():
-        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3])
+        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3],
+              flush=True)
     for kind, found in sorted(others.items()):
         print(f"  not counted, {len(found)} seeds ({' '.join(map(str, found[:3]))}): {kind}")
     return sum(map(bool, seeds.values()))
@@ -128,10 +129,12 @@ def main():
     parser.add_argument("--seed", default="1", help="the first seed")
     parser.add_argument("--jobs", default=str(os.cpu_count()))
     parser.add_argument("--guided", dest="words", action="append_const", const="--guided", default=[])
+    parser.add_argument("--without", action="append", default=[], metavar="PACKAGE", help="leave out these faults")
     parser.add_argument("--resume", action="store_true", help="keep the runs of the last hunt")
     parser.add_argument("--out", type=Path, default=Path("hunt"), help="gets a folder for each system")
     parser.add_argument("--from", dest="source", type=Path, default=HERE, help="the folder with bugs.ini and scenarios")
     options = parser.parse_args()
+    options.words += ["--set", f"faults.nemesis=[{', no-'.join(['all', *options.without])}]"]
     bugs = configparser.ConfigParser(interpolation=None)
     bugs.read_string((options.source / "bugs.ini").read_text())
     scenarios = {file.stem: file for file in sorted(options.source.glob("*.yaml"))}

@@ -23,7 +23,7 @@ nodes:
     PREAMBLE: {choose: ["yes", "no"]}
     SAVE_S: {choose: [1, 3600]}
     DISKLESS: {choose: ["yes", "no"]}
-  restart: 300 ms
+  restart: 2 s
   log: {ready: Ready to accept connections}
 network: {links: delay 1ms 500us loss 0.1%}
 clients:
