@@ -18,6 +18,7 @@
 #include "nodes/host/control.h"
 #include "sim/carriers/core_file.h"
 #include "sim/carriers/debugger.h"
+#include "sim/carriers/function_table.h"
 #include "sim/carriers/scan_cache.h"
 #include "sim/util/build_id.h"
 
@@ -383,6 +384,10 @@ look(Machine *self, uint32_t request, const char *core_folder)
     } else if (request == MAILBOX_REQUEST_SCAN) {
         scan_cache_answer(self->mailbox->scan.real_process ?: self->group,
                           &self->mailbox->scan);
+    } else if (request == MAILBOX_REQUEST_ENTRIES) {
+        function_table_answer(self->mailbox->entries.real_process
+                                  ?: self->group,
+                              &self->mailbox->entries);
     }
 }
 

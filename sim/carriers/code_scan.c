@@ -314,36 +314,48 @@ scan_text(Scan *scan, const GArray *functions, size_t entry)
     g_free(scan->reached);
 }
 
-/* Scans @size bytes at @offset, which are linked for @address. @unwind is the
- * section .eh_frame, in which compilers write relative addresses of 32 bits. */
+/* Returns the sorted Ranges of the functions in @text_size bytes that are linked
+ * for @address. @unwind is the section .eh_frame, in which compilers write
+ * relative addresses of 32 bits. */
+static GArray *
+functions_of(Slice file, const Elf64_Shdr *unwind, size_t text_size,
+             uint64_t address)
+{
+    Slice table = part_of(file, unwind->sh_offset, unwind->sh_size);
+    GArray *functions = g_array_new(FALSE, FALSE, sizeof(Range));
+    struct {
+        uint32_t length, parent;
+        int32_t start;
+        uint32_t size;
+    } entry;
+
+    for (size_t at = 0; at < table.size; at += (size_t)entry.length + 4) {
+        size_t start;
+
+        fetch(table, at, &entry, sizeof entry);
+        start = unwind->sh_addr + at + 8 + (size_t)entry.start - address;
+        if (entry.length >= 12 && entry.parent != 0 && start < text_size &&
+            entry.size <= text_size - start) {
+            g_array_append_vals(functions, &(Range){start, start + entry.size},
+                                1);
+        }
+    }
+    g_array_sort(functions, by_start);
+    return functions;
+}
+
+/* Scans @size bytes at @offset, which are linked for @address. */
 static void
 scan_part(GArray *sites, Slice file, const Elf64_Shdr *unwind, size_t offset,
           size_t size, uint64_t address)
 {
     Scan scan = {
         .text = part_of(file, offset, size), .offset = offset, .sites = sites};
-    Slice table = part_of(file, unwind->sh_offset, unwind->sh_size);
-    g_autoptr(GArray) functions = g_array_new(FALSE, FALSE, sizeof(Range));
-    struct {
-        uint32_t length, parent;
-        int32_t start;
-        uint32_t size;
-    } entry;
+    g_autoptr(GArray) functions =
+        functions_of(file, unwind, scan.text.size, address);
     Elf64_Ehdr header;
 
     fetch(file, 0, &header, sizeof header);
-    for (size_t at = 0; at < table.size; at += (size_t)entry.length + 4) {
-        size_t start;
-
-        fetch(table, at, &entry, sizeof entry);
-        start = unwind->sh_addr + at + 8 + (size_t)entry.start - address;
-        if (entry.length >= 12 && entry.parent != 0 && start < scan.text.size &&
-            entry.size <= scan.text.size - start) {
-            g_array_append_vals(functions, &(Range){start, start + entry.size},
-                                1);
-        }
-    }
-    g_array_sort(functions, by_start);
     scan_text(&scan, functions, header.e_entry - address);
 }
 
@@ -357,11 +369,95 @@ section_at(Slice file, const Elf64_Ehdr *header, unsigned index)
     return section;
 }
 
+/* Returns an empty section if there is none. */
+static Elf64_Shdr
+section_named(Slice file, const Elf64_Ehdr *header, const char *wanted)
+{
+    size_t names = section_at(file, header, header->e_shstrndx).sh_offset;
+
+    for (unsigned i = header->e_shnum; i-- > 0;) {
+        Elf64_Shdr section = section_at(file, header, i);
+        char name[16];
+
+        if (strncmp(fetch(file, names + section.sh_name, name, sizeof name),
+                    wanted, sizeof name) == 0) {
+            return section;
+        }
+    }
+    return (Elf64_Shdr){0};
+}
+
+/* Makes "_ZN4raft3Log6appendEi" "raft::Log::append", without the hash that Rust
+ * adds. Other names only lose endings such as ".part.0". */
+static char *
+plain_name(const char *symbol)
+{
+    const char *at = g_str_has_prefix(symbol, "_Z") ? symbol + 2 : "";
+    bool nested = *at == 'N';
+    GString *out = g_string_new(NULL);
+    char *end;
+    size_t size;
+
+    at += strspn(at, "NKL");
+    while (g_ascii_isdigit(*at) && (nested || out->len == 0) &&
+           !g_str_has_prefix(at, "17h") &&
+           (size = strtoul(at, &end, 10), size <= strlen(end))) {
+        g_string_append_printf(out, "%s%.*s", out->len > 0 ? "::" : "",
+                               (int)size, end);
+        at = end + size;
+    }
+    if (out->len == 0) {
+        g_string_append_len(out, symbol, (gssize)strcspn(symbol, "."));
+    }
+    return g_string_free(out, FALSE);
+}
+
+void
+code_scan_functions(Slice file, const char *name, GArray *out)
+{
+    Elf64_Ehdr header;
+    Elf64_Shdr text =
+        section_named(file, fetch(file, 0, &header, sizeof header), ".text");
+    Elf64_Shdr unwind = section_named(file, &header, ".eh_frame");
+    Elf64_Shdr all = section_named(file, &header, ".symtab");
+    Elf64_Shdr table =
+        all.sh_size > 0 ? all : section_named(file, &header, ".dynsym");
+    Slice symbols = part_of(file, table.sh_offset, table.sh_size);
+    g_autoptr(GArray) ranges = functions_of(
+        file, &unwind, part_of(file, text.sh_offset, text.sh_size).size,
+        text.sh_addr);
+    g_autofree uint32_t *names = g_new0(uint32_t, ranges->len + 1);
+    size_t texts = section_at(file, &header, table.sh_link).sh_offset;
+    const Range *first = (const void *)ranges->data;
+    Elf64_Sym symbol;
+
+    for (size_t at = 0; at < symbols.size; at += sizeof symbol) {
+        const Range *range;
+
+        fetch(symbols, at, &symbol, sizeof symbol);
+        range = find(ranges, symbol.st_value - text.sh_addr);
+        if (range != NULL && ELF64_ST_TYPE(symbol.st_info) == STT_FUNC) {
+            names[range - first] = symbol.st_name;
+        }
+    }
+    for (unsigned i = 0; i < ranges->len; i++) {
+        char bytes[256] = "";
+        CodeFunction one = {
+            text.sh_offset + first[i].start, first[i].end - first[i].start,
+            names[i] != 0 ? plain_name(fetch(file, texts + names[i], bytes,
+                                             sizeof bytes - 1))
+                          : g_strdup_printf("%s+0x%zx", name,
+                                            text.sh_addr + first[i].start)};
+
+        g_array_append_val(out, one);
+    }
+}
+
 GArray *
 code_scan_file(Slice file)
 {
     Elf64_Ehdr header;
-    Elf64_Shdr unwind = {0};
+    Elf64_Shdr unwind;
     bool has_text = false;
     GArray *sites;
 
@@ -370,16 +466,7 @@ code_scan_file(Slice file)
         return NULL;
     }
     sites = g_array_new(FALSE, FALSE, sizeof(MailboxSite));
-    for (unsigned i = 0; i < header.e_shnum; i++) {
-        Elf64_Shdr section = section_at(file, &header, i);
-        char name[sizeof ".eh_frame"];
-
-        fetch(file,
-              section_at(file, &header, header.e_shstrndx).sh_offset +
-                  section.sh_name,
-              name, sizeof name);
-        unwind = memcmp(name, ".eh_frame", sizeof name) == 0 ? section : unwind;
-    }
+    unwind = section_named(file, &header, ".eh_frame");
     for (unsigned i = 0; i < header.e_shnum; i++) {
         Elf64_Shdr section = section_at(file, &header, i);
 

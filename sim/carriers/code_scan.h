@@ -13,4 +13,13 @@ GArray *code_scan_file(Slice file);
 /* Scans @memory, in which a thread is about to execute the byte @entry. */
 GArray *code_scan_memory(Slice memory, size_t entry, bool generated);
 
+typedef struct CodeFunction {
+    uint64_t offset, size; /* within its file */
+    char *name;
+} CodeFunction;
+
+/* Appends a CodeFunction to @out for each entry of the unwind table. The caller
+ * owns their names. One without a symbol is called "@name+0xADDRESS". */
+void code_scan_functions(Slice file, const char *name, GArray *out);
+
 #endif

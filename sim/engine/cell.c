@@ -448,7 +448,7 @@ on_visit(Cell *cell, const Event *event)
     cell_scrap(cell, event->data);
     if (cell->up) {
         cell->out->input.kind = INPUT_LOCAL;
-        cell->out->input.local.from = MAILBOX_CHANNEL_VISIT;
+        cell->out->input.local.from = (Channel)event->a;
         cell->out->input.local.bytes = slice_bytes(event->data);
         cell_step(cell);
     }

@@ -143,6 +143,7 @@ apply(World *world, unsigned index)
     case FAULT_CRASH:
     case FAULT_KILL:
     case FAULT_PAUSE:
+    case FAULT_STALL:
     case FAULT_MEMORY:
     case FAULT_STOP:
     case FAULT_CONFIG:
@@ -264,6 +265,9 @@ world_heal_line(World *world, unsigned index)
             break;
         case FAULT_CALL_SLOW:
             world_points_tell_call(world, active, false);
+            break;
+        case FAULT_STALL:
+            world_apply_stall(world, active, cell, true);
             break;
         case FAULT_MEMORY:
             world_apply_memory(world, cell);

@@ -37,8 +37,8 @@ const char *world_error(const World *world);
  * NULL. Borrowed. After heal-core, orders are not meant to hit. */
 const Fault *world_missed_order(const World *world);
 /* Returns the plan as text, with the orders of this run in place of those that
- * it had. The caller owns it. Returns NULL if neither has any, and no fault
- * was aimed. */
+ * it had. The caller owns it. Returns NULL if neither has any, no fault
+ * was aimed, and no stall has begun. */
 char *world_plan_text(const World *world);
 
 /* Returns the moment from which the times of the plan count. That is 0 unless

@@ -6,9 +6,11 @@
 #include "nodes/host/programs.h"
 #include "nodes/sometimes.h"
 #include "sim/engine/world_private.h"
+#include "sim/linux/mailbox.h"
 
 static void observe_memory(World *world, const Record *record);
 static void observe_config(World *world, const Record *record);
+static void observe_stall(World *world, const Record *record);
 static bool is_built_in(const Cell *cell);
 static void observe_fact(World *world, const Fact *fact);
 static void blame_stops(World *world, NodeId node);
@@ -56,6 +58,9 @@ world_observe(World *world, Record *record)
     if (world->counts[FAULT_CONFIG].applied > 0 && record->input != NULL) {
         observe_config(world, record);
     }
+    if (world->counts[FAULT_STALL].applied > 0 && record->input != NULL) {
+        observe_stall(world, record);
+    }
     if (record->plain_facts && world->link_count == 0) {
         return; /* delays count only if a fault may have caused them */
     }
@@ -96,6 +101,32 @@ observe_config(World *world, const Record *record)
     while ((effect = record_next_probe(record, PROBE_BIT(CONFIG), &at)) !=
            NULL) {
         world->roles[id].other_count += effect->probe.values[0] > 0;
+    }
+}
+
+static void
+observe_stall(World *world, const Record *record)
+{
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+
+        for (unsigned k = 0;
+             effect->kind == EFFECT_PROBE &&
+             effect->probe.id == MAILBOX_PROBE_STALL && k < world->plan->count;
+             k++) {
+            Active *active = &world->actives[k];
+
+            if (active->fault->kind == FAULT_STALL &&
+                active->fault->number == effect->probe.values[1]) {
+                Slice bytes = record_payload(effect);
+                g_autofree char *name = g_utf8_make_valid(
+                    bytes.size > 0 ? (const char *)bytes.data : "?",
+                    (gssize)MAX(bytes.size, 1));
+
+                active->hit = g_intern_string(name);
+                active->mattered = true;
+            }
+        }
     }
 }
 

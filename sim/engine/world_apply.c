@@ -4,6 +4,8 @@
 
 #include "sim/engine/tcp.h"
 #include "sim/engine/world_private.h"
+#include "sim/linux/mailbox.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
 
@@ -47,6 +49,9 @@ world_apply_life(World *world, Active *active)
             world->still[id]++;
             cell_pause(cell, true, world->now);
             break;
+        case FAULT_STALL:
+            world_apply_stall(world, active, cell, false);
+            break;
         case FAULT_CONFIG:
             world_apply_config(world, cell);
             break;
@@ -54,6 +59,26 @@ world_apply_life(World *world, Active *active)
             world_apply_memory(world, cell);
             break;
         }
+    }
+}
+
+void
+world_apply_stall(World *world, const Active *active, Cell *cell, bool ends)
+{
+    const Fault *fault = active->fault;
+    MailboxStall stall = {.line = fault->number,
+                          .ends = ends,
+                          .salt = streams_key(world->shared->seed ^ fault->salt,
+                                              "fault.stall", fault->number, 0),
+                          .time = (SimTime)fault->amount};
+
+    g_strlcpy(stall.function, fault->function ?: "", sizeof stall.function);
+    if (scenario_command_of(world->shared->scenario, cell->id) != NULL) {
+        cell_emit(cell, cell->id, EVENT_CLASS_LINK, world->now + 1,
+                  cell_seq(cell), 0,
+                  &(Event){.kind = EVENT_VISIT,
+                           .a = MAILBOX_CHANNEL_STALL,
+                           .data = bytes_copy(&stall, sizeof stall)});
     }
 }
 

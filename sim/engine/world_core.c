@@ -125,6 +125,9 @@ release(World *world, Active *active, NodeId id)
     case FAULT_CALL_SLOW:
         world_points_tell_call(world, active, false);
         break;
+    case FAULT_STALL:
+        world_apply_stall(world, active, cell, true);
+        break;
     case FAULT_MEMORY:
         world_apply_memory(world, cell);
         break;

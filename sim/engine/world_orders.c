@@ -398,7 +398,8 @@ world_plan_text(const World *world)
     Plan *plan;
     char *text;
 
-    if (world->order_count == 0 && world->plan->count == world->given->count) {
+    if (world->order_count == 0 && world->plan->count == world->given->count &&
+        world->counts[FAULT_STALL].applied == 0) {
         return NULL;
     }
     plan = plan_new();
@@ -406,6 +407,7 @@ world_plan_text(const World *world)
     for (unsigned i = 0; i < world->plan->count; i++) {
         Fault fault = world->plan->faults[i];
 
+        fault.hit = (char *)world->actives[i].hit;
         if (world->actives[i].ended_at != 0) {
             fault.duration = MAX(world->actives[i].ended_at - fault.at, 1);
         }

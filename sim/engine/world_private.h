@@ -34,6 +34,7 @@ typedef struct Active {
     uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
+    const char *hit; /* the function of a stall, interned; or NULL */
 } Active;
 
 typedef struct WorldRole {
@@ -172,6 +173,9 @@ void world_apply_upgraded(const World *world, const Fault *fault,
                           uint8_t *nodes);
 void world_apply_partition(World *world, Active *active);
 void world_apply_reset(World *world, Active *active);
+/* Tells the kernel of @cell that a stall begins, or that it @ends. */
+void world_apply_stall(World *world, const Active *active, Cell *cell,
+                       bool ends);
 /* Removes the targets whose disk had nothing to damage. Returns false if none
  * is left. */
 bool world_apply_disk(World *world, Active *active);

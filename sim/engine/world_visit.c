@@ -3,6 +3,7 @@
 #include "sim/engine/world_visit.h"
 
 #include "sim/engine/world_private.h"
+#include "sim/linux/mailbox.h"
 
 struct WorldVisit {
     World *world;
@@ -21,7 +22,9 @@ emit(WorldVisit *visit, Bytes *bytes)
 
     visit->now = MAX(visit->now, cell->now) + 1;
     cell_emit(cell, cell->id, EVENT_CLASS_LINK, visit->now, cell_seq(cell), 0,
-              &(Event){.kind = EVENT_VISIT, .data = bytes});
+              &(Event){.kind = EVENT_VISIT,
+                       .a = MAILBOX_CHANNEL_VISIT,
+                       .data = bytes});
 }
 
 void

@@ -24,6 +24,8 @@
 #define MAILBOX_POINTS_SIZE   32768u
 #define MAILBOX_SNAPSHOTS_MAX 6u
 #define MAILBOX_THREADS_MAX   4096u
+#define MAILBOX_CODES_MAX     256u
+#define MAILBOX_ENTRIES_MAX   512u
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
 #define MAILBOX_BYTES_SIZE    ((size_t)256 << 20)
 
@@ -60,9 +62,10 @@ typedef enum MailboxRequest {
     /* Start a new kernel, and give it all inputs again. The old one gets its
      * turn back only if the inputs are lost. */
     MAILBOX_REQUEST_REWIND = 1,
-    MAILBOX_REQUEST_PLACE, /* fill in MailboxView.place */
-    MAILBOX_REQUEST_CORE,  /* write a core file of the MailboxView */
-    MAILBOX_REQUEST_SCAN,  /* fill in the result of the MailboxScan */
+    MAILBOX_REQUEST_PLACE,   /* fill in MailboxView.place */
+    MAILBOX_REQUEST_CORE,    /* write a core file of the MailboxView */
+    MAILBOX_REQUEST_SCAN,    /* fill in the result of the MailboxScan */
+    MAILBOX_REQUEST_ENTRIES, /* fill in the result of the MailboxEntries */
 } MailboxRequest;
 
 typedef struct MailboxThread {
@@ -100,6 +103,39 @@ typedef struct MailboxScan {
     unsigned site_count;
     MailboxSite sites[65536];
 } MailboxScan;
+
+/* An INPUT_LOCAL from this channel has a MailboxStall. */
+#define MAILBOX_CHANNEL_STALL CHANNEL_MAX
+
+/* A line of the plan with the fault stall begins or ends. */
+typedef struct MailboxStall {
+    uint32_t line, ends;
+    uint64_t salt;
+    SimTime time;       /* of the freeze */
+    char function[256]; /* a pattern; "": any */
+} MailboxStall;
+
+/* A part of a file that is mapped as code. */
+typedef struct MailboxCode {
+    uint64_t start, size, offset;
+    int descriptor; /* -1: read `path` of the host */
+    char path[4096], name[64];
+} MailboxCode;
+
+typedef struct MailboxEntry {
+    uint64_t address, rank;
+    uint8_t code[8]; /* the first bytes of the function in its file */
+    char name[200];
+} MailboxEntry;
+
+/* A search for the functions of a process that a stall ranks first. */
+typedef struct MailboxEntries {
+    int real_process; /* as in MailboxView */
+    MailboxStall stall;
+    unsigned file_count, count;
+    MailboxCode files[MAILBOX_CODES_MAX];
+    MailboxEntry entries[MAILBOX_ENTRIES_MAX];
+} MailboxEntries;
 
 typedef enum MailboxSnapshotState {
     MAILBOX_SNAPSHOT_PARKED = 1, /* no future exists, and all is undone */
@@ -146,6 +182,7 @@ typedef struct Mailbox {
     char points[MAILBOX_POINTS_SIZE];
     MailboxView view;
     MailboxScan scan;
+    MailboxEntries entries;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
      * occur several times. See border_setting(). */
     char settings[MAILBOX_SETTINGS_SIZE];
@@ -197,6 +234,8 @@ enum {
     MAILBOX_PROBE_HEALTH,
     /* a number of Mailbox.points, or 0 for Mailbox.lists_points; the point */
     MAILBOX_PROBE_POINT,
+    /* thread, line of the plan; the function at which the node freezes */
+    MAILBOX_PROBE_STALL,
 };
 
 #define MAILBOX_HEALTH_LATE 0x10000u

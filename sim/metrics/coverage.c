@@ -159,6 +159,7 @@ trouble_of(uint32_t kind)
         return TROUBLE_LINK;
     case FAULT_PAUSE:
     case FAULT_CALL_SLOW:
+    case FAULT_STALL:
     case FAULT_SLOW:
     case FAULT_MEMORY:
     case FAULT_CONFIG:

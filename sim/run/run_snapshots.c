@@ -128,13 +128,14 @@ describe(const RunBody *work, RunSlotRequest *request)
     request->cpu = sched_getcpu();
     for (unsigned i = 0;
          i < work->plan->count && request->line_count < RUN_SLOT_LINES; i++) {
-        const Fault *fault = &work->plan->faults[i];
+        Fault fault = work->plan->faults[i];
         g_autoptr(GString) text = g_string_new(NULL);
 
-        if (fault->ordered == NULL) {
-            scenario_text_flow(text, SCENARIO_TIMED, fault);
+        fault.hit = NULL; /* it does not change the run */
+        if (fault.ordered == NULL) {
+            scenario_text_flow(text, SCENARIO_TIMED, &fault);
             request->lines[request->line_count++] =
-                (RunSlotLine){MAX(fault->at, 1), hash_text(text->str, 0)};
+                (RunSlotLine){MAX(fault.at, 1), hash_text(text->str, 0)};
         }
     }
 }

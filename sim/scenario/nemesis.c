@@ -93,6 +93,15 @@ static const Nemesis packages[] = {
      " for: 5..20 s}\n"
      "- {kind: link, every: 20 s, nodes: all, to: all, netem: loss 3%,"
      " for: 5..20 s}\n"},
+    {"stall",
+     "a Linux program freezes at the start of a drawn function, and that "
+     "thread "
+     "wakes last",
+     "- {kind: stall, every: 2 s, nodes: leader, amount: 3 s, for: 0.8..2.5 "
+     "s}\n"
+     "- {kind: stall, every: 5 s, nodes: one, amount: 3 s, for: 0.5..2 s}\n"
+     "- {kind: stall, every: 2 s, nodes: one, amount: 1..200 ms, for: 600 "
+     "ms}\n"},
 };
 
 const Nemesis *
@@ -120,6 +129,7 @@ nemesis_of(FaultKind kind)
     case FAULT_KILL:
         return "kill";
     case FAULT_PAUSE:
+    case FAULT_STALL:
     case FAULT_SLOW:
     case FAULT_MEMORY:
     case FAULT_BLOCK:

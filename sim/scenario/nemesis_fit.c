@@ -96,6 +96,9 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
         rate->kind == FAULT_STOP) {
         return spare(scenario, word, rate);
     }
+    if (rate->kind == FAULT_STALL) {
+        return scenario->expect.commands;
+    }
     if (rate->kind == FAULT_PARTITION_BRIDGE ||
         rate->kind == FAULT_PARTITION_RING ||
         rate->kind == FAULT_CLOG_SWIZZLE) {

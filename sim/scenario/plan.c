@@ -64,6 +64,8 @@ append(Plan *plan, const Fault *fault)
     copy->after = g_strdup(fault->after);
     copy->by = g_strdup(fault->by);
     copy->error = g_strdup(fault->error);
+    copy->function = g_strdup(fault->function);
+    copy->hit = g_strdup(fault->hit);
     copy->ordered = g_strdup(fault->ordered);
     if (copy->number == 0) {
         copy->number = plan->number_max + 1;
@@ -256,6 +258,8 @@ fault_kind_example(FaultKind kind)
                              "before: \"sync *.wal\", error: ENOSPC}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
+        [FAULT_STALL] = "{at: \"5 s\", kind: stall, nodes: leader, function: "
+                        "append_entries, amount: \"1 s\", for: \"3 s\"}",
     };
 
     g_assert(kind > FAULT_NONE && kind < FAULT_KIND_COUNT);
@@ -309,5 +313,7 @@ plan_fault_clear(Fault *fault)
     g_free(fault->after);
     g_free(fault->by);
     g_free(fault->error);
+    g_free(fault->function);
+    g_free(fault->hit);
     g_free(fault->ordered);
 }

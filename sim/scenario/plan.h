@@ -54,8 +54,9 @@ enum {
     FAULT_LINKS = 1 << 17,   /* its messages may be lost or late */
     /* `program` and `for`. The fault and its undoing are over at once. */
     FAULT_PROGRAM = 1 << 18,
-    FAULT_CALL = 1 << 24,  /* it hits the system call at its point */
-    FAULT_ERRNO = 1 << 25, /* `error`; its point must be `before` */
+    FAULT_FUNCTION = 1 << 21, /* `function` and `hit` */
+    FAULT_CALL = 1 << 24,     /* it hits the system call at its point */
+    FAULT_ERRNO = 1 << 25,    /* `error`; its point must be `before` */
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,
@@ -75,6 +76,8 @@ typedef struct Fault {
     char *before, *after; /* a point (plan_point.h); at most one is not NULL */
     char *by;       /* selector of who may reach the point; NULL: `nodes` */
     char *error;    /* the name of an errno value, or NULL */
+    char *function; /* a pattern, or NULL */
+    char *hit;      /* the function at which a run has stalled, or NULL */
     int64_t amount; /* in the kind's unit: ns, ppb, bytes, factor x 1000 */
     SimTime period;
     uint64_t salt; /* for REDRAW and the line's own draws (which sector, ...) */

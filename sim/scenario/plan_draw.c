@@ -344,6 +344,7 @@ draw_fault(Draw *draw, const FaultRate *rate, uint64_t key, uint64_t index,
     fault->file = rate->file;
     fault->config = rate->config;
     fault->program = rate->program;
+    fault->function = rate->function;
     fault->period = rate->period;
     if ((draw->scenario->quorum_budget &&
          fault_kind_is(rate->kind, TAKES_DOWN)) ||

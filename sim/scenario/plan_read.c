@@ -21,6 +21,8 @@ static const struct {
     {"config", FAULT_SETTINGS, true},
     {"program", FAULT_PROGRAM, false},
     {"error", FAULT_ERRNO, false},
+    {"function", FAULT_FUNCTION, false},
+    {"hit", FAULT_FUNCTION, false},
 };
 
 static Plan *parse_tree(YamlTree *tree, const char *name,

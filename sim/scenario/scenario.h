@@ -171,6 +171,7 @@ typedef struct FaultRate {
     char *file;
     char *config;
     char *program;
+    char *function;
     SimTime period;
     const char *package; /* of faults.nemesis; NULL: from faults.random */
 } FaultRate;

@@ -399,4 +399,5 @@ scenario_chaos_rate_clear(FaultRate *rate)
     g_free(rate->file);
     g_free(rate->config);
     g_free(rate->program);
+    g_free(rate->function);
 }

@@ -18,6 +18,7 @@
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/sdk_files.h"
 #include "sim/linux/kernel/snapshot.h"
+#include "sim/linux/kernel/stall.h"
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/test_template.h"
 #include "sim/linux/kernel/trap.h"
@@ -74,6 +75,9 @@ static void
 handle(const Input *input)
 {
     sys_clock_input(input);
+    if (stall_input(input)) {
+        return;
+    }
     if (maelstrom_wire_brings(input)) {
         console_feed(input->message.bytes);
         return;

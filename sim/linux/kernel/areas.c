@@ -91,6 +91,11 @@ areas_copy(const Areas *areas)
         copy->mappings = mappings_copy(&areas->mappings);
         copy->mapped = memcpy(base_alloc(areas->count * sizeof(Area)),
                               areas->mapped, areas->count * sizeof(Area));
+        if (areas->stalls != NULL) {
+            size_t size = MAILBOX_ENTRIES_MAX * sizeof(AreasStall);
+
+            copy->stalls = memcpy(base_alloc(size), areas->stalls, size);
+        }
         for (AreasSet set = 0; set < AREAS_SETS; set++) {
             copy->sets[set] =
                 areas->sets[set] != NULL ? areas_copy(areas->sets[set]) : NULL;
@@ -114,6 +119,7 @@ areas_free(Areas *areas, Process *process)
     }
     mappings_free(&areas->mappings);
     base_free(areas->mapped);
+    base_free(areas->stalls);
     base_free(areas);
 }
 

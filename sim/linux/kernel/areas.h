@@ -27,6 +27,13 @@ typedef struct AreasBreakpoint {
     uint8_t byte;        /* of the program, which the breakpoint has replaced */
 } AreasBreakpoint;
 
+/* A breakpoint of the fault stall (stall.h). */
+typedef struct AreasStall {
+    uintptr_t address; /* 0: lifted */
+    uint64_t rank;
+    uint8_t byte; /* of the program */
+} AreasStall;
+
 /* A syscall instruction that has become a jump (call_site.h). */
 typedef struct AreasCallSite {
     uintptr_t address;
@@ -69,6 +76,10 @@ typedef struct Areas {
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
     AreasCallSite call_sites[AREAS_CALL_SITES];
     unsigned call_site_count;
+    AreasStall *stalls; /* owned */
+    unsigned stall_count;
+    uint64_t stall_phase;     /* for which they were set; 0: none */
+    SimTime code_mapped_at;   /* when a file was last mapped as code */
     unsigned stub_pages;      /* a bit for each that call_site.c has mapped */
     uint8_t call_counts[251]; /* by the address of the instruction */
     size_t count;

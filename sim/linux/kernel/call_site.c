@@ -14,6 +14,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
+#include "sim/linux/kernel/stall.h"
 
 #define SYSCALL    "\x0f\x05"
 #define SHORT_JUMP 0xeb
@@ -41,8 +42,8 @@ static const Padding paddings[] = {
 static const uintptr_t stub_pages[] = {0x1fe000, 0x555555000000,
                                        AREAS_TOP + 256 * BASE_PAGE};
 
-static void
-store(uintptr_t address, const void *bytes, size_t size)
+void
+call_site_store(uintptr_t address, const void *bytes, size_t size)
 {
     uintptr_t start = address & ~(BASE_PAGE - 1);
     size_t length = address + size - start;
@@ -62,7 +63,7 @@ store_jump(uintptr_t address, size_t size, uintptr_t target)
     uint64_t jump = (target - address - size) << 8 |
                     (size == LONG_SIZE ? LONG_JUMP : SHORT_JUMP);
 
-    store(address, &jump, size);
+    call_site_store(address, &jump, size);
 }
 
 /* Returns true if @bytes are at @address, in code that no store can change. */
@@ -144,7 +145,8 @@ map_stubs(uintptr_t from, void (*entry)(void))
         stub[1] = (uint8_t)i;
         memcpy(stub + 7, &distance, sizeof distance);
     }
-    store((uintptr_t)page + AREAS_CALL_SITES * STUB_SIZE, &entry, sizeof entry);
+    call_site_store((uintptr_t)page + AREAS_CALL_SITES * STUB_SIZE, &entry,
+                    sizeof entry);
     return (uintptr_t)page;
 }
 
@@ -240,6 +242,7 @@ call_site_avoid(uintptr_t start, size_t size)
     Areas *areas = areas_current();
     bool meets = meets_stubs(areas, start, size);
 
+    stall_avoid(start, size);
     for (unsigned i = 0; i < areas->call_site_count; i++) {
         const AreasCallSite *site = &areas->call_sites[i];
 
@@ -251,10 +254,10 @@ call_site_avoid(uintptr_t start, size_t size)
             &areas->call_sites[--areas->call_site_count];
         uint64_t filler = site->filler * 0x0101010101u;
 
-        store(site->address, SYSCALL, SHORT_SIZE);
-        store(site->landing, &filler, LONG_SIZE);
+        call_site_store(site->address, SYSCALL, SHORT_SIZE);
+        call_site_store(site->landing, &filler, LONG_SIZE);
         if (site->hop != 0) {
-            store(site->hop, "\0", SHORT_SIZE);
+            call_site_store(site->hop, "\0", SHORT_SIZE);
         }
     }
     for (unsigned i = 0; meets && i < COUNT_OF(stub_pages); i++) {

@@ -133,6 +133,8 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
         return;
     }
     areas_change_set(areas_current(), AREAS_EXECUTABLE, start, size, true);
+    areas_current()->stall_phase = 0;
+    areas_current()->code_mapped_at = border_now;
     for (unsigned i = 0; i < scan->site_count; i++) {
         size_t at = scan->sites[i].offset - (size_t)offset;
 

@@ -94,7 +94,7 @@ state_rest(ThreadAlarm *alarm)
 static void
 lose_patience(ThreadAlarm *alarm)
 {
-    if (thread_paused) {
+    if (thread_paused || thread_holds > 0) {
         thread_alarm(alarm, thread_after(PATIENCE));
     } else {
         state_rest(alarm);

@@ -123,7 +123,7 @@ ring(ThreadAlarm *alarm)
         conclude(MAILBOX_HEALTH_LATE);
         return;
     }
-    if (thread_paused) {
+    if (thread_paused || thread_holds > 0) {
         wait_interval();
         return;
     }

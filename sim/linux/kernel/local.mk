@@ -26,6 +26,7 @@ seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h
 seedbed_linux_SOURCES += %D%/sdk_files.c %D%/sdk_files.h
 seedbed_linux_SOURCES += %D%/semaphores.c %D%/semaphores.h
 seedbed_linux_SOURCES += %D%/snapshot.c %D%/snapshot.h
+seedbed_linux_SOURCES += %D%/stall.c %D%/stall.h
 seedbed_linux_SOURCES += %D%/store_watch.c %D%/store_watch.h
 seedbed_linux_SOURCES += %D%/strace.c %D%/strace.h
 seedbed_linux_SOURCES += %D%/sys_credentials.c %D%/sys_credentials.h

@@ -196,7 +196,7 @@ static void
 drive(ThreadAlarm *alarm)
 {
     assert(alarm == &next);
-    if (thread_paused) {
+    if (thread_paused || thread_holds > 0) {
         thread_alarm(&next, thread_after(SIM_S / 10));
         return;
     }

@@ -21,6 +21,7 @@
 #include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/polling.h"
+#include "sim/linux/kernel/stall.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
 #include "sim/linux/kernel/timer.h"
@@ -183,6 +184,7 @@ leave(long call)
     timer_on_leave();
     delivery_run(call);
     registers = thread_current->registers;
+    stall_depart();
     yield_point_depart();
     running = registers;
     __asm__ volatile("xrstor64 (%0)"
@@ -217,7 +219,7 @@ enter(void)
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
         call = answer(call) ? call : -1;
-    } else if (!emulation_run(&cause)) {
+    } else if (!stall_hit(&cause) && !emulation_run(&cause)) {
         siginfo_t fault = {.si_signo = cause.si_signo,
                            .si_code = cause.si_code};
 

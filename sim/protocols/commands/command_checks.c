@@ -264,6 +264,18 @@ on_leak(CommandChecks *self, const Effect *probe)
 }
 
 static void
+on_stall(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    g_autofree char *name = commands_companion_clean(record_payload(probe));
+    g_autofree char *text =
+        g_strdup_printf("node %u stalls in %s (fault %" PRIu64 ")", id, name,
+                        probe->probe.values[1]);
+
+    self->hosts[id].init_due = 0;
+    checks_tell(self->checks, text);
+}
+
+static void
 on_probe(CommandChecks *self, NodeId id, const Effect *probe)
 {
     CommandHost *host = &self->hosts[id];
@@ -280,6 +292,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         host->spinner =
             probe->probe.values[1] != 0 ? probe->probe.values[0] : 0;
         g_snprintf(host->spin, sizeof host->spin, "%s%s", line, host->place);
+        break;
+    case MAILBOX_PROBE_STALL:
+        on_stall(self, id, probe);
         break;
     case MAILBOX_PROBE_EXIT:
         on_process_end(self, id, probe);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
- * words, %i for the files, %g for the program, %r for the error and %s for the settings. */
+ * words, %i for the files, %g for the program, %r for the error, %f for the function and %s for the settings. */
 #include "sim/scenario/plans/plan_words.h"
 
 #include <string.h>
@@ -50,6 +50,7 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_CALL_SLOW] = "%n: the thread waits",
     [FAULT_CALL_ERROR] = "%n: the call fails with %r",
     [FAULT_RESET] = "connections between %n and %t are reset",
+    [FAULT_STALL] = "stall of %n in %f (up to %a)",
 };
 
 static char *time_text(SimTime time);
@@ -143,6 +144,9 @@ append_format(GString *out, const Fault *fault, const char *format)
             break;
         case 'r':
             g_string_append(out, fault->error ?: "EIO");
+            break;
+        case 'f':
+            g_string_append(out, fault->hit ?: fault->function ?: "any function");
             break;
         case 's':
             append_settings(out, fault->config);

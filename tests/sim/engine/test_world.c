@@ -93,6 +93,7 @@ static const struct {
     {FAULT_BLOCK_RECEIVE, "nodes: n1, for: 300 ms", "+ block n1 2", true},
     {FAULT_UPGRADE, "nodes: n1, program: echo, amount: 50 ms", "n1 stop", true},
     {FAULT_RESET, "nodes: n1", NULL, false}, /* test_tcp.c has streams */
+    {FAULT_STALL, "nodes: n1, amount: 1 s, for: 300 ms", NULL, false},
 };
 
 static char *

@@ -31,6 +31,7 @@ SHELL_TESTS += %D%/test_command_shares.sh
 SHELL_TESTS += %D%/test_command_images.sh
 EXTRA_DIST += %D%/make_image.py
 SHELL_TESTS += %D%/test_command_snapshots.sh
+SHELL_TESTS += %D%/test_command_stalls.sh
 SHELL_TESTS += %D%/test_command_antithesis.sh
 SHELL_TESTS += %D%/test_command_tests.sh
 SHELL_TESTS += %D%/test_command_verdicts.sh
