@@ -16,10 +16,7 @@
 
 /* Unwinders know the shorter function that ends a signal by its bytes. */
 #define SIZE_MIN 11u
-/* A race needs shared data. So the program's own functions weigh more than
- * those of its language, and most if they synchronize threads. */
-#define OWN_WEIGHT    16u
-#define SHARES_WEIGHT 256u
+#define CALL     0xe8
 #define RUNTIME_FILES                                                          \
     "^(ld-|lib(c|m|pthread|stdc..|c...?|gcc_s|ssl|crypto)[-.])"
 #define RUNTIME_NAMES                                                          \
@@ -33,7 +30,7 @@ typedef struct Function {
     CodeFunction code; /* owns its name */
     uint64_t hash;
     unsigned weight;
-    bool atomic; /* it has an atomic instruction */
+    bool own, atomic; /* see weight_of() */
     uint8_t bytes[sizeof((MailboxEntry){0}.code)];
 } Function;
 
@@ -66,23 +63,28 @@ is_atomic(const uint8_t *at, const uint8_t *end)
     return false;
 }
 
-static bool
-calls_atomic(const GArray *all, const uint8_t *file, const Function *one)
+/* A race needs shared data. So the program's own functions weigh more than
+ * those of its language, and more with each step that synchronizes threads: an
+ * atomic instruction, or a call of an own function that has one. */
+static unsigned
+weight_of(const GArray *all, const uint8_t *file, const Function *one)
 {
+    static const unsigned weights[] = {16, 128, 512, 2048};
+    unsigned steps = one->atomic;
+
     for (size_t at = one->code.offset;
-         at + 5 <= one->code.offset + one->code.size; at++) {
+         one->own && at + 5 <= one->code.offset + one->code.size; at++) {
         const Function *target;
         int32_t distance;
 
         memcpy(&distance, file + at + 1, sizeof distance);
-        if (file[at] == 0xe8 &&
+        steps +=
+            file[at] == CALL &&
             (target = bsearch(&(uint64_t){at + 5 + (size_t)distance}, all->data,
                               all->len, sizeof *one, by_number)) != NULL &&
-            target->atomic) {
-            return true;
-        }
+            target->atomic;
     }
-    return false;
+    return one->own ? weights[MIN(steps, G_N_ELEMENTS(weights) - 1)] : 1;
 }
 
 static GArray *
@@ -105,7 +107,8 @@ read_table(const char *path, const char *name)
         const uint8_t *start = file.data + one.code.offset;
 
         one.hash = XXH3_64bits(one.code.name, strlen(one.code.name));
-        one.atomic = is_atomic(start, start + one.code.size);
+        one.own = own && !g_regex_match(runtime, one.code.name, 0, NULL);
+        one.atomic = one.own && is_atomic(start, start + one.code.size);
         memcpy(one.bytes, start, MIN(one.code.size, sizeof one.bytes));
         g_array_append_val(all, one);
     }
@@ -113,10 +116,7 @@ read_table(const char *path, const char *name)
     for (unsigned i = 0; i < all->len; i++) {
         Function *one = &g_array_index(all, Function, i);
 
-        one->weight =
-            !own || g_regex_match(runtime, one->code.name, 0, NULL) ? 1
-            : one->atomic || calls_atomic(all, file.data, one) ? SHARES_WEIGHT
-                                                               : OWN_WEIGHT;
+        one->weight = weight_of(all, file.data, one);
     }
     return all;
 }
