@@ -21,25 +21,12 @@ static const char defaults[] =
     "network: {links: delay 500us 250us}\n"
     "faults: {start: ready, stop: 10 s, overlap: 2, cut_clients: true}";
 
-/* Any service must survive these. They last long enough for the usual time-outs
- * of a second or two, and end before those of half a minute. */
-static const char any_service[] =
-    "- {kind: partition, every: 6 s, nodes: one, for: 0.2..4 s}\n"
-    "- {kind: partition-one-way, every: 12 s, nodes: one, for: 0.2..4 s}\n"
-    "- {kind: pause, every: 6 s, nodes: one, for: 0.2..4 s}\n"
-    "- {kind: reset, every: 10 s, nodes: one}\n"
-    "- {kind: link, every: 15 s, nodes: one, netem: delay +100ms 50ms loss 5%,"
-    " for: 0.5..3 s}\n"
-    "- {kind: disk-slow, every: 20 s, nodes: one, amount: 10..200 ms,"
-    " for: 0.5..3 s}";
-/* The first of those comes after a second or so, when a quick suite has ended.
- * These begin at any scale of time. */
+/* The first random fault comes after a second or so, when a quick suite has
+ * ended. These begin at any scale of time. */
 #define SOON "at: {choose: [0 s, 0..10 ms, 0..300 ms, 0..10 s, 0..10 s]}"
 static const char early[] =
     "- {kind: partition, " SOON ", nodes: one, for: 0.2..4 s}\n"
     "- {kind: pause, " SOON ", nodes: one, for: 0.2..4 s}";
-/* Mean seconds between two kills of any service, and between two crashes. */
-#define KILL_EVERY_S 8u
 
 static char *warning; /* about the last translation */
 
@@ -190,31 +177,11 @@ overlay(Compose *compose, const YamlNode *scenario, const YamlNode *own)
     return all;
 }
 
-/* Only the groups of @mortal are killed or lose power. */
-static YamlNode *
-default_faults(Compose *compose, const YamlNode *place, const YamlNode *mortal)
-{
-    YamlNode *faults = compose_tree_yaml(compose, place, "%s", any_service);
-
-    for (unsigned i = 0; i < 2 * mortal->count; i++) {
-        compose_tree_put(
-            compose, faults, NULL,
-            compose_tree_yaml(
-                compose, place,
-                "{kind: %s, every: %u s, nodes: \"%s:one\", for: 0.1..3 s}",
-                i % 2 == 0 ? "kill" : "crash", KILL_EVERY_S * mortal->count,
-                mortal->items[i / 2]->text));
-    }
-    return faults;
-}
-
-/* Adds the groups and the duration to @scenario. Returns the names of the
- * groups that are made to come back: they restart, or keep data in a volume. */
-static YamlNode *
+/* Adds the groups and the duration to @scenario. */
+static void
 add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
 {
     Compose *compose = service.compose;
-    YamlNode *mortal = compose_tree_new(compose, scenario, YAML_KIND_LIST);
     YamlNode *nodes = compose_tree_yaml(compose, scenario, "{groups: []}");
     YamlNode *clients = compose_tree_new(compose, scenario, YAML_KIND_LIST);
     uint64_t seconds = tests != NULL ? WITH_TESTS_S : WITHOUT_TESTS_S;
@@ -233,15 +200,16 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
         }
         compose_service_translate(&service);
         seconds += compose_service_wait(&service) / SIM_S;
+        /* Only these two say that a service is made to come back. */
+        if (!service.tests && !compose_tree_get(service.group, "restart") &&
+            !compose_mounts_persist(&service)) {
+            compose_tree_put(compose, service.group, "never_kill",
+                             compose_tree_yaml(compose, node, "true"));
+        }
         compose_tree_put(
             compose, service.tests ? clients : nodes->items[0], NULL,
             compose_tree_merge(compose, service.group,
                                compose_tree_get(node, EXTENSION), false));
-        if (!service.tests && (compose_tree_get(service.group, "restart") ||
-                               compose_mounts_persist(&service))) {
-            compose_tree_put(compose, mortal, NULL,
-                             compose_tree_get(service.group, "name"));
-        }
     }
     if (nodes->items[0]->count == 0) {
         compose_tree_fail(compose, scenario,
@@ -257,7 +225,6 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
         compose_tree_put(compose, scenario, "end_when",
                          compose_tree_yaml(compose, tests, "[clients]"));
     }
-    return mortal;
 }
 
 /* Returns the service that @settings name as the tests, or NULL. */
@@ -353,10 +320,10 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     const ComposeProject project = compose_project_read(compose, files);
     const YamlNode *extension = compose_tree_get(project.root, EXTENSION);
     ComposeService service = {.compose = compose, .project = &project};
-    const YamlNode *tests, *mortal;
+    const YamlNode *tests;
     bool usual =
         !faults_set && !has_own_faults(extension) && !has_own_faults(own);
-    YamlNode *scenario;
+    YamlNode *scenario, *faults;
 
     settings = compose_tree_merge(
         compose, read_settings(compose, compose_tree_get(extension, "compose")),
@@ -369,17 +336,24 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     service.services = compose_project_services(
         compose, &project, compose_tree_get(settings, "profiles"), tests);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
-    mortal = add_groups(service, tests, scenario);
+    add_groups(service, tests, scenario);
     if (usual) {
-        compose_tree_put(compose,
-                         (YamlNode *)compose_tree_get(scenario, "faults"),
-                         "random", default_faults(compose, scenario, mortal));
+        /* `random: null` removes the default faults, as `nemesis: null` does. */
+        scenario =
+            overlay(compose, scenario,
+                    compose_tree_yaml(compose, scenario,
+                                      "faults: {nemesis: [all], random: []}"));
     }
     scenario = overlay(compose, overlay(compose, scenario, extension), own);
-    if (usual && compose_tree_get(scenario, "faults.random") != NULL) {
-        compose_tree_put(
-            compose, (YamlNode *)compose_tree_get(scenario, "faults"), "timed",
-            compose_tree_yaml(compose, scenario, "%s", early));
+    faults = (YamlNode *)compose_tree_get(scenario, "faults");
+    if (usual && compose_tree_get(faults, "random") != NULL) {
+        compose_tree_put(compose, faults, "random", NULL);
+        if (compose_tree_get(faults, "nemesis") != NULL) {
+            compose_tree_put(compose, faults, "timed",
+                             compose_tree_yaml(compose, scenario, "%s", early));
+        }
+    } else if (usual && compose_tree_get(faults, "nemesis") != NULL) {
+        compose_tree_put(compose, faults, "nemesis", NULL);
     }
     if (compose_tree_get(settings, "after_faults") != NULL) {
         add_second_run(compose, scenario,

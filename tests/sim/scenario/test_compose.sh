@@ -79,7 +79,7 @@ echo OWN=2 >part/.env
 
 expect 0 env SHELL_VALUE=shell "$seedbed" translate compose.yaml --tests tests
 has <<'END'
-{name: "cache", count: 1, image: "cache:12"}
+{name: "cache", count: 1, image: "cache:12", never_kill: true}
 - name: "web-app"
   count: 2
 image: "myapp-Web.App"
@@ -102,14 +102,14 @@ memory: 1.5 GiB
 cpus: 2
 disk: {sync: 5 ms}
 stop: 20 s
-kind: crash, every: 16 s, nodes: "db:one"
-kind: kill, every: 16 s, nodes: "web-app:one"
+nemesis: [all]
 end_when: [clients]
 after: {db: ready}
 volumes: ["/app", "/results"]
 /app/web.env: "web.env"
 END
-says_not 'cache:one|debug|/app/out'
+says_not 'debug|/app/out|random'
+[ "$(grep -c never_kill "$folder/stdout")" -eq 1 ] || fail "never_kill"
 
 expect 0 env SHELL_VALUE= "$seedbed" translate compose.yaml --tests tests --set compose.after_faults=9s
 has <<'END'
@@ -125,9 +125,14 @@ faults: {nemesis: [pause]}
 END
 expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
 has <<'END'
-{name: cache, count: 3, image: "cache:2", cpus: 4}, {name: more, count: 1}
+{name: cache, count: 3, image: "cache:2", never_kill: true, cpus: 4}, {name: more, count: 1}
 END
 says_not 'random|compose|end_when'
+for key in random nemesis; do
+    echo "{compose: part/cache.yaml, faults: {$key: null}}" >own.yaml
+    expect 0 "$seedbed" translate own.yaml
+    says_not 'all\]|timed'
+done
 
 expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
 complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service is a host of its own on one network'
