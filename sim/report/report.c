@@ -510,7 +510,7 @@ has_role(const ReportData *data, unsigned role)
         SimTime least = role == REPORT_ROLE_UP ? data->end / 1000 : 0;
 
         if (band->role == role && band->end > band->start + least &&
-            band->end > 1) {
+            band->end > 1 && band->rest == NULL) {
             return true;
         }
     }

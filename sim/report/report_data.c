@@ -28,6 +28,7 @@ static bool read_rows(ReportData *data, const char *folder, const char *name,
 static bool role_row(ReportData *data, char **fields);
 static bool fault_row(ReportData *data, char **fields);
 static void add_hits(ReportData *data, const ReportFault *fault);
+static void name_rests(ReportData *data);
 static void read_members(ReportData *data, const char *folder);
 static void read_clocks(ReportData *data, const char *folder);
 static bool number(const char *text, uint64_t high, uint64_t *value);
@@ -73,6 +74,7 @@ report_data_load(const char *folder, GError **error)
     data->scenario = read_text(folder, "scenario.yaml", false);
     data->plan = read_text(folder, "plan.yaml", false);
     data->story = read_text(folder, "story.txt", false);
+    name_rests(data);
     data->crash = read_text(folder, "crash.txt", false);
     data->title = read_title(data);
     data->events = read_text(folder, "last_events.txt", false);
@@ -279,6 +281,28 @@ add_hits(ReportData *data, const ReportFault *fault)
             }
         }
         g_array_append_vals(data->hits, &hit, node > 0 && hit.end > hit.start);
+    }
+}
+
+/* A Linux program that has not started, or has ended well, has not failed. */
+static void
+name_rests(ReportData *data)
+{
+    for (unsigned i = 0; data->has_commands && i < data->roles->len; i++) {
+        ReportRole *role = &g_array_index(data->roles, ReportRole, i);
+        unsigned ms = (unsigned)((role->start + SIM_MS / 2) / SIM_MS);
+        g_autofree char *ended =
+            g_strdup_printf(" %u.%03u s  node %u\\b\\S*( \\S+:)? its command "
+                            "ended with status 0",
+                            ms / 1000, ms % 1000, role->node);
+
+        role->rest = role->role != REPORT_ROLE_DOWN ? NULL
+                     : role->start == 0             ? "waiting"
+                     : role->end >= data->end &&
+                             g_regex_match_simple(ended, data->story ?: "",
+                                                  G_REGEX_RAW, 0)
+                         ? "done"
+                         : NULL;
     }
 }
 

@@ -15,6 +15,7 @@ typedef struct ReportRole {
     unsigned role;
     uint64_t term;
     SimTime start, end;
+    const char *rest; /* "waiting" or "done" in place of "down"; or NULL */
 } ReportRole;
 
 #define REPORT_ROLE_DOWN  4u

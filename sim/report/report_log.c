@@ -148,7 +148,8 @@ add_lives(ReportLog *log)
         const ReportRole *role = &g_array_index(data->roles, ReportRole, i);
 
         if (role->role == REPORT_ROLE_DOWN && role->start > 0) {
-            add(log, role->start, REPORT_LOG_NOTE, role->node, "is down");
+            add(log, role->start, REPORT_LOG_NOTE, role->node,
+                role->rest ? "is done" : "is down");
         }
         if (role->role == REPORT_ROLE_DOWN && role->start > 0 &&
             role->end < data->end) {

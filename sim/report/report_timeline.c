@@ -278,13 +278,13 @@ draw_nodes(const Timeline *timeline)
                  1.0 / CROWD)) {
             continue; /* before the first start, or too short to be seen */
         }
-        g_snprintf(class, sizeof(class), "r%u", role->role);
+        g_snprintf(class, sizeof(class), "r%u", role->rest ? 6 : role->role);
         if (role->role < REPORT_ROLE_DOWN && tall) {
             g_snprintf(label, sizeof(label), "%s%" PRIu64,
                        role->role == 3 ? "term " : "t", role->term);
         } else if (role->role == REPORT_ROLE_DOWN && tall &&
                    data->has_commands) {
-            g_strlcpy(label, "down", sizeof(label));
+            g_strlcpy(label, role->rest ?: "down", sizeof(label));
         }
         g_string_append(out, "<g><title>");
         html_printf(out, "n%u", role->node);
@@ -294,7 +294,7 @@ draw_nodes(const Timeline *timeline)
         if (row->count > 1) {
             html_printf(out, " and %u more", row->count - 1);
         }
-        html_printf(out, " %s", report_role_name(role->role));
+        html_printf(out, " %s", role->rest ?: report_role_name(role->role));
         if (role->role < REPORT_ROLE_DOWN) {
             html_printf(out, ", term %" PRIu64, role->term);
         }
@@ -305,7 +305,7 @@ draw_nodes(const Timeline *timeline)
         g_string_append(out, "</title>");
         put_bar(timeline, class, role->start, role->end, y,
                 (double)timeline->node_height - (tall ? 4 : 2));
-        g_snprintf(class, sizeof(class), "on%u", role->role);
+        g_snprintf(class, sizeof(class), "on%u", role->rest ? 6 : role->role);
         y += (double)timeline->node_height / 2 + 2;
         if (member != NULL && !data->has_commands && tall && row->count == 1 &&
             role->role != REPORT_ROLE_DOWN) {

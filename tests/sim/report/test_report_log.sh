@@ -32,12 +32,14 @@ nodes:
   groups:
     - {name: db, count: 1, command: sleep 1; echo up; sleep 9, log: {ready: up}}
     - {name: api, count: 1, command: sleep 9, after: {db: ready}}
+    - {name: job, count: 1, command: sleep 1.0006, job: true}
 clients: [{command: 'sleep 2; printf "1..1\nnot ok 1 - paid once\n"; exit 1'}]
 END
 run 1
 page run
 says '^<h1>Test failed: paid once</h1>'
-says '<title>n2 .api:1. down, 0.000 s to 1.00. s'
+says '<title>n2 .api:1. waiting, 0.000 s to 1.00. s'
+says '<title>n3 .job:1. done, 1.00. s to '
 
 # Keys and receipts differ too, but only the second charge is marked.
 if [ "${TEST_FULL:-}" = 1 ]; then
