@@ -9,6 +9,7 @@
 #include "nodes/bugs.h"
 #include "nodes/host/programs.h"
 #include "nodes/quantity.h"
+#include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
 static bool seeds_differ(const RunExpect *run);
@@ -370,6 +371,24 @@ run_expect_idle_bugs(Checks *checks, const Scenario *scenario)
                 "--bug %s has no effect: the program %s does not run %s",
                 bugs_row(i)->name, scenario->groups->program,
                 bugs_row(i)->protocol);
+
+            checks_tell_idle(checks, text);
+        }
+    }
+}
+
+void
+run_expect_idle_end(Checks *checks, const Scenario *scenario,
+                    const RunResult *result)
+{
+    char **line = scenario_waits_end_criteria(scenario).lines;
+
+    for (Criterion one; line != NULL && *line != NULL; line++) {
+        if (!criterion_parse(*line, &one, NULL) &&
+            criterion_parse_any(*line, &one, NULL) &&
+            run_metric(result, one.metric) == 0) {
+            g_autofree char *text = g_strdup_printf(
+                "end_when names %s, which no script has recorded", one.metric);
 
             checks_tell_idle(checks, text);
         }

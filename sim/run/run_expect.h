@@ -52,5 +52,8 @@ void run_expect_idle_faults(Checks *checks, const Scenario *scenario);
 /* Tells @checks which planted bugs are on although @program lacks their
  * protocol. */
 void run_expect_idle_bugs(Checks *checks, const Scenario *scenario);
+/* Tells @checks of each name in end_when that no script has recorded. */
+void run_expect_idle_end(Checks *checks, const Scenario *scenario,
+                         const RunResult *result);
 
 #endif

@@ -99,6 +99,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         metrics_each(observer->metrics, add_metric, &totals);
         checks_totals(observer->checks, set_metric, &totals);
         add_failovers(observer, result);
+        run_expect_idle_end(observer->checks, observer->scenario, result);
     }
     result->sent = run_metric(result, "messages_sent");
     result->delivered = run_metric(result, "messages_delivered");

@@ -486,9 +486,10 @@ scenario_command_health(const ScenarioCommand *command)
         command->image_health ? image_get(command->image, NULL) : NULL;
     ImageHealth base = image != NULL ? image->health : (ImageHealth){0};
     const ImageHealth *own = &command->health;
+    char *text = own->command ?: base.command;
 
     return (ImageHealth){
-        g_strcmp0(own->command, "NONE") == 0 ? NULL : own->command ?: base.command,
+        g_strcmp0(text, "NONE") == 0 ? NULL : text,
         own->interval ?: base.interval ?: 30 * SIM_S,
         own->timeout ?: base.timeout ?: 30 * SIM_S,
         own->start_period ?: base.start_period,
