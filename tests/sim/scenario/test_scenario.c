@@ -215,7 +215,7 @@ static bool
 needs_more(const char *path)
 {
     return g_regex_match_simple(
-        "_file$|\\.(after|after_faults|build|workdir|volumes|"
+        "_file$|\\.(after|after_faults|build|workdir|volumes|init|"
         "restart_.*|health\\.[^c].*)$|^shared_start.seeds",
         path, 0, 0);
 }
