@@ -49,15 +49,13 @@ local function receive_events(node, result)
     batch[revision] = (batch[revision] or "") .. json.encode(event)
   end
   for revision, events in pairs(batch) do
-    local step = ("from revision %d to %d"):format(seen[node], revision) .. at
-    assert(revision > seen[node], "a watch goes back " .. step)
-    assert(revision == seen[node] + 1, "a watch skips " .. step)
+    assert(revision > seen[node], ("a watch goes back from revision %d to %d"):format(seen[node], revision) .. at)
+    assert(revision == seen[node] + 1, ("a watch misses revision %d and gets %d"):format(seen[node] + 1, revision) .. at)
     changes[revision], seen[node] = changes[revision] or events, revision
     assert(changes[revision] == events, "two watches differ at revision " .. revision .. at)
   end
   if result.compact_revision then
     seen[node] = math.max(seen[node], result.compact_revision - 1)
-    print("the watch" .. at .. " goes on with the compacted revision " .. result.compact_revision)
   elseif not (result.events or result.created or result.canceled) then -- a report of progress
     assert(tonumber(result.header.revision) <= seen[node], "a watch reports progress before its events" .. at)
   end

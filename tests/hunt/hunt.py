@@ -55,14 +55,13 @@ def sweep(words, folder, options):
         return
     with open(folder.parent / "sweep.txt", "w") as summary:
         process = subprocess.Popen([SEEDBED, "sweep", *words, "--seed", options.seed, "--jobs", options.jobs,
-                                    "--for", "1000h", "--resume", "--out", folder], stdout=summary)
+                                    "--repeat", options.seeds, "--resume", "--out", folder], stdout=summary)
     while process.poll() is None and spent(folder)[1] < options.minutes * 60:
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(0.5)
-    if process.poll() is not None:
-        sys.exit(f"hunt: the sweep has ended early; see {summary.name}")
     process.send_signal(signal.SIGINT)
-    process.wait()
+    if process.wait() == 254 or spent(folder)[0] == 0:
+        sys.exit(f"hunt: the sweep in {folder} has failed")
 
 
 def printed(words, seed, digest, folder):
@@ -75,9 +74,8 @@ def printed(words, seed, digest, folder):
                    if file.exists())
 
 
-def matches(bug, message, log):
-    return (re.search(bug["message"], message)
-            and all(re.search(line, log, re.M) for line in bug.get("log", "").splitlines())
+def matches(bug, log):
+    return (all(re.search(line, log, re.M) for line in bug.get("log", "").splitlines())
             and not any(re.search(line, log, re.M) for line in bug.get("unless", "").splitlines()))
 
 
@@ -107,8 +105,8 @@ def hunt(system, bugs, options):
     for seed, digest, kind, message in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message "
                                                     "FROM runs WHERE verdict != 'pass' ORDER BY seed"):
         names = [name for name in bugs if re.search(bugs[name]["message"], message)]
-        log = names and printed(words, seed, digest, folder.parent / "seeds" / str(seed))
-        names = [name for name in names if matches(bugs[name], message, log)]
+        log = names and message + "\n" + printed(words, seed, digest, folder.parent / "seeds" / str(seed))
+        names = [name for name in names if matches(bugs[name], log)]
         if len(names) == 1 and "checked" in bugs[names[0]]:
             seeds[names[0]].append(seed)
         else:
@@ -127,6 +125,7 @@ def main():
     parser.add_argument("systems", nargs="*", help="default: all")
     parser.add_argument("--minutes", type=float, default=10, help="CPU minutes for each system; 0 only prepares")
     parser.add_argument("--seed", default="1", help="the first seed")
+    parser.add_argument("--seeds", default="1000000", help="at most so many seeds for each system")
     parser.add_argument("--jobs", default=str(os.cpu_count()))
     parser.add_argument("--guided", dest="words", action="append_const", const="--guided", default=[])
     parser.add_argument("--without", action="append", default=[], metavar="PACKAGE", help="leave out these faults")

@@ -3,8 +3,11 @@ title: InfluxDB keeps the points that it has acknowledged, and not those that it
 duration: 100 s
 nodes:
   count: 1
-  command: exec influxd -config /dev/null
+  command: |
+    [ -d data ] || [ $AGE = new ] || (sleep 1.8; sync) &
+    exec influxd -config /dev/null
   variables:
+    AGE: {choose: [new, old]} # On an old server, Linux has written back the files of the first start.
     INFLUXDB_META_DIR: meta
     INFLUXDB_DATA_DIR: data
     INFLUXDB_DATA_WAL_DIR: wal
