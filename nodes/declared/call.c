@@ -5,6 +5,7 @@
 
 #include "nodes/declared/call_cluster.h"
 #include "nodes/declared/topics.h"
+#include "nodes/hash.h"
 
 #define DEPTH_MAX 16u
 #define WORK_MAX  (UINT64_C(64) << 20)
@@ -206,8 +207,13 @@ call_get(Call *call, const Table *table, void *key, bool needed)
 void
 call_put(Call *call, const Table *table, void *row)
 {
-    tables_put(((CallFrame *)call)->state->tables, number_of(call, table, true),
-               row);
+    const CallFrame *frame = (CallFrame *)call;
+    bool owned = *call->tenant != '\0' &&
+                 frame->state->catalog->services[frame->service]->tenants;
+
+    tables_put_for(frame->state->tables, number_of(call, table, true), row,
+                   owned ? hash_bytes(call->tenant, strlen(call->tenant), 0)
+                         : 0);
 }
 
 bool

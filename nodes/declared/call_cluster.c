@@ -370,6 +370,7 @@ run_keyed(Call *call, void *message)
         keyed->answer = first;
         return;
     }
+    call->tenant = own->tenant; /* the owner of the new rows */
     outcome = call_operation(((CallFrame *)call)->state, keyed->operation,
                              keyed->body, own->tenant);
     own->kind = outcome.kind;

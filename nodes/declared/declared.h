@@ -147,7 +147,9 @@ typedef struct Declared {
     /* A query that fails if the tables are wrong, or NULL. The simulator runs
      * it after each command that has changed them. See EACH_CHANGE(). */
     void (*invariant)(Call *call);
-    /* It keeps the data of tenants apart. Otherwise it refuses tenants. */
+    /* It keeps the data of tenants apart. Otherwise it refuses tenants. A row
+     * belongs to the Call.tenant that added it, and the simulator checks that
+     * no answer to another tenant depends on it. */
     bool tenants;
 } Declared;
 

@@ -7,6 +7,7 @@
 
 #include "nodes/declared/call_cluster.h"
 #include "nodes/declared/settings.h"
+#include "nodes/declared/state_checks.h"
 #include "nodes/hash.h"
 #include "nodes/service/service_lead.h"
 
@@ -29,6 +30,11 @@ typedef struct Snapshot {
     uint64_t head[HEAD_WORDS];
     bool begun;
     TablesSnapshot *tables;
+    /* With MachineHost.checks: the bytes that were restored and compared. Later
+     * commands must not change what is read. */
+    MachineHost *host;
+    GString *checked;
+    size_t offset;
 } Snapshot;
 
 static bool
@@ -57,14 +63,25 @@ decode(const Service *service, Slice bytes, ServiceRequest *request)
     return true;
 }
 
-/* Keeps the first failure of an invariant, or of a function for expiry. */
+/* Takes @text, which may be NULL, and keeps the first one. */
+static void
+note_broken(MachineHost *host, char *text)
+{
+    if (host->broken == NULL) {
+        host->broken = g_steal_pointer(&text);
+    }
+    g_free(text);
+}
+
+/* For the outcome of an invariant, or of a function for expiry. */
 static void
 note_failure(Machine *machine, const char *name, Outcome outcome)
 {
-    if (outcome.kind == OUTCOME_FAILED && machine->host->broken == NULL) {
-        machine->host->broken =
-            g_strdup_printf("%s: %s: %s", name, (const char *)outcome.name.data,
-                            (const char *)outcome.bytes.data);
+    if (outcome.kind == OUTCOME_FAILED) {
+        note_broken(machine->host,
+                    g_strdup_printf("%s: %s: %s", name,
+                                    (const char *)outcome.name.data,
+                                    (const char *)outcome.bytes.data));
     }
 }
 
@@ -184,19 +201,33 @@ commit(Machine *machine)
 }
 
 static Outcome
-run(Machine *machine, const CatalogOperation *operation,
-    const Envelope *envelope)
+run_once(CallState *state, const CatalogOperation *operation,
+         const Envelope *envelope)
 {
-    char *tenant =
-        arena_alloc(&machine->state.arena, envelope->tenant.size + 1);
+    char *tenant = arena_alloc(&state->arena, envelope->tenant.size + 1);
 
     if (envelope->tenant.size > 0) {
         memcpy(tenant, envelope->tenant.data, envelope->tenant.size);
     }
     return envelope->key.size > 0 && operation != NULL && !operation->query
-               ? call_cluster_once(&machine->state, operation, envelope, tenant)
-               : call_operation(&machine->state, operation, envelope->body,
-                                tenant);
+               ? call_cluster_once(state, operation, envelope, tenant)
+               : call_operation(state, operation, envelope->body, tenant);
+}
+
+static Outcome
+run(Machine *machine, const CatalogOperation *operation,
+    const Envelope *envelope)
+{
+    Outcome outcome;
+
+    if (!machine->host->checks || envelope->tenant.size == 0 ||
+        operation == NULL) {
+        return run_once(&machine->state, operation, envelope);
+    }
+    note_broken(machine->host,
+                state_checks_tenant(&machine->state, run_once, operation,
+                                    envelope, &outcome));
+    return outcome;
 }
 
 Outcome
@@ -361,10 +392,9 @@ digest(void *self)
     return hash_words(head, HEAD_WORDS, tables_digest(state->tables));
 }
 
-static void *
-freeze(void *self)
+static Snapshot *
+new_snapshot(CallState *state)
 {
-    CallState *state = &((Machine *)self)->state;
     Snapshot *snapshot = g_new(Snapshot, 1);
 
     *snapshot =
@@ -379,19 +409,35 @@ frozen_read(void *frozen, uint8_t *out, size_t size)
 {
     Snapshot *snapshot = frozen;
     size_t head = snapshot->begun ? 0 : sizeof(snapshot->head);
+    const GString *checked = snapshot->checked;
 
     g_assert(size >= head);
     memcpy(out, snapshot->head, head);
     snapshot->begun = true;
-    return head +
-           tables_snapshot_read(snapshot->tables, out + head, size - head);
+    size =
+        head + tables_snapshot_read(snapshot->tables, out + head, size - head);
+    if (checked != NULL &&
+        (snapshot->offset + size > checked->len ||
+         memcmp(out, checked->str + snapshot->offset, size) != 0)) {
+        note_broken(
+            snapshot->host,
+            g_strdup(
+                "call-snapshot: a snapshot has changed while it was written"));
+    }
+    snapshot->offset += size;
+    return size;
 }
 
 static void
 frozen_free(void *frozen)
 {
-    tables_snapshot_free(((Snapshot *)frozen)->tables);
-    g_free(frozen);
+    Snapshot *snapshot = frozen;
+
+    tables_snapshot_free(snapshot->tables);
+    if (snapshot->checked != NULL) {
+        g_string_free(snapshot->checked, TRUE);
+    }
+    g_free(snapshot);
 }
 
 static bool
@@ -417,6 +463,42 @@ restore(void *self, Slice bytes)
         machine->host->published(machine->host->context, NULL);
     }
     return true;
+}
+
+/* Restores a snapshot into a second machine, and compares the two. Returns its
+ * bytes, which the caller owns. */
+static GString *
+check_snapshot(Machine *machine)
+{
+    MachineHost quiet = {.catalog = machine->host->catalog};
+    Machine *copy = machine->host->service.make_for(&quiet.service);
+    Snapshot *snapshot = new_snapshot(&machine->state);
+    GString *all = g_string_new(NULL);
+    uint8_t piece[1000];
+    size_t size;
+
+    do {
+        size = frozen_read(snapshot, piece, sizeof(piece));
+        g_string_append_len(all, (char *)piece, (gssize)size);
+    } while (size == sizeof(piece));
+    frozen_free(snapshot);
+    note_broken(machine->host,
+                restore(copy, slice_of(all->str, all->len))
+                    ? state_checks_snapshot(&machine->state, &copy->state)
+                    : g_strdup("call-snapshot: a snapshot cannot be restored"));
+    machine->host->service.free(copy);
+    return all;
+}
+
+static void *
+freeze(void *self)
+{
+    Machine *machine = self;
+    Snapshot *snapshot = new_snapshot(&machine->state);
+
+    snapshot->host = machine->host;
+    snapshot->checked = machine->host->checks ? check_snapshot(machine) : NULL;
+    return snapshot;
 }
 
 static void

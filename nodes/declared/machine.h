@@ -15,8 +15,8 @@ typedef struct MachineHost {
     const Catalog *catalog;
     Bytes *settings; /* of this node: Variables of proto/call.proto */
     uint64_t budget; /* of INPUT_MEMORY, or 0 */
-    bool checks;     /* run the invariants */
-    bool follows;    /* leave them to the leader, which has the same state */
+    bool checks;     /* run the invariants, and state_checks.h */
+    bool follows;    /* leave the invariants to the leader */
     bool upgraded; /* this node leads, and all members know CallState.strict */
     /* Called while a command is applied, for each event that it has published;
      * with NULL after a snapshot was restored. It must not call the machine.
@@ -25,7 +25,7 @@ typedef struct MachineHost {
     /* Sets what only the node knows in a Status of call.proto. May be NULL. */
     void (*fill_status)(void *context, void *status);
     void *context;
-    char *broken; /* NULL, or why an invariant has failed first */
+    char *broken; /* NULL, or why one of the checks has failed first */
 } MachineHost;
 
 /* The Service.make() of host->service returns a Machine. */

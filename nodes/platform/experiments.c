@@ -52,13 +52,19 @@ need(Call *call, uint64_t id)
     return experiment;
 }
 
-/* The events of this command belong to the experiment's tenant from here on. */
+/* Events and new rows belong to the experiment's tenant from here on. */
 static void
-save(Call *call, Experiment *experiment)
+act_for(Call *call, const Experiment *experiment)
 {
     if (!BUG(EXPERIMENTS_EVENT_OF_CALLER)) {
         call->tenant = experiment->tenant;
     }
+}
+
+static void
+save(Call *call, Experiment *experiment)
+{
+    act_for(call, experiment);
     PUT(experiments, experiment);
     PUBLISH(updated, experiment);
 }
@@ -97,6 +103,7 @@ initialize(Call *call, Experiment *experiment)
                       .outdated = true};
 
     g_assert(experiment->state == STATE(PENDING) && !experiment->hold);
+    act_for(call, experiment);
     if (!has_room(call)) {
         experiment->deadline = 0;
         PUT(experiments, experiment);

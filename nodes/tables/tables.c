@@ -27,7 +27,7 @@ add_order(Table *table, const char *list, char *error, size_t error_size)
         g_snprintf(error, error_size, "table %s: \"%s\" %s", table->shape.name,
                    list, wrong);
     }
-    table->order_count++;
+    table->lists[table->order_count++] = list;
     return wrong == NULL;
 }
 
@@ -230,19 +230,52 @@ tables_store(Tables *tables, Table *table, const void *row, Bytes *packed)
     return old;
 }
 
+uint64_t
+tables_view(Tables *tables, uint64_t viewer)
+{
+    uint64_t hidden = tables->hidden;
+
+    tables->viewer = viewer;
+    tables->hidden = 0;
+    return hidden;
+}
+
+/* Returns @packed, or NULL if that row is hidden. */
+static Bytes *
+visible(Tables *tables, Bytes *packed)
+{
+    if (tables->viewer == 0 || packed == NULL || ROW_OWNER(packed) == 0 ||
+        ROW_OWNER(packed) == tables->viewer) {
+        return packed;
+    }
+    tables->hidden++;
+    return NULL;
+}
+
+static Bytes *
+find(Tables *tables, const Table *table, const void *key)
+{
+    return visible(tables,
+                   btree_get(table->content.trees,
+                             entry_of(table->orders, key, 0, tables->entry)));
+}
+
 void *
 tables_get(Tables *tables, unsigned table, void *key, Arena *arena)
 {
     Table *own = table_at(tables, table);
 
-    return unpack(own,
-                  btree_get(own->content.trees,
-                            entry_of(own->orders, key, 0, tables->entry)),
-                  arena);
+    return unpack(own, find(tables, own, key), arena);
 }
 
 void
 tables_put(Tables *tables, unsigned table, void *row)
+{
+    tables_put_for(tables, table, row, 0);
+}
+
+void
+tables_put_for(Tables *tables, unsigned table, void *row, uint64_t owner)
 {
     Change change = {.table = table_at(tables, table)};
 
@@ -251,6 +284,9 @@ tables_put(Tables *tables, unsigned table, void *row)
     protobuf_c_message_pack(row, change.after->data);
     change.before =
         tables_store(tables, change.table, row, bytes_ref(change.after));
+    ROW_OWNER(change.after) = visible(tables, change.before) != NULL
+                                  ? ROW_OWNER(change.before)
+                                  : owner;
     g_array_append_val(tables->changes, change);
 }
 
@@ -259,6 +295,9 @@ tables_remove(Tables *tables, unsigned table, void *key)
 {
     Change change = {.table = table_at(tables, table)};
 
+    if (tables->viewer != 0 && find(tables, change.table, key) == NULL) {
+        return false;
+    }
     change.before = tables_store(tables, change.table, key, NULL);
     if (change.before != NULL) {
         g_array_append_val(tables->changes, change);
@@ -360,7 +399,7 @@ tables_next_change(Tables *tables, unsigned table, size_t *place, void *rows[2],
 }
 
 struct TableScan {
-    const Tables *tables;
+    Tables *tables;
     const Table *table;
     unsigned index; /* 0: the key */
     Arena *arena;
@@ -457,8 +496,8 @@ tables_scan_after(Tables *tables, unsigned table, void *key, Arena *arena)
     return scan;
 }
 
-void *
-tables_next(TableScan *scan)
+static Bytes *
+next_row(TableScan *scan)
 {
     const Btree *trees = scan->table->content.trees;
     bool backwards = scan->side == BTREE_BEFORE;
@@ -489,5 +528,16 @@ tables_next(TableScan *scan)
             : btree_get(trees, row_order_key(&scan->table->orders[scan->index],
                                              item->key));
     g_assert(row != NULL);
+    return row;
+}
+
+void *
+tables_next(TableScan *scan)
+{
+    Bytes *row;
+
+    do {
+        row = next_row(scan);
+    } while (row != NULL && visible(scan->tables, row) == NULL);
     return unpack(scan->table, row, scan->arena);
 }

@@ -45,6 +45,13 @@ void tables_free(Tables *tables);
 void *tables_get(Tables *tables, unsigned table, void *key, Arena *arena);
 /* Adds @row, or replaces the one with its key. */
 void tables_put(Tables *tables, unsigned table, void *row);
+/* As tables_put(). A new row belongs to @owner, and one that replaces another
+ * to the owner of that. The owner 0 is nobody. Snapshots have no owners. */
+void tables_put_for(Tables *tables, unsigned table, void *row, uint64_t owner);
+/* From now on, the rows of owners other than @viewer seem to be missing, except
+ * in counts and sizes. The viewer 0 sees all. Returns how often a row was
+ * hidden since the last call. */
+uint64_t tables_view(Tables *tables, uint64_t viewer);
 /* Returns false if there was no row with the key of the row @key. */
 bool tables_remove(Tables *tables, unsigned table, void *key);
 uint64_t tables_count(const Tables *tables, unsigned table);
@@ -90,6 +97,10 @@ uint64_t tables_digest(const Tables *tables);
 uint64_t tables_bytes(const Tables *tables, unsigned table);
 /* Returns the size of its packed rows. */
 uint64_t tables_row_bytes(const Tables *tables, unsigned table);
+/* Compares @table in two sets with the same shapes. Returns NULL if both are
+ * equal, and else "rows", or the list of fields of an index that differs. */
+const char *tables_compare(const Tables *one, const Tables *other,
+                           unsigned table);
 
 /* As Service.freeze() and the functions after it, in nodes/service/service.h.
  * There must be no change to commit. A snapshot may outlive its tables. It has

@@ -10,6 +10,9 @@
 /* The key comes first, and the deadline last. */
 #define ORDERS_MAX (TABLE_INDEXES_MAX + 2)
 
+/* Nobody hashes the Bytes of a row, so this member is free for its owner. */
+#define ROW_OWNER(packed) ((packed)->hash)
+
 typedef struct Content {
     Btree trees[ORDERS_MAX];
     uint64_t row_bytes;
@@ -20,13 +23,15 @@ typedef struct Table {
     TableShape shape;
     uint64_t seed; /* for the hashes of its rows */
     RowOrder orders[ORDERS_MAX];
+    const char *lists[ORDERS_MAX]; /* of the fields of each order */
     unsigned order_count;
     Content content;
 } Table;
 
 struct Tables {
     uint64_t digest;
-    uint64_t version; /* grows with each change */
+    uint64_t version;        /* grows with each change */
+    uint64_t viewer, hidden; /* of tables_view() */
     GArray *changes;
     Arena arena;            /* for one change */
     GString *entry, *other; /* for one call */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes tables as a snapshot, and reads one. */
+/* Writes tables as a snapshot, reads one, and compares the result. */
 #include "nodes/packed.h"
 #include "nodes/tables/tables_private.h"
 
@@ -122,6 +122,7 @@ load(Tables *tables, Slice bytes)
         uint32_t tag = packed_get_tag(&reader);
         Slice field = packed_get_bytes(&reader);
         uint64_t digest = GUINT64_TO_LE(tables->digest);
+        Bytes *packed;
         void *row;
 
         if (reader.bad) {
@@ -140,9 +141,10 @@ load(Tables *tables, Slice bytes)
         if (row == NULL) {
             return false;
         }
+        packed = bytes_copy(field.data, field.size);
+        ROW_OWNER(packed) = 0;
         /* If two rows have one key, the digest will be wrong. */
-        bytes_unref(tables_store(tables, table, row,
-                                 bytes_copy(field.data, field.size)));
+        bytes_unref(tables_store(tables, table, row, packed));
     }
 }
 
@@ -170,4 +172,52 @@ tables_restore(Tables *tables, Slice bytes)
     tables->digest = loaded ? tables->digest : old_digest;
     g_free(old);
     return loaded;
+}
+
+static bool
+same_bytes(Slice one, Slice other)
+{
+    return one.size == other.size &&
+           (one.size == 0 || memcmp(one.data, other.data, one.size) == 0);
+}
+
+static bool
+same_tree(const Btree *one, const Btree *other)
+{
+    BtreeItem a, b;
+    bool more = btree_find(one, slice_text(""), BTREE_FROM, &a);
+
+    if (more != btree_find(other, slice_text(""), BTREE_FROM, &b)) {
+        return false;
+    }
+    while (more) {
+        if (!same_bytes(a.key, b.key) ||
+            (a.value != NULL &&
+             !same_bytes(slice_bytes(a.value), slice_bytes(b.value)))) {
+            return false;
+        }
+        more = btree_step(one, false, &a);
+        if (more != btree_step(other, false, &b)) {
+            return false;
+        }
+    }
+    return one->count == other->count && one->key_bytes == other->key_bytes;
+}
+
+const char *
+tables_compare(const Tables *one, const Tables *other, unsigned table)
+{
+    const Table *a, *b;
+
+    g_assert(table < one->count && one->count == other->count);
+    a = &one->tables[table];
+    b = &other->tables[table];
+    for (unsigned i = 0; i < a->order_count; i++) {
+        if (!same_tree(&a->content.trees[i], &b->content.trees[i])) {
+            return i == 0 ? "rows" : a->lists[i];
+        }
+    }
+    return a->content.row_bytes != b->content.row_bytes ? "rows"
+           : a->content.deadline != b->content.deadline ? a->shape.expires
+                                                        : NULL;
 }

@@ -129,6 +129,21 @@ on_ended(CallChecks *self, NodeId id, Sent *call, const uint64_t *values)
     }
 }
 
+/* A text of nodes/declared/state_checks.h begins with the name of its check. */
+static void
+on_broken(CallChecks *self, NodeId id, Slice text)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+    const char *check;
+
+    trace_words_text(line, (const char *)text.data, text.size);
+    check = g_str_has_prefix(line->str, "call-snapshot: ")  ? "call-snapshot"
+            : g_str_has_prefix(line->str, "call-tenants: ") ? "call-tenants"
+                                                            : NULL;
+    checks_violate(self->checks, check ?: "invariant", id, "%s",
+                   line->str + (check != NULL ? strlen(check) + 2 : 0));
+}
+
 static void
 on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 {
@@ -139,11 +154,7 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     uint64_t kind = values[CALL_KIND];
 
     if (probe == PROBE_INVARIANT_BROKEN) {
-        Slice text = checks_payload(self->checks, values);
-        g_autoptr(GString) line = g_string_new(NULL);
-
-        trace_words_text(line, (const char *)text.data, text.size);
-        checks_violate(self->checks, "invariant", id, "%s", line->str);
+        on_broken(self, id, checks_payload(self->checks, values));
     } else if (kind == CALL_FACT_APPLIED) {
         compare_nodes(self, id,
                       (Applied){values[CALL_INDEX], values[CALL_PACKED]});

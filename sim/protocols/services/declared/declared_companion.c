@@ -188,6 +188,10 @@ static const CompanionCheck check_names[] = {
      MANUAL},
     {"call-order", "a call sees all that was answered before it began", MANUAL},
     {"call-results", "a command has the same result on all nodes", MANUAL},
+    {"call-snapshot", "a restored snapshot has the same rows and indexes",
+     MANUAL},
+    {"call-tenants", "no answer to a tenant depends on the rows of another",
+     MANUAL},
     {0}};
 
 const Companion declared_companion = {.name = "declared",
