@@ -109,6 +109,7 @@ mostlyclean-local:
 check-style: all
 	@bash $(top_srcdir)/tests/style/check_style.sh $(top_srcdir) .
 lint: $(BUILT_SOURCES) tests/nodes/declared/node/bank.pb-c.c \
+	tests/nodes/declared/node/notes.pb-c.c \
 	tests/nodes/json/sample.pb-c.c
 	@bash $(top_srcdir)/tests/style/lint.sh $(abs_top_srcdir) -std=gnu11 \
 	  -D_GNU_SOURCE -DBENCH_TRAINED=0 '-DBENCH_SOURCE_TOP=""' \

@@ -11,6 +11,8 @@
 
 typedef Seedbed__Call__Status Status;
 typedef Seedbed__Call__Field Field;
+typedef Seedbed__Call__Type Type;
+typedef Seedbed__Call__Description Description;
 
 char *
 call_local_mode(const Call *call)
@@ -47,8 +49,22 @@ OPERATION(status, Seedbed__Call__Nothing)
                      .term = out.term, .mode = out.mode));
 }
 
+/* Returns the number of the first member of the oneof of @field, or 0. */
+static uint32_t
+oneof_of(const ProtobufCMessageDescriptor *type,
+         const ProtobufCFieldDescriptor *field)
+{
+    const ProtobufCFieldDescriptor *first = type->fields;
+
+    while (first->quantifier_offset != field->quantifier_offset) {
+        first++;
+    }
+    return (field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0 ? first->id : 0;
+}
+
+/* With @full, the types have their names as in Type of proto/call.proto. */
 static Field **
-describe_fields(Call *call, const ProtobufCMessageDescriptor *type)
+describe_fields(Call *call, const ProtobufCMessageDescriptor *type, bool full)
 {
     static const char *const scalars[] = {
         "int32",  "sint32",  "sfixed32", "int64",   "sint64", "sfixed64",
@@ -60,33 +76,120 @@ describe_fields(Call *call, const ProtobufCMessageDescriptor *type)
         const ProtobufCFieldDescriptor *field = &type->fields[i];
         const ProtobufCMessageDescriptor *message = field->descriptor;
         const ProtobufCEnumDescriptor *choice = field->descriptor;
-        const char *name =
-            field->type == PROTOBUF_C_TYPE_MESSAGE ? message->short_name
-            : field->type == PROTOBUF_C_TYPE_ENUM  ? choice->short_name
-                                                   : scalars[field->type];
+        const char *name = field->type == PROTOBUF_C_TYPE_MESSAGE
+                               ? (full ? message->name : message->short_name)
+                           : field->type == PROTOBUF_C_TYPE_ENUM
+                               ? (full ? choice->name : choice->short_name)
+                           : full && message_json_is_duration(field)
+                               ? "duration"
+                               : scalars[field->type];
 
         out[i] = NEW(Field, .name = (char *)field->name, .type = (char *)name,
-                     .repeated = field->label == PROTOBUF_C_LABEL_REPEATED);
+                     .repeated = field->label == PROTOBUF_C_LABEL_REPEATED,
+                     .oneof = oneof_of(type, field));
     }
     return out;
 }
 
-OPERATION(describe, Seedbed__Call__Nothing)
+/* Returns a new type in @out, or NULL if that has the @name already. */
+static Type *
+new_type(Call *call, Description *out, const char *name)
+{
+    for (size_t i = 0; i < out->n_types; i++) {
+        if (strcmp(out->types[i]->name, name) == 0) {
+            return NULL;
+        }
+    }
+    APPEND(out, types, NEW(Type, .name = (char *)name));
+    return out->types[out->n_types - 1];
+}
+
+static void
+add_enum(Call *call, Description *out, const ProtobufCEnumDescriptor *choice)
+{
+    Type *own = new_type(call, out, choice->name);
+
+    for (unsigned i = 0; own != NULL && i < choice->n_values; i++) {
+        g_autofree char *name = g_ascii_strdown(choice->values[i].name, -1);
+
+        APPEND(own, values, call_text(call, "%s", name));
+    }
+}
+
+/* Adds @type and the types of its fields. */
+static void
+add_message(Call *call, Description *out,
+            const ProtobufCMessageDescriptor *type, bool map)
+{
+    Type *own = new_type(call, out, type->name);
+
+    if (own == NULL) {
+        return;
+    }
+    own->n_fields = type->n_fields;
+    own->fields = describe_fields(call, type, true);
+    own->map = map;
+    for (unsigned i = 0; i < type->n_fields; i++) {
+        const ProtobufCFieldDescriptor *field = &type->fields[i];
+
+        if (field->type == PROTOBUF_C_TYPE_MESSAGE) {
+            add_message(call, out, field->descriptor,
+                        message_json_is_map(field));
+        } else if (field->type == PROTOBUF_C_TYPE_ENUM) {
+            add_enum(call, out, field->descriptor);
+        }
+    }
+}
+
+static void
+add_settings(Call *call, Description *out, const Declared *service)
+{
+    static char *const kinds[] = {
+        [CONFIG_COUNT] = "count",       [CONFIG_SWITCH] = "switch",
+        [CONFIG_DURATION] = "duration", [CONFIG_SIZE] = "size",
+        [CONFIG_FRACTION] = "fraction", [CONFIG_TEXT] = "text"};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(service->settings) &&
+                         service->settings[i].name != NULL;
+         i++) {
+        const DeclaredSetting *one = &service->settings[i];
+
+        APPEND(out, settings,
+               NEW(Seedbed__Call__Setting,
+                   .name = call_text(call, "%s_%s", service->name, one->name),
+                   .kind = kinds[one->kind], .min = one->min, .max = one->max));
+    }
+}
+
+OPERATION(describe, Seedbed__Call__Describe)
 {
     const CallState *state = ((CallFrame *)call)->state;
-    Seedbed__Call__Description out = {0};
+    Description out = {0};
 
     for (unsigned i = 0; i < state->catalog->operation_count; i++) {
         const CatalogOperation *one = &state->catalog->operations[i];
 
-        if ((state->disabled >> one->number & 1) == 0) {
-            APPEND(&out, operations,
-                   NEW(Seedbed__Call__Operation, .name = one->name,
-                       .query = one->query, .n_request = one->request->n_fields,
-                       .request = describe_fields(call, one->request),
-                       .n_answer = one->answer->n_fields,
-                       .answer = describe_fields(call, one->answer)));
+        if ((state->disabled >> one->number & 1) != 0) {
+            continue;
         }
+        APPEND(
+            &out, operations,
+            NEW(Seedbed__Call__Operation, .name = one->name,
+                .query = one->query, .n_request = one->request->n_fields,
+                .request = describe_fields(call, one->request, false),
+                .n_answer = one->answer->n_fields,
+                .answer = describe_fields(call, one->answer, false),
+                .request_type = (char *)one->request->name,
+                .answer_type = (char *)one->answer->name,
+                .tenants = one->service->tenants && one->role != ROLE_ADMIN));
+        if (in->details) {
+            add_message(call, &out, one->request, false);
+            add_message(call, &out, one->answer, false);
+        }
+    }
+    for (unsigned i = 0; in->details && i < state->catalog->service_count;
+         i++) {
+        add_settings(call, &out, state->catalog->services[i]);
     }
     ANSWER(&out);
 }

@@ -67,8 +67,8 @@ is_json(const ProtobufCMessageDescriptor *type)
 }
 
 /* Descriptors do not mark maps. protoc gives them such a nested type. */
-static bool
-is_map(const Field *field)
+bool
+message_json_is_map(const Field *field)
 {
     const ProtobufCMessageDescriptor *entry = field->descriptor;
 
@@ -83,8 +83,8 @@ is_map(const Field *field)
 }
 
 /* Descriptors have no options, so a duration is known by its name. */
-static bool
-is_duration(const Field *field)
+bool
+message_json_is_duration(const Field *field)
 {
     static const char *const names[] = {"duration", "interval", "lease",
                                         "timeout",  "ttl",      "wait",
@@ -381,7 +381,7 @@ read_item(Reader *reader, const Field *field, Value *value, void *to)
         *(int *)to = read_enum(reader, field->descriptor, value);
         break;
     default:
-        if (is_duration(field) && value->kind == TOKEN_STRING &&
+        if (message_json_is_duration(field) && value->kind == TOKEN_STRING &&
             value->text[strspn(value->text, G_CSET_DIGITS)] != '\0') {
             expect(reader, value, quantity_duration(value->text, to, NULL),
                    "nanoseconds, or a duration such as \"5 s\"");
@@ -433,7 +433,7 @@ read_field(Reader *reader, const Field *field, Value *value, char *message)
     if (value->text == NULL && value->count == 0) {
         return; /* Lua doesn't tell {} from [] */
     }
-    if ((map = is_map(field))) {
+    if ((map = message_json_is_map(field))) {
         sort_members(reader, value);
     }
     expect(reader, value, map || value->kind == TOKEN_LIST, "a list");
@@ -632,7 +632,7 @@ write_item(const Field *field, const void *from, GString *out)
 static void
 write_items(const Field *field, const char *items, size_t count, GString *out)
 {
-    bool map = is_map(field);
+    bool map = message_json_is_map(field);
 
     g_string_append_c(out, map ? '{' : '[');
     for (size_t i = 0; i < count; i++, items += types[field->type].size) {

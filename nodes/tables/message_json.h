@@ -22,5 +22,7 @@ void *message_json_read(const ProtobufCMessageDescriptor *type, Slice text,
                         Arena *arena, char *error, size_t error_size);
 /* Appends @message to @out. The result is valid JSON for any message. */
 void message_json_write(const void *message, GString *out);
+bool message_json_is_map(const ProtobufCFieldDescriptor *field);
+bool message_json_is_duration(const ProtobufCFieldDescriptor *field);
 
 #endif

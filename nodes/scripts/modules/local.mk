@@ -10,6 +10,7 @@ libnodes_a_SOURCES += %D%/service_calls.c %D%/service_calls.h
 MODULES_LUA = %D%/broker.lua %D%/cluster.lua %D%/history.lua %D%/kv.lua \
 	%D%/load.lua %D%/services.lua
 MODULES_LUA += %D%/http.lua %D%/resp.lua %D%/websocket.lua
+MODULES_LUA += %D%/random_calls.lua %D%/random_requests.lua
 EMBEDDED_LUA += $(MODULES_LUA)
 %D%/script_program.$(OBJEXT): $(MODULES_LUA:=.h)
 

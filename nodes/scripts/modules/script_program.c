@@ -34,6 +34,12 @@ static const unsigned char kv_text[] = {
 static const unsigned char load_text[] = {
 #include "nodes/scripts/modules/load.lua.h"
 };
+static const unsigned char random_calls_text[] = {
+#include "nodes/scripts/modules/random_calls.lua.h"
+};
+static const unsigned char random_requests_text[] = {
+#include "nodes/scripts/modules/random_requests.lua.h"
+};
 static const unsigned char services_text[] = {
 #include "nodes/scripts/modules/services.lua.h"
 };
@@ -59,6 +65,9 @@ offer_modules(lua_State *lua)
     OFFER("websocket", websocket_text, "websocket.lua");
     OFFER("kv", kv_text, "kv.lua");
     OFFER("seedbed.load", load_text, "load.lua");
+    OFFER("seedbed.random_calls", random_calls_text, "random_calls.lua");
+    OFFER("seedbed.random_requests", random_requests_text,
+          "random_requests.lua");
     OFFER("services", services_text, "services.lua");
     maelstrom_modules_offer(lua);
 }

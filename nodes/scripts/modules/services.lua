@@ -69,6 +69,10 @@ function services.refusal(operation, request, options)
   return value:match("^(.-): (.*)$")
 end
 
+function services.random_calls(options)
+  return require("seedbed.random_calls")(options)
+end
+
 -- Events -----------------------------------------------------------------------
 
 local Feed = {__name = "events", __index = {}}
