@@ -36,7 +36,7 @@ my %protocols = (
     cluster => ['{members,cluster}-*', 'membership/cluster/*.c'],
     scheduler => ['{tasks,cluster-lifecycle,cluster-state}-*', 'scheduler/{,executor/}*.c'],
     broker => ['{broker,mycelium}*', qw(broker/*.c broker/topics/*.c)],
-    platform => ['platform/{*-tour,swarm,locks}', '{platform,declared,tables}/*.c'],
+    platform => ['platform/{*-tour,random-calls,swarm,locks}', '{platform,declared,tables}/*.c'],
     gateway => ['platform/{{calls,cluster,coordination,cost,gateway}-tour,swarm,gateway}',
                 qw(declared/gateway/*.c declared/node/*.c)],
     script => ['{scripts-tour,platform/calls-tour,../nodes/scripts/{*,modules/{broker*,cluster,kv*,once}}}',
@@ -69,9 +69,9 @@ $ENV{TMPDIR} = $work; # for the files of programs that are killed
 exit main();
 
 sub main {
-    # Client programs and invariants are a part of the test, not of the nodes.
+    # Client programs and checks are a part of the test, not of the nodes.
     # broker_client.c is the broker's side of a connection.
-    my ($declared, @places) = choose(grep { !/(?:(?<!broker|script)_client|task_load|task_options|_invariants)\.c$/ }
+    my ($declared, @places) = choose(grep { !/(?:(?<!broker|script)_client|task_load|task_options|_invariants|state_checks)\.c$/ }
                                      map { glob "$source/nodes/$_" } @files);
     my ($next, $shown, $hunted) = (0, 0, 0);
 
@@ -256,7 +256,7 @@ sub cost {
 
     $cost += ($_->{events} || 0) + ($_->{metric_sent_bytes} || 0) / 300 for @_;
     return $cost * $broad_share if $scenario =~ $tour;
-    return basename($scenario) =~ /swarm|chaos|operator/ ? $cost / $broad_share : $cost;
+    return basename($scenario) =~ /swarm|chaos|operator|random/ ? $cost / $broad_share : $cost;
 }
 
 sub fails {
@@ -377,6 +377,8 @@ sub summary {
         scalar @$found, @$found + @$missed, $goal;
     print scalar(grep { $_->{by} =~ /: duty-/ } @$found), " of them first by a duty\n";
     print scalar @$same, " others change no digest\n";
+    printf "%d of %d are found if these count as missed (%d %%)\n", scalar @$found,
+        $hunted + @$same, 100 * @$found / ($hunted + @$same || 1);
     print "$declared others are declared equivalent\n";
     return !@$found || @$found * 100 < $goal * (@$found + @$missed)
         || $declared * 100 > $declared_max * $hunted;

@@ -26,6 +26,7 @@ echo 'nodes/raft/raft_follower.c: no_function()' >>"$folder/list"
 expect 2 make -s -o all mutants MUTANTS="$folder/list" LIMIT=1
 says '^0 of 0 mutants that change behaviour are found'
 says '^1 others change no digest$'
+says '^0 of 1 are found if these count as missed \(0 %\)$'
 grep -q '^mutants: list is outdated: .* no_function()$' "$folder/stderr" ||
     fail "stderr does not name the outdated entry: $(cat "$folder/stderr")"
 nothing_left
@@ -69,6 +70,16 @@ SCENARIOS=$scenarios/tasks-swarm.yaml
 echo 'nodes/scheduler/lifecycle_attempt.c: {without add_output(change);}' >"$folder/list"
 expect 0 make -s -o all mutants PROTOCOL=scheduler MUTANTS="$folder/list"
 says 'tasks-swarm: task-answer[ :]'
+
+# A snapshot is compared when it is written: its indexes, and the rest of the state.
+SCENARIOS=$scenarios/platform/random-calls.yaml
+cat >"$folder/list" <<'END'
+nodes/tables/tables.c: {without same = tables->entry->len == tables->other->len && memcmp(tables->entry->str, tables->other->str, tables->entry->len) == 0;}
+nodes/declared/machine.c: {without state->wall = GUINT64_FROM_LE(head[1]);}
+END
+expect 0 make -s -o all mutants PROTOCOL=platform MUTANTS="$folder/list"
+says '^tables/.*: call-snapshot'
+says '^declared/.*: call-snapshot'
 
 # A scenario that fails without any change has found nothing.
 printf 'duration: 1 s\nnodes: {count: 3}\nexpect: {elections: "9.."}\n' >"$folder/fails.yaml"

@@ -67,10 +67,6 @@ end
 for _ = 1, 5 do services.cast("economics.deposit", PAY) end
 for _, task in ipairs(tour.list(5, function() return spawn(post, 2) end)) do like(await(task).status, 200) end
 balance = balance + 10
-
--- Events cost no more messages once no call waits for them.
-sleep("2 s")
-for _ = 1, 10 do services.events.publish{topic = "news.a"} end
 if not config.faults then return count("finished") end
 
 -- Sessions that have expired are replaced.

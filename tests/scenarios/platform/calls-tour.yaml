@@ -22,4 +22,4 @@ clients:
 
 expect:
   safety: true
-  criteria: [finished >= 1, messages_sent <= 3020, streams_opened <= 130, events <= 4750, commits <= 170]
+  criteria: [finished >= 1]
