@@ -150,9 +150,10 @@ is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
     const char *message = one->message ?: "";
     g_autoptr(GRegex) regex = NULL;
     bool near = false;
+    const ClientGroup *group =
+        scenario_client_group(checks_scenario(tests->checks), id);
     SimTime recovery =
-        scenario_client_group(checks_scenario(tests->checks), id)->after_faults > 0
-            ? 0 : command->recovery ?: RECOVERY;
+        group->after_faults > 0 ? 0 : command->recovery ?: RECOVERY;
 
     for (unsigned i = 0; i < tests->faults->len; i++) {
         const FaultSpan *span = &g_array_index(tests->faults, FaultSpan, i);

@@ -338,7 +338,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     add_groups(service, tests, scenario);
     if (usual) {
-        /* `random: null` removes the default faults, as `nemesis: null` does. */
+        /* A null for either key removes the default faults. */
         scenario =
             overlay(compose, scenario,
                     compose_tree_yaml(compose, scenario,

@@ -246,6 +246,8 @@ knock='sleep 0.02; timeout 0.1 bash -c "</dev/tcp/n1/1"; [ $$? != 124 ]'
 sweep 0 'sleep 99' "$knock" --tests e2e --set faults.random=null
 sweep 1 'sleep 99' "$knock" --tests e2e --set 'faults.timed=[{at: 0 s, kind: partition, nodes: s-n1}]'
 sweep 1 'sleep 99' "$knock" --tests e2e --seeds 1..12
+sweep 1 'sleep 99' 'sleep 1; [ $$(date +%S) -lt 19 ]' --tests e2e --seeds 1..1 --set compose.after_faults=9s
+says 'client-exit'
 sweep 0 'sleep 99' true
 grep -q 'warning: .* --tests e2e$' "$folder/stderr" || fail "no tests, and no warning"
 sweep 2 true 'sleep 5' --tests e2e
