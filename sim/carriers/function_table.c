@@ -69,7 +69,7 @@ is_atomic(const uint8_t *at, const uint8_t *end)
 static unsigned
 weight_of(const GArray *all, const uint8_t *file, const Function *one)
 {
-    static const unsigned weights[] = {16, 128, 512, 2048};
+    static const unsigned weights[] = {32, 256, 1024, 4096};
     unsigned steps = one->atomic;
 
     for (size_t at = one->code.offset;

@@ -42,8 +42,8 @@ static const Padding paddings[] = {
 static const uintptr_t stub_pages[] = {0x1fe000, 0x555555000000,
                                        AREAS_TOP + 256 * BASE_PAGE};
 
-void
-call_site_store(uintptr_t address, const void *bytes, size_t size)
+static void
+store(uintptr_t address, const void *bytes, size_t size)
 {
     uintptr_t start = address & ~(BASE_PAGE - 1);
     size_t length = address + size - start;
@@ -63,7 +63,7 @@ store_jump(uintptr_t address, size_t size, uintptr_t target)
     uint64_t jump = (target - address - size) << 8 |
                     (size == LONG_SIZE ? LONG_JUMP : SHORT_JUMP);
 
-    call_site_store(address, &jump, size);
+    store(address, &jump, size);
 }
 
 /* Returns true if @bytes are at @address, in code that no store can change. */
@@ -145,8 +145,7 @@ map_stubs(uintptr_t from, void (*entry)(void))
         stub[1] = (uint8_t)i;
         memcpy(stub + 7, &distance, sizeof distance);
     }
-    call_site_store((uintptr_t)page + AREAS_CALL_SITES * STUB_SIZE, &entry,
-                    sizeof entry);
+    store((uintptr_t)page + AREAS_CALL_SITES * STUB_SIZE, &entry, sizeof entry);
     return (uintptr_t)page;
 }
 
@@ -254,10 +253,10 @@ call_site_avoid(uintptr_t start, size_t size)
             &areas->call_sites[--areas->call_site_count];
         uint64_t filler = site->filler * 0x0101010101u;
 
-        call_site_store(site->address, SYSCALL, SHORT_SIZE);
-        call_site_store(site->landing, &filler, LONG_SIZE);
+        store(site->address, SYSCALL, SHORT_SIZE);
+        store(site->landing, &filler, LONG_SIZE);
         if (site->hop != 0) {
-            call_site_store(site->hop, "\0", SHORT_SIZE);
+            store(site->hop, "\0", SHORT_SIZE);
         }
     }
     for (unsigned i = 0; meets && i < COUNT_OF(stub_pages); i++) {

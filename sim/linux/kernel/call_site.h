@@ -17,8 +17,6 @@ uintptr_t call_site_address(unsigned number);
 uintptr_t call_site_origin(uintptr_t address);
 /* @bytes is a copy of the instruction at @address. Restores it in the copy. */
 void call_site_hide(uintptr_t address, uint8_t *bytes);
-/* Changes stable code (code_watch.h). */
-void call_site_store(uintptr_t address, const void *bytes, size_t size);
 /* Call it before a range is mapped, unmapped, moved, emptied or protected. If
  * any jump uses the range, all sites get their instructions back. */
 void call_site_avoid(uintptr_t start, size_t size);

@@ -379,9 +379,15 @@ void
 code_watch_allow_x87(uintptr_t address)
 {
     allows_x87 = true;
+    code_watch_store(address, 0xd9);
+}
+
+void
+code_watch_store(uintptr_t address, uint8_t byte)
+{
     areas_current()->has_copies = false;
     REAL(mprotect, page_of(address), BASE_PAGE, PROT_READ | PROT_WRITE);
-    *(uint8_t *)address = 0xd9;
+    user_try_copy((void *)address, &byte, 1);
     reset(page_of(address), BASE_PAGE,
           is_in(AREAS_WATCHED, address) ? 0 : PROT_EXEC);
 }

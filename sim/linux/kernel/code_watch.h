@@ -39,5 +39,7 @@ bool code_watch_will_disarm(uintptr_t address, const uint8_t *bytes);
 /* Restores the disarmed byte at @address, and leaves all further instructions
  * of the kind OPCODE_X87 to the real CPU. */
 void code_watch_allow_x87(uintptr_t address);
+/* Changes a byte of private code. */
+void code_watch_store(uintptr_t address, uint8_t byte);
 
 #endif

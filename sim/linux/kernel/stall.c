@@ -12,10 +12,9 @@
 #include <sys/mman.h>
 
 #include "sim/linux/kernel/areas.h"
-#include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 
-#define BREAKPOINT "\xcc"
+#define BREAKPOINT 0xcc
 #define PHASE_TIME (200 * SIM_MS)
 /* A program that checks or copies its code does so soon after mapping it. */
 #define SETTLING_TIME (100 * SIM_MS)
@@ -123,7 +122,8 @@ ask(void)
     entries->file_count = 0;
     for (const Mapping *one = all->items; one < all->items + all->count;
          one++) {
-        if (one->inode != NULL && (one->protection & PROT_EXEC) &&
+        if (one->inode != NULL && !one->shared &&
+            one->protection == (PROT_READ | PROT_EXEC) &&
             entries->file_count < COUNT_OF(entries->files)) {
             MailboxCode *file = &entries->files[entries->file_count++];
 
@@ -145,17 +145,16 @@ has_code(uintptr_t address, const void *bytes, size_t size)
 {
     uint8_t found[sizeof entries->entries[0].code];
 
-    return code_watch_is_stable(address) &&
-           user_try_copy(found, (void *)address, size) &&
+    return user_try_copy(found, (void *)address, size) &&
            memcmp(found, bytes, size) == 0;
 }
 
 static void
 lift(AreasStall *site)
 {
-    if (site->address != 0 && has_code(site->address, BREAKPOINT, 1)) {
-        call_site_store(site->address, &site->byte, 1);
-        areas_current()->has_copies = false;
+    if (site->address != 0 &&
+        has_code(site->address, &(uint8_t){BREAKPOINT}, 1)) {
+        code_watch_store(site->address, site->byte);
     }
     site->address = 0;
 }
@@ -206,12 +205,11 @@ stall_depart(void)
         const MailboxEntry *one = &entries->entries[i];
 
         /* The code differs if the program or the kernel has changed it. */
-        if (one->rank <= best && one->code[0] != (uint8_t)*BREAKPOINT &&
+        if (one->rank <= best && one->code[0] != BREAKPOINT &&
             has_code(one->address, one->code, sizeof one->code)) {
             areas->stalls[areas->stall_count++] =
                 (AreasStall){one->address, one->rank, one->code[0]};
-            call_site_store(one->address, BREAKPOINT, 1);
-            areas->has_copies = false;
+            code_watch_store(one->address, BREAKPOINT);
         }
     }
 }

@@ -219,7 +219,9 @@ enter(void)
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
         call = answer(call) ? call : -1;
-    } else if (!stall_hit(&cause) && !emulation_run(&cause)) {
+    } else if (stall_hit(&cause)) {
+        leave(call); /* only the stall itself may let other threads run */
+    } else if (!emulation_run(&cause)) {
         siginfo_t fault = {.si_signo = cause.si_signo,
                            .si_code = cause.si_code};
 

@@ -135,6 +135,7 @@ static const CompanionProbe probes[] = {
     {0}};
 
 static const CompanionChannel channels[] = {
+    {.channel = MAILBOX_CHANNEL_STALL, .name = "stall"},
     {.channel = CHANNEL_MAELSTROM_SERVERS,
      .name = "servers",
      .message = maelstrom_message_words,

@@ -6,6 +6,7 @@ set -eu
 
 # A forked child checks a term and then uses it. No call lies between the two.
 cat >race.c <<'C'
+#include <cpuid.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@ __attribute__((noinline)) void commit(int seen) { if (seen != term && !getenv("F
 static void *elect(void *none) { for (;; term++) usleep(5000); return none; }
 int main(void) {
     pthread_t other;
+    __get_cpuid_max(0, NULL); /* the kernel watches such a page */
     if (fork() != 0) pause();
     signal(SIGTRAP, on_trap);
     pthread_create(&other, NULL, elect, NULL);
@@ -65,6 +67,6 @@ says "stalls in race\+0x$address"
 
 command -v go >/dev/null || exit 0
 echo 'package main; import "time"; func main() { for { time.Sleep(1e7) } }' >nap.go
-GOCACHE=$folder/cache go build -buildmode=pie -ldflags=-s nap.go
+GOCACHE=$folder/cache go build -ldflags=-s nap.go
 run 0 --set nodes.command=./nap --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: Sleep, amount: 1 s}]}'
 says 'stalls in time\.Sleep'
