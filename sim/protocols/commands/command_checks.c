@@ -2,6 +2,7 @@
 /* Follows the programs of each host, and judges their exits and panics. */
 #include "sim/protocols/commands/command_checks.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
