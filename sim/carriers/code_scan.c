@@ -314,9 +314,9 @@ scan_text(Scan *scan, const GArray *functions, size_t entry)
     g_free(scan->reached);
 }
 
-/* Returns the sorted Ranges of the functions in @text_size bytes that are linked
- * for @address. @unwind is the section .eh_frame, in which compilers write
- * relative addresses of 32 bits. */
+/* Returns the sorted Ranges of the functions in @text_size bytes that are
+ * linked for @address. @unwind is the section .eh_frame, in which compilers
+ * write relative addresses of 32 bits. */
 static GArray *
 functions_of(Slice file, const Elf64_Shdr *unwind, size_t text_size,
              uint64_t address)
@@ -387,8 +387,8 @@ section_named(Slice file, const Elf64_Ehdr *header, const char *wanted)
     return (Elf64_Shdr){0};
 }
 
-/* Makes "_ZN4raft3Log6appendEi" "raft::Log::append", without the hash that Rust
- * adds. Other names only lose endings such as ".part.0". */
+/* Returns a mangled name as "raft::Log::append", without types or the hash that
+ * Rust adds. Other names only lose endings such as ".part.0". */
 static char *
 plain_name(const char *symbol)
 {

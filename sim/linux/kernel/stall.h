@@ -10,7 +10,7 @@
 bool stall_input(const Input *input);
 /* Call it whenever a thread leaves the kernel. */
 void stall_depart(void);
-/* Returns true if one of the stall's breakpoints has caused @cause. May wait. */
+/* Returns true if a breakpoint of the stall has caused @cause. May wait. */
 bool stall_hit(const siginfo_t *cause);
 /* Call it before a range is mapped, unmapped, moved, emptied or protected. */
 void stall_avoid(uintptr_t start, size_t size);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
- * words, %i for the files, %g for the program, %r for the error, %f for the function and %s for the settings. */
+ * words, %i for the files, %g for the program, %r for the error, %f for the
+ * function and %s for the settings. */
 #include "sim/scenario/plans/plan_words.h"
 
 #include <string.h>
