@@ -278,6 +278,8 @@ START_TEST(every_key_has_an_example_that_parses)
                         ? "{kind: config, every: 1 s, config: {}}"
                     : strcmp(key, "program") == 0
                         ? "{kind: upgrade, every: 1 s}"
+                    : strcmp(key, "function") == 0
+                        ? "{kind: stall, every: 1 s, amount: 1 s}"
                     : strcmp(key, "to") == 0 ? "{kind: partition, every: 1 s}"
                                              : "{kind: crash, every: 1 s}";
             } else if (g_str_has_prefix(path, "faults.timed")) {
@@ -294,6 +296,8 @@ START_TEST(every_key_has_an_example_that_parses)
                         ? "{at: 1 s, kind: config, nodes: n1, config: {}}"
                     : strcmp(key, "program") == 0
                         ? "{at: 1 s, kind: upgrade, nodes: n1}"
+                    : strcmp(key, "function") == 0 || strcmp(key, "hit") == 0
+                        ? "{at: 1 s, kind: stall, nodes: n1, amount: 1 s}"
                     : strcmp(key, "ignored") == 0
                         ? "{n: 1, at: 1 s, kind: kill, nodes: n1, ordered: x}"
                     : strcmp(key, "ordered") == 0
