@@ -50,21 +50,23 @@ is_independent(const Outcome *real, const Outcome *alone)
             (real->kind == OUTCOME_FAILED || equal(real->bytes, alone->bytes)));
 }
 
+/* An answer is one text in quotes, so that signatures leave it out. */
 static void
 append_outcome(GString *out, const CatalogOperation *operation,
                const Outcome *outcome, Arena *arena)
 {
-    size_t most = out->len + 200;
+    g_autoptr(GString) json = g_string_new(NULL);
 
     if (outcome->kind == OUTCOME_ANSWER) {
         message_json_write(
-            arena_unpack(arena, operation->answer, outcome->bytes), out);
+            arena_unpack(arena, operation->answer, outcome->bytes), json);
+        g_string_append_printf(out, "\"%.120s\"",
+                               g_strdelimit(json->str, "\"", '\''));
     } else {
         g_string_append_printf(
             out, "%s %.*s", outcome->kind == OUTCOME_FAILED ? "error" : "wait",
             (int)outcome->name.size, outcome->name.data);
     }
-    g_string_truncate(out, most);
 }
 
 char *

@@ -15,6 +15,9 @@ local SETTINGS = {
   fraction = {"%.7f%%", {0, 1e7, 5e8, 1e9}, 1e7},
   duration = {"%d ns", {10 * MS, 100 * MS, 500 * MS, 2000 * MS}}}
 
+-- Signatures leave out texts in quotes, so one mistake has one signature.
+local function quoted(value) return ('"%.99s"'):format((tostring(value or "missing"):gsub('"', "'"))) end
+
 -- Returns the answer and its place in the log; or nil, and the refusal if there is one.
 local function ask(name, request, tenant, wait, stale)
   local text = json.encode(request)
@@ -22,7 +25,7 @@ local function ask(name, request, tenant, wait, stale)
   local ok, value, index = call(name, text, tenant, chance(0.2) and choose(nodes) or 0, stale, wait or 0)
   if ok == nil then return sleep("10 ms") end
   local owner = tenant ~= "" and Requests.foreign(value, tenant)
-  if owner then error(("%s shows data of the tenant %s to %s: %.99s"):format(name, owner, tenant, value), 0) end
+  if owner then error(("%s shows data of the tenant %s to %s: %s"):format(name, owner, tenant, quoted(value)), 0) end
   if ok then return json.decode(value), index end
   return nil, value
 end
@@ -66,7 +69,7 @@ local function read_pages(operation, request, tenant, limit)
     if not after or after == "" or after == 0 or #items == before and after == request.after then
       return items, true, place
     elseif after == request.after or not paging.limit and before > 0 and items[before] == items[before + 1] then
-      error(("%s repeats an item on the page after %s"):format(operation.name, request.after), 0)
+      error(("%s repeats an item on the page after %s"):format(operation.name, quoted(request.after)), 0)
     end
     request.after = after
   end
@@ -83,8 +86,8 @@ local function check_pages(operation, model, tenant)
   for i = 1, math.min(small_ends and #small + 1 or #small, large_ends and #large + 1 or #large) do
     if small[i] ~= large[i] then
       request.after, request.limit = nil, nil
-      error(("%s has other items in pages of %d than of 50: item %d is %.99s, not %.99s, for %.99s")
-              :format(operation.name, limit, i, small[i] or "missing", large[i] or "missing", json.encode(request)), 0)
+      error(("%s has other items in pages of %d than of 50: item %d is %s, not %s, for %s")
+              :format(operation.name, limit, i, quoted(small[i]), quoted(large[i]), quoted(json.encode(request))), 0)
     end
   end
   count("random_pages_compared", #small > limit and 1 or 0)

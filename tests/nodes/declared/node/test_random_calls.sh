@@ -26,9 +26,9 @@ sweep 1 broken_bank 1..1
 says 'invariant.*money'
 
 sweep 0 notes 1..2 --set 'expect.criteria=[random_pages_compared >= 1]'
-finds quota 'call-tenants.*notes.put depends on the rows of another tenant'
-finds event 'cluster.watch shows data of the tenant'
-finds page 'notes.list has other items in pages of'
+finds quota 'call-tenants.*notes.put depends on the rows of another tenant: t# gets error quota, but without them #$'
+finds event 'cluster.watch shows data of the tenant t# to t#: #$'
+finds page 'notes.list has other items in pages of # than of #: item # is #, not #, for #$'
 finds limit 'assertion failed'
 
 with 0 "assert(calls{duration = '1 s'}['notes.unlock'] == 0)"
