@@ -414,6 +414,9 @@ engine_new(const EngineConfig *config, GError **error)
     }
     engine->world = world_new(&engine->shared, config->plan, engine->queue);
     world_judge_orders(engine->world, judge_order, engine);
+    if (config->lists_points) {
+        world_points_list(engine->world);
+    }
     return engine;
 }
 
@@ -725,6 +728,7 @@ add_cells(Engine *engine, GError **error)
             return false;
         }
         carrier = mutant_wrap(carrier, scenario);
+        carrier->lists_points = engine->config.lists_points && clients == NULL;
         engine->shared.cells[id] =
             cell_new(&engine->shared, id, carrier, config, clients != NULL);
         engine->shared.cells[id]->queue = engine->queue;

@@ -31,6 +31,7 @@ typedef struct EngineConfig {
     const char *node_binary;               /* for processes */
     EngineCommandCarrier *command_carrier; /* NULL: no host has a command */
     bool traces_calls; /* commands state their system calls */
+    bool lists_points; /* see world_points_text() */
     /* Nothing else is running: node processes may use the cores that no worker
      * has. */
     bool alone;

@@ -758,6 +758,7 @@ world_free(World *world)
     plan_free(world->plan);
     g_free(world->error);
     g_free(world->guide);
+    g_clear_pointer(&world->points, g_tree_unref);
     g_free(world->waits);
     g_free(world->waiting);
     g_free(world->setup);

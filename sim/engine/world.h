@@ -41,6 +41,13 @@ const Fault *world_missed_order(const World *world);
  * was aimed, and no stall has begun. */
 char *world_plan_text(const World *world);
 
+/* Lets the world note the points that nodes reach while random faults may
+ * begin, since the last point of the plan. It does not change the run. */
+void world_points_list(World *world);
+/* Stores as many as fit, each as a line: how often it was reached, one node and
+ * time of the plan at which it was, and the point. */
+void world_points_text(const World *world, char *text, size_t size);
+
 /* Returns the moment from which the times of the plan count. That is 0 unless
  * faults.start is `ready`; then it is SIM_NEVER until all nodes are ready. */
 SimTime world_origin(const World *world);

@@ -13,7 +13,6 @@
 #include "sim/engine/world_private.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/scenario/selector.h"
 #include "sim/util/streams.h"
 
 /* Kinds of steps are hashed into this many counters. */
@@ -72,8 +71,6 @@ static void aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id,
                 SimTime now);
 static char *late_words(const Scenario *scenario, SimTime most);
 static unsigned stacked(const Plan *plan, FaultKind kind, SimTime now);
-static bool may_draw(const Scenario *scenario, const char *nodes, NodeId id,
-                     bool many);
 
 void
 world_guide_observe(World *world, const Record *record)
@@ -238,7 +235,7 @@ aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id, SimTime now)
     g_autofree char *netem = NULL;
     g_autoptr(GError) error = NULL;
 
-    if (may_draw(scenario, rate.nodes, id, tactic == TACTIC_LATE)) {
+    if (plan_draw_may_choose(scenario, rate.nodes, id, tactic == TACTIC_LATE)) {
         rate.nodes = name;
     }
     if (tactic == TACTIC_LATE) {
@@ -301,26 +298,6 @@ stacked(const Plan *plan, FaultKind kind, SimTime now)
                  fault->at < now + (DELAY_UNIT << DELAY_SCALES);
     }
     return count;
-}
-
-/* Returns true if the selector @nodes may choose @id: alone, or with others if
- * @many. */
-static bool
-may_draw(const Scenario *scenario, const char *nodes, NodeId id, bool many)
-{
-    Selector selector;
-    SelectorRange range;
-    bool fits;
-
-    if (nodes == NULL || !selector_parse(nodes, NULL, &selector, NULL)) {
-        return false;
-    }
-    range = selector_range(selector.terms, scenario);
-    fits = selector.count == 1 &&
-           (many ? range.drawn || selector.terms->kind == SELECTOR_ALL
-                 : range.drawn && range.most == 1);
-    selector_clear(&selector);
-    return fits && id >= range.first && id < range.first + range.count;
 }
 
 WorldGuide *

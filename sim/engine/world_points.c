@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lines of the plan that wait for a point. At its time, such a line only gives
  * a pattern to kernels. A kernel that reaches the point stops its threads. As
- * with orders, the fault begins one window after the record, and then the kernel
- * gets an answer. So the fault is exact, whatever the workers. */
+ * with orders, the fault begins one window after the record, and then the
+ * kernel gets an answer. So the fault is exact, whatever the workers. */
+#include <inttypes.h>
 #include <string.h>
 
+#include "nodes/hash.h"
 #include "sim/engine/resolve.h"
 #include "sim/engine/world_private.h"
 #include "sim/linux/mailbox.h"
@@ -15,6 +17,17 @@
 /* Answers come after the signal of a kill or a pause, which takes 1 ns. */
 #define TOLD_AFTER     2u
 #define RELEASED_AFTER 3u
+
+#define NAME_SIZE_MAX 160u
+/* A word with a digit, or with a byte that is not printable ASCII. */
+#define VARYING "[A-Za-z]*+[^ -/:-~][A-Za-z0-9]*+"
+
+/* How often a point was reached, and one of these occasions. */
+typedef struct WorldPoint {
+    uint64_t times;
+    NodeId node;
+    SimTime at;
+} WorldPoint;
 
 /* Gives each host the patterns of the lines that watch it. */
 static void
@@ -69,7 +82,7 @@ world_points_watch(World *world, Active *active)
     return true;
 }
 
-/* The line that has the probe's number begins, unless another host was first. */
+/* The line with this @number begins, unless another host was first. */
 static void
 on_point(World *world, const Record *record, uint64_t number)
 {
@@ -78,6 +91,10 @@ on_point(World *world, const Record *record, uint64_t number)
     SimTime at = MAX(world->point_at, now + world_lookahead(world));
 
     world->point_at = at;
+    if (world->points != NULL) {
+        g_tree_unref(world->points);
+        world_points_list(world);
+    }
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];
 
@@ -92,19 +109,119 @@ on_point(World *world, const Record *record, uint64_t number)
                         now);
 }
 
+/* Returns a point that matches @text and its like with other numbers, hashes
+ * and times. Returns NULL if it is not worth a try. The caller owns it. */
+static char *
+general_name(const char *action, Slice text)
+{
+    static GRegex *varying;
+    g_autofree char *own = g_strdup_printf(
+        "%s%.*s", action, (int)MIN(text.size, 4 * NAME_SIZE_MAX), text.data);
+    const char *object = strchr(own, ' ') + 1;
+    char *name;
+
+    if (action[0] == '\0' && object[0] != '/') {
+        /* The kernel chooses the higher ports. */
+        return g_ascii_strtoull(object, NULL, 10) < 32768
+                   ? g_steal_pointer(&own)
+                   : g_strdup_printf("%.*s*", (int)(object - own), own);
+    }
+    if (g_str_has_prefix(object, "/dev/") ||
+        g_str_has_prefix(object, "/proc/") ||
+        strpbrk(object, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS) == NULL) {
+        return NULL;
+    }
+    varying = varying
+                  ?: g_regex_new(VARYING "(?:[ -/:-@[-`{-~]*+" VARYING ")*+",
+                                 G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
+    name = g_regex_replace_literal(varying, own, -1, 0, "*", 0, NULL);
+    if (strlen(name) > NAME_SIZE_MAX) {
+        memcpy(name + NAME_SIZE_MAX - 1, "*", 2);
+    }
+    return name;
+}
+
+/* Each occasion is as likely to stay as any other (reservoir sampling). */
+static void
+list_point(World *world, const Record *record, const char *action, Slice text)
+{
+    const Scenario *scenario = world->shared->scenario;
+    NodeId id = event_cell(record->event);
+    SimTime now = event_at(record->event), at = world_plan_time(world, now);
+    WorldPoint *point;
+    char *name;
+
+    if (world->points == NULL || id > scenario->node_count ||
+        now <= MAX(world->origin, world->point_at) || world->core != NULL ||
+        at < scenario->fault_start || at >= scenario->fault_stop ||
+        (name = general_name(action, text)) == NULL) {
+        return;
+    }
+    point = g_tree_lookup(world->points, name) ?: g_new0(WorldPoint, 1);
+    if (hash_pair(now, point->times) % (point->times + 1) == 0) {
+        point->node = id;
+        point->at = at;
+    }
+    if (point->times++ == 0) {
+        g_tree_insert(world->points, g_steal_pointer(&name), point);
+    }
+    g_free(name);
+}
+
 void
 world_points_observe(World *world, const Record *record)
 {
-    for (unsigned i = 0; record->fx != NULL && i < record->fx->count; i++) {
-        const Effect *effect = &record->fx->items[i];
+    const size_t after = strlen("after ");
 
-        if (effect->kind == EFFECT_PROBE &&
-            effect->probe.id == MAILBOX_PROBE_POINT &&
-            effect->probe.values[0] != 0 &&
-            scenario_command_of(world->shared->scenario,
-                                event_cell(record->event)) != NULL) {
+    if (record->fx == NULL ||
+        scenario_command_of(world->shared->scenario,
+                            event_cell(record->event)) == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+        uint32_t id = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
+
+        if (id == PROBE_PRINTED) {
+            list_point(world, record, "print ", record_payload(effect));
+        } else if (id == MAILBOX_PROBE_POINT && effect->probe.values[0] != 0) {
             on_point(world, record, effect->probe.values[0]);
+        } else if (id == MAILBOX_PROBE_POINT) {
+            Slice text = record_payload(effect);
+
+            list_point(world, record, "",
+                       slice_of(text.data + after, text.size - after));
         }
+    }
+}
+
+static int
+by_name(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer unused)
+{
+    return strcmp(one, other);
+}
+
+void
+world_points_list(World *world)
+{
+    world->points = g_tree_new_full(by_name, NULL, g_free, g_free);
+    world->has_points = true;
+}
+
+void
+world_points_text(const World *world, char *text, size_t size)
+{
+    GTreeNode *node = world->points ? g_tree_node_first(world->points) : NULL;
+
+    text[0] = '\0';
+    for (size_t used = 0; node != NULL && used + 2 * NAME_SIZE_MAX < size;
+         node = g_tree_node_next(node)) {
+        const WorldPoint *point = g_tree_node_value(node);
+
+        used += (size_t)g_snprintf(text + used, size - used,
+                                   "%" PRIu64 " %u %" PRIu64 " %s\n",
+                                   point->times, point->node, point->at,
+                                   (char *)g_tree_node_key(node));
     }
 }
 

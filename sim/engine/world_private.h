@@ -61,7 +61,8 @@ struct World {
     uint64_t obeyed_count; /* events of the kind EVENT_OBEYED */
     SimTime order_at;      /* when the last order takes effect */
     SimTime point_at;      /* when the fault of the last point begins, or 0 */
-    bool has_points;       /* a line has waited for one */
+    bool has_points;       /* a line has waited for one, or they are listed */
+    GTree *points;         /* name -> WorldPoint; NULL unless they are listed */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
     char *error;       /* see world_error() */

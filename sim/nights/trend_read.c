@@ -9,6 +9,7 @@
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/sweep/database/results_points.h"
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
@@ -305,7 +306,10 @@ read_troubles(const Reading *reading, GError **error)
 static bool
 read_kinds(const Reading *reading, GError **error)
 {
-    g_autoptr(GArray) groups = results_groups(reading->results, error);
+    g_autoptr(GArray) groups =
+        results_read_tries(reading->results, &(ResultsTries){0}, NULL, error)
+            ? results_groups(reading->results, error)
+            : NULL;
     g_autoptr(GArray) unknowns =
         groups != NULL ? results_unknowns(reading->results, error) : NULL;
 

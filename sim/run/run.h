@@ -116,6 +116,7 @@ typedef struct RunOptions {
     bool unsteady;       /* note in run.json that two runs of it differed */
     bool no_folder;      /* write no files: verify, benchmarks */
     bool coverage;       /* fill in RunResult.states: sweeps */
+    bool lists_points;   /* fill in RunResult.points: guided sweeps */
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
     bool alone;          /* no other run at the same time, see EngineConfig */
     RunTail tail; /* set if this repeats a failed run for last_events.txt */
@@ -252,7 +253,8 @@ typedef struct RunResult {
     uint64_t printed;   /* the number of the last record printed */
     int print_error;    /* errno if the trace could not be printed, or 0 */
     char situation[SITUATION_SIZE];
-    char properties[256 << 10]; /* from properties_write(); the last member */
+    char properties[256 << 10]; /* from properties_write() */
+    char points[128 << 10];     /* from world_points_text(), or "" */
 } RunResult;
 
 /* The bytes to clear in a RunResult. The rest is large, and seldom used. */

@@ -60,6 +60,8 @@ run_child_judge(RunBody *work, GError **error)
     if (status < RUN_BAD_ARGUMENTS) {
         memcpy(work->result, &area->result,
                RUN_RESULT_HEAD + strlen(area->result.properties));
+        g_strlcpy(work->result->points, area->result.points,
+                  sizeof area->result.points);
     }
     if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady &&
         !run_files_have_tail(work->folder)) {

@@ -45,6 +45,7 @@ run_engine_body(void *data)
         .command_carrier = command_carrier_new,
         .traces_calls = options->trace_text || options->trace_binary ||
                         options->print_trace,
+        .lists_points = options->lists_points,
         .thread_begin = work->box != NULL ? note_thread : NULL,
         .thread_user = work->box,
         .alone = options->alone,
@@ -87,6 +88,8 @@ run_engine_body(void *data)
                 status = status ?: RUN_INTERNAL;
             }
             status = status ?: (int)work->result->verdict;
+            world_points_text(engine_world(engine), work->result->points,
+                              sizeof work->result->points);
             work->result->mutation_times = mutant_times();
             run_watch_finish(here.watch, work->result);
             status = visit(work, engine, status, &error);

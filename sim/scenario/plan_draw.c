@@ -165,6 +165,25 @@ plan_draw_one(const Scenario *scenario, const Plan *plan, const FaultRate *rate,
     return good;
 }
 
+bool
+plan_draw_may_choose(const Scenario *scenario, const char *nodes, NodeId id,
+                     bool many)
+{
+    Selector selector;
+    SelectorRange range;
+    bool fits;
+
+    if (nodes == NULL || !selector_parse(nodes, NULL, &selector, NULL)) {
+        return false;
+    }
+    range = selector_range(selector.terms, scenario);
+    fits = selector.count == 1 &&
+           (many ? range.drawn || selector.terms->kind == SELECTOR_ALL
+                 : range.drawn && range.most == 1);
+    selector_clear(&selector);
+    return fits && id >= range.first && id < range.first + range.count;
+}
+
 static void
 clear_spans(Draw *draw)
 {

@@ -18,5 +18,9 @@ unsigned plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate);
  * from @rate. */
 bool plan_draw_one(const Scenario *scenario, const Plan *plan,
                    const FaultRate *rate, uint64_t key, Fault *fault);
+/* Returns true if the selector @nodes may choose @id: alone, or with others if
+ * @many. */
+bool plan_draw_may_choose(const Scenario *scenario, const char *nodes,
+                          NodeId id, bool many);
 
 #endif

@@ -11,6 +11,7 @@
 #include "sim/run/run_cost.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/compose/scenario_source.h"
+#include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/real_clock.h"
@@ -23,6 +24,7 @@ static volatile sig_atomic_t interrupts;
 static bool load(Sweep *sweep, GError **error);
 static int try_variants(Sweep *sweep, GError **error);
 static void run_all(Sweep *sweep);
+static void hold_tries(Sweep *sweep);
 static void look_for_folder(Sweep *sweep);
 static void on_interrupt(int number);
 static bool is_over(const Sweep *sweep);
@@ -165,6 +167,7 @@ run_all(Sweep *sweep)
     sigaction(SIGTERM, &action, &terminate);
     sweep->pool = pool_new(sweep->options->jobs);
     sweep->outcome->jobs = pool_jobs(sweep->pool);
+    hold_tries(sweep);
     for (;;) {
         look_for_folder(sweep);
         fill_pool(sweep);
@@ -191,6 +194,24 @@ run_all(Sweep *sweep)
     pool_free(g_steal_pointer(&sweep->pool));
     sigaction(SIGINT, &interrupt, NULL);
     sigaction(SIGTERM, &terminate, NULL);
+}
+
+/* Takes up the tries that a killed sweep has left. */
+static void
+hold_tries(Sweep *sweep)
+{
+    g_autoptr(GArray) left = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+    GError *error = NULL;
+
+    if (!results_read_tries(sweep->folder.results, &(ResultsTries){0}, left,
+                            &error)) {
+        sweep_fail(sweep, RUN_INTERNAL, error);
+    }
+    for (unsigned i = 0; i < left->len; i++) {
+        g_array_append_vals(
+            sweep->held, &(SweepUnit){1, g_array_index(left, uint64_t, i)}, 1);
+        sweep->progress.total += sweep->total != UINT64_MAX;
+    }
 }
 
 /* Stops if the folder was removed, because further runs would be useless. */
@@ -295,7 +316,10 @@ final_capsules(Sweep *sweep)
         return;
     }
     groups = results_groups(sweep->folder.results, &error);
-    if (groups == NULL) {
+    /* Another sweep in this folder may have made the try of a failure. */
+    if (groups == NULL ||
+        !results_read_tries(sweep->folder.results, &(ResultsTries){0}, NULL,
+                            &error)) {
         sweep_fail(sweep, RUN_INTERNAL, error);
         return;
     }
@@ -384,16 +408,19 @@ is_complete(Sweep *sweep, bool *complete, GError **error)
 {
     const SweepOptions *options = sweep->options;
     uint64_t counts[RESULTS_VERDICT_COUNT], rows = 0;
+    ResultsTries tries;
 
     *complete = !sweep->outcome->interrupted;
     if (!*complete || options->shards == 1) {
         return true;
     }
-    if (!results_count(sweep->folder.results, counts, &rows, error)) {
+    if (!results_count(sweep->folder.results, counts, &rows, error) ||
+        !results_read_tries(sweep->folder.results, &tries, NULL, error)) {
         return false;
     }
-    *complete = options->seed_count != UINT64_MAX &&
-                rows >= options->seed_count * options->variant_count;
+    *complete =
+        options->seed_count != UINT64_MAX &&
+        rows - tries.runs >= options->seed_count * options->variant_count;
     return true;
 }
 

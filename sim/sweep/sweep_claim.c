@@ -14,7 +14,7 @@
 #define LOOK_MAX 4096u
 
 static unsigned batch_size(const Sweep *sweep);
-static bool claim_batch(Sweep *sweep, SweepJob *job, unsigned size);
+static bool claim_batch(Sweep *sweep, SweepJob *job, unsigned size, bool tries);
 static bool claim_unit(Sweep *sweep, SweepJob *job, const SweepUnit *unit);
 static bool claim_held(Sweep *sweep, SweepJob *job, unsigned size);
 static SweepUnit unit_at(const Sweep *sweep, uint64_t number);
@@ -22,11 +22,16 @@ static SweepUnit unit_at(const Sweep *sweep, uint64_t number);
 void
 sweep_claim(Sweep *sweep, SweepJob *job)
 {
+    if (sweep->suspects->len == 0 && sweep->tries_due > 0 &&
+        claim_batch(sweep, job, batch_size(sweep), true) && job->count > 0) {
+        return;
+    }
     if (sweep->suspects->len > 0) {
         job->units[job->count++] = g_array_index(sweep->suspects, SweepUnit, 0);
         g_array_remove_index(sweep->suspects, 0);
     } else if (sweep->next < sweep->total) {
-        claim_batch(sweep, job, batch_size(sweep));
+        claim_batch(sweep, job, batch_size(sweep), false);
+        sweep->tries_due += sweep->work.tries_points ? job->count : 0;
     } else if (sweep->held->len > 0) {
         claim_held(sweep, job, batch_size(sweep));
     }
@@ -63,19 +68,27 @@ batch_size(const Sweep *sweep)
 }
 
 static bool
-claim_batch(Sweep *sweep, SweepJob *job, unsigned size)
+claim_batch(Sweep *sweep, SweepJob *job, unsigned size, bool tries)
 {
     GError *error = NULL;
     bool good = results_begin(sweep->folder.results, &error);
 
     /* If the database has all of these runs already, stop after LOOK_MAX of
      * them: other sweeps need the database, and the progress must be shown. */
-    for (unsigned looks = 0; good && job->count < size &&
-                             sweep->next < sweep->total && looks < LOOK_MAX;
+    for (unsigned looks = 0;
+         good && job->count < size &&
+         (tries ? sweep->tries_due > 0 : sweep->next < sweep->total) &&
+         looks < LOOK_MAX;
          looks++) {
-        SweepUnit unit = unit_at(sweep, sweep->next++);
+        SweepUnit unit = tries ? (SweepUnit){0} : unit_at(sweep, sweep->next++);
 
-        good = claim_unit(sweep, job, &unit);
+        good = !tries || sweep_choose_try(sweep, &unit, &error);
+        if (unit.variant == 0) {
+            break;
+        }
+        sweep->tries_due -= tries;
+        sweep->progress.total += tries && sweep->total != UINT64_MAX;
+        good = good && claim_unit(sweep, job, &unit);
     }
     if (good && !results_commit(sweep->folder.results, &error)) {
         good = false;

@@ -25,7 +25,9 @@
 #include "sim/run/run_snapshots.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
+#include "sim/sweep/database/results_points.h"
 #include "sim/sweep/database/sweep_conditions.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/sweep/sweep_against.h"
@@ -109,7 +111,7 @@ sweep_job(void *data, GByteArray *bytes)
     g_byte_array_append(bytes, tail->data, tail->len);
 }
 
-/* Appends the further failures, and the properties with padding. */
+/* Appends the further failures, the properties, and the points with padding. */
 static void
 add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
 {
@@ -124,7 +126,9 @@ add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
         }
     }
     g_byte_array_append(tail, (const guint8 *)result->properties,
-                        (guint)strlen(result->properties));
+                        (guint)strlen(result->properties) + 1);
+    g_byte_array_append(tail, (const guint8 *)result->points,
+                        (guint)strlen(result->points));
     g_byte_array_append(tail, (const guint8[8]){0}, 8 - tail->len % 8);
     reply->tail_size = tail->len - start;
 }
@@ -152,6 +156,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     if (options.no_folder) {
         no_files(&options);
         options.snapshots = work->snapshots;
+        options.lists_points = work->tries_points;
     }
     if (work->options->variants[unit->variant - 1].build == 'A') {
         reply->status = run_unit(work, unit, &options, &result, &error);
@@ -189,21 +194,26 @@ static int
 run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
          RunResult *result, GError **error)
 {
-    g_auto(GStrv) sets = sweep_job_sets(work->options, unit->variant);
+    const ResultsTry *try = results_try(unit->seed);
+    uint64_t seed = try != NULL ? try->seed : unit->seed;
+    g_auto(GStrv) sets = sweep_job_more_sets(work->options, unit->variant,
+                                             try ? try->sets : NULL);
     Scenario *scenario = scenario_parse(
         work->scenario_text, work->scenario_size, options->scenario,
-        (const char *const *)sets, g_strv_length(sets), unit->seed, error);
+        (const char *const *)sets, g_strv_length(sets), seed, error);
     int status;
 
     if (scenario == NULL) {
         return RUN_BAD_ARGUMENTS;
     }
-    options->seed = unit->seed;
+    options->seed = seed;
     options->sets = sets;
     options->scenario_given = scenario;
     options->plan_given = work->plan;
     options->coverage = true;
-    if (!shared_start_is_shared(scenario, unit->seed)) {
+    /* One more fault would change the others that a run aims. */
+    options->lists_points &= !scenario->guided;
+    if (try == NULL && !shared_start_is_shared(scenario, seed)) {
         options->snapshots = NULL;
     }
     options->no_fork = options->no_fork && !scenario_has_own_code(scenario) &&
@@ -477,10 +487,19 @@ sweep_job_start_snapshots(SweepWork *work)
     for (unsigned i = 1; work->snapshots == NULL && i <= options->variant_count;
          i++) {
         Scenario *scenario = first_scenario(work, i);
+        bool shares = scenario != NULL && scenario->shared_until != 0;
 
-        if (scenario != NULL && scenario->shared_until != 0) {
+        /* Variants are compared on the same runs. */
+        work->tries_points =
+            scenario != NULL && scenario->expect.commands &&
+            options->variant_count == 1 && options->run->plan == NULL &&
+            options->run->sets != NULL &&
+            g_strv_contains((const char *const *)options->run->sets,
+                            PLAN_DRAW_GUIDED_SET);
+        if (shares || work->tries_points) {
             work->snapshots = run_snapshots_new(
-                scenario, options->run, options->jobs, options->variant_count);
+                scenario, options->run, options->jobs,
+                options->variant_count + (shares && work->tries_points));
         }
         scenario_free(scenario);
     }
@@ -566,15 +585,20 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
 char **
 sweep_job_sets(const SweepOptions *options, unsigned variant)
 {
-    char **own = options->variants[variant - 1].sets;
-    char **shared = options->run->sets;
+    return sweep_job_more_sets(options, variant, NULL);
+}
+
+char **
+sweep_job_more_sets(const SweepOptions *options, unsigned variant, char **more)
+{
+    char **lists[] = {options->run->sets, options->variants[variant - 1].sets,
+                      more};
     GPtrArray *all = g_ptr_array_new();
 
-    for (unsigned i = 0; shared != NULL && shared[i] != NULL; i++) {
-        g_ptr_array_add(all, g_strdup(shared[i]));
-    }
-    for (unsigned i = 0; own != NULL && own[i] != NULL; i++) {
-        g_ptr_array_add(all, g_strdup(own[i]));
+    for (unsigned i = 0; i < G_N_ELEMENTS(lists); i++) {
+        for (char **set = lists[i]; set != NULL && *set != NULL; set++) {
+            g_ptr_array_add(all, g_strdup(*set));
+        }
     }
     g_ptr_array_add(all, NULL);
     return (char **)g_ptr_array_free(all, FALSE);
@@ -585,14 +609,17 @@ sweep_job_command(const SweepOptions *options, const SweepUnit *unit,
                   const char *verb)
 {
     const RunOptions *run = options->run;
-    g_auto(GStrv) sets = sweep_job_sets(options, unit->variant);
+    const ResultsTry *try = results_try(unit->seed);
+    g_auto(GStrv) sets =
+        sweep_job_more_sets(options, unit->variant, try ? try->sets : NULL);
     bool other = options->variants[unit->variant - 1].build != 'A';
     GString *text =
         shell_word_begin(other ? options->against : program_invocation_name);
 
     g_string_append_printf(text, " %s", verb);
     shell_word(text, run->scenario);
-    g_string_append_printf(text, " --seed %" PRIu64, unit->seed);
+    g_string_append_printf(text, " --seed %" PRIu64,
+                           try ? try->seed : unit->seed);
     for (char **set = sets; *set != NULL; set++) {
         g_string_append(text, " --set");
         shell_word(text, *set);

@@ -18,7 +18,8 @@ typedef struct SweepWork {
     GString *files;          /* the value SWEEP_CONDITIONS_FILES */
     char *against_build;     /* build id of SweepOptions.against, or "" */
     uint64_t began;          /* real_clock_date() */
-    RunSnapshots *snapshots; /* for shared starts; or NULL */
+    RunSnapshots *snapshots; /* for shared starts and tries; or NULL */
+    bool tries_points;       /* see results_points.h */
     bool has_resumed;        /* a run has continued from one */
 } SweepWork;
 
@@ -70,11 +71,15 @@ int sweep_job_try(const SweepWork *work, unsigned variant, uint64_t seed,
  * `files_hash` and `files`. Call it before the first run. */
 void sweep_job_look(SweepWork *work);
 
-/* Sets @work->snapshots if a variant has a shared start. */
+/* Sets @work->tries_points. Sets @work->snapshots if that is true, or if a
+ * variant has a shared start. */
 void sweep_job_start_snapshots(SweepWork *work);
 
 /* Returns the RunOptions.sets of @variant. The caller frees them. */
 char **sweep_job_sets(const SweepOptions *options, unsigned variant);
+/* The same, followed by @more, which may be NULL. */
+char **sweep_job_more_sets(const SweepOptions *options, unsigned variant,
+                           char **more);
 /* Returns the command that runs @unit (@verb is "run") or verifies it. The
  * caller owns it. */
 char *sweep_job_command(const SweepOptions *options, const SweepUnit *unit,

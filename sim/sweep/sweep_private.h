@@ -27,6 +27,8 @@ struct Sweep {
     GHashTable *running; /* job id -> SweepJob */
     uint64_t job_count;
     uint64_t next, total; /* units of this shard */
+    uint64_t tries_due;   /* one for each seed; see results_points.h */
+    uint64_t turn;        /* for results_next_point() */
     GArray *held;         /* of SweepUnit: claimed by another sweep */
     GArray *suspects;     /* of SweepUnit: their process died */
     GArray *capsules;     /* of SweepKind: to be made */
@@ -41,9 +43,12 @@ struct Sweep {
 };
 
 /* Fills @job with runs that no other sweep has claimed: first those whose batch
- * died, then the next ones, then those that were claimed before. Leaves it
- * empty if there are none. */
+ * died, then tries, then the next ones, then those that were claimed before.
+ * Leaves it empty if there are none. */
 void sweep_claim(Sweep *sweep, SweepJob *job);
+/* Stores a new try in the database, and sets @unit to it. Its variant is 0 if
+ * none is possible now. */
+bool sweep_choose_try(Sweep *sweep, SweepUnit *unit, GError **error);
 /* Writes the results in @answer. */
 void sweep_take(Sweep *sweep, const PoolAnswer *answer);
 /* Takes @error and stops the sweep with it, unless it is already stopping. */

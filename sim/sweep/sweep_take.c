@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/pinned_file.h"
 
@@ -79,10 +80,13 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
     const char *tail = (const char *)(replies + job->count);
 
     for (unsigned i = 0; good && i < job->count; i++) {
+        const char *points = "";
+
         *row = replies[i].row;
         if (replies[i].tail_size > 0) {
             row->further = (const void *)tail;
             row->properties = (const char *)(row->further + row->further_count);
+            points = strchr(row->properties, '\0') + 1;
             tail += replies[i].tail_size;
         }
         if (replies[i].status == RUN_BAD_ARGUMENTS) {
@@ -94,7 +98,10 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
         if (replies[i].status >= RUN_BAD_ARGUMENTS) {
             error_row(row, &job->units[i], replies[i].error);
         }
-        good = results_add(sweep->folder.results, row, &error);
+        good = results_add(sweep->folder.results, row, &error) &&
+               (row->verdict != RESULTS_PASS ||
+                results_add_points(sweep->folder.results, row->seed, points,
+                                   &error));
         sweep->progress.done++;
         sweep->outcome->resumed += replies[i].resumed;
         sweep->work.has_resumed |= replies[i].resumed;

@@ -105,7 +105,11 @@ def hunt(system, bugs, options):
     for seed, digest, kind, message in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message "
                                                     "FROM runs WHERE verdict != 'pass' ORDER BY seed"):
         names = [name for name in bugs if re.search(bugs[name]["message"], message)]
-        log = names and message + "\n" + printed(words, seed, digest, folder.parent / "seeds" / str(seed))
+        own, sets = seed, ""
+        if seed >= 10**18:  # a try of a guided sweep
+            own, sets = rows(folder, f"SELECT seed, sets FROM tries WHERE try = {seed}")[0]
+        again = [*words, *(f"--set={line}" for line in sets.splitlines())]
+        log = names and message + "\n" + printed(again, own, digest, folder.parent / "seeds" / str(seed))
         names = [name for name in names if matches(bugs[name], log)]
         if len(names) == 1 and "checked" in bugs[names[0]]:
             seeds[names[0]].append(seed)

@@ -130,7 +130,8 @@ run(const Call *call, const long *a)
     }
 }
 
-/* Returns false if a filter or a fault has answered. Then EINTR repeats nothing. */
+/* Returns false if a filter or fault has answered. Then EINTR repeats
+ * nothing. */
 static bool
 answer(long number)
 {

@@ -316,8 +316,8 @@ static bool
 find_shards(Merge *merge, const MergePart *sharded, Results *all,
             GError **error)
 {
-    sqlite3_stmt *seeds =
-        results_prepare(all, "SELECT DISTINCT seed FROM runs", error);
+    sqlite3_stmt *seeds = results_prepare(
+        all, "SELECT seed FROM runs EXCEPT SELECT try FROM tries", error);
     g_autofree bool *present = g_new0(bool, merge->shards);
     MergeRange own = seeds_of(sharded);
     uint64_t count = MIN(merge->shards, sharded->options.seed_count);

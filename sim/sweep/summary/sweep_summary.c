@@ -118,6 +118,7 @@ read_all(SweepSummary *summary, Results *results, GError **error)
     return summary->properties != NULL &&
            results_faults(results, summary->faults, error) &&
            results_halts(results, &summary->halts, error) &&
+           results_read_tries(results, &summary->tries, NULL, error) &&
            results_coverage(results, &summary->coverage, error) &&
            results_rates(results, summary->rates, error) &&
            read_reached(summary, results, error) &&

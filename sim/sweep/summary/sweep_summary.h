@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep.h"
 #include "sim/sweep/summary/sweep_columns.h"
 #include "sim/sweep/summary/sweep_compare.h"
@@ -61,6 +62,7 @@ typedef struct SweepSummary {
      * criteria, idle and reached are lower bounds. See MERGE_UNSUMMED. */
     uint64_t unsummed;
     ResultsReached halts;
+    ResultsTries tries;
     ResultsCoverage coverage;
     ResultsRate rates[RATES_COUNT];
     GArray *reached[2];        /* by ResultsReachedKind: of SweepReached */

@@ -69,6 +69,13 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
         print_builds(stream, summary);
     }
     print_faults(stream, summary);
+    if (summary->tries.points > 0) {
+        fprintf(stream,
+                "  points      %" PRIu64 " reached, %" PRIu64
+                " of them tried with faults in %" PRIu64 " runs\n",
+                summary->tries.points, summary->tries.tried_points,
+                summary->tries.runs);
+    }
     if (summary->halts.times > 0) {
         fprintf(stream,
                 "  halts       %" PRIu64 " in %" PRIu64 " of %" PRIu64
@@ -92,6 +99,14 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
     print_reached(stream, summary, RESULTS_BUGGIFY, "buggify", "sites");
 }
 
+static const char *
+unit_word(const SweepSummary *summary)
+{
+    return summary->options->variant_count > 1 || summary->tries.runs > 0
+               ? "run"
+               : "seed";
+}
+
 static void
 print_head(FILE *stream, const SweepSummary *summary)
 {
@@ -102,8 +117,7 @@ print_head(FILE *stream, const SweepSummary *summary)
 
     fprintf(stream, "%s  %s, %" PRIu64 " %s%s",
             status < 3 ? words[status] : "ERROR", summary->scenario, runs,
-            summary->options->variant_count > 1 ? "run" : "seed",
-            runs == 1 ? "" : "s");
+            unit_word(summary), runs == 1 ? "" : "s");
     if (summary->options->variant_count > 1) {
         fprintf(stream, " of %u variants", summary->options->variant_count);
     }
@@ -198,7 +212,7 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
                                g_str_has_prefix(group->signature, "property: ")
                            ? strchr(group->signature, ':')
                            : NULL;
-    const char *unit = summary->options->variant_count > 1 ? "run" : "seed";
+    const char *unit = unit_word(summary);
     g_autofree char *command =
         !odd && group->capsule_variant != 0 && !summary->options->no_capsules
             ? shell_word_replay(capsule)

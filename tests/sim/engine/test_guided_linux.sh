@@ -35,3 +35,40 @@ expect 0 "$@" --out plain
 expect 0 "$@" --out traced --trace text
 grep -q "nodes: n1" plain/plan.yaml || fail "no fault was aimed"
 cmp plain/plan.yaml traced/plan.yaml || fail "the trace has changed the plan"
+
+# A busy program that loses its data if it is killed between two calls.
+cat >s.yaml <<'END'
+duration: 4 s
+nodes:
+  count: 1
+  texts:
+    busy.sh: |
+      [ ! -e ready ] || [ -s count ] || kill -ABRT $$
+      [ -e ready ] || { echo 0 >count; : >ready; }
+      exec 5<> <(:)
+      for i in {1..300}; do
+          read -rt 0.01 -u 5
+          echo "entry $i" >>log-$((i / 50)); echo "$i: wrote 0x$RANDOM bytes"
+          [ $i != 100 ] || echo $i >count
+      done
+      read -ru 5
+  command: bash busy.sh
+faults:
+  start: 100 ms
+  random: [{kind: kill, every: 5 s, for: 10 ms}]
+END
+set -- "$seedbed" sweep s.yaml --jobs 1
+expect 0 "$@" --seeds 1..6 --no-out
+expect 1 "$@" --seeds 1..6 --guided --out tried
+says 'points  *5 reached'
+says 'snapshots  *saved the start'
+says 'always with the same digest'
+grep -q 'after: "open /.*count"' tried/failures/*/plan.yaml || fail "no point"
+expect 1 "$seedbed" replay tried/failures/*
+says '^the same'
+
+# A try that was not finished is run again, and the command of one repeats it.
+sqlite3 tried/results.sqlite "DELETE FROM runs WHERE verdict = 'violated'"
+expect 1 "$@" --seeds 1..6 --guided --out tried --resume
+expect 1 "$@" --seeds 1..6 --guided --no-out
+expect 1 sh -c "$(grep -m1 ' run s.yaml' stdout)"
