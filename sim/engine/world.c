@@ -7,7 +7,7 @@
 
 #include "sim/engine/cell_private.h"
 #include "sim/engine/resolve.h"
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 

@@ -8,7 +8,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/engine/world_private.h"
 #include "sim/scenario/plans/plan_order.h"
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 
 /* The work for each fault grows with the number of lines. */
 #define ORDERS_MAX 10000u

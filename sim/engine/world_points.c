@@ -10,7 +10,7 @@
 #include "sim/engine/resolve.h"
 #include "sim/engine/world_private.h"
 #include "sim/linux/mailbox.h"
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 

@@ -12,7 +12,7 @@
 #include <xxhash.h>
 
 #include "netmodel/distribution.h"
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/selector.h"
 #include "sim/scenario/shared_start.h"
 

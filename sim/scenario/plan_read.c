@@ -3,7 +3,7 @@
  * kinds. */
 #include "sim/scenario/plan_read.h"
 
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_value.h"
 
 static const struct {

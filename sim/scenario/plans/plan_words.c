@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "nodes/quantity.h"
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/selector.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A point is an action and a pattern. sim/linux/kernel/point.c knows the system
  * calls of each action. */
-#include "sim/scenario/plans/plan_point.h"
+#include "sim/scenario/plan_point.h"
 
 #include <errno.h>
 #include <string.h>
