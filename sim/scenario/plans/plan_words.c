@@ -147,7 +147,8 @@ append_format(GString *out, const Fault *fault, const char *format)
             g_string_append(out, fault->error ?: "EIO");
             break;
         case 'f':
-            g_string_append(out, fault->hit ?: fault->function ?: "any function");
+            g_string_append(out,
+                            fault->hit ?: (fault->function ?: "any function"));
             break;
         case 's':
             append_settings(out, fault->config);
