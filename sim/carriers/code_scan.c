@@ -412,6 +412,15 @@ plain_name(const char *symbol)
     return g_string_free(out, FALSE);
 }
 
+/* Of several names, users know the shortest: malloc, not __libc_malloc. */
+static size_t
+name_size(Slice file, size_t offset)
+{
+    char bytes[256] = "";
+
+    return strlen(fetch(file, offset, bytes, sizeof bytes - 1));
+}
+
 void
 code_scan_functions(Slice file, const char *name, GArray *out)
 {
@@ -436,7 +445,10 @@ code_scan_functions(Slice file, const char *name, GArray *out)
 
         fetch(symbols, at, &symbol, sizeof symbol);
         range = find(ranges, symbol.st_value - text.sh_addr);
-        if (range != NULL && ELF64_ST_TYPE(symbol.st_info) == STT_FUNC) {
+        if (range != NULL && ELF64_ST_TYPE(symbol.st_info) == STT_FUNC &&
+            (names[range - first] == 0 ||
+             name_size(file, texts + symbol.st_name) <
+                 name_size(file, texts + names[range - first]))) {
             names[range - first] = symbol.st_name;
         }
     }

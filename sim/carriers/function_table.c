@@ -19,12 +19,12 @@
 #define CALL     0xe8
 #define RUNTIME_FILES                                                          \
     "^(ld-|lib(c|m|pthread|stdc..|c...?|gcc_s|ssl|crypto)[-.])"
+/* A module's name may begin like go.etcd.io. */
 #define RUNTIME_NAMES                                                          \
-    "^(_|(runtime|internal|vendor|go|type|reflect|sync|syscall|os|io|net|"     \
-    "time|"                                                                    \
-    "fmt|log|bufio|bytes|strings|strconv|unicode|math|sort|slices|maps|"       \
-    "errors|"                                                                  \
-    "context|encoding|hash|crypto|compress|regexp|std|core|alloc)[./:])"
+    "^(_|go[:/]|(runtime|internal|vendor|type|reflect|sync|syscall|os|io|"     \
+    "net|time|fmt|log|bufio|bytes|strings|strconv|unicode|math|sort|slices|"   \
+    "maps|errors|context|encoding|hash|crypto|compress|regexp|std|core|"       \
+    "alloc)[./:])"
 
 typedef struct Function {
     CodeFunction code; /* owns its name */
@@ -48,7 +48,7 @@ by_number(const void *one, const void *other)
     return (*a > *b) - (*a < *b);
 }
 
-/* Looks for the bytes of a locked cmpxchg, xadd or arithmetic. */
+/* Looks for the bytes of a locked cmpxchg or xadd. */
 static bool
 is_atomic(const uint8_t *at, const uint8_t *end)
 {

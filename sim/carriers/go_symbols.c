@@ -8,7 +8,7 @@
 
 /* The header begins with 0xf0 or 0xf1, and then these bytes. */
 #define MAGIC "\xff\xff\xff\0\0\x01\x08"
-/* So many functions show where the code is. */
+/* The number of functions that are sampled to find the code. */
 #define SAMPLE 128u
 
 /* Offsets in the header. */

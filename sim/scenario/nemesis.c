@@ -95,13 +95,12 @@ static const Nemesis packages[] = {
      " for: 5..20 s}\n"},
     {"stall",
      "a Linux program freezes at the start of a drawn function, and that "
-     "thread "
-     "wakes last",
-     "- {kind: stall, every: 2 s, nodes: leader, amount: 3 s, for: 0.8..2.5 "
-     "s}\n"
+     "thread wakes last",
+     "- {kind: stall, every: 2 s, nodes: leader, amount: 3 s,"
+     " for: 0.8..2.5 s}\n"
      "- {kind: stall, every: 5 s, nodes: one, amount: 3 s, for: 0.5..2 s}\n"
-     "- {kind: stall, every: 2 s, nodes: one, amount: 1..200 ms, for: 600 "
-     "ms}\n"},
+     "- {kind: stall, every: 2 s, nodes: one, amount: 1..200 ms,"
+     " for: 600 ms}\n"},
 };
 
 const Nemesis *

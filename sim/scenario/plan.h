@@ -74,7 +74,7 @@ typedef struct Fault {
     char *config;         /* "key=value\n" lines, or NULL */
     char *program;        /* a name for scenario_programs_find(), or NULL */
     char *before, *after; /* a point (plan_point.h); at most one is not NULL */
-    char *by;       /* selector of who may reach the point; NULL: `nodes` */
+    char *by;       /* the hosts that may reach the point; NULL: `nodes` */
     char *error;    /* the name of an errno value, or NULL */
     char *function; /* a pattern, or NULL */
     char *hit;      /* the function at which a run has stalled, or NULL */

@@ -101,7 +101,7 @@ typedef struct ScenarioGroup {
     NodeId first;
     unsigned count;
     bool outside;    /* it does not belong to the cluster */
-    bool never_kill; /* by the packages of faults.nemesis */
+    bool never_kill; /* by `all` of faults.nemesis */
     char *program;   /* "raft-kv", "echo", or the path of a shared object */
     char *companion; /* path of a shared object (nodes/node_companion.h), or
                       * NULL: the program's own, if it has one */

@@ -276,7 +276,7 @@ refuse_name(ScenarioReader *reader, const YamlNode *name, const char *path)
     }
     g_ptr_array_add(names, NEMESIS_ALL);
     list = scenario_keys_join((const char *const *)names->pdata, names->len);
-    expected = g_strconcat("one of ", list, NULL);
+    expected = g_strconcat("one of ", list, ", or no-NAME beside all", NULL);
     return scenario_read_fail(reader, name, path, expected);
 }
 

@@ -77,7 +77,7 @@ void sweep_job_start_snapshots(SweepWork *work);
 
 /* Returns the RunOptions.sets of @variant. The caller frees them. */
 char **sweep_job_sets(const SweepOptions *options, unsigned variant);
-/* The same, followed by @more, which may be NULL. */
+/* Returns the sets of @variant, and then @more, which may be NULL. */
 char **sweep_job_more_sets(const SweepOptions *options, unsigned variant,
                            char **more);
 /* Returns the command that runs @unit (@verb is "run") or verifies it. The

@@ -279,7 +279,7 @@ point_wait(void)
 {
     Thread *self = thread_current;
 
-    if (thread_holds == 0) {
+    if (thread_holds == 0 || self->process->is_visitor) {
         return 0;
     }
     self->call_error = 0;

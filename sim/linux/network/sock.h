@@ -396,7 +396,7 @@ unsigned sock_stream_poll(Sock *sock);
 size_t sock_stream_queued(const Sock *sock);
 /* Returns the number of bytes that SIOCOUTQ and monitors show. */
 size_t sock_stream_unacked(const Sock *sock);
-/* Returns how many of those have not left yet. */
+/* Returns the number of bytes that have not left yet. */
 size_t sock_stream_unsent(const Sock *sock);
 /* Returns the most bytes in a segment, as of the latest status. */
 unsigned sock_stream_segment(const Sock *sock);

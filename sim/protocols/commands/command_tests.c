@@ -152,8 +152,7 @@ is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
     bool near = false;
     const ClientGroup *group =
         scenario_client_group(checks_scenario(tests->checks), id);
-    SimTime recovery =
-        group->after_faults > 0 ? 0 : command->recovery ?: RECOVERY;
+    SimTime recovery = command->recovery ?: RECOVERY;
 
     for (unsigned i = 0; i < tests->faults->len; i++) {
         const FaultSpan *span = &g_array_index(tests->faults, FaultSpan, i);
@@ -161,7 +160,7 @@ is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
         near |= span->began <= one->latest &&
                 one->earliest - MIN(one->earliest, span->ended) <= recovery;
     }
-    if (!near || strcmp(pattern, "none") == 0) {
+    if (!near || group->after_faults > 0 || strcmp(pattern, "none") == 0) {
         return false;
     }
     regex = scenario_command_pattern(pattern, NULL);

@@ -348,11 +348,14 @@ compose_service_wait(const ComposeService *service)
     const YamlNode *interval =
         get(service,
             starts ? "healthcheck.start_interval" : "healthcheck.interval");
+    SimTime images = service->awaits_image ? 30 * SIM_S : 0;
 
-    return get(service, "healthcheck") == NULL
-               ? 0
-               : (duration_of(service->compose, interval)
-                      ?: (starts ? 5 : 30) * SIM_S);
+    return get(service, "healthcheck") == NULL ||
+                   compose_tree_flag(service->node, "healthcheck.disable",
+                                     false)
+               ? images
+               : images + (duration_of(service->compose, interval)
+                               ?: (starts ? 5 : 30) * SIM_S);
 }
 
 /* @entry is an item of depends_on or links. */
@@ -369,6 +372,8 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
         : strcmp(condition, "service_completed_successfully") == 0 ? "ended"
                                                                    : NULL;
 
+    service->awaits_image |= g_strcmp0(state, "ready") == 0 && other != NULL &&
+                             compose_tree_get(other, "healthcheck") == NULL;
     if (state == NULL) {
         compose_tree_expect(compose, compose_tree_get(entry, "condition"),
                             "service_started, service_healthy or "

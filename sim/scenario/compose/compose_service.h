@@ -13,6 +13,7 @@ typedef struct ComposeService {
     const YamlNode *node;     /* this one; its key is its name */
     const char *tests_name;   /* the service that runs the tests, or NULL */
     bool tests;               /* it becomes a group of clients */
+    bool awaits_image;        /* for a health check that only an image has */
     YamlNode *group;          /* the result */
 } ComposeService;
 
@@ -20,7 +21,7 @@ typedef struct ComposeService {
 void compose_service_translate(ComposeService *service);
 /* Returns the number of replicas of the service @node, which may be 0. */
 unsigned compose_service_count(Compose *compose, const YamlNode *node);
-/* Returns the time until the first health check, or 0 if the file has none. */
+/* Returns how long health checks may delay the start, after the translation. */
 SimTime compose_service_wait(const ComposeService *service);
 /* Returns the map or list @key of the group, and adds it if it is missing. */
 YamlNode *compose_service_part(ComposeService *service, const char *key,

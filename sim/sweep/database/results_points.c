@@ -49,9 +49,9 @@ results_read_tries(Results *results, ResultsTries *sums, GArray *unfinished,
         return true;
     }
     if (!results_numbers(results,
-                         "SELECT count(*), sum(tries > 0), (SELECT count(*)"
-                         "  FROM tries JOIN runs ON variant = 1"
-                         "  AND runs.seed = try) FROM points",
+                         "SELECT (SELECT count(*) FROM points),"
+                         "  count(DISTINCT point), count(*) FROM tries"
+                         "  JOIN runs ON variant = 1 AND runs.seed = try",
                          counts, 3, error)) {
         return false;
     }

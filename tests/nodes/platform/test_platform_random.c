@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls every operation of the platform with packed requests that JSON cannot
- * express, such as wrong enums and broken UTF-8. No request may crash a node or
- * break one of its checks. A query or a failure changes nothing. */
+/* Calls every operation of the platform with random requests, which are made
+ * from its descriptors. No request may crash a node or break an invariant. A
+ * query or a failure changes nothing. A second node, which is restored from
+ * snapshots, gives the same answers. */
 #include "tests/nodes/platform/replica.h"
 
 #include <check.h>
@@ -94,11 +95,38 @@ random_message(GRand *dice, const ProtobufCMessageDescriptor *type,
     return message;
 }
 
+static void
+copy_state(Replica *from, Replica *to)
+{
+    const Service *service = &from->host.service;
+    g_autoptr(GByteArray) all = g_byte_array_new();
+    void *frozen = service->freeze(from->machine);
+    uint8_t piece[500];
+    size_t size;
+
+    do {
+        size = service->frozen_read(frozen, piece, sizeof(piece));
+        g_byte_array_append(all, piece, (guint)size);
+    } while (size == sizeof(piece));
+    service->frozen_free(frozen);
+    service->free(to->machine);
+    to->machine = service->make_for(&to->host.service);
+    ck_assert(service->restore(to->machine, slice_of(all->data, all->len)));
+}
+
+static bool
+equal(Slice left, Slice right)
+{
+    return left.size == right.size &&
+           (left.size == 0 || memcmp(left.data, right.data, left.size) == 0);
+}
+
 START_TEST(random_calls)
 {
     g_autoptr(GRand) dice = g_rand_new_with_seed((guint32)_i);
     const char *config = "cluster_events_kept = 8 KiB\nevents_memory = 20 KiB";
     Replica *one = replica_new(platform_services, config);
+    Replica *two = replica_new(platform_services, config);
     uint64_t (*digest)(void *) = one->host.service.digest;
     unsigned succeeded = 0;
 
@@ -107,29 +135,36 @@ START_TEST(random_calls)
             &one->catalog->operations[g_rand_int_range(
                 dice, 0, (int)one->catalog->operation_count)];
         Envelope call = {.operation = slice_text(operation->name)};
-        Outcome first;
+        Outcome first, second;
         uint64_t before;
 
         arena_reset(&one->arena);
-        one->now += (SimTime)g_rand_int_range(dice, 0, 200) * SIM_MS;
-        one->tenant = i % 5 == 0 ? "a" : "";
+        arena_reset(&two->arena);
+        one->now = two->now += (SimTime)g_rand_int_range(dice, 0, 200) * SIM_MS;
+        one->tenant = two->tenant = i % 5 == 0 ? "a" : "";
         replica_apply(one, (Envelope){.verb = ENVELOPE_EXPIRE});
+        replica_apply(two, (Envelope){.verb = ENVELOPE_EXPIRE});
         before = digest(one->machine);
         call.body =
             arena_pack(&one->arena, operation->request,
                        random_message(dice, operation->request, &one->arena));
         first = replica_apply(one, call);
+        second = replica_apply(two, call);
+        ck_assert_msg(first.kind == second.kind &&
+                          equal(first.bytes, second.bytes) &&
+                          digest(one->machine) == digest(two->machine),
+                      "the nodes differ after %s", operation->name);
         ck_assert_msg((!operation->query && first.kind != OUTCOME_FAILED) ||
                           digest(one->machine) == before,
                       "%s has changed the state", operation->name);
         succeeded += !operation->query && first.kind != OUTCOME_FAILED;
         if (i % 500 == 499) {
-            one->host.service.frozen_free(
-                one->host.service.freeze(one->machine));
+            copy_state(one, two);
         }
     }
     ck_assert_uint_gt(succeeded, CALLS / 20);
     replica_free(one);
+    replica_free(two);
 }
 END_TEST
 

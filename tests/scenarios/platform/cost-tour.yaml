@@ -1,8 +1,9 @@
-# The part of calls-tour that has no faults, with another leader.
+# The part of calls-tour that has no faults, with another leader. The bounds catch
+# only costs that grow by half.
 
 title: "A tour of the platform: the cost of calls"
 duration: 2 min
-end_when: [finished >= 1]
+end_when: [finished >= 1, messages_sent <= 1300, streams_opened <= 45, events <= 2000, commits <= 100]
 
 nodes:
   program: platform

@@ -46,6 +46,8 @@ printed '^\[ *12\.0.*script'
 grep -q 'at: "*3 s"*, kind: pause.*for: "*1 s' run/plan.yaml || fail "$(cat run/plan.yaml)"
 run 1 --set "clients.1.command=printf '1..1\nnot ok 1 - c\n# connection refused\n'"
 says 'client 3: c: connection refused'
+run 1 --set "clients.1.command=printf '1..1\nnot ok 1 - c\n# connection refused\n'" \
+    --set 'faults.timed=[{at: 1 s, kind: link, nodes: all, to: all, netem: delay 2ms}]'
 run 1 --set 'clients.1.command=sleep 99'
 says 'after-faults'
 run 1 --set 'clients.2.script=sleep "99 s"'

@@ -64,6 +64,9 @@ address=$(nm race | sed -n 's/^0*\(.*\) T commit$/\1/p')
 strip race
 run 1 --set "faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: race+0x$address, amount: 1 s}]}"
 says "stalls in race\+0x$address"
+run 0 --set 'nodes.command=while :; do sleep 0.1; done' \
+    --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: free, amount: 1 s}]}'
+says 'stalls in free'
 
 command -v go >/dev/null || exit 0
 echo 'package main; import "time"; func main() { for { time.Sleep(1e7) } }' >nap.go

@@ -31,13 +31,18 @@ START_TEST(packages_are_what_they_say)
     g_autofree char *text = g_strdup_printf(
         "faults: {nemesis: [%s], programs: [echo]}\n", nemesis->name);
     Scenario *scenario = parse(text, 1);
+    const char *name = nemesis->name;
+    const char *family = strcmp(name, "blackout") == 0    ? "kill"
+                         : strcmp(name, "loss") == 0      ? "packet"
+                         : strcmp(name, "slow-disk") == 0 ? "disk-slow"
+                                                          : name;
     unsigned own = 0;
 
     ck_assert_uint_ge(scenario->rate_count, 2);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
-        bool is_own = strcmp(nemesis_of(rate->kind),
-                             nemesis_of(scenario->rates[0].kind)) == 0;
+        bool is_own = strcmp(nemesis_of(rate->kind), family) == 0 ||
+                      strcmp(fault_kind_name(rate->kind), family) == 0;
 
         own += is_own;
         ck_assert(is_own || rate->kind == FAULT_CRASH);

@@ -17,7 +17,7 @@ from time import monotonic, sleep
 HOST, PORT, NARROW_PORT, CLOSED_PORT = "10.0.0.1", 46020, 7001, 7002
 ONE_WAY = "partition-one-way"  # the server's packets are lost
 OTHER_WAY = "partition-other-way"  # the client's packets are lost
-THIN_LINEAR_TIMEOUTS = 16  # Python lacks this name
+socket.TCP_THIN_LINEAR_TIMEOUTS = 16  # Python lacks this name
 fault_ends, arrivals = [0], []
 
 
@@ -86,7 +86,7 @@ def timed(action, *arguments):
 def configure(stream, **options):
     for name, value in options.items():
         level = socket.SOL_SOCKET if name.startswith("SO_") else socket.SOL_TCP
-        stream.setsockopt(level, getattr(socket, name, THIN_LINEAR_TIMEOUTS), value)
+        stream.setsockopt(level, getattr(socket, name), value)
     return stream
 
 
