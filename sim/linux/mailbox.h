@@ -197,7 +197,7 @@ enum {
     MAILBOX_PROBE_CALLS = 900,
     /* thread; a system call or a signal, as strace prints it */
     MAILBOX_PROBE_CALL,
-    /* MailboxOutput, process; one line without its end */
+    /* MailboxOutput, process, 1 if it had no end; one line without its end */
     MAILBOX_PROBE_OUTPUT,
     /* process, status as of wait4(), 1 if it ran the node's command, parent
      * or 0, MailboxEnd; the name of its program */

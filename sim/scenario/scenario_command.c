@@ -228,6 +228,13 @@ check_patterns(const Keys *keys, const ScenarioCommand *command)
             return refuse(keys, log_keys[i],
                           "found no group `index`, expected (?<index>\\d+)");
         }
+        if (regex != NULL && i == SCENARIO_LOG_APPLIED &&
+            g_regex_match_simple("\\(\\?P?<(?!index>|hash>)\\w",
+                                 command->log[i], G_REGEX_RAW, 0)) {
+            return refuse(keys, log_keys[i],
+                          "found another name of a group, expected only "
+                          "`index` and `hash`");
+        }
     }
     return true;
 }

@@ -33,6 +33,9 @@ typedef struct FileKind {
     /* Returns a real descriptor with the content, which stays open as long as
      * the file, or a negative errno value. */
     int (*map)(File *file);
+    /* Returns another open file for /proc/self/fd. Without it, open() gives the
+     * same one. */
+    File *(*reopen)(File *file, int flags);
     /* @process has closed one of its descriptors of the file. */
     void (*closed)(File *file, Process *process);
     /* close() is about to drop the last reference. It may wait. */

@@ -20,13 +20,19 @@ typedef struct QueuedSignal {
 
 static rlim_t queued_count; /* in all processes */
 
+/* Process 1 ignores all signals that it does not handle. In Linux, abort() then
+ * ends it with SIGSEGV; SIGABRT says more. */
 bool
 thread_ignores(const Process *process, int number)
 {
     uintptr_t handler = process->actions[number].handler;
+    Signals ignored = process->id != 1
+                          ? HARMLESS
+                          : ~(SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP) |
+                              SIGNAL_BIT(SIGABRT));
 
     return handler == (uintptr_t)SIG_IGN ||
-           (handler == (uintptr_t)SIG_DFL && (HARMLESS & SIGNAL_BIT(number)));
+           (handler == (uintptr_t)SIG_DFL && (ignored & SIGNAL_BIT(number)));
 }
 
 bool

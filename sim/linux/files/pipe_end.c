@@ -249,7 +249,9 @@ pipe_free(File *file)
     .poll = pipe_poll, .ioctl = pipe_ioctl, .fcntl = pipe_fcntl,               \
     .free = pipe_free
 
-static const FileKind pipe_kind = {ANY_PIPE, .name = "pipe"};
+static File *reopen(File *file, int flags);
+
+static const FileKind pipe_kind = {ANY_PIPE, .name = "pipe", .reopen = reopen};
 static const FileKind named_kind = {ANY_PIPE, OPENED_KIND};
 
 static File *
@@ -288,8 +290,8 @@ pipe_end_pair(int flags, File **reader, File **writer)
     *writer = new_end(pipe, O_WRONLY | flags);
 }
 
-File *
-pipe_end_reopen(File *file, int flags)
+static File *
+reopen(File *file, int flags)
 {
     assert(file->kind == &pipe_kind);
     return new_end(((PipeEnd *)file)->pipe, flags);

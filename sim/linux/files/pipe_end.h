@@ -10,8 +10,6 @@ void pipe_end_pair(int flags, File **reader, File **writer);
 /* Opens a named pipe, and may wait for its other end as in fifo(7). Returns 0
  * or a negative errno value. */
 long pipe_end_open(Inode *inode, int flags, File **out);
-/* Returns another end of the unnamed pipe of @file. */
-File *pipe_end_reopen(File *file, int flags);
 
 /* Returns the unread bytes, or NULL if @file is no end of a pipe. */
 const Fifo *pipe_end_bytes(const File *file);

@@ -14,7 +14,6 @@
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/overlay.h"
-#include "sim/linux/files/pipe_end.h"
 
 #define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 #define OPEN_FLAGS 037777703 /* all that Linux knows */
@@ -147,10 +146,11 @@ open_path(int at, const char *path, int flags, mode_t mode, unsigned rules)
     if (error != 0) {
         return error;
     }
-    if (place.file != NULL && pipe_end_bytes(place.file) != NULL) {
-        return descriptor_add(pipe_end_reopen(place.file, flags), flags);
+    if (place.file != NULL && place.file->kind->reopen != NULL) {
+        return descriptor_add(place.file->kind->reopen(place.file, flags),
+                              flags);
     }
-    if (place.file != NULL) { /* such as /dev/stdout */
+    if (place.file != NULL) {
         return place.file->kind->type == S_IFSOCK
                    ? -ENXIO
                    : descriptor_add(descriptor_ref(place.file), flags);

@@ -71,8 +71,9 @@ state_line(Console *console, size_t size)
     check_size(size);
     state_open_line(console, 0);
     border_probe(MAILBOX_PROBE_OUTPUT,
-                 (uint64_t[]){console->output, (uint64_t)console->writer}, 2,
-                 fifo_bytes(&console->line), size);
+                 (uint64_t[]){console->output, (uint64_t)console->writer,
+                              size == console->line.size},
+                 3, fifo_bytes(&console->line), size);
     border_hash_bytes(fifo_bytes(&console->line), size);
     point_line(fifo_bytes(&console->line), size);
     border_now += LINE_TIME;
@@ -184,6 +185,43 @@ console_free(File *file)
     base_free(file);
 }
 
+/* Another open file of an output, with flags and locks of its own. */
+typedef struct Reopened {
+    File file;
+    File *console; /* owned */
+} Reopened;
+
+static long
+reopened_write(File *file, UserBytes *from, off_t offset)
+{
+    return console_write(((Reopened *)file)->console, from, offset);
+}
+
+static void
+reopened_free(File *file)
+{
+    descriptor_unref(((Reopened *)file)->console);
+    base_free(file);
+}
+
+static File *
+reopen(File *file, int flags)
+{
+    static const FileKind kind = {.name = "pipe",
+                                  .type = S_IFIFO,
+                                  .write = reopened_write,
+                                  .poll = console_poll,
+                                  .reopen = reopen,
+                                  .free = reopened_free};
+    Reopened *again =
+        descriptor_file(&kind, sizeof *again, O_WRONLY | (flags & O_NONBLOCK));
+
+    again->file.number = file->number;
+    again->console = descriptor_ref(
+        file->kind == &kind ? ((Reopened *)file)->console : file);
+    return &again->file;
+}
+
 static const FileKind input_kind = {.name = "null",
                                     .type = S_IFCHR,
                                     .read = console_read,
@@ -198,6 +236,7 @@ static const FileKind output_kind = {.name = "pipe",
                                      .type = S_IFIFO,
                                      .write = console_write,
                                      .poll = console_poll,
+                                     .reopen = reopen,
                                      .free = console_free};
 
 void

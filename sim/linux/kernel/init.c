@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command has ended when its first process has. The others are then killed,
- * unless a server has put itself into the background. After that the command
- * runs again, or the node halts, or a client stays idle. The kernel goes on in
- * each case. */
+ * unless a server without an image has put itself into the background. After
+ * that the command runs again, or the node halts, or a client stays idle. The
+ * kernel goes on in each case. */
 #include "sim/linux/kernel/init.h"
 
 #include <sys/wait.h>
@@ -258,7 +258,8 @@ on_node_ended(const Process *process)
     bool first = process->id == first_id || (detached && last) || failed;
     int status = first && completed ? 0 : process->status;
 
-    if (first && !last && serves && process->status == 0) {
+    if (first && !last && serves && process->status == 0 &&
+        !image_view_is_on()) {
         detach();
         first = false;
     }

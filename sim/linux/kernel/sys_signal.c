@@ -156,16 +156,14 @@ may_signal(const Process *process, int number)
            (number == SIGCONT && process->session == self->session);
 }
 
-/* Process 1 gets only the signals that it handles, blocks or waits for. In
- * Linux, abort() then ends it with SIGSEGV; SIGABRT says more. */
+/* Programs cannot send process 1 the signals that thread_ignores() lets by. */
 static bool
 is_immune(const Process *process, int number)
 {
-    const Thread *first = TAILQ_FIRST(&process->threads);
-
-    return process->id == 1 && number != SIGABRT && number != SIGCONT &&
+    return process->id == 1 &&
            process->actions[number].handler == (uintptr_t)SIG_DFL &&
-           ((first->blocked | first->awaited) & SIGNAL_BIT(number)) == 0;
+           !thread_ignores(process, number) &&
+           (number != SIGABRT || process != thread_current->process);
 }
 
 /* @given is in the program's memory. Each pointer may be NULL. */

@@ -138,6 +138,7 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
 {
     Effect *probe = &fx->items[index];
     Slice line = record_payload(probe);
+    bool is_whole = probe->probe.values[2] == 0;
 
     if (host->history != NULL &&
         probe->probe.values[0] == MAILBOX_OUTPUT_HISTORY) {
@@ -157,7 +158,7 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
         probe->parts = effects_alloc(fx, sizeof(Slice));
         probe->parts[0] = slice_text("\n");
     }
-    command_log_line(host->log, line, fx);
+    command_log_line(host->log, line, is_whole, fx);
 }
 
 /* A client that was told to stop has not finished, and begins again. */

@@ -87,6 +87,8 @@ find_applied(CommandLog *log, Slice line, Effects *fx)
                       from >= 0
                           ? slice_sub(line, (size_t)from, (size_t)(to - from))
                           : slice_text(""));
+    } else {
+        effects_probe(fx, COMMANDS_PROBE_BAD_INDEX, NULL, 0, line);
     }
 }
 
@@ -109,7 +111,7 @@ command_log_failure(const CommandLog *log, Slice line)
 }
 
 void
-command_log_line(CommandLog *log, Slice line, Effects *fx)
+command_log_line(CommandLog *log, Slice line, bool is_whole, Effects *fx)
 {
     uint32_t failure;
 
@@ -122,7 +124,9 @@ command_log_line(CommandLog *log, Slice line, Effects *fx)
     if (!log->ready && matches(log->patterns[SCENARIO_LOG_READY], line, NULL)) {
         command_log_ready(log, fx);
     }
-    find_applied(log, line, fx);
+    if (is_whole) {
+        find_applied(log, line, fx);
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(roles); i++) {
         g_autoptr(GMatchInfo) match = NULL;
 

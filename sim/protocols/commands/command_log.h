@@ -20,8 +20,9 @@ bool command_log_ignores(const CommandLog *log, Slice line);
 /* Returns COMMANDS_PROBE_PANIC or COMMANDS_PROBE_VIOLATION if @line is one, or
  * else 0. */
 uint32_t command_log_failure(const CommandLog *log, Slice line);
-/* @line must stay valid as long as @fx. */
-void command_log_line(CommandLog *log, Slice line, Effects *fx);
+/* @line must stay valid as long as @fx. A fault may have cut a line that is not
+ * whole, so its index and hash do not count. */
+void command_log_line(CommandLog *log, Slice line, bool is_whole, Effects *fx);
 /* States that the node is ready, unless this start has done so already. */
 void command_log_ready(CommandLog *log, Effects *fx);
 

@@ -38,7 +38,7 @@ compare(Replicas *self, NodeId id, uint64_t index, Slice payload)
                        ": \"%.64s\", but node %u had \"%.64s\"",
                        index, hash, first->node, first->hash);
     }
-    self->compared |= first->node != id;
+    self->compared |= first->node != id && index > 0;
 }
 
 static void
@@ -58,6 +58,16 @@ observe(void *family, const Record *record)
                 compare(self, id, effect->probe.values[0],
                         record_payload(effect));
             }
+        } else if (effect->kind == EFFECT_PROBE &&
+                   effect->probe.id == COMMANDS_PROBE_BAD_INDEX &&
+                   scenario_command_of(checks_scenario(self->checks), id)) {
+            g_autofree char *line =
+                commands_companion_clean(record_payload(effect));
+            g_autofree char *why = g_strdup_printf(
+                "log.applied: the index is no decimal number in \"%.100s\"",
+                line);
+
+            checks_doubt(self->checks, why);
         }
     }
 }
@@ -87,7 +97,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
                    g_regex_get_string_number(regex, "hash") >= 0) {
             checks_doubt(self->checks,
                          "log.applied: no two nodes stated a hash for the same "
-                         "index; let them print one for each entry");
+                         "index above 0; let them print one for each entry");
         }
     }
 }

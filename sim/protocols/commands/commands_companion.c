@@ -126,6 +126,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_SDK, "SDK", text_words),
     SAYS(MAILBOX_PROBE_TEMPLATE, "template", template_words),
     SAYS(COMMANDS_PROBE_BAD_SDK, "bad SDK line", text_words),
+    SAYS(COMMANDS_PROBE_BAD_INDEX, "bad index", text_words),
     SAYS(COMMANDS_PROBE_PROPERTY, "property", property_words),
     {.probe = COMMANDS_PROBE_APPLIED,
      .meaning = STATEMENT_APPLIED,

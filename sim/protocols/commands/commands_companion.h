@@ -15,7 +15,8 @@ enum {
     COMMANDS_PROBE_BAD_SDK,     /* a line for Antithesis that cannot be read */
     /* SdkKind, SdkOutcome; the name of an assertion, a NUL, its details */
     COMMANDS_PROBE_PROPERTY,
-    COMMANDS_PROBE_APPLIED, /* the index; the hash, if the line has one */
+    COMMANDS_PROBE_APPLIED,   /* the index; the hash, if the line has one */
+    COMMANDS_PROBE_BAD_INDEX, /* the line */
 };
 
 /* The values of MAILBOX_PROBE_EXIT. */

@@ -164,6 +164,13 @@ printed_times 2 'ids 1 0 1$'
 printed '^\[ +1\.1.*handled'
 expect 1 "$seedbed" run one.yaml --set nodes.init=true --set nodes.restart=null
 says 'SIGKILL|signal 9'
+expect 0 "$seedbed" run one.yaml --out run --set nodes.restart=null \
+    --set 'nodes.command=(sleep 2; echo orphan) & sleep 1; echo alive' \
+    --set 'faults.timed=[{at: 500 ms, kind: stop, nodes: n1, amount: 2 s}]'
+printed alive
+expect 0 "$seedbed" run one.yaml --out run --set 'nodes.command=(sleep 1; echo orphan) & echo first'
+printed first
+printed_times 0 orphan
 refused 'nodes.user: found the user "postgres"' --set nodes.user=postgres
 refused 'nodes.workdir: found a relative path' --set nodes.workdir=app
 run 1 --set 'nodes.command=[absent]'

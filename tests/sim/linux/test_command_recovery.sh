@@ -28,7 +28,12 @@ run 2 --set "$say=echo at \$NODE a" --set expect=null
 says 'no two nodes stated a hash'
 run 2 --set "$say=echo 1 a" --set expect=null
 says 'no line matches nodes.groups.0.log.applied'
+run 0 --set "$say=echo at 1 aa; [ \$NODE = 1 ] || printf 'at 1 a'"
+run 2 --set "$say=echo at 0 a" --set expect=null
+run 2 --set "$say=echo at 1 a; echo at 99999999999999999999 \$NODE"
+says 'no decimal number'
 run 254 --set 'nodes.groups.db.log.applied=at (\d+)'
+run 254 --set 'nodes.groups.db.log.applied=at (?<index>\d+) (?<hsah>\w+)'
 
 cat >s.yaml <<'END'
 duration: 30 s

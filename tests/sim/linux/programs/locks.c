@@ -123,6 +123,8 @@ pipes(void)
     SHOW(flock(one[1], LOCK_SH | LOCK_NB));
     SHOW(flock(one[0], LOCK_SH) + flock(one[1], LOCK_SH | LOCK_NB));
     SHOW(flock(other[1], LOCK_EX | LOCK_NB));
+    SHOW(flock(open("/dev/stdout", O_WRONLY), LOCK_EX));
+    SHOW(flock(open("/dev/stdout", O_WRONLY), LOCK_EX | LOCK_NB));
     close(other[0]);
     SHOW(flock(other[1], LOCK_EX | LOCK_NB));
 }
