@@ -11,7 +11,8 @@ local function call(method, request)
   local before, client = newest, etcd.client(choose(nodes))
   local good, answer, revision = pcall(client.call, client, method, request)
   if not good then return nil end
-  assert(revision >= before, ("the revision falls from %d to %d in %s at n%d"):format(before, revision, method, client.node))
+  assert(revision >= before,
+         ("the revision falls from %d to %d in %s at n%d"):format(before, revision, method, client.node))
   newest = math.max(newest, revision)
   return answer
 end
@@ -50,7 +51,7 @@ local function receive_events(node, result)
   end
   for revision, events in pairs(batch) do
     assert(revision > seen[node], ("a watch goes back from revision %d to %d"):format(seen[node], revision) .. at)
-    assert(revision == seen[node] + 1, ("a watch misses revision %d and gets %d"):format(seen[node] + 1, revision) .. at)
+    assert(revision == seen[node] + 1, ("a watch misses revision %d before %d"):format(seen[node] + 1, revision) .. at)
     changes[revision], seen[node] = changes[revision] or events, revision
     assert(changes[revision] == events, "two watches differ at revision " .. revision .. at)
   end
@@ -65,7 +66,8 @@ end
 local function watch(node)
   local stream <close> = connect(node .. ":2379", "1 s")
   if not stream then return end
-  local body = json.encode{create_request = {key = ALL, range_end = ALL, start_revision = seen[node] + 1, progress_notify = true}}
+  local body = json.encode{create_request = {key = ALL, range_end = ALL, start_revision = seen[node] + 1,
+                                             progress_notify = true}}
   stream:write(("POST /v3/watch HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s"):format(#body, body))
   for line in function() return stream:read("line", "10 s") end do
     if line:find('^{"result"') and not receive_events(node, json.decode(line).result) then return end

@@ -115,7 +115,7 @@ def hunt(system, bugs, options):
             seeds[names[0]].append(seed)
         else:
             others["perhaps " + " or ".join(names) if names else kind].append(seed)
-    print(f"\n{system}: {runs} seeds in {seconds:.0f} CPU seconds")
+    print(f"\n{system}: {runs} runs in {seconds:.0f} CPU seconds")
     for name, found in seeds.items():
         print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3],
               flush=True)
