@@ -412,7 +412,7 @@ plain_name(const char *symbol)
     return g_string_free(out, FALSE);
 }
 
-/* Of several names, users know the shortest: malloc, not __libc_malloc. */
+/* Of the names of a function, users know the shortest, such as malloc. */
 static size_t
 name_size(Slice file, size_t offset)
 {
