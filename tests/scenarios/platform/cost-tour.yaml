@@ -3,7 +3,7 @@
 
 title: "A tour of the platform: the cost of calls"
 duration: 2 min
-end_when: [finished >= 1, messages_sent <= 1300, streams_opened <= 45, events <= 2000, commits <= 100]
+end_when: [finished >= 1]
 
 nodes:
   program: platform
@@ -22,4 +22,4 @@ clients:
 
 expect:
   safety: true
-  criteria: [finished >= 1]
+  criteria: [finished >= 1, messages_sent <= 1300, streams_opened <= 45, events <= 2000, commits <= 100]
