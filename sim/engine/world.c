@@ -258,24 +258,8 @@ world_heal_line(World *world, unsigned index)
                 cell_restart(cell, world->now + 1);
             }
             break;
-        case FAULT_PAUSE:
-            if (--world->still[id] == 0) {
-                cell_pause(cell, false, world->now);
-            }
-            break;
-        case FAULT_CALL_SLOW:
-            world_points_tell_call(world, active, false);
-            break;
-        case FAULT_STALL:
-            world_apply_stall(world, active, cell, true);
-            break;
-        case FAULT_MEMORY:
-            world_apply_memory(world, cell);
-            break;
-        case FAULT_CONFIG:
-            world_apply_config(world, cell);
-            break;
         default:
+            world_apply_end(world, active, cell);
             break;
         }
     }

@@ -347,3 +347,29 @@ hurt_disk(World *world, const Fault *fault, Cell *cell)
         return true;
     }
 }
+
+void
+world_apply_end(World *world, Active *active, Cell *cell)
+{
+    switch (active->fault->kind) {
+    case FAULT_PAUSE:
+        if (--world->still[cell->id] == 0) {
+            cell_pause(cell, false, world->now);
+        }
+        break;
+    case FAULT_CALL_SLOW:
+        world_points_tell_call(world, active, false);
+        break;
+    case FAULT_STALL:
+        world_apply_stall(world, active, cell, true);
+        break;
+    case FAULT_MEMORY:
+        world_apply_memory(world, cell);
+        break;
+    case FAULT_CONFIG:
+        world_apply_config(world, cell);
+        break;
+    default:
+        break; /* see world_state_recompute() */
+    }
+}

@@ -117,25 +117,9 @@ release(World *world, Active *active, NodeId id)
             }
         }
         break;
-    case FAULT_PAUSE:
-        if (--world->still[id] == 0) {
-            cell_pause(cell, false, world->now);
-        }
-        break;
-    case FAULT_CALL_SLOW:
-        world_points_tell_call(world, active, false);
-        break;
-    case FAULT_STALL:
-        world_apply_stall(world, active, cell, true);
-        break;
-    case FAULT_MEMORY:
-        world_apply_memory(world, cell);
-        break;
-    case FAULT_CONFIG:
-        world_apply_config(world, cell);
-        break;
     default:
-        break; /* see world_state_recompute() */
+        world_apply_end(world, active, cell);
+        break;
     }
 }
 

@@ -166,6 +166,8 @@ void world_guide_observe(World *world, const Record *record);
 /* In world_apply.c: a line takes effect. */
 void world_apply_life(World *world, Active *active);
 void world_apply_memory(World *world, Cell *cell);
+/* Ends @active at @cell, unless it is a fault that has taken the cell down. */
+void world_apply_end(World *world, Active *active, Cell *cell);
 void world_apply_config(World *world, Cell *cell);
 /* Restarts the nodes of @active with the program that they should have now. */
 void world_apply_upgrade(World *world, const Active *active);
