@@ -212,9 +212,10 @@ begin_band(Metrics *metrics, const Fact *fact)
     const char *text = fact->text != NULL ? fact->text : "";
     unsigned kind = fact->fault_kind;
     FaultBand band = {fact->value, (FaultKind)kind,
-                      g_strdelimit(g_strdup(text), ",\"\n", ';'), metrics->now,
+                      g_strdelimit(g_strdup(text), ",\n", ';'), metrics->now,
                       SIM_NEVER};
 
+    g_strdelimit(band.text, "\"", '\''); /* it becomes a field of CSV */
     band.end = (fault_needs[kind] & FAULT_FOR) != 0 ? SIM_NEVER : band.start;
     g_array_append_val(metrics->bands, band);
 }

@@ -29,6 +29,9 @@ fault() {
     run "$code" --plan plan.yaml "$@"
 }
 
+fault 0 'kind: kill, nodes: n1, after: "rename f", for: 1 s'
+grep -q "after 'rename f'" run/*.csv || fail "the report would not show the point"
+
 while IFS='|' read -r point left; do
     fault 0 "kind: kill, nodes: all, for: 1 ms, $point"
     printed_times 1 'left:'
