@@ -14,6 +14,7 @@ import signal
 import sqlite3
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -21,17 +22,43 @@ SEEDBED = Path("seedbed").resolve()
 GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
 
 
+def needs(scenario: Path, source: str = "") -> list[str]:
+    """Returns the packages from this source, by default those of the machine."""
+    words = re.findall("# Needs:(.*)", scenario.read_text())[0].split()
+    return [word.rpartition("/")[2] for word in words if word.rpartition("/")[0] == source]
+
+
 def missing_packages(scenario):
-    needs = re.match("# Needs:(.*)", scenario.read_text())[1].split()
     ask = ["dpkg-query", "-W", "-f", "${db:Status-Status}"]
-    return [name for name in needs if subprocess.run(ask + [name], capture_output=True).stdout != b"installed"]
+    return [name for name in needs(scenario)
+            if subprocess.run(ask + [name], capture_output=True).stdout != b"installed"]
+
+
+def unpack_unstable(names: list[str], env: Path) -> None:
+    """Unpacks packages of Debian unstable from this machine's mirror, and installs nothing."""
+    mirror = subprocess.check_output(["apt-get", "indextargets", "--no-release-info", "--format", "$(REPO_URI)"], text=True)
+    with tempfile.TemporaryDirectory() as state:
+        Path(state, "lists").mkdir()
+        Path(state, "sources.list").write_text(f"deb {re.findall('.*/debian/$', mirror, re.M)[0]} unstable main\n")
+        apt = ["apt-get", "-qq", f"-oDir::Etc::sourcelist={state}/sources.list", "-oDir::Etc::sourceparts=/dev/null",
+               f"-oDir::State::lists={state}/lists", f"-oDir::Cache={state}", "-oAPT::Sandbox::User=root"]
+        subprocess.run([*apt, "update"], check=True)
+        subprocess.run([*apt, "download", *(f"{name}/unstable" for name in names)], cwd=state, check=True)
+        for package in Path(state).glob("*.deb"):
+            subprocess.run(["dpkg", "-x", package, env], check=True)
 
 
 def prepare(scenario, folder):
     """Puts the scenario, the modules and the server, if it has one, into one folder."""
     folder.mkdir(parents=True, exist_ok=True)
-    for file in [*HERE.glob("../scenarios/linux/*.lua"), *scenario.parent.glob("*.lua"), scenario]:
+    for file in [*HERE.glob("../scenarios/linux/*.lua"), *HERE.glob("*.lua"), *scenario.parent.glob("*.lua"), scenario]:
         shutil.copyfile(file, folder / file.name)
+    env = folder.resolve() / "env"
+    if needs(scenario, "conda-forge") and not env.exists():
+        subprocess.run(["micromamba", "create", "-qy", "-p", env, "-c", "conda-forge", *needs(scenario, "conda-forge")],
+                       check=True)
+    if needs(scenario, "unstable") and not env.exists():
+        unpack_unstable(needs(scenario, "unstable"), env)
     if scenario.with_suffix(".go").exists():
         subprocess.run(["go", "build", "-trimpath", "-tags", "libsqlite3,netgo", "-o", folder / scenario.stem,
                         scenario.with_suffix(".go")], env=os.environ | GO, check=True)
