@@ -444,15 +444,15 @@ event_text(const Criterion *criterion)
 char *
 criterion_value_text(CriterionUnit unit, uint64_t value)
 {
-    static const char *const nouns[] = {
-        [CRITERION_OPERATIONS] = " operations",
-        [CRITERION_ENTRIES] = " entries",
-        [CRITERION_FACTS] = " facts",
-        [CRITERION_STEPS] = " steps",
+    static const char *const nouns[][2] = {
+        [CRITERION_OPERATIONS] = {" operations", " operation"},
+        [CRITERION_ENTRIES] = {" entries", " entry"},
+        [CRITERION_FACTS] = {" facts", " fact"},
+        [CRITERION_STEPS] = {" steps", " step"},
     };
     g_autofree char *text = scenario_value_text(type_of(unit), (int64_t)value);
 
-    return g_strconcat(text, nouns[unit], NULL);
+    return g_strconcat(text, nouns[unit][value == 1], NULL);
 }
 
 static bool

@@ -36,6 +36,10 @@ const char *world_error(const World *world);
 /* Returns the first order from a place whose orders have all hit no node, or
  * NULL. Borrowed. After heal-core, orders are not meant to hit. */
 const Fault *world_missed_order(const World *world);
+/* Returns line @index of the plan, or NULL if there is none. Borrowed. Sets
+ * *@reached if a node has come to its point or function. */
+const Fault *world_line_reached(const World *world, unsigned index,
+                                bool *reached);
 /* Returns the plan as text, with the orders of this run in place of those that
  * it had. The caller owns it. Returns NULL if neither has any, no fault
  * was aimed, and no stall has begun. */

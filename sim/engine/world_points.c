@@ -258,3 +258,17 @@ world_points_tell_call(World *world, Active *active, bool begins)
                         world->now + (begins ? TOLD_AFTER : RELEASED_AFTER),
                         timer, active->reached_at);
 }
+
+const Fault *
+world_line_reached(const World *world, unsigned index, bool *reached)
+{
+    const Active *active;
+
+    if (index >= world->plan->count) {
+        return NULL;
+    }
+    active = &world->actives[index];
+    *reached = active->fault->function != NULL ? active->hit != NULL
+                                               : active->reached_by != 0;
+    return active->fault;
+}

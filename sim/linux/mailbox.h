@@ -234,7 +234,7 @@ enum {
     MAILBOX_PROBE_HEALTH,
     /* a number of Mailbox.points, or 0 for Mailbox.lists_points; the point */
     MAILBOX_PROBE_POINT,
-    /* thread, line of the plan; the function at which the node freezes */
+    /* thread, line of the plan, time; the function at which the node freezes */
     MAILBOX_PROBE_STALL,
 };
 

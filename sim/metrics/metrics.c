@@ -47,6 +47,7 @@ static void on_fact(Metrics *metrics, const Fact *fact);
 static void on_send(Metrics *metrics, const Fact *fact);
 COLD static void on_fault(Metrics *metrics, const Fact *fact);
 COLD static void begin_band(Metrics *metrics, const Fact *fact);
+COLD static void on_stall(Metrics *metrics, NodeId node, const Effect *effect);
 COLD static void on_heal(Metrics *metrics, const Fact *fact);
 static void on_operations(Metrics *metrics, const Record *record, NodeId self);
 static void on_input(Metrics *metrics, const Record *record, NodeId self);
@@ -202,7 +203,9 @@ on_fault(Metrics *metrics, const Fact *fact)
         failover_time_fault(&metrics->failover_time, metrics->now);
         metrics->startup->limit = MIN(metrics->startup->limit, metrics->now);
         outage_disturb(&metrics->outage, metrics->now);
-        begin_band(metrics, fact);
+        if (kind != FAULT_STALL) {
+            begin_band(metrics, fact);
+        }
     }
 }
 
@@ -220,16 +223,34 @@ begin_band(Metrics *metrics, const Fact *fact)
     g_array_append_val(metrics->bands, band);
 }
 
+/* The band of a stall is the standstill, and not the wait for its function. */
+static void
+on_stall(Metrics *metrics, NodeId node, const Effect *effect)
+{
+    Slice name = record_payload(effect);
+    g_autofree char *bytes =
+        g_strdup_printf("stall n%u in %.*s", node, (int)name.size, name.data);
+    g_autofree char *text = g_utf8_make_valid(bytes, -1);
+
+    begin_band(metrics, &(Fact){.value = effect->probe.values[1],
+                                .fault_kind = FAULT_STALL,
+                                .text = text});
+    g_array_index(metrics->bands, FaultBand, metrics->bands->len - 1).end =
+        metrics->now + effect->probe.values[2];
+}
+
 static void
 on_heal(Metrics *metrics, const Fact *fact)
 {
     for (guint i = metrics->bands->len; i-- > 0;) {
         FaultBand *band = &g_array_index(metrics->bands, FaultBand, i);
 
-        if (band->line == fact->value && band->end == SIM_NEVER) {
+        if (band->line == fact->value && band->end > metrics->now) {
             band->end = metrics->now;
             outage_disturb(&metrics->outage, metrics->now);
-            return;
+            if (band->kind != FAULT_STALL) { /* one for each node */
+                return;
+            }
         }
     }
 }
@@ -378,7 +399,10 @@ on_program(Metrics *metrics, const Record *record, NodeId node)
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 
-        if (effect->kind == EFFECT_PROBE) {
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == MAILBOX_PROBE_STALL) {
+            on_stall(metrics, node, effect);
+        } else if (effect->kind == EFFECT_PROBE) {
             calls |= effect->probe.id == MAILBOX_PROBE_CALLS;
             ends |= effect->probe.id == MAILBOX_PROBE_EXIT &&
                     effect->probe.values[2] != 0;

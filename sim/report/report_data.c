@@ -248,7 +248,7 @@ fault_row(ReportData *data, char **fields)
     fault.kind = g_strdup(fields[1]);
     fault.whom = g_strdup(fields[4]);
     g_array_append_val(data->faults, fault);
-    if (strcmp(fault.kind, "pause") == 0 ||
+    if (strcmp(fault.kind, "pause") == 0 || strcmp(fault.kind, "stall") == 0 ||
         (data->has_commands && strcmp(fault.kind, "partition") == 0)) {
         add_hits(data, &fault);
     }
@@ -263,7 +263,7 @@ add_hits(ReportData *data, const ReportFault *fault)
     g_auto(GStrv) words = g_strsplit_set(fault->whom, " :", -1);
 
     for (char **word = words; *word != NULL && **word != '|'; word++) {
-        ReportHit hit = {.paused = strcmp(fault->kind, "pause") == 0,
+        ReportHit hit = {.paused = strcmp(fault->kind, "partition") != 0,
                          .start = fault->start,
                          .end = fault->end};
         uint64_t node;

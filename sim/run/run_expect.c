@@ -9,6 +9,7 @@
 #include "nodes/bugs.h"
 #include "nodes/host/programs.h"
 #include "nodes/quantity.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
@@ -21,6 +22,7 @@ static void violate_lag(const RunExpect *run, RunResult *result,
                         const CatchUpLag *lag);
 static void add_linearizable(const RunExpect *run, RunResult *result);
 static void add_safety(const RunExpect *run, RunResult *result);
+static void add_places(const RunExpect *run, RunResult *result);
 static CriterionResult *add_row(RunResult *result, const char *check,
                                 const char *text);
 static void lack(CriterionResult *row, bool no_data, const char *why);
@@ -54,6 +56,7 @@ run_expect_judge(const RunExpect *run, RunResult *result)
     }
     result->criterion_count +=
         checks_results(run->checks, &result->criteria[result->criterion_count]);
+    add_places(run, result);
     for (unsigned i = 0; i < result->criterion_count; i++) {
         CriterionResult *row = &result->criteria[i];
         const char *why = checks_explanation(run->checks, row->check);
@@ -281,6 +284,43 @@ add_safety(const RunExpect *run, RunResult *result)
             why, " (remove expect.safety if that is intended)", NULL);
 
         lack(row, true, text);
+    }
+}
+
+/* A fault tests nothing if no node comes to its point or function. One seed may
+ * miss that, but a sweep must judge each of its criteria. */
+static void
+add_places(const RunExpect *run, RunResult *result)
+{
+    const Fault *fault;
+    bool reached;
+
+    /* The last row is for RunResult.unasked. */
+    for (unsigned i = 0; result->criterion_count + 1 < CRITERIA_MAX &&
+                         (fault = world_line_reached(run->world, i, &reached));
+         i++) {
+        const char *place = fault->function ?: plan_point(fault);
+        g_autofree char *valid = NULL, *text = NULL;
+        CriterionResult *row = result->criteria;
+
+        if (place == NULL) {
+            continue;
+        }
+        valid = g_utf8_make_valid(place, (gssize)strnlen(place, 80));
+        text = g_strdup_printf("a fault at \"%s\"", valid);
+        while (row < result->criteria + result->criterion_count &&
+               strcmp(row->text, text) != 0) {
+            row++;
+        }
+        if (row == result->criteria + result->criterion_count) {
+            lack(add_row(result, RUN_EXPECT_PLACE, text), false,
+                 "no node got there in time");
+        }
+        if (reached) {
+            row->judged = true;
+            row->lacks[0] = '\0';
+            row->measured++;
+        }
     }
 }
 

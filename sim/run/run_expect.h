@@ -7,12 +7,14 @@
 
 #include "sim/checks/catch_up.h"
 #include "sim/checks/checks.h"
+#include "sim/engine/world.h"
 #include "sim/run/onset.h"
 #include "sim/run/run.h"
 
 /* The data to judge. Everything is borrowed. */
 typedef struct RunExpect {
     const Scenario *scenario;
+    const World *world;
     const Checks *checks;
     const Metrics *metrics;
     const CatchUp *catch_up; /* or NULL, if not needed */
@@ -32,6 +34,10 @@ typedef struct RunExpect {
 
 /* With the name of that model, this replaces the criterion "linearizable". */
 #define RUN_EXPECT_VALID "valid as "
+
+/* The check of a criterion that says whether a point or function of the plan
+ * was reached. */
+#define RUN_EXPECT_PLACE "place"
 
 /* Ends the reason of a criterion that may stay without a measurement. */
 #define RUN_EXPECT_EXCUSED ", and no fault is planned"

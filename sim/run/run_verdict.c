@@ -337,6 +337,7 @@ judge_expectations(const RunObserver *observer, RunResult *result)
                              : 0;
     RunExpect run = {
         .scenario = observer->scenario,
+        .world = engine_world(observer->engine),
         .checks = observer->checks,
         .metrics = observer->metrics,
         .catch_up = observer->catch_up,

@@ -26,6 +26,9 @@ object_of(const char *point, const char **pattern)
     g_autofree char *action = g_strndup(point, strcspn(point, " "));
 
     *pattern = point + strlen(action) + strspn(point + strlen(action), " ");
+    while (g_strv_contains(paths, action) && g_str_has_prefix(*pattern, "./")) {
+        *pattern += 2;
+    }
     return strcmp(action, "print") == 0     ? OBJECT_LINE
            : g_strv_contains(paths, action) ? OBJECT_PATH
            : g_strv_contains(ports, action) ? OBJECT_PORT
@@ -46,6 +49,11 @@ point_mistake(const Fault *fault)
     }
     if (strlen(pattern) > PATTERN_SIZE_MAX || strchr(pattern, '\n') != NULL) {
         return "one line of at most 300 bytes";
+    }
+    if (object == OBJECT_PATH &&
+        g_regex_match_simple("(^|/)\\.\\.?(/|$)|./$", pattern, G_REGEX_RAW,
+                             0)) {
+        return "a path without . and .., and with no / at its end, as /data";
     }
     if (object == OBJECT_PORT && strcmp(pattern, "*") != 0 &&
         (pattern[0] == '0' ||

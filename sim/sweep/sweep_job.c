@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/run/run_expect.h"
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/run_snapshots.h"
@@ -246,16 +247,23 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
         row->metrics[i].value = result->metrics[i].value;
     }
     memcpy(row->faults, result->faults, sizeof(row->faults));
-    row->criterion_count = result->criterion_count + result->unasked.judged;
-    for (unsigned i = 0; i < row->criterion_count; i++) {
+    row->criterion_count = 0;
+    for (unsigned i = 0; i < result->criterion_count + result->unasked.judged;
+         i++) {
         const CriterionResult *one = i < result->criterion_count
                                          ? &result->criteria[i]
                                          : &result->unasked;
+        unsigned at = row->criterion_count;
 
-        memcpy(row->criteria[i].text, one->text, sizeof(one->text));
-        row->criteria[i].judged = one->judged;
-        row->criteria[i].holds = one->holds;
-        memcpy(row->criteria[i].lacks, one->lacks, sizeof(one->lacks));
+        if (strcmp(one->check, RUN_EXPECT_PLACE) == 0 &&
+            results_try(unit->seed) != NULL) {
+            continue; /* the user has not asked for it */
+        }
+        memcpy(row->criteria[at].text, one->text, sizeof(one->text));
+        row->criteria[at].judged = one->judged;
+        row->criteria[at].holds = one->holds;
+        memcpy(row->criteria[at].lacks, one->lacks, sizeof(one->lacks));
+        row->criterion_count++;
     }
     memcpy(row->idle, result->idle, sizeof(row->idle));
     row->rates = result->rates;

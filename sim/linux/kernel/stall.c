@@ -224,9 +224,10 @@ freeze(uint64_t rank)
         name =
             entries->entries[i].rank == rank ? entries->entries[i].name : name;
     }
-    border_probe(MAILBOX_PROBE_STALL,
-                 (uint64_t[]){(uint64_t)thread_current->id, order.line}, 2,
-                 name, strlen(name));
+    border_probe(
+        MAILBOX_PROBE_STALL,
+        (uint64_t[]){(uint64_t)thread_current->id, order.line, order.time}, 3,
+        name, strlen(name));
     begin(FROZEN, order.time);
     thread_alarm(&lag, SIM_NEVER);
     thread_wait_firmly(&lag);

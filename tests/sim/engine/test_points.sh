@@ -39,6 +39,7 @@ while IFS='|' read -r point left; do
 done <<'END'
 after: print step * is|a
 before: open b|a
+before: open ./b|a
 after: write c|a b c
 after: connect 7000|a b c d
 before: rename e|a b c d e
@@ -55,6 +56,14 @@ fault 0 'kind: kill, nodes: all, after: open b, for: 1 ms' --set 'faults.stop=1 
 printed_times 0 'left:'
 fault 0 'kind: kill, nodes: all, after: open nothing'
 says 'did not begin'
+
+# A sweep proves nothing if one of its points never comes.
+set -- "$seedbed" sweep s.yaml --repeat 2 --jobs 1 --no-out --plan plan.yaml
+echo '- {at: 500 ms, kind: kill, nodes: all, after: open b}' >plan.yaml
+expect 0 "$@"
+echo '- {at: 500 ms, kind: kill, nodes: all, after: open nothing}' >>plan.yaml
+expect 2 "$@"
+says 'no run judged a fault at "open nothing"'
 
 fault 0 'kind: call-error, nodes: n2, before: write c, error: ENOSPC'
 printed 'node 2 .*No space left'
@@ -88,6 +97,7 @@ done <<'END'
 kind: kill, after: fsync a|expected print and a text
 kind: kill, before: print a|only come after a line
 kind: kill, after: send http|a port from 1 to 65535
+kind: kill, after: sync .|a path without . and ..
 kind: kill, by: n2|found by without before or after
 kind: call-error, after: sync a|found no key "before"
 kind: call-error, before: sync a, error: EOI|a name such as EIO

@@ -43,10 +43,15 @@ fixed='nodes.variables={FIXED: 1}'
 run 0 --set "$fixed"
 printed_times 0 '^\[  1\.[1-8]' # 800 ms, and then 100 ms for the thread
 printed '^\[  1\.9'
+grep -Eq '^1,stall,10[0-9]{8},18[0-9]{8},n1 in commit,' run/faults.csv || fail "$(cat run/faults.csv)"
+expect 0 "$seedbed" report run
+grep -q 'paused, 1.0.. s to 1.8.. s' run/report.html || fail "the report does not show the standstill"
 run 0 --set "$fixed" --set 'faults.timed.0.for=400 ms'
 printed '^\[  1\.4[5-9]'
 run 0 --set faults.timed.0.function=missing
 says_not 'stalls in'
+expect 2 "$seedbed" sweep s.yaml --repeat 1 --no-out --set faults.timed.0.function=missing
+says 'no run judged a fault at "missing"'
 
 # The package finds the function, and the shrunk plan names it.
 sed -i 's/^faults:.*/faults: {nemesis: [stall]}/' s.yaml
