@@ -46,11 +46,18 @@ command_last_words_of(const CommandChecks *self, NodeId id)
                                         scenario_command_of(scenario, id));
     if (undeclared[0] != NULL &&
         scenario_command_of(scenario, id)->image == NULL) {
+        /* A shared file keeps only its last name, so share its first folder. */
+        const char *path =
+            undeclared[0] + (g_str_has_prefix(undeclared[0], "./") ? 2 : 0);
+        bool in_folder = strchr("./", path[0]) == NULL && strchr(path, '/');
+        g_autofree char *what =
+            in_folder ? g_strndup(path, strcspn(path, "/")) : g_strdup("it");
+
         g_string_append_printf(
             text,
             "  hint        its command names %.80s, but does "
-            "not get that file; add it to the key share\n",
-            undeclared[0]);
+            "not get that file; add %.80s to the key share\n",
+            undeclared[0], what);
     } else if (scenario_command_of(scenario, id)->maelstrom != NULL &&
                !host->was_ready &&
                (host->state != NULL || host->starts.failures > 0)) {

@@ -33,10 +33,17 @@ compare(Replicas *self, NodeId id, uint64_t index, Slice payload)
         memcpy(first->hash, hash, strlen(hash) + 1);
         g_hash_table_add(self->firsts, first);
     } else if (strcmp(first->hash, hash) != 0) {
+        size_t same = 0, skip;
+
+        while (hash[same] == first->hash[same]) {
+            same++;
+        }
+        skip = same < 64 ? 0 : same - 32; /* the message has the difference */
         checks_violate(self->checks, "replicas-agree", id,
                        "two hashes at index %" PRIu64
-                       ": \"%.64s\", but node %u had \"%.64s\"",
-                       index, hash, first->node, first->hash);
+                       ": \"%s%.64s\", but node %u had \"%s%.64s\"",
+                       index, skip > 0 ? "..." : "", hash + skip, first->node,
+                       skip > 0 ? "..." : "", first->hash + skip);
     }
     self->compared |= first->node != id && index > 0;
 }

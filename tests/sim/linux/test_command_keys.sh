@@ -50,7 +50,7 @@ expect 0 "$seedbed" replay run
 # A file beside the scenario that is no ./executable needs a key.
 echo '{duration: 1 s, nodes: {count: 1, command: cat tools/list}}' >s.yaml
 run 1
-says 'its command names tools/list, but does not get that file; add it to the key share'
+says 'its command names tools/list, but does not get that file; add tools to the key share'
 
 # --set, the end of its message.
 refuses() {

@@ -22,6 +22,8 @@ run 0
 run 1 --set "$say=echo at 1 a; echo at 2 b\$NODE"
 says 'replicas-agree'
 says 'index 2: "b2", but node 1 had "b1"'
+run 1 --set "$say=printf 'at 1 %099d\n' \$NODE"
+says '"\.\.\.0*2", but node 1 had "\.\.\.0*1"'
 run 1 --set "$say=echo at 1 a; echo at \$NODE a"
 says 'has applied 1, but 2 was committed'
 run 2 --set "$say=echo at \$NODE a" --set expect=null
