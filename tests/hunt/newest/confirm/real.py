@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the scripts of this folder share. They need root, and exit with 0 only if they see their failure."""
+import contextlib
+import filecmp
+import os
+import shutil
+import subprocess
+import sys
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Callable
+from pathlib import Path
+from typing import TypeVar
+
+T = TypeVar("T")
+
+
+def shell(command: str) -> str:
+    return subprocess.check_output(command, shell=True, text=True)
+
+
+def isolate() -> Path:
+    """Goes on in an empty /mnt with its own network, mounts and processes, which end with the script.
+    Returns the folder `env` of the command line."""
+    if os.getpid() != 1:
+        os.execvp("unshare", ["unshare", "--net", "--mount-proc", "--pid", "--kill-child", sys.executable, *sys.argv])
+    env = Path(sys.argv[1]).resolve()
+    os.environ["PATH"] += ":/usr/sbin:/sbin"
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        del os.environ[name]
+    shell("ip link set lo up && mount -t tmpfs none /mnt")
+    os.chdir("/mnt")
+    return env
+
+
+def start(command: str, log: str = "log") -> subprocess.Popen[bytes]:
+    with open(log, "a") as output:
+        return subprocess.Popen("exec " + command, shell=True, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+
+
+def kill(*processes: subprocess.Popen[bytes]) -> None:
+    for process in processes:
+        process.kill()
+    for process in processes:
+        process.wait()
+
+
+def eventually(ask: Callable[[], T], seconds: float = 120) -> T:
+    """Returns the first true result. Until then, errors of the network do not count."""
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        with contextlib.suppress(OSError):
+            if result := ask():
+                return result
+        time.sleep(0.2)
+    raise TimeoutError(f"not true within {seconds} s")
+
+
+def request(method: str, url: str, body: bytes | None = None, headers: dict[str, str] | None = None,
+            seconds: float = 30) -> tuple[int, bytes]:
+    try:
+        with urllib.request.urlopen(urllib.request.Request(url, body, headers or {}, method=method), timeout=seconds) as answer:
+            return answer.status, answer.read()
+    except urllib.error.HTTPError as answer:
+        return answer.code, answer.read()
+
+
+def mount_ext4(folder: str, size: str = "128M") -> None:
+    shell(f"mkdir {folder} && mkfs.ext4 -q -T default -E lazy_itable_init=0 {folder}.img {size} && mount -o loop {folder}.img {folder}")
+
+
+def lose_power(folder: str, *processes: subprocess.Popen[bytes]) -> None:
+    """Ends the processes, and leaves in a folder from mount_ext4 only what its disk has got."""
+    kill(*processes)
+    while not filecmp.cmp(f"{folder}.img", shutil.copyfile(f"{folder}.img", f"{folder}.copy"), shallow=False):
+        pass
+    shell(f"umount {folder} && mv {folder}.copy {folder}.img && mount -o loop {folder}.img {folder}")
