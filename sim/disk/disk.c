@@ -47,6 +47,9 @@ disk_write(Disk *disk, const char *name, uint64_t offset, const Slice *parts,
     }
     if (!astray) {
         disk_file_write(file, ++disk->seq, offset, parts, part_count, size);
+        file->changes[file->count - 1].ordered =
+            disk->config.model == DISK_MODEL_EXT4 &&
+            file->cut_seq > disk->closed_seq;
     }
     disk_use(disk, file->size - before);
     return astray;
@@ -62,6 +65,7 @@ disk_truncate(Disk *disk, const char *name, uint64_t size)
     }
     disk->debt_changes++;
     disk_use(disk, size - file->size);
+    file->cut_seq = size < file->size ? disk->seq + 1 : file->cut_seq;
     disk_file_resize(file, ++disk->seq, size, false);
 }
 

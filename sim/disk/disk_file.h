@@ -47,6 +47,7 @@ typedef struct DiskChange {
     bool shrink;
     bool only_grow; /* ALLOCATE: never shrinks the file */
     bool direct;    /* WRITE: see DISK_NAMES_DIRECT */
+    bool ordered;   /* WRITE: in the transaction of the file's @cut_seq */
 } DiskChange;
 
 typedef struct DiskFile {
@@ -70,6 +71,9 @@ typedef struct DiskFile {
     uint64_t undo_start, undo_size, undo_capacity;
     /* How far fsync() and fdatasync() of this file commit the journal. */
     uint64_t sync_seq, datasync_seq;
+    /* The last truncation. It zeroes the rest of its page, so ext4 writes that
+     * page before the next commit, with the appends that it has by then. */
+    uint64_t cut_seq;
 } DiskFile;
 
 /* Returns an empty file with one reference. @size is the length of @name. */

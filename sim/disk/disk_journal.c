@@ -218,6 +218,7 @@ redo_range(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
     part = slice_of(bytes + (start - change->offset), end - start);
     disk_file_write(file, change->seq, start, &part, 1, part.size);
     file->changes[file->count - 1].direct = change->direct;
+    file->changes[file->count - 1].ordered = change->ordered;
     return part.size;
 }
 
@@ -488,6 +489,9 @@ redo_write(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
     if (grows && closed && has_block && file->size % PAGE != 0 &&
         change->offset < page_up(file->size)) {
         torn_end = MIN(end, page_up(file->size));
+        if (change->ordered) {
+            return redo_range(file, change, bytes, 0, torn_end);
+        }
         disk_file_resize(file, change->seq, torn_end, false);
     }
     for (uint64_t at = change->offset / unit * unit;
