@@ -124,7 +124,7 @@ def time_to_find(finds, seconds):
 
 
 def hunt(system, bugs, options):
-    """Prints a row for each bug. Returns the number of bugs that were found."""
+    """Prints a row for each bug. Returns the names of the bugs that were found."""
     folder, words = options.out / system / "sweep", [options.out / system / f"{system}.yaml", *options.words]
     sweep(words, folder, options)
     runs, seconds = spent(folder)
@@ -144,11 +144,12 @@ def hunt(system, bugs, options):
             others["perhaps " + " or ".join(names) if names else kind].append(seed)
     print(f"\n{system}: {runs} runs in {seconds:.0f} CPU seconds")
     for name, found in seeds.items():
-        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3],
+        mark = f"(listed: {bugs[name]['listed']})" if "listed" in bugs[name] else ""
+        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3], mark,
               flush=True)
     for kind, found in sorted(others.items()):
         print(f"  not counted, {len(found)} seeds ({' '.join(map(str, found[:3]))}): {kind}")
-    return sum(map(bool, seeds.values()))
+    return [name for name in seeds if seeds[name]]
 
 
 def main():
@@ -175,7 +176,7 @@ def main():
     missing = sorted({name for system in systems for name in missing_packages(scenarios[system])})
     if missing:
         sys.exit(f"hunt: packages are missing; install them with: ./autogen.sh setup {' '.join(missing)}")
-    found = total = 0
+    found, total = [], 0
     for system in systems:
         if not options.resume:
             for old in ("sweep", "seeds"):
@@ -183,8 +184,10 @@ def main():
             prepare(scenarios[system], options.out / system)
         if options.minutes > 0:
             own = {name: bugs[name] for name in bugs.sections() if name.split()[0] == system}
-            found, total = found + hunt(system, own, options), total + len(own)
-    print(f"\n{found} of {total} bugs found" if options.minutes > 0 else f"the scenarios are in {options.out}")
+            found, total = found + hunt(system, own, options), total + sum("listed" not in bugs[name] for name in own)
+    apart = sum("listed" in bugs[name] for name in found)
+    print(f"\n{len(found) - apart} of {total} bugs found, and {apart} that were not listed in advance"
+          if options.minutes > 0 else f"the scenarios are in {options.out}")
 
 
 if __name__ == "__main__":
