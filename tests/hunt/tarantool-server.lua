@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Runs in Tarantool, and serves the client lines.lua.
 -- luacheck: read globals box os
-local json, socket = require "json", require "socket"
+local json, log, socket = require "json", require "log", require "socket"
 local mode, first = os.getenv("MODE"), os.getenv("NODE") == "1"
 local function setting(name) return tonumber(os.getenv(name)) end
 
@@ -9,6 +9,7 @@ box.cfg{listen = 3301, replication = {"n1:3301", "n2:3301", "n3:3301"}, read_onl
         wal_mode = "fsync", feedback_enabled = false, memtx_memory = 2 ^ 25, vinyl_memory = setting("VINYL_MEMORY"),
         wal_max_size = setting("WAL_SIZE"), checkpoint_interval = setting("CHECKPOINT_S"),
         checkpoint_count = setting("CHECKPOINTS"), replication_timeout = setting("HEARTBEAT_S"),
+        replication_connect_timeout = 5, replication_connect_quorum = 2, -- By default, a start may wait 30 s.
         replication_synchro_quorum = 2, replication_synchro_timeout = setting("SYNCHRO_S"), vinyl_write_threads = 2}
 if first then
   box.once("schema", function()
@@ -42,7 +43,8 @@ socket.tcp_server("0.0.0.0", 7000, function(client)
   if not verb then return end
   local good, result = pcall(box.atomic, verbs[verb], json.decode(text))
   local refused = not good and result.code == box.error.READONLY
+  if not good and not refused then log.warn("%s %s: %s", verb, text, result) end
   client:write((good and "ok " .. json.encode(result or 0) or
                 (refused and "failed: " or "timeout: ") .. tostring(result)) .. "\n")
 end)
-require("log").info("serving clients")
+log.info("serving clients: %s, %s", mode, os.getenv("ENGINE"))

@@ -15,7 +15,7 @@ nodes:
     HEARTBEAT_S: {choose: [0.2, 1]}
     SYNCHRO_S: {choose: [0.5, 5]}
   restart: 300 ms
-  log: {ready: serving clients}
+  log: {ready: serving clients, violation: " F> "} # F is the level "fatal".
 network: {links: delay 1ms 500us loss 0.1%}
 clients:
   - count: 2
