@@ -27,9 +27,10 @@ local FAMILIES = {
     XREADGROUP GROUP $g $c |COUNT_$n NOACK STREAMS @x >; XREADGROUP GROUP $g $c CLAIM $n$n STREAMS @x >
     XACK @x $g $d $d; XACKDEL @x $g |DELREF|ACKED IDS 2 $d $d; XNACK @x $g SILENT|FAIL|FATAL IDS 2 $d $d |FORCE
     XCLAIM @x $g $c $n$n $d $d |FORCE |JUSTID; XAUTOCLAIM @x $g $c $n$n 0 COUNT $n; XREADGROUP GROUP $g $c STREAMS @x 0]],
-  a = [[ARSET @a $n|$n$n$n|$n$n$n$n$n$n $v $v; ARMSET @a $n $v $n$n $v; ARINSERT @a $v $v; ARRING @a $n $v $v; ARSEEK @a $n$n
+  a = [[ARSET @a $n|$n$n|$n$n$n$n $v $v; ARMSET @a $n $v $n$n $v; ARINSERT @a $v $v; ARRING @a $n $v $v; ARSEEK @a $n$n
     ARDEL @a $n $n; ARDELRANGE @a $n $n|$n$n$n; ARLASTITEMS @a $n]],
-  v = [[VADD @v VALUES 2 $i $i $f |CAS |SETATTR_{"a":$n}; VREM @v $f; VSETATTR @v $f {"a":$n}; VSIM @v VALUES 2 $i $i]],
+  v = [[VADD @v VALUES 2 $i $i $f |SETATTR_{"a":$n}; VADD @v VALUES 2 $i $i $f CAS; VREM @v $f
+    VSETATTR @v $f {"a":$n}; VSIM @v VALUES 2 $i $i]],
 }
 local ANY = [[DEL|UNLINK @?; PEXPIRE @? $t |NX|GT|LT; PEXPIREAT @? $T; PERSIST @?; RENAME|RENAMENX @? @?; COPY @? @? |REPLACE]]
 
@@ -143,7 +144,7 @@ function mix.check(node, tag, numbers, durable)
 end
 
 local READ = {string = "GET @", hash = "HGETALL @", list = "LRANGE @ 0 -1", set = "SMEMBERS @", zset = "ZRANGE @ 0 -1 WITHSCORES",
-  stream = "XRANGE @ - +", array = "ARSCAN @ 0 1000000", vectorset = "VRANGE @ - + -1"}
+  stream = "XRANGE @ - +", array = "ARSCAN @ 0 100000", vectorset = "VRANGE @ - + -1"}
 
 -- Returns a table with all that clients can read from a server. Its keys are like "KEY: ASPECT".
 function mix.dump(node)

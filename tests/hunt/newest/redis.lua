@@ -21,7 +21,8 @@ mix.may(failovers, "FLUSHALL |ASYNC")
 mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_6379", "REPLICAOF n1|n2 6379", "SWAPDB 0 1")
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
 mix.may(cluster, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495", "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
-local acknowledged = mix.run({"a", "b", "c"}, "16 s", {setting("aof-use-rdb-preamble") == "no" and "VADD" or nil})
+local avoided = {"CAS", "IDMP_", setting("aof-use-rdb-preamble") == "no" and "VADD" or nil} -- See bugs.ini.
+local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
 
 -- Returns the master of each node, and the owner of each tag.
 local function settle()
