@@ -6,6 +6,7 @@ nodes:
   clock: {offset: 50 ms}
   command: |
     [ $NODE = 1 ] || set -- --slaveof "10.0.0.1 6379"
+    grep -qs "Open() failed: Corruption: $WIPE_AFTER" data/db/LOG && echo the operator wipes the data && rm -r data
     exec env/bin/kvrocks -c kvrocks.conf "$@"
   share: [env]
   texts:
@@ -38,6 +39,7 @@ nodes:
     SYNC: {choose: ["yes", "yes", "no"]}
     WAL_S: {choose: [0, 2, 10800]}
     BLOBS: {choose: ["yes", "no"]}
+    WIPE_AFTER: {choose: [Sst file size, Sst file size, Sst file size, Sst file size, nothing]} # See bugs.ini.
   restart: 1 s
   log: {ready: Ready to accept connections}
 network: {links: delay 1ms 500us loss 0.1%}
@@ -54,11 +56,14 @@ clients:
       local failovers = histories and chance("50%") -- Without use-rsid-psync, a replica cannot tell two histories apart.
       mix.may(true, "COMPACT", "FLUSHMEMTABLE", "BGSAVE", "CLIENT KILL TYPE slave|master", "DBSIZE SCAN")
       mix.may(failovers, "FLUSHALL|FLUSHDB", "SLAVEOF NO_ONE|10.0.0.1_6379", "SLAVEOF 10.0.0.1|10.0.0.2 6379")
-      local acknowledged = mix.run({"a"}, "14 s", {})
+      local acknowledged = mix.run({"a"}, "14 s", {"PFMERGE"})
       sleep("2 s")
       eventually("60 s", function()
         for node, server in ipairs(servers) do
           if failovers then server:call("SLAVEOF", table.unpack(node == 1 and {"NO", "ONE"} or {"10.0.0.1", 6379})) end
+          if node > 1 and mix.info(node, "master_link_status") == "up" and mix.info(1, "connected_slaves") + 1 < #nodes then
+            server:call("CLIENT", "KILL", "TYPE", "master") -- A replica needs 120 s to notice that its master has lost power.
+          end
           assert(node == 1 or mix.info(node, "master_link_status") == "up", "a replica has no link")
         end
         servers[1]:call("INCR", "last")

@@ -1,71 +1,44 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Real servers of Redis and Kvrocks. A script that imports this module moves into a new network namespace and a
-temporary folder, and its servers end with it. Its argument is the folder env."""
-import atexit
-import ctypes
-import os
-import shutil
+"""Real servers of Redis and Kvrocks. Importing this module isolates the script."""
 import signal
 import socket
-import subprocess
-import sys
-import tempfile
-import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-CLONE_NEWNET = 0x40000000
-BIN = Path(sys.argv[1]).resolve() / "bin"
-if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
-    sys.exit("cannot make a network namespace; run this script as root")
-subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-os.chdir(tempfile.mkdtemp())
-atexit.register(shutil.rmtree, os.getcwd())
+import real
 
-
-def until(condition: Callable[[], Any], seconds: float = 30) -> Any:
-    """Returns the first true result of the condition, or None after this time."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        if result := condition():
-            return result
-        time.sleep(0.05)
-    return None
+BIN = real.isolate() / "bin"
 
 
 class Server:
     """Starts a server with these lines of configuration. Call it with a command to get the reply."""
     last_port = 7000
 
-    def __init__(self, *settings: str) -> None:
+    def __init__(self, *settings: str, disk: bool = False) -> None:
         self.port = Server.last_port = Server.last_port + 1
         self.folder = Path(str(self.port)).resolve()
-        self.folder.mkdir()
-        self.words = [BIN / "kvrocks", "-c"] if (BIN / "kvrocks").exists() else [BIN / "redis-server"]
-        own = ["log-dir stdout", "workers 2"] if len(self.words) == 2 else ["enable-debug-command yes", "repl-diskless-sync-delay 0"]
-        (self.folder / "conf").write_text("\n".join([f"port {self.port}", f"dir {self.folder}", *own, *settings, ""]))
-        atexit.register(self.stop)
+        real.mount_ext4(str(self.folder), "1G") if disk else self.folder.mkdir()
+        self.command, own = f"{BIN}/redis-server", ["repl-diskless-sync-delay 0", "crash-memcheck-enabled no"]
+        if (BIN / "kvrocks").exists():
+            self.command, own = f"{BIN}/kvrocks -c", ["log-dir stdout", "workers 1"]
+        Path(f"{self.port}.conf").write_text("\n".join([f"port {self.port}", f"dir {self.folder}", *own, *settings, ""]))
         assert self.start(), self.log()
 
     def start(self) -> bool:
         """Returns False if the server exits before it is ready."""
-        with open(self.folder / "log", "w") as log:
-            self.process = subprocess.Popen([*self.words, self.folder / "conf"], stdout=log, stderr=log)
-        until(lambda: "Ready to accept" in self.log() or self.process.poll() is not None)
+        Path(f"{self.port}.log").unlink(missing_ok=True)
+        self.process = real.start(f"{self.command} {self.port}.conf", f"{self.port}.log")
+        real.eventually(lambda: self.log("Ready to accept") or self.process.poll() is not None)
         return self.process.poll() is None
 
-    def stop(self, how: signal.Signals = signal.SIGKILL) -> None:
+    def restart(self, how: signal.Signals = signal.SIGTERM) -> bool:
         self.process.send_signal(how)
         self.process.wait()
-
-    def restart(self, how: signal.Signals = signal.SIGTERM) -> bool:
-        self.stop(how)
         return self.start()
 
     def log(self, part: str = "") -> str:
         """Returns the lines since the last start that have this part."""
-        return "\n".join(line for line in (self.folder / "log").read_text(errors="replace").splitlines() if part in line)
+        return "\n".join(line for line in Path(f"{self.port}.log").read_text(errors="replace").splitlines() if part in line)
 
     def __call__(self, *commands: str) -> Any:
         """Sends the commands on one connection, and returns the last reply. An error is a text that begins with "-"."""
@@ -82,8 +55,8 @@ class Server:
         except OSError as error:
             return f"-{error}"
 
-    def replica(self, *settings: str) -> "Server":
+    def replica(self, *settings: str, disk: bool = False) -> "Server":
         """Returns a new replica of this server, when its link is up."""
-        replica = Server(f"slaveof 127.0.0.1 {self.port}", *settings)
-        assert until(lambda: "master_link_status:up" in replica("INFO replication"))
+        replica = Server(f"slaveof 127.0.0.1 {self.port}", *settings, disk=disk)
+        real.eventually(lambda: "master_link_status:up" in replica("INFO replication"))
         return replica
