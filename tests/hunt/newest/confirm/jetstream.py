@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Starts servers of NATS, and sends requests to JetStream."""
+import json
+import socket
+import subprocess
+import uuid
+from pathlib import Path
+from typing import Any
+
+import real
+
+
+def start(env: Path, node: int, count: int = 1, folder: str = ".") -> subprocess.Popen[bytes]:
+    routes = ",".join(f"nats://127.0.0.1:{6220 + other}" for other in range(1, count + 1))
+    cluster = f"--cluster_name main --cluster nats://127.0.0.1:{6220 + node} --routes {routes}" if count > 1 else ""
+    Path(f"n{node}.conf").write_text(f"jetstream {{store_dir: '{folder}/n{node}', sync_interval: always}}")
+    return real.start(f"{env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} -c n{node}.conf {cluster}", f"n{node}.log")
+
+
+def request(subject: str, body: Any = "", node: int = 1, seconds: float = 2) -> tuple[str, bytes]:
+    """Returns the reply subject and the body of the answer. Raises OSError without an answer."""
+    inbox, text = uuid.uuid4().hex, body if isinstance(body, str) else json.dumps(body)
+    with socket.create_connection(("127.0.0.1", 4220 + node), seconds) as server, server.makefile("rb") as lines:
+        server.sendall(f'CONNECT {{"verbose":false}}\r\nSUB {inbox} 1\r\nPUB {subject} {inbox} {len(text)}\r\n{text}\r\n'.encode())
+        for words in map(bytes.split, lines):
+            if words[:1] == [b"MSG"]:
+                return words[-2].decode(), lines.read(int(words[-1]))
+    raise ConnectionError
+
+
+def call(subject: str, body: Any = "", node: int = 1) -> Any:
+    """Returns the JSON of the answer. Raises OSError if that is an error."""
+    answer = json.loads(request(subject, body, node)[1])
+    if "error" in answer:
+        raise OSError(answer["error"])
+    return answer
+
+
+def api(name: str, body: Any = "", node: int = 1) -> Any:
+    """Repeats a request until it succeeds."""
+    return real.eventually(lambda: call("$JS.API." + name, body, node))
+
+
+def add_consumer(stream: str) -> None:
+    config = {"durable_name": "reader", "ack_policy": "explicit", "ack_wait": 2 * 10**9}
+    api(f"CONSUMER.CREATE.{stream}.reader", {"stream_name": stream, "config": config})
+
+
+def state_at(stream: str, leader: str) -> Any:
+    """Makes this server the leader of the stream, and returns the state that it reports."""
+    def ask() -> Any:
+        info = call(f"$JS.API.STREAM.INFO.{stream}")
+        if info["cluster"].get("leader") == leader:
+            return info["state"]
+        call(f"$JS.API.STREAM.LEADER.STEPDOWN.{stream}", {"placement": {"preferred": leader}})
+        return None
+    return real.eventually(ask)

@@ -1,0 +1,218 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Sends a mix of requests to a stream of NATS JetStream. A sequence number always has the same message,
+-- and in the end each replica has exactly the messages that nothing has removed.
+local json = require "json"
+local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+local idle, serial = {}, 0
+
+-- Sends messages {subject, body, headers}, and returns the answer to the last one and its reply subject.
+-- Returns {error = ...} if there is no answer. A pull takes a new connection, so it gets no late delivery.
+local function request(...)
+  local messages, pull = {...}, (...)[1]:find("MSG.NEXT")
+  local server = not pull and table.remove(idle) or connect(choose(nodes) .. ":4222", "1 s")
+  if not server then return {error = "no connection"} end
+  serial = serial + 1
+  local prefix = idle[server] or "_INBOX." .. serial
+  local inbox = prefix .. "." .. serial
+  local text = idle[server] and "" or ('CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB %s.* 1\r\n'):format(prefix)
+  for i, message in ipairs(messages) do
+    local head, body = "NATS/1.0\r\n", type(message[2]) == "table" and json.encode(message[2]) or message[2]
+    for name, value in pairs(message[3] or {}) do head = ("%sNats-%s: %s\r\n"):format(head, name, value) end
+    text = text .. ("HPUB %s %s %d %d\r\n%s\r\n%s\r\n"):format(message[1], i == #messages and inbox or "", #head + 2, #head + 2 + #body, head, body)
+  end
+  server:write(text)
+  for line in function() return server:read("line", "2 s") end do
+    local subject, reply = line:match("^H?MSG (%S+) 1 (%S*)")
+    local data = subject and server:read(tonumber(line:match("%d+$")), "2 s")
+    if data and (pull or subject == inbox) then
+      if pull then server:close() else idle[server], idle[#idle + 1] = prefix, server end
+      local status, body = data:match("^NATS/1.0 (%d+)"), data:gsub("^NATS/1.0.-\r\n\r\n", "")
+      return status and {error = status} or body:find("^{") and json.decode(body) or {id = tonumber(body:sub(1, 6))}, reply
+    end
+  end
+  server:close()
+  return {error = "no answer"}
+end
+local function api(name, body) return request{"$JS.API." .. name, body or ""} end
+local function must(answer) return not answer.error and answer or error(json.encode(answer.error), 0) end
+
+local sent, log, newest, last_of = {}, {}, 0, {} -- messages by their id, and by their sequence number
+local may_go, gone, delivered, done, increments = {}, {}, {}, {}, 0 -- by sequence number
+
+-- Notes that the stream has stored this message, and so its whole batch.
+local function stored(seq, message)
+  for i, other in ipairs(message.batch or {message}) do
+    local at = seq + i - (message.place or 1)
+    assert((log[at] or other) == other, "two messages have the sequence number " .. at)
+    log[at], newest, last_of[other.key] = other, math.max(newest, at), math.max(last_of[other.key] or 0, at)
+  end
+end
+
+local function new_message(headers)
+  local id, key = #sent + 1, "log." .. math.random(6)
+  headers["Msg-Id"] = id
+  sent[id] = {key, ("%06d"):format(id) .. ("x"):rep(math.random(config.size)), headers, key = key}
+  return sent[id]
+end
+
+local function publish(...)
+  local before, answer = newest, request(...)
+  if answer.error then return end
+  assert(answer.duplicate or answer.seq > before, ("the sequence number falls from %d to %d"):format(before, answer.seq))
+  stored(answer.seq, (select(-1, ...)))
+  count("published")
+  print("stored", answer.seq, (select(-1, ...))[2]:sub(1, 6), (select(-1, ...)).key, answer.duplicate)
+  return true
+end
+
+-- Asks to remove the messages from `first` to `last`; with a `key`, only those of this subject.
+local function remove(first, last, key, name, body)
+  for seq = first, last do may_go[seq] = may_go[seq] or not (key and log[seq] and log[seq].key ~= key) end
+  local answer = api(name, body)
+  print(name, json.encode(body), json.encode(answer.error or "ok"))
+  for seq = first, answer.success and last or 0 do
+    gone[seq] = gone[seq] or not key or log[seq] and log[seq].key == key
+  end
+end
+
+local stream = {name = "log", subjects = {"log.*"}, num_replicas = math.min(#nodes, config.replicas), retention = config.retention,
+                compression = config.compression, max_msgs = config.max_msgs, max_bytes = config.max_bytes, max_msgs_per_subject = config.history,
+                allow_atomic = true, allow_rollup_hdrs = true, duplicate_window = duration("600 s")}
+local operations = {}
+function operations.publish()
+  local message = new_message{}
+  for _ = 1, 3 do
+    if publish(message) and chance("80%") then return end
+    sleep("0..2 s")
+  end
+end
+function operations.update()
+  local message = new_message{}
+  message[3]["Expected-Last-Subject-Sequence"] = last_of[message.key] or 0
+  publish(message)
+end
+function operations.rollup() publish(new_message{Rollup = "sub"}) end
+function operations.batch()
+  local batch, id = {}, #sent
+  for i = 1, math.random(2, 5) do
+    batch[i] = new_message{["Batch-Id"] = id, ["Batch-Sequence"] = i}
+    batch[i].batch, batch[i].place = batch, i
+  end
+  batch[#batch][3]["Batch-Commit"] = 1
+  publish(table.unpack(batch))
+end
+function operations.delete()
+  local seq = math.max(1, newest - math.random(0, 20))
+  remove(seq, seq, nil, "STREAM.MSG.DELETE.log", {seq = seq, no_erase = chance("70%")})
+end
+function operations.purge()
+  local last, key = newest - math.random(0, 20), chance("50%") and "log." .. math.random(6) or nil
+  if last > 0 then remove(1, last, key, "STREAM.PURGE.log", {seq = last + 1, filter = key}) end
+end
+function operations.increment()
+  local before, answer = increments, request{"counter", "", {Incr = 1}}
+  if answer.error then return end
+  assert(answer.seq > before and tonumber(answer.val) == answer.seq, ("a counter is %s at increment %d, after %d"):format(answer.val, answer.seq, before))
+  increments = math.max(increments, answer.seq)
+  return true
+end
+function operations.consume()
+  local begun, body, reply = now(), api("CONSUMER.MSG.NEXT.log.reader", {batch = 1, no_wait = true})
+  if body.error then return end
+  local seq = tonumber(reply:match("reader%.%d+%.(%d+)"))
+  stored(seq, sent[body.id])
+  assert(begun <= (done[seq] or begun), "a message comes again after its confirmed acknowledgement: " .. seq)
+  if now() < duration(config.finish) and chance("10%") then return end
+  delivered[seq], may_go[seq] = true, may_go[seq] or config.retention ~= "limits"
+  done[seq] = done[seq] or not request{reply, "+ACK"}.error and now() or nil
+  print("consumed", seq, done[seq] and "confirmed")
+  return true
+end
+function operations.step_down() api(choose{"STREAM.LEADER.STEPDOWN.log", "STREAM.LEADER.STEPDOWN.counter", "CONSUMER.LEADER.STEPDOWN.log.reader"}) end
+function operations.scale()
+  stream.num_replicas = math.random(#nodes)
+  print("scale", stream.num_replicas, json.encode(api("STREAM.UPDATE.log", stream).error or "ok"))
+end
+
+-- Returns true if a limit or a rollup may have removed this message.
+local function displaced(seq, last)
+  local bytes, same = 0, 0
+  for later = seq, last do
+    local other = log[later]
+    bytes = bytes + 200 + (other and #other[2] or config.size)
+    if later > seq and (not other or other.key == log[seq].key) then
+      same = same + 1
+      if same == config.history or config.rollup > 0 and (not other or other[3].Rollup) then return true end
+    end
+  end
+  return config.max_msgs > 0 and last - seq >= config.max_msgs or config.max_bytes > 0 and bytes > config.max_bytes
+end
+
+-- Makes the node the leader, and returns its messages and its last sequence number.
+local function read(node)
+  local info, found = must(api("STREAM.INFO.log")), {}
+  if node and info.cluster.leader ~= node then
+    api("STREAM.LEADER.STEPDOWN.log", {placement = {preferred = node}})
+    error(node .. " does not become the leader", 0)
+  end
+  local answer = {message = {seq = 0}}
+  while true do
+    answer = api("STREAM.MSG.GET.log", {seq = answer.message.seq + 1, next_by_subj = "log.*"})
+    if answer.error and answer.error.err_code == 10037 then return found, info.state end
+    local bits = 0
+    for letter in must(answer).message.data:sub(1, 8):gmatch(".") do bits = bits << 6 | BASE64:find(letter, 1, true) - 1 end
+    found[answer.message.seq] = assert(sent[tonumber(string.pack(">I6", bits))], "a message was never sent")
+  end
+end
+
+print(json.encode(stream))
+eventually("60 s", function()
+  must(api("STREAM.CREATE.log", stream))
+  must(api("CONSUMER.CREATE.log.reader", {stream_name = "log", config = {durable_name = "reader", ack_policy = "explicit", ack_wait = duration("3 s")}}))
+  if config.increment == 0 then return end
+  must(api("STREAM.CREATE.counter", {name = "counter", num_replicas = stream.num_replicas, allow_msg_counter = true, max_msgs_per_subject = 1}))
+end, "300 ms")
+local mix = {}
+for name, operation in pairs(operations) do
+  for _ = 1, config[name] do table.insert(mix, operation) end
+end
+while now() < duration(config.finish) do
+  spawn(choose(mix))
+  sleep(config.think)
+end
+sleep("15 s")
+eventually("60 s", function() must(request(new_message{})) end, "1 s")
+eventually("60 s", function() assert(config.increment == 0 or operations.increment(), "the counter does not work") end, "1 s")
+local names, first = {false}, nil
+if #nodes > 1 then eventually("60 s", function()
+  local cluster = must(api("STREAM.INFO.log")).cluster
+  assert(not cluster.desired, "the stream does not finish scaling")
+  names = {cluster.leader}
+  for _, replica in ipairs(cluster.replicas or {}) do table.insert(names, replica.name) end
+end, "1 s") end
+local found, state
+for _, node in ipairs(names) do
+  found, state = eventually("30 s", function() return read(node) end, "500 ms")
+  local at, places, list = " at " .. (node or "n1"), {}, {}
+  for seq, message in pairs(found) do
+    stored(seq, message)
+    assert(not places[message], "a message is stored twice: " .. seq .. at)
+    assert(not gone[seq], "a removed message is back: " .. seq .. at)
+    places[message], list[#list + 1] = seq, seq
+  end
+  print("messages" .. at, state.messages, state.last_seq, table.concat(list, " "))
+  assert(state.last_seq >= newest, ("the stream ends at %d, before %d"):format(state.last_seq, newest) .. at)
+  for seq, message in pairs(log) do
+    assert(found[seq] or may_go[seq] or displaced(seq, state.last_seq), "a message is lost: " .. seq .. at)
+    for between = (message[3]["Expected-Last-Subject-Sequence"] or seq) + 1, seq - 1 do
+      assert(not (found[between] and log[between].key == message.key), "an update ignores a newer message: " .. seq)
+    end
+  end
+  first = first or table.concat(list, " ")
+  assert(first == table.concat(list, " "), "two replicas have different messages")
+  assert(#list == state.messages, "the stream counts its messages wrongly" .. at)
+end
+eventually("60 s", function()
+  while operations.consume() do end
+  for seq in pairs(found) do assert(delivered[seq], "the consumer misses a message: " .. seq) end
+end, "1 s")
