@@ -44,6 +44,7 @@ local function stored(seq, message)
   for i, other in ipairs(message.batch or {message}) do
     local at = seq + i - (message.place or 1)
     assert((log[at] or other) == other, "two messages have the sequence number " .. at)
+    if not log[at] then print("stored", at, other.key, json.encode(other[3])) end
     log[at], newest, last_of[other.key] = other, math.max(newest, at), math.max(last_of[other.key] or 0, at)
   end
 end
@@ -61,7 +62,6 @@ local function publish(...)
   assert(answer.duplicate or answer.seq > before, ("the sequence number falls from %d to %d"):format(before, answer.seq))
   stored(answer.seq, (select(-1, ...)))
   count("published")
-  print("stored", answer.seq, (select(-1, ...))[2]:sub(1, 6), (select(-1, ...)).key, answer.duplicate)
   return true
 end
 
@@ -145,7 +145,17 @@ local function displaced(seq, last)
       if same == config.history or config.rollup > 0 and (not other or other[3].Rollup) then return true end
     end
   end
+  if config.history > 0 then return false end -- Six subjects then stay below the other limits.
   return config.max_msgs > 0 and last - seq >= config.max_msgs or config.max_bytes > 0 and bytes > config.max_bytes
+end
+
+-- Returns true if the limit for each subject has certainly removed this message.
+local function replaced(seq)
+  local same = 0
+  for later = seq + 1, newest do
+    if log[later] and log[later].key == log[seq].key and (config.history == 1 or not may_go[later]) then same = same + 1 end
+  end
+  return config.history > 0 and same >= config.history
 end
 
 -- Makes the node the leader, and returns its messages and its last sequence number.
@@ -198,6 +208,7 @@ for _, node in ipairs(names) do
     stored(seq, message)
     assert(not places[message], "a message is stored twice: " .. seq .. at)
     assert(not gone[seq], "a removed message is back: " .. seq .. at)
+    assert(not replaced(seq), "a replaced message is back: " .. seq .. at)
     places[message], list[#list + 1] = seq, seq
   end
   print("messages" .. at, state.messages, state.last_seq, table.concat(list, " "))

@@ -27,7 +27,7 @@ clients:
       size: {choose: [10, 4000]}
       replicas: {choose: [1, 3, 3, 3]}
       retention: {choose: [limits, limits, workqueue, interest]}
-      compression: {choose: [none, s2]}
+      compression: {choose: [none, none, none, s2]}
       max_msgs: {choose: [-1, -1, 20]}
       max_bytes: {choose: [-1, 100000]} # A small stream has small blocks.
       history: {choose: [-1, -1, 1, 3]} # as in a key-value bucket
