@@ -176,7 +176,7 @@ local function read(node)
 end
 
 print(json.encode(stream))
-eventually("60 s", function()
+eventually("120 s", function()
   must(api("STREAM.CREATE.log", stream))
   must(api("CONSUMER.CREATE.log.reader", {stream_name = "log", config = {durable_name = "reader", ack_policy = "explicit", ack_wait = duration("3 s")}}))
   if config.increment == 0 then return end

@@ -22,7 +22,7 @@ clients:
   - start: 1 s
     script_file: nats-mix.lua
     config:
-      finish: 42 s
+      finish: 47 s
       think: {choose: [0..300 ms, 0..1 s]}
       size: {choose: [10, 4000]}
       replicas: {choose: [1, 3, 3, 3]}
@@ -42,5 +42,5 @@ clients:
       consume: {choose: [0, 2, 8]}
       step_down: {choose: [0, 1]}
       scale: {choose: [0, 0, 1]}
-faults: {start: 5 s, stop: 40 s, nemesis: [all]}
+faults: {start: 10 s, stop: 45 s, nemesis: [all]} # The first election takes up to 9 s.
 end_when: [clients]
