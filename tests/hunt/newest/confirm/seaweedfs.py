@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs a master of SeaweedFS at 127.0.0.1:9333, and volume servers. Server N has the port 808N and the folder vN."""
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import real
+
+WEED = f"{real.isolate()}/bin/weed -logtostderr"
+
+
+def master(copies: str = "000") -> subprocess.Popen[bytes]:
+    Path("master.toml").write_text("master.volume_growth = {copy_1 = 1, copy_2 = 1, copy_3 = 1}")
+    return real.start(f"{WEED} master -ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}", "master.log")
+
+
+def volume(server: int, options: str = "", tracer: str = "") -> subprocess.Popen[bytes]:
+    """Returns when the master knows the server."""
+    Path(f"v{server}").mkdir(exist_ok=True)
+    process = real.start(f"{tracer} {WEED} volume -ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333 {options}",
+                         f"v{server}.log")
+    real.eventually(lambda: ask(server, "GET", "status") and f":808{server}" in str(admin("dir/status")))
+    return process
+
+
+def admin(path: str) -> Any:
+    return json.loads(real.request("GET", f"http://127.0.0.1:9333/{path}")[1] or "{}")
+
+
+def assign() -> str:
+    return real.eventually(lambda: admin("dir/assign").get("fid"))
+
+
+def ask(server: int, method: str, path: str, body: bytes | None = None) -> tuple[int, bytes]:
+    return real.request(method, f"http://127.0.0.1:808{server}/{path}", body, {"Content-Type": "application/octet-stream"})
+
+
+def shell(command: str) -> str:
+    return real.shell(f"printf 'lock\\n{command}\\nunlock\\n' | {WEED} shell -master 127.0.0.1:9333 2>&1")
+
+
+def clean(*processes: subprocess.Popen[bytes]) -> None:
+    real.kill(*processes)
+    real.shell("for image in *.img; do [ ! -e $image ] || umount ${image%.img}; done; rm -rf m v? *.img *.log")
