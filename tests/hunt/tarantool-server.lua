@@ -39,7 +39,7 @@ function verbs.select(index) return box.space.rows.index[index]:select() end
 function verbs.lists() return box.space.lists:select() end
 
 socket.tcp_server("0.0.0.0", 7000, function(client)
-  local verb, text = (client:read("\n") or ""):match("(%a+) (.*)")
+  local verb, text = (client:read("\n") or ""):match("(%a+) (.*)\n")
   if not verb then return end
   local good, result = pcall(box.atomic, verbs[verb], json.decode(text))
   local refused = not good and result.code == box.error.READONLY
