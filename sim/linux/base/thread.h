@@ -170,6 +170,9 @@ typedef struct Thread {
     Signals awaited; /* blocked, but they end a wait */
     PendingSignals pending;
     stack_t signal_stack;
+    /* The instruction whose fault it handles, or 0; and since when. */
+    uintptr_t crash_address;
+    SimTime crash_at;
 
     unsigned stack; /* its number */
     void *stack_pointer;

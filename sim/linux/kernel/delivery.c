@@ -123,6 +123,7 @@ delivery_return(void)
     registers->general[REG_EFL] =
         (flags & ~OWN_FLAGS) | (registers->general[REG_EFL] & OWN_FLAGS);
     self->blocked = frame.context.blocked & ~UNBLOCKABLE;
+    self->crash_address = 0;
     if (frame.context.stack.ss_flags & DELIVERY_AUTODISARM) {
         self->signal_stack = frame.context.stack;
     }
@@ -220,7 +221,7 @@ delivery_run(long call)
 void
 delivery_fault(const siginfo_t *fault)
 {
-    const Thread *self = thread_current;
+    Thread *self = thread_current;
     int number = fault->si_signo;
 
     strace_signal(fault);
@@ -228,5 +229,7 @@ delivery_fault(const siginfo_t *fault)
         (self->blocked & SIGNAL_BIT(number)) != 0) {
         life_end_process(number);
     }
+    self->crash_address = (uintptr_t)self->registers->general[REG_RIP];
+    self->crash_at = border_now;
     call_handler(fault);
 }

@@ -79,12 +79,24 @@ inspect_start(void)
     border_give_core = show_busiest;
 }
 
+/* Many programs catch a crash, print a report, and then raise a signal. Its
+ * place would be the same for all their crashes. A handler that has left with
+ * longjmp() is not noticed, so the crash must be recent. */
 void
 inspect_place(int signal)
 {
-    show(thread_current, signal, MAILBOX_REQUEST_PLACE);
-    border_probe(MAILBOX_PROBE_PLACE, NULL, 0, view->place,
-                 strlen(view->place));
+    Thread *self = thread_current;
+    greg_t *address = &self->registers->general[REG_RIP], own = *address;
+    bool caught = signal != 0 && self->crash_address != 0 &&
+                  border_now - self->crash_at < SIM_S;
+    char text[sizeof view->place + 32];
+
+    *address = caught ? (greg_t)self->crash_address : own;
+    show(self, signal, MAILBOX_REQUEST_PLACE);
+    *address = own;
+    base_format(text, sizeof text, "%s%s",
+                caught ? "after it caught a crash " : "", view->place);
+    border_probe(MAILBOX_PROBE_PLACE, NULL, 0, text, strlen(text));
 }
 
 void

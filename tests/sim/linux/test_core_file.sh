@@ -27,6 +27,9 @@ debug() {
     expect "$code" sh -c '"$@" <commands 2>&1' sh "$seedbed" replay run "$@"
 }
 
+expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash caught'
+says 'loops was killed by SIGABRT after it caught a crash in crash_here at 0x'
+
 # The program is on the virtual disk, and its second thread crashes.
 expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash'
 says 'loops was killed by SIGSEGV in crash_here at 0x'

@@ -84,6 +84,13 @@ crash_here(void *address)
     return NULL;
 }
 
+static void
+give_up(int number)
+{
+    (void)number;
+    abort();
+}
+
 __attribute__((noinline)) static void
 never_ends(void)
 {
@@ -217,6 +224,7 @@ main(int argc, char **argv)
     long count;
 
     if (strcmp(argv[1], "crash") == 0) {
+        signal(SIGSEGV, argc > 2 ? give_up : SIG_DFL);
         pthread_create(&thread, NULL, crash_here, NULL);
         return pthread_join(thread, NULL);
     }
