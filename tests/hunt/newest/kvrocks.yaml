@@ -6,7 +6,7 @@ nodes:
   clock: {offset: 50 ms}
   command: |
     [ $NODE = 1 ] || set -- --slaveof "10.0.0.1 6379"
-    grep -qs "Open() failed: Corruption: $WIPE_AFTER" data/db/LOG && echo the operator wipes the data && rm -r data
+    if [ $WIPE = yes ] && grep -qsE 'Open.. failed: Corruption: (Sst file size|Bad table magic)' data/db/LOG; then rm -r data; fi
     exec env/bin/kvrocks -c kvrocks.conf "$@"
   share: [env]
   texts:
@@ -39,7 +39,7 @@ nodes:
     SYNC: {choose: ["yes", "yes", "no"]}
     WAL_S: {choose: [0, 2, 10800]}
     BLOBS: {choose: ["yes", "no"]}
-    WIPE_AFTER: {choose: [Sst file size, Sst file size, Sst file size, Sst file size, nothing]} # See bugs.ini.
+    WIPE: {choose: ["yes", "yes", "yes", "yes", "no"]} # An operator repairs a lost full sync; see bugs.ini.
   restart: 1 s
   log: {ready: Ready to accept connections}
 network: {links: delay 1ms 500us loss 0.1%}
@@ -56,7 +56,7 @@ clients:
       local failovers = histories and chance("50%") -- Without use-rsid-psync, a replica cannot tell two histories apart.
       mix.may(true, "COMPACT", "FLUSHMEMTABLE", "BGSAVE", "CLIENT KILL TYPE slave|master", "DBSIZE SCAN")
       mix.may(failovers, "FLUSHALL|FLUSHDB", "SLAVEOF NO_ONE|10.0.0.1_6379", "SLAVEOF 10.0.0.1|10.0.0.2 6379")
-      local acknowledged = mix.run({"a"}, "14 s", {"PFMERGE"})
+      local acknowledged = mix.run({"a"}, "14 s", {"PFMERGE", "BLOCK"}) -- See bugs.ini.
       sleep("2 s")
       eventually("60 s", function()
         for node, server in ipairs(servers) do

@@ -3,7 +3,8 @@
 local resp, mix = require "resp", {}
 
 -- One of the alternatives a|b is drawn, and _ is a space. @h is a key of the family h, and @? of any.
--- $f is a field, $v a value, $n a count, $i an index, $t a time to live, $T a time, and $d the id of an entry.
+-- $f is a field, $v a value, $n a count, $i an index, $t a time to live, $T a time, $d the id of an entry,
+-- $g a group, $c a consumer, $u a new name, and $r a recent one.
 local FAMILIES = {
   s = [[SET @s $v |NX|XX|IFEQ_$v|IFNE_$v |GET |PX_$t|PXAT_$T|KEEPTTL; APPEND @s $v; SETRANGE @s $n $v; GETDEL @s; GETSET @s $v
     INCRBY|INCRBYFLOAT @s $i; GETEX @s PX_$t|PXAT_$T|PERSIST; MSET|MSETNX @s $v @s $v; DELEX @s IFEQ|IFNE $v
@@ -23,26 +24,27 @@ local FAMILIES = {
     XADD @x IDMPAUTO_p1|IDMP_p2_$f * $f $v; XCFGSET @x IDMP-DURATION|IDMP-MAXSIZE $n; XSETID @x $d
     XTRIM @x MAXLEN_$n|MAXLEN_~_$n|MINID_$d |DELREF|ACKED; XDELEX @x |DELREF|ACKED IDS 2 $d $d
     XGROUP CREATE @x $g 0|$ MKSTREAM; XGROUP CREATE @x $g 0 MKSTREAM; XGROUP SETID @x $g 0|$|$d; XGROUP DESTROY @x $g
-    XGROUP CREATECONSUMER|DELCONSUMER @x $g $c; XREADGROUP GROUP $g $c |COUNT_$n |BLOCK_200 STREAMS @x >
+    XGROUP CREATECONSUMER|DELCONSUMER @x $g $c; XREADGROUP GROUP $g $c |COUNT_$n STREAMS @x >; XREADGROUP GROUP $g $c BLOCK 200 STREAMS @x >
     XREADGROUP GROUP $g $c |COUNT_$n NOACK STREAMS @x >; XREADGROUP GROUP $g $c CLAIM $n$n STREAMS @x >
     XACK @x $g $d $d; XACKDEL @x $g |DELREF|ACKED IDS 2 $d $d; XNACK @x $g SILENT|FAIL|FATAL IDS 2 $d $d |FORCE
     XCLAIM @x $g $c $n$n $d $d |FORCE |JUSTID; XAUTOCLAIM @x $g $c $n$n 0 COUNT $n; XREADGROUP GROUP $g $c STREAMS @x 0]],
   a = [[ARSET @a $n|$n$n|$n$n$n$n $v $v; ARMSET @a $n $v $n$n $v; ARINSERT @a $v $v; ARRING @a $n $v $v; ARSEEK @a $n$n
     ARDEL @a $n $n; ARDELRANGE @a $n $n|$n$n$n; ARLASTITEMS @a $n]],
-  v = [[VADD @v VALUES 2 $i $i $f |SETATTR_{"a":$n}; VADD @v VALUES 2 $i $i $f CAS; VREM @v $f
-    VSETATTR @v $f {"a":$n}; VSIM @v VALUES 2 $i $i]],
+  v = [[VADD @v VALUES 2 $i $i $u |SETATTR_{"a":$n}; VADD @v VALUES 2 $i $i $f; VADD @v VALUES 2 $i $i $u CAS; VREM @v $r
+    VSETATTR @v $r {"a":$n}; VSIM @v VALUES 2 $i $i]],
 }
 local ANY = [[DEL|UNLINK @?; PEXPIRE @? $t |NX|GT|LT; PEXPIREAT @? $T; PERSIST @?; RENAME|RENAMENX @? @?; COPY @? @? |REPLACE]]
 
-local families, templates, ids, keys, epoch = {}, {}, {"0-1"}, math.random(2), nil
+local strict = chance("5%")
+local families, templates, ids, keys, names, epoch = {}, {}, {"0-1"}, math.random(2), 0, nil
 
--- Draws some of the families, and some of their commands. Most runs leave out those that match a pattern in `avoided`.
+-- Draws some of the families, and some of their commands. A run that is not strict leaves out those that match
+-- a pattern in `avoided`, because they meet a known bug.
 local function draw(avoided)
-  avoided = chance("95%") and avoided or {}
   local function add(text)
     for line in text:gmatch("[^;\n]+") do
       local wanted = chance("60%")
-      for _, pattern in ipairs(avoided) do wanted = wanted and not line:find(pattern) end
+      for _, pattern in ipairs(strict and {} or avoided) do wanted = wanted and not line:find(pattern) end
       templates[#templates + 1] = wanted and line or nil
     end
   end
@@ -63,6 +65,8 @@ local DRAW = {
   g = function() return "g" .. math.random(2) end,
   c = function() return "c" .. math.random(2) end,
   d = function() return ids[math.max(1, #ids + 1 - math.random(10))] end,
+  u = function() names = names + 1; return names end,
+  r = function() return names - math.random(0, 9) end,
   t = life,
   T = function() return epoch + now() // 1000000 + life() - 300 end,
 }
@@ -84,16 +88,19 @@ mix.servers = {}
 for node in ipairs(nodes) do mix.servers[node] = resp.client(("n%d:6379"):format(node)) end
 function mix.info(node, name) return mix.servers[node]:call("INFO", "replication"):match(name .. ":(%S+)") end
 
--- If `wanted`, the operator of this run may send these commands, each to any node.
+-- If `wanted`, the operator of this run may send these commands to any node, or call these functions with it.
 local actions = {}
 function mix.may(wanted, ...)
   for _, action in ipairs{...} do actions[#actions + 1] = wanted and chance("60%") and action or nil end
 end
-local function operate()
-  while #actions > 0 do
+local function operate(finish)
+  while #actions > 0 and now() < duration(finish) do
+    local node, action = choose(nodes), choose(actions)
+    if type(action) == "function" then action(node) else
+      local words = mix.expand(action)
+      print(node, table.concat(words, " "), select(2, pcall(mix.servers[node].call, mix.servers[node], table.unpack(words))))
+    end
     sleep(config.admin)
-    local node, words = choose(nodes), mix.expand(choose(actions))
-    print(node, table.concat(words, " "), select(2, pcall(mix.servers[node].call, mix.servers[node], table.unpack(words))))
   end
 end
 
@@ -102,7 +109,7 @@ end
 function mix.run(tags, finish, avoided)
   draw(avoided)
   epoch = mix.servers[1]:call("TIME")[1] * 1000 - now() // 1000000
-  local owners, acknowledged, number, operator = {}, {}, 0, background(operate)
+  local owners, acknowledged, number, operator = {}, {}, 0, spawn(operate, finish)
   for _, tag in ipairs(tags) do owners[tag], acknowledged[tag] = 1, {} end
   local function ask(tag, commands)
     local good, replies = pcall(function() return mix.servers[owners[tag]]:pipeline(commands) end)
@@ -129,7 +136,7 @@ function mix.run(tags, finish, avoided)
       if not math.type(ask(tag, {{"RPUSH", "{" .. tag .. "}numbers", own}})) then return false end
       table.insert(acknowledged[tag], own)
     end}}
-  cancel(operator)
+  await(operator)
   return acknowledged
 end
 
@@ -170,12 +177,13 @@ function mix.dump(node)
       note("a field", item, field)
       note("a field's expiry", call("HPEXPIRETIME", key, "FIELDS", 1, field), field)
     end
+    for _, name in ipairs(kind == "vectorset" and value or {}) do note("an element", {call("VEMB", key, name), call("VGETATTR", key, name)}, name) end
     if kind == "stream" then note("the last id", map(call("XINFO", "STREAM", key))["last-generated-id"]) end
     for _, group in ipairs(kind == "stream" and call("XINFO", "GROUPS", key) or {}) do
       group = map(group)
-      for _, name in ipairs{"consumers", "last-delivered-id", config.counters and "lag" or nil} do note(name, group[name], group.name) end
+      for _, name in ipairs{"last-delivered-id", "lag", strict and "consumers" or nil} do note(name, group[name], group.name) end
       for _, entry in ipairs(call("XPENDING", key, group.name, "-", "+", 1000)) do
-        note("a pending entry", {entry[2], config.counters and entry[4] or nil}, group.name .. " " .. entry[1])
+        note("a pending entry", {entry[2], entry[4]}, group.name .. " " .. entry[1])
       end
     end
   end
@@ -204,9 +212,9 @@ function mix.restart(node, kind)
     end
     return dump
   end, "2 s")
-  fault{kind = kind, nodes = "all"}:heal()
+  fault{kind = kind, nodes = "all", amount = kind == "stop" and "30 s" or nil}:heal()
   sleep("3 s")
-  mix.compare(before, eventually("20 s", function() return mix.dump(node) end, "1 s"), "after a restart")
+  mix.compare(before, eventually("40 s", function() return mix.dump(node) end, "1 s"), "after a restart")
 end
 
 return mix

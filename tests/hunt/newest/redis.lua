@@ -16,12 +16,34 @@ for node = 4, cluster and #nodes or 0 do
   eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", servers[node - 3]:call("CLUSTER", "MYID")) end, "200 ms")
 end
 
+-- Moves the slot of a tag to a node, key by key. Each step is repeated until it succeeds.
+local holders = {a = 3, b = 1, c = 2}
+local function migrate(to)
+  local tag = choose{"a", "b", "c"}
+  local from, slot = holders[tag], SLOTS[tag]
+  if from == to then return end
+  local function call(node, ...)
+    local words = {...}
+    return eventually("60 s", function() return servers[node]:call(table.unpack(words)) end, "200 ms")
+  end
+  local source, target = call(from, "CLUSTER", "MYID"), call(to, "CLUSTER", "MYID")
+  print("move", slot, from, to)
+  call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", source)
+  call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", target)
+  for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE") end
+  for _, node in ipairs{to, from, 6 - to - from} do call(node, "CLUSTER", "SETSLOT", slot, "NODE", target) end
+  holders[tag] = to
+end
+local atomic = failovers or chance("70%")
+mix.may(cluster and not atomic, migrate, migrate)
 mix.may(true, "BGSAVE", "BGREWRITEAOF", "CLIENT KILL TYPE replica|master", "MEMORY PURGE")
 mix.may(failovers, "FLUSHALL |ASYNC")
 mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_6379", "REPLICAOF n1|n2 6379", "SWAPDB 0 1")
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
-mix.may(cluster, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495", "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
-local avoided = {"CAS", "IDMP_", setting("aof-use-rdb-preamble") == "no" and "VADD" or nil} -- See bugs.ini.
+mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495", "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400",
+  "CLUSTER MIGRATION CANCEL ALL")
+local avoided = {"CAS", "VADD.*%$f", "IDMP_"} -- See bugs.ini.
+if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 4, avoided) end
 local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
 
 -- Returns the master of each node, and the owner of each tag.

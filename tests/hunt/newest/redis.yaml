@@ -36,6 +36,9 @@ nodes:
       list-max-listpack-size $PACK
       stream-node-max-entries $PACK
       list-compress-depth 1
+      activedefrag $DEFRAG
+      active-defrag-ignore-bytes 1
+      active-defrag-threshold-lower 0
       cluster-enabled $CLUSTER
       cluster-node-timeout $NODE_TIMEOUT_MS
       cluster-replica-validity-factor 0
@@ -54,6 +57,7 @@ nodes:
     TIMEOUT_S: {choose: [3, 10]}
     THREADS: {choose: [1, 1, 3]}
     LAZY: {choose: ["yes", "no"]}
+    DEFRAG: {choose: ["yes", "no", "no", "no"]}
     PACK: {choose: [3, 128]}
     NODE_TIMEOUT_MS: {choose: [1000, 3000]}
     STATS: {choose: ["yes", "no"]}
@@ -64,7 +68,7 @@ disk: {sync: 2 ms}
 clients:
   - start: 500 ms
     timeout: 2 s
-    config: {think: {choose: [10..60 ms, 30..200 ms]}, admin: {choose: [0.1..0.5 s, 0.5..3 s]}, counters: false}
+    config: {think: {choose: [10..60 ms, 30..200 ms]}, admin: {choose: [0.1..0.5 s, 0.5..3 s]}}
     script_file: redis.lua
 faults: {start: 5 s, stop: 15 s, nemesis: [all]}
 end_when: [clients]
