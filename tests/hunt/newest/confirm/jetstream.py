@@ -10,10 +10,10 @@ from typing import Any
 import real
 
 
-def start(env: Path, node: int, count: int = 1, folder: str = ".") -> subprocess.Popen[bytes]:
+def start(env: Path, node: int, count: int = 1, folder: str = ".", key: str = "") -> subprocess.Popen[bytes]:
     routes = ",".join(f"nats://127.0.0.1:{6220 + other}" for other in range(1, count + 1))
     cluster = f"--cluster_name main --cluster nats://127.0.0.1:{6220 + node} --routes {routes}" if count > 1 else ""
-    Path(f"n{node}.conf").write_text(f"jetstream {{store_dir: '{folder}/n{node}', sync_interval: always}}")
+    Path(f"n{node}.conf").write_text(f"jetstream {{store_dir: '{folder}/n{node}', sync_interval: always, key: '{key}'}}")
     return real.start(f"{env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} -c n{node}.conf {cluster}", f"n{node}.log")
 
 
