@@ -9,7 +9,8 @@ EXTRA_DIST += %D%/newest/nats.yaml %D%/newest/nats-mix.lua %D%/newest/confirm/je
 	%D%/newest/confirm/nats-ack-forgotten.py %D%/newest/confirm/nats-compressed-last-block.py \
 	%D%/newest/confirm/nats-empty-block-dropped.py %D%/newest/confirm/nats-index-matches-zeros.py \
 	%D%/newest/confirm/nats-interest-scale-up.py %D%/newest/confirm/nats-limit-at-start.py \
-	%D%/newest/confirm/nats-replaced-message.py
+	%D%/newest/confirm/nats-replaced-message.py %D%/newest/confirm/nats-purge-twice.py \
+	%D%/newest/confirm/nats-block-without-key.py
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux
