@@ -58,7 +58,8 @@ local function receive_events(node, result)
   if result.compact_revision then
     seen[node] = math.max(seen[node], result.compact_revision - 1)
   elseif not (result.events or result.created or result.canceled) then -- a report of progress
-    assert(tonumber(result.header.revision) <= seen[node], "a watch reports progress before its events" .. at)
+    assert(tonumber(result.header.revision) <= seen[node],
+           ("a watch misses revision %d before a report of progress"):format(seen[node] + 1) .. at)
   end
   return not result.canceled
 end
