@@ -11,6 +11,14 @@ EXTRA_DIST += %D%/newest/nats.yaml %D%/newest/nats-mix.lua %D%/newest/confirm/je
 	%D%/newest/confirm/nats-interest-scale-up.py %D%/newest/confirm/nats-limit-at-start.py \
 	%D%/newest/confirm/nats-replaced-message.py %D%/newest/confirm/nats-purge-twice.py \
 	%D%/newest/confirm/nats-block-without-key.py
+EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lua %D%/newest/kvrocks.yaml \
+	%D%/newest/confirm/resp.py %D%/newest/confirm/kvrocks-blocking-in-pipeline.py \
+	%D%/newest/confirm/kvrocks-blocking-in-script.py %D%/newest/confirm/kvrocks-full-sync-not-durable.py \
+	%D%/newest/confirm/kvrocks-pfmerge.py %D%/newest/confirm/kvrocks-slaveof-in-shutdown.py \
+	%D%/newest/confirm/redis-claim-consumer.py %D%/newest/confirm/redis-cycle-of-replicas.py \
+	%D%/newest/confirm/redis-empty-stream-node.py %D%/newest/confirm/redis-pending-deleted.py \
+	%D%/newest/confirm/redis-repeated-xadd.py %D%/newest/confirm/redis-vadd-cas.py \
+	%D%/newest/confirm/redis-vadd-update.py %D%/newest/confirm/redis-vector-rewrite.py
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux

@@ -41,7 +41,9 @@ nodes:
     BLOBS: {choose: ["yes", "no"]}
     WIPE: {choose: ["yes", "yes", "yes", "yes", "no"]} # An operator repairs a lost full sync; see bugs.ini.
   restart: 1 s
-  log: {ready: Ready to accept connections}
+  log:
+    ready: Ready to accept connections
+    violation: '^#[1-9]\d* .*/kvrocks-[\d.]+/src/' # The first function of Kvrocks in a stack trace tells crashes apart.
 network: {links: delay 1ms 500us loss 0.1%}
 disk: {sync: 2 ms}
 clients:

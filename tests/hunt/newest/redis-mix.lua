@@ -8,7 +8,8 @@ local resp, mix = require "resp", {}
 local FAMILIES = {
   s = [[SET @s $v |NX|XX|IFEQ_$v|IFNE_$v |GET |PX_$t|PXAT_$T|KEEPTTL; APPEND @s $v; SETRANGE @s $n $v; GETDEL @s; GETSET @s $v
     INCRBY|INCRBYFLOAT @s $i; GETEX @s PX_$t|PXAT_$T|PERSIST; MSET|MSETNX @s $v @s $v; DELEX @s IFEQ|IFNE $v
-    MSETEX 2 @s $v @s $v |NX|XX PX_$t|PXAT_$T|KEEPTTL; INCREX @s BYINT|BYFLOAT $i |SATURATE |UBOUND_$n |PX_$t|PXAT_$T|PERSIST |ENX]],
+    MSETEX 2 @s $v @s $v |NX|XX PX_$t|PXAT_$T|KEEPTTL
+    INCREX @s BYINT|BYFLOAT $i |SATURATE |UBOUND_$n |PX_$t|PXAT_$T|PERSIST |ENX]],
   b = [[SETBIT @b $n$n$n 0|1; BITFIELD @b SET|INCRBY u8|i13 $n$n $i; BITOP AND|OR|XOR|DIFF|ONE @b @b @b]],
   p = [[PFADD @p $v $v; PFCOUNT @p |@p; PFMERGE @p @p]],
   h = [[HSET @h $f $v |$f_$v; HDEL @h $f; HINCRBY|HINCRBYFLOAT @h $f $i; HSETNX @h $f $v; HRANDFIELD @h $i; HGETALL @h
@@ -24,7 +25,8 @@ local FAMILIES = {
     XADD @x IDMPAUTO_p1|IDMP_p2_$f * $f $v; XCFGSET @x IDMP-DURATION|IDMP-MAXSIZE $n; XSETID @x $d
     XTRIM @x MAXLEN_$n|MAXLEN_~_$n|MINID_$d |DELREF|ACKED; XDELEX @x |DELREF|ACKED IDS 2 $d $d
     XGROUP CREATE @x $g 0|$ MKSTREAM; XGROUP CREATE @x $g 0 MKSTREAM; XGROUP SETID @x $g 0|$|$d; XGROUP DESTROY @x $g
-    XGROUP CREATECONSUMER|DELCONSUMER @x $g $c; XREADGROUP GROUP $g $c |COUNT_$n STREAMS @x >; XREADGROUP GROUP $g $c BLOCK 200 STREAMS @x >
+    XGROUP CREATECONSUMER|DELCONSUMER @x $g $c; XREADGROUP GROUP $g $c |COUNT_$n STREAMS @x >
+    XREADGROUP GROUP $g $c BLOCK 200 STREAMS @x >
     XREADGROUP GROUP $g $c |COUNT_$n NOACK STREAMS @x >; XREADGROUP GROUP $g $c CLAIM $n$n STREAMS @x >
     XACK @x $g $d $d; XACKDEL @x $g |DELREF|ACKED IDS 2 $d $d; XNACK @x $g SILENT|FAIL|FATAL IDS 2 $d $d |FORCE
     XCLAIM @x $g $c $n$n $d $d |FORCE |JUSTID; XAUTOCLAIM @x $g $c $n$n 0 COUNT $n; XREADGROUP GROUP $g $c STREAMS @x 0]],
@@ -125,7 +127,8 @@ function mix.run(tags, finish, avoided)
       local tag, commands = choose(tags), {}
       for index = 1, math.random(5) do
         local words = mix.expand(choose(templates), tag)
-        commands[index] = chance("5%") and {"EVAL", "return redis.call(unpack(ARGV))", 1, "{" .. tag .. "}", table.unpack(words)} or words
+        if chance("5%") then words = {"EVAL", "return redis.call(unpack(ARGV))", 1, "{" .. tag .. "}", table.unpack(words)} end
+        commands[index] = words
       end
       if chance("15%") then table.insert(commands, 1, {"MULTI"}); table.insert(commands, {"EXEC"}) end
       return ask(tag, commands) ~= false
@@ -177,7 +180,9 @@ function mix.dump(node)
       note("a field", item, field)
       note("a field's expiry", call("HPEXPIRETIME", key, "FIELDS", 1, field), field)
     end
-    for _, name in ipairs(kind == "vectorset" and value or {}) do note("an element", {call("VEMB", key, name), call("VGETATTR", key, name)}, name) end
+    for _, name in ipairs(kind == "vectorset" and value or {}) do
+      note("an element", {call("VEMB", key, name), call("VGETATTR", key, name)}, name)
+    end
     if kind == "stream" then note("the last id", map(call("XINFO", "STREAM", key))["last-generated-id"]) end
     for _, group in ipairs(kind == "stream" and call("XINFO", "GROUPS", key) or {}) do
       group = map(group)
@@ -196,7 +201,8 @@ function mix.compare(one, other, when)
     for name in pairs(dump) do
       if one[name] ~= other[name] then
         print(name, tostring(one[name]):sub(1, 300), "~=", tostring(other[name]):sub(1, 300))
-        error(("%s %s %s"):format(name:match(": (.*)"), one[name] and other[name] and "differs" or one[name] and "is missing" or "is extra", when), 0)
+        local how = one[name] and other[name] and "differs" or one[name] and "is missing" or "is extra"
+        error(("%s %s %s"):format(name:match(": (.*)"), how, when), 0)
       end
     end
   end

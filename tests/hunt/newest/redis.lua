@@ -13,7 +13,8 @@ for node, server in ipairs(cluster and servers or {}) do
   if node > 1 then server:call("CLUSTER", "MEET", "10.0.0.1", 6379) end
 end
 for node = 4, cluster and #nodes or 0 do
-  eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", servers[node - 3]:call("CLUSTER", "MYID")) end, "200 ms")
+  local master = servers[node - 3]:call("CLUSTER", "MYID")
+  eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", master) end, "200 ms")
 end
 
 -- Moves the slot of a tag to a node, key by key. Each step is repeated until it succeeds.
@@ -30,7 +31,9 @@ local function migrate(to)
   print("move", slot, from, to)
   call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", source)
   call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", target)
-  for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE") end
+  for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do
+    call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE")
+  end
   for _, node in ipairs{to, from, 6 - to - from} do call(node, "CLUSTER", "SETSLOT", slot, "NODE", target) end
   holders[tag] = to
 end
@@ -40,8 +43,8 @@ mix.may(true, "BGSAVE", "BGREWRITEAOF", "CLIENT KILL TYPE replica|master", "MEMO
 mix.may(failovers, "FLUSHALL |ASYNC")
 mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_6379", "REPLICAOF n1|n2 6379", "SWAPDB 0 1")
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
-mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495", "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400",
-  "CLUSTER MIGRATION CANCEL ALL")
+mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495",
+  "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
 local avoided = {"CAS", "VADD.*%$f", "IDMP_"} -- See bugs.ini.
 if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 4, avoided) end
 local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
