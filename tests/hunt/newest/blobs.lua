@@ -34,6 +34,7 @@ function blobs.check(owned, key, bytes, excuse)
 end
 
 -- A failure after a power loss waits for the end of the run, so that it hides no other.
+-- Returns a function that tells how many nodes have lost power.
 function blobs.observe()
   local hit, losses, late = {}, 0, nil
   on("printed", function(line, node)
@@ -47,6 +48,7 @@ function blobs.observe()
     if late then error("after a power loss, " .. late, 0) end
     return true
   end)
+  return function() return losses end
 end
 
 return blobs

@@ -6,7 +6,8 @@ local SIZES, PREFIX, objects, wrong_list = {0, 2000, 5000, 12000}, "c" .. me.id 
 
 local function ask(method, target, body)
   local node = choose(nodes)
-  local good, answer = pcall(s3, ("n%d:3900"):format(node), method, "/test" .. target, body)
+  local good, answer = pcall(s3, ("n%d:3900"):format(node), method, "/test" .. target, body,
+                             {limit = chance(config.impatience) and "1..100 ms" or nil})
   print(method, target:sub(1, 40), "n" .. node, body and body:sub(1, 12) or "", good and answer.status or answer)
   if not good then error(answer, 0) end
   if answer.status < 300 or method == "GET" and answer.body:find("NoSuchKey") then return answer end
@@ -44,7 +45,8 @@ local function list()
     end
     if not possible then
       print(key, "is listed with the size", size)
-      wrong_list = size and pcall(object.owned.check, {}) and "a list has a deleted object" or "a list is wrong"
+      wrong_list = not size and "a list lacks an object"
+        or pcall(object.owned.check, {}) and "a list has a deleted object" or "a list has a wrong size"
     end
   end
 end

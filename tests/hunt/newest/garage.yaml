@@ -1,7 +1,7 @@
 # Needs: conda-forge/garage=2.2.0
 title: Garage reads what was written, through changes of its layout and all faults
 duration: 1500 s
-shared_start: {until: faults, seeds: 4}
+shared_start: {until: faults, seeds: 6}
 nodes:
   count: {choose: [3, 4]}
   clock: {offset: 50 ms}
@@ -48,13 +48,17 @@ clients:
     timeout: 5 s
     background: true
     script_file: garage-admin.lua
-    config: {finish: 20 s, layouts: {choose: [0%, 0%, 10%]}, repairs: {choose: [0%, 0%, 20%]}}
-  - count: 2
+    config: {finish: 16 s, layouts: {choose: [0%, 0%, 0%, 10%]}, repairs: {choose: [0%, 0%, 20%]}}
+  - count: 4
     start: 4 s
-    timeout: {choose: [1 s, 5 s]}
+    timeout: {choose: [500 ms, 2 s]}
     script_file: garage.lua
-    config: # Garage deletes unused blocks after ten minutes.
-      {finish: 22 s, think: {choose: [20..200 ms, 100..600 ms]}, keys: {choose: [3, 12]}, later: {choose: [0 s, 0 s, 0 s, 0 s, 0 s, 0 s, 0 s, 12 min]}}
-faults: {start: 6 s, stop: 20 s, nemesis: [all]}
+    config:
+      finish: 18 s
+      think: {choose: [20..200 ms, 100..600 ms]}
+      keys: {choose: [3, 12]}
+      impatience: {choose: [0%, 10%]}
+      later: {choose: [0 s, 0 s, 0 s, 0 s, 0 s, 0 s, 0 s, 12 min]} # Garage deletes unused blocks after ten minutes.
+faults: {start: 6 s, stop: 16 s, nemesis: [all]}
 expect: {script: require("blobs").observe()}
 end_when: [clients]

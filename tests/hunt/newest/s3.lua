@@ -43,12 +43,12 @@ local function hex(bytes) return (("%02x"):rep(#bytes)):format(bytes:byte(1, -1)
 return function(id, secret, region)
   local scope, key = "20260101/" .. region .. "/s3/aws4_request", "AWS4" .. secret
   for word in scope:gmatch("[^/]+") do key = hmac(key, word) end
-  return function(address, method, target, body)
+  return function(address, method, target, body, options)
     local query = ("X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=%s&X-Amz-Date=20260101T000000Z&X-Amz-Expires=86400&"
       .. "X-Amz-SignedHeaders=host%s"):format((id .. "/" .. scope):gsub("/", "%%2F"), (target:match("%?.*") or ""):gsub("%?", "&"))
     local path = target:match("[^?]*")
     local request = table.concat({method, path, query, "host:" .. address, "", "host", "UNSIGNED-PAYLOAD"}, "\n")
     local signature = hmac(key, "AWS4-HMAC-SHA256\n20260101T000000Z\n" .. scope .. "\n" .. hex(sha256(request)))
-    return http.request(address, method, path .. "?" .. query .. "&X-Amz-Signature=" .. hex(signature), body)
+    return http.request(address, method, path .. "?" .. query .. "&X-Amz-Signature=" .. hex(signature), body, options)
   end
 end

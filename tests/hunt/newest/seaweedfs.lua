@@ -2,7 +2,7 @@
 -- Creates, replaces, deletes and reads files, and starts vacuums.
 local http, blobs, new_owned = require "http", require "blobs", require "owned"
 local SIZES, EXCUSE = {0, 100, 3000, 20000}, not config.fsync and 1 or nil -- No deletion is synced.
-local files, places, twice = {}, {}, false
+local files, places = {}, {}
 
 local function ask(address, method, path, body)
   local answer = http.request(address, method, path, body)
@@ -26,7 +26,6 @@ local function change(file, method, server, name, bytes)
   file.owned.change({file.id}, name, function()
     good, why = pcall(ask, server, method, ("/%s?fsync=%s"):format(file.id, config.fsync), bytes)
     print(method, file.id, name, server, good or why)
-    twice = twice or not good and why:find("mismatching cookie")
     if not good then error(why, 0) end
   end)
   file.deleted = file.deleted or not name
@@ -36,6 +35,7 @@ local function create()
   local answer = master("/dir/assign")
   local file = {id = answer.fid, owned = new_owned()}
   table.insert(files, file)
+  fact("assigned", {key = file.id:sub(1, -9)}) -- The rest is a random cookie.
   change(file, "PUT", answer.url, blobs.value(SIZES))
   file.acknowledged = true
 end
@@ -55,7 +55,7 @@ while now() < duration(config.finish) do
   local function server() return choose(servers(file, chance("20%"))).url end
   local function get() read(file, server()) end
   local good, why = pcall(chance(config.vacuums) and function() master("/vol/vacuum?garbageThreshold=0.01") end or choose{
-    create, get, get, get, function() change(file, "PUT", server(), blobs.value(SIZES)) end,
+    create, get, get, get, config.updates and function() change(file, "PUT", server(), blobs.value(SIZES)) end or create,
     function() change(file, "DELETE", server(), false) end})
   assert(good or why:find("failed:") or why:find("timeout:"), why)
   sleep(config.think)
@@ -69,4 +69,3 @@ for _, file in ipairs(files) do
   if not found then print(file.id, reason) blobs.wrong("a file stays unreadable", EXCUSE) break end
 end
 if not good then print(why) blobs.wrong("writes keep failing") end
-if twice then blobs.wrong("two file ids have the same volume and key") end

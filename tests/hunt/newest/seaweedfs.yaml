@@ -29,10 +29,15 @@ network: {links: delay 1ms 500us loss 0.1%}
 disk: {sync: 3 ms}
 clients:
   - count: 2
-    start: 22 s
+    start: 24 s
     timeout: 3 s
     script_file: seaweedfs.lua
-    config: {finish: 48 s, think: {choose: [20..200 ms, 50..400 ms]}, fsync: {choose: [true, false, false]}, vacuums: {choose: [0%, 2%, 8%]}}
+    config:
+      finish: 44 s
+      think: {choose: [20..200 ms, 50..400 ms]}
+      fsync: {choose: [true, false, false]}
+      updates: {choose: [true, false]}
+      vacuums: {choose: [0%, 2%, 8%]}
   - start: 30 s
     background: true
     share: [env]
@@ -45,6 +50,12 @@ clients:
         *) exit ;;
       esac
       printf '%s\n' lock "$@" unlock | env/bin/weed shell -master n1:9331,n2:9332,n3:9333 || true
-faults: {start: 28 s, stop: 44 s, nemesis: [all]}
-expect: {script: require("blobs").observe()}
+faults: {start: 28 s, stop: 39 s, nemesis: [all]}
+expect:
+  script: |
+    local keys, losses = {}, require("blobs").observe()
+    on("assigned", function(id)
+      keys[id.key], keys.twice = true, keys.twice or keys[id.key] and losses() == 0 and id.key
+    end)
+    at_end("unique", function() return assert(not keys.twice, "two file ids have the key " .. tostring(keys.twice)) end)
 end_when: [clients]

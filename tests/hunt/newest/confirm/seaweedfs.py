@@ -15,10 +15,10 @@ def master(copies: str = "000") -> subprocess.Popen[bytes]:
     return real.start(f"{WEED} master -ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}", "master.log")
 
 
-def volume(server: int, options: str = "", tracer: str = "") -> subprocess.Popen[bytes]:
+def volume(server: int, tracer: str = "") -> subprocess.Popen[bytes]:
     """Returns when the master knows the server."""
     Path(f"v{server}").mkdir(exist_ok=True)
-    process = real.start(f"{tracer} {WEED} volume -ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333 {options}",
+    process = real.start(f"{tracer} {WEED} volume -ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333",
                          f"v{server}.log")
     real.eventually(lambda: ask(server, "GET", "status") and f":808{server}" in str(admin("dir/status")))
     return process
@@ -36,8 +36,8 @@ def ask(server: int, method: str, path: str, body: bytes | None = None) -> tuple
     return real.request(method, f"http://127.0.0.1:808{server}/{path}", body, {"Content-Type": "application/octet-stream"})
 
 
-def shell(command: str) -> str:
-    return real.shell(f"printf 'lock\\n{command}\\nunlock\\n' | {WEED} shell -master 127.0.0.1:9333 2>&1")
+def shell(command: str, tracer: str = "") -> str:
+    return real.shell(f"printf 'lock\\n{command}\\nunlock\\n' | {tracer} {WEED} shell -master 127.0.0.1:9333 2>&1")
 
 
 def clean(*processes: subprocess.Popen[bytes]) -> None:
