@@ -19,6 +19,15 @@ EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lu
 	%D%/newest/confirm/redis-empty-stream-node.py %D%/newest/confirm/redis-pending-deleted.py \
 	%D%/newest/confirm/redis-repeated-xadd.py %D%/newest/confirm/redis-vadd-cas.py \
 	%D%/newest/confirm/redis-vadd-update.py %D%/newest/confirm/redis-vector-rewrite.py
+EXTRA_DIST += %D%/newest/blobs.lua %D%/newest/s3.lua %D%/newest/garage-admin.lua \
+	%D%/newest/garage.lua %D%/newest/garage.yaml %D%/newest/seaweedfs.lua %D%/newest/seaweedfs.yaml \
+	%D%/newest/confirm/garage-aborted-overwrite.py %D%/newest/confirm/garage-deleted-in-list.py \
+	%D%/newest/confirm/garage-first-start.py %D%/newest/confirm/garage-repair-at-stop.py \
+	%D%/newest/confirm/garage.py %D%/newest/confirm/seaweedfs-delete-during-encode.py \
+	%D%/newest/confirm/seaweedfs-half-vacuum.py %D%/newest/confirm/seaweedfs-incomplete-lookup.py \
+	%D%/newest/confirm/seaweedfs-index-not-synced.py %D%/newest/confirm/seaweedfs-local-socket.py \
+	%D%/newest/confirm/seaweedfs-write-without-volume.py %D%/newest/confirm/seaweedfs.py \
+	%D%/newest/confirm/real.py
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux
