@@ -193,15 +193,16 @@ end
 sleep("15 s")
 eventually("60 s", function() must(request(new_message{})) end, "1 s")
 eventually("60 s", function() assert(config.increment == 0 or operations.increment(), "the counter does not work") end, "1 s")
-local names, first = {false}, nil
+local names, found, state = {false}, nil, nil
 if #nodes > 1 then eventually("60 s", function()
   local cluster = must(api("STREAM.INFO.log")).cluster
   assert(not cluster.desired, "the stream does not finish scaling")
   names = {cluster.leader}
   for _, replica in ipairs(cluster.replicas or {}) do table.insert(names, replica.name) end
 end, "1 s") end
-local found, state
-for _, node in ipairs(names) do
+
+-- Returns the sequence numbers of the node's messages, as text.
+local function check(node)
   found, state = eventually("30 s", function() return read(node) end, "500 ms")
   local at, places, list = " at " .. (node or "n1"), {}, {}
   for seq, message in pairs(found) do
@@ -219,10 +220,18 @@ for _, node in ipairs(names) do
       assert(not (found[between] and log[between].key == message.key), "an update ignores a newer message: " .. seq)
     end
   end
-  first = first or table.concat(list, " ")
-  assert(first == table.concat(list, " "), "two replicas have different messages")
   assert(#list == state.messages, "the stream counts its messages wrongly" .. at)
+  return table.concat(list, " ")
 end
+
+local function alike()
+  local first = check(names[1])
+  for i = 2, #names do
+    if check(names[i]) ~= first then return false end
+  end
+  return true
+end
+assert(alike() or alike(), "two replicas have different messages") -- A late purge can come between two reads.
 eventually("60 s", function()
   while operations.consume() do end
   for seq in pairs(found) do assert(delivered[seq], "the consumer misses a message: " .. seq) end

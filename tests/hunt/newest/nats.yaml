@@ -8,8 +8,9 @@ nodes:
     exec env/usr/sbin/nats-server --name $NODE_NAME --config nats.conf $cluster
   share: [env]
   texts:
-    nats.conf: "jetstream {store_dir: data, sync_interval: always, meta_compact: $META_COMPACT, key: '$KEY'}"
+    nats.conf: "jetstream {store_dir: data, sync_interval: $SYNC, meta_compact: $META_COMPACT, key: '$KEY'}"
   variables:
+    SYNC: always
     META_COMPACT: {choose: [0, 2]}
     KEY: {choose: ["", "", "", secret]}
   restart: 300 ms
