@@ -3,6 +3,7 @@
 -- and in the end each replica has exactly the messages that nothing has removed.
 local json = require "json"
 local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+local HELLO = 'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB %s.* 1\r\n'
 local idle, serial = {}, 0
 
 -- Sends messages {subject, body, headers}, and returns the answer to the last one and its reply subject.
@@ -14,11 +15,12 @@ local function request(...)
   serial = serial + 1
   local prefix = idle[server] or "_INBOX." .. serial
   local inbox = prefix .. "." .. serial
-  local text = idle[server] and "" or ('CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB %s.* 1\r\n'):format(prefix)
+  local text = idle[server] and "" or HELLO:format(prefix)
   for i, message in ipairs(messages) do
     local head, body = "NATS/1.0\r\n", type(message[2]) == "table" and json.encode(message[2]) or message[2]
     for name, value in pairs(message[3] or {}) do head = ("%sNats-%s: %s\r\n"):format(head, name, value) end
-    text = text .. ("HPUB %s %s %d %d\r\n%s\r\n%s\r\n"):format(message[1], i == #messages and inbox or "", #head + 2, #head + 2 + #body, head, body)
+    text = text .. ("HPUB %s %s %d %d\r\n%s\r\n%s\r\n"):format(
+      message[1], i == #messages and inbox or "", #head + 2, #head + 2 + #body, head, body)
   end
   server:write(text)
   for line in function() return server:read("line", "2 s") end do
@@ -27,7 +29,8 @@ local function request(...)
     if data and (pull or subject == inbox) then
       if pull then server:close() else idle[server], idle[#idle + 1] = prefix, server end
       local status, body = data:match("^NATS/1.0 (%d+)"), data:gsub("^NATS/1.0.-\r\n\r\n", "")
-      return status and {error = status} or body:find("^{") and json.decode(body) or {id = tonumber(body:sub(1, 6))}, reply
+      if status then return {error = status} end
+      return body:find("^{") and json.decode(body) or {id = tonumber(body:sub(1, 6))}, reply
     end
   end
   server:close()
@@ -59,7 +62,8 @@ end
 local function publish(...)
   local before, answer = newest, request(...)
   if answer.error then return end
-  assert(answer.duplicate or answer.seq > before, ("the sequence number falls from %d to %d"):format(before, answer.seq))
+  assert(answer.duplicate or answer.seq > before,
+         ("the sequence number falls from %d to %d"):format(before, answer.seq))
   stored(answer.seq, (select(-1, ...)))
   count("published")
   return true
@@ -75,8 +79,9 @@ local function remove(first, last, key, name, body)
   end
 end
 
-local stream = {name = "log", subjects = {"log.*"}, num_replicas = math.min(#nodes, config.replicas), retention = config.retention,
-                compression = config.compression, max_msgs = config.max_msgs, max_bytes = config.max_bytes, max_msgs_per_subject = config.history,
+local stream = {name = "log", subjects = {"log.*"}, num_replicas = math.min(#nodes, config.replicas),
+                retention = config.retention, compression = config.compression, max_msgs = config.max_msgs,
+                max_bytes = config.max_bytes, max_msgs_per_subject = config.history,
                 allow_atomic = true, allow_rollup_hdrs = true, duplicate_window = duration("600 s")}
 local operations = {}
 function operations.publish()
@@ -112,7 +117,8 @@ end
 function operations.increment()
   local before, answer = increments, request{"counter", "", {Incr = 1}}
   if answer.error then return end
-  assert(answer.seq > before and tonumber(answer.val) == answer.seq, ("a counter is %s at increment %d, after %d"):format(answer.val, answer.seq, before))
+  assert(answer.seq > before and tonumber(answer.val) == answer.seq,
+         ("a counter is %s at increment %d, after %d"):format(answer.val, answer.seq, before))
   increments = math.max(increments, answer.seq)
   return true
 end
@@ -128,7 +134,9 @@ function operations.consume()
   print("consumed", seq, done[seq] and "confirmed")
   return true
 end
-function operations.step_down() api(choose{"STREAM.LEADER.STEPDOWN.log", "STREAM.LEADER.STEPDOWN.counter", "CONSUMER.LEADER.STEPDOWN.log.reader"}) end
+function operations.step_down()
+  api(choose{"STREAM.LEADER.STEPDOWN.log", "STREAM.LEADER.STEPDOWN.counter", "CONSUMER.LEADER.STEPDOWN.log.reader"})
+end
 function operations.scale()
   stream.num_replicas = math.random(#nodes)
   print("scale", stream.num_replicas, json.encode(api("STREAM.UPDATE.log", stream).error or "ok"))
@@ -153,7 +161,8 @@ end
 local function replaced(seq)
   local same = 0
   for later = seq + 1, newest do
-    if log[later] and log[later].key == log[seq].key and (config.history == 1 or not may_go[later]) then same = same + 1 end
+    local counts = log[later] and (config.history == 1 or not may_go[later])
+    if counts and log[later].key == log[seq].key then same = same + 1 end
   end
   return config.history > 0 and same >= config.history
 end
@@ -170,7 +179,9 @@ local function read(node)
     answer = api("STREAM.MSG.GET.log", {seq = answer.message.seq + 1, next_by_subj = "log.*"})
     if answer.error and answer.error.err_code == 10037 then return found, info.state end
     local bits = 0
-    for letter in must(answer).message.data:sub(1, 8):gmatch(".") do bits = bits << 6 | BASE64:find(letter, 1, true) - 1 end
+    for letter in must(answer).message.data:sub(1, 8):gmatch(".") do
+      bits = bits << 6 | BASE64:find(letter, 1, true) - 1
+    end
     found[answer.message.seq] = assert(sent[tonumber(string.pack(">I6", bits))], "a message was never sent")
   end
 end
@@ -178,9 +189,11 @@ end
 print(json.encode(stream))
 eventually("120 s", function()
   must(api("STREAM.CREATE.log", stream))
-  must(api("CONSUMER.CREATE.log.reader", {stream_name = "log", config = {durable_name = "reader", ack_policy = "explicit", ack_wait = duration("3 s")}}))
+  local reader = {durable_name = "reader", ack_policy = "explicit", ack_wait = duration("3 s")}
+  must(api("CONSUMER.CREATE.log.reader", {stream_name = "log", config = reader}))
   if config.increment == 0 then return end
-  must(api("STREAM.CREATE.counter", {name = "counter", num_replicas = stream.num_replicas, allow_msg_counter = true, max_msgs_per_subject = 1}))
+  must(api("STREAM.CREATE.counter", {name = "counter", num_replicas = stream.num_replicas, allow_msg_counter = true,
+                                     max_msgs_per_subject = 1}))
 end, "300 ms")
 local mix = {}
 for name, operation in pairs(operations) do
@@ -192,7 +205,9 @@ while now() < duration(config.finish) do
 end
 sleep("15 s")
 eventually("60 s", function() must(request(new_message{})) end, "1 s")
-eventually("60 s", function() assert(config.increment == 0 or operations.increment(), "the counter does not work") end, "1 s")
+eventually("60 s", function()
+  assert(config.increment == 0 or operations.increment(), "the counter does not work")
+end, "1 s")
 local names, found, state = {false}, nil, nil
 if #nodes > 1 then eventually("60 s", function()
   local cluster = must(api("STREAM.INFO.log")).cluster
