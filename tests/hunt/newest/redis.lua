@@ -7,14 +7,15 @@ local cluster = eventually("2 s", function() return setting("cluster-enabled") e
 local failovers = cluster and #nodes > 3 or not cluster and chance("50%")
 local durable = setting("appendonly") == "yes" and setting("appendfsync") == "always"
 
+local names = {}
 for node, server in ipairs(cluster and servers or {}) do
+  names[node] = server:call("CLUSTER", "MYID")
   server:call("CLUSTER", "SET-CONFIG-EPOCH", node)
   if node <= 3 then server:call("CLUSTER", "ADDSLOTSRANGE", (node - 1) * 16384 // 3, node * 16384 // 3 - 1) end
   if node > 1 then server:call("CLUSTER", "MEET", "10.0.0.1", 6379) end
 end
 for node = 4, cluster and #nodes or 0 do
-  local master = servers[node - 3]:call("CLUSTER", "MYID")
-  eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", master) end, "200 ms")
+  eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", names[node - 3]) end, "200 ms")
 end
 
 -- Moves the slot of a tag to a node, key by key. Each step is repeated until it succeeds.
@@ -23,18 +24,19 @@ local function migrate(to)
   local tag = choose{"a", "b", "c"}
   local from, slot = holders[tag], SLOTS[tag]
   if from == to then return end
-  local function call(node, ...)
-    local words = {...}
-    return eventually("60 s", function() return servers[node]:call(table.unpack(words)) end, "200 ms")
-  end
-  local source, target = call(from, "CLUSTER", "MYID"), call(to, "CLUSTER", "MYID")
+  local function call(node, ...) return servers[node]:call(...) end
+  local function step(f) eventually("60 s", f, "200 ms") end
   print("move", slot, from, to)
-  call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", source)
-  call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", target)
-  for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do
-    call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE")
+  step(function() -- A power loss can undo SETSLOT, so this step begins anew.
+    call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", names[from])
+    call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", names[to])
+    for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do
+      call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE")
+    end
+  end)
+  for _, node in ipairs{to, from, 6 - to - from} do
+    step(function() call(node, "CLUSTER", "SETSLOT", slot, "NODE", names[to]) end)
   end
-  for _, node in ipairs{to, from, 6 - to - from} do call(node, "CLUSTER", "SETSLOT", slot, "NODE", target) end
   holders[tag] = to
 end
 local atomic = failovers or chance("70%")
@@ -45,7 +47,7 @@ mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
 mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495",
   "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
-local avoided = {"CAS", "VADD.*%$f", "IDMP_"} -- See bugs.ini.
+local avoided = {"CAS", "VADD.*%$f", "IDMP_", "STREAMS @x 0"} -- See bugs.ini.
 if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 4, avoided) end
 local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
 
