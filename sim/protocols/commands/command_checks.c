@@ -205,6 +205,7 @@ on_ready(CommandChecks *self, NodeId id)
     checks_tell_detail(self->checks, line);
     command_refusals_survive(&self->hosts[id].refusals,
                              checks_now(self->checks));
+    command_refusals_ready(&self->hosts[id].refusals);
     self->hosts[id].init_due = 0;
     self->hosts[id].starts.ready_at = checks_now(self->checks);
     if (!self->hosts[id].was_ready) {
@@ -587,6 +588,14 @@ summarise(const void *family, GString *out)
         g_string_append_printf(
             out, "  antithesis  assertions: %u, commands of a template: %u\n",
             self->assertions, self->template_commands);
+    }
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        if (self->hosts[id].spinner != 0 && self->hosts[id].state == NULL) {
+            g_autofree char *name = command_state_name(self, id);
+
+            g_string_append_printf(out, "  in a loop   %s: %s\n", name,
+                                   self->hosts[id].spin);
+        }
     }
     if (self->tests != NULL) {
         command_tests_summarise(self->tests, out);

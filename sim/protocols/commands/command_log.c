@@ -8,7 +8,7 @@
 
 /* How the runtimes of Go and Rust begin to report one. */
 #define PANIC_PATTERN                                                          \
-    "^(panic: |fatal error: |thread '.*' (\\(\\d+\\) )?panicked at )"
+    "^(panic: |fatal error: |(thread '.*' (\\(\\d+\\) )?)?panicked at )"
 
 struct CommandLog {
     NodeId id;

@@ -249,6 +249,18 @@ command_refusals_survive(CommandRefusals *self, SimTime time)
     }
 }
 
+void
+command_refusals_ready(CommandRefusals *self)
+{
+    for (GList *link = self->entries.head, *next; link != NULL; link = next) {
+        next = link->next;
+        if (((Entry *)link->data)->row.kind == MAILBOX_REFUSAL_CONNECTION) {
+            g_free(link->data);
+            g_queue_delete_link(&self->entries, link);
+        }
+    }
+}
+
 /* Returns true if @message has the path or the name of the call @what. */
 static bool
 names(const char *message, const char *what)

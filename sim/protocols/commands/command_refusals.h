@@ -35,6 +35,8 @@ void command_refusals_exit(CommandRefusals *self, const Effect *probe,
                            SimTime now);
 /* Notes that the programs have gone on after all refusals before @time. */
 void command_refusals_survive(CommandRefusals *self, SimTime time);
+/* Forgets the connections that the host has refused before it became ready. */
+void command_refusals_ready(CommandRefusals *self);
 /* If @process fails right after a gap in Seedbed, returns a sentence about the
  * gap, which the caller owns. Otherwise returns NULL. @process is 0 if it is
  * not known. @message has its last lines. */

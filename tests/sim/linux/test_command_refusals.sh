@@ -146,6 +146,10 @@ for client in "command: 'bash -c \"true </dev/tcp/n1/7000\"'" "script: 'assert(c
     expect 1 "$seedbed" run closed.yaml --no-out --set "clients=[{start: 1 s, $client}]"
     says '^  no listener 10.0.0.1:7000; n1 listens on 0.0.0.0:7001, 127.0.0.1:7000 \(node 1 at 1'
 done
+# A node that has not become ready yet is expected to refuse.
+expect 1 "$seedbed" run closed.yaml --no-out --set 'nodes.command=sleep 2; echo up; sleep 9' --set nodes.log.ready=up \
+    --set "clients=[{start: 1 s, script: 'connect(\"n1:7000\") sleep(\"1.5 s\") error(\"late\")'}]"
+says_not 'no listener'
 
 # Mistakes of the scenario get hints, which change no digest.
 node 1 'chown 0 .'

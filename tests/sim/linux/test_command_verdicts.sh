@@ -76,6 +76,8 @@ node 1 'echo "panic: oh no" >&2; exit 2'
 says '^  panic at .*, node 1: panic: oh no$'
 client 1 'printf "thread \047main\047 panicked at a.rs:1:1:\n"'
 says '^  panic at '
+node 1 'echo "panicked at a.rs:1:1:"; sleep 9' # as a hook of Rust prints it
+says '^  panic at '
 node 0 'echo "panic: planned"; echo no panic: here' --set nodes.log.ignore=planned
 node 1 'printf "\377 bad sum\n"; sleep 9' --set 'nodes.log.violation=bad s.m'
 says '^  log-violation at .* bad sum$'

@@ -85,6 +85,8 @@ done
 
 run 2 true --set 'nodes.command=bin/loops forever' --set duration=3s
 says 'node 1 at 3.000 s: a thread is stuck .*/bin/loops (in never_ends )?at 0x'
+run 1 'sleep 2; false' --set 'nodes.command=bin/loops forever' --set duration=3s
+says '^  in a loop   node 1: .*/bin/loops '
 run 2 'while :; do :; done' --set duration=3s
 says 'client 2 at 3.000 s: a thread is stuck in a loop'
 run 0 "timeout 2 sh -c 'while :; do :; done'; true"
