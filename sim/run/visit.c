@@ -11,6 +11,7 @@
 
 #include "sim/engine/world_visit.h"
 #include "sim/linux/mailbox.h"
+#include "sim/protocols/commands/commands_companion.h"
 #include "sim/run/run.h"
 
 #define RUNNING (-1) /* in place of an exit code */
@@ -74,6 +75,13 @@ on_probe(Session *self, const Effect *effect, GError **error)
         g_set_error(error, RUN_ERROR, 0, "the node cannot go on: %.*s",
                     (int)bytes.size, bytes.data);
         self->status = RUN_INTERNAL;
+    } else if (effect->probe.id == PROBE_PRINTED && visit->notes != NULL &&
+               !visit->terminal) {
+        g_autofree char *line = commands_companion_clean(bytes);
+
+        fprintf(visit->notes, "[%.9f s: the node prints] %s\n",
+                (double)self->now / 1e9, line);
+        fflush(visit->notes);
     } else if (effect->probe.id != MAILBOX_PROBE_VISITOR) {
         return;
     } else if (values[0] == MAILBOX_NEWS_WAITS) {

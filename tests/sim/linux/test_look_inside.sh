@@ -13,6 +13,7 @@ nodes:
   variables: {COLOUR: red}
   texts:
     serve: |
+      $SIG{USR1} = sub { warn "my stacks\n" };
       socket S, 2, 1, 0; setsockopt S, 1, 2, 1;
       bind S, pack "SnNx8", 2, 7000, 0; listen S, 5;
       while (accept C, S) { print C "I am $ENV{NODE}\n"; close C }
@@ -45,6 +46,8 @@ inside 7 1.1 2 'echo $COLOUR $NODE $PWD; wc -l <ticks; echo oh >&2; exit 7'
 prints 'red 2 /home/node 3'
 noted '[node 2 at 1.100000000 s]'
 noted oh
+inside 0 1.1 2 'kill -USR1 $(pgrep -x perl); sleep 1'
+noted 's: the node prints] my stacks'
 inside 139 1.1 2 'kill -SEGV $$'
 expect 127 "$seedbed" replay run --until 0 --exec 1 -- absent
 # No fault begins, and the run's end does not count.
