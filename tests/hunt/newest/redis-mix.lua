@@ -11,7 +11,7 @@ local FAMILIES = {
     MSETEX 2 @s $v @s $v |NX|XX PX_$t|PXAT_$T|KEEPTTL
     INCREX @s BYINT|BYFLOAT $i |SATURATE |UBOUND_$n |PX_$t|PXAT_$T|PERSIST |ENX]],
   b = [[SETBIT @b $n$n$n 0|1; BITFIELD @b SET|INCRBY u8|i13 $n$n $i; BITOP AND|OR|XOR|DIFF|ONE @b @b @b]],
-  p = [[PFADD @p $v $v; PFCOUNT @p |@p; PFMERGE @p @p]],
+  p = [[PFADD @p $v $v; PFCOUNT @p @p; PFMERGE @p @p]],
   h = [[HSET @h $f $v |$f_$v; HDEL @h $f; HINCRBY|HINCRBYFLOAT @h $f $i; HSETNX @h $f $v; HRANDFIELD @h $i; HGETALL @h
     HPEXPIRE @h $t |NX|XX|GT|LT FIELDS 2 $f $f; HPEXPIREAT @h $T FIELDS 2 $f $f; HPERSIST|HGETDEL @h FIELDS 2 $f $f
     HGETEX @h |PX_$t|PXAT_$T|PERSIST FIELDS 2 $f $f; HSETEX @h ||FNX|FXX |PX_$t|PXAT_$T|KEEPTTL FIELDS 2 $f $v $f $v]],
