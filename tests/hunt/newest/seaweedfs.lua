@@ -63,7 +63,7 @@ end
 
 local good, why = pcall(eventually, "90 s", function() for _ = 1, 10 do create() end end, "3 s")
 for _, file in ipairs(files) do
-  local found, reason = pcall(eventually, "20 s", function()
+  local found, reason = pcall(eventually, "100 s", function() -- gRPC notices a dead peer after 80 s.
     for _, server in ipairs(file.acknowledged and servers(file, true) or {}) do read(file, server.url) end
   end, "2 s")
   if not found then print(file.id, reason) blobs.wrong("a file stays unreadable", EXCUSE) break end
