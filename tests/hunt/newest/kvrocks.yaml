@@ -6,7 +6,7 @@ nodes:
   clock: {offset: 50 ms}
   command: |
     [ $NODE = 1 ] || set -- --slaveof "10.0.0.1 6379"
-    if [ $WIPE = yes ] && grep -qsE 'Open.. failed: Corruption: (Sst file size|Bad table magic|CURRENT)' data/db/LOG; then rm -r data; fi
+    if [ $WIPE = yes ] && grep -qsE 'Open.. failed: Corruption: (Sst file size|Bad table magic|block checksum|CURRENT)' data/db/LOG; then rm -r data; fi
     exec env/bin/kvrocks -c kvrocks.conf "$@"
   share: [env]
   texts:
@@ -63,7 +63,8 @@ clients:
       eventually("60 s", function()
         for node, server in ipairs(servers) do
           if failovers then server:call("SLAVEOF", table.unpack(node == 1 and {"NO", "ONE"} or {"10.0.0.1", 6379})) end
-          if node > 1 and mix.info(node, "master_link_status") == "up" and mix.info(1, "connected_slaves") + 1 < #nodes then
+          local known = servers[1]:call("INFO", "replication"):find(("ip=10.0.0.%d,"):format(node))
+          if not known and mix.info(node, "master_link_status") == "up" then
             server:call("CLIENT", "KILL", "TYPE", "master") -- A replica needs 120 s to notice that its master has lost power.
           end
           assert(node == 1 or mix.info(node, "master_link_status") == "up", "a replica has no link")
