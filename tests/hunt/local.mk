@@ -17,7 +17,7 @@ EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lu
 	%D%/newest/confirm/kvrocks-blocking-in-script.py %D%/newest/confirm/kvrocks-full-sync-not-durable.py \
 	%D%/newest/confirm/kvrocks-pfmerge.py %D%/newest/confirm/kvrocks-slaveof-in-shutdown.py \
 	%D%/newest/confirm/redis-claim-consumer.py %D%/newest/confirm/redis-cycle-of-replicas.py \
-	%D%/newest/confirm/redis-delivery-count.py \
+	%D%/newest/confirm/redis-delivery-count.py %D%/newest/confirm/redis-zrangestore-freed.py \
 	%D%/newest/confirm/redis-empty-stream-node.py %D%/newest/confirm/redis-pending-deleted.py \
 	%D%/newest/confirm/redis-repeated-xadd.py %D%/newest/confirm/redis-vadd-cas.py \
 	%D%/newest/confirm/redis-vadd-update.py %D%/newest/confirm/redis-vector-rewrite.py
