@@ -4,6 +4,7 @@
 #include "sim/linux/kernel/strace.h"
 
 #include <fcntl.h>
+#include <sys/syscall.h>
 
 #include "sim/linux/base/fifo.h"
 #include "sim/linux/files/image_view.h"
@@ -151,7 +152,9 @@ strace_call(long number, const Call *call, const long *arguments, long result)
 
     border_hash(self->id, number, result,
                 (uintptr_t)self->registers->general[REG_RIP]);
-    if (call->function != NULL && result < 0 && result != STRACE_NO_RESULT) {
+    /* The result of rt_sigreturn() is a register of the program. */
+    if (call->function != NULL && result < 0 && result != STRACE_NO_RESULT &&
+        number != SYS_rt_sigreturn) {
         note_error(call, arguments, -result);
     }
     if (!BORDER_MAILBOX->traces_calls) {

@@ -19,6 +19,7 @@ cat >does.c <<'C'
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,6 +30,7 @@ cat >does.c <<'C'
 #define IS(word) (strcmp(*argv, word) == 0)
 #define SET(level, name) \
     (setsockopt(socket(AF_INET, SOCK_STREAM, 0), level, name, &(int){500}, 4) ? perror("set"), exit(1) : (void)0)
+static void set_rax(int number, siginfo_t *info, void *context) { ((ucontext_t *)context)->uc_mcontext.gregs[13] = -EPERM; }
 int main(int argc, char **argv)
 {
     while (*++argv != NULL) {
@@ -40,6 +42,7 @@ int main(int argc, char **argv)
         else if (IS("sctp")) return socket(AF_INET, SOCK_STREAM, 132), perror("listen"), 1;
         else if (IS("prctl")) syscall(SYS_prctl, 57, 0, 0, 0, 0);
         else if (IS("access")) return access("/usr/bin/env", W_OK);
+        else if (IS("signal")) sigaction(SIGUSR1, &(struct sigaction){.sa_sigaction = set_rax, .sa_flags = SA_SIGINFO}, NULL), raise(SIGUSR1);
         else if (IS("beyond")) return syscall(999) != -1 || syscall(400) != -1 || errno != ENOSYS;
         else if (IS("nap")) usleep(100000);
         else if (IS("sleep")) sleep(2);
@@ -155,7 +158,7 @@ says_not 'no listener'
 node 1 'chown 0 .'
 says '^  denied  .*chown.*\(\.\) \(chown on'
 says 'user: root'
-node 1 './does access'
+node 1 './does signal access'
 says_not denied
 mkdir -p etc/private
 : >etc/private/key
