@@ -17,7 +17,9 @@ local function upload(key, bytes)
   local id = ask("POST", "/" .. key .. "?uploads=", "").body:match("<UploadId>(%x+)")
   local parts = ""
   for number, part in ipairs{bytes:sub(1, #bytes // 2), bytes:sub(#bytes // 2 + 1)} do
-    local tag = eventually("3 s", function() return ask("PUT", ("/%s?partNumber=%d&uploadId=%s"):format(key, number, id), part) end, "300 ms")
+    local tag = eventually("3 s", function()
+      return ask("PUT", ("/%s?partNumber=%d&uploadId=%s"):format(key, number, id), part)
+    end, "300 ms")
     parts = parts .. ("<Part><PartNumber>%d</PartNumber><ETag>%s</ETag></Part>"):format(number, tag.headers.etag)
   end
   ask("POST", ("/%s?uploadId=%s"):format(key, id), "<CompleteMultipartUpload>" .. parts .. "</CompleteMultipartUpload>")

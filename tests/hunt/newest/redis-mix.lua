@@ -6,7 +6,8 @@ local resp, mix = require "resp", {}
 -- $f is a field, $v a value, $n a count, $i an index, $t a time to live, $T a time, $d the id of an entry,
 -- $g a group, $c a consumer, $u a new name, and $r a recent one.
 local FAMILIES = {
-  s = [[SET @s $v |NX|XX|IFEQ_$v|IFNE_$v |GET |PX_$t|PXAT_$T|KEEPTTL; APPEND @s $v; SETRANGE @s $n $v; GETDEL @s; GETSET @s $v
+  s = [[SET @s $v |NX|XX|IFEQ_$v|IFNE_$v |GET |PX_$t|PXAT_$T|KEEPTTL; APPEND @s $v; SETRANGE @s $n $v; GETDEL @s
+    GETSET @s $v
     INCRBY|INCRBYFLOAT @s $i; GETEX @s PX_$t|PXAT_$T|PERSIST; MSET|MSETNX @s $v @s $v; DELEX @s IFEQ|IFNE $v
     MSETEX 2 @s $v @s $v |NX|XX PX_$t|PXAT_$T|KEEPTTL
     INCREX @s BYINT|BYFLOAT $i |SATURATE |UBOUND_$n |PX_$t|PXAT_$T|PERSIST |ENX]],
@@ -16,7 +17,8 @@ local FAMILIES = {
     HPEXPIRE @h $t |NX|XX|GT|LT FIELDS 2 $f $f; HPEXPIREAT @h $T FIELDS 2 $f $f; HPERSIST|HGETDEL @h FIELDS 2 $f $f
     HGETEX @h |PX_$t|PXAT_$T|PERSIST FIELDS 2 $f $f; HSETEX @h ||FNX|FXX |PX_$t|PXAT_$T|KEEPTTL FIELDS 2 $f $v $f $v]],
   l = [[LPUSH|RPUSH @l $v |$v_$f; LPOP|RPOP @l |$n; LSET|LREM @l $i $v; LTRIM @l $i $i; LINSERT @l BEFORE|AFTER $f $v
-    BLPOP|BRPOP @l @l 0.2; BLMOVE @l @l LEFT|RIGHT LEFT|RIGHT 0.2; BLMPOP 0.2 2 @l @l LEFT COUNT $n; SORT @l|@e ALPHA STORE @l]],
+    BLPOP|BRPOP @l @l 0.2; BLMOVE @l @l LEFT|RIGHT LEFT|RIGHT 0.2; BLMPOP 0.2 2 @l @l LEFT COUNT $n
+    SORT @l|@e ALPHA STORE @l]],
   e = [[SADD @e $f $f |$v; SREM @e $f; SPOP @e |$n; SMOVE @e @e $f; SUNIONSTORE|SINTERSTORE|SDIFFSTORE @e @e @e]],
   z = [[ZADD @z |NX|XX|GT|LT $i $f $i $v; ZINCRBY @z $i $f; ZREM @z $f; ZPOPMIN|ZPOPMAX @z $n; BZPOPMIN @z @z 0.2
     ZREMRANGEBYRANK|ZREMRANGEBYSCORE @z $i $i; ZRANGESTORE @z @z $i $i; GEOADD @z $i $i $f
@@ -29,13 +31,16 @@ local FAMILIES = {
     XREADGROUP GROUP $g $c BLOCK 200 STREAMS @x >
     XREADGROUP GROUP $g $c |COUNT_$n NOACK STREAMS @x >; XREADGROUP GROUP $g $c CLAIM $n$n STREAMS @x >
     XACK @x $g $d $d; XACKDEL @x $g |DELREF|ACKED IDS 2 $d $d; XNACK @x $g SILENT|FAIL|FATAL IDS 2 $d $d |FORCE
-    XCLAIM @x $g $c $n$n $d $d |FORCE |JUSTID; XAUTOCLAIM @x $g $c $n$n 0 COUNT $n; XREADGROUP GROUP $g $c STREAMS @x 0]],
+    XCLAIM @x $g $c $n$n $d $d |FORCE |JUSTID; XAUTOCLAIM @x $g $c $n$n 0 COUNT $n
+    XREADGROUP GROUP $g $c STREAMS @x 0]],
   a = [[ARSET @a $n|$n$n|$n$n$n$n $v $v; ARMSET @a $n $v $n$n $v; ARINSERT @a $v $v; ARRING @a $n $v $v; ARSEEK @a $n$n
     ARDEL @a $n $n; ARDELRANGE @a $n $n|$n$n$n; ARLASTITEMS @a $n]],
-  v = [[VADD @v VALUES 2 $i $i $u |SETATTR_{"a":$n}; VADD @v VALUES 2 $i $i $f; VADD @v VALUES 2 $i $i $u CAS; VREM @v $r
+  v = [[VADD @v VALUES 2 $i $i $u |SETATTR_{"a":$n}; VADD @v VALUES 2 $i $i $f; VADD @v VALUES 2 $i $i $u CAS
+    VREM @v $r
     VSETATTR @v $r {"a":$n}; VSIM @v VALUES 2 $i $i]],
 }
-local ANY = [[DEL|UNLINK @?; PEXPIRE @? $t |NX|GT|LT; PEXPIREAT @? $T; PERSIST @?; RENAME|RENAMENX @? @?; COPY @? @? |REPLACE]]
+local ANY = [[DEL|UNLINK @?; PEXPIRE @? $t |NX|GT|LT; PEXPIREAT @? $T; PERSIST @?; RENAME|RENAMENX @? @?
+  COPY @? @? |REPLACE]]
 
 local strict = chance("5%")
 local families, templates, ids, keys, names, epoch = {}, {}, {"0-1"}, math.random(2), 0, nil
@@ -61,7 +66,9 @@ end
 local function life() return chance("70%") and math.random(1500) or 10000000 + math.random(1000) end
 local DRAW = {
   f = function() return choose{"f", ""} .. math.random(5) end,
-  v = function() return choose{math.random(5), "f" .. math.random(5), ("long"):rep(math.random(chance("5%") and 3000 or 30))} end,
+  v = function()
+    return choose{math.random(5), "f" .. math.random(5), ("long"):rep(math.random(chance("5%") and 3000 or 30))}
+  end,
   n = function() return math.random(9) end,
   i = function() return math.random(-5, 5) end,
   g = function() return "g" .. math.random(2) end,
@@ -100,7 +107,8 @@ local function operate(finish)
     local node, action = choose(nodes), choose(actions)
     if type(action) == "function" then action(node) else
       local words = mix.expand(action)
-      print(node, table.concat(words, " "), select(2, pcall(mix.servers[node].call, mix.servers[node], table.unpack(words))))
+      print(node, table.concat(words, " "),
+            select(2, pcall(mix.servers[node].call, mix.servers[node], table.unpack(words))))
     end
     sleep(config.admin)
   end
@@ -127,7 +135,9 @@ function mix.run(tags, finish, avoided)
       local tag, commands = choose(tags), {}
       for index = 1, math.random(5) do
         local words = mix.expand(choose(templates), tag)
-        if chance("5%") then words = {"EVAL", "return redis.call(unpack(ARGV))", 1, "{" .. tag .. "}", table.unpack(words)} end
+        if chance("5%") then
+          words = {"EVAL", "return redis.call(unpack(ARGV))", 1, "{" .. tag .. "}", table.unpack(words)}
+        end
         commands[index] = words
       end
       if chance("15%") then table.insert(commands, 1, {"MULTI"}); table.insert(commands, {"EXEC"}) end
@@ -150,10 +160,13 @@ function mix.check(node, tag, numbers, durable)
     assert(not found[number], "a write is applied twice")
     found[number] = true
   end
-  for _, number in ipairs(durable and numbers or {}) do assert(found[number], "an acknowledged write is lost: " .. number) end
+  for _, number in ipairs(durable and numbers or {}) do
+    assert(found[number], "an acknowledged write is lost: " .. number)
+  end
 end
 
-local READ = {string = "GET @", hash = "HGETALL @", list = "LRANGE @ 0 -1", set = "SMEMBERS @", zset = "ZRANGE @ 0 -1 WITHSCORES",
+local READ = {string = "GET @", hash = "HGETALL @", list = "LRANGE @ 0 -1", set = "SMEMBERS @",
+              zset = "ZRANGE @ 0 -1 WITHSCORES",
   stream = "XRANGE @ - +", array = "ARSCAN @ 0 100000", vectorset = "VRANGE @ - + -1"}
 
 -- Returns a table with all that clients can read from a server. Its keys are like "KEY: ASPECT".
@@ -166,11 +179,17 @@ function mix.dump(node)
     for index, item in ipairs(value) do parts[index] = text(item) end
     return "[" .. table.concat(parts, " ") .. "]"
   end
-  local function map(list) local found = {}; for at = 1, #list, 2 do found[list[at]] = list[at + 1] end; return found end
+  local function map(list)
+    local found = {}
+    for at = 1, #list, 2 do found[list[at]] = list[at + 1] end
+    return found
+  end
   for _, key in ipairs(server:call("KEYS", "*")) do
     local kind = call("TYPE", key)
     assert(type(kind) == "string", "a server has a key that it does not serve")
-    local function note(aspect, value, part) all[("%s %s: %s of a %s"):format(key, part or "", aspect, kind)] = text(value) end
+    local function note(aspect, value, part)
+      all[("%s %s: %s of a %s"):format(key, part or "", aspect, kind)] = text(value)
+    end
     local value = call(table.unpack(mix.expand((READ[kind] or "EXISTS @"):gsub("@", key), nil)))
     if kind == "set" then table.sort(value) end
     if kind == "array" then note("the cursor", call("ARNEXT", key)) end
@@ -186,7 +205,9 @@ function mix.dump(node)
     if kind == "stream" then note("the last id", map(call("XINFO", "STREAM", key))["last-generated-id"]) end
     for _, group in ipairs(kind == "stream" and call("XINFO", "GROUPS", key) or {}) do
       group = map(group)
-      for _, name in ipairs{"last-delivered-id", "lag", strict and "consumers" or nil} do note(name, group[name], group.name) end
+      for _, name in ipairs{"last-delivered-id", "lag", strict and "consumers" or nil} do
+        note(name, group[name], group.name)
+      end
       for _, entry in ipairs(call("XPENDING", key, group.name, "-", "+", 1000)) do
         note("a pending entry", {entry[2], entry[4]}, group.name .. " " .. entry[1])
       end
@@ -208,7 +229,8 @@ function mix.compare(one, other, when)
   end
 end
 
--- Waits until the short times to live are over. Then checks that this fault, at all nodes, does not change a node's data.
+-- Waits until the short times to live are over. Then checks that this fault, at all nodes,
+-- does not change a node's data.
 function mix.restart(node, kind)
   local before = eventually("40 s", function()
     local dump, time = mix.dump(node), mix.servers[node]:call("TIME")[1]

@@ -43,7 +43,8 @@ local atomic = failovers or chance("70%")
 mix.may(cluster and not atomic, migrate, migrate)
 mix.may(true, "BGSAVE", "BGREWRITEAOF", "CLIENT KILL TYPE replica|master", "MEMORY PURGE")
 mix.may(failovers, "FLUSHALL |ASYNC")
-mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_6379", "REPLICAOF n1|n2 6379", "SWAPDB 0 1")
+mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_6379",
+        "REPLICAOF n1|n2 6379", "SWAPDB 0 1")
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
 mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495",
   "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
@@ -79,7 +80,8 @@ local function settle()
   for node, master in ipairs(masters) do
     if node ~= master then
       mix.compare(mix.dump(master), mix.dump(node), "in a replica")
-      assert(servers[node]:call("DEBUG", "DIGEST") == servers[master]:call("DEBUG", "DIGEST"), "the digest differs in a replica")
+      assert(servers[node]:call("DEBUG", "DIGEST") == servers[master]:call("DEBUG", "DIGEST"),
+             "the digest differs in a replica")
     end
   end
   return masters, owners

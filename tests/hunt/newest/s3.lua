@@ -25,7 +25,8 @@ local function sha256(text)
       end
       local x, y = a * 0x100000001, e * 0x100000001
       local t = h + (y >> 6 ~ y >> 11 ~ y >> 25) + (e & f ~ ~e & g) + ROUNDS[i] + w[i]
-      a, b, c, d, e, f, g, h = t + (x >> 2 ~ x >> 13 ~ x >> 22) + (a & b ~ a & c ~ b & c) & MASK, a, b, c, d + t & MASK, e, f, g
+      a, b, c, d, e, f, g, h =
+        t + (x >> 2 ~ x >> 13 ~ x >> 22) + (a & b ~ a & c ~ b & c) & MASK, a, b, c, d + t & MASK, e, f, g
     end
     for i, word in ipairs{a, b, c, d, e, f, g, h} do state[i] = state[i] + word & MASK end
   end
@@ -34,7 +35,9 @@ end
 
 local function hmac(key, text)
   key = #key > 64 and sha256(key) or key
-  local function pad(mask) return ((key .. ("\0"):rep(64 - #key)):gsub(".", function(c) return string.char(c:byte() ~ mask) end)) end
+  local function pad(mask)
+    return ((key .. ("\0"):rep(64 - #key)):gsub(".", function(c) return string.char(c:byte() ~ mask) end))
+  end
   return sha256(pad(0x5c) .. sha256(pad(0x36) .. text))
 end
 local function hex(bytes) return (("%02x"):rep(#bytes)):format(bytes:byte(1, -1)) end
@@ -44,8 +47,9 @@ return function(id, secret, region)
   local scope, key = "20260101/" .. region .. "/s3/aws4_request", "AWS4" .. secret
   for word in scope:gmatch("[^/]+") do key = hmac(key, word) end
   return function(address, method, target, body, options)
-    local query = ("X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=%s&X-Amz-Date=20260101T000000Z&X-Amz-Expires=86400&"
-      .. "X-Amz-SignedHeaders=host%s"):format((id .. "/" .. scope):gsub("/", "%%2F"), (target:match("%?.*") or ""):gsub("%?", "&"))
+    local query = ("X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=%s&X-Amz-Date=20260101T000000Z&"
+      .. "X-Amz-Expires=86400&X-Amz-SignedHeaders=host%s")
+      :format((id .. "/" .. scope):gsub("/", "%%2F"), (target:match("%?.*") or ""):gsub("%?", "&"))
     local path = target:match("[^?]*")
     local request = table.concat({method, path, query, "host:" .. address, "", "host", "UNSIGNED-PAYLOAD"}, "\n")
     local signature = hmac(key, "AWS4-HMAC-SHA256\n20260101T000000Z\n" .. scope .. "\n" .. hex(sha256(request)))

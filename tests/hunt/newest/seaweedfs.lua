@@ -11,7 +11,9 @@ local function ask(address, method, path, body)
   end
   return answer
 end
-local function master(path) return assert(ask(choose{"n1:9331", "n2:9332", "n3:9333"}, "GET", path).json, "failed: no JSON") end
+local function master(path)
+  return assert(ask(choose{"n1:9331", "n2:9332", "n3:9333"}, "GET", path).json, "failed: no JSON")
+end
 
 -- As the manual advises, the client remembers where a volume is.
 local function servers(file, fresh)
@@ -43,7 +45,9 @@ local function read(file, server)
   local answer = ask(server, "GET", "/" .. file.id)
   if answer.status == 404 then -- That is also the answer of a server that has lost track of the volume.
     local status = ask(server, "GET", "/status").body
-    if not status:find('"Id":' .. file.id:match("%d+,")) and not file.deleted then error("failed: no such volume", 0) end
+    if not status:find('"Id":' .. file.id:match("%d+,")) and not file.deleted then
+      error("failed: no such volume", 0)
+    end
   end
   if not pcall(file.owned.check, {[file.id] = answer.body:match("^%S+")}) then print("GET", file.id, server) end
   blobs.check(file.owned, file.id, answer.status == 200 and answer.body or nil, file.deleted and 1 or EXCUSE)
@@ -54,8 +58,9 @@ while now() < duration(config.finish) do
   local file = choose(files)
   local function server() return choose(servers(file, chance("20%"))).url end
   local function get() read(file, server()) end
-  local good, why = pcall(chance(config.vacuums) and function() master("/vol/vacuum?garbageThreshold=0.01") end or choose{
-    create, get, get, get, config.updates and function() change(file, "PUT", server(), blobs.value(SIZES)) end or create,
+  local good, why = pcall(chance(config.vacuums) and function() master("/vol/vacuum?garbageThreshold=0.01") end
+    or choose{create, get, get, get,
+    config.updates and function() change(file, "PUT", server(), blobs.value(SIZES)) end or create,
     function() change(file, "DELETE", server(), false) end})
   assert(good or why:find("failed:") or why:find("timeout:"), why)
   sleep(config.think)

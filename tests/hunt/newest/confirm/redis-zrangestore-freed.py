@@ -12,7 +12,8 @@ def fails(suffix: str) -> bool:
     for _ in range(5000):  # The crash depends on the next use of the freed memory.
         key = "{c}z" + "2" * random.choice([1, 1, 5, 12, 30])
         commands = [f"ZADD {key} " + " ".join(f"{n} m{n}" for n in range(random.randint(1, 6)))]
-        commands += random.choice([[], [f"PEXPIRE {key} 100000"]]) + random.choice([[], ["SET {c}o 1"], ["DEL {c}o"]])
+        commands += random.choice([[], [f"PEXPIRE {key} 100000"]])
+        commands += random.choice([[], ["SET {c}o 1"], ["DEL {c}o"]])
         commands += [f"ZRANGESTORE {key}{suffix} {key} {random.choice(['1 3', '-2 -4', '0 1'])}" for _ in range(random.randint(1, 2))]
         server(*commands)
     print(f"suffix of the target {suffix!r}:", server("PING"), server.log("crashed by signal"), server.log("(zrangeGenericCommand"))

@@ -4,7 +4,6 @@
 import sys
 import time
 
-import real
 import seaweedfs as weed
 
 
