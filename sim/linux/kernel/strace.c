@@ -152,7 +152,7 @@ strace_call(long number, const Call *call, const long *arguments, long result)
 
     border_hash(self->id, number, result,
                 (uintptr_t)self->registers->general[REG_RIP]);
-    /* The result of rt_sigreturn() is a register of the program. */
+    /* A return from a signal handler yields a register of the program. */
     if (call->function != NULL && result < 0 && result != STRACE_NO_RESULT &&
         number != SYS_rt_sigreturn) {
         note_error(call, arguments, -result);
