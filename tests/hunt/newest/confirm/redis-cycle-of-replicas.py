@@ -16,7 +16,7 @@ def fails(delay: bool) -> bool:
     real.shell(f"{BIN}/redis-cli --cluster create {addresses} --cluster-yes")
     replica(f"CLUSTER MEET {hosts[2]} {master.port}")
     real.eventually(lambda: replica(f"CLUSTER REPLICATE {master('CLUSTER MYID')}") == "OK")
-    real.eventually(lambda: all(" slave " in server("CLUSTER NODES") for server in servers) and replica.log("with success"))
+    real.eventually(lambda: all("slave " in server("CLUSTER NODES") for server in servers) and replica.log("with success"))
     time.sleep(2)
     if delay:  # Nothing reaches the replica at first, and later only the observer is cut off.
         real.shell(f"ip rule add pref 3 lookup local && ip rule del pref 0 && ip rule add pref 2 to {hosts[3]} blackhole")
