@@ -176,6 +176,8 @@ def main():
     missing = sorted({name for system in systems for name in missing_packages(scenarios[system])})
     if missing:
         sys.exit(f"hunt: packages are missing; install them with: ./autogen.sh setup {' '.join(missing)}")
+    if not shutil.which("micromamba") and any(needs(scenarios[system], "conda-forge") for system in systems):
+        sys.exit("hunt: found no micromamba, which fetches the servers of conda-forge")
     found, total = [], 0
     for system in systems:
         if not options.resume:
