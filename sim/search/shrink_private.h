@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by the files of shrink: shrink.c reads the folder, keeps the best run
  * so far and confirms it, shrink_search.c has the steps of the search,
- * shrink_seeds.c those with other seeds, and shrink_budget.c limits their
- * attempts. */
+ * shrink_seeds.c those with other seeds, shrink_halves.c those for long plans,
+ * and shrink_budget.c limits their attempts. */
 #ifndef SEEDBED_SHRINK_PRIVATE_H
 #define SEEDBED_SHRINK_PRIVATE_H
 
@@ -11,6 +11,8 @@
 
 /* A person can understand a run with so many faults. */
 #define SHRINK_FEW_FAULTS 2u
+/* Among more lines, halving finds a single fault sooner than trying each. */
+#define SHRINK_MANY_FAULTS 8u
 
 typedef struct Shrink {
     const ShrinkOptions *options;
@@ -40,6 +42,9 @@ void shrink_accept(Shrink *shrink, Trial *trial, const TrialAnswer *answer);
 void shrink_give_slack(const Shrink *shrink, Scenario *scenario);
 /* Only removes faults, the most promising attempts first. */
 void shrink_search_faults(Shrink *shrink);
+/* Removes large parts of a plan with many faults. Returns false if many are
+ * left. */
+bool shrink_halves(Shrink *shrink);
 /* Does the whole search. */
 void shrink_search(Shrink *shrink);
 /* Limits the number of all further attempts by the cost of the best run. */

@@ -12,8 +12,6 @@
 
 /* The most rounds of all steps. Usually the third changes nothing. */
 #define ROUNDS_MAX 6u
-/* Among more lines, halving finds a single fault sooner than trying each. */
-#define ALONE_MAX 8u
 
 /* The trials that a step offers. */
 typedef struct Offer {
@@ -101,8 +99,10 @@ shrink_search_faults(Shrink *shrink)
 {
     shrink->progress.step = "faults";
     (void)step_idle(shrink);
-    (void)step_alone(shrink);
-    (void)step_lines(shrink);
+    if (shrink_halves(shrink)) {
+        (void)step_alone(shrink);
+        (void)step_lines(shrink);
+    }
 }
 
 void
@@ -160,7 +160,7 @@ step_alone(Shrink *shrink)
     const Plan *plan = base->scenario->timed;
     Offer offer = {.shrink = shrink, .base = base};
 
-    return plan_fault_count(plan) > 1 && plan->count <= ALONE_MAX &&
+    return plan_fault_count(plan) > 1 && plan->count <= SHRINK_MANY_FAULTS &&
            shrink_try(shrink, &offer, plan->count, make_alone) >= 0;
 }
 
@@ -412,9 +412,9 @@ make_alone(void *user, unsigned index)
     const Offer *offer = user;
     const Plan *plan = offer->base->scenario->timed;
     Trial *trial = trials_one_copy(offer->base);
-    uint8_t keep[ALONE_MAX];
+    uint8_t keep[SHRINK_MANY_FAULTS];
 
-    g_assert(plan->count <= ALONE_MAX);
+    g_assert(plan->count <= SHRINK_MANY_FAULTS);
     for (unsigned i = 0; i < plan->count; i++) {
         keep[i] = i == plan->count - 1 - index ||
                   plan->faults[i].kind == FAULT_HEAL_CORE;

@@ -58,6 +58,31 @@ if [ "${TEST_FULL:-}" = 1 ]; then
     says ' 0 of 1 +at 2 s kill'
 fi
 
+# kills pauses needed: shrinks a plan for a server that needs so many kills to
+# fail. The first two are arguments of seq, in tenths of a second.
+long_plan() {
+    cat >s.yaml <<YAML
+duration: 20 s
+nodes:
+  count: 1
+  command: |
+    [ -e starts ] || dd if=/dev/zero of=/dev/null bs=1 count=40000
+    echo >>starts; sleep 9; [ \$(wc -l <starts) -le $3 ] || exit 3; sleep 99
+faults:
+  timed:
+YAML
+    seq -f '    - {at: %g00 ms, kind: kill, nodes: n1, for: 1 ms}' $1 >>s.yaml
+    seq -f '    - {at: %g50 ms, kind: pause, nodes: n1, for: 1 ms}' $2 >>s.yaml
+    run 1 --quiet
+    expect 0 "$seedbed" shrink run --jobs 1
+    says "^  faults +[0-9]+ +$3\$"
+}
+long_plan '10 19 70' '10 69' 3
+# Where no fault can go, the attempts do not grow with the plan.
+long_plan '10 69' '70 75' 50
+says '^  [0-9]{2} runs in '
+says '^  further attempts are not worth their cost'
+
 # Each kill causes the failure by itself, so none is needed.
 cat >s.yaml <<'YAML'
 duration: 5 s

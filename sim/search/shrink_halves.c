@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Halves a long plan of a run with Linux programs. Almost any change gives such
+ * a run another course from then on, in which it fails only by chance. Delta
+ * debugging takes each miss for proof, and spends hundreds of runs on single
+ * lines. It is better to cut the end of the plan, which keeps the course before
+ * it, and then to try many different halves. */
+#include "nodes/hash.h"
+#include "sim/search/shrink_private.h"
+#include "sim/search/shrink_removal.h"
+
+/* So many halves in a row may pass. */
+#define HALVES_MAX 48u
+
+typedef struct HalfOffer {
+    const Trial *base;
+    unsigned count;      /* of its faults that may go */
+    FaultKind last_kind; /* of the last of them */
+    unsigned first;      /* make_first() keeps so many */
+} HalfOffer;
+
+/* A program orders its faults again, whatever their place in the plan. */
+static bool
+may_go(const Fault *fault)
+{
+    return fault->kind != FAULT_HEAL_CORE && fault->ordered == NULL;
+}
+
+static unsigned
+count_of(const Trial *trial)
+{
+    const Plan *plan = trial->scenario->timed;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < plan->count; i++) {
+        count += may_go(&plan->faults[i]);
+    }
+    return count;
+}
+
+static Trial *
+make_first(void *user, unsigned index)
+{
+    const HalfOffer *offer = user;
+    const Plan *plan = offer->base->scenario->timed;
+    g_autofree uint8_t *keep = g_malloc(plan->count + 1);
+    Trial *trial = trials_one_copy(offer->base);
+
+    (void)index;
+    for (unsigned i = 0, place = 0; i < plan->count; i++) {
+        keep[i] = !may_go(&plan->faults[i]) || place++ < offer->first;
+    }
+    shrink_keep_lines(trial->scenario, keep);
+    return trials_one_settle(trial);
+}
+
+/* Finds by bisection a last fault without which the run passes. */
+static void
+cut_end(Shrink *shrink)
+{
+    for (unsigned least = 0; least < count_of(shrink->best);) {
+        g_autoptr(Trial) base = trials_one_copy(shrink->best);
+        HalfOffer offer = {base, .first = (least + count_of(base)) / 2};
+
+        if (shrink_try(shrink, &offer, 1, make_first) < 0) {
+            least = offer.first + 1;
+        }
+    }
+}
+
+static bool
+is_kept(const HalfOffer *offer, unsigned index, const Fault *fault,
+        unsigned later)
+{
+    uint64_t key = hash_pair(offer->count, index);
+
+    switch (index) {
+    case 0:
+        return false;
+    case 1:
+        return fault->kind == offer->last_kind;
+    case 2:
+        return later < offer->count / 2;
+    default:
+        /* Without other kinds, the faults that matter are as many as before. */
+        return index % 3 == 2 ? hash_pair(key, later) >> 63
+                              : fault->kind == offer->last_kind ||
+                                    hash_pair(key, fault->kind) >> 63;
+    }
+}
+
+/* Keeps the last fault, and a part of the others. */
+static Trial *
+make_half(void *user, unsigned index)
+{
+    HalfOffer *offer = user;
+    const Plan *plan = offer->base->scenario->timed;
+    g_autofree uint8_t *keep = g_malloc(plan->count + 1);
+    unsigned later = 0, kept = 0;
+    Trial *trial;
+
+    for (unsigned i = plan->count; i-- > 0;) {
+        const Fault *fault = &plan->faults[i];
+
+        keep[i] = true;
+        if (may_go(fault)) {
+            offer->last_kind = later == 0 ? fault->kind : offer->last_kind;
+            keep[i] = later == 0 || is_kept(offer, index, fault, later);
+            kept += keep[i];
+            later++;
+        }
+    }
+    g_assert(later == offer->count && kept > 0);
+    if (kept == offer->count) {
+        return NULL;
+    }
+    trial = trials_one_copy(offer->base);
+    shrink_keep_lines(trial->scenario, keep);
+    return trials_one_settle(trial);
+}
+
+bool
+shrink_halves(Shrink *shrink)
+{
+    while (count_of(shrink->best) > SHRINK_MANY_FAULTS) {
+        g_autoptr(Trial) base = NULL;
+        HalfOffer offer;
+
+        cut_end(shrink);
+        base = trials_one_copy(shrink->best);
+        offer = (HalfOffer){base, .count = count_of(base)};
+        if (offer.count > SHRINK_MANY_FAULTS &&
+            shrink_try(shrink, &offer, HALVES_MAX, make_half) < 0) {
+            return false;
+        }
+    }
+    return true;
+}
