@@ -12,7 +12,11 @@ EXTRA_DIST += %D%/newest/nats.yaml %D%/newest/nats-mix.lua %D%/newest/confirm/je
 	%D%/newest/confirm/nats-interest-scale-up.py %D%/newest/confirm/nats-limit-at-start.py \
 	%D%/newest/confirm/nats-replaced-message.py %D%/newest/confirm/nats-purge-twice.py \
 	%D%/newest/confirm/nats-block-without-key.py %D%/newest/confirm/nats-scale-up-unchecked.py \
-	%D%/newest/confirm/nats-scale-down-unsynced.py %D%/newest/confirm/nats-stale-first-message.py
+	%D%/newest/confirm/nats-scale-down-unsynced.py %D%/newest/confirm/nats-stale-first-message.py \
+	%D%/newest/confirm/nats-half-batch.py %D%/newest/confirm/nats-interest-hole.py \
+	%D%/newest/confirm/nats-interest-scale-back.py %D%/newest/confirm/nats-scale-up-observers.py \
+	%D%/newest/confirm/nats-scale-up-unsynced.py %D%/newest/confirm/nats-slow-log-repair.py \
+	%D%/newest/confirm/nats-stop-drops-consumer.py %D%/newest/confirm/nats-settings-checksum.py
 EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lua %D%/newest/kvrocks.yaml \
 	%D%/newest/confirm/resp.py %D%/newest/confirm/kvrocks-blocking-in-pipeline.py \
 	%D%/newest/confirm/kvrocks-blocking-in-script.py %D%/newest/confirm/kvrocks-full-sync-not-durable.py \

@@ -10,27 +10,33 @@ from typing import Any
 import real
 
 
-def start(env: Path, node: int, count: int = 1, folder: str = ".", key: str = "") -> subprocess.Popen[bytes]:
+def start(env: Path, node: int, count: int = 1, folder: str = ".", key: str = "",
+          prefix: str = "") -> subprocess.Popen[bytes]:
     routes = ",".join(f"nats://127.0.0.1:{6220 + other}" for other in range(1, count + 1))
     cluster = f"--cluster_name main --cluster nats://127.0.0.1:{6220 + node} --routes {routes}" if count > 1 else ""
-    Path(f"n{node}.conf").write_text(f"jetstream {{store_dir: '{folder}/n{node}', sync_interval: always, key: '{key}'}}")
-    return real.start(f"{env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} -c n{node}.conf {cluster}", f"n{node}.log")
+    settings = f"store_dir: '{folder}/n{node}', sync_interval: always, key: '{key}'"
+    Path(f"n{node}.conf").write_text(f"jetstream {{{settings}}}")
+    return real.start(f"{prefix} {env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} "
+                      f"-c n{node}.conf {cluster}", f"n{node}.log")
 
 
-def request(subject: str, body: Any = "", node: int = 1, seconds: float = 2) -> tuple[str, bytes]:
+def request(subject: str, body: Any = "", node: int = 1, seconds: float = 2, headers: str = "") -> tuple[str, bytes]:
     """Returns the reply subject and the body of the answer. Raises OSError without an answer."""
     inbox, text = uuid.uuid4().hex, body if isinstance(body, str) else json.dumps(body)
+    head = headers and f"NATS/1.0\r\n{headers}\r\n"
+    publish = f"HPUB {subject} {inbox} {len(head)}" if head else f"PUB {subject} {inbox}"
     with socket.create_connection(("127.0.0.1", 4220 + node), seconds) as server, server.makefile("rb") as lines:
-        server.sendall(f'CONNECT {{"verbose":false}}\r\nSUB {inbox} 1\r\nPUB {subject} {inbox} {len(text)}\r\n{text}\r\n'.encode())
+        server.sendall(f'CONNECT {{"verbose":false,"headers":{json.dumps(bool(head))}}}\r\nSUB {inbox} 1\r\n'
+                       f"{publish} {len(head + text)}\r\n{head}{text}\r\n".encode())
         for words in map(bytes.split, lines):
             if words[:1] == [b"MSG"]:
                 return words[-2].decode(), lines.read(int(words[-1]))
     raise ConnectionError
 
 
-def call(subject: str, body: Any = "", node: int = 1) -> Any:
+def call(subject: str, body: Any = "", node: int = 1) -> dict[str, Any]:
     """Returns the JSON of the answer. Raises OSError if that is an error."""
-    answer = json.loads(request(subject, body, node)[1])
+    answer: dict[str, Any] = json.loads(request(subject, body, node)[1])
     if "error" in answer:
         raise OSError(answer["error"])
     return answer

@@ -20,7 +20,7 @@ def publish() -> None:
 
 def readable(name: str) -> int:
     with contextlib.suppress(OSError):  # waits for a leader
-        real.eventually(lambda: jetstream.call(f"$JS.API.STREAM.INFO.{name}")["cluster"].get("leader"), 15)
+        real.eventually(lambda: "leader" in jetstream.call(f"$JS.API.STREAM.INFO.{name}")["cluster"], 15)
     count = 0
     for seq in range(1, 10):
         with contextlib.suppress(OSError):

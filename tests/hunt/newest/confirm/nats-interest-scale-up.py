@@ -22,7 +22,7 @@ def lost(retention: str) -> int:
             acknowledged.append(jetstream.call(retention, "meanwhile")["seq"])
         time.sleep(0.2)
     real.eventually(lambda: "desired" not in jetstream.api(f"STREAM.INFO.{retention}")["cluster"])
-    counts = [jetstream.state_at(retention, name)["messages"] for name in ("n1", "n2", "n3")]
+    counts: list[int] = [jetstream.state_at(retention, name)["messages"] for name in ("n1", "n2", "n3")]
     print(f"{retention}: {len(acknowledged)} messages are acknowledged, none is consumed; the replicas have {counts}")
     return len(acknowledged) - min(counts)
 
