@@ -25,7 +25,13 @@ EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lu
 	%D%/newest/confirm/redis-delivery-count.py %D%/newest/confirm/redis-zrangestore-freed.py \
 	%D%/newest/confirm/redis-empty-stream-node.py %D%/newest/confirm/redis-pending-deleted.py \
 	%D%/newest/confirm/redis-repeated-xadd.py %D%/newest/confirm/redis-vadd-cas.py \
-	%D%/newest/confirm/redis-vadd-update.py %D%/newest/confirm/redis-vector-rewrite.py
+	%D%/newest/confirm/redis-vadd-update.py %D%/newest/confirm/redis-vector-rewrite.py \
+	%D%/newest/confirm/kvrocks-copy-revives.py %D%/newest/confirm/kvrocks-failed-full-sync.py \
+	%D%/newest/confirm/kvrocks-linsert-in-multi.py %D%/newest/confirm/kvrocks-silent-master.py \
+	%D%/newest/confirm/redis-expired-at-load.py %D%/newest/confirm/redis-hpersist.py \
+	%D%/newest/confirm/redis-one-sided-meet.py %D%/newest/confirm/redis-slot-given-back.py \
+	%D%/newest/confirm/redis-dangling-delref.py %D%/newest/confirm/redis-late-cancel.py \
+	%D%/newest/confirm/redis-reply-before-save.py %D%/newest/confirm/redis-slot-lost-in-pause.py
 EXTRA_DIST += %D%/newest/blobs.lua %D%/newest/s3.lua %D%/newest/garage-admin.lua \
 	%D%/newest/garage.lua %D%/newest/garage.yaml %D%/newest/seaweedfs.lua %D%/newest/seaweedfs.yaml \
 	%D%/newest/confirm/garage-aborted-overwrite.py %D%/newest/confirm/garage-deleted-in-list.py \

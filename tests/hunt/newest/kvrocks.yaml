@@ -6,7 +6,8 @@ nodes:
   clock: {offset: 50 ms}
   command: |
     [ $NODE = 1 ] || set -- --slaveof "10.0.0.1 6379"
-    if [ $WIPE = yes ] && grep -qsE 'Open.. failed: Corruption: (Sst file size|Bad table magic|block checksum|CURRENT)' data/db/LOG; then rm -r data; fi
+    damage='Open.. failed: Corruption: (Sst file size|Bad table magic|block checksum|CURRENT|properties unsorted)'
+    if [ $WIPE = yes ] && grep -qsE "$damage" data/db/LOG; then rm -r data; fi
     exec env/bin/kvrocks -c kvrocks.conf "$@"
   share: [env]
   texts:

@@ -12,8 +12,16 @@ for node, server in ipairs(cluster and servers or {}) do
   names[node] = server:call("CLUSTER", "MYID")
   server:call("CLUSTER", "SET-CONFIG-EPOCH", node)
   if node <= 3 then server:call("CLUSTER", "ADDSLOTSRANGE", (node - 1) * 16384 // 3, node * 16384 // 3 - 1) end
-  if node > 1 then server:call("CLUSTER", "MEET", "10.0.0.1", 6379) end
 end
+eventually("30 s", function()
+  local complete = true
+  for node, server in ipairs(cluster and servers or {}) do
+    local view = server:call("CLUSTER", "NODES")
+    if node > 1 and not view:find("\n.") then server:call("CLUSTER", "MEET", "10.0.0.1", 6379) end -- It can time out.
+    for _, name in ipairs(names) do complete = complete and view:find(name) end
+  end
+  assert(complete, "a node does not know all others")
+end, "200 ms")
 for node = 4, cluster and #nodes or 0 do
   eventually("30 s", function() servers[node]:call("CLUSTER", "REPLICATE", names[node - 3]) end, "200 ms")
 end
@@ -25,18 +33,20 @@ local function migrate(to)
   local from, slot = holders[tag], SLOTS[tag]
   if from == to then return end
   local function call(node, ...) return servers[node]:call(...) end
+  local function set(node, ...) -- A power loss can undo SETSLOT until the configuration is synced.
+    call(node, "CLUSTER", "SETSLOT", slot, ...)
+    call(node, "CLUSTER", "SAVECONFIG")
+  end
   local function step(f) eventually("60 s", f, "200 ms") end
   print("move", slot, from, to)
-  step(function() -- A power loss can undo SETSLOT, so this step begins anew.
-    call(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", names[from])
-    call(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", names[to])
+  step(function()
+    set(to, "IMPORTING", names[from])
+    set(from, "MIGRATING", names[to])
     for _, key in ipairs(call(from, "CLUSTER", "GETKEYSINSLOT", slot, 1000)) do
       call(from, "MIGRATE", "n" .. to, 6379, key, 0, 1000, "REPLACE")
     end
   end)
-  for _, node in ipairs{to, from, 6 - to - from} do
-    step(function() call(node, "CLUSTER", "SETSLOT", slot, "NODE", names[to]) end)
-  end
+  for _, node in ipairs{to, from, 6 - to - from} do step(function() set(node, "NODE", names[to]) end) end
   holders[tag] = to
 end
 local atomic = failovers or chance("70%")
@@ -49,7 +59,7 @@ mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
 mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495",
   "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
 local avoided = {"CAS", "VADD.*%$f", "IDMP_", "STREAMS @x 0"} -- See bugs.ini.
-if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 4, avoided) end
+if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 5, avoided) end
 local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
 
 -- Returns the master of each node, and the owner of each tag.

@@ -2,6 +2,7 @@
 """Real servers of Redis and Kvrocks. Importing this module isolates the script."""
 import signal
 import socket
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -40,7 +41,7 @@ class Server:
         """Returns the lines since the last start that have this part."""
         return "\n".join(line for line in Path(f"{self.port}.log").read_text(errors="replace").splitlines() if part in line)
 
-    def __call__(self, *commands: str) -> Any:
+    def __call__(self, *commands: str, seconds: float = 10) -> Any:
         """Sends the commands on one connection, and returns the last reply. An error is a text that begins with "-"."""
         def read() -> Any:
             line = stream.readline().decode().rstrip()
@@ -49,7 +50,7 @@ class Server:
                 return stream.read(size + 2)[:-2].decode(errors="replace") if line[0] == "$" else [read() for _ in range(size)]
             return int(line[1:]) if line[:1] == ":" else None if line[:1] in "$*" else line.lstrip("+")
         try:
-            with socket.create_connection(("127.0.0.1", self.port), 10) as link, link.makefile("rb") as stream:
+            with socket.create_connection(("127.0.0.1", self.port), seconds) as link, link.makefile("rb") as stream:
                 link.sendall("".join(command + "\r\n" for command in commands).encode())
                 return [read() for _ in commands][-1]
         except OSError as error:
@@ -60,3 +61,19 @@ class Server:
         replica = Server(f"slaveof 127.0.0.1 {self.port}", *settings, disk=disk)
         real.eventually(lambda: "master_link_status:up" in replica("INFO replication"))
         return replica
+
+    def slow_disk(self) -> subprocess.Popen[bytes]:
+        """Delays each fdatasync of the main thread by 2 s. Returns the process of strace."""
+        log = f"{self.port}.log"
+        strace = real.start(f"strace -p {self.process.pid} -e trace=fdatasync -e inject=fdatasync:delay_enter=2s", log)
+        real.eventually(lambda: self.log("attached"))
+        return strace
+
+
+def two_masters(*settings: str) -> tuple[Server, Server]:
+    """Returns a cluster. The first master has the higher epoch, and the slot 3300 of the key "b"."""
+    first, second = [Server("cluster-enabled yes", *settings) for _ in range(2)]
+    first("CLUSTER SET-CONFIG-EPOCH 2", "CLUSTER ADDSLOTSRANGE 0 9999")
+    second("CLUSTER SET-CONFIG-EPOCH 1", "CLUSTER ADDSLOTSRANGE 10000 16383", f"CLUSTER MEET 127.0.0.1 {first.port}")
+    real.eventually(lambda: all("state:ok" in server("CLUSTER INFO") for server in (first, second)))
+    return first, second

@@ -1,0 +1,32 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A replica has no timeout for its master's messages. If the master loses power and is back at once, the replica
+gets no writes until TCP's keepalive ends the old connection after 120 s. INFO calls the link "up" meanwhile."""
+import time
+
+import real
+from resp import Server
+
+
+def fails(silent: bool) -> bool:
+    master = Server("rocksdb.write_options.sync yes")
+    replica = master.replica()
+    master("SET a old")
+    real.eventually(lambda: bool(replica("GET a") == "old"))
+    time.sleep(1)
+    if silent:  # As at a power loss, the master's kernel forgets its connections and tells nobody.
+        real.shell("sysctl -q net.ipv4.tcp_orphan_retries=1 && ip link set lo down")
+    real.kill(master.process)
+    real.eventually(lambda: not real.shell(f"ss -Ht state fin-wait-1 sport {master.port}"))
+    real.shell("ip link set lo up")
+    assert master.start() and master("SET a new") == "OK"
+    begin = time.monotonic()
+    time.sleep(5)
+    link = "up" if "master_link_status:up" in replica("INFO replication") else "down"
+    real.eventually(lambda: bool(replica("GET a") == "new"), 200)
+    seconds = time.monotonic() - begin
+    print(f"silent {silent}: the link is {link} after 5 s, and the replica has the write after {seconds:.0f} s")
+    return seconds > 60
+
+
+raise SystemExit(fails(False) or not fails(True))
