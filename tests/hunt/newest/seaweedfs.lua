@@ -2,7 +2,7 @@
 -- Creates, replaces, deletes and reads files, and starts vacuums.
 local http, blobs, new_owned = require "http", require "blobs", require "owned"
 local SIZES, EXCUSE = {0, 100, 3000, 20000}, not config.fsync and 1 or nil -- No deletion is synced.
-local files, places = {}, {}
+local files, places, collection = {}, {}, ""
 
 local function ask(address, method, path, body)
   local answer = http.request(address, method, path, body)
@@ -34,7 +34,7 @@ local function change(file, method, server, name, bytes)
   if not good then error(why, 0) end
 end
 local function create()
-  local answer = master("/dir/assign")
+  local answer = master("/dir/assign?collection=" .. collection)
   local file = {id = answer.fid, owned = new_owned()}
   table.insert(files, file)
   fact("assigned", {key = file.id:sub(1, -9)}) -- The rest is a random cookie.
@@ -66,7 +66,15 @@ while now() < duration(config.finish) do
   sleep(config.think)
 end
 
-local good, why = pcall(eventually, "90 s", function() for _ = 1, 10 do create() end end, "3 s")
+-- A server can remember for ten minutes that a replica was away. A new collection has new volumes.
+local function create_ten()
+  local good, why = pcall(function() for _ = 1, 10 do create() end end)
+  if good then return end
+  if config.new_volumes and why:find("replication copy count") then collection = collection .. "x" end
+  error(why, 0)
+end
+
+local good, why = pcall(eventually, "90 s", create_ten, "3 s")
 for _, file in ipairs(files) do
   local found, reason = pcall(eventually, "100 s", function() -- gRPC notices a dead peer after 80 s.
     for _, server in ipairs(file.acknowledged and servers(file, true) or {}) do read(file, server.url) end

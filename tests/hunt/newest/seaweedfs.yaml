@@ -1,6 +1,7 @@
 # Needs: conda-forge/seaweedfs=4.18
 title: SeaweedFS keeps its files through vacuums, moves and all faults, and takes new ones afterwards
 duration: 400 s
+extra_steps: 20000 # Ends the flood of the bug empty-messages after about a second.
 shared_start: {until: faults, seeds: 4}
 nodes:
   count: 3
@@ -35,7 +36,9 @@ clients:
     config:
       finish: 44 s
       think: {choose: [20..200 ms, 50..400 ms]}
-      fsync: {choose: [true, false, false]}
+      # Most seeds avoid the bugs index-not-synced, replica-not-synced and incomplete-lookup.
+      fsync: {choose: [true, false, false, false, false, false, false, false]}
+      new_volumes: {choose: [false, true, true, true, true, true, true, true]}
       updates: {choose: [true, false]}
       vacuums: {choose: [0%, 2%, 8%]}
   - start: 30 s
