@@ -29,7 +29,7 @@ def admin(path: str) -> Any:
 
 
 def assign() -> str:
-    return real.eventually(lambda: admin("dir/assign").get("fid"))
+    return real.eventually(lambda: str(admin("dir/assign").get("fid", "")))
 
 
 def ask(server: int, method: str, path: str, body: bytes | None = None) -> tuple[int, bytes]:
