@@ -41,6 +41,7 @@ EXTRA_DIST += %D%/newest/blobs.lua %D%/newest/s3.lua %D%/newest/garage-admin.lua
 	%D%/newest/confirm/seaweedfs-index-not-synced.py %D%/newest/confirm/seaweedfs-local-socket.py \
 	%D%/newest/confirm/seaweedfs-write-without-volume.py %D%/newest/confirm/seaweedfs.py \
 	%D%/newest/confirm/seaweedfs-replica-not-synced.py %D%/newest/confirm/seaweedfs-empty-messages.py \
+	%D%/newest/confirm/seaweedfs-failed-move.py %D%/newest/confirm/seaweedfs-shard-move-undeletes.py \
 	%D%/newest/confirm/seaweedfs-repeated-key.py %D%/newest/confirm/real.py
 
 .PHONY: hunt
