@@ -56,6 +56,9 @@ sweep_summary_json(const SweepSummary *summary)
     add_groups(json, summary);
     add_unknowns(json, summary);
     add_faults(json, summary);
+    MEMBER("points", int, (gint64)summary->tries.points);
+    MEMBER("points_tried", int, (gint64)summary->tries.tried_points);
+    MEMBER("tries", int, (gint64)summary->tries.runs);
     MEMBER("halts", int, (gint64)summary->halts.times);
     MEMBER("runs_with_halts", int, (gint64)summary->halts.runs);
     MEMBER(MERGE_UNSUMMED, int, (gint64)summary->unsummed);

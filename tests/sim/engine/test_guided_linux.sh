@@ -61,6 +61,9 @@ set -- "$seedbed" sweep s.yaml --jobs 1
 expect 0 "$@" --seeds 1..6 --no-out
 expect 1 "$@" --seeds 1..6 --guided --out tried
 says 'points  *5 reached'
+"$build/tests/helpers/check_json" points=5 points_tried \
+    "tries=$("$build/tests/sim/sweep/ask_sqlite" tried/results.sqlite 'SELECT count(*) FROM tries')" \
+    <tried/summary.json || fail "summary.json does not count the tries"
 says 'snapshots  *saved the start'
 says 'always with the same digest'
 grep -q 'after: "open /.*count"' tried/failures/*/plan.yaml || fail "no point"
