@@ -21,6 +21,7 @@
 #include "sim/carriers/function_table.h"
 #include "sim/carriers/scan_cache.h"
 #include "sim/util/build_id.h"
+#include "sim/util/pinned_file.h"
 
 #define KERNEL   "seedbed-linux"
 #define DIVERGED (-1) /* in place of the status of a process */
@@ -43,9 +44,7 @@ static const CarrierOps ops = {"linux",      false,        machine_start,
 const char *
 cluster_linux_obstacle(void)
 {
-    g_autofree char *kernel = build_id_helper(KERNEL);
-
-    if (kernel == NULL) {
+    if (build_id_kernel() == NULL) {
         return "found no " KERNEL ", which is built only for x86-64";
     }
     if (syscall(SYS_seccomp, SECCOMP_GET_ACTION_AVAIL, 0,
@@ -144,17 +143,21 @@ spawn(Machine *self, char *kernel)
 static bool
 start_kernel(Machine *self, GError **error)
 {
-    g_autofree char *kernel = build_id_helper(KERNEL);
+    const char *kernel;
     int reason;
 
-    machine_kill(&self->carrier);
-    self->mailbox->request = self->mailbox->effect_count = 0;
-    self->mailbox->turn = MAILBOX_TURN_CARRIER;
-    self->mailbox->ended = self->reaped = 0;
-    self->mailbox->carrier = getpid();
-    reason = kernel != NULL ? spawn(self, kernel) : ENOENT;
+    /* A build may replace the file during the start. */
+    do {
+        machine_kill(&self->carrier);
+        self->mailbox->request = self->mailbox->effect_count = 0;
+        self->mailbox->turn = MAILBOX_TURN_CARRIER;
+        self->mailbox->ended = self->reaped = 0;
+        self->mailbox->carrier = getpid();
+        kernel = pinned_file_intact(build_id_kernel());
+        reason = spawn(self, (char *)kernel);
+        self->group = reason == 0 ? self->group : 0;
+    } while (kernel != pinned_file_intact(build_id_kernel()));
     if (reason != 0) {
-        self->group = 0;
         g_set_error(error, CARRIER_ERROR, 0, "cannot start " KERNEL ": %s",
                     g_strerror(reason));
     } else if (self->cpu >= 0) {

@@ -322,8 +322,7 @@ debugger_show_core(Debugger *debugger, GError **error)
     const char *folder = debugger->core_folder;
     g_autofree char *core = g_build_filename(folder, "core", NULL);
     g_autofree char *program = g_build_filename(folder, "program", NULL);
-    g_autofree char *kernel = build_id_helper("seedbed-linux");
-    g_autofree char *quoted = g_shell_quote(kernel ?: "");
+    g_autofree char *quoted = g_shell_quote(build_id_kernel() ?: "");
     g_autofree char *root = g_build_filename(folder, CORE_FILE_ROOT, NULL);
     /* This machine's libraries must not stand in for those of an image. */
     g_autofree char *sysroot =

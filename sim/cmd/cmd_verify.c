@@ -238,6 +238,7 @@ watch_files(const Verify *work)
 
     pinned_file_add(self, PINNED_WATCHED);
     pinned_file_add(build_id_node_binary(), PINNED_WATCHED);
+    pinned_file_add(build_id_kernel() ?: self, PINNED_WATCHED);
     if (scenario != NULL) {
         stored_code_watch(scenario, work->options.plan);
         scenario_free(scenario);

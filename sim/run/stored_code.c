@@ -13,6 +13,7 @@
 
 #include "sim/run/commands/host_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/util/build_id.h"
@@ -79,6 +80,9 @@ stored_code_pin(const Scenario *scenario, EngineIsolation isolation)
             scenario_has_processes(scenario, isolation == ENGINE_PROCESS)) {
             pinned_file_add(build_id_node_binary(), PINNED_HELPER);
         }
+    }
+    if (scenario_command_at(scenario, 0) != NULL && build_id_kernel() != NULL) {
+        pinned_file_add(build_id_kernel(), PINNED_HELPER);
     }
     watch_files(scenario);
 }

@@ -144,3 +144,11 @@ build_id_helper(const char *name)
     }
     return NULL;
 }
+
+const char *
+build_id_kernel(void)
+{
+    static char *path;
+
+    return path = path ?: build_id_helper("seedbed-linux");
+}

@@ -23,5 +23,7 @@ const char *build_id_node_binary(void);
 /* Returns the path of a file such as clock-ahead.so, beside this program or
  * installed, or NULL if it is missing. The caller frees it. */
 char *build_id_helper(const char *name);
+/* Returns the path at which seedbed-linux was first found, or NULL. */
+const char *build_id_kernel(void);
 
 #endif

@@ -16,6 +16,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
+#include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
 /* A declared file or folder that is larger stays where it is. */
@@ -29,9 +30,9 @@ static GHashTable *watched;
 static uint64_t
 kernel_hash(void)
 {
-    g_autofree char *path = build_id_helper("seedbed-linux");
+    const char *path = build_id_kernel();
 
-    return path != NULL ? build_id_file(path) : 0;
+    return path != NULL ? build_id_file(pinned_file_copy(path)) : 0;
 }
 
 static int

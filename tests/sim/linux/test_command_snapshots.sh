@@ -88,6 +88,21 @@ for until in 4s 9s; do
     says 'nothing happened after shared_start.until'
 done
 
+# A build may replace the kernel during a sweep.
+mkdir own
+cp "$seedbed" "$build/seedbed-linux" own
+echo '{duration: 1 s, nodes: {count: 1, command: "sleep 9"}}' >short.yaml
+own/seedbed sweep short.yaml --seeds 1..1000000 --jobs 1 --out rebuilt >rebuilt.txt 2>&1 &
+sweep=$!
+runs() { "$build/tests/sim/sweep/ask_sqlite" rebuilt/results.sqlite 'SELECT count(*) FROM runs'; }
+wait_for_runs rebuilt
+rm own/seedbed-linux
+before=$(runs)
+while kill -0 $sweep 2>/dev/null && [ "$(runs)" -lt $((before + 20)) ]; do sleep 0.05; done
+kill -INT $sweep || true
+wait $sweep || true
+grep -q ' 0 violated, 0 unknown, 0 errors' rebuilt.txt && grep -q interrupted rebuilt.txt || fail "$(cat rebuilt.txt)"
+
 # All processes of the sweep have this folder as theirs, or one below it.
 mkdir killed
 (cd killed && exec "$seedbed" sweep ../s.yaml --for 1min --jobs 2 --out out >/dev/null) &
