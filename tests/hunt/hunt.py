@@ -19,6 +19,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 SEEDBED = Path("seedbed").resolve()
+REPEAT_SECONDS = 60  # A server that loops can cost minutes.
 GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
 
 
@@ -129,9 +130,12 @@ def hunt(system, bugs, options):
     sweep(words, folder, options)
     runs, seconds = spent(folder)
     seeds, others = {name: [] for name in bugs}, collections.defaultdict(list)
-    for seed, digest, kind, message in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message "
-                                                    "FROM runs WHERE verdict != 'pass' ORDER BY seed"):
+    for seed, digest, kind, message, cost in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message, "
+                                                          "cpu_ns / 1e9 FROM runs WHERE verdict != 'pass' ORDER BY seed"):
         names = [name for name in bugs if re.search(bugs[name]["message"], message)]
+        if cost > REPEAT_SECONDS:
+            others[f"too costly to repeat: {kind}"].append(seed)
+            continue
         own, sets = seed, ""
         if seed >= 10**18:  # a try of a guided sweep
             own, sets = rows(folder, f"SELECT seed, sets FROM tries WHERE try = {seed}")[0]
