@@ -12,6 +12,7 @@
 #include "sim/cmd/command.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
+#include "sim/search/trials.h"
 #include "sim/trace/story.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -165,17 +166,28 @@ show(void *user, const ShrinkProgress *progress)
         progress->now.clients, progress->before.clients, progress->step);
 }
 
+/* Returns the first violation of @run, or the reason of its unknown verdict. */
+static RunViolation
+failure_of(const RunResult *run)
+{
+    RunViolation failure = {.at = run->virtual_ns, .check = TRIALS_UNKNOWN};
+
+    g_strlcpy(failure.message, run->unknown, sizeof failure.message);
+    return run->violation_count > 0 ? run->violations[0] : failure;
+}
+
 static void
 print(const ShrinkOptions *options, const ShrinkResult *result)
 {
     const RunResult *run = &result->run;
+    RunViolation failure = failure_of(run);
     const ShrinkSize *before = &result->before, *after = &result->after;
     g_autofree char *replay = shell_word_replay(run->out);
 
     printf("%s, seed %" PRIu64 ": %s\n", run->name, result->seed_before,
            result->signature);
-    printf("  now %s at %.3f s: %s\n\n", run->violations[0].check,
-           (double)run->violations[0].at / 1e9, run->violations[0].message);
+    printf("  now %s at %.3f s: %s\n\n", failure.check,
+           (double)failure.at / 1e9, failure.message);
     printf("  %-12s %12s %12s\n", "", "before", "after");
     print_row("faults", before->faults, after->faults);
     if (before->clocks > 0) {
@@ -264,6 +276,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     g_autofree char *seed = g_strdup_printf("%" PRIu64, result->seed);
     g_autofree char *before = g_strdup_printf("%" PRIu64, result->seed_before);
     g_autofree char *replay = shell_word_replay(result->run.out);
+    RunViolation failure = failure_of(&result->run);
     char digest[DIGEST_TEXT_SIZE];
 
     digest_text(result->run.digest, digest);
@@ -274,8 +287,8 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     MEMBER("folder", string, options->folder);
     MEMBER("scenario", string, result->run.name);
     MEMBER("signature", string, result->signature);
-    MEMBER("check", string, result->run.violations[0].check);
-    MEMBER("message", string, result->run.violations[0].message);
+    MEMBER("check", string, failure.check);
+    MEMBER("message", string, failure.message);
     MEMBER("seed_before", string, before);
     MEMBER("seed", string, seed);
     json_size(json, "before", &result->before);

@@ -321,6 +321,7 @@ static bool
 read_object(RunFolder *folder, JsonObject *object, const char **missing)
 {
     const char *name, *digest, *build, *commit = "unknown", *changed = NULL;
+    const char *unknown;
     unsigned isolation, verdict;
     uint64_t workers;
 
@@ -362,6 +363,10 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
     folder->interrupted = is_true(object, "interrupted");
     text_member(object, "changed_file", &changed);
     folder->changed_file = g_strdup(changed);
+    if (folder->verdict == RUN_UNKNOWN &&
+        text_member(object, "unknown", &unknown)) {
+        folder->unknown = g_strdup(unknown);
+    }
     read_violation(folder, object);
     return true;
 }
@@ -616,6 +621,7 @@ run_folder_free(RunFolder *folder)
     g_free(folder->trace_path);
     g_free(folder->name);
     g_strfreev(folder->bugs);
+    g_free(folder->unknown);
     g_free(folder->check);
     g_free(folder->message);
     g_free(folder->signature);

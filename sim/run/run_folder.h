@@ -21,6 +21,7 @@ typedef struct RunFolder {
     char *changed_file; /* as in RunResult; NULL: none */
     char **bugs;        /* NULL-terminated */
     RunVerdict verdict;
+    char *unknown;         /* why there is no verdict, or NULL */
     char *check, *message; /* of the first violation; NULL: none */
     char *signature;       /* of the first violation, or "" */
     NodeId node;           /* of the first violation; 0: none */

@@ -464,6 +464,12 @@ is_same(const void *user, const RunResult *run)
     char signature[SIGNATURE_SIZE] = "";
 
     signature_of(run, signature);
+    if (run->verdict == RUN_UNKNOWN) {
+        TrialAnswer answer;
+
+        trials_judge(&shrink->config, run, &answer);
+        g_strlcpy(signature, answer.signature, sizeof signature);
+    }
     return digest_equal(run->digest, shrink->answer.digest) &&
            signature_alike(signature, shrink->config.signature,
                            shrink->options->loosely);

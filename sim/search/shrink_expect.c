@@ -4,12 +4,15 @@
 
 #include <string.h>
 
+#include "sim/search/trials.h"
+
 bool
 shrink_expect_at_end(const char *check)
 {
     static const char *const checks[] = {
-        "elections", "operations", "availability", "leader-within",
-        "recovery",  "caught-up",  "criterion",    NULL};
+        "elections",     "operations",   "availability",
+        "leader-within", "recovery",     "caught-up",
+        "criterion",     TRIALS_UNKNOWN, NULL};
 
     return g_strv_contains(checks, check);
 }
@@ -64,6 +67,9 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
     };
     const char *colon = strstr(folder->signature, ": ");
 
+    if (folder->verdict == RUN_UNKNOWN) {
+        return; /* any of them may be the reason */
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         if (strcmp(keys[i].check, folder->check) != 0) {
             *keys[i].bound = keys[i].none;

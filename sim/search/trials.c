@@ -330,6 +330,17 @@ trials_run(const TrialsConfig *config, const Trial *trial, TrialAnswer *answer)
     g_free(result);
 }
 
+/* The text ends early, because a reason may quote a line that was cut. */
+static void
+signature_of_unknown(const char *reason, char text[SIGNATURE_SIZE])
+{
+    g_autofree char *plain = signature_of_message(reason);
+    g_autofree char *start =
+        g_utf8_make_valid(plain, (gssize)strnlen(plain, 160));
+
+    g_snprintf(text, SIGNATURE_SIZE, TRIALS_UNKNOWN ": %s", start);
+}
+
 /* A run may fail in several ways at its end. Finds the one that is looked for,
  * or else the first. */
 static void
@@ -347,6 +358,12 @@ find_alike(const TrialsConfig *config, const RunResult *result,
     if (!answer->alike && result->violation_count > 0) {
         signature_of(result, answer->signature);
         answer->failed_at = result->violations[0].at;
+    } else if (result->verdict == RUN_UNKNOWN &&
+               g_str_has_prefix(config->signature, TRIALS_UNKNOWN ": ")) {
+        signature_of_unknown(result->unknown, answer->signature);
+        answer->failed_at = result->virtual_ns;
+        answer->alike = signature_alike(answer->signature, config->signature,
+                                        config->loosely);
     }
 }
 
@@ -403,7 +420,12 @@ trials_folder(const char *path, const char *program, TrialsConfig *config,
     if (folder == NULL) {
         return NULL;
     }
-    if (folder->verdict != RUN_VIOLATED || folder->check == NULL) {
+    if (folder->unknown != NULL && folder->check == NULL &&
+        !folder->interrupted) {
+        folder->check = g_strdup(TRIALS_UNKNOWN);
+        folder->signature = g_realloc(folder->signature, SIGNATURE_SIZE);
+        signature_of_unknown(folder->unknown, folder->signature);
+    } else if (folder->verdict != RUN_VIOLATED || folder->check == NULL) {
         g_set_error(
             error, TRIALS_ERROR, 0,
             "%s: found a run with verdict %s, expected verdict violated", path,

@@ -8,6 +8,10 @@
 #include "sim/run/run_folder.h"
 #include "sim/run/signature.h"
 
+/* Stands for the check of a run whose verdict is unknown. Its reason is then
+ * the failure. */
+#define TRIALS_UNKNOWN "unknown"
+
 /* A variation of the original run. Its scenario is complete: the plan is in
  * faults.timed, so that both are one text. */
 typedef struct Trial {

@@ -426,7 +426,8 @@ observe(void *family, const Record *record)
         CommandHost *host = &self->hosts[fact->node];
 
         command_tests_fact(self->tests, fact);
-        if (fact->kind == FACT_FAULT || fact->kind == FACT_HEAL) {
+        if ((fact->kind == FACT_FAULT && fact->fault_kind != FAULT_REDRAW) ||
+            fact->kind == FACT_HEAL) {
             self->fault_at = checks_now(self->checks);
         }
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {

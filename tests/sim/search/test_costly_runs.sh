@@ -83,6 +83,25 @@ long_plan '10 69' '70 75' 50
 says '^  [0-9]{2} runs in '
 says '^  further attempts are not worth their cost'
 
+# A server that never starts again has no verdict, but it has a cause.
+cat >s.yaml <<'YAML'
+duration: 9 s
+nodes: {count: 1, restart: 500 ms, command: "mkdir lock && sleep 99"}
+faults:
+  timed:
+    - {at: 1 s, kind: pause, nodes: n1, for: 10 ms}
+    - {at: 2 s, kind: kill, nodes: n1, for: 10 ms}
+    - {at: 3 s, kind: pause, nodes: n1, for: 10 ms}
+YAML
+run 2 --quiet
+expect 0 "$seedbed" shrink run --for 1h
+says '^  now unknown at 9.000 s: node 1 has failed at every start'
+says '^  faults +3 +1$'
+says '^  at [0-9.]+ m?s kill of n1'
+expect 2 "$seedbed" replay run/shrunk
+expect 0 "$seedbed" why run -n 6 -k 1 --no-pictures
+says '^     2      100 %  ->    0 % .* at 2 s kill'
+
 # Each kill causes the failure by itself, so none is needed.
 cat >s.yaml <<'YAML'
 duration: 5 s
