@@ -44,6 +44,7 @@ typedef struct Chunk {
     GList unsent;      /* the link in StreamEnd.unsent */
     /* Only in a flow: */
     uint64_t acked, window_end;
+    SimTime handshake;    /* of its sender, as in Flow */
     uint16_t segment_max; /* of its sender, as in PortsSocket */
     SimTime stamp;        /* when it left; an ACK echoes that, or has 0 */
 } Chunk;

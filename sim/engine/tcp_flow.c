@@ -24,6 +24,7 @@ tcp_flow_new(const Cell *cell, LinkId link)
                  .status = ports_first_status(link),
                  .reported = ports_first_status(link),
                  .received = (link & LINK_ACCEPTED) != 0,
+                 .handshake = (link & LINK_ACCEPTED) != 0 ? cell->now + 1 : 0,
                  .tuned_at = cell->now,
                  .queued_at = SIM_NEVER};
 
@@ -157,6 +158,7 @@ transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
                                       flow->received + clamp));
     }
     chunk->segment_max = flow->socket.segment_max;
+    chunk->handshake = flow->handshake;
     chunk->acked = flow->received;
     chunk->window_end = flow->window_end;
     if (chunk->kind != CHUNK_ACK) {
@@ -257,6 +259,18 @@ receive(Cell *cell, const Chunk *chunk)
     if (chunk->kind == CHUNK_SYN) {
         if (end->flow->wait == FLOW_HANDSHAKE) {
             tcp_flow_resend(cell, end);
+        }
+        return false;
+    }
+    if (chunk->kind == CHUNK_SYN_ACK && end->flow->handshake == 0) {
+        end->flow->handshake = chunk->handshake;
+    }
+    if (end->flow->handshake != 0 && chunk->handshake != end->flow->handshake) {
+        /* Linux resets an ACK of another handshake, and answers its SYN-ACK. */
+        if ((end->link & LINK_ACCEPTED) != 0) {
+            tcp_flow_reset(cell, chunk->link, chunk->instance, 0);
+        } else if (chunk->kind != CHUNK_ACK) {
+            send_control(cell, end, CHUNK_ACK, 0);
         }
         return false;
     }

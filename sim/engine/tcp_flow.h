@@ -32,6 +32,11 @@ typedef struct Flow {
     PortsStatus reported; /* the latest that the kernel has got */
     bool report_queued;
 
+    /* When the accepting end was made, plus 1; 0 until its SYN-ACK arrives. A
+     * repeated SYN makes a second end if the first is gone. This tells them
+     * apart, as the first sequence number does in TCP. */
+    SimTime handshake;
+
     uint64_t sent, acked, peer_window_end; /* sequence numbers */
     SimTime lost_at; /* when the first unsent chunk was lost; 0: it wasn't */
     unsigned gap_probes;  /* probes since lost_at */

@@ -26,3 +26,24 @@ END
 expect 0 "$seedbed" run "$here/tcp_probe.yaml" --out run --set network.stream.reset=20s \
     --set "clients.0.command=python3 -S tcp_probe.py $(cut -d ' ' -f 2 limited | xargs)"
 awk -f "$here/tcp_compare.awk" limited run/output.txt || fail "network.stream.reset is ignored"
+
+# A server answers a SYN, forgets it, and gets it again. The client has taken
+# the first answer, so its connection is reset.
+cat >twice.yaml <<'END'
+duration: 20 s
+nodes:
+  count: 1
+  command: |
+    exec python3 -S -c 'import socket
+    server = socket.create_server(("", 80))
+    while True: server.accept()[0].sendall(b"hello")'
+network: {links: delay 600ms}
+clients:
+  - start: 1 s
+    command: |
+      python3 -S -c 'import socket
+      print(socket.create_connection(("10.0.0.1", 80)).recv(9))' 2>&1 | tail -1
+faults: {timed: [{at: 1700 ms, kind: crash, nodes: n1, for: 100 ms}]}
+END
+expect 0 "$seedbed" run twice.yaml --out run
+grep -q ConnectionResetError run/output.txt || fail "two handshakes have become one: $(cat run/output.txt)"
