@@ -249,5 +249,7 @@ end
 assert(alike() or alike(), "two replicas have different messages") -- A late purge can come between two reads.
 eventually("60 s", function()
   while operations.consume() do end
-  for seq in pairs(found) do assert(delivered[seq], "the consumer misses a message: " .. seq) end
+  for seq in pairs(found) do -- A late request can remove a message after the last read.
+    assert(delivered[seq] or may_go[seq] and not read()[seq], "the consumer misses a message: " .. seq)
+  end
 end, "1 s")
