@@ -16,7 +16,8 @@ EXTRA_DIST += %D%/newest/nats.yaml %D%/newest/nats-mix.lua %D%/newest/confirm/je
 	%D%/newest/confirm/nats-half-batch.py %D%/newest/confirm/nats-interest-hole.py \
 	%D%/newest/confirm/nats-interest-scale-back.py %D%/newest/confirm/nats-scale-up-observers.py \
 	%D%/newest/confirm/nats-scale-up-unsynced.py %D%/newest/confirm/nats-slow-log-repair.py \
-	%D%/newest/confirm/nats-stop-drops-consumer.py %D%/newest/confirm/nats-settings-checksum.py
+	%D%/newest/confirm/nats-stop-drops-consumer.py %D%/newest/confirm/nats-settings-checksum.py \
+	%D%/newest/confirm/nats-behind-own-snapshot.py
 EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lua %D%/newest/kvrocks.yaml \
 	%D%/newest/confirm/resp.py %D%/newest/confirm/kvrocks-blocking-in-pipeline.py \
 	%D%/newest/confirm/kvrocks-blocking-in-script.py %D%/newest/confirm/kvrocks-full-sync-not-durable.py \
