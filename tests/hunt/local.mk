@@ -35,7 +35,7 @@ EXTRA_DIST += %D%/newest/redis.yaml %D%/newest/redis.lua %D%/newest/redis-mix.lu
 	%D%/newest/confirm/redis-reply-before-save.py %D%/newest/confirm/redis-slot-lost-in-pause.py \
 	%D%/newest/confirm/kvrocks-half-emptied.py \
 	%D%/newest/confirm/redis-cancelled-snapshot.py %D%/newest/confirm/redis-silent-target.py \
-	%D%/newest/confirm/redis-reused-client-id.py
+	%D%/newest/confirm/redis-reused-client-id.py %D%/newest/confirm/redis-reply-before-sync.py
 EXTRA_DIST += %D%/newest/blobs.lua %D%/newest/s3.lua %D%/newest/garage-admin.lua \
 	%D%/newest/garage.lua %D%/newest/garage.yaml %D%/newest/seaweedfs.lua %D%/newest/seaweedfs.yaml \
 	%D%/newest/confirm/garage-aborted-overwrite.py %D%/newest/confirm/garage-deleted-in-list.py \

@@ -1,0 +1,27 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""With io-threads, appendfsync always can acknowledge a write before it is synced.
+If a command arrives during a sync of the log, and its thread has another reply waiting, both leave after that sync."""
+import socket
+import time
+
+import real
+from resp import Server
+
+
+def fails(threads: int) -> bool:
+    server = Server("appendonly yes", "appendfsync always", f"io-threads {threads}", disk=True)
+    first, second = [socket.create_connection(("127.0.0.1", server.port), 20) for _ in range(2)]
+    strace = server.slow_disk()
+    time.sleep(0.5)
+    first.sendall(b"SET a 1\r\n")
+    time.sleep(0.5)
+    second.sendall(b"SET b 2\r\n")
+    assert first.recv(9) == second.recv(9) == b"+OK\r\n"
+    real.lose_power(str(server.folder), server.process, strace)
+    assert server.start()
+    print(f"io-threads {threads}: after a power loss, the two acknowledged writes are", values := server("MGET a b"))
+    return bool(values != ["1", "2"])
+
+
+raise SystemExit(fails(1) or not fails(2))
