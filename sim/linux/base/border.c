@@ -132,8 +132,10 @@ border_probe(uint32_t id, const uint64_t *values, unsigned count,
 void
 border_hash(int thread, long number, long result, uintptr_t address)
 {
+    /* The addresses of the vDSO depend on how the kernel was compiled. */
     const uint64_t words[] = {(uint64_t)thread << 32 | (uint32_t)number,
-                              (uint64_t)result, address, border_now};
+                              (uint64_t)result,
+                              address < BASE_KERNEL ? address : 0, border_now};
 
     for (size_t i = 0; i < COUNT_OF(words); i++) {
         call_hash = (call_hash ^ words[i]) * 0x9e3779b97f4a7c15u;
