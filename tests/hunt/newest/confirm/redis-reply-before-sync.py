@@ -24,4 +24,5 @@ def fails(threads: int) -> bool:
     return bool(values != ["1", "2"])
 
 
-raise SystemExit(fails(1) or not fails(2))
+# The threads race, and about half of the attempts fail.
+raise SystemExit(any(fails(1) for _ in range(4)) or not any(fails(2) for _ in range(10)))
