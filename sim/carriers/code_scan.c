@@ -387,10 +387,8 @@ section_named(Slice file, const Elf64_Ehdr *header, const char *wanted)
     return (Elf64_Shdr){0};
 }
 
-/* Returns a mangled name as "raft::Log::append", without types or the hash that
- * Rust adds. Other names only lose endings such as ".part.0". */
-static char *
-plain_name(const char *symbol)
+char *
+code_scan_plain_name(const char *symbol)
 {
     const char *at = g_str_has_prefix(symbol, "_Z") ? symbol + 2 : "";
     bool nested = *at == 'N';
@@ -456,8 +454,8 @@ code_scan_functions(Slice file, const char *name, GArray *out)
         char bytes[256] = "";
         CodeFunction one = {
             text.sh_offset + first[i].start, first[i].end - first[i].start,
-            names[i] != 0 ? plain_name(fetch(file, texts + names[i], bytes,
-                                             sizeof bytes - 1))
+            names[i] != 0 ? code_scan_plain_name(fetch(file, texts + names[i],
+                                                       bytes, sizeof bytes - 1))
                           : g_strdup_printf("%s+0x%zx", name,
                                             text.sh_addr + first[i].start)};
 

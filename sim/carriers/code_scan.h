@@ -21,5 +21,9 @@ typedef struct CodeFunction {
 /* Appends a CodeFunction to @out for each entry of the unwind table. The caller
  * owns their names. One without a symbol is called "@name+0xADDRESS". */
 void code_scan_functions(Slice file, const char *name, GArray *out);
+/* Returns a mangled name as "raft::Log::append", without types or the hash that
+ * Rust adds. Other names only lose endings such as ".part.0". The caller owns
+ * the result. */
+char *code_scan_plain_name(const char *symbol);
 
 #endif

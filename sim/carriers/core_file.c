@@ -169,8 +169,13 @@ core_file_name_place(pid_t pid, MailboxView *view)
         uint64_t linked = address - load_bias(&self, file, &header);
 
         path = path_of(&self, file);
-        name = has_symbols(path, &header) ? backtrace_function(path, linked)
-                                          : go_symbols_function(path, linked);
+        if (has_symbols(path, &header)) {
+            g_autofree char *symbol = backtrace_function(path, linked);
+
+            name = symbol != NULL ? code_scan_plain_name(symbol) : NULL;
+        } else {
+            name = go_symbols_function(path, linked);
+        }
         if (name == NULL && strstr(path, ".so") != NULL) {
             name = g_path_get_basename(path);
         }

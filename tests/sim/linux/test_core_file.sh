@@ -28,15 +28,15 @@ debug() {
 }
 
 expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash caught'
-says 'loops was killed by SIGABRT after it caught a crash in crash_here at 0x'
+says 'loops was killed by SIGABRT after it caught a crash in loops::crash_here at 0x'
 
 # The program is on the virtual disk, and its second thread crashes.
 expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash'
-says 'loops was killed by SIGSEGV in crash_here at 0x'
+says 'loops was killed by SIGSEGV in loops::crash_here at 0x'
 debug 1 'thread apply 2 backtrace' --gdb
 says '^gdb shows a core file of client 3 at 0\.10'
 says 'terminated with signal SIGSEGV'
-says '^#0 .*crash_here \(address=0x0\) at .*loops\.c'
+says '^#0 .*crash_here.* \(address=0x0\) at .*loops\.c'
 says '^#1 .*libc\.so'
 says '^#[1-9] .* in main \(argc=2'
 says '^the same: VIOLATED'

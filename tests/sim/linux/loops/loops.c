@@ -76,7 +76,10 @@ wait_and_count(unsigned stride)
     return count;
 }
 
-__attribute__((noinline)) static void *
+/* Its symbol is that of a function in C++. */
+void *crash_here(void *address) __asm__("_ZN5loops10crash_hereEPv");
+
+__attribute__((noinline)) void *
 crash_here(void *address)
 {
     usleep(100000);
