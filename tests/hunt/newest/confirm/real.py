@@ -3,6 +3,7 @@
 import contextlib
 import filecmp
 import os
+import resource
 import shutil
 import subprocess
 import sys
@@ -21,17 +22,23 @@ def shell(command: str) -> str:
 
 
 def isolate() -> Path:
-    """Goes on in an empty /mnt with its own network, mounts and processes, which end with the script.
-    Returns the folder `env` of the command line."""
-    if os.getpid() != 1:
+    """Starts the script again in /mnt, with its own network, processes, /mnt and /tmp, which end with the script.
+    Returns the path at which the folder `env` of the command line is mounted there."""
+    network = os.readlink("/proc/self/ns/net")
+    if "CONFIRM_OUTER_NETWORK" not in os.environ:
+        os.environ["CONFIRM_OUTER_NETWORK"] = network
         os.execvp("unshare", ["unshare", "--net", "--mount-proc", "--pid", "--kill-child", sys.executable, *sys.argv])
-    env = Path(sys.argv[1]).resolve()
     os.environ["PATH"] += ":/usr/sbin:/sbin"
-    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+    if os.environ.pop("CONFIRM_OUTER_NETWORK") == network or os.getpid() != 1 or shell("ip link show up"):
+        sys.exit("The script is not in a new network namespace. Unset CONFIRM_OUTER_NETWORK.")
+    for name in [name for name in os.environ if name.lower().endswith("_proxy") or name == "TMPDIR"]:
         del os.environ[name]
-    shell("ip link set lo up && mount -t tmpfs none /mnt")
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    os.chdir(sys.argv[1])  # The working directory stays usable if a mount hides its path.
+    shell("ip link set lo up && mount -t tmpfs none /mnt && mkdir /mnt/env")
+    shell("mount --no-canonicalize --bind . /mnt/env && mount -t tmpfs none /tmp")
     os.chdir("/mnt")
-    return env
+    return Path("/mnt/env")
 
 
 def start(command: str, log: str = "log") -> subprocess.Popen[bytes]:
