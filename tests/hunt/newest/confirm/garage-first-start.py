@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Garage does not sync the files of its first start. After a power loss, it does not start again, despite both fsync settings."""
+"""Garage never syncs the files of its first start, despite both fsync settings. A power loss ruins the node."""
 import re
-import sys
 import time
 from pathlib import Path
 
@@ -10,7 +9,7 @@ import garage
 import real
 
 
-def fails(sync: bool) -> bool:
+def outcome(sync: bool) -> tuple[bool, bool]:
     real.mount_ext4("n1")
     server = garage.launch(1, copies=1)
     garage.set_up(1)
@@ -22,10 +21,10 @@ def fails(sync: bool) -> bool:
     server = garage.launch(1, copies=1)
     time.sleep(5)
     reasons = re.findall("Corrupt node_key file|Mismatched content for marker", Path("n1.log").read_text())
-    print(f"sync: {sync}; exit status {server.poll()}; {reasons}")
+    print(f"sync: {sync}; exit status", status := server.poll(), reasons)
     real.kill(server)
     real.shell("umount n1 && rm -r n1 n1.img n1.log")
-    return bool(reasons)
+    return status is not None, bool(reasons)
 
 
-sys.exit(fails(True) or not fails(False))
+raise SystemExit(outcome(True) != (False, False) or outcome(False) != (True, True))

@@ -35,22 +35,24 @@ def admin(node: int, name: str, body: Any = None) -> Any:
 
 def connect(*nodes: int) -> list[str]:
     """Returns the ids of the nodes."""
-    ids = [next(iter(real.eventually(lambda: admin(node, "GetNodeInfo?node=self"))["success"])) for node in nodes]
+    infos: list[Any] = [real.eventually(lambda: admin(node, "GetNodeInfo?node=self")) for node in nodes]
+    ids = [next(iter(info["success"])) for info in infos]
     for node in nodes:
         admin(node, "ConnectClusterNodes", [f"{peer}@127.0.0.{other}:3901" for peer, other in zip(ids, nodes)])
     return ids
 
 
 def s3(node: int, method: str, target: str, body: str = "", seconds: float = 30) -> tuple[int, str]:
-    text = subprocess.run(["curl", "-s", "-m", str(seconds), "-w", "%{http_code}", "--aws-sigv4", "aws:amz:garage:s3", "-u",
-                           f"{KEY}:{SECRET}", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", method, "--data-binary",
-                           body, f"http://127.0.0.{node}:3900/test{target}"], capture_output=True, text=True).stdout
+    command = ["curl", "-s", "-m", str(seconds), "-w", "%{http_code}", "--aws-sigv4", "aws:amz:garage:s3", "-X", method,
+               "-u", f"{KEY}:{SECRET}", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "--data-binary", body]
+    text = subprocess.run([*command, f"http://127.0.0.{node}:3900/test{target}"], capture_output=True, text=True).stdout
     return int(text[-3:]), text[:-3]
 
 
 def set_up(*nodes: int) -> None:
     """Makes a layout, a key and the bucket `test`."""
-    admin(1, "UpdateClusterLayout", {"roles": [{"id": peer, "zone": peer, "capacity": 10**9, "tags": []} for peer in connect(*nodes)]})
+    roles = [{"id": peer, "zone": peer, "capacity": 10**9, "tags": []} for peer in connect(*nodes)]
+    admin(1, "UpdateClusterLayout", {"roles": roles})
     admin(1, "ApplyClusterLayout", {"version": 1})
     real.eventually(lambda: all(admin(node, "GetClusterLayout")["version"] for node in nodes))
     admin(1, "ImportKey", {"accessKeyId": KEY, "secretAccessKey": SECRET})

@@ -3,6 +3,7 @@
 import json
 import socket
 import subprocess
+import time
 import uuid
 from pathlib import Path
 from typing import Any
@@ -17,7 +18,7 @@ def start(env: Path, node: int, count: int = 1, folder: str = ".", key: str = ""
     settings = f"store_dir: '{folder}/n{node}', sync_interval: always, key: '{key}'"
     Path(f"n{node}.conf").write_text(f"jetstream {{{settings}}}")
     return real.start(f"{prefix} {env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} "
-                      f"-c n{node}.conf {cluster}", f"n{node}.log")
+                      f"-m {8220 + node} -c n{node}.conf {cluster}", f"n{node}.log")
 
 
 def request(subject: str, body: Any = "", node: int = 1, seconds: float = 2, headers: str = "") -> tuple[str, bytes]:
@@ -61,3 +62,40 @@ def state_at(stream: str, leader: str) -> Any:
         call(f"$JS.API.STREAM.LEADER.STEPDOWN.{stream}", {"placement": {"preferred": leader}})
         return None
     return real.eventually(ask)
+
+
+def state_after_start(env: Path, stream: str, reason: str, key: str = "") -> str:
+    """Starts and kills one server. Returns the size of the stream, or the error and the reason if the log has it."""
+    server = start(env, 1, key=key)
+    api("INFO")
+    info = json.loads(request(f"$JS.API.STREAM.INFO.{stream}")[1])
+    time.sleep(1)
+    real.kill(server)
+    state: str = info["error"]["description"] if "error" in info else f"{info['state']['messages']} messages"
+    blocks = [file.name for file in Path().glob(f"n1/**/{stream}/msgs/*.blk")]
+    print(f"{stream}: {state}, blocks {blocks}", line := real.logged("n1.log", reason))
+    return f"{state}: {reason}" if line else state
+
+
+def accepts(stream: str, seconds: int, count: int) -> bool:
+    """Returns False if no publish succeeds in time, although a new stream on all `count` servers works."""
+    try:
+        return bool(real.eventually(lambda: call(stream, "afterwards"), seconds))
+    except TimeoutError:
+        api("STREAM.CREATE.other", {"name": "other", "num_replicas": count})
+        real.eventually(lambda: call("other", "afterwards"))
+        return False
+
+
+def loops(server: subprocess.Popen[bytes], *subjects: str) -> bool:
+    """Publishes to the subjects. Returns True if one gets no answer for 10 s while the server uses the CPU."""
+    def ticks() -> int:
+        return sum(map(int, Path(f"/proc/{server.pid}/stat").read_text().split()[13:15]))
+    before = ticks()
+    try:
+        for subject in subjects:
+            request(subject, seconds=10)
+    except TimeoutError:
+        assert ticks() - before > 100, "a publish hangs, but the server is idle"
+        return True
+    return False

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""In a pipeline, a blocking XREADGROUP gets two replies, and the commands after a BLPOP that times out get none."""
+"""In a pipeline, a blocking XREADGROUP gets two replies, and the commands after a BLPOP that times out get none.
+CommandXReadGroup::OnWrite does not return after its nil, and BlockingCommander::TimerCB does not resume the input."""
 import socket
 import time
 
@@ -19,5 +20,5 @@ def replies(*commands: str) -> bytes:
 
 
 READ = "XREADGROUP GROUP g c BLOCK 200 STREAMS x >"
-assert replies(READ).count(b"\n") == 1 and b"PONG" in replies("LPOP list", "PING")
-raise SystemExit(replies("PING", READ) != b"+PONG\r\n*-1\r\n*0\r\n" or b"PONG" in replies("BLPOP list 0.2", "PING"))
+assert replies(READ) == b"$-1\r\n" and replies("LPOP list", "PING") == b"$-1\r\n+PONG\r\n"
+raise SystemExit(replies("PING", READ) != b"+PONG\r\n*-1\r\n*0\r\n" or replies("BLPOP list 0.2", "PING") != b"$-1\r\n")

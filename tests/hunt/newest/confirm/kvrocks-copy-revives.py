@@ -9,7 +9,7 @@ import real
 from resp import Server
 
 
-def fails(name: str) -> bool:
+def outcome(name: str) -> list[object]:
     master = Server()
     replica = master.replica()
     master("HSET a kept 1 deleted 2", "RENAME a b", "HDEL b deleted", "FLUSHMEMTABLE", "SET last 1")
@@ -20,7 +20,7 @@ def fails(name: str) -> bool:
     real.eventually(lambda: bool(replica("GET last") == "2"))
     fields = [server(f"HKEYS {name}") for server in (master, replica)]
     print(f"RENAME a b, RENAME b {name}: the master has {fields[0]}, and the replica has {fields[1]}")
-    return bool(fields != [["kept"], ["kept"]])
+    return fields
 
 
-raise SystemExit(fails("c") or not fails("a"))
+raise SystemExit(outcome("c") != [["kept"], ["kept"]] or outcome("a") != [["deleted", "kept"], ["kept"]])

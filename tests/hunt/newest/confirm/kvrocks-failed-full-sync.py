@@ -6,16 +6,16 @@ import real
 from resp import Server
 
 
-def fails(empty: str) -> bool:
+def outcome(empty: str) -> tuple[object, bool]:
     master = Server("rocksdb.wal_ttl_seconds 0", "rocksdb.wal_size_limit_mb 0", "max-replication-mb 1")
     master("SETRANGE a 3000000 x", "FLUSHMEMTABLE", "SET b 2", "FLUSHMEMTABLE", "SETRANGE c 9000000 x")
     replica = Server(f"slaveof 127.0.0.1 {master.port}", f"slave-empty-db-before-fullsync {empty}")
     real.eventually(lambda: replica.log("[fetch] Fetched"))
     real.kill(master.process)
     real.eventually(lambda: replica.log("Failed to parallel fetch files"), 10)
-    reply = replica("GET b")
-    print(f"slave-empty-db-before-fullsync {empty}: GET gives {reply}", replica.log("got signal"))
-    return bool(replica.log("got signal"))
+    assert not replica.log("got signal")
+    print(f"slave-empty-db-before-fullsync {empty}: GET gives", reply := replica("GET b"), replica.log("got signal"))
+    return reply, "Segmentation fault" in replica.log("got signal")
 
 
-raise SystemExit(fails("no") or not fails("yes"))
+raise SystemExit(outcome("no") != (None, False) or outcome("yes") != ("-connection closed", True))

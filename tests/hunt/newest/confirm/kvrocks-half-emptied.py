@@ -6,19 +6,18 @@ import real
 from resp import Server
 
 
-def fails(empty: str) -> bool:
+def outcome(empty: str) -> tuple[list[bool], bool]:
     master = Server("rocksdb.wal_ttl_seconds 0", "rocksdb.wal_size_limit_mb 0")
     replica = Server(f"slave-empty-db-before-fullsync {empty}")
     replica("SET old 1", "FLUSHMEMTABLE")
     master(*["INCR new", "FLUSHMEMTABLE"] * 5, "INCR new")
     files = f"-P {replica.folder}/db/CURRENT -P {replica.folder}/db.tmp/CURRENT"
-    real.start(f"strace -f -p {replica.process.pid} {files} -e inject=unlink:signal=KILL", f"{replica.port}.log")
-    real.eventually(lambda: replica.log("attached"))
+    real.trace(replica.process, f"-f {files} -e inject=unlink:signal=KILL")
     replica(f"SLAVEOF 127.0.0.1 {master.port}")
-    replica.process.wait(30)
+    assert replica.process.wait(30) == -9
     starts = [replica.start() for _ in range(2) if replica.process.poll() is not None]
     print(f"slave-empty-db-before-fullsync {empty}: the starts succeed: {starts}", replica.log("Failed to open"))
-    return not any(starts)
+    return starts, "No such file or directory" in replica.log("Failed to open the database")
 
 
-raise SystemExit(fails("no") or not fails("yes"))
+raise SystemExit(outcome("no") != ([True], False) or outcome("yes") != ([False, False], True))

@@ -6,7 +6,7 @@ import real
 from resp import Server
 
 
-def fails(first: str) -> bool:
+def outcome(first: str) -> tuple[object, object, bool]:
     server = Server("workers 3")
     server("RPUSH list a b c d e")
     reply = server("MULTI", first, "LINSERT list AFTER b x", "EXEC", seconds=1)
@@ -15,7 +15,8 @@ def fails(first: str) -> bool:
     growth = (int(real.shell(f"ps -o rss= {server.process.pid}")) - before) // 1024
     real.kill(server.process)
     print(f"after {first}: EXEC gives {reply}, PING gives {ping}, and the server grows by {growth} MB")
-    return ping != "PONG" and growth > 0
+    return reply, ping, growth > 0
 
 
-raise SystemExit(fails("GET other") or not fails("SET other 1"))
+assert outcome("GET other") == ([None, 6], "PONG", False)
+raise SystemExit(outcome("SET other 1") != ("-timed out", "-timed out", True))

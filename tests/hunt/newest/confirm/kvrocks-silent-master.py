@@ -8,17 +8,13 @@ import real
 from resp import Server
 
 
-def fails(silent: bool) -> bool:
+def outcome(silent: bool) -> tuple[str, bool]:
     master = Server("rocksdb.write_options.sync yes")
     replica = master.replica()
     master("SET a old")
     real.eventually(lambda: bool(replica("GET a") == "old"))
     time.sleep(1)
-    if silent:  # As at a power loss, the master's kernel forgets its connections and tells nobody.
-        real.shell("sysctl -q net.ipv4.tcp_orphan_retries=1 && ip link set lo down")
-    real.kill(master.process)
-    real.eventually(lambda: not real.shell(f"ss -Ht state fin-wait-1 sport {master.port}"))
-    real.shell("ip link set lo up")
+    (real.kill_silently if silent else real.kill)(master.process)
     assert master.start() and master("SET a new") == "OK"
     begin = time.monotonic()
     time.sleep(5)
@@ -26,7 +22,7 @@ def fails(silent: bool) -> bool:
     real.eventually(lambda: bool(replica("GET a") == "new"), 200)
     seconds = time.monotonic() - begin
     print(f"silent {silent}: the link is {link} after 5 s, and the replica has the write after {seconds:.0f} s")
-    return seconds > 60
+    return link, seconds > 60
 
 
-raise SystemExit(fails(False) or not fails(True))
+raise SystemExit(outcome(False) != ("up", False) or outcome(True) != ("up", True))

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A consumer with one replica confirms acknowledgements before it writes them, even with sync_interval: always.
 After kill -9 it delivers those messages again. The control waits a second before the kill."""
-import sys
 import time
 
 import jetstream
@@ -35,4 +34,4 @@ def repeated(stream: str, pause: float) -> int:
 
 
 env = real.isolate()
-sys.exit(0 if repeated("control", 1) == 0 and repeated("test", 0) > 0 else 1)
+raise SystemExit(0 if repeated("control", 1) == 0 and repeated("test", 0) > 0 else 1)

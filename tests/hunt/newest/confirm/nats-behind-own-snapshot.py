@@ -3,15 +3,13 @@
 """A purge of a replicated stream removes its blocks, and does not sync the new record of its last sequence number.
 After a power loss, each replica is behind its own Raft snapshot, and waits for a leader to catch up from. So none
 campaigns, and the stream has no leader. The control syncs the file system before the power loss."""
-import sys
 import time
-from pathlib import Path
 
 import jetstream
 import real
 
 
-def works(name: str, sync: bool) -> bool:
+def outcome(name: str, sync: bool) -> tuple[bool, list[int]]:
     real.mount_ext4(name)
     servers = [jetstream.start(env, node, 3, name) for node in (1, 2, 3)]
     jetstream.api(f"STREAM.CREATE.{name}", {"name": name, "num_replicas": 3})
@@ -31,15 +29,12 @@ def works(name: str, sync: bool) -> bool:
         real.shell(f"sync -f {name}")
     real.lose_power(name, *servers)
     servers = [jetstream.start(env, node, 3, name) for node in (1, 2, 3)]
-    try:
-        answer = str(real.eventually(lambda: jetstream.call(name, "afterwards"), 60))
-    except TimeoutError:
-        answer = ""
+    works = jetstream.accepts(name, 60, 3)
     real.kill(*servers)
-    waiting = [node for node in (1, 2, 3) if "catchup aborted, no leader" in Path(f"n{node}.log").read_text()]
-    print(f"{name}: a publish gets {answer or 'no answer for 60 s'}; the servers {waiting} wait to catch up")
-    return bool(answer)
+    waiting = [node for node in (1, 2, 3) if real.logged(f"n{node}.log", "catchup aborted, no leader")]
+    print(f"{name}: a publish succeeds within 60 s: {works}; the servers {waiting} wait to catch up")
+    return works, waiting
 
 
 env = real.isolate()
-sys.exit(0 if works("control", True) and not works("test", False) else 1)
+raise SystemExit(outcome("control", True) != (True, []) or outcome("test", False) != (False, [1, 2, 3]))

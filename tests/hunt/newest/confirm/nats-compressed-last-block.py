@@ -3,8 +3,7 @@
 """After kill -9, a replica cuts its stream back to the last snapshot, and replays its Raft log. If the stream has
 compression, a goroutine can then compress the block that takes the next messages, and the block becomes unreadable.
 That is a race, so the script has several streams. The controls have no compression."""
-import contextlib
-import sys
+import json
 import time
 
 import jetstream
@@ -18,14 +17,13 @@ def publish() -> None:
         real.eventually(lambda: jetstream.call(name, "message"))
 
 
-def readable(name: str) -> int:
-    with contextlib.suppress(OSError):  # waits for a leader
-        real.eventually(lambda: "leader" in jetstream.call(f"$JS.API.STREAM.INFO.{name}")["cluster"], 15)
-    count = 0
-    for seq in range(1, 10):
-        with contextlib.suppress(OSError):
-            count += "message" in jetstream.call(f"$JS.API.STREAM.MSG.GET.{name}", {"seq": seq})
-    return count
+def read(name: str) -> set[str]:
+    """Returns the different answers to reads of the 9 messages. A read without an answer is repeated."""
+    def ask(seq: int) -> str:
+        answer = json.loads(jetstream.request(f"$JS.API.STREAM.MSG.GET.{name}", {"seq": seq})[1])
+        return "found" if "message" in answer else str(answer["error"]["description"])
+    real.eventually(lambda: "leader" in jetstream.call(f"$JS.API.STREAM.INFO.{name}")["cluster"])
+    return {real.eventually(lambda: ask(seq)) for seq in range(1, 10)}
 
 
 def restart(orderly: bool) -> None:
@@ -46,8 +44,8 @@ publish()
 restart(orderly=False)
 publish()
 time.sleep(25)  # The blocks leave the cache.
-counts = {name: readable(name) for name in STREAMS}
-print("readable messages, of 9 in each stream:", counts)
+print("the answers for each stream:", before := {name: read(name) for name in STREAMS})
 restart(orderly=True)
-print("after another restart:", {name: readable(name) for name in STREAMS})
-sys.exit(0 if {STREAMS[name] for name in STREAMS if counts[name] < 9} == {"s2"} else 1)
+print("after another restart:", after := {name: read(name) for name in STREAMS})
+assert all(before[name] == after[name] == {"found"} for name in STREAMS if STREAMS[name] == "none")
+raise SystemExit(0 if any(before[name] == after[name] == {"no message found"} for name in STREAMS) else 1)

@@ -4,9 +4,6 @@
 and appends plain messages to the compressed one. After another kill, the stream is gone. strace delays the first write
 to the new block, so that the kill hits that moment. The control has no compression."""
 import contextlib
-import json
-import sys
-from pathlib import Path
 
 import jetstream
 import real
@@ -17,22 +14,15 @@ def state_after(name: str) -> str:
     jetstream.api(f"STREAM.CREATE.{name}", {"name": name, "compression": name, "max_bytes": 100_000})
     for _ in range(3):  # A block has room for 32,000 bytes.
         jetstream.call(name, "x" * 10_000)
-    delay = real.start(f"strace -f -p {server.pid} -e trace=pwrite64 -e inject=pwrite64:delay_enter=60s", name + ".strace")
-    real.eventually(lambda: "attached" in Path(name + ".strace").read_text())
+    delay = real.trace(server, "-f -e trace=pwrite64 -e inject=pwrite64:delay_enter=60s")
     with contextlib.suppress(TimeoutError):
         jetstream.call(name, "x" * 10_000)
     real.kill(server, delay)
     server = jetstream.start(env, 1)
     assert real.eventually(lambda: jetstream.call(name, "small"))["seq"] == 4
     real.kill(server)
-    server = jetstream.start(env, 1)
-    jetstream.api("INFO")
-    info = json.loads(jetstream.request(f"$JS.API.STREAM.INFO.{name}")[1])
-    real.kill(server)
-    state: str = info["error"]["description"] if "error" in info else f"{info['state']['messages']} messages"
-    print(f"compression {name}: {state}", *(line for line in Path("n1.log").read_text().splitlines() if "Error recreating" in line))
-    return state
+    return jetstream.state_after_start(env, name, "s2: unsupported input")
 
 
 env = real.isolate()
-sys.exit(0 if state_after("none") == "4 messages" and state_after("s2") == "stream not found" else 1)
+raise SystemExit(state_after("none") != "4 messages" or state_after("s2") != "stream not found: s2: unsupported input")

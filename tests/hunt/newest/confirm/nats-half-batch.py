@@ -4,7 +4,6 @@
 that it restores the rest, but processJetStreamMsg drops those messages, because the stream is not active yet.
 strace holds the first write to the block, so that the kill hits the batch. The control has no cluster."""
 import contextlib
-import sys
 import time
 from pathlib import Path
 
@@ -17,9 +16,7 @@ def kept(name: str, count: int) -> int:
     info = jetstream.api(f"STREAM.CREATE.{name}", {"name": name, "allow_atomic": True})
     node = int(info["cluster"]["leader"][1]) if count > 1 else 1
     block = next(Path(name).resolve().glob("**/streams/*/msgs/1.blk"))
-    hold = f"strace -f -p {servers[node].pid} -P '{block}' -e inject=pwrite64:delay_exit=60s"
-    delay = real.start(hold, f"{count}.log")
-    real.eventually(lambda: "attached" in Path(f"{count}.log").read_text())
+    delay = real.trace(servers[node], f"-f -P '{block}' -e inject=pwrite64:delay_exit=60s")
     for number in range(1, 6):
         headers = f"Nats-Batch-Id: a\r\nNats-Batch-Sequence: {number}\r\n" + "Nats-Batch-Commit: 1\r\n" * (number == 5)
         with contextlib.suppress(TimeoutError):
@@ -30,10 +27,10 @@ def kept(name: str, count: int) -> int:
     time.sleep(5)
     messages: int = jetstream.api(f"STREAM.INFO.{name}")["state"]["messages"]
     real.kill(*servers.values())
-    print(f"{count} servers: the stream has {messages} of the batch's 5 messages;",
-          *(line for line in Path(f"n{node}.log").read_text().splitlines() if "partial batch" in line and name in line))
+    print(f"{count} servers: the stream has {messages} of the batch's 5 messages")
+    assert real.logged(f"n{node}.log", f"Restoring partial batch write for stream '$G > {name}'")
     return messages
 
 
 env = real.isolate()
-sys.exit(0 if kept("control", 1) == 5 and 0 < kept("test", 3) < 5 else 1)
+raise SystemExit(0 if kept("control", 1) == 5 and 0 < kept("test", 3) < 5 else 1)

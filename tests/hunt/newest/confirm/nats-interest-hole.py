@@ -4,7 +4,6 @@
 them. The start takes the first message that the disk has kept as the consumer's floor (chkflr). The log then restores
 the earlier messages, and checkInterestState removes them again. The deletion here only makes the server sync its last
 block before the earlier ones. The control has limits retention."""
-import sys
 import time
 
 import jetstream
@@ -34,4 +33,4 @@ def kept(retention: str) -> int:
 
 
 env = real.isolate()
-sys.exit(0 if kept("limits") == 8 and kept("interest") < 8 else 1)
+raise SystemExit(0 if kept("limits") == 8 and kept("interest") < 8 else 1)

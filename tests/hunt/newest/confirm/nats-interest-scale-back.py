@@ -3,7 +3,6 @@
 """A stream with interest retention begins to shrink from three replicas to one, and is set back to three. The consumer
 leaves two servers first, and these remove all messages that waited for it. They stay replicas, and never get the
 messages again. There is no fault. The control has limits retention."""
-import sys
 import time
 from pathlib import Path
 
@@ -33,4 +32,4 @@ def kept(retention: str) -> int:
 
 env = real.isolate()
 servers = [jetstream.start(env, node, 3) for node in (1, 2, 3)]
-sys.exit(0 if kept("limits") == 10 and kept("interest") < 10 else 1)
+raise SystemExit(0 if kept("limits") == 10 and kept("interest") < 10 else 1)

@@ -3,7 +3,6 @@
 """A stream with interest retention grows from one replica to three. The new replicas drop the messages that are
 published meanwhile, although the consumer has not got them. There is no fault. The control has limits retention."""
 import contextlib
-import sys
 import time
 
 import jetstream
@@ -29,4 +28,4 @@ def lost(retention: str) -> int:
 
 env = real.isolate()
 servers = [jetstream.start(env, node, 3) for node in (1, 2, 3)]
-sys.exit(0 if lost("limits") <= 0 and lost("interest") > 0 else 1)
+raise SystemExit(0 if lost("limits") <= 0 and lost("interest") > 0 else 1)

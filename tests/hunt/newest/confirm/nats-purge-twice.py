@@ -3,8 +3,6 @@
 """A purge up to a deleted last message empties the block, but leaves its first sequence number. The next purge counts
 the old messages again, and so removes messages beyond its bound. With one message for each subject, a later publish
 then loops forever. There is no fault. The control deletes nothing."""
-import sys
-
 import jetstream
 import real
 
@@ -19,15 +17,11 @@ def outcome(name: str, delete: bool) -> tuple[int, bool]:
     for key in "def":
         jetstream.call(f"{name}.{key}")
     jetstream.api(f"STREAM.PURGE.{name}", {"seq": 5})
-    kept, hangs = jetstream.api(f"STREAM.INFO.{name}")["state"]["messages"], False
-    try:
-        for key in "efef":
-            jetstream.request(f"{name}.{key}", seconds=10)
-    except TimeoutError:
-        hangs = True
-    print(f"{name}: a purge below 5 keeps {kept} of the messages 5 and 6; a later publish", "hangs" if hangs else "works")
+    kept = jetstream.api(f"STREAM.INFO.{name}")["state"]["messages"]
+    hangs = jetstream.loops(server, *(f"{name}.{key}" for key in "efef"))
+    print(f"{name}: a purge below 5 keeps {kept} of the messages 5 and 6; a later publish loops: {hangs}")
     return kept, hangs
 
 
 server = jetstream.start(real.isolate(), 1)
-sys.exit(0 if outcome("control", False) == (2, False) and outcome("test", True) == (0, True) else 1)
+raise SystemExit(outcome("control", False) != (2, False) or outcome("test", True) != (0, True))

@@ -3,7 +3,6 @@
 """A stream keeps one message for each subject, as a key-value bucket does. The limit removes the old message without
 a tombstone. If the new message is deleted, the old one is back after kill -9. The control stops in good order."""
 import signal
-import sys
 
 import jetstream
 import real
@@ -27,4 +26,4 @@ def subjects_after(end: signal.Signals) -> dict[str, int]:
 
 
 env = real.isolate()
-sys.exit(0 if len(subjects_after(signal.SIGTERM)) == 1 and len(subjects_after(signal.SIGKILL)) == 2 else 1)
+raise SystemExit(len(subjects_after(signal.SIGTERM)) != 1 or len(subjects_after(signal.SIGKILL)) != 2)

@@ -1,15 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A stream with three replicas syncs only its Raft log. When it begins to shrink to one replica, it stops relying on that log
-before it syncs its older blocks. A power loss in between leaves a hole, even with sync_interval: always.
+"""A stream with three replicas syncs only its Raft log. When it begins to shrink to one replica, it stops relying on
+that log before it syncs its older blocks. A power loss in between leaves a hole, even with sync_interval: always.
 The control keeps its three replicas."""
-import sys
-
 import jetstream
 import real
 
 
-def kept(name: str, replicas: int) -> int:
+def missing(name: str, replicas: int) -> int:
     real.mount_ext4(name)
     servers = [jetstream.start(env, node, 3, name) for node in (1, 2, 3)]
     config = {"name": name, "num_replicas": 3, "max_bytes": 100_000}
@@ -25,8 +23,9 @@ def kept(name: str, replicas: int) -> int:
     state = jetstream.api(f"STREAM.INFO.{name}")["state"]
     real.kill(*servers)
     print(f"from 3 to {replicas} replicas: the stream has {state['messages']} of its {state['last_seq']} messages")
-    return int(state["messages"])
+    assert state["last_seq"] >= 9
+    return int(state["last_seq"] - state["messages"])
 
 
 env = real.isolate()
-sys.exit(0 if kept("control", 3) >= 9 and kept("test", 1) < 9 else 1)
+raise SystemExit(0 if missing("control", 3) == 0 and missing("test", 1) > 0 else 1)

@@ -4,9 +4,7 @@
 new replicas restart. They start as observers and never campaign. They also refuse to vote for the old replica, whose
 log is shorter. So the stream has no leader, although all servers run. A fourth server is down meanwhile, so that the
 cluster cannot finish the change. In the control, the new replicas do not restart."""
-import json
 import os
-import sys
 import time
 from pathlib import Path
 
@@ -14,11 +12,7 @@ import jetstream
 import real
 
 
-def logged(text: str, node: int) -> bool:
-    return text in Path(f"n{node}.log").read_text()
-
-
-def works(name: str, restart: bool) -> bool:
+def outcome(name: str, restart: bool) -> tuple[bool, list[bool]]:
     Path("/mnt", name).mkdir()
     os.chdir(Path("/mnt", name))
     servers = {node: jetstream.start(env, node, 4) for node in (1, 2, 3, 4)}
@@ -30,23 +24,22 @@ def works(name: str, restart: bool) -> bool:
     time.sleep(10)
     jetstream.api("STREAM.UPDATE.log", {"name": "log", "num_replicas": 3}, old)
     end = time.monotonic() + 20
-    while not all(logged("log' complete", node) for node in new) and time.monotonic() < end:
+    while not all(real.logged(f"n{node}.log", "log' complete") for node in new) and time.monotonic() < end:
         time.sleep(0.001)
     time.sleep(0.01)
     real.kill(servers[old])
-    real.eventually(lambda: any(logged("new stream leader", node) for node in new), 30)
+    real.eventually(lambda: any(real.logged(f"n{node}.log", "new stream leader") for node in new), 30)
     for node in [old, spare] + new * restart:
         real.kill(servers[node])
     for node in [old, spare] + new * restart:
         servers[node] = jetstream.start(env, node, 4)
-    try:
-        answer = real.eventually(lambda: jetstream.call("log", "afterwards"), 120)
-    except TimeoutError:
-        answer = None
-    print(f"{name}: a publish gets", json.dumps(answer) if answer else "no answer for 120 s")
+    works = jetstream.accepts("log", 120, 4)
+    groups = [real.request("GET", f"http://127.0.0.1:{8220 + node}/raftz?acc=$G")[1] for node in new]
+    observers = [b'"observer": true' in text for text in groups]
+    print(f"{name}: a publish succeeds within 120 s: {works}; the new replicas are observers: {observers}")
     real.kill(*servers.values())
-    return answer is not None
+    return works, observers
 
 
 env = real.isolate()
-sys.exit(0 if works("control", False) and not works("test", True) else 1)
+raise SystemExit(outcome("control", False) != (True, [False, False]) or outcome("test", True) != (False, [True, True]))

@@ -3,7 +3,6 @@
 """A stream that grows from one replica to three stops syncing at once, before its Raft log has a snapshot. With
 interest retention, that snapshot comes 10 s later. If the last message is consumed meanwhile, a power loss makes the
 sequence numbers begin again, even with sync_interval: always. The control keeps its one replica."""
-import sys
 import time
 
 import jetstream
@@ -32,4 +31,4 @@ def next_number(name: str, replicas: int) -> int:
 
 
 env = real.isolate()
-sys.exit(0 if next_number("control", 1) >= 6 and next_number("test", 3) < 6 else 1)
+raise SystemExit(0 if next_number("control", 1) >= 6 and next_number("test", 3) == 1 else 1)

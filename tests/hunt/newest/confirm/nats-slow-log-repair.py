@@ -4,7 +4,6 @@
 and an attempt takes seconds. So the stream lacks its third replica for minutes. The control has no such entries."""
 import contextlib
 import os
-import sys
 import time
 from pathlib import Path
 
@@ -12,7 +11,7 @@ import jetstream
 import real
 
 
-def catches_up(uncommitted: int) -> bool:
+def outcome(uncommitted: int) -> tuple[bool, bool]:
     Path(f"/mnt/{uncommitted}").mkdir()
     os.chdir(f"/mnt/{uncommitted}")
     servers = {node: jetstream.start(env, node, 3) for node in (1, 2, 3)}
@@ -29,14 +28,14 @@ def catches_up(uncommitted: int) -> bool:
     for _ in range(200):
         real.eventually(lambda: jetstream.call("log", "afterwards", others[0]))
     servers[old], begun = jetstream.start(env, old, 3), time.monotonic()
-    with contextlib.suppress(TimeoutError):
-        real.eventually(lambda: any(b"afterwards" in block.read_bytes()
-                                    for block in Path(f"n{old}").glob("**/log/msgs/*.blk")), 500)
+    blocks = Path(f"n{old}/jetstream/$G/streams/log/msgs")
+    real.eventually(lambda: any(b"afterwards" in block.read_bytes() for block in blocks.glob("*.blk")), 500)
     seconds = time.monotonic() - begun
     real.kill(*servers.values())
-    print(f"{uncommitted} uncommitted entries: the former leader gets the new messages after {seconds:.0f} s")
-    return seconds < 60
+    repairs = len(real.logged(f"n{old}.log", "Truncating and repairing WAL").splitlines())
+    print(f"{uncommitted} uncommitted entries: the former leader catches up after {seconds:.0f} s, {repairs} repairs")
+    return seconds > 60, repairs > 50
 
 
 env = real.isolate()
-sys.exit(0 if catches_up(0) and not catches_up(100) else 1)
+raise SystemExit(outcome(0) != (False, False) or outcome(100) != (True, True))

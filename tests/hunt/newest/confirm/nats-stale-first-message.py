@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The first and the last message of a subject in a block are deleted, and the block is compacted. The server still takes the
-deleted first one for the oldest. At the subject's limit, a publish tries to remove it forever. There is no fault.
-An atomic batch starts the compaction. The control sends a plain message in its place."""
+"""The first and the last message of a subject in a block are deleted, and the block is compacted. The server still
+takes the deleted first one for the oldest. At the subject's limit, a publish tries to remove it forever. There is no
+fault. An atomic batch starts the compaction. The control sends a plain message in its place."""
 import socket
-import sys
 import time
 
 import jetstream
@@ -21,17 +20,12 @@ def hangs(name: str, head: str) -> bool:
     for seq in (1, 3):
         jetstream.api(f"STREAM.MSG.DELETE.{name}", {"seq": seq, "no_erase": True})
     with socket.create_connection(("127.0.0.1", 4221)) as client:
-        client.sendall(f'CONNECT {{"headers":true}}\r\nHPUB {name}.other {len(head)} {len(head)}\r\n{head}\r\n'.encode())
+        publish = f"HPUB {name}.other {len(head)} {len(head)}\r\n{head}\r\n"
+        client.sendall(b'CONNECT {"headers":true}\r\n' + publish.encode())
         time.sleep(1)
-    try:
-        for _ in range(3):
-            jetstream.request(f"{name}.key", seconds=10)
-    except TimeoutError:
-        print(f"{name}: a publish hangs, and the server has used", real.shell(f"ps -o times= {server.pid}").strip(), "CPU seconds")
-        return True
-    print(f"{name}: all publishes work")
-    return False
+    print(f"{name}: a publish loops:", loops := jetstream.loops(server, *[f"{name}.key"] * 3))
+    return loops
 
 
 server = jetstream.start(real.isolate(), 1)
-sys.exit(0 if not hangs("control", "NATS/1.0\r\n\r\n") and hangs("test", BATCH) else 1)
+raise SystemExit(0 if not hangs("control", "NATS/1.0\r\n\r\n") and hangs("test", BATCH) else 1)

@@ -5,7 +5,6 @@ and the server writes a snapshot without them. So it has forgotten a durable con
 strace delays the syncs, so that the signal hits the recovery of the stream. The control sends it 10 s later."""
 import os
 import signal
-import sys
 import time
 from pathlib import Path
 
@@ -13,7 +12,7 @@ import jetstream
 import real
 
 
-def keeps(name: str, pause: float) -> bool:
+def outcome(name: str, pause: float) -> tuple[list[int], bool]:
     Path("/mnt", name).mkdir()
     os.chdir(Path("/mnt", name))
     servers = [jetstream.start(env, node, 3) for node in (1, 2, 3)]
@@ -31,10 +30,9 @@ def keeps(name: str, pause: float) -> bool:
     time.sleep(60)
     holders = [node for node in (1, 2, 3) if Path(f"n{node}/jetstream/$G/streams/log/obs/reader").exists()]
     real.kill(*servers)
-    print(f"{name}: the servers {holders} have the consumer;",
-          *(line for line in Path("n3.log").read_text().splitlines() if "orphan" in line or "consumers: 0" in line))
-    return 3 in holders
+    print(f"{name}: the servers {holders} have the consumer;", line := real.logged("n3.log", "orphaned durable"))
+    return holders, bool(line)
 
 
 env = real.isolate()
-sys.exit(0 if keeps("control", 10) and not keeps("test", 0) else 1)
+raise SystemExit(outcome("control", 10) != ([1, 2, 3], False) or outcome("test", 0) != ([1, 2], True))

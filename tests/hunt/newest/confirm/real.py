@@ -8,11 +8,11 @@ import shutil
 import subprocess
 import sys
 import time
-import urllib.error
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
 
 T = TypeVar("T")
 
@@ -53,6 +53,26 @@ def kill(*processes: subprocess.Popen[bytes]) -> None:
         process.wait()
 
 
+def kill_silently(*processes: subprocess.Popen[bytes]) -> None:
+    """As at a power loss, the kernel forgets the connections of the processes and tells nobody."""
+    shell("sysctl -q net.ipv4.tcp_orphan_retries=1 && ip link set lo down")
+    kill(*processes)
+    eventually(lambda: not shell("ss -Ht state fin-wait-1"))
+    shell("ip link set lo up")
+
+
+def logged(log: str, part: str) -> str:
+    """Returns the lines of the file that have this part."""
+    return "\n".join(line for line in Path(log).read_text(errors="replace").splitlines() if part in line)
+
+
+def trace(process: subprocess.Popen[bytes], options: str) -> subprocess.Popen[bytes]:
+    """Returns the process of strace when it is attached. Its output goes to the file PID.strace."""
+    strace = start(f"strace -p {process.pid} {options}", f"{process.pid}.strace")
+    eventually(lambda: logged(f"{process.pid}.strace", "attached"))
+    return strace
+
+
 def eventually(ask: Callable[[], T], seconds: float = 120) -> T:
     """Returns the first true result. Until then, errors of the network do not count."""
     end = time.monotonic() + seconds
@@ -67,14 +87,15 @@ def eventually(ask: Callable[[], T], seconds: float = 120) -> T:
 def request(method: str, url: str, body: bytes | None = None, headers: dict[str, str] | None = None,
             seconds: float = 30) -> tuple[int, bytes]:
     try:
-        with urllib.request.urlopen(urllib.request.Request(url, body, headers or {}, method=method), timeout=seconds) as answer:
+        with urlopen(Request(url, body, headers or {}, method=method), timeout=seconds) as answer:
             return answer.status, answer.read()
-    except urllib.error.HTTPError as answer:
+    except HTTPError as answer:
         return answer.code, answer.read()
 
 
 def mount_ext4(folder: str, size: str = "128M") -> None:
-    shell(f"mkdir {folder} && mkfs.ext4 -q -T default -E lazy_itable_init=0 {folder}.img {size} && mount -o loop {folder}.img {folder}")
+    shell(f"mkdir {folder} && mkfs.ext4 -q -T default -E lazy_itable_init=0 {folder}.img {size}")
+    shell(f"mount -o loop {folder}.img {folder}")
 
 
 def lose_power(folder: str, *processes: subprocess.Popen[bytes]) -> None:

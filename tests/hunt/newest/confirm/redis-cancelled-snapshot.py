@@ -6,15 +6,12 @@ import signal
 import time
 
 import real
-from resp import Server, two_masters
+from resp import two_masters
 
 
-def fails(same_tick: bool) -> bool:
+def outcome(same_tick: bool) -> str:
     source, target = two_masters()
-    replica = Server("cluster-enabled yes")
-    replica(f"CLUSTER MEET 127.0.0.1 {source.port}")
-    real.eventually(lambda: "OK" in replica(f"CLUSTER REPLICATE {source('CLUSTER MYID')}"))
-    real.eventually(lambda: replica.log("with success") and source("SET b 1", "WAIT 1 1000") == 1)
+    replica = source.cluster_replica()
     replica.process.send_signal(signal.SIGSTOP)  # The shutdown will wait for this replica.
     source("SET b 2", "CONFIG SET rdb-key-save-delay 2000000", "BGSAVE")
     target("CLUSTER MIGRATION IMPORT 3300 3300")
@@ -26,7 +23,7 @@ def fails(same_tick: bool) -> bool:
     source.process.send_signal(signal.SIGCONT)
     time.sleep(3)
     print(f"same tick {same_tick}:", source.log("==>") or "no assertion fails")
-    return bool(source.log("asmManager->tasks"))
+    return source.log("==>")
 
 
-raise SystemExit(fails(False) or not fails(True))
+raise SystemExit(outcome(False) != "" or "'listLength(asmManager->tasks) == 1'" not in outcome(True))

@@ -7,11 +7,12 @@ master = Server()
 replica = master.replica()
 
 
-def fails(command: str) -> bool:
+def outcome(command: str) -> list[int]:
     master("DEL x", "XGROUP CREATE x g 0 MKSTREAM", command, "SET last 1", "WAIT 1 0")
     counts = [len(server("XINFO CONSUMERS x g")) for server in (master, replica)]
     print(f"{command}: consumers of master and replica: {counts}")
-    return counts == [1, 0]
+    return counts
 
 
-raise SystemExit(fails("XREADGROUP GROUP g c STREAMS x >") or not (fails("XCLAIM x g c 0 1-1") and fails("XAUTOCLAIM x g c 0 0")))
+assert outcome("XREADGROUP GROUP g c STREAMS x >") == [1, 1]
+raise SystemExit(outcome("XCLAIM x g c 0 1-1") != [1, 0] or outcome("XAUTOCLAIM x g c 0 0") != [1, 0])

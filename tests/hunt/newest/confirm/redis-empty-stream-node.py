@@ -4,12 +4,12 @@
 from resp import Server
 
 
-def fails(*delete: str) -> bool:
+def outcome(*delete: str) -> tuple[bool, bool]:
     server = Server()
     server("XADD x 1-1 a b", "XADD x 2-1 a b", *delete, "XTRIM x MINID 2-0")
     started = server.restart()
     print(f"{delete}: the server starts: {started}", server.log("# Internal error"))
-    return not started
+    return started, bool(server.log("Stream listpack bad entry count"))
 
 
-raise SystemExit(fails() or not fails("XDEL x 2-1"))
+raise SystemExit(outcome() != (True, False) or outcome("XDEL x 2-1") != (False, True))

@@ -7,15 +7,14 @@ import time
 from resp import Server
 
 
-def fails(life_ms: int) -> bool:
+def outcome(life_ms: int) -> object:
     server = Server("appendonly yes", "appendfsync always")
     server("HSET h field old count 10", f"HPEXPIRE h {life_ms} FIELDS 2 field count")
     server("HSETEX h FXX FIELDS 1 field new", "HINCRBY h count 1", "HEXPIRE h 1000 FIELDS 1 count")
     time.sleep(1)
-    before = server("HMGET h field count")
-    assert server.restart()
-    print(f"a life of {life_ms} ms: {before} becomes", after := server("HMGET h field count"))
-    return bool(before != after)
+    assert server("HMGET h field count") == ["new", "11"] and server.restart()
+    print(f"a life of {life_ms} ms: ['new', '11'] becomes", after := server("HMGET h field count"))
+    return after
 
 
-raise SystemExit(fails(100000) or not fails(500))
+raise SystemExit(outcome(100000) != ["new", "11"] or outcome(500) != [None, "1"])

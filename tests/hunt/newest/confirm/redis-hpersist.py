@@ -8,7 +8,7 @@ import time
 from resp import Server
 
 
-def fails(life_ms: int) -> bool:
+def outcome(life_ms: int) -> list[object]:
     master = Server("appendonly yes", "appendfsync always")
     replica = master.replica()
     replica.process.send_signal(signal.SIGSTOP)
@@ -17,8 +17,9 @@ def fails(life_ms: int) -> bool:
     replica.process.send_signal(signal.SIGCONT)
     assert master("SET last 1", "WAIT 1 5000") == 1
     values = [master("HGET h field"), replica("HGET h field"), master.restart() and master("HGET h field")]
+    assert master("HGET h other") == replica("HGET h other") == "2"
     print(f"a life of {life_ms} ms: the field at the master, at the replica, and after a restart: {values}")
-    return bool(values[2] != "1")
+    return values
 
 
-raise SystemExit(fails(100000) or not fails(500))
+raise SystemExit(outcome(100000) != ["1", "1", "1"] or outcome(500) != ["1", None, None])

@@ -6,7 +6,7 @@ import real
 from resp import two_masters
 
 
-def fails(cancel: bool) -> bool:
+def outcome(cancel: bool) -> tuple[str, object]:
     source, target = two_masters("appendonly yes", "appendfsync always")
     source("SET b old")
     strace = target.slow_disk()
@@ -17,7 +17,7 @@ def fails(cancel: bool) -> bool:
     real.eventually(lambda: "MOVED" in source("GET b"))
     real.kill(strace)
     print(f"cancelled {cancelled}: SET b new gives {reply}, and the new owner has", value := target("GET b"))
-    return bool(reply == "OK" and value == "old")
+    return reply.split()[0], value
 
 
-raise SystemExit(fails(False) or not fails(True))
+raise SystemExit(outcome(False) != ("-MOVED", "old") or outcome(True) != ("OK", "old"))

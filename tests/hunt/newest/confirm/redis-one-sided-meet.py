@@ -8,7 +8,7 @@ import real
 from resp import Server
 
 
-def fails(seconds: float) -> bool:
+def outcome(seconds: float) -> list[int]:
     node, peer = [Server("cluster-enabled yes", "cluster-node-timeout 1000") for _ in range(2)]
     rule = f"pref 1 ipproto tcp dport {node.port + 10000} blackhole"  # The peer cannot connect to the node.
     real.shell(f"ip rule add {rule}")
@@ -16,10 +16,10 @@ def fails(seconds: float) -> bool:
     time.sleep(seconds)
     real.shell(f"ip rule del {rule}")
     time.sleep(30)
-    known = [len(server("CLUSTER NODES").splitlines()) for server in (node, peer)]
+    known = [server("CLUSTER NODES").count("@") for server in (node, peer)]
     print(f"cut off for {seconds} s: 30 s later, the two servers know {known} nodes")
-    return known == [2, 1]
+    return known
 
 
 real.shell("ip rule add pref 2 lookup local && ip rule del pref 0")
-raise SystemExit(fails(0.5) or not fails(2))
+raise SystemExit(outcome(0.5) != [2, 2] or outcome(2) != [2, 1])

@@ -8,7 +8,7 @@ import real
 from resp import two_masters
 
 
-def fails(threads: int) -> bool:
+def outcome(threads: int) -> str:
     source, target = two_masters(f"io-threads {threads}")
     name = target("CLUSTER MYID")
     assert target(f"CLUSTER SETSLOT 3300 IMPORTING {source('CLUSTER MYID')}") == "OK"
@@ -20,7 +20,8 @@ def fails(threads: int) -> bool:
     time.sleep(20)
     replies = [server("SET b 1") for server in (source, target)]
     print(f"io-threads {threads}: 20 s later, the source and the target answer {replies}")
-    return "OK" not in replies
+    assert replies[0] == f"-MOVED 3300 127.0.0.1:{target.port}"
+    return str(replies[1]).replace(f"127.0.0.1:{source.port}", "source")
 
 
-raise SystemExit(fails(1) or not fails(3))
+raise SystemExit(outcome(1) != "OK" or outcome(3) != "-MOVED 3300 source")

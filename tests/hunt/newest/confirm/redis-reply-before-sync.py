@@ -9,7 +9,7 @@ import real
 from resp import Server
 
 
-def fails(threads: int) -> bool:
+def outcome(threads: int) -> object:
     server = Server("appendonly yes", "appendfsync always", f"io-threads {threads}", disk=True)
     first, second = [socket.create_connection(("127.0.0.1", server.port), 20) for _ in range(2)]
     strace = server.slow_disk()
@@ -21,8 +21,8 @@ def fails(threads: int) -> bool:
     real.lose_power(str(server.folder), server.process, strace)
     assert server.start()
     print(f"io-threads {threads}: after a power loss, the two acknowledged writes are", values := server("MGET a b"))
-    return bool(values != ["1", "2"])
+    return values
 
 
 # The threads race, and about half of the attempts fail.
-raise SystemExit(any(fails(1) for _ in range(4)) or not any(fails(2) for _ in range(10)))
+raise SystemExit(any(outcome(1) != ["1", "2"] for _ in range(4)) or all(outcome(2) != ["1", None] for _ in range(10)))

@@ -11,21 +11,16 @@ from resp import Server
 
 def follow_slowly(replica: Server, master: Server, seconds: int) -> None:
     """Starts a full sync whose second connection, the RDB channel, is late."""
-    delay = f"-e trace=connect -e inject=connect:delay_enter={seconds}s:when=2"
-    real.start(f"strace -p {replica.process.pid} {delay}", f"{replica.port}.log")
-    real.eventually(lambda: replica.log("attached"))
+    real.trace(replica.process, f"-e trace=connect -e inject=connect:delay_enter={seconds}s:when=2")
     replica(f"REPLICAOF 127.0.0.1 {master.port}")
     real.eventually(lambda: replica.log("initialize RDB channel"))
 
 
-def fails(restart: bool) -> bool:
+def outcome(restart: bool) -> list[object]:
     master, first, second = Server(), Server(), Server()
     follow_slowly(first, master, 8)
-    if restart:  # As at a power loss, the master's kernel forgets its connections and tells nobody.
-        real.shell("sysctl -q net.ipv4.tcp_orphan_retries=1 && ip link set lo down")
-        real.kill(master.process)
-        real.eventually(lambda: not real.shell("ss -Ht state fin-wait-1"))
-        real.shell("ip link set lo up")
+    if restart:
+        real.kill_silently(master.process)
         assert master.start()
     follow_slowly(second, master, 1)
     master.process.send_signal(signal.SIGSTOP)  # The second replica is to stop between its REPLCONF and its PSYNC.
@@ -40,7 +35,7 @@ def fails(restart: bool) -> bool:
     time.sleep(2)
     counts = [master("GET count"), second("GET count")]
     print(f"restart {restart}: after one INCR, the master and the second replica have {counts}")
-    return bool(counts == ["1", "2"])
+    return counts
 
 
-raise SystemExit(fails(False) or not fails(True))
+raise SystemExit(outcome(False) != ["1", "1"] or outcome(True) != ["1", "2"])

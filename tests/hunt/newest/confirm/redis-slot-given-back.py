@@ -18,7 +18,7 @@ def move(slot: int, source: Server, target: Server, third: Server) -> None:
     assert all(server(f"CLUSTER SETSLOT {slot} NODE {name}") == "OK" for server in (target, source, third))
 
 
-def fails(delay: bool) -> bool:
+def outcome(delay: bool) -> tuple[int, str]:
     hosts = [f"127.0.{int(delay)}.{number}" for number in range(2, 5)]
     servers = [Server("cluster-enabled yes", f"bind {host} 127.0.0.1", f"bind-source-addr {host}") for host in hosts]
     source, third, target = servers
@@ -38,7 +38,8 @@ def fails(delay: bool) -> bool:
     time.sleep(30)
     keys = sum(server("DBSIZE") for server in servers)
     print(f"delay {delay}: 30 s later, {keys} keys are left; source: {source('GET b')}; target: {target('GET b')}")
-    return bool(keys == 0)
+    assert source("GET b") == f"-MOVED 3300 {hosts[2]}:{target.port}"
+    return keys, target("GET b").replace(f"{hosts[0]}:{source.port}", "source")
 
 
-raise SystemExit(fails(False) or not fails(True))
+raise SystemExit(outcome(False) != (1, "value") or outcome(True) != (0, "-MOVED 3300 source"))

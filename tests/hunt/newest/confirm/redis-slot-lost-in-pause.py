@@ -5,16 +5,13 @@ clusterDelKeysInSlot propagates the deletion of the slot's keys, and propagateNo
 import time
 
 import real
-from resp import Server, two_masters
+from resp import two_masters
 
 
-def fails(failover: bool) -> bool:
+def outcome(failover: bool) -> str:
     source, target = two_masters()
-    replica = Server("cluster-enabled yes")
-    replica(f"CLUSTER MEET 127.0.0.1 {source.port}")
-    real.eventually(lambda: "OK" in replica(f"CLUSTER REPLICATE {source('CLUSTER MYID')}"))
+    replica = source.cluster_replica()
     real.eventually(lambda: all("slave " in server("CLUSTER NODES") for server in (source, target)))
-    real.eventually(lambda: replica.log("with success") and source("SET b 1", "WAIT 1 1000") == 1)
     strace = target.slow_disk()
     target("CLUSTER MIGRATION IMPORT 3300 3300")
     real.eventually(lambda: target.log("ready to takeover"))
@@ -22,8 +19,8 @@ def fails(failover: bool) -> bool:
         replica("CLUSTER FAILOVER")
     time.sleep(6)
     real.kill(strace)
-    print(f"failover {failover}: the source answers", source("PING"), source.log("==>"))
-    return bool(source.log("isPausedActions"))
+    print(f"failover {failover}: the source gives", result := source.log("==>") or str(source("PING")))
+    return result
 
 
-raise SystemExit(fails(False) or not any(fails(True) for _ in range(3)))
+raise SystemExit(outcome(False) != "PONG" or not any("isPausedActions" in outcome(True) for _ in range(3)))

@@ -1,18 +1,18 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A VADD that replaces the vector of an element reaches neither the replica nor the log."""
+"""A VADD that replaces the vector of an element reaches neither the replica nor the log.
+VADD_RedisCommand propagates the command only if it adds an element."""
 from resp import Server
 
 
-def fails(*first: str) -> bool:
+def outcome(*first: str) -> list[object]:
     master = Server("appendonly yes", "appendfsync always")
     replica = master.replica()
     master("VADD v VALUES 2 1 0 a", *first, "VADD v VALUES 2 0 1 a", "SET last 1", "WAIT 1 0")
-    before, copy = master("VEMB v a"), replica("VEMB v a")
-    master.restart()
-    after = master("VEMB v a")
-    print(f"{first}: master {before}, replica {copy}, master after a restart {after}")
-    return before != copy and before != after
+    vectors = [master("VEMB v a"), replica("VEMB v a"), master.restart() and master("VEMB v a")]
+    print(f"{first}: the vector at the master, at the replica, and after a restart: {vectors}")
+    return vectors
 
 
-raise SystemExit(fails("VREM v a") or not fails())
+OLD, NEW = ["1", "0"], ["0", "1"]
+raise SystemExit(outcome("VREM v a") != [NEW, NEW, NEW] or outcome() != [NEW, OLD, OLD])

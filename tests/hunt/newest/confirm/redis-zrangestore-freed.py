@@ -6,7 +6,7 @@ import random
 from resp import Server
 
 
-def fails(suffix: str) -> bool:
+def outcome(suffix: str) -> str:
     server = Server("key-memory-histograms yes", "zset-max-listpack-entries 3")
     random.seed(1)
     for _ in range(5000):  # The crash depends on the next use of the freed memory.
@@ -14,10 +14,10 @@ def fails(suffix: str) -> bool:
         commands = [f"ZADD {key} " + " ".join(f"{n} m{n}" for n in range(random.randint(1, 6)))]
         commands += random.choice([[], [f"PEXPIRE {key} 100000"]])
         commands += random.choice([[], ["SET {c}o 1"], ["DEL {c}o"]])
-        commands += [f"ZRANGESTORE {key}{suffix} {key} {random.choice(['1 3', '-2 -4', '0 1'])}" for _ in range(random.randint(1, 2))]
-        server(*commands)
-    print(f"suffix of the target {suffix!r}:", server("PING"), server.log("crashed by signal"), server.log("(zrangeGenericCommand"))
-    return bool(server.log("(zrangeGenericCommand"))
+        ranges = [random.choice(["1 3", "-2 -4", "0 1"]) for _ in range(random.randint(1, 2))]
+        server(*commands, *(f"ZRANGESTORE {key}{suffix} {key} {part}" for part in ranges))
+    print(f"suffix of the target {suffix!r}:", result := server.log("(zrangeGenericCommand") or str(server("PING")))
+    return result
 
 
-raise SystemExit(fails("-other") or not fails(""))
+raise SystemExit(outcome("-other") != "PONG" or "(zrangeGenericCommand" not in outcome(""))

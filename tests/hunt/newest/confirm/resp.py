@@ -22,7 +22,7 @@ class Server:
         self.command, own = f"{BIN}/redis-server", ["repl-diskless-sync-delay 0", "crash-memcheck-enabled no"]
         if (BIN / "kvrocks").exists():
             self.command, own = f"{BIN}/kvrocks -c", ["log-dir stdout", "workers 1"]
-        Path(f"{self.port}.conf").write_text("\n".join([f"port {self.port}", f"dir {self.folder}", *own, *settings, ""]))
+        Path(f"{self.port}.conf").write_text(f"port {self.port}\ndir {self.folder}\n" + "\n".join([*own, *settings]))
         assert self.start(), self.log()
 
     def start(self) -> bool:
@@ -39,16 +39,17 @@ class Server:
 
     def log(self, part: str = "") -> str:
         """Returns the lines since the last start that have this part."""
-        return "\n".join(line for line in Path(f"{self.port}.log").read_text(errors="replace").splitlines() if part in line)
+        return real.logged(f"{self.port}.log", part)
 
     def __call__(self, *commands: str, seconds: float = 10) -> Any:
         """Sends the commands on one connection, and returns the last reply. An error is a text that begins with "-"."""
         def read() -> Any:
-            line = stream.readline().decode().rstrip()
-            if line[:1] in ("$", "*") and line[1:] != "-1":
-                size = int(line[1:])
-                return stream.read(size + 2)[:-2].decode(errors="replace") if line[0] == "$" else [read() for _ in range(size)]
-            return int(line[1:]) if line[:1] == ":" else None if line[:1] in "$*" else line.lstrip("+")
+            line = stream.readline().decode().rstrip() or "-connection closed"
+            if line[0] == "$" and line != "$-1":
+                return stream.read(int(line[1:]) + 2)[:-2].decode(errors="replace")
+            if line[0] == "*" and line != "*-1":
+                return [read() for _ in range(int(line[1:]))]
+            return int(line[1:]) if line[0] == ":" else None if line[0] in "$*" else line.lstrip("+")
         try:
             with socket.create_connection(("127.0.0.1", self.port), seconds) as link, link.makefile("rb") as stream:
                 link.sendall("".join(command + "\r\n" for command in commands).encode())
@@ -62,12 +63,17 @@ class Server:
         real.eventually(lambda: "master_link_status:up" in replica("INFO replication"))
         return replica
 
+    def cluster_replica(self) -> "Server":
+        """Returns a new replica of the first of two_masters, when it has got a write to the key "b"."""
+        replica = Server("cluster-enabled yes")
+        replica(f"CLUSTER MEET 127.0.0.1 {self.port}")
+        real.eventually(lambda: "OK" in replica(f"CLUSTER REPLICATE {self('CLUSTER MYID')}"))
+        real.eventually(lambda: replica.log("with success") and self("SET b 1", "WAIT 1 1000") == 1)
+        return replica
+
     def slow_disk(self) -> subprocess.Popen[bytes]:
         """Delays each fdatasync of the main thread by 2 s. Returns the process of strace."""
-        log = f"{self.port}.log"
-        strace = real.start(f"strace -p {self.process.pid} -e trace=fdatasync -e inject=fdatasync:delay_enter=2s", log)
-        real.eventually(lambda: self.log("attached"))
-        return strace
+        return real.trace(self.process, "-e trace=fdatasync -e inject=fdatasync:delay_enter=2s")
 
 
 def two_masters(*settings: str) -> tuple[Server, Server]:

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""While ec.encode runs, SeaweedFS acknowledges the deletion of a file, and goes on to serve it."""
-import sys
+"""While ec.encode runs, SeaweedFS acknowledges the deletion of a file, and goes on to serve it. The volume exists in
+both forms then, and DeleteHandler prefers the encoded one, but GetOrHeadHandler the plain one."""
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import seaweedfs as weed
 
-SLOW = "strace -f --seccomp-bpf -o /dev/null -e trace=write -e inject=write:delay_enter=50ms"  # A large volume takes longer.
+SLOW = "strace -f --seccomp-bpf -o calls -e trace=write -e inject=write:delay_enter=50ms"  # as for a large volume
 
 
 def still_there(command: str) -> bool:
@@ -24,9 +24,10 @@ def still_there(command: str) -> bool:
                 served += weed.ask(1, "GET", file)[0] == 200
     time.sleep(6)
     later = [sum(weed.ask(server, "GET", file)[0] == 200 for file in deleted) for server in (1, 2, 3)]
-    print(f"{command}: of {len(deleted)} deleted files, {served} are served at once, and afterwards at each server {later}")
+    print(f"{command}: of {len(deleted)} deleted files, {served} are served at once, and later by each server {later}")
     weed.clean(*servers)
+    assert deleted
     return served > 0
 
 
-sys.exit(still_there("volume.list") or not still_there("ec.encode -volumeId 1 -force"))
+raise SystemExit(still_there("volume.list") or not still_there("ec.encode -volumeId 1 -force"))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A client of the master comes back before its old connection has ended. Then the master sends it empty messages without end."""
-import sys
+"""A client of the master comes back before its old connection has ended. When that one ends, deleteClient closes the
+channel of the new one. The master then sends the client empty messages without end."""
 import time
 from pathlib import Path
 
@@ -36,4 +36,4 @@ def floods(silent: bool) -> bool:
     return rate > 100000
 
 
-sys.exit(floods(False) or not floods(True))
+raise SystemExit(floods(False) or not floods(True))

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A failed volume.move leaves a copy at its target. The master names it to readers, but writes do not reach it."""
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -9,7 +8,7 @@ import real
 import seaweedfs as weed
 
 
-def stale(move: bool) -> bool:
+def outcome(move: bool) -> dict[int, tuple[int, bytes]]:
     processes = [weed.master("001"), weed.volume(1), weed.volume(2)]
     file = weed.assign()
     weed.ask(1, "PUT", file, b"old")
@@ -26,11 +25,12 @@ def stale(move: bool) -> bool:
             real.shell("ss -K dport = :18083 2>&1")  # Breaks the connection between the shell and the target.
             print(*[line for line in shell.result().splitlines() if "error:" in line])
         real.eventually(lambda: 3 in holders())
-    written = weed.ask(1, "PUT", file, b"new")[0]
+    assert weed.ask(1, "PUT", file, b"new")[0] == 201
     reads = {server: weed.ask(server, "GET", file) for server in holders()}
-    print(f"a failed move: {move}; PUT {written}; GET at the servers that the master names: {reads}")
+    print(f"a failed move: {move}; GET at the servers that the master names: {reads}")
     weed.clean(*processes)
-    return written == 201 and (200, b"old") in reads.values()
+    return reads
 
 
-sys.exit(stale(False) or not stale(True))
+CURRENT = {1: (200, b"new"), 2: (200, b"new")}
+raise SystemExit(outcome(False) != CURRENT or outcome(True) != CURRENT | {3: (200, b"old")})

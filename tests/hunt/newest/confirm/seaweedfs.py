@@ -12,14 +12,15 @@ WEED = f"{real.isolate()}/bin/weed -logtostderr"
 
 def master(copies: str = "000") -> subprocess.Popen[bytes]:
     Path("master.toml").write_text("master.volume_growth = {copy_1 = 1, copy_2 = 1, copy_3 = 1}")
-    return real.start(f"{WEED} master -ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}", "master.log")
+    options = f"-ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}"
+    return real.start(f"{WEED} master {options}", "master.log")
 
 
 def volume(server: int, tracer: str = "") -> subprocess.Popen[bytes]:
     """Returns when the master knows the server."""
     Path(f"v{server}").mkdir(exist_ok=True)
-    process = real.start(f"{tracer} {WEED} volume -ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333",
-                         f"v{server}.log")
+    options = f"-ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333"
+    process = real.start(f"{tracer} {WEED} volume {options}", f"v{server}.log")
     real.eventually(lambda: ask(server, "GET", "status") and f":808{server}" in str(admin("dir/status")))
     return process
 
@@ -33,7 +34,8 @@ def assign() -> str:
 
 
 def ask(server: int, method: str, path: str, body: bytes | None = None) -> tuple[int, bytes]:
-    return real.request(method, f"http://127.0.0.1:808{server}/{path}", body, {"Content-Type": "application/octet-stream"})
+    headers = {"Content-Type": "application/octet-stream"}
+    return real.request(method, f"http://127.0.0.1:808{server}/{path}", body, headers)
 
 
 def shell(command: str, tracer: str = "") -> str:
