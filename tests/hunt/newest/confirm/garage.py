@@ -35,7 +35,7 @@ def admin(node: int, name: str, body: Any = None) -> Any:
 
 def connect(*nodes: int) -> list[str]:
     """Returns the ids of the nodes."""
-    infos: list[Any] = [real.eventually(lambda: admin(node, "GetNodeInfo?node=self")) for node in nodes]
+    infos = [real.eventually(lambda: dict(admin(node, "GetNodeInfo?node=self") or {})) for node in nodes]
     ids = [next(iter(info["success"])) for info in infos]
     for node in nodes:
         admin(node, "ConnectClusterNodes", [f"{peer}@127.0.0.{other}:3901" for peer, other in zip(ids, nodes)])

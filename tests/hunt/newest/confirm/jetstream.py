@@ -12,13 +12,13 @@ import real
 
 
 def start(env: Path, node: int, count: int = 1, folder: str = ".", key: str = "",
-          prefix: str = "") -> subprocess.Popen[bytes]:
+          prefix: str = "", debug: bool = False) -> subprocess.Popen[bytes]:
     routes = ",".join(f"nats://127.0.0.1:{6220 + other}" for other in range(1, count + 1))
     cluster = f"--cluster_name main --cluster nats://127.0.0.1:{6220 + node} --routes {routes}" if count > 1 else ""
     settings = f"store_dir: '{folder}/n{node}', sync_interval: always, key: '{key}'"
     Path(f"n{node}.conf").write_text(f"jetstream {{{settings}}}")
     return real.start(f"{prefix} {env}/usr/sbin/nats-server -n n{node} -a 127.0.0.1 -p {4220 + node} "
-                      f"-m {8220 + node} -c n{node}.conf {cluster}", f"n{node}.log")
+                      f"-c n{node}.conf {cluster} {'--debug' * debug}", f"n{node}.log")
 
 
 def request(subject: str, body: Any = "", node: int = 1, seconds: float = 2, headers: str = "") -> tuple[str, bytes]:

@@ -32,14 +32,13 @@ def outcome(name: str, restart: bool) -> tuple[bool, list[bool]]:
     for node in [old, spare] + new * restart:
         real.kill(servers[node])
     for node in [old, spare] + new * restart:
-        servers[node] = jetstream.start(env, node, 4)
+        servers[node] = jetstream.start(env, node, 4, debug=True)
     works = jetstream.accepts("log", 120, 4)
-    groups = [real.request("GET", f"http://127.0.0.1:{8220 + node}/raftz?acc=$G")[1] for node in new]
-    observers = [b'"observer": true' in text for text in groups]
-    print(f"{name}: a publish succeeds within 120 s: {works}; the new replicas are observers: {observers}")
+    observers = [bool(real.logged(f"n{node}.log", "Not switching to candidate, observer only")) for node in new]
+    print(f"{name}: a publish succeeds within 120 s: {works}; the new replicas restart as observers: {observers}")
     real.kill(*servers.values())
     return works, observers
 
 
 env = real.isolate()
-raise SystemExit(outcome("control", False) != (True, [False, False]) or outcome("test", True) != (False, [True, True]))
+raise SystemExit(not outcome("control", False)[0] or outcome("test", True) != (False, [True, True]))

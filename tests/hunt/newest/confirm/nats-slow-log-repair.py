@@ -27,7 +27,7 @@ def outcome(uncommitted: int) -> tuple[bool, bool]:
     servers |= {node: jetstream.start(env, node, 3) for node in others}
     for _ in range(200):
         real.eventually(lambda: jetstream.call("log", "afterwards", others[0]))
-    servers[old], begun = jetstream.start(env, old, 3), time.monotonic()
+    servers[old], begun = jetstream.start(env, old, 3, debug=True), time.monotonic()
     blocks = Path(f"n{old}/jetstream/$G/streams/log/msgs")
     real.eventually(lambda: any(b"afterwards" in block.read_bytes() for block in blocks.glob("*.blk")), 500)
     seconds = time.monotonic() - begun
