@@ -8,14 +8,14 @@
 #include "sim/search/shrink_private.h"
 #include "sim/search/shrink_removal.h"
 
-/* So many halves in a row may pass. */
+/* The search ends when this many halves in a row have passed. */
 #define HALVES_MAX 48u
 
 typedef struct HalfOffer {
     const Trial *base;
-    unsigned count;      /* of its faults that may go */
-    FaultKind last_kind; /* of the last of them */
-    unsigned first;      /* make_first() keeps so many */
+    unsigned count;      /* the number of faults that may go */
+    FaultKind last_kind; /* the kind of the last of them */
+    unsigned first;      /* how many of them make_first() keeps */
 } HalfOffer;
 
 /* A program orders its faults again, whatever their place in the plan. */
@@ -67,6 +67,9 @@ cut_end(Shrink *shrink)
     }
 }
 
+/* Half 0 keeps no other fault, half 1 those of the last one's kind, and half 2
+ * the later ones. Further halves draw kinds, or single faults. @later faults
+ * follow @fault. */
 static bool
 is_kept(const HalfOffer *offer, unsigned index, const Fault *fault,
         unsigned later)

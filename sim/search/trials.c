@@ -426,10 +426,11 @@ trials_folder(const char *path, const char *program, TrialsConfig *config,
         folder->signature = g_realloc(folder->signature, SIGNATURE_SIZE);
         signature_of_unknown(folder->unknown, folder->signature);
     } else if (folder->verdict != RUN_VIOLATED || folder->check == NULL) {
-        g_set_error(
-            error, TRIALS_ERROR, 0,
-            "%s: found a run with verdict %s, expected verdict violated", path,
-            run_verdict_name(folder->verdict));
+        g_set_error(error, TRIALS_ERROR, 0,
+                    "%s: found %s run with verdict %s, expected verdict "
+                    "violated or unknown",
+                    path, folder->interrupted ? "an interrupted" : "a",
+                    run_verdict_name(folder->verdict));
         return NULL;
     }
     if (folder->code.problem != NULL) {

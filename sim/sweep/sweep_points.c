@@ -95,6 +95,7 @@ add_fault(const Sweep *sweep, ResultsPoint *point)
     unsigned count = g_strv_length(point->sets);
     char *set = NULL;
 
+    /* Two rounds over all kinds, each first without links and then with. */
     for (unsigned i = 0; plan && !set && i < 4 * FAULT_KIND_COUNT; i++) {
         FaultKind kind = (FaultKind)(i % FAULT_KIND_COUNT);
         bool links = i / FAULT_KIND_COUNT % 2 == 1;

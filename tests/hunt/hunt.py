@@ -184,7 +184,7 @@ def main():
         sys.exit("hunt: found no micromamba, which fetches the servers of conda-forge")
     found, total = [], 0
     for system in systems:
-        if not options.resume:
+        if not (options.resume and (options.out / system / f"{system}.yaml").exists()):
             for old in ("sweep", "seeds"):
                 shutil.rmtree(options.out / system / old, ignore_errors=True)
             prepare(scenarios[system], options.out / system)

@@ -13,7 +13,7 @@ END
 printf '[toy %s]\nmessage = lost\nlog = %s\n%s\n' 1 red 'checked = yes' 2 green '' 3 pink 'checked = yes' \
     4 blue 'checked = yes
 listed = later' >"$folder/bugs.ini"
-expect 0 hunt --seeds 60 --without clock
+expect 0 hunt --seeds 60 --without clock --resume
 says '^  toy 1 +[1-9][0-9]* finds  0 s \('
 says '^  toy 3 +0 finds  missed'
 says 'not counted, .*: perhaps toy 2$'

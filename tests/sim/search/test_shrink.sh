@@ -269,7 +269,7 @@ fi
 # The user's mistakes.
 expect 0 "$seedbed" run "$scenarios/echo-ring.yaml" --out fine --quiet
 expect 254 "$seedbed" shrink fine
-complains 'seedbed shrink: fine: found a run with verdict pass, expected verdict violated'
+complains 'seedbed shrink: fine: found a run with verdict pass, expected verdict violated or unknown'
 expect 254 "$seedbed" shrink nowhere
 complains 'seedbed shrink: nowhere: found no folder, expected a run folder'
 expect 254 "$seedbed" shrink cut --jobs 0

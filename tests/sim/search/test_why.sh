@@ -264,7 +264,7 @@ says '^  no picture: gnuplot is not installed'
 # Mistakes, and what is not what it was.
 expect 0 "$seedbed" run "$scenarios/echo-ring.yaml" --out fine --quiet
 expect 254 "$seedbed" why fine
-complains 'seedbed why: fine: found a run with verdict pass, expected verdict violated'
+complains 'seedbed why: fine: found a run with verdict pass, expected verdict violated or unknown'
 expect 254 "$seedbed" why nowhere
 complains 'seedbed why: nowhere: found no folder, expected a run folder'
 for option in jobs points futures; do
