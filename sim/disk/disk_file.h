@@ -33,7 +33,12 @@ typedef struct DiskLoss {
     unsigned torn;      /* of these, writes that survived in part */
     unsigned directory; /* creations, renames and removals undone */
     unsigned files;     /* files whose creation was undone */
+    unsigned records;   /* lost changes of the folders of Linux programs */
     bool lied;          /* some of it had been acknowledged by a sync */
+    /* The first files of Linux programs that lost bytes or records. These are
+     * valid as long as the disk. */
+    const char *paths[3];
+    bool more_paths;
 } DiskLoss;
 
 typedef struct DiskChange {

@@ -505,13 +505,40 @@ redo_write(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
     return kept;
 }
 
+/* Equal paths have one address. */
 static void
-crash_file(DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
-           Stream *stream, DiskLoss *loss)
+name_victim(const DiskFile *file, DiskLoss *loss)
+{
+    for (unsigned i = 0; file->path != NULL; i++) {
+        if (i == G_N_ELEMENTS(loss->paths)) {
+            loss->more_paths = true;
+            return;
+        }
+        if (loss->paths[i] == NULL || loss->paths[i] == file->path) {
+            loss->paths[i] = file->path;
+            return;
+        }
+    }
+}
+
+static void
+lose_record(const Disk *disk, uint64_t seq, DiskLoss *loss)
+{
+    loss->records++;
+    for (unsigned i = 0; !loss->more_paths && i < disk->file_count; i++) {
+        if (disk->files[i]->sync_seq == seq) {
+            name_victim(disk->files[i], loss);
+        }
+    }
+}
+
+static void
+crash_file(Disk *disk, DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
+           DiskLoss *loss)
 {
     DiskUndone undone = disk_file_undo(file);
     Survivors survivors =
-        draw_survivors(file, &undone, last_seq, closed_seq, stream);
+        draw_survivors(file, &undone, last_seq, closed_seq, &disk->crash);
     const uint8_t *bytes = undone.bytes;
 
     for (unsigned i = 0; i < undone.count; i++) {
@@ -527,7 +554,12 @@ crash_file(DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
                              false);
         }
         if (change->resize ? i >= survivors.journaled : kept < change->size) {
-            loss->bytes += change->size - kept;
+            if (is_log(file->name)) {
+                lose_record(disk, change->seq, loss);
+            } else {
+                loss->bytes += change->size - kept;
+                name_victim(file, loss);
+            }
             loss->changes++;
             loss->torn += kept > 0;
             loss->lied |= change->seq <= file->claimed_seq;
@@ -566,8 +598,8 @@ disk_journal_crash(Disk *disk, DiskLoss *loss)
                 draw_between(&disk->crash, file->changes[file->head].seq - 1,
                              file->changes[file->count - 1].seq);
         }
-        crash_file(file, last_seq, strict ? last_seq : disk->closed_seq,
-                   &disk->crash, loss);
+        crash_file(disk, file, last_seq, strict ? last_seq : disk->closed_seq,
+                   loss);
     }
     commit(disk, disk->seq);
 }

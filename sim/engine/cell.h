@@ -248,7 +248,7 @@ typedef struct Cell {
     uint64_t unsent_count;  /* messages that a block kept from leaving */
     uint64_t unread_count;  /* messages that a block kept from the program */
     SimTime missed_at;      /* the first timer of its last process that did not
-                             * ring, because the process was gone */
+                             * ring, because the process was gone or paused */
     SimTime slow_time;      /* the part of service_time that faults add */
     SimTime disk_slow;      /* the part of each SYNC and READ that faults add */
     int64_t fault_drift;    /* of the clock's drift: what faults add, ppb */

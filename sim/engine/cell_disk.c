@@ -70,6 +70,29 @@ keep_text(Cell *cell, Slice text)
 }
 
 void
+cell_disk_tell_loss(Cell *cell, const DiskLoss *loss)
+{
+    g_autoptr(GString) paths = NULL;
+    Fact *fact;
+
+    if (loss->bytes == 0 && loss->files == 0 && loss->records == 0) {
+        return;
+    }
+    paths = g_string_new(NULL);
+    for (unsigned i = 0; i < G_N_ELEMENTS(loss->paths) && loss->paths[i]; i++) {
+        g_string_append_printf(paths, "%s%s", i ? ", " : "", loss->paths[i]);
+    }
+    g_string_append(paths, loss->more_paths ? ", ..." : "");
+    fact = cell_fact(cell, FACT_LOST);
+    fact->size = loss->bytes;
+    fact->value = loss->files;
+    fact->offset = loss->records;
+    if (paths->len > 0) {
+        fact->file = keep_text(cell, slice_text(paths->str));
+    }
+}
+
+void
 cell_disk_name_paths(Cell *cell, Fact *fact)
 {
     if (!disk_has_paths(cell->disk)) {

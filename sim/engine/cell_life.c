@@ -64,6 +64,16 @@ cell_end_process(Cell *cell)
     }
 }
 
+static void
+note_first_timer(Cell *cell)
+{
+    cell->missed_at = SIM_NEVER;
+    for (unsigned i = 0; i < cell->timers->len; i++) {
+        cell->missed_at =
+            MIN(cell->missed_at, g_array_index(cell->timers, CellTimer, i).at);
+    }
+}
+
 void
 cell_note_end(Cell *cell)
 {
@@ -71,11 +81,7 @@ cell_note_end(Cell *cell)
     if (!cell_runs(cell)) {
         return;
     }
-    cell->missed_at = SIM_NEVER;
-    for (unsigned i = 0; i < cell->timers->len; i++) {
-        cell->missed_at =
-            MIN(cell->missed_at, g_array_index(cell->timers, CellTimer, i).at);
-    }
+    note_first_timer(cell);
     if (cell->is_client && (cell->held_down || cell->stopping)) {
         Event gone = {.kind = EVENT_GONE};
 
@@ -139,11 +145,7 @@ cell_crash(Cell *cell)
 
         disk_age(cell->disk, cell->now);
         disk_crash(cell->disk, &loss);
-        if (loss.bytes > 0 || loss.files > 0) {
-            fact = cell_fact(cell, FACT_LOST);
-            fact->size = loss.bytes;
-            fact->value = loss.files;
-        }
+        cell_disk_tell_loss(cell, &loss);
         if (loss.lied) {
             cell_damaged(cell, FAULT_DISK_LOST_SYNC);
         }
@@ -279,6 +281,9 @@ cell_pause(Cell *cell, bool paused, SimTime at)
         return;
     }
     cell_fact(cell, paused ? FACT_PAUSE : FACT_RESUME);
+    if (has_kernel && paused) {
+        note_first_timer(cell); /* the kernel may cancel it until the end */
+    }
     if (has_kernel) {
         cell_kernel_signal(cell, paused ? CELL_PROCESSES_PAUSED
                                         : CELL_PROCESSES_RUNNING);

@@ -29,6 +29,8 @@ void cell_effects_show_probes(Cell *cell);
 void cell_disk_start_sync(Cell *cell, const Effect *effect, uint64_t seq);
 /* Makes the @fact of a WRITE or SYNC show the paths of Linux programs. */
 void cell_disk_name_paths(Cell *cell, Fact *fact);
+/* States what a power loss has destroyed, if anything. */
+void cell_disk_tell_loss(Cell *cell, const DiskLoss *loss);
 void cell_disk_start_read(Cell *cell, const Effect *effect, uint64_t seq);
 /* For a process that ends: its waiting operations lose the time that faults
  * added. Otherwise the disk would stay slow after it is healed. */

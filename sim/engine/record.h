@@ -23,7 +23,8 @@ typedef enum FactKind {
     FACT_REMOVE,
     FACT_SYNC,    /* a SYNC was issued; it covers the changes before it */
     FACT_DURABLE, /* what that SYNC covered is really durable */
-    FACT_LOST,    /* a crash lost bytes that were not synced; size: how many */
+    FACT_LOST,    /* a crash lost what was not synced. size: bytes; value:
+                   * files; offset: changes of folders; file: some paths */
     FACT_CRASH,   /* value: a FactCrash; text says it in words */
     FACT_RESTART, /* a new incarnation starts (value = incarnation) */
     FACT_PAUSE,

@@ -274,7 +274,9 @@ world_account_cost(const World *world, const Active *active)
             cost += cell->incarnation;
             break;
         case FAULT_PAUSE:
-            cost += cell->paused_count;
+            cost += cell->paused_count +
+                    (cell->processes == CELL_PROCESSES_PAUSED &&
+                     cell->missed_at < world->now);
             break;
         case FAULT_BLOCK:
             cost += cell->unsent_count + cell->unread_count;

@@ -90,7 +90,7 @@ on_fact(Reached *reached, const Fact *fact)
         break;
     case FACT_LOST:
         counts[SOMETIMES_HOST_LOST_BYTES] += fact->size > 0;
-        counts[SOMETIMES_HOST_LOST_NAME] += fact->value > 0;
+        counts[SOMETIMES_HOST_LOST_NAME] += fact->value + fact->offset > 0;
         break;
     case FACT_DROP:
         counts[SOMETIMES_HOST_MESSAGE_TO_NOBODY]++;

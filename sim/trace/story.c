@@ -185,10 +185,15 @@ on_fact(Story *story, const Fact *fact)
         story->silent_at = story->now;
         break;
     case FACT_LOST:
+        if (fact->offset > 0) {
+            named = g_strdup_printf(", and %" PRIu64 " change%s of folders",
+                                    fact->offset, fact->offset > 1 ? "s" : "");
+        }
         tell(story, story->now,
              "node %u%s lost %" PRIu64 " un-synced bytes and %" PRIu64
-             " files with its power",
-             fact->node, member, fact->size, fact->value);
+             " files with its power%s%s%s",
+             fact->node, member, fact->size, fact->value, named ?: "",
+             fact->file != NULL ? "; this hit " : "", fact->file ?: "");
         break;
     case FACT_DAMAGE:
         tell(story, story->now,

@@ -110,3 +110,22 @@ run 0
 sed -i 's/= green/= blue/' s.yaml
 run 1
 says '^  client-exit '
+
+# A pause matters if a sleep would have ended.
+cat >s.yaml <<'YAML'
+duration: 9 s
+nodes: {count: 1, command: sleep 2; sleep 99}
+faults: {timed: [{at: 1 s, kind: pause, nodes: n1, for: 3 s}]}
+YAML
+run 0
+says_not 'made no difference'
+run 0 --set 'faults.timed.0.for=500 ms'
+says 'made no difference'
+
+# The story tells bytes from changes of folders, and names the files.
+for seed in 1 2 3 4 5 6 7 8; do
+    run 0 --set 'nodes.command=echo a >a; sync; mv a b; sleep 99' --set disk.model=strict \
+        --set 'faults.timed=[{at: 1 s, kind: crash, nodes: n1}]' --seed $seed
+    ! grep -q ' lost ' stdout || break
+done
+says 'lost 0 un-synced bytes and 0 files with its power, and 1 change of folders; this hit /home/node/b$'
