@@ -325,12 +325,48 @@ any_needed(const OddsResult *result)
 }
 
 static void
+print_last_kept(const OddsResult *result)
+{
+    const OddsFault *last = (const void *)result->faults->data;
+
+    for (unsigned i = 1; i < result->faults->len; i++) {
+        const OddsFault *one = &g_array_index(result->faults, OddsFault, i);
+
+        last = one->at <= result->faults_until ? one : last;
+    }
+    printf("  The shortest beginning of the plan that seems to fail ends "
+           "with:\n  %s\n",
+           last->words);
+}
+
+/* Among many faults, a few futures cannot prove even a clear difference. */
+static void
+print_suspect(const OddsResult *result)
+{
+    const OddsFault *all = (const void *)result->faults->data, *best = NULL;
+
+    for (unsigned i = 0; i < result->faults->len; i++) {
+        if (all[i].chance < (best != NULL ? best->chance : ODDS_CHANCE)) {
+            best = &all[i];
+        }
+    }
+    if (best != NULL && !any_needed(result)) {
+        printf("  The likeliest cause, though not proven: %s\n"
+               "  %u of %u futures fail with it, and %u of %u without it.\n",
+               best->words, best->with.alike, best->with.futures,
+               best->without.alike, best->without.futures);
+    }
+}
+
+static void
 print_faults(const OddsResult *result)
 {
     unsigned counts[4] = {0};
 
     if (result->faults_until == 0) {
         printf("  It also fails without any of the faults.\n");
+    } else if (result->faults_until != SIM_NEVER && !any_needed(result)) {
+        print_last_kept(result);
     } else if (result->faults_until != SIM_NEVER) {
         printf("  Several faults can take each other's place. This is the "
                "first, judged\n  without the later ones:\n");
@@ -359,6 +395,7 @@ print_faults(const OddsResult *result)
                counts[ODDS_UNCLEAR] > 0) {
         printf("  No single fault was found to be needed.\n");
     }
+    print_suspect(result);
     print_others(result, counts[ODDS_UNCLEAR],
                  "no clear difference when removed");
     print_others(

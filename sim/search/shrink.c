@@ -13,6 +13,7 @@
 #include "sim/search/shrink_private.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pool.h"
+#include "sim/util/whole_dir.h"
 
 #define SHRINK_ERROR (g_quark_from_static_string("seedbed-shrink"))
 
@@ -47,12 +48,16 @@ ShrinkStatus
 shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
 {
     Shrink *shrink = g_new0(Shrink, 1);
-    ShrinkStatus status = SHRINK_BAD_ARGUMENTS;
+    g_autofree char *out = place_of(options);
+    ShrinkStatus status = SHRINK_INTERNAL;
 
     memset(result, 0, sizeof(*result));
     shrink->options = options;
     shrink->result = result;
-    if (load(shrink, error)) {
+    if (!load(shrink, error)) {
+        status = SHRINK_BAD_ARGUMENTS;
+    } else if (options->no_folder ||
+               whole_dir_possible(out, "run.json", error)) {
         shrink->trials = trials_new(&shrink->config);
         status = reproduce(shrink, error);
         if (status == SHRINK_DONE && shrink->earlier != NULL) {
@@ -365,6 +370,61 @@ shrink_give_slack(const Shrink *shrink, Scenario *scenario)
     }
 }
 
+/* A script or command that has not finished makes a run unknown. */
+static bool
+must_finish(const ClientGroup *group)
+{
+    return !group->background &&
+           (group->script.text != NULL || group->command.text != NULL);
+}
+
+static Trial *
+make_unfinished(void *user, unsigned index)
+{
+    Trial *trial = make_same(user, index);
+    Scenario *scenario = trial->scenario;
+
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        scenario->clients[i].background |= must_finish(&scenario->clients[i]);
+    }
+    return trials_one_settle(trial);
+}
+
+/* A shortened scenario shall pass once the bug is fixed. If the run ends at its
+ * failure, the original duration costs nothing. Otherwise it would lengthen the
+ * history, so the clients need not finish. */
+static void
+let_pass(Shrink *shrink)
+{
+    Scenario *scenario = shrink->best->scenario;
+    TrialsConfig config = shrink->config;
+    bool needed = false;
+    Trial *trial = NULL;
+    Trials *trials;
+
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        needed |= must_finish(&scenario->clients[i]);
+    }
+    if (!needed || scenario->duration >= shrink->duration) {
+        return;
+    }
+    if (ends_by_failure(shrink)) {
+        scenario->duration = shrink->duration;
+        return;
+    }
+    config.wall_limit_ns = config.cpu_limit_ns = 0;
+    config.progress = NULL;
+    config.fits = NULL;
+    trials = trials_new(&config);
+    if (trials_first(trials, 1, make_unfinished, shrink, &trial,
+                     &shrink->answer) >= 0) {
+        trials_one_free(shrink->best);
+        shrink->best = trial;
+    }
+    shrink->result->runs += trials_runs(trials);
+    trials_free(trials);
+}
+
 /* Repeats the smallest run with the isolation and workers of the original.
  * Writes its folder if it fails there too. */
 static ShrinkStatus
@@ -380,6 +440,7 @@ confirm(Shrink *shrink, GError **error)
         cut(shrink, true);
         shrink_give_slack(shrink, shrink->best->scenario);
     }
+    let_pass(shrink);
     pool_start(pool, 0, repeat, shrink);
     while (!pool_wait(pool, -1, &answer)) {
         /* A signal arrived. It ends the search, but not the last run. */

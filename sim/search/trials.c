@@ -455,8 +455,12 @@ void
 trials_tell_different(const RunFolder *folder, const char *therefore,
                       GError **error)
 {
+    Scenario *scenario = run_folder_scenario(folder, NULL);
+    /* Linux programs get the same memory in every run. */
+    bool repeats = scenario == NULL || scenario->expect.commands;
     g_autofree char *command = NULL;
 
+    scenario_free(scenario);
     if (folder->code.unused != NULL) {
         g_autoptr(GString) option = g_string_new("--program");
 
@@ -467,7 +471,7 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
                     folder->path, therefore, option->str);
         return;
     }
-    if (folder->scenario_edited || folder->plan_edited ||
+    if (repeats || folder->scenario_edited || folder->plan_edited ||
         folder->program != NULL || folder->host_changed ||
         !run_folder_own_build(folder)) {
         command = shell_word_replay(folder->path);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/search/why_private.h"
+#include "sim/util/whole_dir.h"
 
 #define POINTS  16u
 #define FUTURES 100u
@@ -36,7 +37,10 @@ int
 failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
 {
     Odds *odds = g_new0(Odds, 1);
-    int status = RUN_BAD_ARGUMENTS;
+    g_autofree char *out = options->out != NULL
+                               ? g_strdup(options->out)
+                               : g_build_filename(options->folder, "why", NULL);
+    int status = RUN_INTERNAL;
 
     memset(result, 0, sizeof(*result));
     result->faults_until = SIM_NEVER;
@@ -48,15 +52,12 @@ failure_odds_run(const OddsOptions *options, OddsResult *result, GError **error)
     result->points = g_array_new(FALSE, TRUE, sizeof(OddsPoint));
     result->faults = g_array_new(FALSE, TRUE, sizeof(OddsFault));
     g_array_set_clear_func(result->faults, clear_fault);
-    if (load(odds, error)) {
+    if (!load(odds, error)) {
+        status = RUN_BAD_ARGUMENTS;
+    } else if (whole_dir_possible(out, "why.json", error)) {
         forked_runs_init(&odds->forks);
         status = run_unless_changed(reproduce(odds, error), error);
         if (status == 0) {
-            g_autofree char *out =
-                options->out != NULL
-                    ? g_strdup(options->out)
-                    : g_build_filename(options->folder, "why", NULL);
-
             status = run_unless_changed(
                 find_all(odds, error) ? 0 : RUN_INTERNAL, error);
             find_jump(result);

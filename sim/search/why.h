@@ -30,6 +30,9 @@ typedef struct OddsPoint {
     uint64_t failing, passing; /* salts of two examples; 0: there was none */
 } OddsPoint;
 
+/* The chance that any fault at all is called needed by mistake. */
+#define ODDS_CHANCE 0.05
+
 typedef enum OddsNeed {
     ODDS_NEEDED,  /* the run fails less without it, and not by chance */
     ODDS_UNCLEAR, /* the difference may be chance */
@@ -45,6 +48,7 @@ typedef struct OddsFault {
     SimTime at;
     OddsShare with, without;
     double vanished; /* the share of the failures that need it */
+    double chance;   /* of such a difference if the fault has no effect */
     OddsNeed need;
 } OddsFault;
 

@@ -18,8 +18,6 @@
 
 /* With fewer failing futures, nothing can be said about a fault. */
 #define FAILING_MIN 5u
-/* The chance that any fault at all is called needed by mistake. */
-#define CHANCE 0.05
 /* On a budget, the faults get this part of it, and the curve gets the rest. */
 #define BUDGET_PART 0.75
 /* On a budget, a fault that seems to make no difference gets one future for so
@@ -101,6 +99,7 @@ add_line(Odds *odds, GArray *suspects, unsigned index)
     OddsFault fault = {.number = line->number,
                        .words = fault_words(odds, line),
                        .at = odds->forks.origin + line->at,
+                       .chance = 1,
                        .need = ODDS_LATER};
 
     g_array_append_val(odds->result->faults, fault);
@@ -283,6 +282,12 @@ find_needs(Odds *odds, GArray *suspects, GError **error)
 static void
 judge_all(Odds *odds, const GArray *suspects)
 {
+    const OddsFault *all = (const void *)odds->result->faults->data;
+    unsigned tested = 0;
+
+    for (unsigned i = 0; i < odds->result->faults->len; i++) {
+        tested += all[i].number != 0 && all[i].at < odds->result->failed_at;
+    }
     for (unsigned i = 0; i < suspects->len; i++) {
         const Suspect *suspect = &g_array_index(suspects, Suspect, i);
         OddsFault *fault =
@@ -290,7 +295,7 @@ judge_all(Odds *odds, const GArray *suspects)
 
         fault->with = share_with(odds, suspect);
         fault->without = suspect->without.share;
-        judge_fault(fault, odds->progress.fault_count);
+        judge_fault(fault, tested);
     }
 }
 
@@ -374,13 +379,13 @@ judge_fault(OddsFault *fault, unsigned fault_count)
 {
     double with = failure_odds_share(&fault->with);
     double without = failure_odds_share(&fault->without);
-    double chance =
+
+    fault->chance =
         statistics_fewer(fault->without.alike, fault->without.futures,
                          fault->with.alike, fault->with.futures);
-
     fault->vanished =
         fault->without.futures > 0 && without < with ? 1 - without / with : 0;
-    if (chance * MAX(fault_count, 1) < CHANCE) {
+    if (fault->chance * MAX(fault_count, 1) < ODDS_CHANCE) {
         fault->need = ODDS_NEEDED;
     } else if (without == 1 || (fault->with.alike >= FAILING_MIN &&
                                 fault->without.futures > 0)) {

@@ -99,6 +99,16 @@ whole_dir_new(const char *path, const char *marker, GError **error)
     return dir;
 }
 
+bool
+whole_dir_possible(const char *path, const char *marker, GError **error)
+{
+    WholeDir *dir = whole_dir_new(path, marker, error);
+    bool possible = dir != NULL;
+
+    whole_dir_free(dir);
+    return possible;
+}
+
 const char *
 whole_dir_path(const WholeDir *dir)
 {

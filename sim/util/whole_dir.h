@@ -22,6 +22,8 @@ typedef struct WholeDir WholeDir;
  * `--out` can't destroy other folders. On an error, returns NULL and sets
  * @error. */
 WholeDir *whole_dir_new(const char *path, const char *marker, GError **error);
+/* Returns false and sets @error if whole_dir_new() would fail now. */
+bool whole_dir_possible(const char *path, const char *marker, GError **error);
 /* Returns the folder to write into. Borrowed. */
 const char *whole_dir_path(const WholeDir *dir);
 /* Keeps the earlier folder if somebody has added files to it, that is, files

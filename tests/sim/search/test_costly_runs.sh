@@ -122,7 +122,40 @@ for budget in '' --for=1h; do
     says '^     2      100 %  ->    0 %      100 %  at 500 ms kill'
     says '^  3 other faults: no clear difference'
 done
+expect 0 "$seedbed" why run -n 2 -k 1 --no-pictures --for 1h
+says_not "take each other's place"
+grep -A1 'shortest beginning' stdout | grep -q 'at 500 ms kill' || fail "$(cat stdout)"
 run 1 --quiet --set 'nodes.command=sleep 2; exit 3'
 expect 0 "$seedbed" why run -n 5 -k 1 --no-pictures --json
 json faults_until_ns=0
+
+# Four futures prove nothing among six faults, but they give a suspect.
+run 1 --quiet --set nodes.count=1 --set "faults.timed=[$(
+    seq -f '{at: %g00 ms, kind: pause, nodes: n1, for: 10 ms}, ' -s '' 1 5
+){at: 800 ms, kind: kill, nodes: n1, for: 10 ms}]"
+expect 0 "$seedbed" why run -n 4 -k 1 --no-pictures --for 1h
+says 'likeliest cause, though not proven: at 800 ms kill'
+says '^  4 of 4 futures fail with it, and 0 of 4 without it'
+
+# A shrunk scenario passes with the fix, because its client can finish. One bug
+# ends the run, and the other shows in the history.
+cat >s.yaml <<'YAML'
+duration: 30 s
+nodes: {count: 1, command: sleep 99}
+clients:
+  - script: |
+      local history = require "history"
+      history.invoke("write", "x", "1"):ok()
+      sleep "1 s"
+      assert(config.bug ~= "assert")
+      history.invoke("read", "x"):ok(config.bug == "history" and "2" or "1")
+      sleep "20 s"
+expect: {linearizable: true}
+YAML
+for bug in assert history; do
+    run 1 --quiet --set clients.0.config.bug=$bug
+    expect 0 "$seedbed" shrink run --jobs 1
+    says '^  fails after .* [1-9]\.[0-9]+ s$'
+    expect 0 "$seedbed" run run/shrunk/scenario.yaml --no-out --set clients.0.config.bug=none
+done
 nothing_left
