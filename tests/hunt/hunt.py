@@ -20,12 +20,13 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 SEEDBED = Path("seedbed").resolve()
 REPEAT_SECONDS = 60  # A server that loops can cost minutes.
+KEYS = {"message", "log", "unless", "checked", "listed"}
 GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
 
 
 def needs(scenario: Path, source: str = "") -> list[str]:
     """Returns the packages from this source, by default those of the machine."""
-    words = re.findall("# Needs:(.*)", scenario.read_text())[0].split()
+    words = " ".join(re.findall("# Needs:(.*)", scenario.read_text())).split()
     return [word.rpartition("/")[2] for word in words if word.rpartition("/")[0] == source]
 
 
@@ -107,6 +108,18 @@ def matches(bug, log):
             and not any(re.search(line, log, re.M) for line in bug.get("unless", "").splitlines()))
 
 
+def read_bugs(file: Path) -> configparser.ConfigParser:
+    bugs = configparser.ConfigParser(interpolation=None)
+    bugs.read_string(file.read_text(), str(file))
+    for name in bugs.sections():
+        if "message" not in bugs[name] or not set(bugs[name]) <= KEYS:
+            sys.exit(f"hunt: {file}: [{name}] needs the key message, and may have only {', '.join(sorted(KEYS))}")
+        for key in ("message", "log", "unless"):
+            for line in bugs[name].get(key, "").splitlines():
+                re.compile(line)
+    return bugs
+
+
 def poisson_mean(count, probability):
     """Returns the mean at which at most `count` events have this probability."""
     low, high = 0, 2 * count + 10
@@ -164,14 +177,16 @@ def main():
     parser.add_argument("--seeds", default="1000000", help="at most so many seeds for each system")
     parser.add_argument("--jobs", default=str(os.cpu_count()))
     parser.add_argument("--guided", dest="words", action="append_const", const="--guided", default=[])
-    parser.add_argument("--without", action="append", default=[], metavar="PACKAGE", help="leave out these faults")
+    parser.add_argument("--without", action="append", default=[], metavar="PACKAGE", help="use all faults but these")
     parser.add_argument("--resume", action="store_true", help="keep the runs of the last hunt")
     parser.add_argument("--out", type=Path, default=Path("hunt"), help="gets a folder for each system")
     parser.add_argument("--from", dest="source", type=Path, default=HERE, help="the folder with bugs.ini and scenarios")
     options = parser.parse_args()
-    options.words += ["--set", f"faults.nemesis=[{', no-'.join(['all', *options.without])}]"]
-    bugs = configparser.ConfigParser(interpolation=None)
-    bugs.read_string((options.source / "bugs.ini").read_text())
+    if not options.minutes >= 0:
+        parser.error("--minutes must be 0 or more")
+    if options.without:
+        options.words += ["--set", f"faults.nemesis=[{', no-'.join(['all', *options.without])}]"]
+    bugs = read_bugs(options.source / "bugs.ini")
     scenarios = {file.stem: file for file in sorted(options.source.glob("*.yaml"))}
     systems = options.systems or list(scenarios)
     for system in systems:
@@ -197,4 +212,9 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except re.error as error:
+        sys.exit(f"hunt: bugs.ini: {error.pattern!r}: {error}")
+    except (OSError, configparser.Error, subprocess.CalledProcessError) as error:
+        sys.exit(f"hunt: {error}".replace("\n", " "))

@@ -23,3 +23,6 @@ says '^1 of 3 bugs found, and 1 that were not listed in advance$'
 sed -i '1s/$/ no-such-package/' "$folder/toy.yaml"
 expect 1 hunt
 complains 'hunt: packages are missing; install them with: ./autogen.sh setup no-such-package'
+echo 'unles = red' >>"$folder/bugs.ini"
+expect 1 hunt
+complains "hunt: $folder/bugs.ini: [toy 4] needs the key message, and may have only checked, listed, log, message, unless"
