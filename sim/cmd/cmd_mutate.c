@@ -165,7 +165,8 @@ print_text(const RunOptions *run, const MutateResult *result,
            result->seeds == 1 ? "" : "s");
     if (lacks_power_loss(result)) {
         puts("The nodes write files, but none lost power, so a missing sync "
-             "goes unnoticed.\nAdd a fault `crash`, or `nemesis: [all]`.");
+             "goes unnoticed.\nAdd a fault `crash`, or `nemesis: [all]`; with "
+             "these, run more seeds.");
     }
     if (totals[MUTATE_GOT_AWAY] > 0) {
         puts("A mutation that got away may need another check, fault or seed "

@@ -343,7 +343,8 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
                          false,
                          state->stopping && role != ROLE_DOWN,
                          state->outside,
-                         false};
+                         false,
+                         state->halted && role == ROLE_DOWN};
 }
 
 static void
@@ -366,11 +367,13 @@ on_pause(Metrics *metrics, NodeId node, bool paused)
 static void
 on_halt(Metrics *metrics, NodeId node)
 {
-    metrics->halts +=
-        node <= metrics->node_count && metrics->nodes[node].role != ROLE_DOWN &&
+    if (node <= metrics->node_count && metrics->nodes[node].role != ROLE_DOWN &&
         !metrics->nodes[node].stopping &&
         (metrics->scenario == NULL ||
-         !scenario_node_group(metrics->scenario, node)->command.job);
+         !scenario_node_group(metrics->scenario, node)->command.job)) {
+        metrics->halts++;
+        metrics->nodes[node].halted = true;
+    }
     on_role(metrics, node, ROLE_DOWN, 0);
 }
 
@@ -683,6 +686,13 @@ SteadyFigures
 metrics_steady(const Metrics *metrics)
 {
     return steady_figures(metrics->steady, metrics->now);
+}
+
+bool
+metrics_halted(const Metrics *metrics, NodeId node)
+{
+    g_assert(node >= 1 && node <= metrics->node_count);
+    return metrics->nodes[node].halted;
 }
 
 const char *

@@ -101,6 +101,8 @@ SteadyFigures metrics_steady(const Metrics *metrics);
 /* Returns the role of @node now: "leader", "follower", ..., "down", or "" if it
  * has no role. Static. */
 const char *metrics_role(const Metrics *metrics, NodeId node);
+/* Returns true if @node is down, and has ended without being told to. */
+bool metrics_halted(const Metrics *metrics, NodeId node);
 
 /* Returns the latency of operations that ended ok, in ns: the quantile of @ppm
  * millionths, or the mean if @ppm is larger than a million. */

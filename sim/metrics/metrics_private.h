@@ -32,6 +32,7 @@ typedef struct NodeState {
     bool stopping; /* it was told to stop */
     bool outside;  /* it is not a member */
     bool exited;   /* its Linux program has ended, and its kernel runs on */
+    bool halted;   /* it has ended without being told to */
 } NodeState;
 
 typedef struct Operation {

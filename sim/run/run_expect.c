@@ -10,6 +10,7 @@
 #include "nodes/host/programs.h"
 #include "nodes/quantity.h"
 #include "sim/scenario/plan_point.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
@@ -67,7 +68,8 @@ run_expect_judge(const RunExpect *run, RunResult *result)
         if (strcmp(row->check, "unanswered") == 0) {
             add_answers(run, row);
         }
-        if (!run->whole && (i < first || row->holds)) {
+        if (!run->whole && (i < first || row->holds) &&
+            !(row->judged && strcmp(row->check, RUN_EXPECT_PLACE) == 0)) {
             row->judged = row->no_data = false;
             row->lacks[0] = '\0';
         }
@@ -176,6 +178,21 @@ add_answers(const RunExpect *run, CriterionResult *row)
     }
 }
 
+/* Returns a Linux program with a log that has ended by itself, or 0. */
+static NodeId
+given_up(const RunExpect *run)
+{
+    for (NodeId id = 1; id <= run->scenario->node_count; id++) {
+        const ScenarioCommand *command = scenario_command_of(run->scenario, id);
+
+        if (command != NULL && command->log[SCENARIO_LOG_APPLIED] != NULL &&
+            metrics_halted(run->metrics, id)) {
+            return id;
+        }
+    }
+    return 0;
+}
+
 /* Nodes must have caught up when all faults have been over for this time. */
 static void
 add_catch_up(const RunExpect *run, RunResult *result)
@@ -203,6 +220,11 @@ add_catch_up(const RunExpect *run, RunResult *result)
         if (run->whole) {
             violate_lag(run, result, &lag);
         }
+    } else if (given_up(run) != 0) {
+        g_autofree char *why =
+            g_strdup_printf("node %u has ended by itself", given_up(run));
+
+        lack(row, true, why);
     } else if (lag.committed == 0) {
         lack(row, true, "nothing was committed by then");
     } else {
@@ -287,6 +309,25 @@ add_safety(const RunExpect *run, RunResult *result)
     }
 }
 
+/* Faults with the same text share a row. Returns NULL if @fault waits for
+ * nothing. The caller owns the result. */
+static char *
+place_text(const Fault *fault)
+{
+    const char *point = plan_point(fault), *function = fault->function;
+    bool both = point != NULL && function != NULL;
+    g_autofree char *text = NULL;
+
+    if (point == NULL && function == NULL) {
+        return NULL;
+    }
+    text = g_strdup_printf("a fault at \"%.*s%s%.23s\" (%s, %.12s)",
+                           both ? 30 : 60, point ?: function,
+                           both ? "\" and \"" : "", both ? function : "",
+                           fault_kind_name(fault->kind), fault->nodes ?: "all");
+    return g_utf8_make_valid(text, -1);
+}
+
 /* A fault tests nothing if no node comes to its point or function. One seed may
  * miss that, but a sweep must judge each of its criteria. */
 static void
@@ -299,15 +340,12 @@ add_places(const RunExpect *run, RunResult *result)
     for (unsigned i = 0; result->criterion_count + 1 < CRITERIA_MAX &&
                          (fault = world_line_reached(run->world, i, &reached));
          i++) {
-        const char *place = fault->function ?: plan_point(fault);
-        g_autofree char *valid = NULL, *text = NULL;
+        g_autofree char *text = place_text(fault);
         CriterionResult *row = result->criteria;
 
-        if (place == NULL) {
+        if (text == NULL) {
             continue;
         }
-        valid = g_utf8_make_valid(place, (gssize)strnlen(place, 80));
-        text = g_strdup_printf("a fault at \"%s\"", valid);
         while (row < result->criteria + result->criterion_count &&
                strcmp(row->text, text) != 0) {
             row++;

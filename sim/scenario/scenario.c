@@ -65,9 +65,14 @@ scenario_resolve(YamlTree *tree, const char *path, uint64_t seed,
     scenario = tree != NULL ? read_tree(tree, path, seed, seed, error) : NULL;
     start = scenario != NULL ? shared_start_seed(scenario, seed) : seed;
     if (start != seed) {
+        bool guided = scenario->guided; /* belongs to the faults */
+
         scenario->tree = NULL;
         scenario_free(scenario);
         scenario = read_tree(tree, path, start, seed, error);
+        if (scenario != NULL) {
+            scenario->guided = guided;
+        }
     }
     if (scenario == NULL) {
         yaml_tree_free(tree);
@@ -434,10 +439,12 @@ judge_rates(ScenarioReader *reader, const YamlNode *root,
             g_strdup_printf("found rates for about %" G_GUINT64_FORMAT
                             " faults, expected at most %u",
                             expected, RANDOM_MAX);
+        const char *key = scenario_read_find(root, "faults.random") != NULL
+                              ? "faults.random"
+                              : "faults.nemesis";
 
-        return scenario_read_refuse(reader,
-                                    scenario_read_find(root, "faults.random"),
-                                    false, "faults.random", what);
+        return scenario_read_refuse(reader, scenario_read_find(root, key),
+                                    false, key, what);
     }
     return true;
 }

@@ -505,9 +505,10 @@ sweep_job_start_snapshots(SweepWork *work)
             g_strv_contains((const char *const *)options->run->sets,
                             PLAN_DRAW_GUIDED_SET);
         if (shares || work->tries_points) {
+            /* Guided seeds, blind seeds and tries each need their own. */
             work->snapshots = run_snapshots_new(
                 scenario, options->run, options->jobs,
-                options->variant_count + (shares && work->tries_points));
+                options->variant_count + 2u * (shares && work->tries_points));
         }
         scenario_free(scenario);
     }

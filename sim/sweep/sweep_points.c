@@ -91,7 +91,11 @@ static bool
 add_fault(const Sweep *sweep, ResultsPoint *point)
 {
     Scenario *scenario = scenario_of(sweep, point);
-    Plan *plan = scenario != NULL ? scenario_plan(scenario, point->seed) : NULL;
+    /* The point comes from a file, which may be damaged. */
+    bool fits = scenario != NULL && point->at >= scenario->fault_start &&
+                point->at < scenario->fault_stop && point->node >= 1 &&
+                point->node <= scenario->node_count;
+    Plan *plan = fits ? scenario_plan(scenario, point->seed) : NULL;
     unsigned count = g_strv_length(point->sets);
     char *set = NULL;
 

@@ -28,7 +28,7 @@ static MailboxEntries *const entries = &BORDER_MAILBOX->entries;
 static ThreadAlarm next = {.ring = advance}, lag = {.ring = release};
 static enum Phase { IDLE, SURVEY, ARMED, FROZEN } phase;
 static uint64_t phase_count; /* see Areas.stall_phase */
-static SimTime phase_began;
+static SimTime order_began, phase_began;
 static MailboxStall order;
 static uint64_t best; /* the lowest rank that the survey has seen */
 
@@ -69,7 +69,8 @@ advance(ThreadAlarm *alarm)
     if (phase == FROZEN) {
         end();
     } else if (phase == SURVEY && best != UINT64_MAX) {
-        begin(ARMED, PHASE_TIME);
+        /* A slow program may need long to enter a function again. */
+        begin(ARMED, MAX(PHASE_TIME, border_now - order_began));
     } else {
         best = UINT64_MAX;
         begin(SURVEY, PHASE_TIME);
@@ -105,6 +106,7 @@ stall_input(const Input *input)
         end();
     } else if (!given.ends && phase == IDLE) {
         order = given;
+        order_began = border_now;
         best = UINT64_MAX;
         begin(draws() ? SURVEY : ARMED, draws() ? PHASE_TIME : SIM_NEVER);
     }

@@ -75,3 +75,12 @@ sqlite3 tried/results.sqlite "DELETE FROM runs WHERE verdict = 'violated'"
 expect 1 "$@" --seeds 1..6 --guided --out tried --resume
 expect 1 "$@" --seeds 1..6 --guided --no-out
 expect 1 sh -c "$(grep -m1 ' run s.yaml' stdout)"
+
+# Some seeds of a shared start are blind, and so give points.
+for first in 1 257 513; do
+    expect 1 "$@" --seeds "$first..$((first + 7))" --guided --no-out --set shared_start.until=faults
+    says 'points  *5 reached'
+done
+
+sqlite3 tried/results.sqlite 'UPDATE points SET at_ns = -5'
+expect 1 "$@" --seeds 1..7 --guided --out tried --resume

@@ -64,6 +64,9 @@ expect 0 "$@"
 echo '- {at: 500 ms, kind: kill, nodes: all, after: open nothing}' >>plan.yaml
 expect 2 "$@"
 says 'no run judged a fault at "open nothing"'
+sed -i '2s/.*/- {at: 9 s, kind: crash, nodes: all, after: open b}/' plan.yaml
+expect 2 "$@"
+says 'no run judged a fault at "open b" \(crash, all\)'
 
 fault 0 'kind: call-error, nodes: n2, before: write c, error: ENOSPC'
 printed 'node 2 .*No space left'

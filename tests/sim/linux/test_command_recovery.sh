@@ -34,6 +34,9 @@ run 0 --set "$say=echo at 1 aa; [ \$NODE = 1 ] || printf 'at 1 a'"
 run 2 --set "$say=echo at 0 a" --set expect=null
 run 2 --set "$say=echo at 1 a; echo at 99999999999999999999 \$NODE"
 says 'no decimal number'
+run 2 --set "$say=echo at 1 a; touch old" --set 'nodes.groups.db.command=test -e old && exit; eval "$SAY"; sleep 99'
+says 'node 2 has ended by itself'
+run 0 --set 'faults.timed=[{at: 1 s, kind: stop, nodes: n2}]'
 run 254 --set 'nodes.groups.db.log.applied=at (\d+)'
 run 254 --set 'nodes.groups.db.log.applied=at (?<index>\d+) (?<hsah>\w+)'
 

@@ -73,6 +73,14 @@ run 0 --set 'nodes.command=while :; do sleep 0.1; done' \
     --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: free, amount: 1 s}]}'
 says 'stalls in free'
 
+# A function is drawn also in a program that seldom wakes.
+echo 'int usleep(unsigned); void nap(void) { usleep(700000); }
+int main(void) { for (void (*volatile call)(void) = nap;;) call(); }' >slow.c
+compile slow.c slow
+run 0 --set nodes.command=./slow --set duration=9s \
+    --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: "na*", amount: 1 s, for: 5 s}]}'
+says 'stalls in nap'
+
 command -v go >/dev/null || exit 0
 echo 'package main; import "time"; func main() { for { time.Sleep(1e7) } }' >nap.go
 GOCACHE=$folder/cache go build -ldflags=-s nap.go

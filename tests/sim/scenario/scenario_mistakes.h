@@ -372,6 +372,9 @@ static const struct {
      NULL,
      "x.yaml:3:5: faults.random: found rates for about 30000 faults, expected "
      "at most 20000"},
+    {"duration: 1 d\nfaults: {nemesis: [kill, pause]}\n", NULL,
+     "x.yaml:2:19: faults.nemesis: found rates for about 64422 faults, "
+     "expected at most 20000"},
     {"faults:\n  random:\n    - {kind: crash, every: 1 s, for: 3..1 s}\n", NULL,
      "x.yaml:3:38: faults.random.0.for: found \"3..1 s\", expected a duration "
      "or a range such as \"150..300 ms\" (ns us ms s min h d)"},
