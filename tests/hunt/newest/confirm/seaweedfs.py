@@ -25,8 +25,8 @@ def volume(server: int, tracer: str = "") -> subprocess.Popen[bytes]:
     return process
 
 
-def admin(path: str) -> Any:
-    return json.loads(real.request("GET", f"http://127.0.0.1:9333/{path}")[1] or "{}")
+def admin(path: str, host: int = 1) -> Any:
+    return json.loads(real.request("GET", f"http://127.0.0.{host}:9333/{path}")[1] or "{}")
 
 
 def assign() -> str:
