@@ -35,9 +35,9 @@ def after_power_loss(name: str, replicas: int) -> list[int]:
     time.sleep(1)
     real.lose_power(name, *servers)
     servers = [jetstream.start(env, node, 3, name) for node in (1, 2, 3)]
-    assert real.eventually(lambda: jetstream.api(f"STREAM.INFO.{name}")["cluster"].get("leader"))
+    jetstream.state_at(name, "n1")
     assert jetstream.call(name, "6")["seq"] == 6
-    real.eventually(lambda: jetstream.api(f"CONSUMER.INFO.{name}.reader")["num_pending"])
+    real.eventually(lambda: int(jetstream.api(f"CONSUMER.INFO.{name}.reader")["num_pending"]))
     numbers = consume(name)
     real.kill(*servers)
     print(f"{name}: 1 to 5 were acknowledged before the power loss; after it, the consumer gets {numbers}")
