@@ -390,7 +390,7 @@ START_TEST(lost_sync_is_noticed)
         sync_all(disk);
         disk_age(disk, 100 * SIM_S);
         disk_crash(disk, &loss);
-        ck_assert(loss.lied == (loss.bytes > 0));
+        ck_assert(loss.lied == (loss.bytes > 0 || loss.records > 0));
         lies += loss.lied;
         disk_free(disk);
     }
