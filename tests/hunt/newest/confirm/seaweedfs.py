@@ -8,12 +8,19 @@ from typing import Any
 import real
 
 WEED = f"{real.isolate()}/bin/weed -logtostderr"
+PEERS = "127.0.0.1:9331,127.0.0.1:9332,127.0.0.1:9333"
 
 
 def master(copies: str = "000") -> subprocess.Popen[bytes]:
     Path("master.toml").write_text("master.volume_growth = {copy_1 = 1, copy_2 = 1, copy_3 = 1}")
     options = f"-ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}"
     return real.start(f"{WEED} master {options}", "master.log")
+
+
+def peer(number: int, options: str = "") -> subprocess.Popen[bytes]:
+    """Starts one of three masters. Master N has the port 933N and the log mN.log."""
+    options += f" -ip 127.0.0.1 -port 933{number} -peers {PEERS} -mdir m -telemetry=false -electionTimeout 1s"
+    return real.start(f"{WEED} master {options}", f"m{number}.log")
 
 
 def volume(server: int, tracer: str = "") -> subprocess.Popen[bytes]:
