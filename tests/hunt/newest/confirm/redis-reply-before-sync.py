@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """With io-threads, appendfsync always can acknowledge a write before it is synced.
-If a command arrives during a sync of the log, and its thread has another reply waiting, both leave after that sync."""
+beforeSleep syncs the log, then runs the commands that the threads have read meanwhile, and sends their replies too."""
 import socket
 import time
 
