@@ -30,7 +30,7 @@ local function change(file, method, server, name, bytes)
     print(method, file.id, name, server, good or why)
     if not good then error(why, 0) end
   end)
-  file.deleted = file.deleted or not name
+  file.deleted = file.deleted or not name and (good or not why:find("failed:"))
   if not good then error(why, 0) end
 end
 local function create()
