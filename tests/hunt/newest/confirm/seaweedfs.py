@@ -23,10 +23,10 @@ def peer(number: int, options: str = "") -> subprocess.Popen[bytes]:
     return real.start(f"{WEED} master {options}", f"m{number}.log")
 
 
-def volume(server: int, tracer: str = "") -> subprocess.Popen[bytes]:
+def volume(server: int, tracer: str = "", index: str = "memory") -> subprocess.Popen[bytes]:
     """Returns when the master knows the server."""
     Path(f"v{server}").mkdir(exist_ok=True)
-    options = f"-ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333"
+    options = f"-ip 127.0.0.1 -port 808{server} -dir v{server} -master 127.0.0.1:9333 -index {index}"
     process = real.start(f"{tracer} {WEED} volume {options}", f"v{server}.log")
     real.eventually(lambda: ask(server, "GET", "status") and f":808{server}" in str(admin("dir/status")))
     return process
