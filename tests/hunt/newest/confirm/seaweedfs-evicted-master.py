@@ -19,7 +19,7 @@ def stays_out(election: bool) -> bool:
     masters = {number: weed.peer(number, "-raftHashicorp") for number in (1, 2, 3)}
     real.shell("mkdir v1")
     server = real.start(f"{weed.WEED} volume -ip 127.0.0.1 -port 8081 -dir v1 -master {weed.PEERS}", "v1.log")
-    leader = int(real.eventually(lambda: ask(1, "cluster/status").get("Leader"))[13])
+    leader = int(real.eventually(lambda: str(ask(1, "cluster/status").get("Leader", "")))[13])
     follower, away = masters.keys() - {leader}
     real.eventually(lambda: real.logged(f"m{leader}.log", f"+ client .master@127.0.0.1:933{away}"))
     time.sleep(5)
