@@ -177,13 +177,16 @@ local function read(node)
   local answer = {message = {seq = 0}}
   while true do
     answer = api("STREAM.MSG.GET.log", {seq = answer.message.seq + 1, next_by_subj = "log.*"})
-    if answer.error and answer.error.err_code == 10037 then return found, info.state end
+    if answer.error and answer.error.err_code == 10037 then break end
     local bits = 0
     for letter in must(answer).message.data:sub(1, 8):gmatch(".") do
       bits = bits << 6 | BASE64:find(letter, 1, true) - 1
     end
     found[answer.message.seq] = assert(sent[tonumber(string.pack(">I6", bits))], "a message was never sent")
   end
+  local state = must(api("STREAM.INFO.log")).state
+  assert(state.last_seq == info.state.last_seq and state.messages == info.state.messages, "a late request has come")
+  return found, state
 end
 
 print(json.encode(stream))
@@ -250,6 +253,7 @@ assert(alike() or alike(), "two replicas have different messages") -- A late pur
 eventually("60 s", function()
   while operations.consume() do end
   for seq in pairs(found) do -- A late request can remove a message after the last read.
-    assert(delivered[seq] or may_go[seq] and not read()[seq], "the consumer misses a message: " .. seq)
+    assert(delivered[seq] or (may_go[seq] or displaced(seq, newest)) and not read()[seq],
+           "the consumer misses a message: " .. seq)
   end
 end, "1 s")
