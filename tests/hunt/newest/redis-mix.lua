@@ -235,8 +235,8 @@ function mix.restart(node, kind)
   local before = eventually("40 s", function()
     local dump, time = mix.dump(node), mix.servers[node]:call("TIME")[1]
     for name, value in pairs(dump) do
-      local expiry = name:find("expiry") and tonumber(value:match("^%[?(%d+)"))
-      assert(not expiry or expiry > (time + 1000) * 1000, "a key does not expire")
+      local expiry = name:find("expiry") and tonumber(value:match("^%[?(%-?%d+)")) -- -2: expired during the dump
+      assert(not expiry or expiry == -1 or expiry > (time + 1000) * 1000, "a key does not expire")
     end
     return dump
   end, "2 s")
