@@ -28,12 +28,12 @@ bench-broker: seedbed-node$(EXEEXT) %D%/bench_broker %D%/bench_codec
 benches += %D%/bench_codec
 %C%_bench_codec_SOURCES = %D%/codec.c $(bench_common)
 %C%_bench_codec_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_codec_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_codec_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_events
 %C%_bench_events_SOURCES = %D%/events.c $(bench_common)
 %C%_bench_events_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_events_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_events_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_gateway
 %C%_bench_gateway_SOURCES = %D%/gateway.c $(bench_common) $(bench_server)
@@ -43,7 +43,7 @@ benches += %D%/bench_gateway
 benches += %D%/bench_handoff
 %C%_bench_handoff_SOURCES = %D%/handoff.c $(bench_common)
 %C%_bench_handoff_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_handoff_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_handoff_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_jobs
 %C%_bench_jobs_SOURCES = %D%/jobs.c $(bench_common) $(bench_launch)
@@ -53,7 +53,7 @@ benches += %D%/bench_jobs
 benches += %D%/bench_linear
 %C%_bench_linear_SOURCES = %D%/linear.c $(bench_common)
 %C%_bench_linear_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_linear_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_linear_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_linux
 %C%_bench_linux_SOURCES = %D%/linux.c $(bench_common) $(bench_launch)
@@ -75,12 +75,12 @@ EXTRA_DIST += %D%/costly.c %D%/costly.yaml
 benches += %D%/bench_phold
 %C%_bench_phold_SOURCES = %D%/phold.c $(bench_common)
 %C%_bench_phold_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_phold_LDADD = libsim.a $(LIBS_NODES) -lm
+%C%_bench_phold_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_placing
 %C%_bench_placing_SOURCES = %D%/placing.c $(bench_common)
 %C%_bench_placing_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_placing_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_placing_LDADD = $(LIBS_SIM)
 
 benches += %D%/bench_profile
 %C%_bench_profile_SOURCES = %D%/profile.c $(bench_common)
@@ -128,7 +128,7 @@ CLEANFILES += %D%/bench_kv
 %C%_bench_kv_SOURCES = %D%/kv.c %D%/kv_load.c %D%/kv_load.h $(bench_common) \
 	$(bench_server)
 %C%_bench_kv_CFLAGS = $(BENCH_CFLAGS)
-%C%_bench_kv_LDADD = libsim.a $(LIBS_NODES)
+%C%_bench_kv_LDADD = $(LIBS_SIM)
 .PHONY: bench-kv
 bench-kv: %D%/bench_kv seedbed-node$(EXEEXT)
 	@%D%/bench_kv
