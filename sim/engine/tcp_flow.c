@@ -243,6 +243,7 @@ receive(Cell *cell, const Chunk *chunk)
 {
     StreamEnd *end = tcp_lookup(cell, chunk->link, chunk->instance);
     bool has_number = chunk->kind <= CHUNK_FIN;
+    bool ends_handshake = (chunk->link & LINK_ACCEPTED) && chunk->acked == 1;
 
     if (end == NULL && chunk->kind == CHUNK_SYN && cell->up) {
         return true;
@@ -251,7 +252,7 @@ receive(Cell *cell, const Chunk *chunk)
         if (!cell_runs(cell) && has_number) {
             tcp_note_drop(cell, chunk);
         }
-        if (cell->powered && chunk->kind != CHUNK_ACK) {
+        if (cell->powered && (chunk->kind != CHUNK_ACK || ends_handshake)) {
             tcp_flow_reset(cell, chunk->link, chunk->instance, 0);
         }
         return false;

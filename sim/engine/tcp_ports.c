@@ -64,6 +64,11 @@ void
 tcp_ports_close(Cell *cell, StreamEnd *end, uint64_t seq)
 {
     g_assert(ports_is_tcp(end->link) && !end->closing);
+    if (end->up && end->flow != NULL && end->flow->is_linux &&
+        end->flow->acked == 0) {
+        tcp_drop(cell, end); /* Linux forgets half a handshake silently */
+        return;
+    }
     if (end->paused || !end->up) {
         tcp_abort(cell, end);
         return;

@@ -15,6 +15,7 @@
 /* The addresses of a stream that is accepted, until it has a socket. */
 typedef struct Request {
     PortsOpening opening;
+    const Sock *listener;
     struct Request *next;
 } Request;
 
@@ -210,7 +211,7 @@ static void
 on_request(LinkId link, const PortsOpening *opening)
 {
     Request **first = &requests[link % SOCK_BUCKETS];
-    Request request = {opening != NULL ? *opening : take_request(link), NULL};
+    Request request = {.opening = opening ? *opening : take_request(link)};
     SockAddress to, from;
     Sock *listener;
 
@@ -222,13 +223,28 @@ on_request(LinkId link, const PortsOpening *opening)
         listener->waiting_count <= listener->backlog) {
         describe(listener, link);
         control(EFFECT_OPEN, link);
+        request.listener = listener;
         request.next = *first;
         *first = memcpy(base_new(Request), &request, sizeof request);
     }
 }
 
-/* Returns the socket of @link, whose handshake is complete. Returns NULL if the
- * listener was closed meanwhile. */
+void
+network_dismiss(const Sock *listener)
+{
+    assert(listener->state == SOCK_LISTENING);
+    for (unsigned i = 0; i < SOCK_BUCKETS; i++) {
+        for (Request *request = requests[i], *next; request; request = next) {
+            next = request->next;
+            if (request->listener == listener) {
+                close_link(take_request(request->opening.link).link, true);
+            }
+        }
+    }
+}
+
+/* Returns the socket of @link, whose handshake is complete. Returns NULL if
+ * nothing listens for it. */
 static Sock *
 find_or_admit(LinkId link)
 {

@@ -466,6 +466,8 @@ long network_open(Sock *sock);
 void network_send(Sock *sock, const uint8_t *bytes, size_t size, bool urgent);
 void network_shutdown(Sock *sock);
 void network_close(Sock *sock, bool abort);
+/* Ends the handshakes that @listener has begun with other hosts. */
+void network_dismiss(const Sock *listener);
 /* Opens the window, after the program has read from @sock. */
 void network_window(Sock *sock);
 /* Call it when the options of @sock have changed. */

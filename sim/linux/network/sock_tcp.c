@@ -293,6 +293,7 @@ disconnect(Sock *sock, bool abort)
     if (sock->state == SOCK_LISTENING) {
         LIST_REMOVE(sock, next_listener);
         sock_dismiss(sock);
+        network_dismiss(sock);
     }
     thread_alarm(&sock->retry, SIM_NEVER);
     network_counters.resets += sock->state == SOCK_CONNECTED && abort;

@@ -34,6 +34,10 @@ print_inet(ProcfsFile *file)
     const Sock *sock;
     int line = 0;
 
+    if (tcp) {
+        network_refresh_all();
+        fifo_clear(file->out); /* another thread may have read meanwhile */
+    }
     PROCFS_PRINT(file,
                  "  sl  local_address %s   st tx_queue rx_queue tr "
                  "tm->when retrnsmt   uid  timeout inode%s\n",

@@ -47,3 +47,8 @@ faults: {timed: [{at: 1700 ms, kind: crash, nodes: n1, for: 100 ms}]}
 END
 expect 0 "$seedbed" run twice.yaml --out run
 grep -q ConnectionResetError run/output.txt || fail "two handshakes have become one: $(cat run/output.txt)"
+
+# The server is killed while the last packet of the handshake is on its way.
+expect 0 "$seedbed" run twice.yaml --out run --set 'network.links=delay 300ms' \
+    --set 'faults.timed=[{at: 1750 ms, kind: kill, nodes: n1, for: 15 s}]'
+grep -q ConnectionResetError run/output.txt || fail "an ACK gets no reset: $(cat run/output.txt)"

@@ -14,7 +14,7 @@ import termios
 import threading
 from time import monotonic, sleep
 
-HOST, PORT, NARROW_PORT, CLOSED_PORT = "10.0.0.1", 46020, 7001, 7002
+HOST, PORT, NARROW_PORT, CLOSED_PORT, BRIEF_PORT = "10.0.0.1", 46020, 7001, 7002, 7005
 ONE_WAY = "partition-one-way"  # the server's packets are lost
 OTHER_WAY = "partition-other-way"  # the client's packets are lost
 socket.TCP_THIN_LINEAR_TIMEOUTS = 16  # Python lacks this name
@@ -45,6 +45,9 @@ def serve(stream):
         stream.send(b"mss=%d" % stream.getsockopt(socket.SOL_TCP, socket.TCP_MAXSEG))
     elif order == b"l":  # closes, and forgets the connection early
         configure(stream, TCP_LINGER2=int(stream.recv(9)))
+    elif order == b"c":  # listens on another port for a while
+        with socket.create_server(("", BRIEF_PORT)):
+            sleep(4)
     elif order == b"u":  # leaves a byte unread
         stream.recv(1, socket.MSG_PEEK)
     if order.isupper():
@@ -217,6 +220,31 @@ def half_open():
     return f"{receive(stream, 30)} then {ask(stream)}"
 
 
+def half_handshake(port, *then_fault):
+    """The client is connected, but the server never hears its acknowledgement."""
+    connect(b"c")
+    fault(ONE_WAY, 0.6)
+    stream = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+    stream.connect_ex((HOST, port))
+    sleep(0.3)
+    fault(OTHER_WAY, 5)
+    sleep(2)
+    connected = len(select.select([], [stream], [], 0)[1])
+    if then_fault:
+        fault(*then_fault)
+    return f"connected={connected} {receive(stream, 20)} then {ask(stream)}"
+
+
+def queue_in_proc():
+    stream = connect(b"w" + bytes(99), "partition", 9)
+    stream.send(bytes(7))
+    sleep(1)
+    with open("/proc/thread-self/net/tcp") as table:
+        rows = [row.split() for row in table]
+    return next("queued=%d" % int(row[4][:8], 16) for row in rows
+                if row[1].endswith(":%04X" % stream.getsockname()[1]))
+
+
 def closed_udp_port():
     udp = socket.socket(type=socket.SOCK_DGRAM)
     udp.sendto(b"x", (HOST, CLOSED_PORT))
@@ -311,6 +339,9 @@ CASES = {
     "short-fin-wait": lambda: forgotten(4),
     "unsent-limit": unsent_limit,
     "thin-stream": thin_stream,
+    "close-during-handshake": lambda: half_handshake(BRIEF_PORT),
+    "kill-during-handshake": lambda: half_handshake(PORT, "kill", 30),
+    "queue-in-proc": queue_in_proc,
 }
 
 if __name__ == "__main__":
