@@ -334,11 +334,10 @@ static void
 add_places(const RunExpect *run, RunResult *result)
 {
     const Fault *fault;
+    CriterionResult *rest = NULL;
     bool reached;
 
-    /* The last row is for RunResult.unasked. */
-    for (unsigned i = 0; result->criterion_count + 1 < CRITERIA_MAX &&
-                         (fault = world_line_reached(run->world, i, &reached));
+    for (unsigned i = 0; (fault = world_line_reached(run->world, i, &reached));
          i++) {
         g_autofree char *text = place_text(fault);
         CriterionResult *row = result->criteria;
@@ -349,6 +348,17 @@ add_places(const RunExpect *run, RunResult *result)
         while (row < result->criteria + result->criterion_count &&
                strcmp(row->text, text) != 0) {
             row++;
+        }
+        /* The last two rows are for the rest, and for RunResult.unasked. */
+        if (row >= result->criteria + CRITERIA_MAX - 2) {
+            rest = rest
+                       ?: add_row(result, RUN_EXPECT_PLACE,
+                                  "the faults at all further points");
+            rest->measured += reached;
+            if (!reached) {
+                lack(rest, false, "no node got to one of them in time");
+            }
+            continue;
         }
         if (row == result->criteria + result->criterion_count) {
             lack(add_row(result, RUN_EXPECT_PLACE, text), false,
@@ -367,6 +377,7 @@ add_row(RunResult *result, const char *check, const char *text)
 {
     CriterionResult *row = &result->criteria[result->criterion_count++];
 
+    g_assert(result->criterion_count <= CRITERIA_MAX);
     *row = (CriterionResult){.judged = true, .holds = true};
     g_strlcpy(row->check, check, sizeof(row->check));
     g_strlcpy(row->text, text, sizeof(row->text));

@@ -67,6 +67,14 @@ says 'no run judged a fault at "open nothing"'
 sed -i '2s/.*/- {at: 9 s, kind: crash, nodes: all, after: open b}/' plan.yaml
 expect 2 "$@"
 says 'no run judged a fault at "open b" \(crash, all\)'
+# A plan can have more points than a result has rows.
+for stars in $(seq 52); do
+    echo "- {at: 500 ms, kind: pause, nodes: n1, for: 1 us, after: 'open b$(printf "%${stars}s" | tr ' ' '*')'}"
+done >plan.yaml
+expect 0 "$@"
+echo '- {at: 500 ms, kind: kill, nodes: all, after: open nothing}' >>plan.yaml
+expect 2 "$@"
+says 'no run judged the faults at all further points'
 
 fault 0 'kind: call-error, nodes: n2, before: write c, error: ENOSPC'
 printed 'node 2 .*No space left'
