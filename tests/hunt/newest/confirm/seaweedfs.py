@@ -11,9 +11,9 @@ WEED = f"{real.isolate()}/bin/weed -logtostderr"
 PEERS = "127.0.0.1:9331,127.0.0.1:9332,127.0.0.1:9333"
 
 
-def master(copies: str = "000") -> subprocess.Popen[bytes]:
+def master(copies: str = "000", options: str = "") -> subprocess.Popen[bytes]:
     Path("master.toml").write_text("master.volume_growth = {copy_1 = 1, copy_2 = 1, copy_3 = 1}")
-    options = f"-ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}"
+    options += f" -ip 127.0.0.1 -peers none -mdir m -telemetry=false -defaultReplication {copies}"
     return real.start(f"{WEED} master {options}", "master.log")
 
 
