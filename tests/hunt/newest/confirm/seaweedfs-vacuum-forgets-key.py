@@ -16,7 +16,7 @@ def outcome(index: str) -> list[tuple[int, int, bool]]:
                     and real.logged("master.log", "Complete Committing vacuum"))
     real.kill(master)
     master = weed.master(options="-resumeState")
-    real.eventually(lambda: weed.admin("dir/lookup?volumeId=1").get("locations"))
+    real.eventually(lambda: "locations" in weed.admin("dir/lookup?volumeId=1"))
     new = [weed.assign() for _ in range(2)]
     writes = [weed.ask(1, "PUT", file, b"new") for file in new]
     print(f"index {index}; ids before the restart", *old, "and after it", *new, f"with PUT {writes}")
