@@ -42,10 +42,15 @@ def connect(*nodes: int) -> list[str]:
     return ids
 
 
+def curl(node: int, target: str, *options: str) -> list[str]:
+    """Returns a command that prints the body of the answer, and then its status."""
+    return ["curl", "-s", "-w", "%{http_code}", "--aws-sigv4", "aws:amz:garage:s3", "-u", f"{KEY}:{SECRET}", *options,
+            "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", f"http://127.0.0.{node}:3900/test{target}"]
+
+
 def s3(node: int, method: str, target: str, body: str = "", seconds: float = 30) -> tuple[int, str]:
-    command = ["curl", "-s", "-m", str(seconds), "-w", "%{http_code}", "--aws-sigv4", "aws:amz:garage:s3", "-X", method,
-               "-u", f"{KEY}:{SECRET}", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "--data-binary", body]
-    text = subprocess.run([*command, f"http://127.0.0.{node}:3900/test{target}"], capture_output=True, text=True).stdout
+    command = curl(node, target, "-m", str(seconds), "-X", method, "--data-binary", body)
+    text = subprocess.run(command, capture_output=True, text=True).stdout
     return int(text[-3:]), text[:-3]
 
 
