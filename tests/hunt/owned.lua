@@ -1,9 +1,8 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Checks keys that only one task changes. A key must have the value of its last acknowledged
--- change, or that of a change without an answer. Such a change may take effect up to LATE later.
-local LATE = duration("10 s")
-
-return function()
+-- change, or that of a change without an answer. Such a change may take effect up to `late` later.
+return function(late)
+  late = duration(late or "10 s")
   local owned, sure, unsure = {}, {}, {}
 
   -- Calls f(...), which gives these keys the value. The value false stands for a deletion.
@@ -16,7 +15,7 @@ return function()
       if good then
         sure[key] = value
         for other, ended in pairs(unsure[key]) do
-          if ended + LATE < begun then unsure[key][other] = nil end
+          if ended + late < begun then unsure[key][other] = nil end
         end
       elseif not why:find("failed:") then
         unsure[key][value] = now()

@@ -35,7 +35,7 @@ local function change(file, method, server, name, bytes)
 end
 local function create()
   local answer = master("/dir/assign?collection=" .. collection)
-  local file = {id = answer.fid, owned = new_owned()}
+  local file = {id = answer.fid, owned = new_owned("30 s")} -- TCP can deliver a copy long after the faults
   table.insert(files, file)
   fact("assigned", {key = file.id:sub(1, -9)}) -- The rest is a random cookie.
   change(file, "PUT", answer.url, blobs.value(SIZES))
