@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs three members of etcd, at 127.0.0.1 to 127.0.0.3."""
+import json
+import subprocess
+from typing import Any
+
+import real
+
+ETCD = f"{real.isolate()}/usr/bin/etcd"
+CLUSTER = ",".join(f"n{node}=http://127.0.0.{node}:2380" for node in (1, 2, 3))
+
+
+def launch(node: int) -> subprocess.Popen[bytes]:
+    peers, clients = f"http://127.0.0.{node}:2380", f"http://127.0.0.{node}:2379"
+    return real.start(f"{ETCD} --name n{node} --data-dir n{node}/data --initial-cluster {CLUSTER} --snapshot-count 10"
+                      f" --listen-peer-urls {peers} --initial-advertise-peer-urls {peers}"
+                      f" --listen-client-urls {clients} --advertise-client-urls {clients}", f"n{node}.log")
+
+
+def ask_once(node: int, method: str, **fields: str) -> Any:
+    """Returns the answer, or None after an error or one second."""
+    try:
+        status, body = real.request("POST", f"http://127.0.0.{node}:2379/v3/{method}", json.dumps(fields).encode(),
+                                    seconds=1)
+    except OSError:
+        return None
+    return json.loads(body) if status == 200 else None
+
+
+def ask(node: int, method: str, **fields: str) -> Any:
+    answer: Any = real.eventually(lambda: ask_once(node, method, **fields))
+    return answer
