@@ -27,7 +27,7 @@ def outcome() -> list[str | None]:
              for address, port in [*ends, (f"127.0.0.{old}", 2380)] for side in "sd"]
     real.shell("iptables-restore <<END\n" + "\n".join(["*filter", *rules, "COMMIT", "END"]))
     lease = ask(real.eventually(lambda: next(filter(leads, others), 0)), "lease/grant", TTL="600")["ID"]
-    answers = [ask_once(node, "lease/keepalive", ID=lease) or {} for node in (old, *others)]
+    answers = [ask_once(node, "lease/keepalive", ID=lease) for node in (old, *others)]
     lives = [answer["result"].get("TTL", "0") if "result" in answer else None for answer in answers]
     print("seconds that the lease has left, by the old leader and by the others:", lives)
     real.shell("iptables -F")

@@ -17,16 +17,15 @@ def launch(node: int) -> subprocess.Popen[bytes]:
                       f" --listen-client-urls {clients} --advertise-client-urls {clients}", f"n{node}.log")
 
 
-def ask_once(node: int, method: str, **fields: str) -> Any:
-    """Returns the answer, or None after an error or one second."""
+def ask_once(node: int, method: str, **fields: str) -> dict[str, Any]:
+    """Returns the answer, which is empty after an error or one second."""
     try:
         status, body = real.request("POST", f"http://127.0.0.{node}:2379/v3/{method}", json.dumps(fields).encode(),
                                     seconds=1)
     except OSError:
-        return None
-    return json.loads(body) if status == 200 else None
+        return {}
+    return json.loads(body) if status == 200 else {}
 
 
-def ask(node: int, method: str, **fields: str) -> Any:
-    answer: Any = real.eventually(lambda: ask_once(node, method, **fields))
-    return answer
+def ask(node: int, method: str, **fields: str) -> dict[str, Any]:
+    return real.eventually(lambda: ask_once(node, method, **fields))
