@@ -24,7 +24,7 @@ def ask_once(node: int, method: str, **fields: str) -> dict[str, Any]:
                                     seconds=1)
     except OSError:
         return {}
-    return json.loads(body) if status == 200 else {}
+    return dict(json.loads(body)) if status == 200 else {}
 
 
 def ask(node: int, method: str, **fields: str) -> dict[str, Any]:
