@@ -228,7 +228,7 @@ stop 1
 # Without a leader, nothing is carried out.
 rm -r data-cluster
 begin cluster 'peer.1 = unix:peer1' 'peer.2 = unix:peer2' "permit = $me all"
-expect 3 tool cluster --timeout 300 cordon 1
+expect 3 tool cluster --timeout 1000 cordon 1
 audited 0 cordon
 stop 1
 

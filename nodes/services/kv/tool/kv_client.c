@@ -29,6 +29,10 @@
 /* A node that does not answer for this long may be cut off. A greeting or a
  * read then goes to another node, but a write waits until its time is over. */
 #define MUTE_MS 1000
+/* A refused write is not sent again this late, or in the last quarter of a
+ * shorter timeout. Its answer could miss the deadline, and a certain failure
+ * would become an unknown outcome. */
+#define LAST_MS 250
 
 typedef enum Phase {
     PHASE_IDLE = 1,
@@ -331,6 +335,16 @@ kv_client_abandon(KvClient *client)
     return outcome;
 }
 
+static bool
+too_late_to_retry(const KvClient *client, int64_t now)
+{
+    bool refused = client->refuser != 0 || client->busy;
+
+    return refused && !client->read_only && !client->doubtful &&
+           client->sent == 0 &&
+           client->deadline_ms - now < MIN(client->timeout_ms / 4, LAST_MS);
+}
+
 /* Does the next action of the current phase. *@moved is true if there may be
  * more to do at once. */
 static KvOutcome
@@ -357,6 +371,11 @@ move(KvClient *client, KvAnswer *answer, bool *moved)
         }
         return KV_WAITING;
     case PHASE_SENDING:
+        if (too_late_to_retry(client, now)) {
+            client->phase = PHASE_RESTING;
+            client->until_ms = client->deadline_ms;
+            return KV_WAITING;
+        }
         *moved = true;
         return send_some(client);
     case PHASE_RECEIVING:

@@ -146,5 +146,5 @@ until call cluster.status | grep -q '"mode":"safe_mode"'; do sleep 0.05; done
 expect 0 '"balance":3,' --stale bank.account '{"name": "c"}'
 expect 0 '^"c",3,3$' --stale --csv bank.accounts
 expect 3 'not done' --timeout 300 bank.account '{"name": "c"}'
-expect 3 'not done' --timeout 300 bank.deposit '{"name": "c"}'
+expect 3 'not done' --timeout 1000 bank.deposit '{"name": "c"}'
 echo "100%: Checks: 1, Failures: 0, Errors: 0"

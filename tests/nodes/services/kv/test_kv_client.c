@@ -68,24 +68,47 @@ serve(const Behaviour *node, int fd, unsigned *taken)
     return fd;
 }
 
-START_TEST(test_closed)
-{
-    const Behaviour *node = &behaviours[_i];
-    g_autofree char *folder = g_dir_make_tmp("seedbed-kv-XXXXXX", NULL);
-    g_autofree char *text = g_strdup_printf("unix:%s/node", folder);
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    KvClient *client = kv_client_new(text, 500, NULL);
-    KvQuestion question = {
-        .operation = KV_PUT, .key = "k", .key_size = 1, .value = ""};
-    KvAnswer answer;
-    unsigned taken = 0, connections = 0;
-    int fd = -1, listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+static char *folder;
+static struct sockaddr_un address;
+static int listener;
+static KvClient *client;
+static const KvQuestion question = {
+    .operation = KV_PUT, .key = "k", .key_size = 1, .value = ""};
 
+static void
+set_up(void)
+{
+    folder = g_dir_make_tmp("seedbed-kv-XXXXXX", NULL);
+
+    g_autofree char *text = g_strdup_printf("unix:%s/node", folder);
+
+    client = kv_client_new(text, 500, NULL);
+    listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+    address.sun_family = AF_UNIX;
     g_strlcpy(address.sun_path, text + strlen("unix:"),
               sizeof address.sun_path);
     ck_assert_int_eq(
         bind(listener, (struct sockaddr *)&address, sizeof address), 0);
     ck_assert_int_eq(listen(listener, 8), 0);
+}
+
+static void
+tear_down(void)
+{
+    kv_client_free(client);
+    close(listener);
+    g_unlink(address.sun_path);
+    ck_assert_int_eq(g_rmdir(folder), 0);
+    g_free(folder);
+}
+
+START_TEST(test_closed)
+{
+    const Behaviour *node = &behaviours[_i];
+    KvAnswer answer;
+    unsigned taken = 0, connections = 0;
+    int fd = -1;
+
     if (node->session) {
         kv_client_use_session(client);
     }
@@ -108,13 +131,44 @@ START_TEST(test_closed)
     ck_assert(node->outcome == KV_UNAVAILABLE || node->outcome == KV_OK
                   ? connections > 1
                   : connections == 1);
-    kv_client_free(client);
     if (fd >= 0) {
         close(fd);
     }
-    close(listener);
-    g_unlink(address.sun_path);
-    ck_assert_int_eq(g_rmdir(folder), 0);
+}
+END_TEST
+
+/* The node refuses the write as NOT_LEADER or as BUSY, again and again. None
+ * comes in the last 100 ms, when the client might miss the answer. */
+START_TEST(test_refused)
+{
+    const uint8_t refusal[] = {0, 0, 0, 4, 8, 1, 16, _i == 0 ? 1 : 3};
+    KvAnswer answer;
+    unsigned taken = 0, writes = 0;
+    int fd = -1;
+
+    kv_client_begin(client, &question);
+
+    int64_t now = g_get_monotonic_time(), late = now + 400000;
+
+    while (kv_client_continue(client, &answer) == KV_WAITING) {
+        if (fd < 0) {
+            fd = accept(listener, NULL, NULL);
+            taken = 0;
+        }
+        if (fd >= 0 && take(fd, taken == 0, false) && ++taken == 2) {
+            ck_assert_int_lt(now, late);
+            ck_assert_int_eq(send(fd, refusal, 8, MSG_NOSIGNAL), 8);
+            close(fd);
+            fd = -1;
+            writes++;
+        }
+        g_usleep(200);
+        now = g_get_monotonic_time();
+    }
+    ck_assert_uint_gt(writes, 1);
+    if (fd >= 0) {
+        close(fd);
+    }
 }
 END_TEST
 
@@ -126,7 +180,9 @@ main(void)
     SRunner *runner;
     int failed;
 
+    tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_loop_test(cases, test_closed, 0, G_N_ELEMENTS(behaviours));
+    tcase_add_loop_test(cases, test_refused, 0, 2);
     suite_add_tcase(suite, cases);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
