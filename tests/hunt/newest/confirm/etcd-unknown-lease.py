@@ -6,14 +6,9 @@ import re
 import time
 
 import real
-from etcd import ask, ask_once, launch
+from etcd import ask, ask_once, launch, leads
 
 servers = {node: launch(node) for node in (1, 2, 3)}
-
-
-def leads(node: int) -> bool:
-    status = ask(node, "maintenance/status")
-    return bool(status.get("leader") == status["header"]["member_id"])
 
 
 def outcome() -> list[str | None]:

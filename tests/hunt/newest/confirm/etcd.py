@@ -10,11 +10,11 @@ ETCD = f"{real.isolate()}/usr/bin/etcd"
 CLUSTER = ",".join(f"n{node}=http://127.0.0.{node}:2380" for node in (1, 2, 3))
 
 
-def launch(node: int) -> subprocess.Popen[bytes]:
+def launch(node: int, options: str = "") -> subprocess.Popen[bytes]:
     peers, clients = f"http://127.0.0.{node}:2380", f"http://127.0.0.{node}:2379"
     return real.start(f"{ETCD} --name n{node} --data-dir n{node}/data --initial-cluster {CLUSTER} --snapshot-count 10"
                       f" --listen-peer-urls {peers} --initial-advertise-peer-urls {peers}"
-                      f" --listen-client-urls {clients} --advertise-client-urls {clients}", f"n{node}.log")
+                      f" --listen-client-urls {clients} --advertise-client-urls {clients} {options}", f"n{node}.log")
 
 
 def ask_once(node: int, method: str, **fields: str) -> dict[str, Any]:
@@ -29,3 +29,8 @@ def ask_once(node: int, method: str, **fields: str) -> dict[str, Any]:
 
 def ask(node: int, method: str, **fields: str) -> dict[str, Any]:
     return real.eventually(lambda: ask_once(node, method, **fields))
+
+
+def leads(node: int) -> bool:
+    status = ask(node, "maintenance/status")
+    return bool(status.get("leader") == status["header"]["member_id"])
