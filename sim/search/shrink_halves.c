@@ -53,6 +53,17 @@ make_first(void *user, unsigned index)
     return trials_one_settle(trial);
 }
 
+void
+shrink_no_faults(Shrink *shrink)
+{
+    g_autoptr(Trial) base = trials_one_copy(shrink->best);
+    HalfOffer offer = {base, .first = 0};
+
+    if (count_of(base) > 0) {
+        (void)shrink_try(shrink, &offer, 1, make_first);
+    }
+}
+
 /* Finds by bisection a last fault without which the run passes. */
 static void
 cut_end(Shrink *shrink)

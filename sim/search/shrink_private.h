@@ -42,6 +42,8 @@ void shrink_accept(Shrink *shrink, Trial *trial, const TrialAnswer *answer);
 void shrink_give_slack(const Shrink *shrink, Scenario *scenario);
 /* Only removes faults, the most promising attempts first. */
 void shrink_search_faults(Shrink *shrink);
+/* Tries the run without any of its faults. */
+void shrink_no_faults(Shrink *shrink);
 /* Removes large parts of a plan with many faults. Returns false if many are
  * left. */
 bool shrink_halves(Shrink *shrink);

@@ -98,6 +98,7 @@ void
 shrink_search_faults(Shrink *shrink)
 {
     shrink->progress.step = "faults";
+    shrink_no_faults(shrink);
     (void)step_idle(shrink);
     if (shrink_halves(shrink)) {
         (void)step_alone(shrink);

@@ -27,7 +27,7 @@ faults:
 YAML
 run 1 --quiet
 
-# Six runs: the original, without the idle faults, the kill alone, no fault,
+# Six runs: the original, no fault, without the idle faults, the kill alone,
 # the one that writes the folder, and the one for the log without faults.
 expect 0 "$seedbed" shrink run --jobs 1
 says '^  faults +4 +1$'
@@ -82,6 +82,23 @@ long_plan '10 19 70' '10 69' 3
 long_plan '10 69' '70 75' 50
 says '^  [0-9]{2} runs in '
 says '^  further attempts are not worth their cost'
+
+# A failure that needs no fault may still hide from every part of the plan.
+cat >s.yaml <<'YAML'
+duration: 20 s
+nodes:
+  count: 1
+  command: |
+    [ -e starts ] || dd if=/dev/zero of=/dev/null bs=1 count=40000 status=none
+    echo >>starts; sleep 9; case $(wc -l <starts) in 1 | 13) exit 3 ;; esac; sleep 99
+faults:
+  timed:
+YAML
+seq -f '    - {at: %g00 ms, kind: kill, nodes: n1, for: 1 ms}' 10 21 >>s.yaml
+run 1 --quiet
+expect 0 "$seedbed" shrink run --jobs 1
+says '^  faults +12 +0$'
+says '^  3 runs in '
 
 # A server that never starts again has no verdict, but it has a cause.
 cat >s.yaml <<'YAML'
