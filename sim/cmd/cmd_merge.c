@@ -88,12 +88,10 @@ merge(SweepOutput *output, const char *into, char *const *folders,
 static void
 mark_folder(const char *into, const char *junit)
 {
-    g_autofree char *folder = g_path_get_dirname(junit);
+    bool strange = sweep_folder_is_strange(into);
 
-    /* If it is missing, it is @into. */
-    (void)g_mkdir_with_parents(folder, 0777);
-    if (g_file_test(into, G_FILE_TEST_IS_DIR) &&
-        !sweep_folder_is_strange(into)) {
+    output_file_make_folder(junit);
+    if (g_file_test(into, G_FILE_TEST_IS_DIR) && !strange) {
         results_owner_free(results_owner_new(into, NULL));
     }
 }

@@ -19,6 +19,7 @@
 typedef struct Request {
     const char *folder;
     char *repeat, *jobs, *today, *out, *junit;
+    char **tests;
     gboolean json, quiet;
     RetestOptions options;
     bool owns_out; /* the folder `out` exists, and has no old failures */
@@ -28,7 +29,7 @@ static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
 static bool judge(Request *request, const GArray *plans, GError **error);
-static bool take_code(const char *name, RetestOptions *options, GError **error);
+static bool take_code(Request *request, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
                         const char *reason, bool final);
 
@@ -47,6 +48,8 @@ cmd_retest(int argc, char **argv)
         {"program-of", 0, 0, G_OPTION_ARG_FILENAME, &request.today,
          "run the node program and companion that this scenario names",
          "SCENARIO"},
+        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &request.tests,
+         "with --program-of: " COMMAND_TESTS_HELP, "SERVICE"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &request.options.bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &request.jobs,
@@ -77,6 +80,7 @@ cmd_retest(int argc, char **argv)
     g_free(request.today);
     g_free(request.out);
     g_free(request.junit);
+    g_strfreev(request.tests);
     g_strfreev(request.options.sets);
     g_strfreev(request.options.bugs);
     g_strfreev(request.options.criteria);
@@ -180,7 +184,12 @@ judge(Request *request, const GArray *plans, GError **error)
         return false;
     }
     options->jobs = (unsigned)number;
-    if (request->today != NULL && !take_code(request->today, options, error)) {
+    if (request->today == NULL && request->tests != NULL) {
+        g_set_error(error, RETEST_REFUSED, 0,
+                    "--tests: expected it only with --program-of");
+        return false;
+    }
+    if (request->today != NULL && !take_code(request, error)) {
         g_prefix_error(error, "--program-of: ");
         return false;
     }
@@ -196,17 +205,21 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
-/* Reads the scenario @name into @options, and notes its criteria. On an error,
+/* Reads the scenario of --program-of, and notes its criteria. On an error,
  * returns false and sets @error. */
 static bool
-take_code(const char *name, RetestOptions *options, GError **error)
+take_code(Request *request, GError **error)
 {
-    char **sets = options->sets;
-    g_autofree char *path = catalogue_find(name);
-    unsigned count = sets != NULL ? g_strv_length(sets) : 0;
-    Scenario *scenario =
-        scenario_load(path, (const char *const *)sets, count, 0, error);
+    RetestOptions *options = &request->options;
+    g_auto(CommandOptions) given = {.sets = g_strdupv(options->sets),
+                                    .tests = g_strdupv(request->tests)};
+    g_autofree char *path = catalogue_find(request->today);
+    Scenario *scenario;
 
+    command_add_tests(&given);
+    scenario = scenario_load(path, (const char *const *)given.sets,
+                             given.sets != NULL ? g_strv_length(given.sets) : 0,
+                             0, error);
     if (scenario == NULL) {
         return false;
     }
@@ -247,6 +260,7 @@ write_files(const Request *request, const GArray *plans, const char *reason,
     }
     if (request->junit != NULL &&
         (final || !output_file_is_stream(request->junit))) {
+        output_file_make_folder(request->junit);
         (void)whole_file_write(request->junit, xml, strlen(xml),
                                error == NULL ? &error : NULL);
     }

@@ -14,7 +14,7 @@
 #include "sim/sweep/database/results_owner.h"
 #include "sim/scenario/scenario_script.h"
 
-static bool has_folder(const OutputGuard *guard, const char *path);
+static bool has_folder(const char *path);
 static const char *describe_loss(const OutputGuard *guard, const char *path);
 static bool is_input(const OutputGuard *guard, const char *path);
 static bool is_entry(const OutputGuard *guard, const char *path,
@@ -33,7 +33,7 @@ output_file_check(const OutputGuard *guard, const char *option,
     if (path == NULL) {
         return true;
     }
-    if (path[0] == '\0' || !has_folder(guard, path) ||
+    if (path[0] == '\0' || g_str_has_suffix(path, "/") || !has_folder(path) ||
         g_file_test(path, G_FILE_TEST_IS_DIR)) {
         command_complain(guard->verb,
                          "%s: found '%s', expected a file in a writable folder",
@@ -45,20 +45,31 @@ output_file_check(const OutputGuard *guard, const char *option,
         command_complain(guard->verb,
                          "%s: found '%s', which is %s; expected another name",
                          option, path, loss);
+    } else if (guard->folder == NULL) {
+        output_file_make_folder(path);
     }
     return loss == NULL;
 }
 
-/* Returns true if the folder of @path is writable, or the verb will make it. */
+void
+output_file_make_folder(const char *path)
+{
+    g_autofree char *folder = g_path_get_dirname(path ?: "");
+
+    (void)g_mkdir_with_parents(folder, 0777);
+}
+
+/* Returns true if the folder of @path is writable, or can be made. */
 static bool
-has_folder(const OutputGuard *guard, const char *path)
+has_folder(const char *path)
 {
     g_autofree char *folder = g_path_get_dirname(path);
 
-    if (guard->folder == NULL || g_file_test(folder, G_FILE_TEST_EXISTS)) {
-        return access(folder, W_OK | X_OK) == 0;
+    if (g_file_test(folder, G_FILE_TEST_EXISTS | G_FILE_TEST_IS_SYMLINK)) {
+        return g_file_test(folder, G_FILE_TEST_IS_DIR) &&
+               access(folder, W_OK | X_OK) == 0;
     }
-    return output_file_clashes(folder, guard->folder);
+    return strcmp(folder, path) != 0 && has_folder(folder);
 }
 
 /* Returns what writing @path would destroy, or NULL. */

@@ -104,6 +104,7 @@ sweep_output_discard(const SweepOutput *output, const char *reason, bool final,
     bool is_file =
         output->junit != NULL && !output_file_is_stream(output->junit);
 
+    output_file_make_folder(output->junit);
     return (output->junit == NULL || (!final && !is_file) ||
             overwrite(output->junit, text, is_file ? "we" : "ae", error)) &&
            (output->csv == NULL || output_file_is_stream(output->csv) ||
@@ -180,6 +181,8 @@ write_files(const SweepOutput *output, const SweepSummary *summary,
         g_build_filename(summary->options->out, SWEEP_SUMMARY_FILE, NULL);
     g_autofree char *text = g_strconcat(json, "\n", NULL);
 
+    output_file_make_folder(output->junit);
+    output_file_make_folder(output->csv);
     return (summary->options->no_capsules ||
             whole_file_write(path, text, strlen(text), error)) &&
            (output->junit == NULL ||

@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "sim/nights/work_signs.h"
+#include "sim/run/run_expect.h"
 #include "sim/scenario/compose/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
+#include "sim/util/json_text.h"
 #include "sim/util/pool.h"
 
 /* By default, a plan gets more seeds until they have cost this many events,
@@ -28,7 +30,8 @@ typedef struct Attempt {
     uint64_t cost;           /* in events */
     uint64_t drawn, applied; /* faults */
     SimTime longest;
-    GPtrArray *missing; /* signs of work that only the old run had */
+    GPtrArray *missing;   /* signs of work that only the old run had */
+    GPtrArray *unreached; /* criteria about points that no run has reached */
     bool halted_before;
     uint64_t halted; /* runs in which a node halted without a cause */
 } Attempt;
@@ -96,13 +99,45 @@ take(Pool *pool, GArray *plans)
     g_byte_array_unref(answer.reply);
 }
 
+/* Returns the criteria about the points that the old run reached. The other
+ * points of its plan had no part in the failure. The caller owns the texts. */
+static GPtrArray *
+old_points(const RunFolder *folder)
+{
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
+    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
+    g_autoptr(JsonNode) rows =
+        parser != NULL ? json_path_query("$.criteria[*]",
+                                         json_parser_get_root(parser), NULL)
+                       : NULL;
+
+    for (unsigned i = 0;
+         rows != NULL && i < json_array_get_length(json_node_get_array(rows));
+         i++) {
+        JsonNode *node = json_array_get_element(json_node_get_array(rows), i);
+        JsonObject *row =
+            JSON_NODE_HOLDS_OBJECT(node) ? json_node_get_object(node) : NULL;
+        const char *text = row != NULL
+                               ? json_object_get_string_member_with_default(
+                                     row, "criterion", NULL)
+                               : NULL;
+
+        if (text != NULL && g_str_has_prefix(text, RUN_EXPECT_FAULT_AT) &&
+            json_object_get_boolean_member_with_default(row, "judged", false)) {
+            g_ptr_array_add(texts, g_strdup(text));
+        }
+    }
+    return texts;
+}
+
 /* Runs in a worker. Stops at the first seed that fails as before. */
 static void
 try_plan(void *data, GByteArray *reply)
 {
     const Job *job = data;
     const RunFolder *folder = job->plan->folder;
-    Attempt attempt = {0};
+    Attempt attempt = {.unreached = old_points(folder)};
     RetestResult *result = &attempt.result;
     RunOptions run;
 
@@ -129,6 +164,7 @@ try_plan(void *data, GByteArray *reply)
         keep(job, &run, result);
     }
     g_ptr_array_unref(attempt.missing);
+    g_ptr_array_unref(attempt.unreached);
     g_byte_array_append(reply, (const guint8 *)result, sizeof(*result));
 }
 
@@ -173,6 +209,7 @@ run_once(const RunOptions *run, SweepReply *reply)
     for (unsigned i = 0; i < now.criterion_count; i++) {
         g_strlcpy(row->criteria[i].text, now.criteria[i].text,
                   sizeof(row->criteria[i].text));
+        row->criteria[i].judged = now.criteria[i].judged;
     }
     row->criterion_count = now.criterion_count;
     signature_of(&now, row->signature);
@@ -272,7 +309,14 @@ note_work(const ResultsRow *row, Attempt *attempt)
     GPtrArray *missing = attempt->missing;
 
     for (unsigned i = 0; i < row->criterion_count; i++) {
+        unsigned at;
+
         drop_limited(missing, row->criteria[i].text);
+        if (row->criteria[i].judged &&
+            g_ptr_array_find_with_equal_func(
+                attempt->unreached, row->criteria[i].text, g_str_equal, &at)) {
+            g_ptr_array_remove_index(attempt->unreached, at);
+        }
     }
     for (guint i = missing->len; i > 0; i--) {
         const uint64_t *value = metric_of(row, missing->pdata[i - 1]);
@@ -334,6 +378,11 @@ doubt(const RunFolder *folder, Attempt *attempt)
             result->message,
             "it passes, but each run ended before the first fault of the plan",
             sizeof(result->message));
+    } else if (attempt->unreached->len > 0) {
+        g_snprintf(result->message, sizeof(result->message),
+                   "it passes, but no run came to %s; if the program no longer "
+                   "has that point, sweep again and delete the folder",
+                   (char *)attempt->unreached->pdata[0]);
     } else if (attempt->halted > 0 && !attempt->halted_before) {
         g_snprintf(result->message, sizeof(result->message),
                    "it passes, but nodes halted by themselves in %" PRIu64

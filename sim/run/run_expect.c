@@ -321,7 +321,7 @@ place_text(const Fault *fault)
     if (point == NULL && function == NULL) {
         return NULL;
     }
-    text = g_strdup_printf("a fault at \"%.*s%s%.23s\" (%s, %.12s)",
+    text = g_strdup_printf(RUN_EXPECT_FAULT_AT "\"%.*s%s%.23s\" (%s, %.12s)",
                            both ? 30 : 60, point ?: function,
                            both ? "\" and \"" : "", both ? function : "",
                            fault_kind_name(fault->kind), fault->nodes ?: "all");

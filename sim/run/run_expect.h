@@ -38,6 +38,8 @@ typedef struct RunExpect {
 /* The check of a criterion that says whether a point or function of the plan
  * was reached. */
 #define RUN_EXPECT_PLACE "place"
+/* Begins the text of a criterion about one point or function. */
+#define RUN_EXPECT_FAULT_AT "a fault at "
 
 /* Ends the reason of a criterion that may stay without a measurement. */
 #define RUN_EXPECT_EXCUSED ", and no fault is planned"

@@ -406,8 +406,8 @@ wrong "longer: found a sweep with another --set (duration=3 s), expected none \
 as in a" longer a
 wrong "parts: found a folder with other files, expected a new one, an empty one \
 or one with results.sqlite to merge into" parts a
-wrong "--junit: found 'none/x', expected a file in a writable folder" new a \
-    --junit none/x
+wrong "--junit: found 'a/summary.json/x', expected a file in a writable folder" new a \
+    --junit a/summary.json/x
 wrong "found an empty name, expected a folder to merge into" '' a
 ln -s a/results.sqlite link
 for file in a/results.sqlite link a/summary.json a/failures \
