@@ -406,6 +406,13 @@ was_violated(const RunResult *result, const char *check)
     return false;
 }
 
+bool
+run_expect_is_of_history(const RunViolation *violation)
+{
+    return g_str_equal(violation->check, "linearizability") ||
+           g_str_equal(violation->check, "anomaly");
+}
+
 RunViolation *
 run_expect_violate(RunResult *result, const char *check, SimTime at,
                    const char *format, ...)

@@ -63,5 +63,7 @@ void run_expect_idle_bugs(Checks *checks, const Scenario *scenario);
 /* Tells @checks of each name in end_when that no script has recorded. */
 void run_expect_idle_end(Checks *checks, const Scenario *scenario,
                          const RunResult *result);
+/* Returns true if the model of the history has found @violation. */
+bool run_expect_is_of_history(const RunViolation *violation);
 
 #endif

@@ -181,7 +181,8 @@ observe_commands(RunObserver *observer, const Record *record)
         run_messages_observe(observer->messages, record);
     }
     add_cost(observer, record, 1);
-    observer->cut |= command_checks_defeated(record);
+    observer->defeated |= command_checks_defeated(record);
+    observer->cut |= observer->defeated;
 }
 
 static bool

@@ -50,10 +50,10 @@ struct RunObserver {
     SimTime last_fault_at;
     Reached reached;
     SimTime now;
-    bool cut;                     /* stopped before its end */
-    bool never_differed;          /* see run_observer_never_differed() */
-    bool interrupted, too_costly; /* reasons for `cut` */
-    char *refusal;                /* why the history is incomplete, or NULL */
+    bool cut;            /* stopped before its end */
+    bool never_differed; /* see run_observer_never_differed() */
+    bool interrupted, too_costly, defeated; /* reasons for `cut` */
+    char *refusal;    /* why the history is incomplete, or NULL */
     uint64_t ignored; /* operations of client programs without a model */
     char crash[sizeof(((RunResult *)NULL)->crash)];
     GPtrArray *roles; /* by violation: a static word from metrics_role() */

@@ -60,10 +60,38 @@ doubt_alike(RunObserver *observer)
               "are alike; add faults, or tests that use the services");
 }
 
+/* Chooses the first violation, which is the kind of the run: the one with the
+ * signature @wanted, which may be NULL. Otherwise a wrong result in the history
+ * ranks above a client that gave up or got no answer. */
+static void
+rank(RunResult *result, const char *wanted)
+{
+    static const char *const waits[] = {"script-error", "client-exit",
+                                        "after-faults", "liveness",
+                                        "unanswered",   NULL};
+    unsigned count = MIN(result->violation_count, RUN_VIOLATIONS_MAX), best = 0;
+    RunViolation *all = result->violations, first;
+    char signature[SIGNATURE_SIZE];
+
+    for (unsigned i = 0; count > 1 && i < count; i++) {
+        signature_of_violation(&all[i], signature);
+        if (g_strcmp0(signature, wanted) == 0) {
+            best = i;
+            break;
+        }
+        if (g_strv_contains(waits, all[best].check) &&
+            run_expect_is_of_history(&all[i])) {
+            best = i;
+        }
+    }
+    first = all[best];
+    memmove(all + 1, all, best * sizeof(*all));
+    all[0] = first;
+}
+
 bool
 run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
 {
-    const GPtrArray *found;
     bool good = true;
 
     memset(result, 0, RUN_RESULT_HEAD);
@@ -108,13 +136,13 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         result->criterion_count = criteria_finish(
             observer->criteria, observer->now, result->criteria);
     }
-    found = checks_violations(observer->checks);
     tell_checks(observer, result);
-    if (observer->linear != NULL && !observer->cut &&
-        (found->len == 0 || observer->options->keep_going)) {
+    if (observer->linear != NULL &&
+        (!observer->cut || observer->too_costly || observer->defeated)) {
         judge_history(observer, result);
     }
     judge_expectations(observer, result);
+    rank(result, observer->options->signature);
     name_members(observer->scenario, result);
     if (checks_unknown(observer->checks) != NULL) {
         g_strlcpy(result->unknown, checks_unknown(observer->checks),
@@ -272,6 +300,7 @@ judge_history(RunObserver *observer, RunResult *result)
     const LinearCounts *counts = linear_counts(observer->linear);
     char text[sizeof(result->violations[0].message)];
     const Anomalies *anomalies = linear_anomalies(observer->linear);
+    bool failed = result->violation_count > 0;
     LinearVerdict verdict;
 
     if (observer->refusal != NULL || !checks_whole(observer->checks)) {
@@ -294,6 +323,9 @@ judge_history(RunObserver *observer, RunResult *result)
         run_expect_violate(result, "anomaly",
                            anomaly_text_time(anomalies, anomaly), "%s",
                            sentence);
+    }
+    if (failed) {
+        return; /* the violation explains a history that is too short */
     }
     if (observer->refusal != NULL) {
         g_strlcpy(result->unknown, observer->refusal, sizeof(result->unknown));

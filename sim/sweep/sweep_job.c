@@ -117,10 +117,16 @@ static void
 add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
 {
     unsigned start = tail->len;
+    /* One wrong result often shows as several anomalies. */
+    bool has_history = run_expect_is_of_history(&result->violations[0]);
 
     for (unsigned i = 1; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
          i++) {
-        if (result->violations[i].name[0] != '\0') {
+        bool of_history = run_expect_is_of_history(&result->violations[i]);
+
+        if (result->violations[i].name[0] != '\0' ||
+            (of_history && !has_history)) {
+            has_history |= of_history;
             g_byte_array_append(tail, (const guint8 *)&result->violations[i],
                                 sizeof(RunViolation));
             reply->row.further_count++;
