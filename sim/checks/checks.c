@@ -176,7 +176,19 @@ checks_cut(Checks *checks)
 bool
 checks_whole(const Checks *checks)
 {
-    return !checks->cut && checks->violations->len == checks->kept_whole;
+    unsigned known = checks->count_known != NULL
+                         ? checks->count_known(checks->known_user)
+                         : 0;
+
+    return !checks->cut &&
+           checks->violations->len == checks->kept_whole + known;
+}
+
+void
+checks_set_known(Checks *checks, unsigned (*count)(void *user), void *user)
+{
+    checks->count_known = count;
+    checks->known_user = user;
 }
 
 void

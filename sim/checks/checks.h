@@ -171,6 +171,11 @@ void checks_listen(Checks *checks, ChecksTell function, void *story);
 void checks_listen_ranks(Checks *checks, ChecksTell detail,
                          ChecksTell headline);
 
+/* Makes checks_whole() ignore known failures. @count returns how many of the
+ * violations so far are known. */
+void checks_set_known(Checks *checks, unsigned (*count)(void *user),
+                      void *user);
+
 /* The functions below are for families. */
 unsigned checks_node_count(const Checks *checks);
 const Expect *checks_expect(const Checks *checks);

@@ -39,6 +39,8 @@ struct Checks {
     Startup startup;
     ChecksTell tell, detail, headline; /* or NULL */
     void *story;
+    unsigned (*count_known)(void *user); /* or NULL */
+    void *known_user;
     Properties *properties; /* NULL until it is needed */
     GPtrArray *violations;
     GHashTable *explanations; /* by check; or NULL */

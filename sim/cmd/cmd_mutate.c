@@ -361,5 +361,7 @@ cmd_mutate(int argc, char **argv)
     options.jobs = (unsigned)job_count;
     options.only = only;
     options.skip = skip;
-    return search(&given, &options);
+    return command_read_known(&given, &options.run, path)
+               ? search(&given, &options)
+               : RUN_BAD_ARGUMENTS;
 }

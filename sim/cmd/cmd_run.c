@@ -39,7 +39,8 @@ cmd_run(int argc, char **argv)
     options.verbose = verbose;
     options.alone = true;
     path = catalogue_find(operands[0]);
-    if (!command_can_guide(&given, &options, path)) {
+    if (!command_can_guide(&given, &options, path) ||
+        !command_read_known(&given, &options, path)) {
         return RUN_BAD_ARGUMENTS;
     }
     options.scenario = path;

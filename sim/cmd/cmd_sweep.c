@@ -116,7 +116,8 @@ begin(Given *given, const char *scenario, const char *command)
     int status = RUN_BAD_ARGUMENTS;
 
     if (!command_run_options(&given->shared, &run) ||
-        !judge(given, &options, &run)) {
+        !judge(given, &options, &run) ||
+        !command_read_known(&given->shared, &run, path)) {
         return RUN_BAD_ARGUMENTS;
     }
     if (given->against != NULL) {

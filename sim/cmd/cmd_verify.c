@@ -116,7 +116,8 @@ cmd_verify(int argc, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     path = catalogue_find(operands[0]);
-    if (!command_can_guide(&given, &work.options, path)) {
+    if (!command_can_guide(&given, &work.options, path) ||
+        !command_read_known(&given, &work.options, path)) {
         return RUN_BAD_ARGUMENTS;
     }
     work.scenario = path;

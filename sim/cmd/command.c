@@ -55,6 +55,10 @@ command_parse(int *argc, char ***argv, const char *synopsis,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
         {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->tests,
          COMMAND_TESTS_HELP, "SERVICE"},
+        {"known", 0, 0, G_OPTION_ARG_FILENAME, &o->known_path,
+         "accept these failures (default: " KNOWN_FAILURES_FILE
+         " beside SCENARIO)",
+         "FILE"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &o->out, out_text(verb), "DIR"},
@@ -370,6 +374,8 @@ command_options_clear(CommandOptions *options)
     g_free(options->isolation);
     g_free(options->workers);
     g_free(options->plan);
+    g_free(options->known_path);
+    known_failures_free(options->known);
     g_free(options->explore);
     g_strfreev(options->tests);
     g_strfreev(options->sets);
@@ -455,4 +461,19 @@ command_can_guide(const CommandOptions *options, const RunOptions *run,
         return false;
     }
     return true;
+}
+
+bool
+command_read_known(CommandOptions *options, RunOptions *run, const char *path)
+{
+    g_autoptr(GError) error = NULL;
+
+    g_assert(options->known == NULL);
+    if (!known_failures_load(options->known_path, path, &options->known,
+                             &error)) {
+        command_complain(options->verb, "%s", error->message);
+    }
+    run->known = options->known;
+    run->known_path = options->known_path;
+    return error == NULL;
 }

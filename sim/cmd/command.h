@@ -49,7 +49,9 @@ typedef struct CommandOptions {
     char *workers;
     char *plan;
     char *explore;
-    char **tests; /* also in `sets` */
+    char *known_path;
+    KnownFailures *known; /* set by command_read_known() */
+    char **tests;         /* also in `sets` */
     char **sets;
     char **bugs;
     char *out;
@@ -110,5 +112,9 @@ bool command_warn_files(const char *verb, const RunOptions *options,
 /* Prints the new name of an earlier run folder to which somebody had added
  * files. */
 void command_tell_kept(const char *verb, const RunResult *result);
+/* Gives @run the known failures for the scenario at @path. On an error, prints
+ * one line and returns false. */
+bool command_read_known(CommandOptions *options, RunOptions *run,
+                        const char *path);
 
 #endif

@@ -42,6 +42,13 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     fprintf(stream, "%s  %s, seed %" PRIu64 "\n\n", words[result->verdict],
             result->name, options->seed);
     print_violations(stream, result);
+    for (unsigned i = 0; options->known && i < options->known->count; i++) {
+        if (result->known[i] != 0) {
+            fprintf(stream, "  known: %s\n    %s\n\n",
+                    options->known->entries[i].name,
+                    options->known->entries[i].reason);
+        }
+    }
     if (result->unknown[0] != '\0') {
         fprintf(stream, "  %s\n\n", result->unknown);
     }

@@ -14,6 +14,7 @@
 #include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
@@ -47,6 +48,8 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     g_autofree char *plan_path = g_build_filename(folder, "plan.yaml", NULL);
     const char *program = capsule_program(scenario->groups, options->isolation);
     g_autofree char *json = NULL;
+    g_autofree char *known =
+        options->known != NULL ? yaml_tree_text(options->known->tree) : NULL;
     bool good;
 
     remove_partial(folder);
@@ -55,6 +58,8 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
                      error) ||
         !write_text(folder, "scenario.yaml", scenario_yaml->str, error) ||
         !write_text(folder, "plan.yaml", plan_yaml->str, error) ||
+        (known != NULL &&
+         !write_text(folder, KNOWN_FAILURES_FILE, known, error)) ||
         !write_groups(scenario, folder, error) ||
         !write_crash(folder, result, error)) {
         return false;
@@ -336,6 +341,7 @@ capsule_made(const char *name)
         return true;
     }
     if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
+        strcmp(name, KNOWN_FAILURES_FILE) == 0 ||
         strcmp(name, REPORT_NO_FAULTS_FILE) == 0) {
         return true;
     }

@@ -16,6 +16,7 @@
 #include "sim/engine/engine.h"
 #include "sim/protocols/commands/command_refusals.h"
 #include "sim/run/commands/last_words.h"
+#include "sim/run/known_failures.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"
@@ -137,9 +138,11 @@ typedef struct RunOptions {
     /* This repeats a run that passed. Needed for folders of older builds: they
      * have the key expect.linearizable even if the scenario did not set it. */
     bool passed;
-    /* If several tests fail, the one with this signature comes first. May be
+    /* Of several violations, the one with this signature comes first. May be
      * NULL. */
     const char *signature;
+    const KnownFailures *known; /* failures to accept; borrowed; or NULL */
+    const char *known_path;     /* the value of --known, or NULL */
     /* For a replay, see run_watch.h. */
     const GArray *checkpoints; /* of DigestCheckpoint: stop where they differ */
     bool print_trace;          /* the text trace to stdout */
@@ -187,6 +190,9 @@ typedef struct RunResult {
     RunVerdict verdict;
     RunViolation violations[RUN_VIOLATIONS_MAX];
     unsigned violation_count; /* all, also those that were not kept */
+    /* For each entry of RunOptions.known: the first failure of the run that it
+     * accepted, counted from 1; or 0. Such failures are no violations. */
+    uint8_t known[KNOWN_FAILURES_MAX];
     DigestValue digest;
     uint64_t events;
     uint64_t calls; /* system calls of Linux programs */

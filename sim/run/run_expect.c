@@ -155,6 +155,7 @@ judge_criteria(const RunExpect *run, RunResult *result)
 
             if (kept != NULL) {
                 onset_find(run->onset, one, run->now, kept);
+                run_known_filter(run->known, result, kept);
             }
         }
     }
@@ -248,6 +249,7 @@ violate_lag(const RunExpect *run, RunResult *result, const CatchUpLag *lag)
         g_strlcpy(kept->role, metrics_role(run->metrics, lag->node),
                   sizeof(kept->role));
         onset_find(run->onset, NULL, run->now, kept);
+        run_known_filter(run->known, result, kept);
     }
 }
 
@@ -275,7 +277,7 @@ add_linearizable(const RunExpect *run, RunResult *result)
     }
     row->unit = CRITERION_OPERATIONS;
     row->measured = run->history_ok;
-    row->holds = !was_violated(result, row->check);
+    row->holds = !run->history_broken && !was_violated(result, row->check);
     if (none) {
         lack(row, true, "no client began an operation");
     } else if (row->holds && !run->history_judged) {

@@ -9,7 +9,7 @@
 #include "sim/checks/checks.h"
 #include "sim/engine/world.h"
 #include "sim/run/onset.h"
-#include "sim/run/run.h"
+#include "sim/run/run_known.h"
 
 /* The data to judge. Everything is borrowed. */
 typedef struct RunExpect {
@@ -19,10 +19,12 @@ typedef struct RunExpect {
     const Metrics *metrics;
     const CatchUp *catch_up; /* or NULL, if not needed */
     const Onset *onset;
+    RunKnown *known; /* or NULL */
     SimTime now, last_fault_at;
     bool whole;          /* the run ended by itself */
     bool passed;         /* it repeats a run that passed */
     bool history_asked;  /* by the key expect.linearizable, not by default */
+    bool history_broken; /* its model found a failure, known or not */
     bool history_judged; /* completely or in part */
     uint64_t
         history_ok;     /* operations that succeeded and that the model knows */

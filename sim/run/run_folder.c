@@ -69,7 +69,9 @@ run_folder_read(const char *path, GError **error)
     if (!has_file(folder, json, error) || !read_json(folder, json, error) ||
         !has_file(folder, folder->scenario_path, error) ||
         !has_file(folder, folder->plan_path, error) ||
-        !has_file(folder, checkpoints, error)) {
+        !has_file(folder, checkpoints, error) ||
+        !known_failures_load(NULL, folder->scenario_path, &folder->known,
+                             error)) {
         return NULL;
     }
     folder->checkpoints = digest_checkpoints_load(checkpoints, error);
@@ -549,6 +551,7 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
     options->keep_going = folder->keep_going;
     options->passed = folder->verdict == RUN_PASS;
     options->bugs = folder->bugs;
+    options->known = folder->known;
     options->signature = folder->signature;
     options->no_folder = true;
 }
@@ -621,6 +624,7 @@ run_folder_free(RunFolder *folder)
     g_free(folder->trace_path);
     g_free(folder->name);
     g_strfreev(folder->bugs);
+    known_failures_free(folder->known);
     g_free(folder->unknown);
     g_free(folder->check);
     g_free(folder->message);

@@ -18,8 +18,9 @@ typedef struct RunFolder {
     bool keep_going;
     bool unsteady; /* as in RunOptions; false in folders of older builds */
     bool interrupted;
-    char *changed_file; /* as in RunResult; NULL: none */
-    char **bugs;        /* NULL-terminated */
+    char *changed_file;   /* as in RunResult; NULL: none */
+    KnownFailures *known; /* as the run had them; or NULL */
+    char **bugs;          /* NULL-terminated */
     RunVerdict verdict;
     char *unknown;         /* why there is no verdict, or NULL */
     char *check, *message; /* of the first violation; NULL: none */

@@ -26,6 +26,23 @@ static void json_criteria(JsonBuilder *json, const RunResult *result);
 static void json_rates(JsonBuilder *json, const Rates *rates);
 static void json_reached(JsonBuilder *json, const Reached *reached);
 
+static void
+json_known(JsonBuilder *json, const KnownFailures *known,
+           const RunResult *result)
+{
+    if (known == NULL) {
+        return;
+    }
+    json_builder_set_member_name(json, "known");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < known->count; i++) {
+        if (result->known[i] != 0) {
+            json_builder_add_string_value(json, known->entries[i].name);
+        }
+    }
+    json_builder_end_array(json);
+}
+
 char *
 run_json(const RunOptions *options, const RunResult *result)
 {
@@ -62,6 +79,7 @@ run_json(const RunOptions *options, const RunResult *result)
     json_builder_set_member_name(json, "violations");
     json_violations(json, result);
     json_refusals(json, result->refusals);
+    json_known(json, options->known, result);
     signature_of(result, signature);
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);

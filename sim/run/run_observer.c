@@ -80,6 +80,14 @@ run_observer_see(void *user, const Record *record)
     if (G_UNLIKELY(!good)) {
         note_roles(observer, false);
     }
+    if (G_UNLIKELY(observer->known != NULL)) {
+        run_known_observe(observer->known, record);
+        /* A step program that has died may have damaged the simulator. */
+        if (record->death != NULL) {
+            checks_cut(observer->checks);
+        }
+        good = checks_whole(observer->checks) || good;
+    }
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         if (record->facts[i].kind == FACT_FAULT ||
             record->facts[i].kind == FACT_HEAL) {
@@ -134,7 +142,9 @@ static void
 note_violator(RunObserver *observer, const Record *record)
 {
     const GPtrArray *found = checks_violations(observer->checks);
-    NodeId host = found->len > 0 ? ((Violation *)found->pdata[0])->node : 0;
+    unsigned first = observer->known_count;
+    NodeId host =
+        found->len > first ? ((Violation *)found->pdata[first])->node : 0;
 
     if (observer->output != NULL && host != 0 &&
         scenario_command_of(observer->scenario, host) != NULL) {
@@ -229,7 +239,8 @@ note_roles(RunObserver *observer, bool before)
 {
     const GPtrArray *found = checks_violations(observer->checks);
 
-    for (unsigned i = before ? observer->roles->len : 0; i < found->len; i++) {
+    for (unsigned i = before ? observer->roles->len : observer->known_count;
+         i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         const char *role = metrics_role(observer->metrics, violation->node);
 
@@ -259,7 +270,7 @@ begin_judging(RunObserver *observer)
                    .memory = LINEAR_MEMORY,
                    .stop = observer->external ? go_on : NULL,
                    .stop_data = observer},
-        .watch = true,
+        .watch = observer->known == NULL, /* a stale read may be known */
         /* If a failed run is repeated, the details can wait until then. */
         .brief = observer->folder == NULL ||
                  (options->tail.until == 0 && !options->no_fork &&
@@ -448,6 +459,10 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->cluster_count, &scenario->expect);
     checks_set_scenario(observer->checks, scenario);
+    observer->known = run_known_new(options->known, &about, observer->story);
+    if (observer->known != NULL) {
+        checks_set_known(observer->checks, run_verdict_count_known, observer);
+    }
     checks_listen(observer->checks, story_tell, observer->story);
     checks_listen_ranks(observer->checks, story_detail, story_headline);
     if (folder != NULL || options->trace_perfetto) {

@@ -13,6 +13,7 @@
 #include "sim/run/run_cost.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_history.h"
+#include "sim/run/run_known.h"
 #include "sim/run/run_messages.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_output.h"
@@ -43,6 +44,9 @@ struct RunObserver {
     Onset *onset;
     RunCost *cost;
     LastWords last_words;
+    RunKnown *known;      /* or NULL */
+    unsigned known_count; /* the first violations, which may all be known */
+    bool history_broken;  /* its model found a failure, known or not */
     uint64_t events;
     uint64_t last_event; /* later records are not part of the run */
     uint64_t sample_at;  /* the next event for take_sample() */
@@ -59,6 +63,8 @@ struct RunObserver {
     GPtrArray *roles; /* by violation: a static word from metrics_role() */
 };
 
+/* Updates and returns RunObserver.known_count. */
+unsigned run_verdict_count_known(void *observer);
 /* Completes every file that was begun. Returns the first error. The engine may
  * go on for last_words.h, so read its counts before. */
 bool run_final_files_write(RunObserver *observer, RunResult *result,

@@ -149,6 +149,9 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
                   sizeof(result->unknown));
     }
     tell_cut(observer, result);
+    if (observer->known != NULL) {
+        run_known_filter_unknown(observer->known, result, observer->now);
+    }
     if (checks_idle(observer->checks) != NULL) {
         g_strlcpy(result->idle, checks_idle(observer->checks),
                   sizeof(result->idle));
@@ -181,6 +184,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     metrics_free(observer->metrics);
     catch_up_free(observer->catch_up);
     onset_free(observer->onset);
+    run_known_free(observer->known);
     g_free(observer->refusal);
     g_free(observer->cost);
     g_free(observer);
@@ -230,6 +234,41 @@ tell_properties(Checks *checks, RunResult *result)
     }
 }
 
+/* Fills in the name and the host of @kept from violation @i of the checks. */
+static void
+describe(const RunObserver *observer, unsigned i, RunViolation *kept)
+{
+    const Violation *violation = checks_violations(observer->checks)->pdata[i];
+
+    g_strlcpy(kept->name, violation->name ?: "", sizeof(kept->name));
+    kept->node = violation->node;
+    g_strlcpy(kept->role,
+              i < observer->roles->len
+                  ? (const char *)observer->roles->pdata[i]
+                  : metrics_role(observer->metrics, violation->node),
+              sizeof(kept->role));
+}
+
+unsigned
+run_verdict_count_known(void *data)
+{
+    RunObserver *observer = data;
+    const GPtrArray *found = checks_violations(observer->checks);
+
+    for (; observer->known_count < found->len; observer->known_count++) {
+        const Violation *violation = found->pdata[observer->known_count];
+        RunViolation next = {0};
+
+        g_strlcpy(next.check, violation->check, sizeof(next.check));
+        g_strlcpy(next.message, violation->message, sizeof(next.message));
+        describe(observer, observer->known_count, &next);
+        if (!run_known_may_accept(observer->known, &next)) {
+            break;
+        }
+    }
+    return observer->known_count;
+}
+
 static void
 tell_checks(const RunObserver *observer, RunResult *result)
 {
@@ -247,14 +286,9 @@ tell_checks(const RunObserver *observer, RunResult *result)
             result, violation->check, violation->at, "%s", violation->message);
 
         if (kept != NULL) {
-            g_strlcpy(kept->name, violation->name ?: "", sizeof(kept->name));
-            kept->node = violation->node;
-            g_strlcpy(kept->role,
-                      i < observer->roles->len
-                          ? (const char *)observer->roles->pdata[i]
-                          : metrics_role(observer->metrics, violation->node),
-                      sizeof(kept->role));
+            describe(observer, i, kept);
             onset_find(observer->onset, NULL, violation->since, kept);
+            run_known_filter(observer->known, result, kept);
         }
     }
 }
@@ -309,20 +343,25 @@ judge_history(RunObserver *observer, RunResult *result)
     begin_model(observer);
     verdict = linear_finish(observer->linear);
     end_model(observer);
+    observer->history_broken = verdict == LINEAR_BAD;
     for (unsigned i = 0; i < failures->len; i++) {
         const LinearFailure *failure = failures->pdata[i];
 
         linear_text_sentence(failure, text, sizeof(text));
-        run_expect_violate(result, "linearizability", failure->at, "%s", text);
+        run_known_filter(observer->known, result,
+                         run_expect_violate(result, "linearizability",
+                                            failure->at, "%s", text));
     }
     for (const Anomaly *anomaly = NULL;
          anomalies != NULL &&
          (anomaly = anomalies_next(anomalies, anomaly)) != NULL;) {
         g_autofree char *sentence = anomaly_text_sentence(anomalies, anomaly);
 
-        run_expect_violate(result, "anomaly",
-                           anomaly_text_time(anomalies, anomaly), "%s",
-                           sentence);
+        run_known_filter(
+            observer->known, result,
+            run_expect_violate(result, "anomaly",
+                               anomaly_text_time(anomalies, anomaly), "%s",
+                               sentence));
     }
     if (failed) {
         return; /* the violation explains a history that is too short */
@@ -374,6 +413,8 @@ judge_expectations(const RunObserver *observer, RunResult *result)
         .metrics = observer->metrics,
         .catch_up = observer->catch_up,
         .onset = observer->onset,
+        .known = observer->known,
+        .history_broken = observer->history_broken,
         .now = observer->now,
         .last_fault_at = observer->last_fault_at,
         .whole = checks_whole(observer->checks),

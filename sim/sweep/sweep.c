@@ -10,8 +10,12 @@
 
 #include "sim/run/run_cost.h"
 #include "sim/run/run_snapshots.h"
+#include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose.h"
 #include "sim/scenario/compose/scenario_source.h"
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
+#include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/real_clock.h"
@@ -25,6 +29,7 @@ static bool load(Sweep *sweep, GError **error);
 static int try_variants(Sweep *sweep, GError **error);
 static void run_all(Sweep *sweep);
 static void hold_tries(Sweep *sweep);
+static void plan_first_runs(Sweep *sweep);
 static void look_for_folder(Sweep *sweep);
 static void on_interrupt(int number);
 static bool is_over(const Sweep *sweep);
@@ -106,6 +111,7 @@ load(Sweep *sweep, GError **error)
     sweep->running = g_hash_table_new_full(NULL, NULL, NULL, sweep_job_free);
     sweep->kinds = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     sweep->held = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
+    sweep->outdated = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
     sweep->suspects = g_array_new(FALSE, FALSE, sizeof(SweepUnit));
     sweep->capsules = g_array_new(FALSE, FALSE, sizeof(SweepKind));
     sweep->work.against_build = sweep_other_build(options->against);
@@ -168,6 +174,7 @@ run_all(Sweep *sweep)
     sweep->pool = pool_new(sweep->options->jobs);
     sweep->outcome->jobs = pool_jobs(sweep->pool);
     hold_tries(sweep);
+    plan_first_runs(sweep);
     for (;;) {
         look_for_folder(sweep);
         fill_pool(sweep);
@@ -214,6 +221,40 @@ hold_tries(Sweep *sweep)
     }
 }
 
+/* Finds the runs that come before the seeds: the one without faults, and those
+ * that were judged with other known failures. */
+static void
+plan_first_runs(Sweep *sweep)
+{
+    Results *results = sweep->folder.results;
+    YamlTree *file = catalogue_load(sweep->options->run->scenario, NULL);
+    g_autofree char *earlier = NULL;
+    GError *error = NULL;
+    sqlite3_stmt *rows =
+        results_prepare(results,
+                        "SELECT variant, seed FROM runs WHERE verdict <> 'pass'"
+                        "  AND message = '" RESULTS_KNOWN_OUTDATED "'",
+                        &error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        SweepUnit unit = {(unsigned)sqlite3_column_int(rows, 0),
+                          (uint64_t)sqlite3_column_int64(rows, 1)};
+
+        if (unit.variant >= 1 &&
+            unit.variant <= sweep->options->variant_count) {
+            g_array_append_val(sweep->outdated, unit);
+            sweep->progress.total += sweep->total != UINT64_MAX;
+        }
+    }
+    if (!results_end(results, rows, &error) ||
+        !results_value(results, RESULTS_WITHOUT_FAULTS, &earlier, &error)) {
+        sweep_fail(sweep, RUN_INTERNAL, error);
+    }
+    sweep->begins_without_faults =
+        earlier == NULL && file != NULL && compose_is_in(file);
+    yaml_tree_free(file);
+}
+
 /* Stops if the folder was removed, because further runs would be useless. */
 static void
 look_for_folder(Sweep *sweep)
@@ -235,13 +276,15 @@ on_interrupt(int number)
     interrupts++;
 }
 
-/* Returns true if no more seeds may begin. */
+/* Returns true if no more seeds may begin. A seed follows the run without
+ * faults even if that has used up the time. */
 static bool
 is_over(const Sweep *sweep)
 {
     return interrupts > 0 || sweep->closing || sweep->status != 0 ||
            sweep->outcome->fail_fast ||
            (sweep->options->for_ns != 0 &&
+            !(sweep->begins_without_faults && sweep->job_count == 1) &&
             real_clock_now() - sweep->began >= sweep->options->for_ns);
 }
 
@@ -249,7 +292,7 @@ static bool
 is_done(const Sweep *sweep)
 {
     return sweep->next == sweep->total && sweep->held->len == 0 &&
-           sweep->suspects->len == 0;
+           sweep->suspects->len == 0 && sweep->outdated->len == 0;
 }
 
 static void
@@ -277,6 +320,10 @@ next_job(Sweep *sweep)
 
     if (sweep->capsules->len > 0 && interrupts == 0 && sweep->status == 0) {
         capsule_job(sweep, job);
+    } else if (!is_over(sweep) && sweep->begins_without_faults &&
+               sweep->job_count == 0) {
+        job->without_faults = true;
+        job->units[job->count++] = (SweepUnit){1, sweep->options->run->seed};
     } else if (!is_over(sweep)) {
         sweep_claim(sweep, job);
     }
@@ -432,6 +479,7 @@ clear(Sweep *sweep)
     }
     g_array_unref(sweep->capsules);
     g_array_unref(sweep->held);
+    g_array_unref(sweep->outdated);
     g_array_unref(sweep->suspects);
     g_hash_table_unref(sweep->kinds);
     g_hash_table_unref(sweep->running);

@@ -116,6 +116,9 @@ arguments(const SweepOptions *options, const SweepUnit *unit, const char *out)
     if (run->plan != NULL) {
         g_ptr_array_add(words, g_strdup_printf("--plan=%s", run->plan));
     }
+    if (run->known_path != NULL) {
+        g_ptr_array_add(words, g_strdup_printf("--known=%s", run->known_path));
+    }
     if (run->explore != 0) {
         g_ptr_array_add(
             words, g_strdup_printf("--explore-order=%" PRIu64, run->explore));

@@ -22,6 +22,12 @@ static SweepUnit unit_at(const Sweep *sweep, uint64_t number);
 void
 sweep_claim(Sweep *sweep, SweepJob *job)
 {
+    if (sweep->outdated->len > 0) {
+        job->repeats = true;
+        job->units[job->count++] = g_array_index(sweep->outdated, SweepUnit, 0);
+        g_array_remove_index_fast(sweep->outdated, 0);
+        return;
+    }
     if (sweep->suspects->len == 0 && sweep->tries_due > 0 &&
         claim_batch(sweep, job, batch_size(sweep), true) && job->count > 0) {
         return;

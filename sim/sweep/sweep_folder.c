@@ -15,6 +15,7 @@
 #include "nodes/host/stamp.h"
 #include "sim/run/capsule.h"
 #include "sim/scenario/yaml/yaml_tree.h"
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/build_id.h"
@@ -64,6 +65,14 @@ sweep_folder_enter(SweepFolder *folder, const SweepWork *work, GError **error)
 {
     int status = enter(folder, work, error);
 
+    if (status == 0) {
+        bool live = results_owner_others(folder->owner);
+
+        if (!results_known_define(folder->results, work->options->run->known,
+                                  work->scenario_name, live, error)) {
+            status = live ? RUN_BAD_ARGUMENTS : RUN_INTERNAL;
+        }
+    }
     if (status == 0) {
         folder->number =
             results_owner_enter(folder->owner, folder->results, error);

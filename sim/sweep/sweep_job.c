@@ -100,7 +100,8 @@ sweep_job(void *data, GByteArray *bytes)
             first_resumed = i + 1;
         }
     }
-    for (unsigned i = job->count; i > 0 && job->capsule == NULL; i--) {
+    for (unsigned i = job->count;
+         i > 0 && job->capsule == NULL && !job->without_faults; i--) {
         if (replies[i - 1].status < RUN_BAD_ARGUMENTS &&
             job->work->options->variants[job->units[i - 1].variant - 1].build ==
                 'A' &&
@@ -144,6 +145,7 @@ static void
 run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
 {
     static RunResult result;
+    static const Plan no_faults;
     const SweepWork *work = job->work;
     const SweepUnit *unit = &job->units[at];
     RunOptions options = *work->options->run;
@@ -153,6 +155,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
     options.signature = job->signature;
+    options.plan_given = job->without_faults ? &no_faults : NULL;
     reply->began = real_clock_date();
     /* A capsule repeats a run from any earlier time of the sweep. */
     options.files_since = job->capsule != NULL ? work->began : reply->began;
@@ -182,6 +185,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     if (work->options->variants[unit->variant - 1].build == 'A') {
         fill_row(&reply->row, unit, &result);
         add_tail(reply, &result, tail);
+        memcpy(reply->known, result.known, sizeof(reply->known));
         g_strlcpy(reply->changed_file, result.changed_file, RUN_FILE_SIZE);
     }
     reply->row.cpu_ns = real_clock_used() - cpu;
@@ -216,7 +220,7 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     options->seed = seed;
     options->sets = sets;
     options->scenario_given = scenario;
-    options->plan_given = work->plan;
+    options->plan_given = options->plan_given ?: work->plan;
     options->coverage = true;
     /* One more fault would change the others that a run aims. */
     options->lists_points &= !scenario->guided;
@@ -645,6 +649,10 @@ sweep_job_command(const SweepOptions *options, const SweepUnit *unit,
     if (run->plan != NULL) {
         g_string_append(text, " --plan");
         shell_word(text, run->plan);
+    }
+    if (run->known_path != NULL) {
+        g_string_append(text, " --known");
+        shell_word(text, run->known_path);
     }
     if (run->explore != 0) {
         g_string_append_printf(text, " --explore-order %" PRIu64, run->explore);

@@ -37,7 +37,9 @@ typedef struct SweepJob {
     unsigned count;
     /* If set, the job writes the capsule of units[0] to this path. */
     char *capsule;
-    char *signature; /* of the failure in the capsule; "": a storm */
+    char *signature;     /* of the failure in the capsule; "": a storm */
+    bool repeats;        /* its results replace outdated rows */
+    bool without_faults; /* units[0] runs with an empty plan */
 } SweepJob;
 
 /* The result of a run of the batch. A reply is an array of them, and then
@@ -49,8 +51,9 @@ typedef struct SweepReply {
     bool died;       /* the process of the run died */
     bool resumed;    /* it continued from a snapshot */
     bool shared;     /* it shared its process with other runs */
-    char changed_file[RUN_FILE_SIZE]; /* as in RunResult */
-    uint64_t began;                   /* real_clock_date() */
+    char changed_file[RUN_FILE_SIZE];  /* as in RunResult */
+    uint64_t began;                    /* real_clock_date() */
+    uint8_t known[KNOWN_FAILURES_MAX]; /* as in RunResult */
     unsigned tail_size;
 } SweepReply;
 

@@ -31,14 +31,16 @@ struct Sweep {
     uint64_t turn;        /* for results_next_point() */
     GArray *held;         /* of SweepUnit: claimed by another sweep */
     GArray *suspects;     /* of SweepUnit: their process died */
+    GArray *outdated;     /* of SweepUnit: judged with other known failures */
     GArray *capsules;     /* of SweepKind: to be made */
     GHashTable *kinds;    /* signature -> itself */
     double run_ns;        /* the mean CPU time of a run; 0: not known */
     uint64_t began;
     SweepProgress progress;
     SweepOutcome *outcome;
-    bool closing; /* only capsules remain to be made */
-    int status;   /* RUN_BAD_ARGUMENTS or RUN_INTERNAL: stop */
+    bool begins_without_faults; /* the first job is that run */
+    bool closing;               /* only capsules remain to be made */
+    int status;                 /* RUN_BAD_ARGUMENTS or RUN_INTERNAL: stop */
     GError *error;
 };
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/pinned_file.h"
@@ -71,6 +72,22 @@ sweep_take(Sweep *sweep, const PoolAnswer *answer)
     g_hash_table_remove(sweep->running, key);
 }
 
+static bool
+take_without_faults(Sweep *sweep, const ResultsRow *row, GError **error)
+{
+    g_autoptr(GString) text = g_string_new(results_verdict_text(row->verdict));
+    char signature[SIGNATURE_SIZE];
+
+    for (unsigned i = 0;
+         row->verdict == RESULTS_VIOLATED && i <= row->further_count; i++) {
+        signature_of_violation(i == 0 ? &row->violation : &row->further[i - 1],
+                               signature);
+        g_string_append_printf(text, "\n%s", signature);
+    }
+    return results_set_value(sweep->folder.results, RESULTS_WITHOUT_FAULTS,
+                             text->str, error);
+}
+
 static void
 take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
 {
@@ -98,7 +115,20 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
         if (replies[i].status >= RUN_BAD_ARGUMENTS) {
             error_row(row, &job->units[i], replies[i].error);
         }
-        good = results_add(sweep->folder.results, row, &error) &&
+        if (job->without_faults) {
+            good = take_without_faults(sweep, row, &error);
+            continue;
+        }
+        if (job->repeats) {
+            row->rates = (Rates){0}; /* the same draws must not count twice */
+        }
+        good = (!job->repeats ||
+                results_remove(sweep->folder.results, row->variant, row->seed,
+                               &error)) &&
+               results_add(sweep->folder.results, row, &error) &&
+               results_known_add(sweep->folder.results, row,
+                                 sweep->options->run->known, replies[i].known,
+                                 &error) &&
                (row->verdict != RESULTS_PASS ||
                 results_add_points(sweep->folder.results, row->seed, points,
                                    &error));

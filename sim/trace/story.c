@@ -510,6 +510,16 @@ choose_lines(Story *story)
 }
 
 void
+story_until(const Story *story, SimTime at, GString *out)
+{
+    for (unsigned i = 0; i < story->lines->len; i++) {
+        if (line_at(story, i)->at <= at || line_at(story, i)->kept) {
+            g_string_append(out, line_at(story, i)->text);
+        }
+    }
+}
+
+void
 story_finish(Story *story, char *text, GString *all)
 {
     g_autoptr(GString) out = g_string_new(NULL);

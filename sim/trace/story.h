@@ -34,6 +34,8 @@ void story_centre(Story *story, SimTime at, const char *text);
 /* Like story_tell(). A headline may be earlier than other lines. */
 void story_detail(void *story, SimTime at, const char *text);
 void story_headline(void *story, SimTime at, const char *text);
+/* Appends the lines up to @at, and the conclusions, to @out. */
+void story_until(const Story *story, SimTime at, GString *out);
 /* Writes the story to @text (STORY_SIZE bytes), and all lines to @all, which
  * may be NULL. Frees @story. */
 void story_finish(Story *story, char *text, GString *all);

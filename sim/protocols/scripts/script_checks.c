@@ -261,6 +261,9 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         break;
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, CHECK, host, record_payload(probe));
+        if (checks_whole(self->checks)) {
+            set_place(self, host, NULL); /* a known failure has ended it */
+        }
         break;
     case SCRIPT_OPERATION_VERDICT:
         if (values[0] != 0) {

@@ -124,13 +124,14 @@ add_file(ComposeService *service, const char *key, const YamlNode *place,
 }
 
 /* Returns true if @path may change while Seedbed runs in its folder, and no
- * service needs it: Git's folder, or results of Seedbed. */
+ * service needs it: Git's folder, known failures, or results of Seedbed. */
 static bool
 is_left_out(Compose *compose, const char *folder, const char *name)
 {
     static const char *const signs[] = {"results.sqlite", "host_files.txt"};
     const char *path = compose_tree_path(compose, folder, name);
-    bool found = g_regex_match_simple("^(\\.git|out)$", name, G_REGEX_RAW, 0);
+    bool found = g_regex_match_simple("^(\\.git|out|seedbed-known\\.ya?ml)$",
+                                      name, G_REGEX_RAW, 0);
     struct stat file, output;
 
     for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {

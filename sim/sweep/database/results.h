@@ -21,6 +21,10 @@
 /* The path of a database that disappears with its process. */
 #define RESULTS_TEMPORARY ""
 
+/* In the table `sweep`: the verdict of the run without faults, and then a line
+ * for each kind of failure in it. Only sweeps of Compose files have it. */
+#define RESULTS_WITHOUT_FAULTS "without_faults"
+
 typedef enum ResultsVerdict {
     RESULTS_PASS = RUN_PASS,
     RESULTS_VIOLATED = RUN_VIOLATED,
@@ -72,7 +76,7 @@ typedef struct ResultsRow {
     unsigned state_count;
     /* Most runs have neither of these, so they follow the rows in the pipe, and
      * the receiver sets the pointers. */
-    const RunViolation *further; /* failed tests besides `violation` */
+    const RunViolation *further; /* kinds besides `violation` */
     const char *properties;      /* as in RunResult; may be NULL */
     unsigned further_count;
 } ResultsRow;

@@ -42,6 +42,8 @@ bool results_numbers(const Results *results, const char *query,
 /* Returns the whole table `sweep`: name -> value. The caller owns it. On an
  * error, returns NULL and sets @error. */
 GHashTable *results_values(const Results *results, GError **error);
+/* Returns false if the database lacks @table, as those of older builds may. */
+bool results_has_table(const Results *results, const char *table);
 /* Returns true if the table of runs has the column. */
 bool results_has_column(const Results *results, const char *column);
 /* Runs statements without results. */

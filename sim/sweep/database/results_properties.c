@@ -5,12 +5,11 @@
 
 #include "sim/sweep/database/results_private.h"
 
-/* The databases of older builds lack both tables. */
-static bool
-has_tables(const Results *results)
+bool
+results_has_table(const Results *results, const char *table)
 {
-    return sqlite3_table_column_metadata(results->database, NULL, "properties",
-                                         NULL, NULL, NULL, NULL, NULL,
+    return sqlite3_table_column_metadata(results->database, NULL, table, NULL,
+                                         NULL, NULL, NULL, NULL,
                                          NULL) != SQLITE_ERROR;
 }
 
@@ -77,7 +76,7 @@ results_prepare_failures(const Results *results, const char *query,
     g_autofree char *text = g_strconcat(
         "WITH failures AS NOT MATERIALIZED (SELECT signature, variant, seed,"
         "  message, events, virtual_ns FROM runs WHERE signature IS NOT NULL",
-        has_tables(results)
+        results_has_table(results, "further_failures")
             ? " UNION ALL SELECT f.signature, variant, seed, f.message, events,"
               "  virtual_ns FROM further_failures AS f"
               "  JOIN runs USING(variant, seed)"
@@ -94,7 +93,7 @@ results_properties(Results *results, GError **error)
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(Property));
     sqlite3_stmt *list;
 
-    if (!has_tables(results)) {
+    if (!results_has_table(results, "properties")) {
         return g_steal_pointer(&all);
     }
     list = results_prepare(results,

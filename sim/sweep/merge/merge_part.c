@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
@@ -212,6 +213,7 @@ read_run_options(MergePart *part, char **command)
     run->sets = arguments_take_all(words, "set", 0);
     run->bugs = arguments_take_all(words, "bug", 0);
     run->plan = part->plan = arguments_take(words, "plan", 'p');
+    run->known_path = part->known = arguments_take(words, "known", 0);
     part->against = arguments_take(words, "against", 0);
     part->variants = sweep_vary(axes, part->against != NULL, NULL);
 }
@@ -240,6 +242,7 @@ static const struct {
                 {"sets", "--set"},
                 {"bugs", "--bug"},
                 {"plan_hash", "--plan, by its hash"},
+                {RESULTS_KNOWN_HASH, "list of known failures, by its hash"},
                 {"explore_order", "--explore-order"},
                 {"variants", "--vary or --against"}};
 
@@ -319,6 +322,7 @@ merge_part_free(void *data)
     g_strfreev(part->run.sets);
     g_strfreev(part->run.bugs);
     g_free(part->plan);
+    g_free(part->known);
     g_free(part->against);
     g_free(part->duration);
     g_free(part->build);

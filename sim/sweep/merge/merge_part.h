@@ -30,8 +30,8 @@ typedef struct MergePart {
      * above 1 for an earlier merge of shards, which has no --shard. */
     SweepOptions options;
     RunOptions run;
-    char *plan, *against; /* owned for these two */
-    GArray *variants;     /* likewise; of SweepVariant */
+    char *plan, *known, *against; /* owned for these two */
+    GArray *variants;             /* likewise; of SweepVariant */
 
     /* A merge sets these. */
     bool is_target; /* it is the folder that is merged into */

@@ -27,6 +27,8 @@ static const Table tables[] = {
     {"variant_values", "DO NOTHING"},
     {"runs", "DO NOTHING"},
     {"further_failures", "DO NOTHING"},
+    {"known", "DO NOTHING"},
+    {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},
     {"points", "(point) DO UPDATE SET tries = max(tries, excluded.tries)"},
     {"states", "(state) DO UPDATE"

@@ -11,6 +11,7 @@
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/report/sweep_report_private.h"
+#include "sim/sweep/summary/sweep_known.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_file.h"
 
@@ -142,6 +143,8 @@ put_head(const SweepReport *report)
         " unknown, %" PRIu64 " errors",
         summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
         summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR]);
+    html_text(out,
+              sweep_known_occurred(summary) ? "; with known failures" : "");
     g_string_append(out, "</p></header>\n");
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/sweep/report/sweep_report_private.h"
+#include "sim/sweep/summary/sweep_known.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/build_id.h"
 #include "sim/util/shell_word.h"
@@ -69,6 +70,9 @@ put_kind(const SweepReport *report, const ResultsGroup *group)
     g_autofree char *replay = unsteady ? NULL : replay_of(report, group);
 
     begin_kind(report, group->signature, group->message, group->count, fastest);
+    if (sweep_known_without_faults(report->summary, group->signature)) {
+        g_string_append(report->out, "<p>It also fails without faults.</p>\n");
+    }
     if (replay != NULL) {
         sweep_report_command(report, replay);
     }

@@ -9,7 +9,7 @@
 #include "nodes/host/stamp.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_job.h"
-#include "sim/sweep/summary/sweep_summary.h"
+#include "sim/sweep/summary/sweep_known.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 
@@ -54,6 +54,7 @@ sweep_summary_json(const SweepSummary *summary)
     }
     add_verdict(json, summary);
     add_groups(json, summary);
+    sweep_known_json(json, summary);
     add_unknowns(json, summary);
     add_faults(json, summary);
     MEMBER("points", int, (gint64)summary->tries.points);
@@ -161,6 +162,8 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
         g_str_has_prefix(group->signature, "determinism:") ? "verify" : "run";
     g_autofree char *command =
         sweep_job_command(summary->options, &fastest, verb);
+    g_autofree char *entry =
+        known_failures_entry(group->portable, group->first_seed);
     g_autofree char *capsule =
         group->capsule_variant != 0 && !summary->options->no_capsules
             ? g_build_filename(summary->options->out, "failures", group->slug,
@@ -181,6 +184,10 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     MEMBER("fastest_virtual_ns", int, (gint64)group->fastest_virtual_ns);
     MEMBER("message", string, group->message);
     MEMBER("capsule", string, capsule);
+    MEMBER("entry", string, entry ?: "");
+    if (sweep_known_without_faults(summary, group->signature)) {
+        MEMBER("without_faults", boolean, true);
+    }
     MEMBER("run", string, command);
     json_builder_end_object(json);
 }

@@ -9,6 +9,7 @@
 
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_known.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/whole_file.h"
 
@@ -71,6 +72,25 @@ sweep_export_junit(const SweepSummary *summary, const char *path,
     return whole_file_finish(file, error);
 }
 
+/* Begins a further suite, with a skipped case for each known failure. */
+static void
+write_known(FILE *stream, const GArray *all, const char *name)
+{
+    fprintf(stream,
+            "</testsuite>\n<testsuite name=\"%s: known failures\" "
+            "tests=\"%u\" failures=\"0\" errors=\"0\" skipped=\"%u\">\n",
+            name, all->len, all->len);
+    for (unsigned i = 0; i < all->len; i++) {
+        const ResultsKnown *one = &g_array_index(all, ResultsKnown, i);
+        g_autofree char *own = escaped(one->name), *why = escaped(one->reason);
+
+        fprintf(stream,
+                "<testcase classname=\"%s.known\" name=\"%s\">\n"
+                "<skipped message=\"in %" PRIu64 " runs: %s\"/>\n</testcase>\n",
+                name, own, one->runs, why);
+    }
+}
+
 static bool
 write_suite(FILE *stream, const SweepSummary *summary, Results *results,
             GError **error)
@@ -119,15 +139,34 @@ write_suite(FILE *stream, const SweepSummary *summary, Results *results,
     if (summary->properties->len > 0) {
         write_properties(stream, summary, name);
     }
+    if (summary->known->len > 0) {
+        write_known(stream, summary->known, name);
+    }
     fputs(TAIL, stream);
     return true;
 }
 
 /* A sometimes may be false. */
 static bool
-is_broken(const Property *one)
+has_failed(const Property *one)
 {
     return one->failed > 0 && strcmp(one->kind, "sometimes") != 0;
+}
+
+/* Returns true if @one has a failure that is not known. */
+static bool
+is_broken(const SweepSummary *summary, const Property *one)
+{
+    bool found = !sweep_known_occurred(summary);
+
+    for (unsigned i = 0; !found && i < summary->groups->len; i++) {
+        const char *kind =
+            g_array_index(summary->groups, ResultsGroup, i).signature;
+
+        found = signature_is_named(kind, PROPERTIES_TEST, one->name) ||
+                signature_is_named(kind, PROPERTIES_CHECK, one->name);
+    }
+    return found && has_failed(one);
 }
 
 static void
@@ -166,8 +205,11 @@ write_properties(FILE *stream, const SweepSummary *summary, const char *name)
     unsigned broken = 0, missed = 0;
 
     for (unsigned i = 0; i < all->len; i++) {
-        broken += is_broken(&g_array_index(all, Property, i));
-        missed += properties_is_missed(&g_array_index(all, Property, i));
+        const Property *one = &g_array_index(all, Property, i);
+
+        broken += is_broken(summary, one);
+        missed += !is_broken(summary, one) &&
+                  (has_failed(one) || properties_is_missed(one));
     }
     fprintf(stream,
             "</testsuite>\n<testsuite name=\"%s: tests and properties\" "
@@ -179,8 +221,10 @@ write_properties(FILE *stream, const SweepSummary *summary, const char *name)
 
         fprintf(stream, "<testcase classname=\"%s.%s\" name=\"%s\">\n", name,
                 kind, own);
-        if (is_broken(one)) {
+        if (is_broken(summary, one)) {
             write_broken(stream, summary, one);
+        } else if (has_failed(one)) {
+            fputs("<skipped message=\"its failures are known\"/>\n", stream);
         } else if (properties_is_missed(one)) {
             fputs("<skipped message=\"it held in no run\"/>\n", stream);
         }

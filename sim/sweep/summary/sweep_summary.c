@@ -47,6 +47,11 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
         summary->doubt = sweep_summary_doubt(
             summary->conditions, summary->faults, summary->properties);
     }
+    if (sweep_summary_status(summary) == RUN_PASS &&
+        g_strv_length(summary->without_faults) > 1) {
+        summary->doubt =
+            g_strdup("all seeds pass, but a run without faults fails");
+    }
     return summary;
 }
 
@@ -87,17 +92,20 @@ sweep_summary_doubt(const Conditions *conditions,
 static bool
 read_all(SweepSummary *summary, Results *results, GError **error)
 {
-    g_autofree char *unsummed = NULL;
+    g_autofree char *unsummed = NULL, *baseline = NULL;
 
     summary->conditions = sweep_conditions_read(results, error);
     if (summary->conditions == NULL ||
         !results_count(results, summary->counts, NULL, error) ||
         !results_value(results, MERGE_UNSUMMED, &unsummed, error) ||
         !results_value(results, "scenario", &summary->scenario, error) ||
+        !results_value(results, RESULTS_WITHOUT_FAULTS, &baseline, error) ||
+        (summary->known = results_known_read(results, error)) == NULL ||
         !read_rechecks(summary, results, error) ||
         !read_error(summary, results, error)) {
         return false;
     }
+    summary->without_faults = g_strsplit(baseline ?: "", "\n", 0);
     if (summary->scenario == NULL) {
         summary->scenario = g_strdup("");
     }
@@ -252,6 +260,14 @@ compare(SweepSummary *summary)
         g_hash_table_add(
             known, g_array_index(since->groups, ResultsGroup, i).portable);
     }
+    /* A kind that is now accepted is not resolved. */
+    for (unsigned i = 0; i < summary->known->len; i++) {
+        ResultsKnown *one = &g_array_index(summary->known, ResultsKnown, i);
+
+        if (one->runs > 0) {
+            g_hash_table_add(seen, one->name);
+        }
+    }
     for (unsigned i = 0; i < summary->groups->len; i++) {
         char *kind = g_array_index(summary->groups, ResultsGroup, i).portable;
 
@@ -355,6 +371,8 @@ sweep_summary_free(SweepSummary *summary)
     g_ptr_array_unref(summary->resolved);
     g_array_unref(summary->missed);
     g_free(summary->doubt);
+    g_strfreev(summary->without_faults);
+    g_clear_pointer(&summary->known, g_array_unref);
     g_free(summary->scenario);
     g_free(summary->error_message);
     g_free(summary);

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep.h"
 #include "sim/sweep/summary/sweep_columns.h"
@@ -45,11 +46,13 @@ typedef struct SweepSummary {
     char *scenario;
     uint64_t counts[RESULTS_VERDICT_COUNT];
     uint64_t rechecked, rechecked_by_process, rechecked_odd;
-    GArray *groups;      /* of ResultsGroup */
-    GArray *unknowns;    /* of ResultsUnknown */
-    GArray *news;        /* of SweepNews, one for each group */
-    GPtrArray *resolved; /* signatures that only the older database has */
-    GArray *missed;      /* of double: the chance that it was only missed */
+    GArray *groups;        /* of ResultsGroup */
+    GArray *unknowns;      /* of ResultsUnknown */
+    GArray *known;         /* of ResultsKnown */
+    char **without_faults; /* the lines of RESULTS_WITHOUT_FAULTS */
+    GArray *news;          /* of SweepNews, one for each group */
+    GPtrArray *resolved;   /* signatures that only the older database has */
+    GArray *missed;        /* of double: the chance that it was only missed */
     char *error_message; /* of the first seed that ended in an error, or NULL */
     uint64_t error_seed;
     unsigned error_variant;

@@ -7,7 +7,7 @@
 
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_job.h"
-#include "sim/sweep/summary/sweep_summary.h"
+#include "sim/sweep/summary/sweep_known.h"
 #include "sim/util/shell_word.h"
 
 #define WIDTH  79u
@@ -55,6 +55,7 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
     print_head(stream, summary);
     print_groups(stream, summary);
     print_unknowns(stream, summary);
+    sweep_known_print_new(stream, summary);
     if (summary->options->variant_count > 1) {
         print_variants(stream, summary);
     }
@@ -68,6 +69,7 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
     if (summary->options->against != NULL) {
         print_builds(stream, summary);
     }
+    sweep_known_print(stream, summary);
     print_faults(stream, summary);
     if (summary->tries.points > 0) {
         fprintf(stream,
@@ -123,10 +125,11 @@ print_head(FILE *stream, const SweepSummary *summary)
     }
     fprintf(stream,
             ": %" PRIu64 " passed, %" PRIu64 " violated, %" PRIu64
-            " unknown, %" PRIu64 " error%s\n\n",
+            " unknown, %" PRIu64 " error%s%s\n\n",
             summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
             summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR],
-            summary->counts[RESULTS_ERROR] == 1 ? "" : "s");
+            summary->counts[RESULTS_ERROR] == 1 ? "" : "s",
+            sweep_known_occurred(summary) ? "; with known failures" : "");
     if (summary->doubt != NULL) {
         fprintf(stream, "  unknown: %s\n\n", summary->doubt);
     }
@@ -235,6 +238,9 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
     if (summary->options->variant_count > 1) {
         fprintf(stream, " with %s",
                 summary->options->variants[group->fastest_variant - 1].name);
+    }
+    if (sweep_known_without_faults(summary, group->signature)) {
+        fputs("\n    it also fails without faults", stream);
     }
     fprintf(stream, "\n    %s\n\n", command);
 }

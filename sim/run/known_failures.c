@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads strictly, because a misspelt key would make an entry accept too much. */
+#include "sim/run/known_failures.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "sim/run/signature.h"
+#include "sim/scenario/yaml/yaml_tree.h"
+
+static bool
+refuse(const YamlNode *node, const char *expected, GError **error)
+{
+    g_autofree char *place = yaml_tree_place(node, false);
+    g_autofree char *found = yaml_tree_found(node);
+
+    g_set_error(error, YAML_TREE_ERROR, 0, "%s%s%sfound %s, expected %s", place,
+                node->key ?: "", node->key != NULL ? ": " : "", found,
+                expected);
+    return false;
+}
+
+static bool
+read_text(KnownFailures *known, const YamlNode *node, const char **text,
+          GError **error)
+{
+    if (node->kind != YAML_KIND_SCALAR || yaml_tree_is_null(node) ||
+        node->text[strspn(node->text, " \t\n")] == '\0') {
+        return refuse(node, "a text in quotes", error);
+    }
+    *text = node->text;
+    if (g_strcmp0(node->key, "reason") != 0) {
+        known->hash = hash_bytes(*text, strlen(*text), known->hash);
+    }
+    return true;
+}
+
+/* Reads one pattern, or a list of them. */
+static bool
+read_patterns(KnownFailures *known, const YamlNode *node, GPtrArray *patterns,
+              GError **error)
+{
+    bool list = node->kind == YAML_KIND_LIST;
+
+    for (unsigned i = 0; i < (list ? node->count : 1); i++) {
+        const YamlNode *item = list ? node->items[i] : node;
+        const char *text = NULL;
+        GRegex *regex;
+
+        if (!read_text(known, item, &text, error)) {
+            return false;
+        }
+        regex = g_regex_new(
+            text, G_REGEX_RAW | G_REGEX_MULTILINE | G_REGEX_NEWLINE_LF, 0,
+            NULL);
+        if (regex == NULL) {
+            return refuse(item, "a regular expression", error);
+        }
+        g_ptr_array_add(patterns, regex);
+    }
+    return true;
+}
+
+static bool
+read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
+         GError **error)
+{
+    const struct {
+        const char *key, **text;
+        GPtrArray *patterns;
+    } keys[] = {
+        {"kind", &entry->kind, NULL},      {"reason", &entry->reason, NULL},
+        {"name", &entry->name, NULL},      {"scenario", &entry->scenario, NULL},
+        {"message", NULL, entry->message}, {"log", NULL, entry->log},
+        {"unless", NULL, entry->unless}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
+        if (g_str_equal(node->key, keys[i].key)) {
+            known->hash = hash_pair(known->hash, known->count << 8 | i);
+            return keys[i].text != NULL
+                       ? read_text(known, node, keys[i].text, error)
+                       : read_patterns(known, node, keys[i].patterns, error);
+        }
+    }
+    return refuse(
+        node,
+        "only the keys kind, reason, name, scenario, message, log and unless",
+        error);
+}
+
+static bool
+read_entry(KnownFailures *known, const YamlNode *node, GError **error)
+{
+    KnownFailure *entry = &known->entries[known->count++];
+    GDestroyNotify unref = (GDestroyNotify)g_regex_unref;
+
+    entry->message = g_ptr_array_new_with_free_func(unref);
+    entry->log = g_ptr_array_new_with_free_func(unref);
+    entry->unless = g_ptr_array_new_with_free_func(unref);
+    for (unsigned i = 0; node->kind == YAML_KIND_MAP && i < node->count; i++) {
+        if (!read_key(known, node->items[i], entry, error)) {
+            return false;
+        }
+    }
+    if (entry->kind == NULL && entry->message->len == 0) {
+        return refuse(node, "an entry with the key kind or message", error);
+    }
+    entry->name = entry->name ?: entry->kind ?: g_regex_get_pattern(entry->message->pdata[0]);
+    return entry->reason != NULL ||
+           refuse(node, "an entry with the key reason", error);
+}
+
+static bool
+read_entries(KnownFailures *known, GError **error)
+{
+    const YamlNode *root = yaml_tree_root(known->tree);
+    bool good = true;
+
+    if (yaml_tree_is_null(root) ||
+        (root->kind != YAML_KIND_SCALAR && root->count == 0)) {
+        return true;
+    }
+    if (root->kind != YAML_KIND_LIST || root->count > KNOWN_FAILURES_MAX) {
+        return refuse(
+            root, "a list of up to 1024 entries that begin with \"- kind:\"",
+            error);
+    }
+    known->entries = g_new0(KnownFailure, root->count);
+    for (unsigned i = 0; good && i < root->count; i++) {
+        good = read_entry(known, root->items[i], error);
+    }
+    return good;
+}
+
+char *
+known_failures_path(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    g_autofree char *folder =
+        g_strndup(path, slash != NULL ? (size_t)(slash + 1 - path) : 0);
+    g_autofree char *usual = g_strconcat(folder, KNOWN_FAILURES_FILE, NULL);
+    g_autofree char *other = g_strconcat(folder, "seedbed-known.yml", NULL);
+
+    return g_strdup(g_file_test(usual, G_FILE_TEST_EXISTS) ||
+                            !g_file_test(other, G_FILE_TEST_EXISTS)
+                        ? usual
+                        : other);
+}
+
+bool
+known_failures_load(const char *path, const char *scenario,
+                    KnownFailures **known, GError **error)
+{
+    g_autofree char *file =
+        path != NULL ? g_strdup(path) : known_failures_path(scenario);
+    g_autofree char *text = NULL;
+    size_t size;
+    bool good;
+
+    *known = NULL;
+    if (path == NULL && !g_file_test(file, G_FILE_TEST_EXISTS)) {
+        return true;
+    }
+    if (!g_file_get_contents(file, &text, &size, NULL)) {
+        g_set_error(error, YAML_TREE_ERROR, 0,
+                    "%s: found no readable file, expected known failures",
+                    file);
+        return false;
+    }
+    *known = g_new0(KnownFailures, 1);
+    (*known)->tree = yaml_tree_parse(text, size, file, error);
+    good = (*known)->tree != NULL && read_entries(*known, error);
+    if (!good || (*known)->count == 0) {
+        g_clear_pointer(known, known_failures_free);
+    }
+    return good;
+}
+
+void
+known_failures_free(KnownFailures *known)
+{
+    if (known == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < known->count; i++) {
+        g_ptr_array_unref(known->entries[i].message);
+        g_ptr_array_unref(known->entries[i].log);
+        g_ptr_array_unref(known->entries[i].unless);
+    }
+    yaml_tree_free(known->tree);
+    g_free(known->entries);
+    g_free(known);
+}
+
+/* Returns true if each pattern gives @wanted. A search that exceeds the limits
+ * of the library gives neither answer, so the failure stays new. */
+static bool
+all_give(const GPtrArray *patterns, const char *text, bool wanted)
+{
+    g_autoptr(GError) error = NULL;
+
+    for (unsigned i = 0; i < patterns->len; i++) {
+        if (g_regex_match_full(patterns->pdata[i], text, -1, 0, 0, NULL,
+                               &error) != wanted ||
+            error != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A signature may be cut inside a character, and an editor may add space or
+ * compose accents in another way. The caller owns the result. */
+static char *
+normalized(const char *kind)
+{
+    g_autofree char *valid = g_utf8_make_valid(kind, -1);
+
+    return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFC));
+}
+
+bool
+known_failures_apply(const KnownFailure *entry, const char *scenario)
+{
+    return entry->scenario == NULL || g_str_equal(entry->scenario, scenario);
+}
+
+bool
+known_failures_match(const KnownFailure *entry, const char *signature,
+                     const char *message)
+{
+    g_autofree char *found = normalized(signature);
+    g_autofree char *kind = normalized(entry->kind ?: signature);
+
+    return signature_alike(kind, found, false) &&
+           all_give(entry->message, message, true);
+}
+
+bool
+known_failures_match_log(const KnownFailure *entry, const char *log)
+{
+    return all_give(entry->log, log, true) &&
+           all_give(entry->unless, log, false);
+}
+
+char *
+known_failures_entry(const char *signature, uint64_t seed)
+{
+    g_autofree char *kind = normalized(signature);
+    GString *text;
+
+    if (g_str_has_prefix(kind, "determinism:")) {
+        return NULL;
+    }
+    text = g_string_new("- kind: ");
+    yaml_tree_quote(text, kind);
+    g_string_append_printf(
+        text, "\n  reason: \"not fixed yet; found with seed %" PRIu64 "\"\n",
+        seed);
+    return g_string_free(text, FALSE);
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The file in which a user accepts kinds of failure: docs/known-failures.md. To
+ * use it in a verb, set RunOptions.known and read RunResult.known. */
+#ifndef SEEDBED_KNOWN_FAILURES_H
+#define SEEDBED_KNOWN_FAILURES_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define KNOWN_FAILURES_FILE "seedbed-known.yaml"
+#define KNOWN_FAILURES_MAX  1024u
+/* Begins the kind of a run without a verdict. */
+#define KNOWN_FAILURES_UNKNOWN "unknown: "
+
+typedef struct KnownFailure {
+    const char *name, *reason;
+    const char *kind, *scenario;       /* NULL: any */
+    GPtrArray *message, *log, *unless; /* of GRegex; may be empty */
+} KnownFailure;
+
+typedef struct KnownFailures {
+    KnownFailure *entries;
+    unsigned count;
+    uint64_t hash; /* of the entries, without reasons and comments */
+    struct YamlTree *tree;
+} KnownFailures;
+
+/* Returns the default file for the scenario or Compose file @path, whether or
+ * not it exists. The caller owns the text. */
+char *known_failures_path(const char *path);
+/* Reads @path, or the default file for @scenario if @path is NULL. Sets *@known
+ * to NULL if there are no entries; otherwise the caller owns it. On an error,
+ * returns false and sets @error to one line. */
+bool known_failures_load(const char *path, const char *scenario,
+                         KnownFailures **known, GError **error);
+/* NULL is allowed. */
+void known_failures_free(KnownFailures *known);
+/* Returns true if @entry is for the scenario with the name @scenario. */
+bool known_failures_apply(const KnownFailure *entry, const char *scenario);
+/* Returns true if a failure fits the keys `kind` and `message` of @entry. */
+bool known_failures_match(const KnownFailure *entry, const char *signature,
+                          const char *message);
+/* Returns true if @log fits the keys `log` and `unless` of @entry. */
+bool known_failures_match_log(const KnownFailure *entry, const char *log);
+/* Returns the lines that accept @signature, which @seed has shown. Returns NULL
+ * if no entry can accept that kind. The caller owns the text. */
+char *known_failures_entry(const char *signature, uint64_t seed);
+
+#endif

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A merge or a report needs only the database, and not the user's file. */
+#include "sim/sweep/database/results_known.h"
+
+#include <inttypes.h>
+
+#include "sim/sweep/database/results_private.h"
+
+/* A run stops at a new failure, so it cannot be judged again from its row. */
+static const char outdate[] =
+    "UPDATE runs SET verdict = 'unknown', signature = NULL, violations = 0,"
+    "  failed_check = NULL, message = '" RESULTS_KNOWN_OUTDATED "'"
+    "  WHERE failed_check IS NOT 'determinism' AND (verdict <> 'pass'"
+    "  OR (variant, seed) IN (SELECT variant, seed FROM known_failures));"
+    "DELETE FROM known_failures; DELETE FROM further_failures;"
+    "DELETE FROM capsules; DELETE FROM sweep WHERE name = "
+    "'" RESULTS_WITHOUT_FAULTS "'";
+
+/* Takes @text, which comes from sqlite3_mprintf(). */
+static bool
+execute(Results *results, char *text, GError **error)
+{
+    bool good;
+
+    g_assert(text != NULL);
+    good = results_execute(results, text, error);
+    sqlite3_free(text);
+    return good;
+}
+
+bool
+results_known_define(Results *results, const KnownFailures *known,
+                     const char *scenario, bool live, GError **error)
+{
+    g_autofree char *hash = known != NULL
+                                ? g_strdup_printf("%016" PRIx64, known->hash)
+                                : g_strdup("");
+    g_autofree char *old = NULL;
+    bool good = results_begin(results, error) &&
+                results_value(results, RESULTS_KNOWN_HASH, &old, error);
+
+    if (good && old != NULL && !g_str_equal(old, hash)) {
+        if (live) {
+            g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                        "%s: found a sweep that is running with other known "
+                        "failures; use --out DIR for another folder",
+                        results->path);
+        }
+        good = !live && results_execute(results, outdate, error);
+    }
+    good = good &&
+           results_set_value(results, RESULTS_KNOWN_HASH, hash, error) &&
+           results_execute(results, "DELETE FROM known", error);
+    for (unsigned i = 0; good && known != NULL && i < known->count; i++) {
+        const KnownFailure *entry = &known->entries[i];
+
+        good = !known_failures_apply(entry, scenario) ||
+               execute(results,
+                       sqlite3_mprintf("INSERT INTO known VALUES (%u, %Q, %Q)",
+                                       i + 1, entry->name, entry->reason),
+                       error);
+    }
+    if (!good) {
+        results_rollback(results);
+    }
+    return good && results_commit(results, error);
+}
+
+bool
+results_known_add(Results *results, const ResultsRow *row,
+                  const KnownFailures *known, const uint8_t *matches,
+                  GError **error)
+{
+    bool good = true;
+
+    for (unsigned i = 0; good && known != NULL && i < known->count; i++) {
+        good = matches[i] == 0 ||
+               execute(results,
+                       sqlite3_mprintf("INSERT OR IGNORE INTO known_failures "
+                                       "VALUES (%u, %u, %lld, %d)",
+                                       i + 1, row->variant,
+                                       (long long)row->seed, matches[i]),
+                       error);
+    }
+    return good;
+}
+
+static void
+clear_known(void *known)
+{
+    g_free(((ResultsKnown *)known)->name);
+    g_free(((ResultsKnown *)known)->reason);
+}
+
+GArray *
+results_known_read(Results *results, GError **error)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(ResultsKnown));
+    sqlite3_stmt *list;
+
+    g_array_set_clear_func(all, clear_known);
+    if (!results_has_table(results, "known")) {
+        return g_steal_pointer(&all);
+    }
+    list =
+        results_prepare(results,
+                        "SELECT name, reason, count(seed), min(seed) FROM known"
+                        "  LEFT JOIN known_failures USING(entry)"
+                        "  GROUP BY entry ORDER BY count(seed) DESC, entry",
+                        error);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        ResultsKnown one = {g_strchomp(g_strdup(results_column(list, 0))),
+                            g_strchomp(g_strdup(results_column(list, 1))),
+                            (uint64_t)sqlite3_column_int64(list, 2),
+                            (uint64_t)sqlite3_column_int64(list, 3)};
+
+        g_array_append_val(all, one);
+    }
+    return results_end(results, list, error) ? g_steal_pointer(&all) : NULL;
+}
