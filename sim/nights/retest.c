@@ -124,7 +124,7 @@ old_points(const RunFolder *folder)
                                : NULL;
 
         if (text != NULL && g_str_has_prefix(text, RUN_EXPECT_FAULT_AT) &&
-            json_object_get_boolean_member_with_default(row, "judged", false)) {
+            json_object_get_boolean_member_with_default(row, "holds", false)) {
             g_ptr_array_add(texts, g_strdup(text));
         }
     }

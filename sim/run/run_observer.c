@@ -239,8 +239,10 @@ note_roles(RunObserver *observer, bool before)
 {
     const GPtrArray *found = checks_violations(observer->checks);
 
-    for (unsigned i = before ? observer->roles->len : observer->known_count;
-         i < found->len; i++) {
+    if (before) {
+        observer->roles_settled = observer->roles->len;
+    }
+    for (unsigned i = observer->roles_settled; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         const char *role = metrics_role(observer->metrics, violation->node);
 

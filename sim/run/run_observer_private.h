@@ -61,6 +61,7 @@ struct RunObserver {
     uint64_t ignored; /* operations of client programs without a model */
     char crash[sizeof(((RunResult *)NULL)->crash)];
     GPtrArray *roles; /* by violation: a static word from metrics_role() */
+    unsigned roles_settled; /* the roles that come from earlier records */
 };
 
 /* Updates and returns RunObserver.known_count. */

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Sweeps the scenarios of this folder, and tells how soon each bug of bugs.ini is found.
+"""Sweeps the scenarios of this folder, and tells how soon each bug of seedbed-known.yaml is found.
 Start it in a build folder. README.md describes it."""
 import argparse
 import collections
-import configparser
 import contextlib
 import math
 import os
@@ -19,8 +18,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 SEEDBED = Path("seedbed").resolve()
-REPEAT_SECONDS = 60  # A server that loops can cost minutes.
-KEYS = {"message", "log", "unless", "checked", "listed"}
+KNOWN = "seedbed-known.yaml"
 GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
 
 
@@ -93,33 +91,6 @@ def sweep(words, folder, options):
         sys.exit(f"hunt: the sweep in {folder} has failed")
 
 
-def printed(words, seed, digest, folder):
-    """Returns the story and the output of a run. A sweep keeps neither, so this repeats the run."""
-    if not (folder / "run.json").exists():
-        subprocess.run([SEEDBED, "run", *words, "--seed", str(seed), "--out", folder], stdout=subprocess.DEVNULL)
-    if not (folder / "run.json").exists() or digest not in (folder / "run.json").read_text():
-        sys.exit(f"hunt: {folder} does not repeat the run of the sweep")
-    return "".join(file.read_text(errors="replace") for file in (folder / "story.txt", folder / "output.txt")
-                   if file.exists())
-
-
-def matches(bug, log):
-    return (all(re.search(line, log, re.M) for line in bug.get("log", "").splitlines())
-            and not any(re.search(line, log, re.M) for line in bug.get("unless", "").splitlines()))
-
-
-def read_bugs(file: Path) -> configparser.ConfigParser:
-    bugs = configparser.ConfigParser(interpolation=None)
-    bugs.read_string(file.read_text(), str(file))
-    for name in bugs.sections():
-        if "message" not in bugs[name] or not set(bugs[name]) <= KEYS:
-            sys.exit(f"hunt: {file}: [{name}] needs the key message, and may have only {', '.join(sorted(KEYS))}")
-        for key in ("message", "log", "unless"):
-            for line in bugs[name].get(key, "").splitlines():
-                re.compile(line)
-    return bugs
-
-
 def poisson_mean(count, probability):
     """Returns the mean at which at most `count` events have this probability."""
     low, high = 0, 2 * count + 10
@@ -137,36 +108,30 @@ def time_to_find(finds, seconds):
     return f"{seconds / finds:.0f} s ({least:.0f} to {seconds / poisson_mean(finds - 1, 0.975):.0f})"
 
 
-def hunt(system, bugs, options):
-    """Prints a row for each bug. Returns the names of the bugs that were found."""
-    folder, words = options.out / system / "sweep", [options.out / system / f"{system}.yaml", *options.words]
-    sweep(words, folder, options)
+def hunt(system, options):
+    """Prints a row for each bug. Returns for each whether it was found, and whether it was listed in advance."""
+    folder = options.out / system / "sweep"
+    sweep([options.out / system / f"{system}.yaml", "--known", options.source / KNOWN, *options.words], folder, options)
     runs, seconds = spent(folder)
-    seeds, others = {name: [] for name in bugs}, collections.defaultdict(list)
-    for seed, digest, kind, message, cost in rows(folder, "SELECT seed, digest, coalesce(signature, verdict), message, "
-                                                          "cpu_ns / 1e9 FROM runs WHERE verdict != 'pass' ORDER BY seed"):
-        names = [name for name in bugs if re.search(bugs[name]["message"], message)]
-        if cost > REPEAT_SECONDS:
-            others[f"too costly to repeat: {kind}"].append(seed)
-            continue
-        own, sets = seed, ""
-        if seed >= 10**18:  # a try of a guided sweep
-            own, sets = rows(folder, f"SELECT seed, sets FROM tries WHERE try = {seed}")[0]
-        again = [*words, *(f"--set={line}" for line in sets.splitlines())]
-        log = names and message + "\n" + printed(again, own, digest, folder.parent / "seeds" / str(seed))
-        names = [name for name in names if matches(bugs[name], log)]
-        if len(names) == 1 and "checked" in bugs[names[0]]:
-            seeds[names[0]].append(seed)
-        else:
-            others["perhaps " + " or ".join(names) if names else kind].append(seed)
+    reasons = dict(rows(folder, "SELECT name, reason FROM known ORDER BY entry"))
+    seeds, others, bugs = {name: [] for name in reasons}, collections.defaultdict(list), []
+    # Later failures of a run may follow from its first one.
+    for seed, names in rows(folder, "SELECT seed, group_concat(name, ' or ') FROM known_failures JOIN known USING(entry) "
+                                    "WHERE failure = 1 GROUP BY seed"):
+        sure = names in reasons and not reasons[names].endswith("unchecked")
+        (seeds[names] if sure else others[f"perhaps {names}"]).append(seed)
+    for seed, kind, late in rows(folder, "SELECT seed, coalesce(signature, verdict), seed IN (SELECT seed FROM "
+                                         "known_failures WHERE failure = 1) FROM runs WHERE verdict != 'pass' ORDER BY seed"):
+        others[f"after a known bug: {kind}" if late else kind].append(seed)
     print(f"\n{system}: {runs} runs in {seconds:.0f} CPU seconds")
     for name, found in seeds.items():
-        mark = f"(listed: {bugs[name]['listed']})" if "listed" in bugs[name] else ""
-        print(f"  {name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3], mark,
+        mark = re.findall(r"^\(listed: \w+\)", reasons[name])
+        print(f"  {system + ' ' + name:24} {len(found):4} finds  {time_to_find(len(found), seconds):24}", *found[:3], *mark,
               flush=True)
+        bugs.append((bool(found), not mark))
     for kind, found in sorted(others.items()):
         print(f"  not counted, {len(found)} seeds ({' '.join(map(str, found[:3]))}): {kind}")
-    return [name for name in seeds if seeds[name]]
+    return bugs
 
 
 def main():
@@ -180,14 +145,13 @@ def main():
     parser.add_argument("--without", action="append", default=[], metavar="PACKAGE", help="use all faults but these")
     parser.add_argument("--resume", action="store_true", help="keep the runs of the last hunt")
     parser.add_argument("--out", type=Path, default=Path("hunt"), help="gets a folder for each system")
-    parser.add_argument("--from", dest="source", type=Path, default=HERE, help="the folder with bugs.ini and scenarios")
+    parser.add_argument("--from", dest="source", type=Path, default=HERE, help="the folder with bugs and scenarios")
     options = parser.parse_args()
     if not options.minutes >= 0:
         parser.error("--minutes must be 0 or more")
     if options.without:
         options.words += ["--set", f"faults.nemesis=[{', no-'.join(['all', *options.without])}]"]
-    bugs = read_bugs(options.source / "bugs.ini")
-    scenarios = {file.stem: file for file in sorted(options.source.glob("*.yaml"))}
+    scenarios = {file.stem: file for file in sorted(options.source.glob("*.yaml")) if file.name != KNOWN}
     systems = options.systems or list(scenarios)
     for system in systems:
         if system not in scenarios:
@@ -197,24 +161,20 @@ def main():
         sys.exit(f"hunt: packages are missing; install them with: ./autogen.sh setup {' '.join(missing)}")
     if not shutil.which("micromamba") and any(needs(scenarios[system], "conda-forge") for system in systems):
         sys.exit("hunt: found no micromamba, which fetches the servers of conda-forge")
-    found, total = [], 0
+    bugs = []
     for system in systems:
         if not (options.resume and (options.out / system / f"{system}.yaml").exists()):
-            for old in ("sweep", "seeds"):
-                shutil.rmtree(options.out / system / old, ignore_errors=True)
+            shutil.rmtree(options.out / system / "sweep", ignore_errors=True)
             prepare(scenarios[system], options.out / system)
         if options.minutes > 0:
-            own = {name: bugs[name] for name in bugs.sections() if name.split()[0] == system}
-            found, total = found + hunt(system, own, options), total + sum("listed" not in bugs[name] for name in own)
-    apart = sum("listed" in bugs[name] for name in found)
-    print(f"\n{len(found) - apart} of {total} bugs found, and {apart} that were not listed in advance"
+            bugs += hunt(system, options)
+    found, missed, apart = map(bugs.count, [(True, True), (False, True), (True, False)])
+    print(f"\n{found} of {found + missed} bugs found, and {apart} that were not listed in advance"
           if options.minutes > 0 else f"the scenarios are in {options.out}")
 
 
 if __name__ == "__main__":
     try:
         main()
-    except re.error as error:
-        sys.exit(f"hunt: bugs.ini: {error.pattern!r}: {error}")
-    except (OSError, configparser.Error, subprocess.CalledProcessError) as error:
+    except (OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"hunt: {error}".replace("\n", " "))

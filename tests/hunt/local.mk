@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # Published bugs that general scenarios have to find.
 SHELL_TESTS += %D%/test_hunt.sh
-EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/bugs.ini %D%/lines.lua %D%/owned.lua \
+EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/seedbed-known.yaml %D%/lines.lua %D%/owned.lua \
 	%D%/dqlite.go %D%/dqlite.yaml %D%/etcd-mix.lua %D%/etcd.yaml %D%/hashicorp-raft.go \
 	%D%/hashicorp-raft.yaml %D%/influxdb.yaml %D%/redis.yaml \
 	%D%/tarantool-server.lua %D%/tarantool.yaml
-EXTRA_DIST += $(wildcard $(addprefix $(srcdir)/%D%/newest/,*.ini *.yaml *.lua confirm/*.py))
+EXTRA_DIST += $(wildcard $(addprefix $(srcdir)/%D%/newest/,*.yaml *.lua confirm/*.py))
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux

@@ -311,7 +311,10 @@ protect(Observer *self, lua_CFunction function)
     lua_State *lua = self->lua;
 
     if (self->error != NULL) {
-        return;
+        if (!checks_whole(self->checks) || sandbox_exhausted(lua) != NULL) {
+            return;
+        }
+        g_clear_pointer(&self->error, g_free); /* the failure is known */
     }
     sandbox_begin_turn(lua, (Dice){0});
     lua_pushcfunction(lua, describe);

@@ -40,7 +40,7 @@ nodes:
     SYNC: {choose: ["yes", "yes", "no"]}
     WAL_S: {choose: [0, 2, 10800]}
     BLOBS: {choose: ["yes", "no"]}
-    WIPE: {choose: ["yes", "yes", "yes", "yes", "no"]} # An operator repairs a lost full sync; see bugs.ini.
+    WIPE: {choose: ["yes", "yes", "yes", "yes", "no"]} # An operator repairs a lost full sync; see seedbed-known.yaml.
   restart: 1 s
   log:
     ready: Ready to accept connections
@@ -59,7 +59,7 @@ clients:
       local failovers = histories and chance("50%") -- Without use-rsid-psync, a replica cannot tell two histories apart.
       mix.may(true, "COMPACT", "FLUSHMEMTABLE", "BGSAVE", "CLIENT KILL TYPE slave|master", "DBSIZE SCAN")
       mix.may(failovers, "FLUSHALL|FLUSHDB", "SLAVEOF NO_ONE|10.0.0.1_6379", "SLAVEOF 10.0.0.1|10.0.0.2 6379")
-      local acknowledged = mix.run({"a"}, "14 s", {"PFMERGE", "BLOCK"}) -- See bugs.ini.
+      local acknowledged = mix.run({"a"}, "14 s", {"PFMERGE", "BLOCK"}) -- See seedbed-known.yaml.
       sleep("2 s")
       eventually("60 s", function()
         for node, server in ipairs(servers) do

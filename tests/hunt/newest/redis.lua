@@ -58,7 +58,7 @@ mix.may(failovers and not cluster, "FAILOVER TIMEOUT 500", "REPLICAOF NO_ONE|n1_
 mix.may(failovers and cluster, "CLUSTER FAILOVER", "CLUSTER FAILOVER |FORCE")
 mix.may(cluster and atomic, "CLUSTER MIGRATION IMPORT 3300_3300|7365_7365|15495_15495",
   "CLUSTER MIGRATION IMPORT 3000_3400|7000_7400", "CLUSTER MIGRATION CANCEL ALL")
-local avoided = {"CAS", "VADD.*%$f", "IDMP_", "STREAMS @x 0"} -- See bugs.ini.
+local avoided = {"CAS", "VADD.*%$f", "IDMP_", "STREAMS @x 0"} -- See seedbed-known.yaml.
 if setting("aof-use-rdb-preamble") == "no" then table.move({"VADD", "XDEL", "XACKDEL", "MAXLEN"}, 1, 4, 5, avoided) end
 local acknowledged = mix.run({"a", "b", "c"}, "16 s", avoided)
 

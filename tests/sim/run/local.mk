@@ -24,3 +24,4 @@ check_DATA += %D%/seedbed-linux
 CLEANFILES += %D%/seedbed-linux
 %D%/seedbed-linux:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && ln -sf ../../../seedbed-linux $@
+SHELL_TESTS += %D%/test_history_so_far.sh

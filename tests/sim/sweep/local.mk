@@ -8,6 +8,7 @@ SHELL_TESTS += %D%/test_differences.sh
 SHELL_TESTS += %D%/test_merge.sh
 SHELL_TESTS += %D%/test_network_fs.sh
 SHELL_TESTS += %D%/test_short_runs.sh
+SHELL_TESTS += %D%/test_known.sh
 SHELL_TESTS += %D%/test_sweep.sh
 
 check_PROGRAMS += %D%/ask_sqlite %D%/check_junit
