@@ -250,8 +250,8 @@ plan_first_runs(Sweep *sweep)
         !results_value(results, RESULTS_WITHOUT_FAULTS, &earlier, &error)) {
         sweep_fail(sweep, RUN_INTERNAL, error);
     }
-    sweep->begins_without_faults =
-        earlier == NULL && file != NULL && compose_is_in(file);
+    sweep->begins_without_faults = (earlier == NULL || earlier[0] == '\0') &&
+                                   file != NULL && compose_is_in(file);
     yaml_tree_free(file);
 }
 

@@ -411,6 +411,7 @@ definitions(const SweepWork *work)
         {"workers", "--workers", g_strdup_printf("%u", run->workers)},
         {"variants", "--vary", variants_text(options)},
         {"against", "--against", g_strdup(work->against_build)},
+        {RESULTS_WITHOUT_FAULTS, NULL, g_strdup("")},
         {"commit", NULL, g_strdup(stamp_commit())},
         {"scenario_path", NULL, g_strdup(run->scenario)},
         {"scenario_text", NULL,

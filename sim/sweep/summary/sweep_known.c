@@ -82,7 +82,7 @@ sweep_known_print_new(FILE *stream, const SweepSummary *summary)
                                   : entry);
     }
     if (text->len > 0) {
-        fprintf(stream, "# To accept a kind, add its entry to %s:\n%s\n",
+        fprintf(stream, "# To accept a kind, add its entry to %s:\n%s",
                 run->known_path ?: path, text->str);
     }
 }

@@ -55,12 +55,12 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
     print_head(stream, summary);
     print_groups(stream, summary);
     print_unknowns(stream, summary);
-    sweep_known_print_new(stream, summary);
     if (summary->options->variant_count > 1) {
         print_variants(stream, summary);
     }
     sweep_summary_print_tested(stream, summary);
     print_end(stream, summary);
+    sweep_known_print_new(stream, summary);
 }
 
 void

@@ -13,7 +13,7 @@ sweep() {
     expect "$code" "$seedbed" sweep --seeds 1..4 --jobs 1 "$@"
 }
 # Pastes the entries that the last sweep has printed.
-accept() { sed -n '/^# To accept/,/^$/p' "$folder/stdout" >>seedbed-known.yaml; }
+accept() { sed -n '/^# To accept/,$p' "$folder/stdout" >>seedbed-known.yaml; }
 
 # More known failures than a run has room for come before a new one.
 cat >s.yaml <<'END'
