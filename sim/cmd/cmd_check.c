@@ -165,6 +165,7 @@ cmd_check(int argc, char **argv)
     }
     no_memory_catch("seedbed check: out of memory; the history was not judged "
                     "(try a lower --memory-limit)\n");
+    output_file_make_folder(question.svg);
     if (question.svg == NULL ||
         !g_file_test(question.svg, G_FILE_TEST_IS_REGULAR) ||
         output_file_check(

@@ -113,11 +113,11 @@ def hunt(system, options):
     folder = options.out / system / "sweep"
     sweep([options.out / system / f"{system}.yaml", "--known", options.source / KNOWN, *options.words], folder, options)
     runs, seconds = spent(folder)
-    reasons = dict(rows(folder, "SELECT name, reason FROM known ORDER BY entry"))
+    reasons = dict(rows(folder, "SELECT name, reason FROM known_entries ORDER BY entry"))
     seeds, others, bugs = {name: [] for name in reasons}, collections.defaultdict(list), []
     # Later failures of a run may follow from its first one.
-    for seed, names in rows(folder, "SELECT seed, group_concat(name, ' or ') FROM known_failures JOIN known USING(entry) "
-                                    "WHERE failure = 1 GROUP BY seed"):
+    for seed, names in rows(folder, "SELECT seed, group_concat(name, ' or ') FROM known_failures "
+                                    "JOIN known_entries USING(entry) WHERE failure = 1 GROUP BY seed"):
         sure = names in reasons and not reasons[names].endswith("unchecked")
         (seeds[names] if sure else others[f"perhaps {names}"]).append(seed)
     for seed, kind, late in rows(folder, "SELECT seed, coalesce(signature, verdict), seed IN (SELECT seed FROM "

@@ -50,14 +50,15 @@ results_known_define(Results *results, const KnownFailures *known,
     }
     good = good &&
            results_set_value(results, RESULTS_KNOWN_HASH, hash, error) &&
-           results_execute(results, "DELETE FROM known", error);
+           results_execute(results, "DELETE FROM known_entries", error);
     for (unsigned i = 0; good && known != NULL && i < known->count; i++) {
         const KnownFailure *entry = &known->entries[i];
 
         good = !known_failures_apply(entry, scenario) ||
                execute(results,
-                       sqlite3_mprintf("INSERT INTO known VALUES (%u, %Q, %Q)",
-                                       i + 1, entry->name, entry->reason),
+                       sqlite3_mprintf(
+                           "INSERT INTO known_entries VALUES (%u, %Q, %Q)",
+                           i + 1, entry->name, entry->reason),
                        error);
     }
     if (!good) {
@@ -99,15 +100,15 @@ results_known_read(Results *results, GError **error)
     sqlite3_stmt *list;
 
     g_array_set_clear_func(all, clear_known);
-    if (!results_has_table(results, "known")) {
+    if (!results_has_table(results, "known_entries")) {
         return g_steal_pointer(&all);
     }
-    list =
-        results_prepare(results,
-                        "SELECT name, reason, count(seed), min(seed) FROM known"
-                        "  LEFT JOIN known_failures USING(entry)"
-                        "  GROUP BY entry ORDER BY count(seed) DESC, entry",
-                        error);
+    list = results_prepare(
+        results,
+        "SELECT name, reason, count(seed), min(seed) FROM known_entries"
+        "  LEFT JOIN known_failures USING(entry)"
+        "  GROUP BY entry ORDER BY count(seed) DESC, entry",
+        error);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         ResultsKnown one = {g_strchomp(g_strdup(results_column(list, 0))),
                             g_strchomp(g_strdup(results_column(list, 1))),

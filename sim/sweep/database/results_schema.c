@@ -41,7 +41,7 @@ static const char schema[] =
     "CREATE TABLE further_failures(signature TEXT NOT NULL,"
     "  variant INTEGER NOT NULL, seed INTEGER NOT NULL, message TEXT NOT NULL,"
     "  PRIMARY KEY(signature, variant, seed)) WITHOUT ROWID;"
-    "CREATE TABLE known(entry INTEGER PRIMARY KEY, name TEXT NOT NULL,"
+    "CREATE TABLE known_entries(entry INTEGER PRIMARY KEY, name TEXT NOT NULL,"
     "  reason TEXT NOT NULL);"
     "CREATE TABLE known_failures(entry INTEGER NOT NULL,"
     "  variant INTEGER NOT NULL, seed INTEGER NOT NULL,"

@@ -27,7 +27,7 @@ static const Table tables[] = {
     {"variant_values", "DO NOTHING"},
     {"runs", "DO NOTHING"},
     {"further_failures", "DO NOTHING"},
-    {"known", "DO NOTHING"},
+    {"known_entries", "DO NOTHING"},
     {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},
     {"points", "(point) DO UPDATE SET tries = max(tries, excluded.tries)"},

@@ -75,7 +75,9 @@ sed 's/2\.0/1/' told.edn >sent.edn
 expect 1 "$seedbed" check sent.edn --svg sent.svg
 # Without times there are only lines.
 says '^    read -> 1 +process 0 +lines 3, 4$'
-expect 255 "$seedbed" check sent.edn --svg missing/sent.svg
+expect 1 "$seedbed" check sent.edn --svg new/sent.svg
+test -s new/sent.svg
+expect 255 "$seedbed" check sent.edn --svg sent.edn/sent.svg
 says 'sent.edn: not linearizable'
 grep -q '>line 3<' sent.svg || fail "the picture has no lines"
 if grep -qE '[0-9] n?s<' sent.svg; then

@@ -279,5 +279,5 @@ folder for each night"
 expect 254 "$seedbed" trend none
 complains "seedbed trend: none: found no folder, expected a folder with sweeps \
 such as 2026-01-31/raft-chaos/results.sqlite"
-expect 254 "$seedbed" trend builds --out none/page.html
+expect 254 "$seedbed" trend builds --out /dev/null/page.html
 nothing_left

@@ -340,8 +340,8 @@ wrong "--shard: found '3/2', expected K/N such as 1/4 with K from 1 to N" \
     --shard 3/2
 wrong "--fail-fast: found 'x', expected a number of 1 or more" --fail-fast x
 wrong "--resume and --restart: expected one of them" --resume --restart
-wrong "--junit: found 'none/x', expected a file in a writable \
-folder" --junit none/x
+wrong "--junit: found '/dev/null/x', expected a file in a writable \
+folder" --junit /dev/null/x
 wrong "--csv: found '', expected a file in a writable folder" \
     --csv ''
 wrong "--bug: found 'nonsense', expected a name listed by \`seedbed bugs\`" \
