@@ -12,6 +12,7 @@ include sim/companion/local.mk
 include sim/linux/local.mk
 include sim/carriers/local.mk
 include sim/engine/local.mk
+include sim/requests/local.mk
 include sim/history/local.mk
 include sim/anomalies/local.mk
 include sim/linearizability/local.mk

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the reader, and keeps the bytes for which it needs more. */
+#include "sim/requests/conversation.h"
+
+#include <string.h>
+
+/* A reader that needs more bytes at once is given up. */
+#define UNREAD_MAX (4u << 20)
+
+static const Reader *const readers[] = {&reader_http, &reader_redis,
+                                        &reader_postgres, &reader_mysql};
+
+struct Conversation {
+    ConversationEach function;
+    void *data;
+    const Reader *reader; /* NULL: the protocol is unknown */
+    void *state;
+    bool begun;
+    bool asked; /* the last message was a request */
+    /* These two are indexed by from_server. */
+    GByteArray *unread[2];
+    ReaderMessage messages[2];
+};
+
+static void
+pass_on(Conversation *conversation, bool from_server)
+{
+    ReaderMessage *message = &conversation->messages[from_server];
+
+    conversation->function(conversation->data, from_server, message);
+    conversation->asked = !from_server;
+    memset(message, 0, sizeof *message);
+}
+
+static void
+drop_reader(Conversation *conversation)
+{
+    if (conversation->reader != NULL && conversation->reader->clear != NULL) {
+        conversation->reader->clear(conversation->state);
+    }
+    conversation->reader = NULL;
+    g_clear_pointer(&conversation->state, g_free);
+    memset(conversation->messages, 0, sizeof conversation->messages);
+}
+
+static void
+choose_reader(Conversation *conversation, bool from_server, Slice bytes)
+{
+    conversation->begun = true;
+    for (unsigned i = 0; i < G_N_ELEMENTS(readers); i++) {
+        if (readers[i]->knows(bytes, from_server)) {
+            conversation->reader = readers[i];
+            conversation->state = g_malloc0(readers[i]->state_size);
+            return;
+        }
+    }
+}
+
+/* Returns false if the reader cannot go on. */
+static bool
+read_known(Conversation *conversation, bool from_server, Slice bytes)
+{
+    ReaderMessage *message = &conversation->messages[from_server];
+    GByteArray *unread = conversation->unread[from_server];
+    size_t at = 0, size = 1;
+
+    g_byte_array_append(unread, bytes.data, (guint)bytes.size);
+    for (; at < unread->len && size > 0; at += size) {
+        size = conversation->reader->read(
+            conversation->state, from_server,
+            slice_of(unread->data + at, unread->len - at), message);
+        if (size == READER_STRANGE) {
+            return false;
+        }
+        g_assert(size <= unread->len - at);
+        if (message->complete) {
+            pass_on(conversation, from_server);
+        }
+    }
+    g_byte_array_remove_range(unread, 0, (guint)at);
+    return unread->len <= UNREAD_MAX;
+}
+
+void
+conversation_feed(Conversation *conversation, bool from_server, Slice bytes)
+{
+    ReaderMessage *message = &conversation->messages[from_server];
+
+    if (bytes.size == 0) {
+        return;
+    }
+    if (!conversation->begun) {
+        choose_reader(conversation, from_server, bytes);
+    }
+    if (conversation->reader != NULL &&
+        !read_known(conversation, from_server, bytes)) {
+        drop_reader(conversation);
+    }
+    if (conversation->reader == NULL && (from_server || !conversation->asked)) {
+        reader_add(message, slice_sub(bytes, 0, READER_CONTENT_SIZE));
+        message->writes = !from_server;
+        message->status = READER_UNKNOWN;
+        pass_on(conversation, from_server);
+    }
+}
+
+void
+conversation_end(Conversation *conversation)
+{
+    if (conversation->messages[true].ends_with_close) {
+        pass_on(conversation, true);
+    }
+}
+
+const ReaderMessage *
+conversation_partial(const Conversation *conversation, bool from_server)
+{
+    const ReaderMessage *message = &conversation->messages[from_server];
+
+    return message->begun ? message : NULL;
+}
+
+Conversation *
+conversation_new(ConversationEach function, void *data)
+{
+    Conversation *conversation = g_new(Conversation, 1);
+
+    *conversation =
+        (Conversation){.function = function,
+                       .data = data,
+                       .unread = {g_byte_array_new(), g_byte_array_new()}};
+    return conversation;
+}
+
+void
+conversation_free(Conversation *conversation)
+{
+    drop_reader(conversation);
+    g_byte_array_unref(conversation->unread[0]);
+    g_byte_array_unref(conversation->unread[1]);
+    g_free(conversation);
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Splits the bytes of one TCP connection into requests and answers. Any bytes
+ * are legal. From the first that no reader understands, each piece of the
+ * server is an answer with READER_UNKNOWN, and the client's first piece after
+ * it is a request. */
+#ifndef SEEDBED_CONVERSATION_H
+#define SEEDBED_CONVERSATION_H
+
+#include "sim/requests/reader.h"
+
+typedef struct Conversation Conversation;
+
+/* Gets each complete message, which is borrowed. Answers come in the order of
+ * their requests, but a server may also speak unasked. */
+typedef void (*ConversationEach)(void *data, bool from_server,
+                                 const ReaderMessage *message);
+
+Conversation *conversation_new(ConversationEach function, void *data);
+void conversation_free(Conversation *conversation);
+void conversation_feed(Conversation *conversation, bool from_server,
+                       Slice bytes);
+/* Call it when the server has closed its half gracefully. */
+void conversation_end(Conversation *conversation);
+/* Returns the message that has begun and is not complete, or NULL. It is
+ * borrowed until the next call. */
+const ReaderMessage *conversation_partial(const Conversation *conversation,
+                                          bool from_server);
+
+#endif

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the readers of all protocols have in common. */
+#ifndef SEEDBED_READER_H
+#define SEEDBED_READER_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+#include "nodes/bytes.h"
+
+#define READER_TITLE_SIZE   120u
+#define READER_CONTENT_SIZE 1024u
+/* The result of Reader.read() for bytes that are not of its protocol. */
+#define READER_STRANGE SIZE_MAX
+
+typedef enum ReaderStatus {
+    READER_OK,
+    READER_LATER,       /* the effect is still to come, as with HTTP's 202 */
+    READER_MISSING,     /* there is no such page, key or row */
+    READER_REJECTED,    /* the server blames the request */
+    READER_UNAVAILABLE, /* the server admits trouble of its own */
+    READER_UNKNOWN,     /* no reader knows the protocol */
+} ReaderStatus;
+
+/* A request or an answer. Its texts are printable ASCII, and may be cut. */
+typedef struct ReaderMessage {
+    char title[READER_TITLE_SIZE];     /* "POST /orders", "503", "LOADING" */
+    char target[READER_TITLE_SIZE];    /* a request's path, key or table */
+    char content[READER_CONTENT_SIZE]; /* without headers and framing */
+    uint64_t hash;                     /* of all of the content */
+    bool writes;                       /* the request may change data */
+    ReaderStatus status;               /* of an answer */
+    bool ends_with_close;              /* the answer has no length */
+    bool begun, complete;
+} ReaderMessage;
+
+typedef struct Reader {
+    /* Returns true if a connection of this protocol begins with @bytes. */
+    bool (*knows)(Slice bytes, bool from_server);
+    size_t state_size;          /* the state of a connection begins as zeros */
+    void (*clear)(void *state); /* may be NULL */
+    /* Reads a part of @message from the start of @bytes, which are not empty.
+     * Returns its size, or 0 if more bytes are needed, or READER_STRANGE. */
+    size_t (*read)(void *state, bool from_server, Slice bytes,
+                   ReaderMessage *message);
+} Reader;
+
+extern const Reader reader_http, reader_mysql, reader_postgres, reader_redis;
+
+/* Appends @bytes to the text in the @size bytes of @text, as far as they fit.
+ * Bytes that are not printable become spaces. */
+void reader_append(char *text, size_t size, Slice bytes);
+/* Adds @bytes to the content. The hash does not depend on how they are cut. */
+void reader_add(ReaderMessage *message, Slice bytes);
+/* Adds a statement of SQL to a request. */
+void reader_add_sql(ReaderMessage *message, Slice statement);
+/* Returns true if @word is among the @words, which have a space between. */
+bool reader_is_among(const char *word, const char *words);
+
+#endif

@@ -1,0 +1,408 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows the inputs and effects of a kernel; nodes/ports.h has their rules. */
+#include "sim/requests/request_log.h"
+
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "nodes/ports.h"
+#include "sim/requests/conversation.h"
+
+/* A connection that is first used later than this was opened for a pool. A
+ * client that closes sooner than this has not waited for an answer. */
+#define MOMENT (10 * SIM_MS)
+
+#define WORD_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-_"
+#define WORDS_MAX    (1u << 20)
+
+typedef struct Connection {
+    LinkId link; /* the key in RequestLog.connections */
+    RequestLog *log;
+    Conversation *conversation;
+    SimTime opened;
+    SimTime heard; /* the server's last bytes */
+    bool up;
+    bool closed;           /* by the server */
+    GQueue waiting;        /* requests without an answer, the oldest first */
+    GQueue contents;       /* of those that are complete; owned */
+    LoggedRequest *latest; /* the last one that has ended, or NULL */
+} Connection;
+
+struct RequestLog {
+    GPtrArray *all;
+    GHashTable *connections;
+    GHashTable *unrepaired; /* retry_key() -> GPtrArray of failed requests */
+    GHashTable *words;      /* hashes of the words of all successes */
+    GStringChunk *texts;
+    SimTime now;
+};
+
+static LoggedRequest *
+add(RequestLog *log, LinkId link, RequestEnd end)
+{
+    LoggedRequest *request = g_new(LoggedRequest, 1);
+
+    *request =
+        (LoggedRequest){.peer = link_peer(link),
+                        .port = ports_target(link),
+                        .opened = log->now,
+                        .began = log->now,
+                        .ended = end == REQUEST_SILENCE ? SIM_NEVER : log->now,
+                        .repaired = SIM_NEVER,
+                        .end = end,
+                        .title = "",
+                        .target = "",
+                        .answer = ""};
+    g_ptr_array_add(log->all, request);
+    return request;
+}
+
+/* One entry stands for all such traffic until the next request. */
+static void
+add_unknown(RequestLog *log)
+{
+    LoggedRequest *last =
+        log->all->len > 0 ? log->all->pdata[log->all->len - 1] : NULL;
+
+    if (last == NULL || last->peer != 0) {
+        last = add(log, 0, REQUEST_ANSWERED);
+        last->status = READER_UNKNOWN;
+    }
+    last->ended = log->now;
+}
+
+/* Returns true if all words of @text were known. With @learn, they are now. */
+static bool
+look_up_words(RequestLog *log, const char *text, bool learn)
+{
+    bool known = true;
+
+    while (*(text += strcspn(text, WORD_LETTERS)) != '\0') {
+        size_t size = strspn(text, WORD_LETTERS);
+        void *key = GSIZE_TO_POINTER(hash_bytes(text, size, 0));
+
+        known &= g_hash_table_contains(log->words, key);
+        if (learn && g_hash_table_size(log->words) < WORDS_MAX) {
+            g_hash_table_add(log->words, key);
+        }
+        text += size;
+    }
+    return known;
+}
+
+/* A retry may go to another host. If a request was not sent or cannot be read,
+ * any request to the same port counts as its retry. */
+static void *
+retry_key(const LoggedRequest *request, bool any)
+{
+    return GSIZE_TO_POINTER(any || request->hash == 0 ? request->port
+                                                      : request->hash);
+}
+
+/* If a repeated write is rejected, the first one may be the reason. */
+static void
+repair(RequestLog *log, const LoggedRequest *retry, bool any)
+{
+    void *key = retry_key(retry, any);
+    GPtrArray *failed = g_hash_table_lookup(log->unrepaired, key);
+
+    if (failed == NULL ||
+        (retry->writes && (retry->status == READER_REJECTED ||
+                           retry->status == READER_MISSING))) {
+        return;
+    }
+    for (unsigned i = 0; i < failed->len; i++) {
+        ((LoggedRequest *)failed->pdata[i])->repaired = log->now;
+    }
+    g_hash_table_remove(log->unrepaired, key);
+}
+
+/* Ends the oldest request of @connection that waits. */
+static void
+finish(Connection *connection, RequestEnd end)
+{
+    RequestLog *log = connection->log;
+    LoggedRequest *request = g_queue_pop_head(&connection->waiting);
+
+    g_assert(request != NULL && request->ended == SIM_NEVER);
+    request->end = end;
+    request->ended = log->now;
+    connection->latest = request;
+    if (request_log_failed(request)) {
+        void *key = retry_key(request, request->status == READER_UNKNOWN);
+        GPtrArray *failed = g_hash_table_lookup(log->unrepaired, key);
+
+        if (failed == NULL) {
+            failed = g_ptr_array_new();
+            g_hash_table_insert(log->unrepaired, key, failed);
+        }
+        g_ptr_array_add(failed, request);
+    } else if (end == REQUEST_ANSWERED) {
+        repair(log, request, false);
+        repair(log, request, true);
+    }
+}
+
+static bool
+has_just_connected(const Connection *connection)
+{
+    const LoggedRequest *latest = connection->latest;
+
+    return latest != NULL && latest->end == REQUEST_CONNECTED &&
+           connection->log->now - latest->ended < MOMENT;
+}
+
+/* Returns the request that is being sent, which may be a new one. */
+static LoggedRequest *
+current(Connection *connection)
+{
+    LoggedRequest *request = connection->latest;
+
+    if (connection->waiting.length > connection->contents.length) {
+        return g_queue_peek_tail(&connection->waiting);
+    }
+    if (has_just_connected(connection)) {
+        request->end = REQUEST_SILENCE;
+        request->ended = SIM_NEVER;
+    } else {
+        request = add(connection->log, connection->link, REQUEST_SILENCE);
+        request->opened = connection->opened;
+    }
+    g_queue_push_tail(&connection->waiting, request);
+    return request;
+}
+
+static void
+on_answer(Connection *connection, const ReaderMessage *message)
+{
+    RequestLog *log = connection->log;
+    LoggedRequest *request = g_queue_peek_head(&connection->waiting);
+    g_autofree char *asked = g_queue_pop_head(&connection->contents);
+
+    if (request == NULL && message->status != READER_UNAVAILABLE) {
+        g_assert(connection->latest != NULL);
+        connection->latest->answer_hash =
+            hash_pair(connection->latest->answer_hash, message->hash);
+        if (message->status == READER_UNKNOWN) {
+            add_unknown(log);
+        }
+        return;
+    }
+    request = request ?: current(connection);
+    request->status = message->status;
+    request->answer = g_string_chunk_insert_const(log->texts, message->title);
+    request->answer_hash = message->hash;
+    request->known = look_up_words(log, request->target, false);
+    if (message->status == READER_OK || message->status == READER_LATER) {
+        (void)look_up_words(log, asked ?: "", true);
+        (void)look_up_words(log, message->content, true);
+    }
+    finish(connection, REQUEST_ANSWERED);
+}
+
+static void
+on_message(void *data, bool from_server, const ReaderMessage *message)
+{
+    Connection *connection = data;
+    GStringChunk *texts = connection->log->texts;
+    LoggedRequest *request;
+
+    if (from_server) {
+        on_answer(connection, message);
+        return;
+    }
+    request = current(connection);
+    request->title = g_string_chunk_insert_const(texts, message->title);
+    request->target = g_string_chunk_insert_const(texts, message->target);
+    request->hash = message->hash;
+    request->writes = message->writes;
+    request->status = message->status;
+    g_queue_push_tail(&connection->contents, g_strdup(message->content));
+}
+
+static void
+free_connection(void *data)
+{
+    Connection *connection = data;
+
+    conversation_free(connection->conversation);
+    g_queue_clear(&connection->waiting);
+    g_queue_clear_full(&connection->contents, g_free);
+    g_free(connection);
+}
+
+/* Ends all requests of @connection with @end. Bytes that cannot be read
+ * may be a farewell, as in TLS, which needs no answer. */
+static void
+hang_up(Connection *connection, RequestEnd end)
+{
+    RequestLog *log = connection->log;
+
+    while (connection->waiting.length > 0) {
+        const LoggedRequest *request = g_queue_peek_head(&connection->waiting);
+        bool farewell =
+            (end == REQUEST_SILENCE && log->now - request->began < MOMENT) ||
+            (connection->closed && request->status == READER_UNKNOWN);
+
+        finish(connection, farewell ? REQUEST_CONNECTED : end);
+    }
+    g_queue_clear_full(&connection->contents, g_free);
+}
+
+static void
+on_link(Connection *connection, LinkState state)
+{
+    RequestLog *log = connection->log;
+
+    if (state == LINK_UP) {
+        if (!connection->up && connection->waiting.length > 0) {
+            finish(connection, REQUEST_CONNECTED);
+        }
+        connection->up = true;
+        return;
+    }
+    if (state == LINK_DOWN) {
+        conversation_end(connection->conversation);
+    }
+    if (connection->waiting.length == 0 && !connection->closed &&
+        (state != LINK_DOWN || log->now - connection->heard >= MOMENT)) {
+        add(log, connection->link, REQUEST_DROPPED)->opened =
+            connection->opened;
+    }
+    hang_up(connection, state == PORTS_TIMED_OUT ? REQUEST_SILENCE
+                        : connection->up         ? REQUEST_RESET
+                                                 : REQUEST_REFUSED);
+    connection->closed = true;
+}
+
+/* A client may close as soon as it has read the status of an answer. */
+static void
+on_close(Connection *connection)
+{
+    const ReaderMessage *answer =
+        conversation_partial(connection->conversation, true);
+
+    if (answer != NULL && !connection->closed &&
+        connection->log->now - connection->heard < MOMENT) {
+        on_answer(connection, answer);
+    } else if (has_just_connected(connection)) {
+        (void)current(connection); /* the handshake may have come too late */
+    }
+    hang_up(connection, REQUEST_SILENCE);
+    g_hash_table_remove(connection->log->connections, &connection->link);
+}
+
+static void
+on_open(RequestLog *log, LinkId link)
+{
+    Connection *connection = g_new(Connection, 1);
+
+    *connection =
+        (Connection){.link = link,
+                     .log = log,
+                     .conversation = conversation_new(on_message, connection),
+                     .opened = log->now};
+    g_hash_table_replace(log->connections, &connection->link, connection);
+    (void)current(connection);
+}
+
+static Connection *
+find(const RequestLog *log, LinkId link)
+{
+    return g_hash_table_lookup(log->connections, &link);
+}
+
+static void
+on_bytes(RequestLog *log, LinkId link, bool from_server, Slice bytes)
+{
+    Connection *connection = find(log, link);
+
+    if (connection != NULL) {
+        connection->heard = from_server ? log->now : connection->heard;
+        conversation_feed(connection->conversation, from_server, bytes);
+        if (!from_server &&
+            conversation_partial(connection->conversation, false) != NULL) {
+            (void)current(connection);
+        }
+        if (connection->closed) {
+            hang_up(connection, REQUEST_RESET);
+        }
+    } else if (!link_is_stream(link) || (link & LINK_ACCEPTED) != 0) {
+        add_unknown(log);
+    }
+}
+
+static void
+on_effect(RequestLog *log, const Effect *effect)
+{
+    Slice payload = record_payload(effect);
+    PortsOpening opening;
+
+    if (effect->kind == EFFECT_SEND) {
+        on_bytes(log, effect->send.link, false, payload);
+    } else if (effect->kind == EFFECT_OPEN &&
+               (effect->stream.link & LINK_ACCEPTED) == 0) {
+        on_open(log, effect->stream.link);
+    } else if (effect->kind == EFFECT_LOCAL && payload.size == sizeof opening) {
+        memcpy(&opening, payload.data, sizeof opening);
+        on_open(log, opening.link);
+    } else if (effect->kind == EFFECT_CLOSE &&
+               find(log, effect->stream.link) != NULL) {
+        on_close(find(log, effect->stream.link));
+    }
+}
+
+void
+request_log_observe(RequestLog *log, const Record *record)
+{
+    const Input *input = record->input;
+
+    g_assert(input != NULL && event_at(record->event) >= log->now);
+    log->now = event_at(record->event);
+    if (log->all->len >= REQUEST_LOG_MAX) {
+        add_unknown(log);
+        return;
+    }
+    if (input->kind == INPUT_MESSAGE) {
+        on_bytes(log, input->message.link, true, input->message.bytes);
+    } else if (input->kind == INPUT_LINK &&
+               find(log, input->link.link) != NULL) {
+        on_link(find(log, input->link.link), input->link.state);
+    }
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        on_effect(log, &record->fx->items[i]);
+    }
+}
+
+const GPtrArray *
+request_log_all(const RequestLog *log)
+{
+    return log->all;
+}
+
+RequestLog *
+request_log_new(void)
+{
+    RequestLog *log = g_new(RequestLog, 1);
+
+    *log =
+        (RequestLog){.all = g_ptr_array_new_with_free_func(g_free),
+                     .connections = g_hash_table_new_full(
+                         g_int64_hash, g_int64_equal, NULL, free_connection),
+                     .unrepaired = g_hash_table_new_full(
+                         NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref),
+                     .words = g_hash_table_new(NULL, NULL),
+                     .texts = g_string_chunk_new(4096)};
+    return log;
+}
+
+void
+request_log_free(RequestLog *log)
+{
+    g_hash_table_unref(log->connections);
+    g_hash_table_unref(log->unrepaired);
+    g_hash_table_unref(log->words);
+    g_string_chunk_free(log->texts);
+    g_ptr_array_unref(log->all);
+    g_free(log);
+}
