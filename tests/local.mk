@@ -96,6 +96,7 @@ include tests/sim/scenario/local.mk
 include tests/sim/search/local.mk
 include tests/sim/sweep/local.mk
 include tests/sim/nights/local.mk
+include tests/sim/requests/local.mk
 include tests/sim/trace/local.mk
 include tests/sim/util/local.mk
 include tests/slurm/local.mk

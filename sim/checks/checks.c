@@ -373,7 +373,9 @@ checks_draw(Checks *checks, SimTime end)
 
     EACH_READER(reader, checks->drawing ? checks->drawers : NULL)
     {
-        reader->family->draw(reader->state, charts, end);
+        if (reader->family->draw != NULL) {
+            reader->family->draw(reader->state, charts, end);
+        }
     }
     return charts;
 }

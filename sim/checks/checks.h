@@ -85,8 +85,8 @@ typedef struct CheckFamily {
     /* Adds its charts, once, when the run has ended at @end. Collect data for
      * them only if checks_drawing(), and limit their size. */
     void (*draw)(void *family, Charts *charts, SimTime end);
-    /* Writes its own files into the run @folder, after draw(), which the family
-     * must have. On an error, returns false and sets @error. */
+    /* Writes its own files into the run @folder, after draw(). On an error,
+     * returns false and sets @error. */
     bool (*save)(const void *family, const char *folder, GError **error);
     /* Appends lines about the current state, for `seedbed replay`. */
     void (*describe)(const void *family, GString *out);

@@ -123,7 +123,7 @@ has_function(const CheckFamily *family, unsigned number)
         [FINISH] = family->finish != NULL,
         [TOTALS] = family->totals != NULL,
         [RESULT] = family->result != NULL,
-        [DRAW] = family->draw != NULL,
+        [DRAW] = family->draw != NULL || family->save != NULL,
         [DESCRIBE] = family->describe != NULL,
         [SUMMARISE] = family->summarise != NULL,
     };

@@ -13,6 +13,11 @@
 #define PROPERTIES_TEST  "test"
 #define PROPERTIES_CHECK "property" /* the check for the other kinds */
 
+/* A kind that users do not see, for two facts about the tests of a run. */
+#define PROPERTIES_SUITE   "suite"
+#define PROPERTIES_MET     "a fault met a test"
+#define PROPERTIES_UNNAMED "only failed tests have names"
+
 typedef struct Property {
     /* PROPERTIES_TEST, "always", "always-or-unreachable", "sometimes",
      * "reachable" or "unreachable" */

@@ -250,7 +250,8 @@ read_doubt(const Reading *reading, char **doubt, GError **error)
         !results_faults(reading->results, faults, error)) {
         return false;
     }
-    *doubt = sweep_summary_doubt(own, faults, properties);
+    *doubt = sweep_summary_doubt(own, faults, properties,
+                                 results_tests_unmet(reading->results));
     return true;
 }
 

@@ -386,6 +386,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
          id > checks_node_count(self->checks))) {
         command_refusals_survive(&host->refusals, SIM_NEVER);
     }
+    command_tests_step(self->tests, id, record);
     for (unsigned round = 0; round < 3; round++) {
         for (unsigned i = 0; i < record->fx->count; i++) {
             const Effect *effect = &record->fx->items[i];
@@ -396,7 +397,6 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
             if (round == 0 && effect->probe.id == PROBE_PRINTED) {
                 checks_read_fact(self->checks);
                 command_last_words_keep(host, record_payload(effect));
-                command_tests_line(self->tests, id, record_payload(effect));
             } else if (round ==
                        (effect->probe.id == MAILBOX_PROBE_EXIT ? 2 : 1)) {
                 on_probe(self, id, effect);
@@ -605,6 +605,15 @@ summarise(const void *family, GString *out)
 }
 
 static bool
+save(const void *family, const char *folder, GError **error)
+{
+    const CommandChecks *self = family;
+
+    return self->tests == NULL ||
+           command_tests_save(self->tests, folder, error);
+}
+
+static bool
 asked(const Expect *expect)
 {
     return expect->commands;
@@ -647,5 +656,6 @@ const CheckFamily command_checks_family = {
     .observe = observe,
     .alarm = judge_inits,
     .finish = finish,
+    .save = save,
     .summarise = summarise,
 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A JUnit file says more than the printed lines, so it replaces them. */
+/* Collects the results and the requests of each client, and counts outcomes. */
 #include "sim/protocols/commands/command_tests.h"
 
 #include <inttypes.h>
@@ -9,43 +9,34 @@
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_junit.h"
 #include "sim/protocols/commands/test_output.h"
+#include "sim/protocols/commands/test_tolerance.h"
 #include "sim/scenario/scenario_command.h"
 
-/* The defaults of clients[].tests. A test that has waited for a result in vain
- * may have found a loss, so only the timeouts of calls match. */
-#define RECOVERY (10 * SIM_S)
-#define TOLERATED                                                              \
-    "E(CONN(REFUSED|RESET|ABORTED)|TIMEDOUT|PIPE|HOSTUNREACH|NETUNREACH)|"     \
-    "Connect(ion)?(Error|Exception)|(Read|Connect|Socket)Timeout|"             \
-    "(^|: )timed out$|: EOF\\b|"                                               \
-    "(?i)(connect|connection|read|request|operation) timed out|i/o timeout|"   \
-    "deadline ?exceeded|connection (was )?(refused|reset|aborted|closed|lost|" \
-    "terminated)|closed the connection|broken pipe|no route to host|"          \
-    "(network|host) is unreachable|unexpected EOF|socket hang up|"             \
-    "fetch failed|service unavailable|bad gateway|gateway time-?out"
-/* The default tolerates no failed assertion, whatever words it quotes. */
-#define ASSERTION                                                              \
-    "(?i)Assertion(Failed)?(Error|Exception)|ComparisonFailure|^assert |"      \
-    "assertion (`.*` )?failed|\\bexpect\\(|Expected values to be"
+#define COMMAND_ITSELF "the command itself"
 
 typedef struct Client {
     TestOutput *output; /* NULL before the first line */
     TestReport junit;
-    char *cut_path; /* the file that junit.cut is about */
+    char *cut_path;       /* the file that junit.cut is about */
+    RequestLog *requests; /* NULL before its first step */
+    SimTime began;        /* that step */
 } Client;
 
-typedef struct FaultSpan {
-    uint64_t number;
-    SimTime began, ended; /* SIM_NEVER: it is still in force */
-} FaultSpan;
+typedef struct Judged {
+    NodeId client;
+    GArray *cases;
+} Judged;
 
 struct CommandTests {
     Checks *checks;
     Client *clients; /* by id */
     unsigned host_count;
-    GArray *faults; /* of FaultSpan */
+    GArray *faults; /* of TestFault */
     uint64_t passed, failed, tolerated, skipped;
-    char *first_tolerated; /* its name and reason, or NULL */
+    uint64_t unclear; /* failures that only their message has decided */
+    GString *firsts;  /* the summary's lines on the first failures */
+    GArray *judged;   /* of Judged */
+    SimTime first_request, last_request; /* of all tests; 0: none */
     bool by_status; /* a client has ended without results that were read */
 };
 
@@ -71,35 +62,34 @@ is_awaited(const CommandTests *tests, NodeId id)
 void
 command_tests_fact(CommandTests *tests, const Fact *fact)
 {
-    SimTime now = checks_now(tests->checks);
-
-    if (fact->kind == FACT_FAULT && fact->fault_kind != FAULT_NONE &&
-        fact->fault_kind != FAULT_HEAL_CORE &&
-        fact->fault_kind != FAULT_REDRAW) {
-        bool lasts = fault_kind_is((FaultKind)fact->fault_kind, FAULT_FOR);
-        FaultSpan span = {fact->value, now, lasts ? SIM_NEVER : now};
-
-        g_array_append_val(tests->faults, span);
-    } else if (fact->kind == FACT_HEAL ||
-               (fact->kind == FACT_RELEASE && fact->fault_kind == FAULT_NONE)) {
-        for (unsigned i = 0; i < tests->faults->len; i++) {
-            FaultSpan *span = &g_array_index(tests->faults, FaultSpan, i);
-
-            if (span->number == fact->value) {
-                span->ended = MIN(span->ended, now);
-            }
-        }
-    }
+    test_faults_fact(tests->faults, fact, tests->host_count,
+                     checks_now(tests->checks));
 }
 
 void
-command_tests_line(CommandTests *tests, NodeId id, Slice line)
+command_tests_step(CommandTests *tests, NodeId id, const Record *record)
 {
     Client *client = &tests->clients[id];
+    SimTime now = checks_now(tests->checks);
 
-    if (is_read(tests, id)) {
-        client->output = client->output ?: test_output_new();
-        test_output_line(client->output, line, checks_now(tests->checks));
+    if (!is_read(tests, id)) {
+        return;
+    }
+    if (client->requests == NULL) {
+        client->requests = request_log_new();
+        client->began = now;
+    }
+    request_log_observe(client->requests, record);
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+        uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
+
+        if (probe == PROBE_PRINTED || (probe == MAILBOX_PROBE_OPEN_LINE &&
+                                       record_payload(effect).size > 0)) {
+            client->output = client->output ?: test_output_new();
+            (probe == PROBE_PRINTED ? test_output_line : test_output_open_line)(
+                client->output, record_payload(effect), now);
+        }
     }
 }
 
@@ -140,32 +130,13 @@ command_tests_own_panic(const CommandTests *tests, NodeId id)
            test_output_owns_panic(tests->clients[id].output);
 }
 
-static bool
-is_tolerated(const CommandTests *tests, NodeId id, const TestCase *one)
+static void
+add_line(GString *out, const char *label, const char *text)
 {
-    const ScenarioCommand *command =
-        scenario_command_of(checks_scenario(tests->checks), id);
-    const char *pattern = command->log[SCENARIO_LOG_TOLERATE]
-                              ?: "(?s)^(?!.*(" ASSERTION ")).*(" TOLERATED ")";
-    const char *message = one->message ?: "";
-    g_autoptr(GRegex) regex = NULL;
-    bool near = false;
-    const ClientGroup *group =
-        scenario_client_group(checks_scenario(tests->checks), id);
-    SimTime recovery = command->recovery ?: RECOVERY;
+    char line[2 * COMMAND_LINE_SIZE];
 
-    for (unsigned i = 0; i < tests->faults->len; i++) {
-        const FaultSpan *span = &g_array_index(tests->faults, FaultSpan, i);
-
-        near |= span->began <= one->latest &&
-                one->earliest - MIN(one->earliest, span->ended) <= recovery;
-    }
-    if (!near || group->after_faults > 0 || strcmp(pattern, "none") == 0) {
-        return false;
-    }
-    regex = scenario_command_pattern(pattern, NULL);
-    return g_regex_match_full(regex, message, (gssize)strcspn(message, "\n"), 0,
-                              0, NULL, NULL);
+    commands_companion_copy(line, sizeof line, slice_text(text));
+    g_string_append_printf(out, "  %-11s %s\n", label, line);
 }
 
 static void
@@ -181,17 +152,92 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
     } else if (one->outcome == TEST_PASSED) {
         tests->passed++;
         property->held++;
-    } else if (is_tolerated(tests, id, one)) {
-        tests->tolerated++;
+    } else if (one->tolerated) {
         property->tolerated++;
-        if (tests->first_tolerated == NULL) {
-            tests->first_tolerated =
-                g_strdup_printf("%s: %s", property->name, message);
+        if (tests->tolerated++ == 0) {
+            g_autofree char *line =
+                g_strdup_printf("%s: %.160s", property->name, message);
+
+            add_line(tests->firsts, "tolerated", line);
+            add_line(tests->firsts, "", one->reason);
         }
     } else {
-        tests->failed++;
         checks_break(tests->checks, PROPERTIES_TEST, id, property, message);
+        if (tests->failed++ == 0 && one->reason != NULL) {
+            add_line(tests->firsts, "failed", property->name);
+            add_line(tests->firsts, "", one->reason);
+        }
     }
+    if (one->unclear && tests->unclear++ == 0) {
+        checks_tell_idle(tests->checks, "it is unclear which error a failed "
+                                        "test met, so its message decided");
+    }
+}
+
+/* Notes a fact about the run for its sweep; see PROPERTIES_SUITE. */
+static void
+tell_sweep(const CommandTests *tests, const char *name, bool holds)
+{
+    Property *property = properties_get(checks_properties(tests->checks),
+                                        PROPERTIES_SUITE, name);
+
+    property->held += holds;
+    property->failed += !holds;
+}
+
+/* A client that only writes and one that only reads later are one test. */
+static void
+note_meeting(CommandTests *tests, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(tests->checks);
+    const GPtrArray *all = request_log_all(tests->clients[id].requests);
+    SimTime now = checks_now(tests->checks);
+
+    if (!is_awaited(tests, id) ||
+        scenario_client_group(scenario, id)->after_faults > 0) {
+        return;
+    }
+    for (unsigned i = 0; i < all->len; i++) {
+        const LoggedRequest *request = all->pdata[i];
+
+        tests->first_request = MIN(tests->first_request ?: now, request->began);
+        tests->last_request =
+            MAX(tests->last_request, MIN(request->ended, now));
+    }
+    /* A scenario with times of its own may test what a fault has left. */
+    if (scenario->faults_wait) {
+        tell_sweep(tests, PROPERTIES_MET,
+                   tests->tolerated > 0 ||
+                       (tests->last_request > 0 &&
+                        test_faults_near(tests->faults, tests->first_request,
+                                         tests->last_request, 1, 0) != NULL));
+    }
+}
+
+/* A runner whose set-up fails reports no test. If the last request of the
+ * command has failed, adds a case for it, if that is tolerated. */
+static void
+excuse_command(CommandTests *tests, NodeId id)
+{
+    Client *client = &tests->clients[id];
+    const GPtrArray *all = request_log_all(client->requests);
+    const LoggedRequest *last = all->len > 0 ? all->pdata[all->len - 1] : NULL;
+    TestReport *report = &client->junit;
+    TestCase *one;
+
+    g_assert(report->cases->len == 0);
+    if (last == NULL || !request_log_failed(last)) {
+        return;
+    }
+    one = test_report_add(report, COMMAND_ITSELF, TEST_FAILED,
+                          checks_now(tests->checks));
+    one->message = g_strdup("it has failed, and named no test");
+    one->timing = TEST_TIMING_EXACT;
+    one->began = last->began;
+    test_tolerance_judge(report->cases, checks_scenario(tests->checks), id,
+                         client->requests, tests->faults);
+    report->seen |= one->tolerated;
+    g_array_set_size(report->cases, one->tolerated);
 }
 
 static void
@@ -204,11 +250,29 @@ doubt(CommandTests *tests, NodeId id, const char *what, const char *why)
     checks_doubt(tests->checks, text);
 }
 
+/* Random faults hit all tests of a quick suite in some seeds. That is only bad
+ * luck; the sweep sees to it that each test passes in another seed. */
+static void
+doubt_no_pass(CommandTests *tests, NodeId id, bool tolerated)
+{
+    if (!tolerated) {
+        doubt(tests, id, "ran no test", "all were skipped, or none was found");
+    } else if (checks_scenario(tests->checks)->rate_count > 0) {
+        checks_tell_idle(
+            tests->checks,
+            "no test is known to have passed, and all failures were tolerated");
+    } else {
+        doubt(tests, id, "has no test that passed",
+              "all failures were tolerated; let the tests retry");
+    }
+}
+
 static void
 clear_client(Client *client)
 {
     g_clear_pointer(&client->output, test_output_free);
     g_clear_pointer(&client->cut_path, g_free);
+    g_clear_pointer(&client->requests, request_log_free);
     test_report_clear(&client->junit);
 }
 
@@ -222,32 +286,57 @@ is_status_of(int status, uint64_t count)
             status == 101 || (uint64_t)status == count);
 }
 
+static void
+judge_cases(CommandTests *tests, NodeId id, int status)
+{
+    Client *client = &tests->clients[id];
+    TestReport *report = &client->junit;
+    Judged judged = {id, g_array_ref(report->cases)};
+    bool names_passes = false;
+
+    if (client->output != NULL) {
+        test_report_join(report, test_output_end(client->output));
+    }
+    test_tolerance_judge(report->cases, checks_scenario(tests->checks), id,
+                         client->requests, tests->faults);
+    if (report->cases->len == 0 && !report->says_some &&
+        is_awaited(tests, id) && is_status_of(status, 1)) {
+        excuse_command(tests, id);
+    }
+    for (unsigned i = 0; i < report->cases->len; i++) {
+        TestCase *one = &g_array_index(report->cases, TestCase, i);
+
+        one->began = MIN(MAX(one->began, client->began), one->ended);
+        names_passes |= one->outcome == TEST_PASSED;
+        judge_case(tests, id, one);
+        checks_read_fact(tests->checks);
+    }
+    g_array_append_val(tests->judged, judged);
+    if (status >= 0 && report->cut == NULL &&
+        (report->unnamed > 0 || (!names_passes && is_awaited(tests, id)))) {
+        tell_sweep(tests, PROPERTIES_UNNAMED, true);
+    }
+    note_meeting(tests, id);
+}
+
 bool
 command_tests_judge(CommandTests *tests, NodeId id, int status)
 {
     const CommandTests before = *tests;
     Client *client = &tests->clients[id];
-    const TestReport *printed =
-        client->output != NULL ? test_output_end(client->output) : NULL;
-    const TestReport *report =
-        client->junit.seen || printed == NULL ? &client->junit : printed;
-    const char *cut = client->junit.cut ?: report->cut;
+    const TestReport *report = &client->junit;
     bool ended = status >= 0, good;
 
-    for (unsigned i = 0; report->seen && i < report->cases->len; i++) {
-        judge_case(tests, id, &g_array_index(report->cases, TestCase, i));
-        checks_read_fact(tests->checks);
+    if (client->requests == NULL) {
+        return false;
     }
+    judge_cases(tests, id, status);
     tests->passed += report->unnamed;
     good = ended && tests->failed == before.failed;
-    if (good && cut != NULL) {
-        doubt(tests, id, "has not reported all of its tests", cut);
+    if (good && report->cut != NULL) {
+        doubt(tests, id, "has not reported all of its tests", report->cut);
     } else if (good && report->seen && tests->passed == before.passed) {
-        bool none = tests->tolerated == before.tolerated;
-
-        doubt(tests, id, none ? "ran no test" : "has no test that passed",
-              none ? "all were skipped, or none was found"
-                   : "all failures were tolerated; let the tests retry");
+        doubt_no_pass(tests, id, tests->tolerated > before.tolerated);
     } else if (good && !report->seen && is_awaited(tests, id)) {
         if (report->says_none && !report->says_some) {
             doubt(tests, id, "ran no test", "its output says so");
@@ -283,13 +372,26 @@ command_tests_summarise(const CommandTests *tests, GString *out)
             " tolerated, %" PRIu64 " skipped\n",
             tests->passed, tests->failed, tests->tolerated, tests->skipped);
     }
-    if (tests->first_tolerated != NULL) {
-        char line[COMMAND_LINE_SIZE];
+    g_string_append(out, tests->firsts->str);
+}
 
-        commands_companion_copy(line, sizeof line,
-                                slice_text(tests->first_tolerated));
-        g_string_append_printf(out, "  tolerated   %s\n", line);
+bool
+command_tests_save(const CommandTests *tests, const char *folder,
+                   GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, "tests.jsonl", NULL);
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    for (unsigned i = 0; i < tests->judged->len; i++) {
+        const Judged *judged = &g_array_index(tests->judged, Judged, i);
+
+        for (unsigned k = 0; k < judged->cases->len; k++) {
+            test_report_write(&g_array_index(judged->cases, TestCase, k),
+                              judged->client, text);
+        }
     }
+    return text->len == 0 ||
+           g_file_set_contents(path, text->str, (gssize)text->len, error);
 }
 
 CommandTests *
@@ -301,7 +403,9 @@ command_tests_new(Checks *checks, unsigned host_count)
         (CommandTests){.checks = checks,
                        .clients = g_new0(Client, host_count + 1),
                        .host_count = host_count,
-                       .faults = g_array_new(FALSE, FALSE, sizeof(FaultSpan))};
+                       .faults = test_faults_new(),
+                       .firsts = g_string_new(NULL),
+                       .judged = g_array_new(FALSE, FALSE, sizeof(Judged))};
     for (NodeId id = 1; id <= host_count; id++) {
         tests->clients[id].junit = test_report_make();
     }
@@ -315,7 +419,11 @@ command_tests_free(CommandTests *tests)
         clear_client(&tests->clients[id]);
     }
     g_array_unref(tests->faults);
-    g_free(tests->first_tolerated);
+    for (unsigned i = 0; i < tests->judged->len; i++) {
+        g_array_unref(g_array_index(tests->judged, Judged, i).cases);
+    }
+    g_array_unref(tests->judged);
+    g_string_free(tests->firsts, TRUE);
     g_free(tests->clients);
     g_free(tests);
 }

@@ -13,7 +13,8 @@ typedef struct CommandTests CommandTests;
 CommandTests *command_tests_new(Checks *checks, unsigned host_count);
 void command_tests_free(CommandTests *tests);
 void command_tests_fact(CommandTests *tests, const Fact *fact);
-void command_tests_line(CommandTests *tests, NodeId id, Slice line);
+/* Takes the requests and the output of a step of host @id. */
+void command_tests_step(CommandTests *tests, NodeId id, const Record *record);
 /* Takes the payload of MAILBOX_PROBE_JUNIT. */
 void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
 /* Returns true if the panic that host @id has printed belongs to a test. */
@@ -26,5 +27,9 @@ bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */
 bool command_tests_only_status(const CommandTests *tests);
 void command_tests_summarise(const CommandTests *tests, GString *out);
+/* Writes tests.jsonl, if there were tests. On an error, returns false and sets
+ * @error. */
+bool command_tests_save(const CommandTests *tests, const char *folder,
+                        GError **error);
 
 #endif

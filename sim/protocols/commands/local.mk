@@ -19,7 +19,13 @@ libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
 libsim_a_SOURCES += %D%/sdk_line.c %D%/sdk_line.h
+libsim_a_SOURCES += %D%/test_faults.c %D%/test_faults.h
 libsim_a_SOURCES += %D%/test_junit.c %D%/test_junit.h
-libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h %D%/test_report.h
+libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h
+libsim_a_SOURCES += %D%/test_report.c %D%/test_report.h
+libsim_a_SOURCES += %D%/test_times.c %D%/test_times.h
+libsim_a_SOURCES += %D%/test_tolerance.c %D%/test_tolerance.h
+libsim_a_SOURCES += %D%/test_waiting.c %D%/test_waiting.h
+libsim_a_SOURCES += %D%/test_wording.c %D%/test_wording.h
 
 EXTRA_DIST += %D%/README.md

@@ -5,11 +5,13 @@
 #include <string.h>
 
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/test_times.h"
 
 typedef struct Reading {
-    GArray *cases;
+    TestReport *report;
+    TestTimes *times;
+    SimTime now;
     GArray *due;     /* of unsigned: `found` at the end of each open suite */
-    SimTime total;   /* the durations of the cases so far */
     unsigned found;  /* failures and errors so far */
     bool lacks;      /* a suite counts more of them than it has */
     char suite[256]; /* its name, until a suite ends */
@@ -39,10 +41,11 @@ number(const char **names, const char **values, const char *name)
 static TestCase *
 last_case(const Reading *reading)
 {
-    return &g_array_index(reading->cases, TestCase, reading->cases->len - 1);
+    GArray *cases = reading->report->cases;
+
+    return &g_array_index(cases, TestCase, cases->len - 1);
 }
 
-/* Until the file ends, TestCase.earliest counts from the first case. */
 static void
 begin_case(Reading *reading, const char **names, const char **values,
            const char *nameless)
@@ -55,18 +58,29 @@ begin_case(Reading *reading, const char **names, const char **values,
     g_autofree char *whole = *class == '\0' || g_str_has_prefix(name, class)
                                  ? g_strdup(name)
                                  : g_strconcat(class, ".", name, NULL);
-    TestCase one = {.name = commands_companion_clean(
-                        slice_text(*whole != '\0' ? whole : nameless))};
+    g_autofree char *clean =
+        commands_companion_clean(slice_text(*whole != '\0' ? whole : nameless));
     static const char *const idle[] = {"notrun", "disabled", "skipped", NULL};
+    bool skipped = g_strv_contains(idle, attribute(names, values, "status"));
 
-    if (g_strv_contains(idle, attribute(names, values, "status"))) {
-        one.outcome = TEST_SKIPPED;
-    }
     reading->is_todo = false;
-    reading->total +=
-        seconds > 0 && seconds < 1e6 ? (SimTime)(seconds * 1e9) : 0;
-    one.earliest = reading->total;
-    g_array_append_val(reading->cases, one);
+    if (*attribute(names, values, "time") != '\0') {
+        test_times_mark(reading->times, clean, reading->now);
+        test_times_duration(reading->times, seconds);
+        test_times_claim(reading->times, clean, reading->report->cases->len);
+    }
+    test_report_add(reading->report, clean,
+                    skipped ? TEST_SKIPPED : TEST_PASSED, reading->now);
+}
+
+/* Surefire lists the further attempts of a test within its case. */
+static bool
+is_attempt(const Reading *reading, const char *element)
+{
+    static const char *const attempts[] = {"flakyFailure", "flakyError",
+                                           "rerunFailure", "rerunError", NULL};
+
+    return reading->in_case && g_strv_contains(attempts, element);
 }
 
 static void
@@ -80,6 +94,11 @@ on_start(G_GNUC_UNUSED GMarkupParseContext *context, const char *element,
     bool fails =
         g_str_equal(element, "failure") || g_str_equal(element, "error");
 
+    if (is_attempt(reading, element)) {
+        test_report_add(reading->report, last_case(reading)->name, TEST_PASSED,
+                        reading->now);
+        fails = true;
+    }
     reading->found += fails;
     if (fails && !reading->in_case) {
         begin_case(reading, names, values, "the suite itself");
@@ -168,7 +187,7 @@ test_junit_read(TestReport *report, Slice xml, SimTime now, GError **error)
 {
     static const GMarkupParser parser = {on_start, on_end, on_text, NULL, NULL};
     g_autoptr(GArray) due = g_array_new(FALSE, FALSE, sizeof(unsigned));
-    Reading reading = {.cases = report->cases, .due = due};
+    Reading reading = {report, test_times_new(), now, .due = due};
     unsigned first = report->cases->len;
     g_autoptr(GMarkupParseContext) context = g_markup_parse_context_new(
         &parser, G_MARKUP_TREAT_CDATA_AS_TEXT, &reading, NULL);
@@ -179,14 +198,11 @@ test_junit_read(TestReport *report, Slice xml, SimTime now, GError **error)
                                       error) ||
         !g_markup_parse_context_end_parse(context, error)) {
         g_array_set_size(report->cases, first);
+        test_times_free(reading.times);
         return false;
     }
-    for (unsigned i = first; i < report->cases->len; i++) {
-        TestCase *one = &g_array_index(report->cases, TestCase, i);
-
-        one->earliest = now - MIN(now, reading.total - one->earliest);
-        one->latest = now;
-    }
+    test_times_place(reading.times, report->cases, true);
+    test_times_free(reading.times);
     if (reading.lacks && report->cut == NULL) {
         report->cut = g_strdup(TEST_REPORT_LACKS);
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/test_times.h"
 #include "sim/scenario/scenario_command.h"
 
 #define REASON_SIZE 400u
@@ -18,7 +19,9 @@ typedef enum Framework {
     TAP,
     UNITTEST,
     JEST,
-    MOCHA
+    MOCHA,
+    VITEST,
+    NODE
 } Framework;
 
 typedef enum Action {
@@ -38,9 +41,15 @@ typedef enum Action {
     FIRST,    /* `text` may be the reason */
     SUMMARY,  /* it counts tests that have `failed`, before or after FAILURE */
     TOTAL,    /* another framework has run `count` tests */
+    TICK,     /* a test has ended; a failed one has a `name` */
+    TIME,     /* the last test has taken so many `ms` */
+    PARALLEL, /* several tests run at a time */
 } Action;
 
 #define PYTEST_OUTCOME "(?<outcome>PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS)"
+
+#define TICK_LINE                                                              \
+    "^ *((✓|✔) .+?|(✕|✖|×) (?<name>.+?))( \\(?(?<ms>[\\d.]+) ?ms\\)?)?$"
 
 /* The first row that matches counts. */
 static const struct {
@@ -62,12 +71,13 @@ static const struct {
     {PYTEST, false, RESULT,
      "^(?<name>\\S+\\.py::[^\\s[]+(\\[.*?\\])?)( " PYTEST_OUTCOME "\\b|$)"},
     {PYTEST, false, RESULT, "^" PYTEST_OUTCOME "( \\(.*\\))?( +\\[.*\\])?$"},
+    {ANY, true, PARALLEL, "^(\\d+ workers \\[|gw0 |bringing up nodes)"},
     {PYTEST, false, ABOUT, "^_+ (ERROR at \\w+ of )?(?<name>[^_ ].*) _+$"},
     {PYTEST, false, REASON, "^E   +(?<text>\\S.*)"},
     {GO, true, RESULT, "^=== RUN   (?<name>\\S+)$"},
     {GO, false, ABOUT, "^=== (CONT|NAME) +(?<name>\\S+)$"},
     {GO, true, RESULT,
-     "^ *--- (?<outcome>PASS|FAIL|SKIP): (?<name>\\S+) \\([\\d.]+s\\)$"},
+     "^ *--- (?<outcome>PASS|FAIL|SKIP): (?<name>\\S+) \\((?<s>[\\d.]+)s\\)$"},
     {GO, true, RESULT,
      "^(?<outcome>FAIL) (?<name>\\S+) \\[(?<text>\\w+ failed)\\]$"},
     {GO, true, CLOSE,
@@ -96,12 +106,13 @@ static const struct {
      "^(?<indent> *)(?<outcome>ok|not ok) (?<count>\\d+)\\b *(- )?(?<name>.*?)"
      " *(# *(?<skip>(?i)skip|todo).*)?$"},
     {TAP, false, BAIL_OUT, "^Bail out!"},
+    {TAP, false, TIME, "^ +duration_ms: (?<ms>[\\d.]+)$"},
     {TAP, false, SILENCE,
      "^ *(# (Subtest|tests |Looks like)|\\.\\.\\.$|(code|stack|at):)"},
     {TAP, false, REASON, "^ +(error|message): *([|>]-?$)?(?<text>.*)"},
     {TAP, false, MORE, "^( *#| ) *(?!-{3}$)(?<text>.+)"},
     {UNITTEST, true, FAILURE,
-     "^(FAIL|ERROR): (?<name>\\w+ "
+     "^(?<outcome>FAIL|ERROR): (?<name>\\w+ "
      "\\((?=\\S*(?i:test)|__main__)\\w+\\.[\\w.]+\\).*)"},
     {UNITTEST, true, SUMMARY, "^Ran (?<count>[1-9]\\d*) tests? in [\\d.]+s$"},
     {UNITTEST, false, SUMMARY,
@@ -109,25 +120,58 @@ static const struct {
      "(errors=(?<errors>\\d+)(, )?)?(skipped=(?<skipped>\\d+))?"},
     {UNITTEST, false, TRACE, "^Traceback \\(most recent call last\\):$"},
     {UNITTEST, false, FIRST, "^(?<text>[A-Za-z_][\\w.]*(: .*)?)$"},
+    {VITEST, true, FAILURE,
+     "^ FAIL  +(\\S+ +)?(?<name>\\S+\\.[cm]?[jt]sx?( > .+|(?= \\[ )))"},
+    {VITEST, true, SUMMARY,
+     "^ +Tests +(no tests$|(?=\\d.*\\(\\d+\\)$)((?<failed>\\d+) failed( \\| "
+     ")?)?"
+     "((?<count>\\d+) passed)?)"},
+    {VITEST, true, FAILURE,
+     "^(⎯)+ (?<name>Unhandled Rejection|Uncaught Exception) ⎯"},
+    {VITEST, false, FIRST, "^(?<text>\\w.*)"},
+    {NODE, true, SUMMARY,
+     "^ℹ (tests 0|pass (?<count>\\d+)|(fail|cancelled) (?<failed>\\d+))$"},
+    {NODE, false, FAILURE, "^✖ (?<name>.+) \\([\\d.]+ms\\)$"},
+    {NODE, false, FIRST, "^  (?<text>['\\w].*)"},
     {JEST, true, SILENCE, "^ ?FAIL +(\\S+ +)?\\S+\\.[cm]?[jt]sx?( \\(.*\\))?$"},
     {JEST, true, SUMMARY,
      "^Tests: +((?<failed>\\d+) failed, )?(\\d+ (skipped|todo), )*"
      "((?<count>\\d+) passed, )?[1-9]\\d* total$"},
     {JEST, false, FAILURE, "^  ● (?!Console$)(?<name>\\S.*)"},
+    {JEST, false, MORE,
+     "^    (?<text>(Expected|Received|Rejected)[\\w ]*: .*)"},
+    {JEST, false, TICK, TICK_LINE},
     {JEST, false, FIRST, "^    (?<text>\\S.*)"},
     {MOCHA, true, SUMMARY,
      "^  ((?<count>[1-9]\\d*) passing \\(\\w+\\)|(?<failed>\\d+) failing)$"},
     {MOCHA, false, TITLE, "^(?<indent>  \\d+\\) | {7,})(?<name>\\S.*)"},
     {MOCHA, false, FIRST, "^ {5,6}(?<text>\\S.*)"},
+    {ANY, true, TICK, TICK_LINE},
+    {ANY, true, TICK, "^ {2,}\\d+\\) (?<name>.+)"},
+    {ANY, true, TICK,
+     "^(?<name>\\w+ \\([\\w.]+\\)) \\.\\.\\. (ok|FAIL|ERROR)$"},
+    /* Maven and PHPUnit; RSpec, Minitest and ExUnit; .NET; all others. */
     {ANY, true, TOTAL,
-     "^(Ran |Tests:.* | *)(?<count>\\d+) (tests?( in |$)|total$|passing\\b|"
-     "examples?, )|^(?i)no test(s| files)\\b(?!.*(fail|skip|error))"},
+     "^(\\[\\w+\\] )?Tests( run)?: (?<count>\\d+), (.*Skipped: "
+     "(?<skipped>\\d+))?|"
+     "^\\[INFO\\] (Tests are skipped|No tests to run)"},
+    {ANY, true, TOTAL,
+     "^(?<count>\\d+) (example|run|test|spec)s?, "
+     "(.*\\b(?<skipped>\\d+) (pending|skip|excluded))?"},
+    {ANY, true, TOTAL,
+     "^\\w+! +- Failed: .* Skipped: +(?<skipped>\\d+), Total: +(?<count>\\d+)|"
+     "^No test (is available|matches)"},
+    {ANY, true, TOTAL,
+     "^(Ran |Tests:.* | *)(?<count>\\d+) (tests?( in |$)|total$|passing\\b"
+     ")|^(?i)no test(s| files)\\b(?!.*(fail|skip|error))"},
 };
 
 struct TestOutput {
     TestReport report;
     GRegex *patterns[G_N_ELEMENTS(rows)], *colour;
     Framework framework;
+    TestTimes *times;
+    bool parallel;
     GHashTable *reasons; /* name -> its reason */
     GHashTable *results; /* name -> 1 + the index of its case, in this run */
     char *running;       /* the test whose outcome is due, or NULL */
@@ -186,8 +230,9 @@ add_reason(TestOutput *output, const char *text, bool replaces)
     }
 }
 
-/* pytest names a failure twice, and may add an error of its teardown. */
-static void
+/* pytest names a failure twice, and may add an error of its teardown. Returns
+ * the index of the case. */
+static unsigned
 add_case(TestOutput *output, const char *name, TestOutcome outcome,
          const char *text, SimTime now)
 {
@@ -198,9 +243,8 @@ add_case(TestOutput *output, const char *name, TestOutcome outcome,
     TestCase *one;
 
     if (is_new) {
-        TestCase added = {g_strdup(name), NULL, outcome, now, now};
-
-        known = g_array_append_val(cases, added)->len;
+        test_report_add(&output->report, name, outcome, now);
+        known = cases->len;
         g_hash_table_insert(output->results, g_strdup(name),
                             GUINT_TO_POINTER(known));
         output->passes += outcome == TEST_PASSED;
@@ -211,6 +255,18 @@ add_case(TestOutput *output, const char *name, TestOutcome outcome,
     one->outcome = outcome;
     if (*text != '\0') {
         set_text(&one->message, text);
+    }
+    return known - 1;
+}
+
+static void
+note_duration(TestOutput *output, const GMatchInfo *match)
+{
+    g_autofree char *s = group(match, "s"), *ms = group(match, "ms");
+
+    if (*s != '\0' || *ms != '\0') {
+        test_times_duration(output->times, g_ascii_strtod(s, NULL) +
+                                               g_ascii_strtod(ms, NULL) / 1e3);
     }
 }
 
@@ -279,7 +335,20 @@ on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
     if (name != NULL && *word != '\0' &&
         (output->framework != TAP ||
          count_tap(output, match, outcome == TEST_FAILED))) {
-        add_case(output, name, outcome, text, now);
+        unsigned count = output->report.cases->len;
+        unsigned index = add_case(output, name, outcome, text, now);
+        const char *line = g_match_info_get_string(match);
+
+        /* pytest's summary comes long after the tests. */
+        if (output->framework == PYTEST && g_str_has_prefix(line, word) &&
+            strstr(line, name) != NULL) {
+            word[1] = '\0';
+            test_times_claim(output->times, word, index);
+        } else if (index == count) {
+            test_times_mark(output->times, name, now);
+            test_times_claim(output->times, name, index);
+            note_duration(output, match);
+        }
     }
 }
 
@@ -305,18 +374,31 @@ settle(TestOutput *output)
         TestCase *one = &g_array_index(cases, TestCase, output->settled);
 
         if (one->outcome == TEST_FAILED) {
+            bool shares = output->framework == VITEST && output->about != NULL;
+
             set_text(&one->message,
-                     reason_of(output, one->name) ?: one->message);
+                     reason_of(output, shares ? output->about : one->name)
+                         ?: one->message);
         }
     }
     g_hash_table_remove_all(output->reasons);
 }
 
 static void
-add_failure(TestOutput *output, const char *name, SimTime now)
+add_failure(TestOutput *output, const char *name, const char *outcome,
+            SimTime now)
 {
-    settle(output);
-    add_case(output, name, TEST_FAILED, "", now);
+    unsigned index;
+
+    /* Vitest lists all tests with the same error, and then that error. */
+    if (output->framework != VITEST || !output->wants_first) {
+        settle(output);
+    }
+    index = add_case(output, name, TEST_FAILED, "", now);
+    test_times_claim(output->times, name, index);
+    if (*outcome != '\0') {
+        test_times_claim(output->times, *outcome == 'F' ? "F" : "E", index);
+    }
     set_text(&output->about, name);
     output->wants_first = true;
     output->nameless--;
@@ -333,7 +415,7 @@ on_title(TestOutput *output, const GMatchInfo *match, SimTime now)
     set_text(&output->running, start != NULL ? title : NULL);
     if (output->nameless > 0 && g_str_has_suffix(title, ":")) {
         title[strlen(title) - 1] = '\0';
-        add_failure(output, title, now);
+        add_failure(output, title, "", now);
         set_text(&output->running, NULL);
     }
 }
@@ -353,9 +435,23 @@ on_summary(TestOutput *output, const GMatchInfo *match)
 }
 
 static void
+on_timing(TestOutput *output, Action action, const GMatchInfo *match,
+          SimTime now)
+{
+    g_autofree char *name = group(match, "name");
+
+    if (action == TICK) {
+        test_times_mark(output->times, *name != '\0' ? name : NULL, now);
+    }
+    output->parallel |= action == PARALLEL;
+    note_duration(output, match);
+}
+
+static void
 act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
 {
     g_autofree char *name = group(match, "name"), *text = group(match, "text");
+    g_autofree char *outcome = group(match, "outcome");
     uint64_t count = number(match, "count");
 
     switch (action) {
@@ -401,7 +497,7 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         output->bailed_out = true;
         break;
     case FAILURE:
-        add_failure(output, name, now);
+        add_failure(output, name, outcome, now);
         break;
     case TITLE:
         on_title(output, match, now);
@@ -417,8 +513,11 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         on_summary(output, match);
         break;
     case TOTAL:
-        output->report.says_none |= count == 0;
-        output->report.says_some |= count > 0;
+        output->report.says_none |= count <= number(match, "skipped");
+        output->report.says_some |= count > number(match, "skipped");
+        break;
+    default:
+        on_timing(output, action, match, now);
         break;
     }
 }
@@ -435,20 +534,38 @@ pattern_of(TestOutput *output, unsigned row)
     return output->patterns[row];
 }
 
-void
-test_output_line(TestOutput *output, Slice line, SimTime now)
+/* Returns @line without colours. The caller owns it. */
+static char *
+plain_text(const TestOutput *output, Slice line)
 {
     g_autofree char *plain =
         g_regex_replace_literal(output->colour, (const char *)line.data,
                                 (gssize)MIN(line.size, 4096), 0, "", 0, NULL);
-    g_autofree char *text = commands_companion_clean(slice_text(plain ?: ""));
+
+    return commands_companion_clean(slice_text(plain ?: ""));
+}
+
+void
+test_output_open_line(TestOutput *output, Slice text, SimTime now)
+{
+    g_autofree char *plain = plain_text(output, text);
+
+    test_times_dots(output->times, plain, false, now);
+}
+
+void
+test_output_line(TestOutput *output, Slice line, SimTime now)
+{
+    g_autofree char *text = plain_text(output, line);
     bool is_reason = false;
 
+    test_times_dots(output->times, text, true, now);
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
         g_autoptr(GMatchInfo) match = NULL;
         /* A test of pytest may print the output of another framework. */
         bool counts = rows[i].of == output->framework ||
-                      (rows[i].anywhere && !output->open);
+                      (rows[i].anywhere && !output->open) ||
+                      rows[i].action == PARALLEL;
 
         if (counts && g_regex_match(pattern_of(output, i), text, 0, &match)) {
             if (rows[i].of != ANY) {
@@ -498,9 +615,15 @@ test_output_end(TestOutput *output)
     TestReport *report = &output->report;
 
     settle(output);
+    test_times_place(output->times, report->cases,
+                     output->parallel || output->framework == CARGO);
     for (unsigned i = report->cases->len; i > 0; i--) {
         TestCase *one = &g_array_index(report->cases, TestCase, i - 1);
 
+        /* Go holds results back, and its durations do not add up. */
+        if (output->framework == GO && one->timing == TEST_TIMING_ESTIMATED) {
+            one->timing = TEST_TIMING_LOOSE;
+        }
         if (one->outcome == TEST_FAILED && one->message == NULL &&
             has_failed_subtest(report->cases, one->name)) {
             g_array_remove_index(report->cases, i - 1);
@@ -524,7 +647,9 @@ test_output_new(void)
     TestOutput *output = g_new0(TestOutput, 1);
 
     output->report = test_report_make();
-    output->colour = scenario_command_pattern("\\x1b\\[[\\d;]*m", NULL);
+    output->times = test_times_new();
+    output->colour =
+        scenario_command_pattern("\\x1b(\\[[\\d;:?]*[A-Za-z]|\\(B)", NULL);
     output->reasons =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     output->results =
@@ -539,6 +664,7 @@ test_output_free(TestOutput *output)
         g_clear_pointer(&output->patterns[i], g_regex_unref);
     }
     g_regex_unref(output->colour);
+    test_times_free(output->times);
     g_hash_table_unref(output->reasons);
     g_hash_table_unref(output->results);
     test_report_clear(&output->report);

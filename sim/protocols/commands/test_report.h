@@ -11,11 +11,25 @@
 
 typedef enum TestOutcome { TEST_PASSED, TEST_FAILED, TEST_SKIPPED } TestOutcome;
 
+typedef enum TestTiming {
+    TEST_TIMING_UNKNOWN,   /* at any time before it was reported */
+    TEST_TIMING_LOOSE,     /* a guess: tests overlap, or not all are reported */
+    TEST_TIMING_ESTIMATED, /* from durations */
+    TEST_TIMING_EXACT,     /* its runner reports each test as it ends */
+} TestTiming;
+
 typedef struct TestCase {
     char *name;    /* one line */
     char *message; /* valid UTF-8; its first line has the reason. May be NULL */
     TestOutcome outcome;
     SimTime earliest, latest; /* it has ended between these times */
+    SimTime began, ended;     /* when it ran, with its fixtures */
+    TestTiming timing;        /* how well `began` and `ended` are known */
+    /* The judgement of a failure. */
+    bool tolerated;
+    bool unclear;   /* only the message has decided */
+    char *reason;   /* may be NULL */
+    uint64_t fault; /* the number of the fault that explains it, or 0 */
 } TestCase;
 
 typedef struct TestReport {
@@ -27,27 +41,15 @@ typedef struct TestReport {
     bool says_none, says_some;
 } TestReport;
 
-static inline void
-test_report_clear_case(void *one)
-{
-    g_free(((TestCase *)one)->name);
-    g_free(((TestCase *)one)->message);
-}
-
-static inline TestReport
-test_report_make(void)
-{
-    GArray *cases = g_array_new(FALSE, FALSE, sizeof(TestCase));
-
-    g_array_set_clear_func(cases, test_report_clear_case);
-    return (TestReport){.cases = cases};
-}
-
-static inline void
-test_report_clear(TestReport *report)
-{
-    g_array_unref(report->cases);
-    g_free(report->cut);
-}
+TestReport test_report_make(void);
+void test_report_clear(TestReport *report);
+/* Adds a case that was reported at @now. It is borrowed until the next one. */
+TestCase *test_report_add(TestReport *report, const char *name,
+                          TestOutcome outcome, SimTime now);
+/* Adds what was @printed to the @report of JUnit files. If that has cases, only
+ * the failures that it lacks are added. */
+void test_report_join(TestReport *report, const TestReport *printed);
+/* Appends a line of tests.jsonl. */
+void test_report_write(const TestCase *one, NodeId client, GString *out);
 
 #endif

@@ -221,6 +221,8 @@ const ResultsCriterion *results_unjudged(const GArray *criteria);
  * The caller owns the array (of Property). On an error, returns NULL and sets
  * @error. */
 GArray *results_properties(Results *results, GError **error);
+/* Returns true if the runs had tests that faults should meet, and none did. */
+bool results_tests_unmet(Results *results);
 
 /* A line that names invariants that judged nothing, and the number of its
  * rows. */

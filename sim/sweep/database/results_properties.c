@@ -5,6 +5,8 @@
 
 #include "sim/sweep/database/results_private.h"
 
+#define OF_SUITE "kind = '" PROPERTIES_SUITE "'"
+
 bool
 results_has_table(const Results *results, const char *table)
 {
@@ -87,6 +89,23 @@ results_prepare_failures(const Results *results, const char *query,
     return results_prepare(results, text, error);
 }
 
+bool
+results_tests_unmet(Results *results)
+{
+    sqlite3_stmt *ask =
+        results_has_table(results, "properties")
+            ? results_prepare(results,
+                              "SELECT 1 FROM properties WHERE " OF_SUITE
+                              "  AND name = '" PROPERTIES_MET "' AND held = 0",
+                              NULL)
+            : NULL;
+    bool unmet = ask != NULL && sqlite3_step(ask) == SQLITE_ROW;
+
+    sqlite3_finalize(ask);
+    return unmet;
+}
+
+/* If a runner names only failed tests, a test has held in its other runs. */
 GArray *
 results_properties(Results *results, GError **error)
 {
@@ -96,10 +115,15 @@ results_properties(Results *results, GError **error)
     if (!results_has_table(results, "properties")) {
         return g_steal_pointer(&all);
     }
-    list = results_prepare(results,
-                           "SELECT kind, name, held, failed, tolerated"
-                           "  FROM properties ORDER BY kind, name",
-                           error);
+    list = results_prepare(
+        results,
+        "SELECT kind, name, iif(held = 0 AND failed + tolerated > 0"
+        "  AND kind = '" PROPERTIES_TEST
+        "', max(0, (SELECT ifnull(sum(held), 0)"
+        "    FROM properties WHERE name = '" PROPERTIES_UNNAMED "'"
+        "    AND " OF_SUITE ") - failed - tolerated), held), failed, tolerated"
+        "  FROM properties WHERE NOT " OF_SUITE " ORDER BY kind, name",
+        error);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         Property one = {.held = (uint64_t)sqlite3_column_int64(list, 2),
                         .failed = (uint64_t)sqlite3_column_int64(list, 3),

@@ -23,7 +23,7 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     SweepSummary *summary = g_new0(SweepSummary, 1);
     g_autofree char *path = g_build_filename(options->out, RESULTS_FILE, NULL);
     Results *results = results_open(path, false, error);
-    bool good;
+    bool good, tests_unmet;
 
     summary->options = options;
     summary->outcome = *outcome;
@@ -32,6 +32,7 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     summary->resolved = g_ptr_array_new_with_free_func(g_free);
     summary->missed = g_array_new(FALSE, FALSE, sizeof(double));
     good = results != NULL && read_all(summary, results, error);
+    tests_unmet = good && results_tests_unmet(results);
     results_close(results);
     if (good && options->variant_count > 1) {
         summary->columns = sweep_columns_new(path, error);
@@ -44,8 +45,9 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     compare(summary);
     if (summary->counts[RESULTS_PASS] > 0 &&
         summary->counts[RESULTS_VIOLATED] == 0) {
-        summary->doubt = sweep_summary_doubt(
-            summary->conditions, summary->faults, summary->properties);
+        summary->doubt =
+            sweep_summary_doubt(summary->conditions, summary->faults,
+                                summary->properties, tests_unmet);
     }
     if (sweep_summary_status(summary) == RUN_PASS &&
         g_strv_length(summary->without_faults) > 1) {
@@ -58,7 +60,7 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
 char *
 sweep_summary_doubt(const Conditions *conditions,
                     const ResultsFault faults[FAULT_KIND_COUNT],
-                    const GArray *properties)
+                    const GArray *properties, bool tests_unmet)
 {
     const char *end = conditions_value(conditions, "end_when");
     uint64_t drawn = 0, applied = 0, mattered = 0;
@@ -75,6 +77,11 @@ sweep_summary_doubt(const Conditions *conditions,
                 ? "in every run, the clients ended before a fault began"
                 : "no fault mattered in any run",
             "; let the tests run longer, or repeat them in a loop", NULL);
+    }
+    if (drawn > 0 && tests_unmet) {
+        return g_strdup("no fault met a test in any run: none was in force "
+                        "while the tests used the network; check faults.stop, "
+                        "and that the tests use the services");
     }
     for (unsigned i = 0; i < properties->len; i++) {
         const Property *one = &g_array_index(properties, Property, i);

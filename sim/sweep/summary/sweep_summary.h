@@ -100,7 +100,7 @@ double sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since);
  * the text. */
 char *sweep_summary_doubt(const Conditions *conditions,
                           const ResultsFault faults[FAULT_KIND_COUNT],
-                          const GArray *properties);
+                          const GArray *properties, bool tests_unmet);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was

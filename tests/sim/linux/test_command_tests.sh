@@ -167,6 +167,31 @@ prints 1 ': a b: Error: oh$' <<'END'
 END
 says '2 passed, 1 failed'
 printf '  2 passing (8ms)\n  1 failing\n' | prints 2 'more failures than it names'
+prints 1 'a.test.ts > q > one: Error: oh$' <<END
+$(printf '\033[41m FAIL \033[49m') a.test.ts > q > one
+ FAIL  a.test.ts > q > two
+Error: oh
+$(printf '\033[2K\033[2m')      Tests  2 failed | 7 passed (9)
+END
+says '7 passed, 2 failed'
+prints 1 ': sends: TypeError: oh$' <<'END'
+✔ good (1.5ms)
+✖ sends (3.1ms)
+ℹ pass 1
+ℹ fail 1
+✖ failing tests:
+✖ sends (3.1ms)
+  TypeError: oh
+END
+says '1 passed, 1 failed'
+# A second suite counts beside a JUnit file, but no failure counts twice.
+client 1 <<'END'
+sleep 2; sh junit.sh good away=EPIPE
+printf '1..2\nnot ok 1 - away\nnot ok 2 - charges once\n'
+END
+says 'test at .*: charges once'
+says '1 passed, 1 failed, 1 tolerated'
+echo 'sh junit.sh good; echo 1..2; echo ok 1' | client 2
 # A later run of the suite does not excuse an earlier one.
 client 1 <<'END'
 sleep 2
@@ -191,13 +216,18 @@ echo "<testsuite errors='4'>$good</testsuite>" | writes 2 'more failures than'
 echo '<testsuite><testcase status="notrun"/></testsuite>' | writes 2 'ran no test'
 echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/oh/EPIPE/' |
     writes 0 '1 tolerated'
+echo "$bad" | sed 's/<error/<flakyFailure/' | writes 1 'b: oh'
+echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/<error/<flakyError/; s/oh/EPIPE/' |
+    writes 0 '2 passed, 0 failed, 1 tolerated'
 echo 'sleep 2; sh junit.sh good "a=AssertionError: 50 after EPIPE"' | client 1
 run 0 --set clients.0.tests.tolerate=EPIPE
 
 # Runs and sweeps that prove nothing.
 awaited='--set=end_when=[clients]'
-for line in 'No tests found, exiting with code 0' 'Ran 0 tests in 0.000s'; do
-    echo "echo $line" | client 2 "$awaited"
+for line in 'No tests found, exiting with code 0' '[INFO] Tests are skipped.' \
+    'Tests run: 2, Failures: 0, Errors: 0, Skipped: 2' 'ℹ tests 0' '      Tests  3 skipped (3)' \
+    '3 examples, 0 failures, 3 pending' 'Ran 0 tests in 0.000s'; do
+    echo "echo '$line'" | client 2 "$awaited"
     says 'ran no test'
 done
 run 0

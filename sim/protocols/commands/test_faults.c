@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A fault without a duration, such as a reset, is in force for an instant. */
+#include "sim/protocols/commands/test_faults.h"
+
+/* After an outage, TCP may wait as long again before it retries, up to this. */
+#define BACK_OFF_MAX (120 * SIM_S)
+
+static void
+clear_fault(void *fault)
+{
+    g_free(((TestFault *)fault)->hosts);
+}
+
+GArray *
+test_faults_new(void)
+{
+    GArray *faults = g_array_new(FALSE, FALSE, sizeof(TestFault));
+
+    g_array_set_clear_func(faults, clear_fault);
+    return faults;
+}
+
+void
+test_faults_fact(GArray *faults, const Fact *fact, unsigned host_count,
+                 SimTime now)
+{
+    FaultKind kind = (FaultKind)fact->fault_kind;
+
+    if (fact->kind == FACT_FAULT && kind != FAULT_NONE &&
+        kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW) {
+        TestFault fault = {fact->value, kind, now,
+                           fault_kind_is(kind, FAULT_FOR) ? SIM_NEVER : now,
+                           g_memdup2(fact->hosts, host_count + 1)};
+
+        g_assert(fault.hosts != NULL);
+        g_array_append_val(faults, fault);
+    } else if (fact->kind == FACT_HEAL ||
+               (fact->kind == FACT_RELEASE && kind == FAULT_NONE)) {
+        for (unsigned i = 0; i < faults->len; i++) {
+            TestFault *fault = &g_array_index(faults, TestFault, i);
+
+            if (fault->number == fact->value) {
+                fault->ended = MIN(fault->ended, now);
+            }
+        }
+    }
+}
+
+static SimTime
+usual_recovery(const TestFault *fault)
+{
+    SimTime length = fault->ended - fault->began;
+
+    return TEST_FAULTS_RECOVERY +
+           (length > TEST_FAULTS_RECOVERY ? MIN(length, BACK_OFF_MAX) : 0);
+}
+
+const TestFault *
+test_faults_near(const GArray *faults, SimTime from, SimTime to,
+                 SimTime recovery, NodeId peer)
+{
+    const TestFault *best = NULL;
+    unsigned best_rank = 0;
+
+    g_assert(from <= to);
+    for (unsigned i = 0; i < faults->len; i++) {
+        const TestFault *fault = &g_array_index(faults, TestFault, i);
+        SimTime since = from - MIN(from, fault->ended);
+        unsigned rank =
+            4u * !fault_kind_is(fault->kind, FAULT_SHIFT | FAULT_PPM) +
+            2u * (since == 0) + (peer != 0 && fault->hosts[peer] != 0);
+
+        if (fault->began <= to && rank >= best_rank &&
+            since <= (recovery ?: usual_recovery(fault))) {
+            best = fault;
+            best_rank = rank;
+        }
+    }
+    return best;
+}

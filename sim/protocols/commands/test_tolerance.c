@@ -1,0 +1,546 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each rule returns true if it has decided. The first one that does counts. */
+#include "sim/protocols/commands/test_tolerance.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/protocols/commands/test_waiting.h"
+#include "sim/protocols/commands/test_wording.h"
+
+/* A runner may print a result a little after the next test has begun. */
+#define LAG (2 * SIM_MS)
+/* A shorter wait for an answer is not silence. */
+#define SILENCE_MIN (50 * SIM_MS)
+
+/* What a request has to do with the failed tests. */
+typedef struct Owners {
+    const TestCase *excused; /* the one that it has excused, or NULL */
+    bool any;                /* one ran at its time */
+    bool abandoned;          /* one has ended before the answer came */
+} Owners;
+
+typedef struct Judging {
+    const Scenario *scenario;
+    const ScenarioCommand *command;
+    const GArray *faults;
+    const GPtrArray *all; /* the requests of the host */
+    Owners *owners;       /* for each of them */
+    /* The rest is about one test. */
+    TestCase *test;
+    const char *message;
+    TestWording wording;
+    GPtrArray *own;  /* the requests that it may have made */
+    unsigned rivals; /* failures up to its time that mention no connection */
+} Judging;
+
+static bool
+is_during(const LoggedRequest *request, const TestCase *test)
+{
+    return request->began < test->ended && request->ended > test->began &&
+           (request->began + LAG >= test->began || request->peer == 0);
+}
+
+static bool
+is_abandoned(const LoggedRequest *request, const TestCase *test)
+{
+    return request->peer != 0 &&
+           request->ended >
+               test->ended - (request->end == REQUEST_CONNECTED ? LAG : 0) &&
+           request->began + SILENCE_MIN <= test->ended;
+}
+
+/* Returns true if @request was an error for @test, and no retry repaired it. */
+static bool
+is_unrepaired(const LoggedRequest *request, const TestCase *test)
+{
+    return request->repaired > test->ended &&
+           (is_abandoned(request, test) ||
+            (request->ended <= test->ended && request_log_failed(request)));
+}
+
+/* Returns the fault that explains trouble with @request, or NULL. A host may
+ * learn only much later that a fault has broken its connection. A message of an
+ * unknown protocol may need no answer, so a fault has to be in force. */
+static const TestFault *
+cause_of(const Judging *judging, const LoggedRequest *request)
+{
+    bool broke =
+        request->end == REQUEST_RESET || request->end == REQUEST_DROPPED;
+    bool one_way =
+        request->end == REQUEST_SILENCE && request->status == READER_UNKNOWN;
+
+    return test_faults_near(
+        judging->faults, broke ? request->opened : request->began,
+        MAX(request->began, MIN(request->ended, judging->test->ended)),
+        one_way ? 1 : judging->command->recovery, request->peer);
+}
+
+static const TestFault *
+fault_at(const Judging *judging, SimTime at)
+{
+    return test_faults_near(judging->faults, at, at, judging->command->recovery,
+                            0);
+}
+
+static const NodeGroup *
+group_of(const Judging *judging, NodeId id)
+{
+    return node_group_of(judging->scenario->hosts,
+                         judging->scenario->host_group_count, id);
+}
+
+/* Appends "POST /orders to api:80 got 503 at 1.500 s". */
+static void
+describe(const Judging *judging, const LoggedRequest *request, GString *out)
+{
+    static const char *const ends[] = {
+        "got no answer", "was refused", "lost its connection",
+        "was answered",  "was slow",    "was closed"};
+    const NodeGroup *group = group_of(judging, request->peer);
+    RequestEnd end =
+        request->ended > judging->test->ended ? REQUEST_SILENCE : request->end;
+
+    g_string_append_printf(out, "%.60s to ",
+                           request->title[0] != '\0' ? request->title
+                           : request->hash != 0 || end == REQUEST_RESET
+                               ? "a request"
+                               : "a connection");
+    if (group != NULL && group->name[0] != '\0') {
+        g_string_append(out, group->name);
+    } else {
+        g_string_append_printf(out, "n%u", request->peer);
+    }
+    g_string_append_printf(out, ":%u at %.3f s ", request->port,
+                           (double)request->began / 1e9);
+    if (end == REQUEST_ANSWERED && request->answer[0] != '\0') {
+        g_string_append_printf(out, "got %s", request->answer);
+    } else {
+        g_string_append(out, ends[end]);
+    }
+    if (end == REQUEST_ANSWERED &&
+        request->ended >= request->began + SILENCE_MIN) {
+        g_string_append_printf(out, " after %.3f s",
+                               (double)(request->ended - request->began) / 1e9);
+    }
+}
+
+/* Tolerates the failure if there is a @fault. @request may be NULL. Returns
+ * true. */
+static bool
+decide(const Judging *judging, const TestFault *fault, const char *text,
+       const LoggedRequest *request)
+{
+    GString *reason = g_string_new(text);
+
+    g_assert(judging->test->reason == NULL);
+    if (request != NULL) {
+        describe(judging, request, reason);
+    }
+    if (fault != NULL) {
+        g_string_append_printf(reason, " (fault %" PRIu64 ": %s)",
+                               fault->number, fault_kind_name(fault->kind));
+    }
+    judging->test->tolerated = fault != NULL;
+    judging->test->fault = fault != NULL ? fault->number : 0;
+    judging->test->reason = g_string_free(reason, FALSE);
+    return true;
+}
+
+/* Decides only if a fault explains @request. */
+static bool
+excuse(const Judging *judging, const char *text, const LoggedRequest *request)
+{
+    const TestFault *fault = cause_of(judging, request);
+
+    return fault != NULL && decide(judging, fault, text, request);
+}
+
+/* Returns the fault near the time at which the failure was reported. */
+static const TestFault *
+fault_at_report(const Judging *judging, SimTime recovery)
+{
+    return test_faults_near(judging->faults, judging->test->earliest,
+                            judging->test->latest, recovery, 0);
+}
+
+static bool
+by_users_pattern(const Judging *judging)
+{
+    const char *pattern = judging->command->log[SCENARIO_LOG_TOLERATE];
+    const TestFault *fault = fault_at_report(
+        judging, judging->command->recovery ?: TEST_FAULTS_RECOVERY);
+
+    if (pattern != NULL && fault != NULL && strcmp(pattern, "none") != 0 &&
+        test_wording_matches(judging->message, pattern)) {
+        decide(judging, fault, "its message matches tests.tolerate", NULL);
+    }
+    return pattern != NULL;
+}
+
+/* A server that stays away after the faults is a finding. */
+static bool
+by_last_error(const Judging *judging)
+{
+    const GPtrArray *own = judging->own;
+    const LoggedRequest *last = own->len > 0 ? own->pdata[own->len - 1] : NULL;
+
+    return last != NULL && is_unrepaired(last, judging->test) &&
+           cause_of(judging, last) == NULL &&
+           fault_at(judging, last->began) == NULL &&
+           decide(judging, NULL, "no fault was near when ", last);
+}
+
+/* An error excuses one test, and others only if they have the same message. */
+static bool
+is_free(const Judging *judging, unsigned index)
+{
+    const TestCase *other = judging->owners[index].excused;
+
+    return other == NULL ||
+           g_strcmp0(other->message, judging->test->message) == 0;
+}
+
+/* Takes the last error, which the next test would otherwise seem to share. */
+static bool
+by_own_error(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+
+    for (unsigned i = judging->all->len;
+         test->timing != TEST_TIMING_UNKNOWN && i-- > 0;) {
+        const LoggedRequest *request = judging->all->pdata[i];
+        Owners *owners = &judging->owners[i];
+        bool stray = test->timing == TEST_TIMING_LOOSE && !owners->any &&
+                     request->ended <= test->latest &&
+                     request_log_failed(request) &&
+                     request->repaired > test->latest;
+
+        if ((stray ||
+             (is_during(request, test) && is_unrepaired(request, test))) &&
+            is_free(judging, i) && excuse(judging, "", request)) {
+            owners->excused = test;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An error that several tests may have met is this one's if its message says
+ * so. A later success may then have been no retry, but another test. */
+static bool
+by_quoted_error(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+    const TestWording *says = &judging->wording;
+    bool exact = test->timing == TEST_TIMING_EXACT;
+
+    for (unsigned i = judging->all->len; i-- > 0;) {
+        const LoggedRequest *request = judging->all->pdata[i];
+        bool failed = request_log_failed(request);
+        bool lost = failed || request->end == REQUEST_DROPPED;
+        bool slow = request->ended - request->began >= SILENCE_MIN;
+
+        if (request->peer == 0 || !is_free(judging, i) ||
+            (exact ? request->began >= test->ended ||
+                         request->ended <= test->began
+                   : request->began > test->latest)) {
+            continue;
+        }
+        if (((lost && says->connection) ||
+             (slow && says->connection && (says->usual || says->gave_up)) ||
+             (failed &&
+              test_wording_quotes(judging->message, request->answer)) ||
+             (failed && !exact && (says->wrapped || says->status))) &&
+            excuse(judging, "", request)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* If as many different requests got a 5xx as tests have failed, each has met
+ * one. Other errors would have raised an exception that mentions them. */
+static bool
+by_count(const Judging *judging)
+{
+    g_autoptr(GHashTable) different = g_hash_table_new(NULL, NULL);
+
+    for (unsigned i = 0;
+         i < judging->own->len && judging->test->timing == TEST_TIMING_UNKNOWN;
+         i++) {
+        const LoggedRequest *request = judging->own->pdata[i];
+
+        if (request->status == READER_UNAVAILABLE &&
+            is_unrepaired(request, judging->test) &&
+            cause_of(judging, request) != NULL &&
+            g_hash_table_add(different, GSIZE_TO_POINTER(request->hash)) &&
+            g_hash_table_size(different) >= judging->rivals) {
+            return excuse(judging, "", request);
+        }
+    }
+    return false;
+}
+
+/* Returns true if the test has read what the failed @write was to change, or a
+ * collection that contains it. */
+static bool
+reads_target(const Judging *judging, const LoggedRequest *write)
+{
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        const LoggedRequest *read = judging->own->pdata[i];
+        size_t size = strlen(read->target);
+
+        if (size > 0 && !read->writes && read->began > write->began &&
+            read->began < write->repaired &&
+            strncmp(read->target, write->target, size) == 0 &&
+            (write->target[size] == '\0' || write->target[size] == '/')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the test lacks something that no server has ever confirmed:
+ * a connection, a login or an object. */
+static bool
+lacks_fixture(const Judging *judging)
+{
+    bool timed = judging->test->timing != TEST_TIMING_UNKNOWN;
+    bool lacks = false, asks = false;
+
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        const LoggedRequest *request = judging->own->pdata[i];
+
+        asks |= request->end == REQUEST_ANSWERED;
+        if (request->status == READER_MISSING && request->known) {
+            return false;
+        }
+        if (request->status == READER_MISSING ||
+            request->status == READER_REJECTED) {
+            lacks |=
+                timed || test_wording_quotes(judging->message, request->answer);
+        } else if (timed && request->status == READER_OK && !request->writes &&
+                   request->target[0] != '\0') {
+            lacks = false; /* the test has gone on, so it expected that */
+        }
+    }
+    return lacks || (timed && !asks);
+}
+
+/* Earlier tests and shared fixtures prepare what later tests use. */
+static bool
+by_fixture(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+    bool lacks = lacks_fixture(judging);
+
+    for (unsigned i = judging->all->len; i-- > 0;) {
+        const LoggedRequest *request = judging->all->pdata[i];
+        const Owners *owners = &judging->owners[i];
+        bool failed = request_log_failed(request) || owners->abandoned;
+        bool spoils =
+            (failed &&
+             (request->repaired > test->began || owners->excused != NULL)) ||
+            (request->end == REQUEST_DROPPED && judging->wording.connection);
+
+        if (request->began < test->ended && spoils &&
+            ((lacks && !(is_during(request, test) &&
+                         request->repaired <= test->ended)) ||
+             (request->writes && reads_target(judging, request))) &&
+            excuse(judging, "it depends on an earlier step: ", request)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+decide_wait(const Judging *judging, const TestFault *fault,
+            const LoggedRequest *last)
+{
+    g_autofree char *text = g_strconcat(
+        fault != NULL ? "it gave up waiting before the system could recover"
+                      : "it waited in vain, with no fault near",
+        last != NULL ? "; the last " : "", NULL);
+
+    return decide(judging, fault, text, last);
+}
+
+static bool
+by_polling(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+    g_autoptr(GPtrArray) polls = test_waiting_polls(
+        test->timing == TEST_TIMING_LOOSE ? judging->all : judging->own,
+        test->timing == TEST_TIMING_EXACT ? test->ended : 0);
+
+    for (unsigned i = polls->len; i-- > 0;) {
+        const LoggedRequest *last = polls->pdata[i];
+        const TestFault *fault = fault_at(judging, last->ended);
+        guint index = 0;
+
+        /* Without good times, another test may have polled. */
+        if (g_ptr_array_find((GPtrArray *)judging->all, last, &index) &&
+            is_free(judging, index) &&
+            (test->timing >= TEST_TIMING_ESTIMATED ||
+             (fault != NULL && !judging->wording.usual &&
+              last->began < test->latest))) {
+            judging->owners[index].excused = test;
+            return decide_wait(judging, fault, last);
+        }
+    }
+    return false;
+}
+
+/* Returns a fault that hinders a service behind the one that answered @read,
+ * such as a worker, or NULL. */
+static const TestFault *
+fault_behind(const Judging *judging, const LoggedRequest *read)
+{
+    for (unsigned i = 0; i < judging->faults->len; i++) {
+        const TestFault *fault = &g_array_index(judging->faults, TestFault, i);
+
+        for (NodeId id = 1;
+             fault->began <= read->ended && fault->ended >= read->began &&
+             id <= judging->scenario->node_count;
+             id++) {
+            if (fault->hosts[id] != 0 &&
+                group_of(judging, id) != group_of(judging, read->peer)) {
+                return fault;
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool
+by_other_wait(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+    const LoggedRequest *promised = test_waiting_promised(judging->own);
+    const LoggedRequest *slept = test_waiting_slept(judging->own);
+
+    if (test->timing == TEST_TIMING_UNKNOWN) {
+        return judging->wording.gave_up && judging->own->len > 0 &&
+               decide_wait(judging,
+                           fault_at_report(judging, judging->command->recovery),
+                           NULL);
+    }
+    if (promised != NULL) {
+        return decide_wait(judging, fault_at(judging, promised->ended),
+                           promised);
+    }
+    if (slept != NULL && fault_behind(judging, slept) != NULL) {
+        return decide_wait(judging, fault_behind(judging, slept), slept);
+    }
+    return judging->wording.gave_up && judging->all->len > 0 &&
+           test->ended >= test->began + SILENCE_MIN &&
+           decide_wait(judging, fault_at(judging, test->ended), NULL);
+}
+
+static bool
+by_default(const Judging *judging)
+{
+    TestCase *test = judging->test;
+    const TestFault *fault =
+        fault_at_report(judging, judging->command->recovery);
+    bool unread = false, errors = false, retried = false, answers = false;
+
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        const LoggedRequest *request = judging->own->pdata[i];
+
+        answers |= request->end == REQUEST_ANSWERED;
+        unread |= request->status == READER_UNKNOWN;
+        errors |= is_unrepaired(request, test);
+        retried |= request_log_failed(request) && request->ended <= test->ended;
+    }
+    if (answers && !unread && !errors) {
+        return decide(judging, NULL,
+                      retried ? "all its requests were answered, after retries"
+                              : "all its requests were answered",
+                      NULL);
+    }
+    if (fault == NULL && !errors) {
+        return true;
+    }
+    test->unclear = true;
+    return decide(
+        judging,
+        judging->wording.usual || (unread && judging->wording.status) ? fault
+                                                                      : NULL,
+        errors   ? "its message decided: it is unclear which test met an error"
+        : unread ? "its message decided: Seedbed cannot read its protocol"
+                 : "its message decided: no request of it was seen",
+        NULL);
+}
+
+static void
+note_owner(Judging *judging, const TestCase *test)
+{
+    for (unsigned i = 0; i < judging->all->len; i++) {
+        const LoggedRequest *request = judging->all->pdata[i];
+        Owners *owners = &judging->owners[i];
+
+        if (is_during(request, test)) {
+            owners->any = true;
+            owners->abandoned |= is_abandoned(request, test);
+        }
+    }
+}
+
+static void
+judge_test(Judging *judging, TestCase *test, const GPtrArray *unworded)
+{
+    static bool (*const rules[])(const Judging *) = {
+        by_users_pattern, by_last_error, by_own_error,  by_fixture, by_polling,
+        by_quoted_error,  by_count,      by_other_wait, by_default};
+    g_autoptr(GPtrArray) own = g_ptr_array_new();
+
+    judging->test = test;
+    judging->message = test->message ?: "";
+    judging->wording = test_wording_read(judging->message);
+    judging->own = own;
+    judging->rivals = 0;
+    for (unsigned i = 0; i < unworded->len; i++) {
+        judging->rivals +=
+            ((TestCase *)unworded->pdata[i])->ended <= test->ended + LAG;
+    }
+    for (unsigned i = 0; i < judging->all->len; i++) {
+        if (is_during(judging->all->pdata[i], test) && is_free(judging, i)) {
+            g_ptr_array_add(own, judging->all->pdata[i]);
+        }
+    }
+    for (unsigned i = 0; !rules[i](judging); i++) {
+        g_assert(i + 1 < G_N_ELEMENTS(rules));
+    }
+}
+
+void
+test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
+                     const RequestLog *log, const GArray *faults)
+{
+    const ClientGroup *group = scenario_client_group(scenario, id);
+    const GPtrArray *all = request_log_all(log);
+    g_autofree Owners *owners = g_new0(Owners, all->len + 1);
+    g_autoptr(GPtrArray) failed = g_ptr_array_new();
+    g_autoptr(GPtrArray) unworded = g_ptr_array_new();
+    Judging judging = {scenario, &group->command, faults, all,
+                       .owners = owners};
+
+    for (unsigned i = 0; i < cases->len && group->after_faults == 0; i++) {
+        TestCase *test = &g_array_index(cases, TestCase, i);
+
+        g_assert(test->began <= test->ended && test->earliest <= test->latest);
+        if (test->outcome == TEST_FAILED && faults->len > 0) {
+            g_ptr_array_add(failed, test);
+            note_owner(&judging, test);
+            if (!test_wording_read(test->message ?: "").connection) {
+                g_ptr_array_add(unworded, test);
+            }
+        }
+    }
+    for (unsigned i = 0; i < failed->len; i++) {
+        judge_test(&judging, failed->pdata[i], unworded);
+    }
+}
