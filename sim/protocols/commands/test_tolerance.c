@@ -201,29 +201,40 @@ is_free(const Judging *judging, unsigned index)
            g_strcmp0(other->message, judging->test->message) == 0;
 }
 
-/* Takes the last error, which the next test would otherwise seem to share. */
+/* Takes the last error within the times of @span, which the next test would
+ * otherwise seem to share. With @stray, no failed test may have run then. */
 static bool
-by_own_error(const Judging *judging)
+take_error(const Judging *judging, const TestCase *span, bool stray)
 {
-    const TestCase *test = judging->test;
-
-    for (unsigned i = judging->all->len;
-         test->timing != TEST_TIMING_UNKNOWN && i-- > 0;) {
+    for (unsigned i = judging->all->len; i-- > 0;) {
         const LoggedRequest *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
-        bool stray = test->timing == TEST_TIMING_LOOSE && !owners->any &&
-                     request->ended <= test->latest &&
-                     request_log_failed(request) &&
-                     request->repaired > test->latest;
 
-        if ((stray ||
-             (is_during(request, test) && is_unrepaired(request, test))) &&
-            is_free(judging, i) && excuse(judging, "", request)) {
-            owners->excused = test;
+        if (is_during(request, span) && is_unrepaired(request, span) &&
+            !(stray && owners->any) && is_free(judging, i) &&
+            excuse(judging, "", request)) {
+            owners->excused = judging->test;
             return true;
         }
     }
     return false;
+}
+
+/* If its times are a guess, a test may also have run beside others until its
+ * report, or at any time before. */
+static bool
+by_own_error(const Judging *judging)
+{
+    const TestCase *test = judging->test;
+    TestCase before = {.ended = test->latest};
+    TestCase beside = {.began = test->began + test->latest - test->ended,
+                       .ended = test->latest};
+
+    return test->timing != TEST_TIMING_UNKNOWN &&
+           (take_error(judging, test, false) ||
+            (test->timing == TEST_TIMING_LOOSE &&
+             (take_error(judging, &beside, false) ||
+              take_error(judging, &before, true))));
 }
 
 /* An error that several tests may have met is this one's if its message says
