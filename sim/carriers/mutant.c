@@ -11,6 +11,7 @@
 #include "sim/carriers/mutation_target.h"
 #include "sim/companion/trace_words.h"
 #include "sim/disk/disk_names.h"
+#include "sim/linux/mailbox.h"
 
 /* Brings the early INPUT_SYNCED. No program may use this id. */
 #define SYNC_TIMER   member_timer(CHANNEL_MAX + 1, 0)
@@ -204,13 +205,17 @@ change_send(Mutant *self, Effects *fx, Effect *send)
     return 1;
 }
 
-/* A SYNC without its files takes as long as before. */
+/* A SYNC without its files takes as long as before. @by_kernel says that the
+ * program has not asked for it. */
 static void
-change_sync(Mutant *self, Effect *sync)
+change_sync(Mutant *self, Effect *sync, bool by_kernel)
 {
     unsigned kept = 0;
 
     g_queue_push_tail(&self->pending, GSIZE_TO_POINTER(sync->sync.token));
+    if (by_kernel) {
+        return;
+    }
     self->syncs_early = applies(self, MUTATION_EARLY_SYNC, "all", 1);
     if (self->is_command && sync->part_count > 0) {
         /* A second name is the log with the file's size. */
@@ -284,7 +289,10 @@ change_effects(Mutant *self, SimTime now, Effects *fx)
         if (effect->kind == EFFECT_SEND) {
             copies = change_send(self, fx, effect);
         } else if (effect->kind == EFFECT_SYNC) {
-            change_sync(self, effect);
+            change_sync(
+                self, effect,
+                self->is_command && i > 0 &&
+                    mailbox_is_service(effect - 1, MAILBOX_SERVICE_SYNCS));
         } else if (effect->kind == EFFECT_TIMER) {
             self->sleeps = effect->timer.at >= now + SLEEP_MIN;
         } else if (effect->kind == EFFECT_WRITE ||

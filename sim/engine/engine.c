@@ -202,6 +202,9 @@ run_direct(Engine *engine, SimTime until, uint64_t most)
         if (id == 0) {
             Record record;
 
+            if (world_recovery_skips(engine->world, event)) {
+                continue;
+            }
             engine->over = !world_handle(engine->world, event, &record);
             if (!show(engine, &record) || engine->over) {
                 return false;
@@ -360,6 +363,12 @@ const World *
 engine_world(const Engine *engine)
 {
     return engine->world;
+}
+
+bool
+engine_awaits_services(const Engine *engine, SimTime now)
+{
+    return world_recovery_awaits(engine->world, now);
 }
 
 World *

@@ -29,6 +29,8 @@ waits_observe(Waits *waits, const Record *record)
         }
         if (effect->probe.id == PROBE_READY) {
             *stages |= 1u << SCENARIO_STAGE_READY;
+        } else if (mailbox_is_service(effect, MAILBOX_SERVICE_SETTLED)) {
+            *stages |= 1u << SCENARIO_STAGE_SETTLED;
         } else if (effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
             waits->setup_complete |=
                 effect->probe.values[0] == MAILBOX_TEMPLATE_SETUP;
@@ -38,6 +40,8 @@ waits_observe(Waits *waits, const Record *record)
             /* The first process has ended by itself. */
             *stages |= 1u << SCENARIO_STAGE_EXITED;
             *stages |= mailbox_is_success(effect) << SCENARIO_STAGE_ENDED;
+            *stages |= (effect->probe.values[4] == MAILBOX_END_STAYS)
+                       << SCENARIO_STAGE_SETTLED;
         }
     }
     return *stages != before;

@@ -18,7 +18,6 @@ static void change_salt(World *world, const char *purpose, uint64_t salt,
                         SimTime more);
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void push_line(World *world, unsigned index);
-static unsigned line_of(const World *world, const Event *event);
 static void on_fault(World *world, unsigned index);
 static void apply(World *world, unsigned index);
 static void add_active(World *world, unsigned index);
@@ -43,16 +42,16 @@ world_handle(World *world, const Event *event, Record *record)
     g_ptr_array_set_size(world->texts, 0);
     switch (event->kind) {
     case EVENT_FAULT:
-        on_fault(world, line_of(world, event));
+        on_fault(world, world_line_of(world, event));
         break;
     case EVENT_HEAL:
-        world_heal_line(world, line_of(world, event));
+        world_heal_line(world, world_line_of(world, event));
         break;
     case EVENT_FAULT_STEP:
         on_step(world);
         break;
     case EVENT_CYCLE:
-        on_cycle(world, line_of(world, event));
+        on_cycle(world, world_line_of(world, event));
         break;
     case EVENT_END:
         break;
@@ -66,9 +65,8 @@ world_handle(World *world, const Event *event, Record *record)
     return event->kind != EVENT_END;
 }
 
-/* Returns the index of the line that @event belongs to. */
-static unsigned
-line_of(const World *world, const Event *event)
+unsigned
+world_line_of(const World *world, const Event *event)
 {
     unsigned index = (unsigned)event->a;
 
@@ -114,6 +112,7 @@ on_fault(World *world, unsigned index)
     }
     active->in_force = true;
     world->counts[fault->kind].applied++;
+    world_recovery_on_fault(world, fault);
     apply(world, index);
     if (fault->duration > 0 &&
         fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM)) {
@@ -339,7 +338,7 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
         seq = 2 * (uint64_t)world->plan->faults[a].number + 1;
         break;
     case EVENT_END:
-        seq = SEQ_END;
+        seq = SEQ_END + (world->end != 0 ? world->next_seq++ : 0);
         break;
     default:
         seq = SEQ_END + world->next_seq++;
@@ -546,11 +545,18 @@ world_start(World *world)
     world_state_links(world);
     world_state_recompute(world);
     world_queue_plan(world);
-    push(world, EVENT_END, shared->scenario->duration, 0);
+    world_end_at(world, shared->scenario->duration);
     for (unsigned id = 1; id <= shared->host_count; id++) {
         cell_restart(shared->cells[id],
                      MAX(scenario_command_start(shared->scenario, id), 1));
     }
+}
+
+void
+world_end_at(World *world, SimTime at)
+{
+    push(world, EVENT_END, at, 0);
+    world->end = at;
 }
 
 void
@@ -723,6 +729,11 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     }
     world_count_configured(world);
     world_waits_begin(world);
+    world_bursts_begin(world);
+    world->calm_at = SIM_NEVER;
+    if (shared->scenario->expect.back_within > 0) {
+        world->services = g_new0(WorldService, hosts + 1);
+    }
     return world;
 }
 
@@ -746,6 +757,7 @@ world_free(World *world)
     g_free(world->waits);
     g_free(world->waiting);
     g_free(world->setup);
+    g_free(world->services);
     g_clear_pointer(&world->quiets, g_array_unref);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);

@@ -69,6 +69,13 @@ void world_end_shared_start(World *world);
 /* See engine_may_replace_plan() and engine_replace_plan(). */
 bool world_may_replace_plan(const World *world, SimTime now);
 void world_replace_plan(World *world, const Plan *plan);
+/* Call it when the run could end at @now. Returns true if it must go on for
+ * expect.back_within. The first such call ends the faults. */
+bool world_recovery_awaits(World *world, SimTime now);
+/* Returns true if the time for node @id to come back has run out. */
+bool world_recovery_missed(const World *world, NodeId id);
+/* Returns true if @event of cell 0 is out of date, and must not be handled. */
+bool world_recovery_skips(World *world, const Event *event);
 /* Handles an event of cell 0 and fills in @record, which is borrowed until the
  * next call. Returns false at the end of the run. */
 bool world_handle(World *world, const Event *event, Record *record);

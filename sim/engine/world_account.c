@@ -49,6 +49,12 @@ world_observe(World *world, Record *record)
     if (RARE(world->setup != NULL)) {
         world_setup_observe(world, record);
     }
+    if (RARE(world->services != NULL)) {
+        world_recovery_observe(world, record);
+    }
+    if (RARE(world->bursts.on)) {
+        world_bursts_observe(world, record);
+    }
     if (RARE(world->guide != NULL)) {
         world_guide_observe(world, record);
     }

@@ -256,6 +256,7 @@ aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id, SimTime now)
         rate.duration_max = MAX(length, rate.duration_min);
     }
     if (fault.at + after < guide->stop &&
+        (!world->bursts.on || fault.at + after < world->bursts.aims_until) &&
         stacked(world->plan, rate.kind, now) < STACKED_MAX &&
         plan_draw_one(scenario, world->plan, &rate, stream_u64(&guide->stream),
                       &fault)) {
@@ -307,7 +308,7 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed,
     WorldGuide *guide;
     bool any = false;
 
-    if (plan->aimed_max == 0) {
+    if (plan->aimed_max == 0 || !scenario->guided) {
         return NULL;
     }
     guide = g_malloc0(sizeof(*guide) +

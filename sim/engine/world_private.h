@@ -53,6 +53,28 @@ typedef struct WorldQuiet {
     SimTime from, until;
 } WorldQuiet;
 
+/* The state of faults.bursts. Its times are those of the plan. */
+typedef struct WorldBursts {
+    bool on;      /* false also with a given plan */
+    bool repeats; /* otherwise the run has one burst */
+    bool had_outage;
+    unsigned number_limit; /* orders have the numbers above it */
+    Stream stream;
+    SimTime due;       /* the next burst; a delay before the first traffic */
+    SimTime silent_at; /* when the clients count as silent; 0: no traffic yet */
+    SimTime end;       /* when the latest burst ends; 0: there was none */
+    SimTime aims_until; /* when the short faults of the latest burst end */
+} WorldBursts;
+
+/* A node, as expect.back_within sees it. */
+typedef struct WorldService {
+    bool healthy;  /* a health check has succeeded at some time */
+    bool listens;  /* never true for a node with a health check */
+    bool owed;     /* the node was healthy or listened when a fault began */
+    bool finished; /* its command has ended for good, with status 0 */
+    bool back;     /* the node has been seen to work after the faults */
+} WorldService;
+
 struct World {
     CellWorld *shared;
     const Plan *given;
@@ -73,6 +95,14 @@ struct World {
     GArray *quiets;    /* of WorldQuiet, in order; NULL before the first */
     bool all_ready;
     SimTime origin; /* see world_origin() */
+    WorldBursts bursts;
+    WorldService *services; /* by host; NULL without expect.back_within */
+    SimTime end;            /* when the run ends; it may still move */
+    bool over;              /* the run has reached `end` */
+    SimTime calm_at;        /* no line begins from then on; or SIM_NEVER */
+    SimTime recovers_from;  /* when the wait for services began, or 0 */
+    SimTime outage_time;    /* how long outages have extended the run */
+    SimTime outage_end;     /* the planned end of the latest outage */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -103,6 +133,10 @@ char *world_text(const World *world, const Active *active);
 /* Tells every cell that the network has changed. */
 void world_network_changed(World *world);
 
+/* Returns the index of the line that @event belongs to. */
+unsigned world_line_of(const World *world, const Event *event);
+/* Moves the end of the run to @at. */
+void world_end_at(World *world, SimTime at);
 /* Queues the lines that are no orders, once their origin is known. */
 void world_queue_plan(World *world);
 /* Queue the beginning of a new line, and an end that the plan does not have. */
@@ -145,6 +179,17 @@ WorldSetup *world_setup_new(const Scenario *scenario);
 void world_setup_observe(World *world, const Record *record);
 /* Returns true if the plan waits for setup_complete or for first commands. */
 bool world_setup_holds(const World *world);
+
+/* world_bursts.c. Call the first function whenever World.given changes. */
+void world_bursts_begin(World *world);
+void world_bursts_observe(World *world, const Record *record);
+
+/* world_recovery.c */
+void world_recovery_on_fault(World *world, const Fault *fault);
+void world_recovery_observe(World *world, const Record *record);
+/* At @at, ends the faults that have an end, and drops the rest of the plan.
+ * Returns for how long there have been long outages. */
+SimTime world_recovery_calm(World *world, SimTime at);
 
 /* world_waits.c */
 void world_waits_begin(World *world);

@@ -6,13 +6,14 @@
 #include "sim/engine/cell_private.h"
 
 /* The number of an order depends on the whole plan. So do the choices of a
- * guide, which begin at faults.start. */
+ * guide and the bursts, which begin at faults.start. */
 bool
 world_may_replace_plan(const World *world, SimTime now)
 {
-    return world->order_at == 0 &&
-           (world->guide == NULL || world_plan_time(world, now) <=
-                                        world->shared->scenario->fault_start);
+    return world->order_at == 0 && world->calm_at == SIM_NEVER &&
+           ((world->guide == NULL && !world->bursts.on) ||
+            world_plan_time(world, now) <=
+                world->shared->scenario->fault_start);
 }
 
 static void
@@ -77,5 +78,6 @@ world_replace_plan(World *world, const Plan *plan)
     world->given = plan;
     world->guide = world_guide_new(world->shared->scenario, plan,
                                    world->shared->own_seed, earlier);
+    world_bursts_begin(world);
     world_count_configured(world);
 }

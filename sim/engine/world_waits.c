@@ -20,6 +20,23 @@ release(World *world, const NodeGroup *group, SimTime at)
     }
 }
 
+/* Returns when @group starts, if its waits are over at @at. */
+static SimTime
+start_time(World *world, const NodeGroup *group, SimTime at)
+{
+    const Scenario *scenario = world->shared->scenario;
+    SimTime calm = scenario_waits_calm(scenario, group);
+
+    if (calm == SIM_NEVER) {
+        return at + world_recovery_calm(world, at) +
+               scenario_client_group(scenario, group->first)->after_faults;
+    }
+    /* The first packet of a client can meet a burst. */
+    return calm > 0 || (scenario->fault_bursts && world->origin != SIM_NEVER)
+               ? MAX(at, world->origin + calm)
+               : at;
+}
+
 void
 world_waits_observe(World *world, const Record *record)
 {
@@ -51,8 +68,7 @@ world_waits_update(World *world, const Record *record)
         if (world->waiting[i] && (calm == 0 || world->origin != SIM_NEVER) &&
             waits_blocker(world->waits, group, &wait) == 0) {
             world->waiting[i] = false;
-            release(world, group,
-                    calm > 0 ? MAX(at, world->origin + calm) : at);
+            release(world, group, start_time(world, group, at));
         }
         some_wait |= world->waiting[i];
     }

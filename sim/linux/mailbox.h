@@ -50,6 +50,8 @@ enum {
     MAILBOX_TIMER_CALL_FAILS,
     MAILBOX_TIMER_CALL_WAITS,
     MAILBOX_TIMER_CALL_GOES,
+    /* Run the health check now, or else state MAILBOX_SERVICE_LISTENS. */
+    MAILBOX_TIMER_LOOK,
 };
 
 typedef enum MailboxTurn {
@@ -236,9 +238,26 @@ enum {
     MAILBOX_PROBE_POINT,
     /* thread, line of the plan, time; the function at which the node freezes */
     MAILBOX_PROBE_STALL,
+    /* MailboxService, its value */
+    MAILBOX_PROBE_SERVICE,
 };
 
 #define MAILBOX_HEALTH_LATE 0x10000u
+
+typedef enum MailboxService {
+    MAILBOX_SERVICE_PORTS,   /* sock_tcp_served() has changed to the value */
+    MAILBOX_SERVICE_SETTLED, /* the node seems to have finished its start */
+    MAILBOX_SERVICE_LISTENS, /* the command runs, and serves a port */
+    MAILBOX_SERVICE_SYNCS,   /* the next effect is the kernel's own SYNC */
+} MailboxService;
+
+static inline bool
+mailbox_is_service(const Effect *effect, MailboxService news)
+{
+    return effect->kind == EFFECT_PROBE &&
+           effect->probe.id == MAILBOX_PROBE_SERVICE &&
+           effect->probe.values[0] == news;
+}
 
 /* What follows when the node's command has ended. */
 typedef enum MailboxEnd {

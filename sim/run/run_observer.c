@@ -10,6 +10,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
 #include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/command_waits.h"
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/commands/host_files.h"
@@ -186,6 +187,13 @@ observe_commands(RunObserver *observer, const Record *record)
             observer->story, origin,
             "all nodes are ready: the times of the plan count from here");
     }
+    for (NodeId id = 1; record->event->kind == EVENT_END &&
+                        id <= observer->scenario->node_count;
+         id++) {
+        if (world_recovery_missed(engine_world(observer->engine), id)) {
+            command_waits_not_back(observer->checks, id);
+        }
+    }
     host_files_observe(observer->host_files, record);
     if (observer->messages != NULL) {
         run_messages_observe(observer->messages, record);
@@ -225,7 +233,8 @@ is_over(RunObserver *observer, const Record *record)
         met = criteria_met(observer->end_when);
     }
     if (!met ||
-        (observer->scenario->ends_with_clients && !clients_ended(observer))) {
+        (observer->scenario->ends_with_clients && !clients_ended(observer)) ||
+        engine_awaits_services(observer->engine, observer->now)) {
         return false;
     }
     story_tell(observer->story, observer->now, "the run ends: end_when is met");

@@ -101,6 +101,18 @@ static const Nemesis packages[] = {
      "- {kind: stall, every: 5 s, nodes: one, amount: 3 s, for: 0.5..2 s}\n"
      "- {kind: stall, every: 2 s, nodes: one, amount: 1..200 ms,"
      " for: 600 ms}\n"},
+    {"isolate", "one node is cut off or paused, for up to four seconds",
+     "- {kind: partition, every: 2 s, nodes: one, for: 1..4 s}\n"
+     "- {kind: pause, every: 5 s, nodes: one, for: 0.5..4 s}\n"},
+    {"outage",
+     "one node is cut off, paused or down for 30 seconds to 10 minutes, and "
+     "the run grows by twice that time",
+     "- {kind: partition, every: 90 s, nodes: one, for: 30..75 s}\n"
+     "- {kind: pause, every: 4 min, nodes: one, for: 30..75 s}\n"
+     "- {kind: kill, every: 3 min, nodes: one, for: 30..75 s}\n"
+     "- {kind: crash, every: 3 min, nodes: one, for: 30..150 s}\n"
+     "- {kind: partition, every: 8 min, nodes: one, for: 75..600 s}\n"
+     "- {kind: kill, every: 12 min, nodes: one, for: 75..600 s}\n"},
 };
 
 const Nemesis *
@@ -118,6 +130,13 @@ nemesis_find(const char *name)
         }
     }
     return NULL;
+}
+
+bool
+nemesis_is_for_bursts(const Nemesis *nemesis)
+{
+    return strcmp(nemesis->name, "isolate") == 0 ||
+           strcmp(nemesis->name, "outage") == 0;
 }
 
 const char *

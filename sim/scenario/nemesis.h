@@ -22,6 +22,9 @@ typedef struct Nemesis {
 const Nemesis *nemesis_at(unsigned number);
 /* Returns NULL if there is no such package. */
 const Nemesis *nemesis_find(const char *name);
+/* Returns true if `all` has @nemesis only with faults.bursts, and then in each
+ * seed. */
+bool nemesis_is_for_bursts(const Nemesis *nemesis);
 /* Returns the name of the package of @kind, or "other" for `redraw`. Each has a
  * colour in pictures. */
 const char *nemesis_of(FaultKind kind);

@@ -5,8 +5,12 @@
 
 #include <string.h>
 
+#include "sim/scenario/plan_draw.h"
+
 /* Docker waits as long for a program to stop. */
 #define LINUX_STOP_TIME ((int64_t)(10 * SIM_S))
+/* An outage costs much CPU time, so it is rarer unless a user names it. */
+#define OUTAGES_RARER 40u
 
 static bool
 is(const char *selector, const char *text)
@@ -83,6 +87,7 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
         scenario->client_group_count > 0 && !scenario->expect.maelstrom;
 
     rate->ends_at_stop = true;
+    rate->mean_between *= plan_draw_is_outage(rate) ? OUTAGES_RARER : 1;
     if (is(rate->nodes, "leader") && !may_state_leader(scenario)) {
         replace(&rate->nodes, "one");
         if (is(rate->peers, "followers")) {

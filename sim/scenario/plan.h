@@ -92,7 +92,7 @@ typedef struct Plan {
     Fault *faults; /* by (at, number) */
     unsigned count;
     unsigned number_max;  /* the largest number so far, without orders */
-    unsigned aimed_max;   /* lines that a guided run may add; 0 in a file */
+    unsigned aimed_max;   /* lines that the run may add; 0 in a file */
     struct Plan *ignored; /* the lines of ignored orders; NULL: none */
 } Plan;
 

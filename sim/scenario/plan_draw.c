@@ -26,6 +26,8 @@
 #define TAKES_DOWN (FAULT_AWAY | LASTING)
 /* A guided run adds at most this many times the usual number of faults. */
 #define AIMED_FACTOR 12u
+/* The lines that faults.bursts may add, enough for a day. */
+#define BURST_LINES 8000u
 
 /* A fault in force, which may take nodes down. */
 typedef struct Span {
@@ -73,6 +75,7 @@ scenario_plan(const Scenario *scenario, uint64_t seed)
     Plan *plan = draw.plan;
 
     draw.spans = g_array_new(FALSE, FALSE, sizeof(Span));
+    plan->aimed_max = plan_draw_in_bursts(scenario) ? BURST_LINES : 0;
     draw_timed(&draw, false);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         draw_rate(&draw, i);
@@ -133,6 +136,7 @@ plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate)
                                                       : rate->duration_max > 0;
 
     if (!limited || rate->regular || stop <= scenario->fault_start ||
+        (scenario->faults_extend && plan_draw_is_outage(rate)) ||
         fault_kind_is(rate->kind, FAULT_PROGRAM | FAULT_SHIFT | FAULT_PPM)) {
         return 0;
     }
@@ -318,6 +322,10 @@ draw_rate(Draw *draw, unsigned index)
     }
     if (scenario->guided) {
         draw->plan->aimed_max += plan_draw_aimed_max(scenario, rate);
+    }
+    if (plan_draw_in_bursts(scenario) &&
+        (!plan_draw_is_outage(rate) || scenario->fault_stop == SIM_NEVER)) {
+        return;
     }
     gaps.key = stream_key(draw->seed, "gap", kind, twins);
     key = stream_key(draw->seed, "fault", kind, twins);

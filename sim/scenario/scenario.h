@@ -14,6 +14,8 @@
 
 /* The default of network.stream.reset for step programs. */
 #define SCENARIO_STREAM_RESET (10 * SIM_S)
+/* How long faults.bursts lasts if it cannot end with the clients. */
+#define SCENARIO_BURSTS_STOP (10 * SIM_S)
 
 /* Lines that other code checks before a run begins, because it knows their
  * syntax. Both lists end with NULL, or are NULL. */
@@ -202,6 +204,7 @@ typedef struct Expect {
     bool drained_allows_loss; /* a lost message counts as drained */
     bool drained_loss_asked;  /* the file has that key */
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
+    SimTime back_within;      /* for Linux programs; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */
     ScenarioScript observer;
@@ -267,6 +270,9 @@ typedef struct Scenario {
     /* faults.start is `ready`: these two and the times of the plan count from
      * the moment when all nodes are ready. */
     bool faults_wait;
+    bool fault_bursts;          /* see faults.bursts */
+    bool faults_extend;         /* see faults.extend_run */
+    bool clients_wait;          /* for the nodes of scenario_waits_settles() */
     unsigned fault_overlap_max; /* at the same time; 0: any number */
     bool cut_clients;           /* see faults.cut_clients */
     bool quorum_budget; /* at most a minority is down at the same time */

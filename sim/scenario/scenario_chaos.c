@@ -7,6 +7,7 @@
 
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/nemesis_fit.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
@@ -29,7 +30,7 @@ static bool add_packages(ScenarioReader *reader, const YamlNode *list,
                          Scenario *scenario);
 static bool is_named(const YamlNode *list, const char *name);
 static void add_all(ScenarioReader *reader, const YamlNode *list,
-                    Scenario *scenario);
+                    bool for_bursts, Scenario *scenario);
 static void add_package(const Nemesis *nemesis, Scenario *scenario);
 static bool refuse_name(ScenarioReader *reader, const YamlNode *name,
                         const char *path);
@@ -132,11 +133,18 @@ scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
     if (is_named(list, NEMESIS_ALL)) {
         unsigned first = scenario->rate_count;
 
-        add_all(reader, list, scenario);
+        add_all(reader, list, false, scenario);
         if (asked.on_ppb == 0) {
             swarm(reader, scenario, first, draw_swarm(reader, scenario, first));
         }
+        if (scenario->fault_bursts) {
+            add_all(reader, list, true, scenario);
+        }
         scenario->swarm_asked = true;
+    }
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        scenario->faults_extend |= scenario->rates[i].package != NULL &&
+                                   plan_draw_is_outage(&scenario->rates[i]);
     }
     if (asked.on_ppb != 0) {
         swarm(reader, scenario, 0, asked);
@@ -203,15 +211,17 @@ is_named(const YamlNode *list, const char *name)
 
 /* Adds the packages of `all` that @list does not name. */
 static void
-add_all(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
+add_all(ScenarioReader *reader, const YamlNode *list, bool for_bursts,
+        Scenario *scenario)
 {
     const Nemesis *nemesis;
 
     for (unsigned i = 0; (nemesis = nemesis_at(i)) != NULL; i++) {
         unsigned first = scenario->rate_count, kept = first;
         g_autofree char *left_out = g_strconcat(LEFT_OUT, nemesis->name, NULL);
-        bool joins =
-            !is_named(list, nemesis->name) && !is_named(list, left_out);
+        bool joins = nemesis_is_for_bursts(nemesis) == for_bursts &&
+                     !is_named(list, nemesis->name) &&
+                     !is_named(list, left_out);
 
         add_package(nemesis, scenario);
         for (unsigned k = first; k < scenario->rate_count; k++) {

@@ -18,6 +18,28 @@ after_of(const Scenario *scenario, const NodeGroup *group)
                : &scenario->clients[index - scenario->group_count].after;
 }
 
+bool
+scenario_waits_settles(const Scenario *scenario, const ScenarioGroup *group)
+{
+    return scenario->fault_bursts && scenario->faults_wait &&
+           group->command.text != NULL && !group->command.job &&
+           !scenario_command_gets_ready(&group->command);
+}
+
+/* Stores the wait for group number @index of those that have to settle. */
+static bool
+settling_at(const Scenario *scenario, unsigned index, ScenarioWait *wait)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (scenario_waits_settles(scenario, &scenario->groups[i]) &&
+            index-- == 0) {
+            *wait = (ScenarioWait){&scenario->hosts[i], SCENARIO_STAGE_SETTLED};
+            return true;
+        }
+    }
+    return false;
+}
+
 /* While the scenario is read, a wrong line gives no group or no stage. */
 bool
 scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
@@ -25,20 +47,24 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
 {
     static const char *const stages[] = {"started", "ready", "ended", "exited"};
     char **lines = waiter != NULL ? after_of(scenario, waiter)->lines : NULL;
+    unsigned count = lines != NULL ? g_strv_length(lines) : 0;
     g_auto(GStrv) words = NULL;
 
     if (waiter == NULL && index < scenario->group_count) {
         const ScenarioCommand *command = &scenario->groups[index].command;
 
         wait->group = &scenario->hosts[index];
-        wait->stage = command->job ? SCENARIO_STAGE_ENDED
-                      : scenario_command_gets_ready(command)
-                          ? SCENARIO_STAGE_READY
-                          : SCENARIO_STAGE_STARTED;
+        wait->stage =
+            command->job                           ? SCENARIO_STAGE_ENDED
+            : scenario_command_gets_ready(command) ? SCENARIO_STAGE_READY
+            : scenario_waits_settles(scenario, &scenario->groups[index])
+                ? SCENARIO_STAGE_SETTLED
+                : SCENARIO_STAGE_STARTED;
         return true;
     }
-    if (lines == NULL || lines[index] == NULL) {
-        return false;
+    if (index >= count) {
+        return waiter != NULL && waiter->clients && scenario->clients_wait &&
+               settling_at(scenario, index - count, wait);
     }
     words = g_strsplit(lines[index], "=", 2);
     *wait = (ScenarioWait){
@@ -174,6 +200,43 @@ read_end(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
                "that is not in the background");
 }
 
+/* Returns true if @waiter waits for a client to reach @stage or a later one. */
+static bool
+waits_for_client(const Scenario *scenario, const NodeGroup *waiter,
+                 ScenarioStage stage)
+{
+    ScenarioWait wait;
+    bool found = false;
+
+    for (unsigned i = 0; scenario_waits_at(scenario, waiter, i, &wait); i++) {
+        found |= wait.group->clients && wait.stage >= stage;
+    }
+    return found;
+}
+
+/* Quick tests would end before an idle node has settled, so clients wait for
+ * that. Bursts end with the clients, unless something needs a fixed end. */
+static void
+complete_bursts(Scenario *scenario)
+{
+    bool needs_stop = scenario->client_group_count == 0 ||
+                      scenario->expect.liveness_within > 0;
+    bool circle = false;
+
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+
+        circle |= !group->clients &&
+                  waits_for_client(scenario, group, SCENARIO_STAGE_STARTED);
+        needs_stop |= scenario_waits_calm(scenario, group) > 0 &&
+                      !waits_for_client(scenario, group, SCENARIO_STAGE_ENDED);
+    }
+    scenario->clients_wait = !circle;
+    if (needs_stop && scenario->fault_stop == SIM_NEVER) {
+        scenario->fault_stop = scenario->fault_start + SCENARIO_BURSTS_STOP;
+    }
+}
+
 static bool
 judge_after_faults(ScenarioReader *reader, const YamlNode *root,
                    const Scenario *scenario)
@@ -182,7 +245,8 @@ judge_after_faults(ScenarioReader *reader, const YamlNode *root,
         const ClientGroup *group = &scenario->clients[i];
         g_autofree char *path = g_strdup_printf("clients.%u.after_faults", i);
         const char *expected =
-            scenario->fault_stop == SIM_NEVER ? "it only with faults.stop"
+            scenario->fault_stop == SIM_NEVER && !scenario->fault_bursts
+                ? "it only with faults.stop"
             : group->background ||
                     (group->command.text == NULL && group->script.text == NULL)
                 ? "it only with a command or a script that is not in the "
@@ -208,7 +272,10 @@ scenario_waits_calm(const Scenario *scenario, const NodeGroup *waiter)
         if (scenario->clients[i].after_faults > 0 &&
             (waiter == NULL ||
              waiter == &scenario->hosts[scenario->group_count + i])) {
-            return scenario->fault_stop + scenario->clients[i].after_faults;
+            return scenario->fault_stop == SIM_NEVER
+                       ? SIM_NEVER
+                       : scenario->fault_stop +
+                             scenario->clients[i].after_faults;
         }
     }
     return 0;
@@ -244,6 +311,15 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
                                           marks, scenario->hosts[i].name)) {
             return false;
         }
+    }
+    if (scenario->fault_bursts) {
+        complete_bursts(scenario);
+    }
+    if (scenario->expect.back_within > 0 &&
+        scenario_command_at(scenario, 0) == NULL) {
+        return scenario_read_fail(
+            reader, scenario_read_find(root, "expect.back_within"),
+            "expect.back_within", "it only with Linux programs");
     }
     return judge_after_faults(reader, root, scenario) &&
            read_end(reader, root, scenario);

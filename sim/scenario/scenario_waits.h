@@ -11,7 +11,8 @@ typedef enum ScenarioStage {
     SCENARIO_STAGE_READY,
     SCENARIO_STAGE_ENDED,  /* with status 0 */
     SCENARIO_STAGE_EXITED, /* with any status */
-    SCENARIO_STAGE_COUNT
+    SCENARIO_STAGE_COUNT,  /* the stages that a scenario can name */
+    SCENARIO_STAGE_SETTLED /* it listens, is idle, or has ended for good */
 } ScenarioStage;
 
 /* A wait until all members of a group have reached a stage. */
@@ -25,11 +26,15 @@ typedef struct ScenarioWait {
  * false after the last. */
 bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
                        unsigned index, ScenarioWait *wait);
+/* Returns true if the faults wait until the nodes of @group have settled. */
+bool scenario_waits_settles(const Scenario *scenario,
+                            const ScenarioGroup *group);
 /* Returns the start of a message about a key that waits for the group that
  * begins with @id to be ready, or NULL if none does. The text is borrowed. */
 const char *scenario_waits_for_ready(const Scenario *scenario, NodeId id);
 /* Returns the time of the plan at which @waiter may start because of its key
- * after_faults, or 0 without that key. NULL stands for any group. */
+ * after_faults, or 0 without that key. NULL stands for any group. Returns
+ * SIM_NEVER if the faults last until the other waits of the group are over. */
 SimTime scenario_waits_calm(const Scenario *scenario, const NodeGroup *waiter);
 /* Returns the lines of end_when without `clients`. They are borrowed. */
 ScenarioLines scenario_waits_end_criteria(const Scenario *scenario);

@@ -258,3 +258,9 @@ border_defeat(MailboxDefeat kind, uintptr_t address, const char *format, ...)
         REAL(exit_group, 0);
     }
 }
+
+uint64_t
+border_call_count(void)
+{
+    return call_count;
+}

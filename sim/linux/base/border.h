@@ -68,5 +68,7 @@ void border_hash_bytes(const uint8_t *bytes, size_t size);
 PRINTF(3)
 _Noreturn void border_defeat(MailboxDefeat kind, uintptr_t address,
                              const char *format, ...);
+/* Returns the number of system calls since the kernel has started. */
+uint64_t border_call_count(void);
 
 #endif

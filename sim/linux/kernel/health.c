@@ -9,6 +9,13 @@
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
+#include "sim/linux/network/sock.h"
+
+/* A second with fewer system calls is idle. A node that does not listen must be
+ * idle for longer than the usual `sleep 10` of an entry point. */
+#define IDLE_CALLS         2000u
+#define IDLE_SECONDS       12u
+#define SETTLE_SECONDS_MAX 60u
 
 static void ring(ThreadAlarm *alarm);
 static void conclude(uint64_t status);
@@ -91,8 +98,50 @@ on_synced(void *owner, long error)
     }
 }
 
-/* @status is that of wait4(), or MAILBOX_HEALTH_LATE. Entry points of images do
- * not sync what they set up, since that is long ago when a real fault comes. */
+static void
+tell(MailboxService news)
+{
+    border_probe(MAILBOX_PROBE_SERVICE, (uint64_t[]){news, 0}, 2, NULL, 0);
+}
+
+/* Entry points of images do not sync what they set up, since that is long ago
+ * when a real fault comes. */
+static void
+sync_setup(const MirrorReply *reply)
+{
+    mapped_file_flush_all();
+    tell(MAILBOX_SERVICE_SYNCS);
+    mirror_sync(NULL, 0, UINT64_MAX, false, reply);
+}
+
+static void
+on_settled(void *owner, long error)
+{
+    (void)owner, (void)error;
+    tell(MAILBOX_SERVICE_SETTLED);
+}
+
+/* Rings each second until the node has settled, also across restarts. */
+static void
+watch_start(ThreadAlarm *alarm)
+{
+    static uint64_t calls;
+    static unsigned age, idle, listening; /* seconds */
+
+    idle = border_call_count() - calls < IDLE_CALLS ? idle + 1 : 0;
+    listening = sock_tcp_served() > 0 ? listening + 1 : 0;
+    calls = border_call_count();
+    if (++age < SETTLE_SECONDS_MAX && MAX(idle, listening) < IDLE_SECONDS &&
+        (idle == 0 || listening < 2)) {
+        thread_alarm(alarm, thread_after(SIM_S));
+    } else if (image_view_is_on() && border_first_boot) {
+        sync_setup(&(MirrorReply){on_settled, NULL});
+    } else {
+        on_settled(NULL, 0);
+    }
+}
+
+/* @status is that of wait4(), or MAILBOX_HEALTH_LATE. */
 static void
 conclude(uint64_t status)
 {
@@ -100,9 +149,7 @@ conclude(uint64_t status)
     if (status == 0 && !was_healthy && image_view_is_on() &&
         border_first_boot) {
         was_healthy = syncing = true;
-        mapped_file_flush_all();
-        mirror_sync(NULL, 0, UINT64_MAX, false,
-                    &(MirrorReply){on_synced, NULL});
+        sync_setup(&(MirrorReply){on_synced, NULL});
         return;
     }
     failures += status != 0 && began >= counts_from;
@@ -140,11 +187,29 @@ ring(ThreadAlarm *alarm)
 void
 health_start(void)
 {
+    static ThreadAlarm start;
+
     assert(first_id == 0 && !due.set);
+    if (start.ring == NULL && border_setting("settles", NULL) != NULL) {
+        start.ring = watch_start;
+        thread_alarm(&start, thread_after(SIM_S));
+    }
     if (border_setting("health", NULL) != NULL) {
         counts_from = thread_after(number("health_start_period"));
         failures = 0;
         wait_interval();
+    }
+}
+
+void
+health_look(void)
+{
+    if (border_setting("health", NULL) == NULL) {
+        if (sock_tcp_served() > 0) {
+            tell(MAILBOX_SERVICE_LISTENS);
+        }
+    } else if (first_id == 0 && !syncing) {
+        thread_alarm(&due, thread_after(1));
     }
 }
 

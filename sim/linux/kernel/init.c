@@ -335,6 +335,10 @@ init_input(const Input *input)
         first_id = 0;
         detached = thread_paused = false;
         stop(SIGKILL);
+    } else if (input->timer.id == MAILBOX_TIMER_LOOK) {
+        if (first_id != 0 && !stopping) {
+            health_look();
+        }
     } else if (input->timer.id == MAILBOX_TIMER_PAUSE) {
         Process *process;
 

@@ -363,6 +363,9 @@ void sock_control_write(const Sock *sock, SockTransfer *transfer,
                         struct msghdr *message);
 
 /* sock_tcp.c */
+/* Returns the number of listeners that other hosts can find: their program has
+ * chosen the port, and their address is not that of loopback. */
+unsigned sock_tcp_served(void);
 /* Returns the listener for a SYN. If there is none, notes the refusal and
  * returns NULL. */
 Sock *sock_tcp_listener(const SockAddress *to, const SockAddress *from,

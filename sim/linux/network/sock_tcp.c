@@ -13,6 +13,32 @@ static void forget(Sock *sock);
 
 static SockList listeners;
 
+unsigned
+sock_tcp_served(void)
+{
+    const Sock *sock;
+    unsigned count = 0;
+
+    LIST_FOREACH (sock, &listeners, next_listener) {
+        const InterfaceAddress *own = interface_holding(sock->local.ip);
+
+        count += sock->keeps_port &&
+                 (ip_is_any(sock->local.ip) ||
+                  (own != NULL && own->interface == INTERFACE_ETH));
+    }
+    return count;
+}
+
+static void
+tell_served(void)
+{
+    if (border_setting("tells_ports", NULL) != NULL) {
+        border_probe(MAILBOX_PROBE_SERVICE,
+                     (uint64_t[]){MAILBOX_SERVICE_PORTS, sock_tcp_served()}, 2,
+                     NULL, 0);
+    }
+}
+
 static long
 listen_tcp(Sock *sock)
 {
@@ -21,6 +47,7 @@ listen_tcp(Sock *sock)
             return -EADDRINUSE;
         }
         LIST_INSERT_HEAD(&listeners, sock, next_listener);
+        tell_served();
     }
     sock->shut = 0;
     return 0;
@@ -292,6 +319,7 @@ disconnect(Sock *sock, bool abort)
 
     if (sock->state == SOCK_LISTENING) {
         LIST_REMOVE(sock, next_listener);
+        tell_served();
         sock_dismiss(sock);
         network_dismiss(sock);
     }

@@ -161,8 +161,9 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
             command_last_words_cause(self, id, process, "");
 
         command_starts_exit(&host->starts, command,
-                            status != 0 || command->maelstrom != NULL, again,
-                            checks_now(self->checks), self->fault_at);
+                            (status != 0 || command->maelstrom != NULL) &&
+                                !command_waits_excuses(self, id),
+                            again, checks_now(self->checks), self->fault_at);
         g_free(host->error);
         g_free(host->error_words);
         host->error = g_strjoin("; ", text->str, cause, NULL);
@@ -429,6 +430,10 @@ observe(void *family, const Record *record)
         if ((fact->kind == FACT_FAULT && fact->fault_kind != FAULT_REDRAW) ||
             fact->kind == FACT_HEAL) {
             self->fault_at = checks_now(self->checks);
+            if (fact->fault_kind != FAULT_NONE &&
+                fault_kind_is(fact->fault_kind, FAULT_FOR)) {
+                self->faults_in_force += fact->kind == FACT_FAULT ? 1 : -1;
+            }
         }
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
             host->state = "is down";

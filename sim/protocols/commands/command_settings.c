@@ -13,6 +13,7 @@
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_waits.h"
 
 #define HOME_FOLDER COMMAND_USERS_HOME
 
@@ -251,8 +252,13 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
     }
     ADD(settings, "antithesis=1");
     if (id > scenario->node_count) {
+        SimTime stop =
+            scenario->fault_bursts && scenario->fault_stop == SIM_NEVER
+                ? SCENARIO_BURSTS_STOP
+                : scenario->fault_stop;
+
         ADD(settings, "template_time=%" PRIu64,
-            MIN(scenario->fault_stop, scenario->duration / 2));
+            MIN(stop, scenario->duration / 2));
         if (scenario_client_group(scenario, id - 1) !=
             scenario_client_group(scenario, id)) {
             ADD(settings, "template_first=1");
@@ -298,6 +304,13 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         ADD(settings, "maelstrom=%s", init);
     }
     add_starts(settings, command);
+    if (nodes != NULL && scenario_waits_settles(scenario, nodes)) {
+        ADD(settings, "settles=1");
+    }
+    if (nodes != NULL && scenario->expect.back_within > 0 && !command->job &&
+        scenario_command_health(command).command == NULL) {
+        ADD(settings, "tells_ports=1");
+    }
     for (NodeId host = 1; host <= command_settings_host_count(scenario);
          host++) {
         add_host(settings, scenario, id, host);

@@ -59,6 +59,7 @@ typedef struct CommandChecks {
     unsigned assertions, template_commands; /* evaluated, and begun */
     bool memory_fault; /* a fault of the kind memory has hit a node */
     SimTime fault_at;  /* when a fault last began or ended */
+    int faults_in_force;
 } CommandChecks;
 
 /* Returns "client 4 (writers:1)". The caller owns it. */

@@ -2,6 +2,7 @@
 /* A wait without an end is a lack of progress, so the verdict is unknown. */
 #include "sim/protocols/commands/command_waits.h"
 
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
@@ -20,7 +21,9 @@ append_waiter(GString *why, const CommandChecks *self, const NodeGroup *waiter)
 static void
 append_wait(GString *why, ScenarioWait wait)
 {
-    static const char *const verbs[] = {"start", "be ready", "end", "exit"};
+    static const char *const verbs[] = {
+        "start", "be ready", "end",
+        "exit", [SCENARIO_STAGE_SETTLED] = "listen or be idle"};
 
     g_string_append_printf(why, " waits for %s to %s",
                            wait.group->name[0] != '\0' ? wait.group->name
@@ -203,4 +206,39 @@ command_waits_on_health(CommandChecks *self, NodeId id, const Effect *probe)
         self->fault_at == 0) {
         give_up(self, id);
     }
+}
+
+/* The message has no times and no output, so that a service has one kind of
+ * this failure. */
+void
+command_waits_not_back(Checks *checks, NodeId id)
+{
+    CommandChecks *self = checks_family(checks, &command_checks_family);
+    const ScenarioGroup *group =
+        scenario_node_group(checks_scenario(checks), id);
+    const CommandHost *host = &self->hosts[id];
+    bool checked = scenario_command_health(&group->command).command != NULL;
+
+    checks_violate(checks, "service-back", id, "%s %s again after the faults",
+                   group->name ?: "the node",
+                   checked ? "does not become healthy" : "does not listen");
+    checks_since(checks, self->fault_at);
+    command_last_words_note(self, id);
+    if (self->first_failed == id && host->health != NULL) {
+        g_string_append_printf(self->last_words,
+                               "  health      its last check %s\n",
+                               host->health);
+    }
+}
+
+bool
+command_waits_excuses(const CommandChecks *self, NodeId id)
+{
+    const CommandHost *host = &self->hosts[id];
+
+    return checks_expect(self->checks)->back_within > 0 &&
+           self->faults_in_force > 0 &&
+           (host->starts.has_worked ||
+            self->fault_at >
+                host->starts.began + 2 * host->starts.longest + SIM_S);
 }

@@ -10,6 +10,11 @@ void command_waits_on_health(CommandChecks *self, NodeId id,
                              const Effect *probe);
 /* Makes the verdict unknown if a group or the plan still waits. */
 void command_waits_judge(CommandChecks *self);
+/* Returns true if an exit of host @id now is no sign that it cannot start: it
+ * has worked before, and may give up until a fault is over. */
+bool command_waits_excuses(const CommandChecks *self, NodeId id);
+/* Reports that node @id has broken expect.back_within. */
+void command_waits_not_back(Checks *checks, NodeId id);
 /* Appends to @why that host @id has not reached @stage, and the reason. Makes
  * that the reason for an unknown verdict. */
 void command_waits_doubt(CommandChecks *self, GString *why, NodeId id,

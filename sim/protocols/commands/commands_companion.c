@@ -118,6 +118,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
     SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),
     SAYS(MAILBOX_PROBE_JUNIT, "JUnit file", path_words),
+    {.probe = MAILBOX_PROBE_SERVICE, .name = "service", .values = "news ports"},
     {.probe = MAILBOX_PROBE_SPIN, .name = "spin", .values = "process spins"},
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),

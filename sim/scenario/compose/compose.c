@@ -19,14 +19,8 @@
 static const char defaults[] =
     "shared_start: {until: ready}\n"
     "network: {links: delay 500us 250us}\n"
-    "faults: {start: ready, stop: 10 s, overlap: 2, cut_clients: true}";
-
-/* The first random fault comes after a second or so, when a quick suite has
- * ended. These begin at any scale of time. */
-#define SOON "at: {choose: [0 s, 0..10 ms, 0..300 ms, 0..10 s, 0..10 s]}"
-static const char early[] =
-    "- {kind: partition, " SOON ", nodes: one, for: 0.2..4 s}\n"
-    "- {kind: pause, " SOON ", nodes: one, for: 0.2..4 s}";
+    "expect: {back_within: 5 min}\n"
+    "faults: {start: ready, overlap: 2, cut_clients: true}";
 
 static char *warning; /* about the last translation */
 
@@ -300,6 +294,12 @@ has_own_faults(const YamlNode *own)
 }
 
 static bool
+asks_for_bursts(const YamlNode *own)
+{
+    return g_strcmp0(compose_tree_text(own, "faults.bursts"), "true") == 0;
+}
+
+static bool
 sets_faults(const char *const *sets, unsigned count)
 {
     bool found = false;
@@ -337,21 +337,19 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose, &project, compose_tree_get(settings, "profiles"), tests);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     add_groups(service, tests, scenario);
-    if (usual) {
-        /* A null for either key removes the default faults. */
-        scenario =
-            overlay(compose, scenario,
-                    compose_tree_yaml(compose, scenario,
-                                      "faults: {nemesis: [all], random: []}"));
-    }
+    /* A null for nemesis or random removes the default faults. */
+    scenario = overlay(
+        compose, scenario,
+        compose_tree_yaml(
+            compose, scenario, "faults: {%s}",
+            usual ? "nemesis: [all], random: [], bursts: true, overlap: 3"
+            : asks_for_bursts(extension) || asks_for_bursts(own)
+                ? ""
+                : "stop: 10 s"));
     scenario = overlay(compose, overlay(compose, scenario, extension), own);
     faults = (YamlNode *)compose_tree_get(scenario, "faults");
     if (usual && compose_tree_get(faults, "random") != NULL) {
         compose_tree_put(compose, faults, "random", NULL);
-        if (compose_tree_get(faults, "nemesis") != NULL) {
-            compose_tree_put(compose, faults, "timed",
-                             compose_tree_yaml(compose, scenario, "%s", early));
-        }
     } else if (usual && compose_tree_get(faults, "nemesis") != NULL) {
         compose_tree_put(compose, faults, "nemesis", NULL);
     }

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/compose/compose.h"
+#include "sim/scenario/compose/compose_tree.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
 
@@ -54,6 +55,63 @@ scenario_parse(const char *text, size_t size, const char *name,
     return scenario_resolve(tree, name, seed, error);
 }
 
+static bool
+names_program(const YamlNode *group)
+{
+    static const char *const keys[] = {"image",  "command",     "program",
+                                       "script", "script_file", "maelstrom"};
+    bool found = false;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
+        found |= compose_tree_get(group, keys[i]) != NULL;
+    }
+    return found;
+}
+
+/* Refuses a group in the list at @key that would run the default program, which
+ * is a built-in one. Beside a Compose file, that is a misspelt service. */
+static bool
+judge_groups(const YamlNode *root, const char *key, GError **error)
+{
+    const YamlNode *groups = compose_tree_get(root, key), *wrong = NULL;
+    g_autoptr(GString) known = g_string_new(NULL);
+    g_autofree char *place = NULL, *name = NULL;
+
+    COMPOSE_EACH (group, groups) {
+        if (names_program(group)) {
+            g_string_append_printf(known, "%s, ",
+                                   compose_tree_text(group, "name") ?: "?");
+        } else if (groups->kind == YAML_KIND_LIST) {
+            wrong = wrong ?: group;
+        }
+    }
+    if (wrong != NULL) {
+        place = yaml_tree_place(wrong, false);
+        name = g_strescape(compose_tree_text(wrong, "name") ?: "", NULL);
+        g_set_error(error, YAML_TREE_ERROR, 0,
+                    "%s%s: found the name \"%s\", expected %s%sa group with an "
+                    "image, a command, a script or a program",
+                    place, key, name, known->str, known->len > 0 ? "or " : "");
+    }
+    return wrong == NULL;
+}
+
+static bool
+judge_translation(const YamlTree *translation, const char *const *sets,
+                  unsigned set_count, GError **error)
+{
+    YamlTree *tree = yaml_tree_of(yaml_tree_root(translation));
+    bool good = apply_sets(tree, sets, set_count, error);
+    const YamlNode *root = yaml_tree_root(tree);
+
+    good = good &&
+           (names_program(compose_tree_get(root, "nodes")) ||
+            judge_groups(root, "nodes.groups", error)) &&
+           judge_groups(root, "clients", error);
+    yaml_tree_free(tree);
+    return good;
+}
+
 static YamlTree *
 load(const char *path, const char *const *sets, unsigned set_count,
      bool *translated, GError **error)
@@ -66,6 +124,9 @@ load(const char *path, const char *const *sets, unsigned set_count,
 
         tree = compose_translate(file, path, sets, set_count, error);
         yaml_tree_free(file);
+        if (tree != NULL && !judge_translation(tree, sets, set_count, error)) {
+            g_clear_pointer(&tree, yaml_tree_free);
+        }
     }
     for (unsigned i = 0; tree != NULL && !*translated && i < set_count; i++) {
         if (compose_takes_set(sets[i])) {

@@ -66,7 +66,8 @@ sweep_summary_doubt(const Conditions *conditions,
     uint64_t drawn = 0, applied = 0, mattered = 0;
 
     for (unsigned i = 0; i < FAULT_KIND_COUNT; i++) {
-        drawn += faults[i].drawn;
+        /* Without traffic, no burst is drawn. */
+        drawn += faults[i].drawn + faults[i].configured;
         applied += faults[i].applied;
         mattered += faults[i].mattered;
     }

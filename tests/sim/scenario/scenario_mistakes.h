@@ -93,7 +93,8 @@ static const struct {
     {"faults: {nemesis: [partition, earthquake]}\n", NULL,
      "x.yaml:1:31: faults.nemesis.1: found \"earthquake\", expected one of "
      "partition, kill, pause, clock, packet, disk, upkeep, upgrade, "
-     "reset, slow-disk, blackout, loss, stall, all, or no-NAME beside all"},
+     "reset, slow-disk, blackout, loss, stall, isolate, outage, all, or "
+     "no-NAME beside all"},
     {"faults: {nemesis: [blackout], budget: quorum}\n", NULL,
      "x.yaml:1:20: faults.nemesis.0: found \"blackout\", expected a package "
      "that takes down at most a minority, because faults.budget is quorum"},

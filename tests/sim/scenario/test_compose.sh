@@ -120,12 +120,13 @@ END
 # A scenario changes the translation, and its own faults replace the mix.
 cat >own.yaml <<'END'
 compose: {files: [part/cache.yaml]}
-nodes: {groups: [{name: cache, count: 3}, {name: more, count: 1}]}
+nodes: {groups: [{name: cache, count: 3}, {name: more, count: 1, program: echo}]}
 faults: {nemesis: [pause]}
 END
 expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
 has <<'END'
-{name: cache, count: 3, image: "cache:2", never_kill: true, cpus: 4}, {name: more, count: 1}
+{name: cache, count: 3, image: "cache:2", never_kill: true, cpus: 4}
+{name: more, count: 1, program: echo}
 END
 says_not 'random|compose|end_when'
 for key in random nemesis; do
@@ -191,9 +192,10 @@ echo '{name: first, services: {a: {build: .}}}' >named/compose.yaml
 echo 'name: last' >named/compose.override.yaml
 expect 0 "$seedbed" translate named/compose.yaml
 says 'last-a'
-says 'kind: "?partition'
+says 'nemesis: .all., bursts: true'
 expect 0 "$seedbed" translate named/compose.yaml --set 'faults.timed=[{at: 1 s, kind: kill, nodes: a}]'
-says_not partition
+says_not 'nemesis|bursts'
+says 'stop: 10 s'
 echo 'services: {a: {scale: 2, volumes: ["./inbox:/in"]}}' >named/compose.override.yaml
 expect 254 "$seedbed" translate named/compose.yaml
 grep -q 'is shared with the other replicas' "$folder/stderr"
@@ -253,9 +255,11 @@ grep -q 'warning: .* --tests e2e$' "$folder/stderr" || fail "no tests, and no wa
 sweep 2 true 'sleep 5' --tests e2e
 says '4 unknown'
 says 'no service stays up: node 1'
-sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'nodes.groups.db.health={command: "true", interval: 1 s}'
+sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'nodes.groups.db.health={command: "true", interval: 30 s}'
 says 'the run ended before faults could begin; let the tests wait for node 1'
 sweep 2 'sleep 99' 'exit 0' --tests e2e
+says_not ' [1-9] violated'
+sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'faults.nemesis=[all]'
 says 'the run ended before faults could begin, so many seeds'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
 says 'nothing happened once all services were ready'

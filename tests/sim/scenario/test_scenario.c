@@ -223,11 +223,13 @@ needs_more(const char *path)
 static bool
 needs_command(const char *path)
 {
-    return g_regex_match_simple(
-        "\\.(variables|share|copy|texts|versions|"
-        "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
-        "entrypoint|health.command|tests\\..*)$|^disk.model|^shared_start",
-        path, 0, 0);
+    return strcmp(path, "expect.back_within") == 0 ||
+           g_regex_match_simple(
+               "\\.(variables|share|copy|texts|versions|"
+               "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
+               "entrypoint|health.command|tests\\..*)$|^disk.model|^shared_"
+               "start",
+               path, 0, 0);
 }
 
 /* The example of each key, put where it belongs, parses. */

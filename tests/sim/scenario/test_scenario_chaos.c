@@ -42,7 +42,10 @@ START_TEST(packages_are_what_they_say)
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
         bool is_own = strcmp(nemesis_of(rate->kind), family) == 0 ||
-                      strcmp(fault_kind_name(rate->kind), family) == 0;
+                      strcmp(fault_kind_name(rate->kind), family) == 0 ||
+                      (nemesis_is_for_bursts(nemesis) &&
+                       (rate->kind == FAULT_PARTITION ||
+                        fault_kind_is(rate->kind, FAULT_AWAY)));
 
         own += is_own;
         ck_assert(is_own || rate->kind == FAULT_CRASH);

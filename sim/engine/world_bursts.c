@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* faults.bursts: draws the random faults while the run goes on, because only
+ * then is it known when the clients use the network. They become ordinary
+ * lines of the plan. This file has no other effect on the run, so the stored
+ * plan repeats it. */
+#include "sim/engine/world_private.h"
+
+#include "sim/engine/tcp.h"
+#include "sim/scenario/plan_draw.h"
+#include "sim/util/streams.h"
+
+#define LENGTH_MIN     (1500 * SIM_MS)
+#define LENGTH_MAX     (3500 * SIM_MS)
+#define CALM_MIN       (30 * SIM_S)
+#define CALM_MAX       (60 * SIM_S)
+#define SILENCE        (5 * SIM_S) /* after it, the tests may only just begin */
+#define OUTAGE_ONE_IN  10u         /* bursts, until the run has had an outage */
+#define BURST_FAULTS   6u          /* at most */
+#define NUMBERS_BEFORE 100u /* so that a further timed line renumbers none */
+
+static SimTime
+between(WorldBursts *self, SimTime low, SimTime high)
+{
+    return low + stream_below(&self->stream, high - low + 1);
+}
+
+/* The length of the tests is not known, so the delay of the first burst has
+ * any scale. If further bursts follow, they reach the later tests. */
+static SimTime
+draw_delay(WorldBursts *self)
+{
+    static const unsigned most_ms[] = {0,    10,    30,    300,   1000,
+                                       3000, 10000, 30000, 60000, 300000};
+    uint64_t scale =
+        stream_below(&self->stream, self->repeats ? 6 : G_N_ELEMENTS(most_ms));
+
+    return between(self, 0, most_ms[scale] * SIM_MS);
+}
+
+/* Draws one of the long or of the short entries, by their frequencies. Returns
+ * NULL if there is none. */
+static const FaultRate *
+draw_entry(WorldBursts *self, const Scenario *scenario, bool outage)
+{
+    const FaultRate *drawn = NULL;
+    uint64_t sum = 0;
+
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        const FaultRate *rate = &scenario->rates[i];
+        uint64_t weight = 1000000 * SIM_S / rate->mean_between + 1;
+
+        if (plan_draw_is_outage(rate) == outage) {
+            sum += weight;
+            drawn = stream_below(&self->stream, sum) < weight ? rate : drawn;
+        }
+    }
+    return drawn;
+}
+
+/* Adds a fault of @entry at @at that ends by @end, unless the scenario's limits
+ * forbid it. */
+static void
+add_fault(World *world, const FaultRate *entry, SimTime at, SimTime end)
+{
+    WorldBursts *self = &world->bursts;
+    Scenario limits = *world->shared->scenario;
+    FaultRate rate = *entry;
+    Fault fault = {.at = at};
+    g_autoptr(GError) error = NULL;
+
+    limits.fault_stop = MIN(limits.fault_stop, end);
+    rate.ends_at_stop = true;
+    if (at < limits.fault_stop && world->error == NULL &&
+        plan_draw_one(&limits, world->plan, &rate, stream_u64(&self->stream),
+                      &fault)) {
+        fault.number = MAX(world->plan->number_max, NUMBERS_BEFORE) + 1;
+        if (world->judge == NULL ||
+            world->judge(world->judge_user, &fault, &error)) {
+            world_insert_line(world, &fault);
+            self->end = MAX(self->end, at + fault.duration);
+        } else {
+            world->error = g_strdup(error->message);
+        }
+    }
+    g_free(fault.nodes);
+}
+
+static void
+add_burst(World *world, SimTime at)
+{
+    const Scenario *scenario = world->shared->scenario;
+    WorldBursts *self = &world->bursts;
+    SimTime length = between(self, LENGTH_MIN, LENGTH_MAX);
+    uint64_t count = between(self, 3, BURST_FAULTS);
+    const FaultRate *entry = draw_entry(self, scenario, true);
+
+    g_assert(at >= self->end);
+    self->end = self->aims_until = at + length;
+    if (entry != NULL && !self->had_outage &&
+        stream_below(&self->stream, OUTAGE_ONE_IN) == 0) {
+        self->had_outage = true;
+        add_fault(world, entry, at, SIM_NEVER);
+    }
+    for (unsigned i = 0;
+         i < count && (entry = draw_entry(self, scenario, false)) != NULL;
+         i++) {
+        add_fault(world, entry, at + (i < 2 ? 0 : between(self, 0, length / 2)),
+                  at + length);
+    }
+    /* Retries back off, so a system needs longer after a longer outage. */
+    self->due = self->repeats ? self->end + (self->end - at) +
+                                    between(self, CALM_MIN, CALM_MAX)
+                              : SIM_NEVER;
+}
+
+void
+world_bursts_observe(World *world, const Record *record)
+{
+    const Scenario *scenario = world->shared->scenario;
+    WorldBursts *self = &world->bursts;
+    SimTime now = event_at(record->event);
+    bool knocks = false, talks = false;
+
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+        bool by_client = fact->node > scenario->node_count;
+
+        if (fact->kind == FACT_SEND &&
+            (by_client || link_peer(fact->link) > scenario->node_count)) {
+            knocks |= fact->value == CHUNK_SYN;
+            talks |= fact->value == 0 || fact->value == CHUNK_DATA ||
+                     fact->value == CHUNK_SYN_ACK;
+        }
+    }
+    if (!(knocks || talks) || now < world->origin ||
+        now - world->origin < scenario->fault_start ||
+        world->calm_at != SIM_NEVER || world_setup_holds(world) ||
+        world->plan->number_max + BURST_FAULTS + 1 > self->number_limit) {
+        return;
+    }
+    now -= world->origin;
+    if (self->end == 0 && talks) {
+        if (self->silent_at == 0) {
+            self->due += now;
+        } else if (now >= self->silent_at) {
+            self->due = now + draw_delay(self);
+        }
+        self->silent_at = now + SILENCE;
+    }
+    /* While the clients only knock at closed ports, no delay runs out. */
+    if (now >= self->due && (talks || self->due == 0)) {
+        add_burst(world, now + world_lookahead(world));
+    }
+}
+
+void
+world_bursts_begin(World *world)
+{
+    const Plan *plan = world->given;
+    WorldBursts *self = &world->bursts;
+
+    *self = (WorldBursts){
+        .on =
+            plan->aimed_max > 0 && plan_draw_in_bursts(world->shared->scenario),
+        .number_limit = plan->number_max + plan->aimed_max,
+        .stream = streams_make(world->shared->own_seed, "fault.bursts", 0, 0)};
+    self->repeats = stream_below(&self->stream, 2) == 0;
+    self->due = draw_delay(self);
+}
