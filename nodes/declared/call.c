@@ -209,7 +209,7 @@ call_put(Call *call, const Table *table, void *row)
 {
     const CallFrame *frame = (CallFrame *)call;
     bool owned = *call->tenant != '\0' &&
-                 frame->state->catalog->services[frame->service]->tenants;
+                 frame->state->catalog->services[frame->service]->private_rows;
 
     tables_put_for(frame->state->tables, number_of(call, table, true), row,
                    owned ? hash_bytes(call->tenant, strlen(call->tenant), 0)

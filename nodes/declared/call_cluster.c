@@ -597,4 +597,5 @@ const Declared call_cluster = {
          {"key_memory", CONFIG_SIZE, "64 MiB", 1024, UINT64_C(1) << 40,
           "Memory for such answers of each tenant, or user without one. Beyond "
           "it, commands with new keys fail with quota."}},
-    .tenants = true};
+    .tenants = true,
+    .private_rows = true};

@@ -304,4 +304,5 @@ OPERATION(export, Seedbed__Call__Export, .role = ROLE_ADMIN)
 const Declared call_local = {.name = "cluster",
                              .queries = &seedbed__call__local__descriptor,
                              .operations = &declared_operations,
-                             .tenants = true};
+                             .tenants = true,
+                             .private_rows = true};

@@ -147,10 +147,11 @@ typedef struct Declared {
     /* A query that fails if the tables are wrong, or NULL. The simulator runs
      * it after each command that has changed them. See EACH_CHANGE(). */
     void (*invariant)(Call *call);
-    /* It keeps the data of tenants apart. Otherwise it refuses tenants. A row
-     * belongs to the Call.tenant that added it, and the simulator checks that
-     * no answer to another tenant depends on it. */
+    /* It keeps the data of tenants apart. Otherwise it refuses tenants. */
     bool tenants;
+    /* A row belongs to the Call.tenant that added it. The simulator checks that
+     * no answer to another tenant depends on it. */
+    bool private_rows;
 } Declared;
 
 /* The first members of a Declared. @prefix is that of its package in C. */

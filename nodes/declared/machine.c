@@ -221,7 +221,7 @@ run(Machine *machine, const CatalogOperation *operation,
     Outcome outcome;
 
     if (!machine->host->checks || envelope->tenant.size == 0 ||
-        operation == NULL) {
+        operation == NULL || !operation->service->private_rows) {
         return run_once(&machine->state, operation, envelope);
     }
     note_broken(machine->host,

@@ -527,4 +527,6 @@ const Declared experiments_service = {
                   "Their pipelines; an experiment has two."},
                  {"tenant_collectors", CONFIG_COUNT, "100", 0, 1000000,
                   "Their collectors; an experiment has two on each node."}},
-    .invariant = deployments_are_active, .tenants = true};
+    .invariant = deployments_are_active,
+    .tenants = true,
+    .private_rows = true};

@@ -190,7 +190,8 @@ static const CompanionCheck check_names[] = {
     {"call-results", "a command has the same result on all nodes", MANUAL},
     {"call-snapshot", "a restored snapshot has the same rows and indexes",
      MANUAL},
-    {"call-tenants", "no answer to a tenant depends on the rows of another",
+    {"call-tenants",
+     "with private_rows, no answer to a tenant depends on the rows of another",
      MANUAL},
     {0}};
 

@@ -16,9 +16,11 @@ CLEANFILES += %D%/notes.pb-c.c %D%/notes.pb-c.h %D%/notes.pb-c.o
 	$(AM_V_CC)$(CC) $(PROTO_CFLAGS) $(CFLAGS) -c -o $@ $<
 %D%/bank.so: nodes/examples/bank/bank.c
 %D%/guest.so: %D%/guest.c %D%/bank.so
-%D%/notes.so: %D%/notes.c %D%/notes.pb-c.o libseedbed-service.a
+%D%/notes.so: %D%/notes.c
+%D%/notes.so %D%/shared_notes.so: %D%/notes.pb-c.o libseedbed-service.a
 %D%/bank.so %D%/broken_bank.so %D%/guest.so: %D%/bank.pb-c.o libseedbed-service.a
-%D%/bank.so %D%/broken_bank.so %D%/guest.so %D%/notes.so: private MODULE_LIBS = -I$(@D) \
+%D%/bank.so %D%/broken_bank.so %D%/guest.so %D%/notes.so \
+%D%/shared_notes.so: private MODULE_LIBS = -I$(@D) \
 	$(filter %.pb-c.o,$^) libseedbed-service.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(WEB_LIBS)
 
 # A bank that loses money in each transfer.
@@ -27,3 +29,10 @@ CLEANFILES += %D%/broken_bank.c
 %D%/broken_bank.c: nodes/examples/bank/bank.c
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && sed '/to->balance += /d' $< >$@
 %D%/broken_bank.so: %D%/broken_bank.c
+
+# Notes whose tenants may share rows.
+TEST_MODULES += %D%/shared_notes.so
+CLEANFILES += %D%/shared_notes.c
+%D%/shared_notes.c: %D%/notes.c
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && sed 's/.private_rows = true,//' $< >$@
+%D%/shared_notes.so: %D%/shared_notes.c

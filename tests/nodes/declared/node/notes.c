@@ -48,6 +48,7 @@ OPERATION(list, Notes__Page)
 
 static const Declared service = {
     DECLARED("notes", notes__), .tables = {&notes}, .tenants = true,
+    .private_rows = true,
     .settings = {{"most", CONFIG_COUNT, "100", 2, 100, "Notes of a tenant."},
                  {"mistake", CONFIG_TEXT, "none", 1, 20, "The planted bug."}}};
 

@@ -27,6 +27,8 @@ says 'invariant.*money'
 
 sweep 0 notes 1..2 --set 'expect.criteria=[random_pages_compared >= 1]'
 finds quota 'call-tenants.*notes.put depends on the rows of another tenant: t# gets error quota, but without them #$'
+# A service without private_rows may have one quota for all tenants.
+sweep 0 shared_notes 1..3 --set nodes.config.notes_mistake=quota
 finds event 'cluster.watch shows data of the tenant t# to t#: #$'
 finds page 'notes.list has other items in pages of # than of #: item # is #, not #, for #$'
 finds limit 'assertion failed'
