@@ -127,7 +127,7 @@ table_of(pid_t pid, const MailboxCode *code)
 {
     static GMutex lock;
     static GHashTable *known;
-    g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&lock);
+    G_GNUC_UNUSED g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&lock);
     g_autofree char *path =
         code->descriptor < 0
             ? g_strdup(code->path)
