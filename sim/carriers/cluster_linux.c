@@ -11,6 +11,7 @@
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -47,8 +48,12 @@ cluster_linux_obstacle(void)
     if (build_id_kernel() == NULL) {
         return "found no " KERNEL ", which is built only for x86-64";
     }
+    /* Valgrind knows only prctl(), where EFAULT shows that filters exist. */
     if (syscall(SYS_seccomp, SECCOMP_GET_ACTION_AVAIL, 0,
-                &(uint32_t){SECCOMP_RET_TRAP}) != 0) {
+                &(uint32_t){SECCOMP_RET_TRAP}) != 0 &&
+        (errno != ENOSYS ||
+         prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, NULL) == 0 ||
+         errno != EFAULT)) {
         return "this machine allows no seccomp filters";
     }
     return NULL;

@@ -141,8 +141,8 @@ COUNTED_BUILD = $$($(CC) -dumpmachine), $$($(CC) --version | \
 	$$(getconf GNU_LIBC_VERSION), GLib and protobuf-c \
 	$$($(PKG_CONFIG) --modversion glib-2.0 libprotobuf-c)
 bench-instructions update-instructions: seedbed$(EXEEXT)
-	@$(SHELL) $(srcdir)/%D%/instructions.sh ./seedbed$(EXEEXT) \
-	  $(srcdir)/%D%/instructions.txt "$$(echo $(COUNTED_BUILD))" \
+	@CC='$(CC)' srcdir=$(srcdir) $(SHELL) $(srcdir)/%D%/instructions.sh \
+	  $(abs_srcdir)/%D%/instructions.txt "$$(echo $(COUNTED_BUILD))" \
 	  $(if $(filter update-%,$@),--update)
 .PHONY: bench-instructions update-instructions
 

@@ -4,8 +4,13 @@
 EXTRA_DIST += %D%/check_determinism.sh %D%/run_once.sh %D%/digests.txt
 check-determinism: seedbed seedbed-node
 	srcdir=$(srcdir) $(SHELL) $(srcdir)/%D%/check_determinism.sh
+	case linux in "$(ONLY)"*) CC='$(CC)' srcdir=$(srcdir) \
+	  $(srcdir)/%D%/test_linux.sh || test $$? -eq 77 ;; esac
 update-digests: seedbed seedbed-node
 	srcdir=$(srcdir) $(SHELL) $(srcdir)/%D%/check_determinism.sh --update
+	case linux in "$(ONLY)"*) CC='$(CC)' srcdir=$(srcdir) \
+	  $(srcdir)/%D%/test_linux.sh --update || test $$? -eq 77 ;; esac
 .PHONY: check-determinism update-digests
 
-EXTRA_DIST += %D%/README.md
+SHELL_TESTS += %D%/test_linux.sh
+EXTRA_DIST += %D%/README.md %D%/linux
