@@ -68,7 +68,7 @@ run_page() {
     # Only TEST_FULL=1 lets the long searches finish, and compares their output.
     [ "${TEST_FULL:-}" = 1 ] ||
         sed -i -E -e '/^\.\/seedbed (shrink|why) /,/^begin_block/{/^shows /d}' \
-            -e 's/^\.\/seedbed shrink .*/& --for 3s --jobs 1/' \
+            -e 's/^\.\/seedbed shrink .*/briefly & --jobs 1/' \
             -e 's/--futures 20 /--futures 2 /' "$top/script"
     (
         trap end_page EXIT

@@ -64,6 +64,32 @@ soon() {
     "$@"
 }
 
+# The command of a search: runs it with about the shortest --for that gives a
+# result on this machine.
+briefly() (
+    ms=50
+    while code=0 && "$@" --for ${ms}ms 2>"$folder/briefly" || code=$?; do
+        [ $code = 255 ] && grep -q 'try a longer --for' "$folder/briefly" &&
+            [ $((ms *= 2)) -lt 600000 ] || break
+    done
+    cat "$folder/briefly" >&2
+    exit $code
+)
+
+# A condition that must become true. The limit only ends a test that hangs.
+wait_until() {
+    for _ in $(seq 6000); do
+        ! "$@" || return 0
+        sleep 0.05
+    done
+    fail "never true: $*"
+}
+
+# process: it is seedbed by now, and has a handler for SIGINT.
+handles_interrupt() {
+    ps -o comm= -o caught= -p "$1" | grep -q '^seedbed .*[2367abef]$'
+}
+
 # keys: stdout is one JSON object that has them.
 json() {
     "$build/tests/helpers/check_json" "$@" <"$folder/stdout" ||

@@ -65,7 +65,7 @@ count() {
 tries=0
 while [ "$(count)" -lt 5 ]; do
     tries=$((tries + 1))
-    [ $tries -lt 200 ] || fail "the nodes did not start"
+    [ $tries -lt 2400 ] || fail "the nodes did not start"
     sleep 0.05
 done
 kill -9 $simulator

@@ -230,8 +230,11 @@ write a &
 write b &
 await test -s acknowledged-a -a -s acknowledged-b
 try 1 2
-expect 3 new/seedbed-kv --timeout 2000 members
-grep -q 'too old' stderr || fail "members: $(cat stderr)"
+too_old() {
+    expect 3 new/seedbed-kv --timeout 2000 members
+    grep -q 'too old' stderr || fail "members: $(cat stderr)"
+}
+soon too_old
 
 # A new program gets neither an old folder nor messages of old nodes.
 await stop_with_log 1

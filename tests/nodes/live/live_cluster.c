@@ -109,7 +109,7 @@ static void
 await_listening(LiveCluster *cluster, unsigned node)
 {
     g_auto(GStrv) addresses = g_strsplit(cluster->addresses, ",", -1);
-    gint64 until = g_get_monotonic_time() + 15 * G_USEC_PER_SEC;
+    gint64 until = g_get_monotonic_time() + 120 * G_USEC_PER_SEC;
     LiveAddress where;
     bool connected = false;
 

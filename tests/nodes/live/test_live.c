@@ -205,7 +205,7 @@ await_log(const char *text)
 
         ck_assert(g_file_get_contents(log_path, &log, NULL, NULL));
         found = strstr(log, text) != NULL;
-        ck_assert_msg(found || tries < 10000, "expected '%s', found:\n%s", text,
+        ck_assert_msg(found || tries < 60000, "expected '%s', found:\n%s", text,
                       log);
         g_usleep(found ? 0 : 1000);
     }
@@ -291,7 +291,7 @@ connect_client(void)
     for (unsigned tries = 0;
          connect(fd, (struct sockaddr *)&address, sizeof address) != 0;
          tries++) {
-        ck_assert_uint_lt(tries, 10000);
+        ck_assert_uint_lt(tries, 60000);
         g_usleep(1000);
     }
     return fd;

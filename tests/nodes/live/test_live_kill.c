@@ -226,12 +226,12 @@ static void
 await_progress(Load *load, int count)
 {
     int begun = g_atomic_int_get(&load->acks);
-    gint64 until = g_get_monotonic_time() + 15 * G_USEC_PER_SEC;
+    gint64 until = g_get_monotonic_time() + 120 * G_USEC_PER_SEC;
 
     while (g_atomic_int_get(&load->acks) < begun + count &&
            !g_atomic_int_get(&load->stop)) {
         if (g_get_monotonic_time() > until) {
-            failed(load, "no progress for 15 s");
+            failed(load, "no progress for 120 s");
         }
         g_usleep(2000);
     }

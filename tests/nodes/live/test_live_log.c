@@ -100,7 +100,6 @@ START_TEST(test_seldom_lines)
 {
     char bytes[4096];
     int fds[2], before = dup(STDERR_FILENO);
-    gint64 began = g_get_monotonic_time();
     ssize_t size;
 
     ck_assert_int_eq(pipe(fds), 0);
@@ -109,7 +108,7 @@ START_TEST(test_seldom_lines)
         live_log_seldom("refused number %u", i);
     }
     live_log_seldom("another kind of line");
-    while (g_get_monotonic_time() - began < G_USEC_PER_SEC * 5 / 4) {
+    for (unsigned i = 0; i < 125; i++) {
         live_log_counts();
         g_usleep(10000);
     }

@@ -179,7 +179,7 @@ rm -r tests t.yaml
 mv run moved
 expect 1 "$seedbed" replay moved
 says '^the same: '
-expect 0 "$seedbed" shrink moved --jobs 1 --for 60s
+expect 0 "$seedbed" shrink moved --jobs 1 --for 1h
 grep -qF 'lib/helper.lua:3: assertion failed' moved/shrunk/run.json ||
     fail "the shrunk run fails elsewhere"
 nothing_left

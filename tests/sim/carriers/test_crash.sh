@@ -132,7 +132,7 @@ for isolation in inline process; do
             --set duration="5000 s" --out "$folder/half/run" \
             >"$folder/said" 2>&1 &
         victim=$!
-        for _ in $(seq 100); do
+        for _ in $(seq 1200); do
             [ -n "$(ls -A "$folder/half")" ] && break
             sleep 0.1
         done

@@ -105,11 +105,12 @@ grep -q ' 0 violated, 0 unknown, 0 errors' rebuilt.txt && grep -q interrupted re
 
 # All processes of the sweep have this folder as theirs, or one below it.
 mkdir killed
-(cd killed && exec "$seedbed" sweep ../s.yaml --for 1min --jobs 2 --out out >/dev/null) &
+(cd killed && exec "$seedbed" sweep ../s.yaml --for 10min --jobs 2 --out out >/dev/null) &
 sweep=$!
 processes() { find /proc/[0-9]*/cwd -maxdepth 0 -lname "$PWD/killed*" 2>/dev/null | wc -l; }
 wait_for_runs killed/out
-[ "$(processes)" -gt 6 ] || fail "the sweep has no snapshots"
+has_snapshots() { [ "$(processes)" -gt 6 ]; }
+wait_until has_snapshots
 kill -9 $sweep
 for _ in $(seq 100); do
     [ "$(processes)" -gt 0 ] || exit 0

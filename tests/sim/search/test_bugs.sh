@@ -11,8 +11,7 @@ limit=${LIMIT:-1000}
 SEEDBED_SCENARIOS=$srcdir/tests/scenarios
 SEEDBED_PLOTS=$(cd "$srcdir" && pwd)/plots
 export SEEDBED_SCENARIOS SEEDBED_PLOTS
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+. "$srcdir/tests/helpers/command.sh"
 status=0
 
 complain() {
@@ -44,19 +43,23 @@ refuse '--measure --tries 0' "found '0', expected 1 to 1000"
 refuse '--measure --cap soon' "found 'soon'"
 refuse '--measure --out /proc/nowhere' '/proc/nowhere'
 
-# Stopped before anything was found, it says how to go on.
+# If it is stopped, it says how to go on.
 code=0
-timeout --preserve-status -s INT 0.3 ./seedbed bugs --measure \
-    --bug raft-stale-log-vote --tries 3 --jobs 1 --out "$folder/stopped" \
-    >"$folder/said" 2>&1 || code=$?
+./seedbed bugs --measure --bug raft-stale-log-vote --tries 1000 --jobs 1 \
+    --out "$folder/stopped" >"$folder/said" 2>&1 &
+wait_until handles_interrupt $!
+kill -INT $!
+wait $! || code=$?
 [ "$code" = 2 ] && grep -q 'run the same command again to continue$' \
     "$folder/said" || complain "stopped: $code, $(tail -n 3 "$folder/said")"
 
 # Killed at any moment it goes on where it was; the file had a line cut short.
 some="--bug raft-double-vote --bug raft-stale-vote-counted --tries 6 --shrink 1"
 # shellcheck disable=SC2086
-timeout -s KILL 2 ./seedbed bugs --measure $some --out "$folder/some" \
-    >/dev/null 2>&1 || true
+./seedbed bugs --measure $some --out "$folder/some" >/dev/null 2>&1 &
+wait_until test -s "$folder/some/tries.jsonl"
+kill -9 $! 2>/dev/null || true
+wait $! || true
 printf '{"bug":"raft-double-vote","try":1,"fo' >>"$folder/some/tries.jsonl"
 # shellcheck disable=SC2086
 ./seedbed bugs --measure $some --out "$folder/some" >"$folder/said" 2>&1 ||

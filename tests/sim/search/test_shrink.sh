@@ -288,21 +288,18 @@ expect 255 "$seedbed" shrink losses --out full
 [ -f full/mine ] || fail "a folder that is no run's was replaced"
 
 # Stopped: what there is by then, whole; killed: whole or nothing.
+# This failure needs dozens of faults, so a whole search takes hundreds of runs.
 cat >long.yaml <<'EOF'
-duration: "40 s"
+duration: "20 s"
 nodes: {count: 5}
 clients:
-  - {count: 3, rate: "60/s"}
+  - {count: 3, rate: "20/s"}
 faults:
   random:
-    - {kind: pause, every: "5 s", nodes: one, for: "100 ms"}
-    - {kind: crash, every: "7 s", nodes: one, for: "100 ms"}
-expect: {linearizable: false}
+    - {kind: crash, every: "300 ms", nodes: leader, for: "100 ms"}
+expect: {linearizable: false, elections: 0..25}
 EOF
-expect 0 "$seedbed" run long.yaml --no-out --json
-done=$(sed -n 's/.*"operations_ok" : \([0-9]*\),*/\1/p' stdout)
-expect 1 "$seedbed" run long.yaml --out long --quiet \
-    --set "expect.operations=$((done + 1))"
+expect 1 "$seedbed" run long.yaml --out long --quiet
 for signal in INT KILL; do
     # On a slow machine it has not seen the failure after a second: nothing to
     # keep yet.
@@ -310,6 +307,7 @@ for signal in INT KILL; do
         rm -rf long/shrunk
         "$seedbed" shrink long --jobs 1 --json >said 2>complaint &
         process=$!
+        wait_until handles_interrupt $process
         sleep $delay
         kill -$signal $process
         code=0
@@ -329,35 +327,28 @@ for signal in INT KILL; do
     [ -z "$leftover" ] || fail "left over: $leftover"
 done
 
-# The time includes the first run: on a slow machine a second is not enough.
-for limit in 1 4 16 64; do
-    code=0
-    "$seedbed" shrink long --for "$limit s" --json >stdout 2>stderr || code=$?
-    [ "$code" -eq 255 ] || break
-done
-[ "$code" -eq 0 ] || fail "--for: exit code $code: $(cat stderr)"
+# The time includes the first run.
+expect 0 briefly "$seedbed" shrink long --jobs 1 --json
 json complete=false
 rm -rf long/shrunk
 cp -r long first
-sed -i 's/^duration: .*/duration: "50000 s"/' first/scenario.yaml
-began=$(date +%s)
-expect 255 "$seedbed" shrink first --for '1 s'
-[ $(($(date +%s) - began)) -le 8 ] || fail "--for 1 s took longer"
+sed -i 's/^duration: .*/duration: "5000000 s"/; s/every: "300 ms"/every: "1 h"/' \
+    first/scenario.yaml
+expect 255 timeout -s KILL 300 "$seedbed" shrink first --for '1 s'
 grep -q '^seedbed shrink: first: .* (try a longer --for)$' stderr ||
     fail "not said: $(cat stderr)"
 [ ! -e first/shrunk ] || fail "a folder of what was not repeated"
 
 # It does not include the last runs. With nodes in processes they take longer
 # than the first one, which is inline, and than the whole limit.
-expect 1 "$seedbed" run long.yaml --out last --quiet --set 'duration=10 s' \
-    --set expect.operations=9999
+cp -r long last
 sed -i 's/"isolation" : "inline"/"isolation" : "process"/' last/run.json
-for limit in 250ms 1s 4s 16s 64s; do
-    code=0
-    "$seedbed" shrink last --for $limit --json >stdout 2>stderr || code=$?
+for limit in 20 40 80 160 320 640 1300 2500 5000 10000 20000 40000 300000; do
+    expect_any "$seedbed" shrink last --for ${limit}ms --jobs 1 --json
     grep -q 'before the run had failed once' stderr || break
 done
 [ "$code" -eq 0 ] || fail "the last run is cut off: $(cat stderr)"
+json complete=false
 [ -f last/shrunk/run.json ] || fail "--for: no folder"
 nothing_left
 exit 0

@@ -286,8 +286,9 @@ expect 1 "$seedbed" why edited
 
 # Stopped half-way: nothing, and nothing left over.
 for signal in INT KILL; do
-    "$seedbed" why cut --futures 5000 --out stopped >said 2>complaint &
+    "$seedbed" why cut --futures 100000 --out stopped >said 2>complaint &
     process=$!
+    wait_until handles_interrupt $process
     sleep 1
     kill -$signal $process
     code=0

@@ -297,8 +297,10 @@ expect 2 "$seedbed" merge later timed/1 two
 expect 2 "$seedbed" merge later two
 expect 0 "$seedbed" merge later timed/2
 cp -r timed/1 shared
+ms=100
 until [ "$(ask shared 'SELECT count(*) > 0 FROM runs WHERE seed = 2')" = 1 ]; do
-    ring shared --for 200ms --shard 2/2 -j1
+    "$seedbed" sweep echo-ring -q --out shared --for $((ms *= 2))ms --shard 2/2 -j1 ||
+        [ $? = 2 ] || fail "cannot sweep the second shard"
 done
 expect 0 "$seedbed" merge one shared
 

@@ -67,9 +67,12 @@ cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 [ ! -s stderr ] || fail "not on a terminal: $(cat stderr)"
 if command -v script >/dev/null; then
     for width in 100 40; do
-        script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \
-            --seeds 1..100 --jobs 1 --for 400ms >/dev/null" /dev/null \
-            </dev/null | tr '\r' '\n' | sed 's/.\[K//' >bar.$width
+        for limit in 400ms 4s 40s; do # until a run has begun in time
+            script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \
+                --seeds 1..100 --jobs 1 --for $limit >/dev/null" /dev/null \
+                </dev/null | tr '\r' '\n' | sed 's/.\[K//' >bar.$width
+            ! grep -q /100 bar.$width || break
+        done
         grep -q '[0-9]/100  [0-9.]*/s  0 failed' bar.$width ||
             fail "no progress on a terminal: $(cat bar.$width)"
         [ "$(awk -v width=$width 'length >= width' bar.$width | wc -l)" = 0 ] ||
@@ -544,11 +547,7 @@ done
 "$seedbed" sweep "$chaos" --seeds 1..1000000 --set "$short" --out gone -q \
     --jobs 1 2>stderr &
 sweep=$!
-while [ ! -s gone/results.sqlite ]; do
-    kill -0 $sweep || fail "no sweep: $(cat stderr)"
-    sleep 0.1
-done
-sleep 1
+wait_for_runs gone
 rm -rf gone
 got=0
 wait $sweep || got=$?

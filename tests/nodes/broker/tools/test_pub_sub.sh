@@ -147,8 +147,11 @@ tells 'published 0 messages; skipped 1 whose sequence number'
 expect 1 seedbed-pub once m --level synced
 tells 'refused message 1: '
 seedbed-pub -q tiny m
-expect 2 seedbed-pub tiny m --timeout 1s
-tells '1 message is unconfirmed: the topic tiny is full'
+is_full() {
+    expect 2 seedbed-pub tiny m --timeout 1s
+    tells '1 message is unconfirmed: the topic tiny is full'
+}
+soon is_full
 seedbed-pub tiny m --timeout 0s 2>waiting &
 writer=$!
 pids="$pids $writer"

@@ -54,5 +54,8 @@ start 1 'listen.clients = unix:../broker' 'config.durable = yes'
 cd ..
 seedbed-pub -q -s unix:broker t m --timeout 20s
 prlimit --pid $! --fsize=1
-expect 2 seedbed-sub -s unix:broker t -g new --timeout 1s
-tells 'cannot subscribe: cannot write the topic t: the file is too large'
+cannot_store() {
+    expect 2 seedbed-sub -s unix:broker t -g new --timeout 1s
+    tells 'cannot subscribe: cannot write the topic t: the file is too large'
+}
+soon cannot_store

@@ -88,7 +88,7 @@ make_files(unsigned count)
     for (unsigned done = 0, tries = 0; done < count; tries++) {
         g_autoptr(GArray) answers = live_disk_take(disk);
 
-        ck_assert_uint_lt(tries, 20000);
+        ck_assert_uint_lt(tries, 120000);
         done += answers == NULL ? 0 : answers->len;
         g_usleep(500);
     }

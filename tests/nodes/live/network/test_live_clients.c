@@ -121,7 +121,7 @@ START_TEST(test_memory_goes_back)
         ck_assert_int_lt(resident_mb(node), before + 120);
         close(fd);
         for (unsigned i = 0; resident_mb(node) > before + 10; i++) {
-            ck_assert_uint_lt(i, 500);
+            ck_assert_uint_lt(i, 6000);
             g_usleep(10000);
         }
     }

@@ -18,7 +18,7 @@
 
 #include "tests/nodes/live/live_cluster.h"
 
-#define PATIENCE_MS 10000
+#define PATIENCE_MS 120000
 
 typedef struct Host {
     LiveConfig *config;

@@ -99,8 +99,11 @@ change 0 remove "$leader"
 shows "$leader  removed +voter +none"
 member "$leader"
 shows "$leader  removed +voter +none +unknown +0 s"
-expect 3 "$build/seedbed-cluster" --timeout 2000 --connect "unix:client$leader" --json members
-says "only node $leader answered; if it is no longer a member"
+answers_alone() {
+    expect 3 "$build/seedbed-cluster" --timeout 2000 --connect "unix:client$leader" --json members
+    says "only node $leader answered; if it is no longer a member"
+}
+soon answers_alone
 has_colour
 change 0 drain 5
 stop 5

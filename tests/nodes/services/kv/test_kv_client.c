@@ -68,6 +68,15 @@ serve(const Behaviour *node, int fd, unsigned *taken)
     return fd;
 }
 
+static gint64 now_us = G_TIME_SPAN_HOUR;
+
+/* Replaces the client's clock, so that only the test lets time pass. */
+gint64
+g_get_monotonic_time(void)
+{
+    return now_us;
+}
+
 static char *folder;
 static struct sockaddr_un address;
 static int listener;
@@ -120,7 +129,7 @@ START_TEST(test_closed)
             taken = 0;
             connections++;
         }
-        g_usleep(200);
+        now_us += 200;
     }
     ck_assert_str_eq(kv_outcome_text(answer.outcome),
                      kv_outcome_text(node->outcome));
@@ -148,7 +157,7 @@ START_TEST(test_refused)
 
     kv_client_begin(client, &question);
 
-    int64_t now = g_get_monotonic_time(), late = now + 400000;
+    int64_t late = now_us + 400000;
 
     while (kv_client_continue(client, &answer) == KV_WAITING) {
         if (fd < 0) {
@@ -156,14 +165,13 @@ START_TEST(test_refused)
             taken = 0;
         }
         if (fd >= 0 && take(fd, taken == 0, false) && ++taken == 2) {
-            ck_assert_int_lt(now, late);
+            ck_assert_int_lt(now_us, late);
             ck_assert_int_eq(send(fd, refusal, 8, MSG_NOSIGNAL), 8);
             close(fd);
             fd = -1;
             writes++;
         }
-        g_usleep(200);
-        now = g_get_monotonic_time();
+        now_us += 200;
     }
     ck_assert_uint_gt(writes, 1);
     if (fd >= 0) {

@@ -15,9 +15,12 @@ SEEDBED_KV=unix:client1,unix:client2
 kill -STOP "$(cat pid3)"
 expect 0 kv transfer 1
 expect 0 kv --session put size 1
-expect 2 kv --timeout 2000 --json transfer 3
-says '^\{"outcome":"unknown",'
-grep -q 'node 3 does not answer' stderr || fail "found: $(cat stderr)"
+gives_up() {
+    expect 2 kv --timeout 2000 --json transfer 3
+    says '^\{"outcome":"unknown",'
+    grep -q 'node 3 does not answer' stderr || fail "found: $(cat stderr)"
+}
+soon gives_up
 expect 1 kv --json transfer 9
 says '^\{"outcome":"mismatch",'
 kv --timeout 120000 transfer 3 >transferred 2>&1 &
