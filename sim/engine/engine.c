@@ -42,6 +42,7 @@ struct Engine {
     Placement *placement; /* of node processes; or NULL */
     uint64_t event_count;
     uint64_t record_count;
+    Rates shared_rates;  /* of a start that another seed has drawn */
     unsigned turn;       /* with all_workers: how often the mode has changed */
     uint64_t turn_began; /* event_count at the last change */
     SimTime
@@ -143,6 +144,10 @@ void
 engine_end_shared_start(Engine *engine)
 {
     if (engine->shared.own_seed != engine->shared.seed) {
+        Rates rates;
+
+        engine_rates(engine, &rates);
+        engine->shared_rates = rates;
         world_end_shared_start(engine->world);
     }
 }
@@ -343,6 +348,17 @@ engine_rates(const Engine *engine, Rates *rates)
                                                      &peer)) != NULL;) {
             link_rates(&link->link, rates);
         }
+    }
+    /* A sweep's sum needs independent trials, so a start counts only once. */
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        const RatesTally *shared = &engine->shared_rates.of[i];
+        RatesTally *own = &rates->of[i];
+
+        g_assert(own->trials >= shared->trials);
+        own->trials -= shared->trials;
+        own->expected_ppb -= shared->expected_ppb;
+        own->observed -= shared->observed;
+        own->variance_ppb -= shared->variance_ppb;
     }
 }
 

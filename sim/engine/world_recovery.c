@@ -130,12 +130,31 @@ world_recovery_awaits(World *world, SimTime now)
     return true;
 }
 
+/* Returns true if node @id starts after a node that is away. */
+static bool
+lacks_dependency(const World *world, NodeId id)
+{
+    const Scenario *scenario = world->shared->scenario;
+    const NodeGroup *own =
+        node_group_of(scenario->hosts, scenario->host_group_count, id);
+    ScenarioWait wait;
+    bool lacks = false;
+
+    for (unsigned i = 0; scenario_waits_at(scenario, own, i, &wait); i++) {
+        for (unsigned k = 0; k < wait.group->count; k++) {
+            lacks |= is_away(&world->services[wait.group->first + k]);
+        }
+    }
+    return lacks;
+}
+
 bool
 world_recovery_missed(const World *world, NodeId id)
 {
     g_assert(id >= 1 && id <= world->shared->scenario->node_count);
     return world->over && world->recovers_from != 0 &&
-           is_away(&world->services[id]) && !is_excused(world);
+           is_away(&world->services[id]) && !is_excused(world) &&
+           !lacks_dependency(world, id);
 }
 
 void

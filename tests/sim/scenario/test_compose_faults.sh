@@ -85,6 +85,15 @@ draw 6 --set faults.stop=50s
 [ "$(seeds 1)" -ge 3 ] || fail "no faults before faults.stop"
 [ "$(seeds 'at + lasts > 50.001')" -eq 0 ] || fail "faults after faults.stop"
 
+# The packets of a shared start count once in the check of the links' rates.
+cat >shared.yaml <<END
+duration: 2 s
+shared_start: {until: 1 s}
+network: {links: delay 500us 250us}
+nodes: {count: 2, share: {/srv/app: app}, command: "$send 1 0; sleep 1.2; sleep 0.1; sleep 9"}
+END
+expect 0 "$seedbed" sweep shared.yaml --seeds 1..60 --jobs 1 --no-out
+
 # Other scenarios can ask for outages, and grow with them.
 echo '{duration: 100 s, nodes: {count: 2, command: sleep 9999}, faults: {nemesis: [outage]}}' >long.yaml
 expect 0 "$seedbed" run long.yaml --out long
@@ -107,6 +116,11 @@ fault 0 'kind: kill, for: 1 s' --set expect.back_within=null
 fault 0 'kind: kill'
 fault 0 'kind: pause, for: 9 min'
 says 'time +5\.[0-9]+ s virtual'
+# Only the cause is named, not a service that depends on it.
+sed -i "2a\\  app: {<<: *here, command: sleep 9999, depends_on: [web], healthcheck: {test: [CMD, bash, -c, </dev/tcp/web/80], interval: 1s}}" compose.yaml
+fault 1 'kind: kill, for: 1 s'
+says 'web does not listen'
+says_not 'app does not'
 project "$stale exec $serve 0" 'sleep 5'
 fault 0 'kind: kill, for: 1 s'
 project "mkdir lock || sleep 200; exec $serve 80" 'sleep 5'
