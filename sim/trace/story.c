@@ -60,8 +60,9 @@ struct Story {
     unsigned node_count;
     TraceGroups groups;
     SimTime now;
-    GArray *lines; /* Line */
-    bool failed;   /* the failure is at line `centre` */
+    GArray *lines;   /* Line, by time */
+    unsigned newest; /* the place of the line that was added last */
+    bool failed;     /* the failure is at line `centre` */
     unsigned centre;
     uint64_t *terms;    /* by node, from its latest statement */
     uint64_t *roles;    /* by node, from its latest statement */
@@ -88,6 +89,7 @@ static char *until(const Several *several, const char *word);
 static void add_line(Story *story, SimTime at, const char *text);
 static Line line_new(SimTime at, const char *sign, const char *text);
 static Line *line_at(const Story *story, unsigned place);
+static unsigned place_of(const Story *story, SimTime at);
 static void mark(Story *story, LineKind kind);
 static void put_gap(unsigned count, GString *out);
 static void line_clear(void *line);
@@ -126,12 +128,19 @@ story_observe(Story *story, const Record *record)
 static void
 on_role(Story *story, NodeId id, const uint64_t *values)
 {
-    if (values[0] == PROBE_ROLE_LEADER) {
-        tell(story, story->now, "node %u%s is elected leader of term %" PRIu64,
-             id, trace_words_member(story->groups, id), values[1]);
-    } else if (story->roles[id] == PROBE_ROLE_LEADER) {
-        tell(story, story->now, "node %u%s no longer leads (term %" PRIu64 ")",
-             id, trace_words_member(story->groups, id), story->terms[id]);
+    bool leads = values[0] == PROBE_ROLE_LEADER;
+    uint64_t term = leads ? values[1] : story->terms[id];
+    char words[40] = "";
+
+    if (leads || story->roles[id] == PROBE_ROLE_LEADER) {
+        if (term != 0) {
+            g_snprintf(words, sizeof words,
+                       leads ? " of term %" PRIu64 : " (term %" PRIu64 ")",
+                       term);
+        }
+        tell(story, story->now, "node %u%s %s%s", id,
+             trace_words_member(story->groups, id),
+             leads ? "is elected leader" : "no longer leads", words);
     }
     story->terms[id] = values[1];
     story->roles[id] = values[0];
@@ -269,7 +278,7 @@ story_conclude(void *self, SimTime at, const char *text)
     Story *story = self;
 
     story_tell(story, at, text);
-    line_at(story, story->lines->len - 1)->kept =
+    line_at(story, story->newest)->kept =
         story->conclusions++ < CONCLUSIONS_KEPT;
 }
 
@@ -366,7 +375,8 @@ add_line(Story *story, SimTime at, const char *text)
 
     trace_words_text(line, text, strlen(text));
     told = line_new(at, " ", line->str);
-    g_array_append_val(story->lines, told);
+    story->newest = place_of(story, at);
+    g_array_insert_val(story->lines, story->newest, told);
     if (story->aloud) {
         fprintf(diversion_error(), "%9.3f s  real %.3f s  %s\n",
                 (double)at / 1e9,
@@ -384,11 +394,11 @@ line_new(SimTime at, const char *sign, const char *text)
                                       (double)at / 1e9, LINE_MAX_BYTES, text)};
 }
 
-/* Sets the kind of the last line. */
+/* Sets the kind of the newest line. */
 static void
 mark(Story *story, LineKind kind)
 {
-    line_at(story, story->lines->len - 1)->kind = kind;
+    line_at(story, story->newest)->kind = kind;
 }
 
 void
@@ -398,14 +408,12 @@ story_detail(void *story, SimTime at, const char *text)
     mark(story, LINE_DETAIL);
 }
 
-/* Writes the open lines, and returns the place for a line of time @at. */
+/* Returns the place for a line of time @at. */
 static unsigned
-place_of(Story *story, SimTime at)
+place_of(const Story *story, SimTime at)
 {
-    unsigned place;
+    unsigned place = story->lines->len;
 
-    tell_open(story);
-    place = story->lines->len;
     while (place > 0 && line_at(story, place - 1)->at > at) {
         place--;
     }
@@ -416,23 +424,19 @@ void
 story_headline(void *self, SimTime at, const char *text)
 {
     Story *story = self;
-    unsigned place = place_of(story, at), last = story->lines->len;
-    Line line;
 
-    add_line(story, at, text);
+    story_tell(story, at, text);
     mark(story, LINE_HEADLINE);
-    line = *line_at(story, last);
-    memmove(line_at(story, place + 1), line_at(story, place),
-            (last - place) * sizeof(Line));
-    *line_at(story, place) = line;
     story->any_headline = true;
 }
 
 void
 story_centre(Story *story, SimTime at, const char *text)
 {
-    unsigned place = place_of(story, at);
+    unsigned place;
 
+    tell_open(story);
+    place = place_of(story, at);
     if (text[0] != '\0') {
         Line line = line_new(at, ">", text);
 

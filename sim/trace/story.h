@@ -22,7 +22,7 @@ Story *story_new(unsigned node_count, bool aloud);
 /* Tells which hosts form which group, unless there is nothing to tell. */
 void story_set_groups(Story *story, TraceGroups groups);
 void story_observe(Story *story, const Record *record);
-/* Adds a line from another source, with its virtual time. */
+/* Adds a line from another source. It may be earlier than other lines. */
 void story_tell(void *story, SimTime at, const char *text);
 /* The same for a line about the whole run. The first 12 of these are shown in
  * addition to STORY_LINES. */
@@ -31,7 +31,7 @@ void story_conclude(void *story, SimTime at, const char *text);
  * the lines around that moment. @text says what happened then, or is "" if
  * another line does. */
 void story_centre(Story *story, SimTime at, const char *text);
-/* Like story_tell(). A headline may be earlier than other lines. */
+/* Like story_tell(). */
 void story_detail(void *story, SimTime at, const char *text);
 void story_headline(void *story, SimTime at, const char *text);
 /* Appends the lines up to @at, and the conclusions, to @out. */

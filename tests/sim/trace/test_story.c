@@ -41,6 +41,24 @@ fact(Maker *maker, SimTime at, NodeId node, FactKind kind, uint64_t value,
     maker_end(maker);
 }
 
+START_TEST(a_late_line_finds_its_place_and_no_term_is_made_up)
+{
+    char text[STORY_SIZE];
+    Maker maker;
+
+    story = story_new(3, false);
+    maker_init(&maker, observe, NULL);
+    probe(&maker, SIM_S, 1, PROBE_RAFT_ROLE, 3, 0);
+    probe(&maker, 3 * SIM_S, 1, PROBE_RAFT_ROLE, 0, 0);
+    story_tell(story, 2 * SIM_S, "late");
+    story_finish(story, text, NULL);
+    ck_assert_str_eq(text, "      1.000 s  node 1 is elected leader\n"
+                           "      2.000 s  late\n"
+                           "      3.000 s  node 1 no longer leads\n");
+    maker_clear(&maker);
+}
+END_TEST
+
 START_TEST(a_story_is_told_in_order)
 {
     char text[STORY_SIZE];
@@ -261,6 +279,7 @@ story_suite(void)
 
     tcase_add_test(tcase, conclusions_stay_in_a_short_story);
     tcase_add_test(tcase, a_story_is_told_in_order);
+    tcase_add_test(tcase, a_late_line_finds_its_place_and_no_term_is_made_up);
     tcase_add_test(tcase, any_protocol_may_have_a_leader);
     tcase_add_test(tcase,
                    a_long_story_loses_its_middle_and_long_lines_their_end);
