@@ -14,7 +14,8 @@
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/trace/trace_probe.h"
 
-#define ENTRIES "observer" /* in the registry: what observer.lua returns */
+#define ENTRIES    "observer" /* in the registry: what observer.lua returns */
+#define OTHERS_MAX 24u
 
 static const char prelude[] = {
 #include "sim/protocols/scripts/observer.lua.h"
@@ -22,10 +23,11 @@ static const char prelude[] = {
 
 typedef struct Observer {
     Checks *checks;
-    GPtrArray *parts; /* of its bundle */
-    lua_State *lua;   /* NULL before the first record */
-    GPtrArray *names; /* of the facts that it watches, in its order */
-    GHashTable *seen; /* by name: NULL, or not NULL once it has come */
+    GPtrArray *parts;  /* of its bundle */
+    lua_State *lua;    /* NULL before the first record */
+    GPtrArray *names;  /* of the facts that it watches, in its order */
+    GHashTable *seen;  /* by name: NULL, or not NULL once it has come */
+    GPtrArray *others; /* the names of the first facts that it does not watch */
     const Record *record;
     NodeId node; /* of the last fact */
     uint64_t fact_count;
@@ -170,6 +172,11 @@ begin_fact(Observer *self, const char *name, NodeId node)
     void *key;
 
     if (!g_hash_table_lookup_extended(self->seen, name, &key, NULL)) {
+        if (self->fact_count == 0 && self->others->len < OTHERS_MAX &&
+            !g_ptr_array_find_with_equal_func(self->others, name, g_str_equal,
+                                              NULL)) {
+            g_ptr_array_add(self->others, g_strdup(name));
+        }
         return false;
     }
     g_hash_table_insert(self->seen, key, self);
@@ -341,6 +348,7 @@ observe(void *family, const Record *record)
     if (self->lua == NULL) {
         self->parts = bundle_parse(checks_expect(self->checks)->observer.text);
         self->names = g_ptr_array_new_with_free_func(g_free);
+        self->others = g_ptr_array_new_with_free_func(g_free);
         self->seen = g_hash_table_new(g_str_hash, g_str_equal);
         self->lua = sandbox_new(SANDBOX_BYTES_MAX);
         sandbox_set_owner(self->lua, self);
@@ -387,8 +395,18 @@ summarise(const void *family, GString *out)
 {
     const Observer *self = family;
 
-    g_string_append_printf(out, "  observer    %" PRIu64 " fact%s seen\n",
+    g_string_append_printf(out, "  observer    %" PRIu64 " fact%s seen",
                            self->fact_count, self->fact_count == 1 ? "" : "s");
+    for (unsigned i = 0;
+         self->lua != NULL && self->fact_count == 0 && i < self->others->len;
+         i++) {
+        const char *name = self->others->pdata[i];
+
+        g_string_append(out, i == 0 ? "; the run had " : ", ");
+        trace_words_text(out, name, MIN(strlen(name), 40));
+        g_string_append(out, i + 1 == OTHERS_MAX ? ", ..." : "");
+    }
+    g_string_append_c(out, '\n');
 }
 
 static bool
@@ -416,6 +434,7 @@ destroy(void *family)
         g_ptr_array_unref(self->parts);
         g_hash_table_unref(self->seen);
         g_ptr_array_unref(self->names);
+        g_ptr_array_unref(self->others);
     }
     g_free(self->error);
     g_free(self);

@@ -52,6 +52,7 @@ observe 1 'observer at 2.000.*not true: never' 'latest("said")' \
 observe 1 "t.yaml:8: attempt to call a nil value \(global 'fault'\)" 'fault{}'
 observe 1 't.yaml:8: endless loop' 'while true do end'
 observe 2 'in vain for the fact sad' 'on("sad", error)'
+says '0 facts seen; the run had node.start, .*said'
 observe 2 'asks for no fact' 'invariant("true", function() return true end)'
 
 echo '    x = = 1' >>t.yaml
