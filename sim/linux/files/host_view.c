@@ -163,6 +163,10 @@ refresh(Inode *folder, const char *name)
     if (folder->declared || (folder->shown == NULL &&
                              !base_has_prefix(folder->host_path, "/var"))) {
         state_use(folder);
+        if (name == NULL) {
+            border_probe(MAILBOX_PROBE_HOST_FILE, (uint64_t[]){1}, 1,
+                         folder->host_path, strlen(folder->host_path));
+        }
     }
     if (name != NULL) {
         look_for(folder, name);

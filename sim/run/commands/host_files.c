@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A line of the list is "HASH used PATH", or "HASH copied PATH" for a declared
- * file or folder of which the run folder has a copy. The first line is "HASH
+ * file or folder of which the run folder has a copy. A folder whose names a program has read is "HASH listed PATH/". The first line is "HASH
  * kernel seedbed-linux". */
 #include "sim/run/commands/host_files.h"
 
@@ -39,6 +39,33 @@ static int
 by_text(gconstpointer one, gconstpointer other)
 {
     return strcmp(*(char *const *)one, *(char *const *)other);
+}
+
+static bool
+is_listed(const char *path)
+{
+    return g_str_has_suffix(path, "/");
+}
+
+static bool
+exists(const char *path)
+{
+    return g_file_test(path, is_listed(path) ? G_FILE_TEST_IS_DIR
+                                             : G_FILE_TEST_IS_REGULAR);
+}
+
+/* Hashes the bytes of a file, or the names in a listed folder in any order. */
+static uint64_t
+used_hash(const char *path)
+{
+    g_autoptr(GDir) folder = is_listed(path) ? g_dir_open(path, 0, NULL) : NULL;
+    uint64_t sum = 0;
+
+    for (const char *name;
+         folder != NULL && (name = g_dir_read_name(folder));) {
+        sum += hash_bytes(name, strlen(name), 0);
+    }
+    return is_listed(path) ? sum : build_id_file(path);
 }
 
 /* Returns the host's paths of all items of share and copy, each once. They are
@@ -245,8 +272,9 @@ host_files_observe(GPtrArray *opened, const Record *record)
             effect->probe.id == MAILBOX_PROBE_HOST_FILE) {
             Slice path = record_payload(effect);
 
-            g_ptr_array_add(opened,
-                            g_strndup((const char *)path.data, path.size));
+            g_ptr_array_add(
+                opened, g_strdup_printf("%.*s%s", (int)path.size, path.data,
+                                        effect->probe.count > 0 ? "/" : ""));
         }
     }
 }
@@ -274,7 +302,7 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
             if (!S_ISDIR(status.st_mode)) {
                 return opened->pdata[i];
             }
-            folder = opened->pdata[i];
+            folder = is_listed(opened->pdata[i]) ? folder : opened->pdata[i];
         }
     }
     return folder;
@@ -366,9 +394,10 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
         for (unsigned k = 0; k < copied->len; k++) {
             listed |= is_below(path, copied->pdata[k]);
         }
-        if (!listed && g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
-            g_string_append_printf(text, "%016" PRIx64 " used %s\n",
-                                   build_id_file(path), path);
+        if (!listed && exists(path)) {
+            g_string_append_printf(text, "%016" PRIx64 " %s %s\n",
+                                   used_hash(path),
+                                   is_listed(path) ? "listed" : "used", path);
         }
     }
     return write_list(folder, text, error);
@@ -388,10 +417,10 @@ change_of(uint64_t hash, const char *kind, const char *path)
                    ? " has changed since the run; a replay uses the stored copy"
                    : NULL;
     }
-    if (!g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
+    if (!exists(path)) {
         return ", which the run used, is missing";
     }
-    return build_id_file(path) != hash ? changed : NULL;
+    return used_hash(path) != hash ? changed : NULL;
 }
 
 /* Returns the next copy in @folder after the one with *@number, which was made

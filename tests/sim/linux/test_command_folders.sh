@@ -91,3 +91,15 @@ expect 1 "$seedbed" replay run
 says '/cat has changed since the run$'
 says '^/usr/bin/gone, which the run used, is missing$'
 expect 254 "$seedbed" replay run --program "$seedbed"
+
+# So is a folder that a program has listed, but not one that it has only searched.
+echo 'nodes: {count: 1, command: "echo /usr/share/*"}' >s.yaml
+run 0
+[ "$(grep -c ' listed ' run/host_files.txt)" -eq 1 ] || fail "$(cat run/host_files.txt)"
+expect 0 "$seedbed" replay run
+says_not 'has changed'
+mkdir other
+sed -i "s|listed /usr/share/|listed $PWD/other/|" run/host_files.txt
+: >other/new-package
+expect 0 "$seedbed" replay run
+says '/other/ has changed since the run$'
