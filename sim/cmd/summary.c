@@ -52,6 +52,11 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     if (result->unknown[0] != '\0') {
         fprintf(stream, "  %s\n\n", result->unknown);
     }
+    for (const char *at = result->explanation, *end;
+         (end = strchr(at, '\n')) != NULL; at = end + 1) {
+        fprintf(stream, "  - %.*s\n%s", (int)(end - at), at,
+                end[1] == '\0' ? "\n" : "");
+    }
     fputs(result->story, stream);
     fprintf(stream,
             "\n  time        %.3f s virtual in %.3f s; %" PRIu64 " event%s\n",

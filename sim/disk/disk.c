@@ -441,6 +441,7 @@ disk_free(Disk *disk)
     disk_directory_clear(disk);
     disk_fault_clear(disk);
     g_clear_pointer(&disk->paths, g_string_chunk_free);
+    g_clear_pointer(&disk->victims, g_ptr_array_unref);
     g_free(disk->files);
     g_free(disk->entries);
     g_free(disk->syncs);

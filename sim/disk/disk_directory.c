@@ -298,6 +298,7 @@ undo_last(Disk *disk, DiskLoss *loss)
                 loss->changes++;
             }
             loss->files++;
+            disk_name_victim(file, loss);
             disk_file_unref(file);
         } else {
             g_strlcpy(file->name, entry->from, sizeof(file->name));

@@ -35,10 +35,8 @@ typedef struct DiskLoss {
     unsigned files;     /* files whose creation was undone */
     unsigned records;   /* lost changes of the folders of Linux programs */
     bool lied;          /* some of it had been acknowledged by a sync */
-    /* The first files of Linux programs that lost bytes or records. These are
-     * valid as long as the disk. */
-    const char *paths[3];
-    bool more_paths;
+    /* The paths of the files of Linux programs that lost bytes or records, some several times; or NULL. Borrowed until the next power loss. */
+    GPtrArray *paths;
 } DiskLoss;
 
 typedef struct DiskChange {

@@ -505,33 +505,6 @@ redo_write(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
     return kept;
 }
 
-/* Equal paths have one address. */
-static void
-name_victim(const DiskFile *file, DiskLoss *loss)
-{
-    for (unsigned i = 0; file->path != NULL; i++) {
-        if (i == G_N_ELEMENTS(loss->paths)) {
-            loss->more_paths = true;
-            return;
-        }
-        if (loss->paths[i] == NULL || loss->paths[i] == file->path) {
-            loss->paths[i] = file->path;
-            return;
-        }
-    }
-}
-
-static void
-lose_record(const Disk *disk, uint64_t seq, DiskLoss *loss)
-{
-    loss->records++;
-    for (unsigned i = 0; !loss->more_paths && i < disk->file_count; i++) {
-        if (disk->files[i]->sync_seq == seq) {
-            name_victim(disk->files[i], loss);
-        }
-    }
-}
-
 static void
 crash_file(Disk *disk, DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
            DiskLoss *loss)
@@ -540,6 +513,7 @@ crash_file(Disk *disk, DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
     Survivors survivors =
         draw_survivors(file, &undone, last_seq, closed_seq, &disk->crash);
     const uint8_t *bytes = undone.bytes;
+    g_autoptr(GHashTable) records = g_hash_table_new(NULL, NULL); /* by seq */
 
     for (unsigned i = 0; i < undone.count; i++) {
         const DiskChange *change = &undone.changes[i];
@@ -555,16 +529,24 @@ crash_file(Disk *disk, DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
         }
         if (change->resize ? i >= survivors.journaled : kept < change->size) {
             if (is_log(file->name)) {
-                lose_record(disk, change->seq, loss);
+                loss->records++;
+                g_hash_table_add(records, GSIZE_TO_POINTER(change->seq));
             } else {
                 loss->bytes += change->size - kept;
-                name_victim(file, loss);
+                disk_name_victim(file, loss);
             }
             loss->changes++;
             loss->torn += kept > 0;
             loss->lied |= change->seq <= file->claimed_seq;
         }
         bytes += change->size;
+    }
+    for (unsigned i = 0; g_hash_table_size(records) > 0 && i < disk->file_count;
+         i++) {
+        if (g_hash_table_contains(records,
+                                  GSIZE_TO_POINTER(disk->files[i]->sync_seq))) {
+            disk_name_victim(disk->files[i], loss);
+        }
     }
     disk_file_settle(file, UINT64_MAX);
     g_free(undone.changes);
@@ -586,6 +568,8 @@ disk_journal_crash(Disk *disk, DiskLoss *loss)
     while (keep < disk->entry_count && disk->entries[keep].seq <= last_seq) {
         keep++;
     }
+    g_clear_pointer(&disk->victims, g_ptr_array_unref);
+    loss->paths = disk->victims = g_ptr_array_new();
     disk_directory_crash(disk, keep, loss);
     for (unsigned i = 0; i < disk->file_count; i++) {
         DiskFile *file = disk->files[i];

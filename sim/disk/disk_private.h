@@ -73,7 +73,8 @@ struct Disk {
     SimTime opened_at;      /* when the running transaction began */
     SimTime aged_at;        /* the time of the last disk_age() */
     uint64_t seq_at[DISK_SECONDS]; /* at the start of each second, as a ring */
-    GStringChunk *paths;           /* NULL: none yet */
+    GPtrArray *victims;  /* DiskLoss.paths of the last power loss, or NULL */
+    GStringChunk *paths; /* NULL: none yet */
     /* faults */
     SimTime slow;
     bool full, lost_sync;
@@ -146,5 +147,13 @@ void disk_journal_scope(DiskSync *sync, Slice last);
 /* Ends @sync, and returns 0 or EIO. */
 int disk_journal_sync(Disk *disk, const DiskSync *sync);
 void disk_journal_crash(Disk *disk, DiskLoss *loss);
+
+static inline void
+disk_name_victim(const DiskFile *file, DiskLoss *loss)
+{
+    if (file->path != NULL && loss->paths != NULL) {
+        g_ptr_array_add(loss->paths, (char *)file->path);
+    }
+}
 
 #endif

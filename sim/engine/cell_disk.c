@@ -8,6 +8,8 @@
 #include "nodes/member.h"
 #include "sim/disk/disk_names.h"
 
+#define PATHS_SHOWN 3u /* in Fact.file of a power loss; Fact.files has all */
+
 static CellDiskOperation *start(Cell *cell, EventKind kind, Token token,
                                 SimTime due, uint64_t seq);
 static void emit(Cell *cell, const CellDiskOperation *operation, uint64_t seq);
@@ -72,18 +74,33 @@ keep_text(Cell *cell, Slice text)
 void
 cell_disk_tell_loss(Cell *cell, const DiskLoss *loss)
 {
+    unsigned count = loss->paths != NULL ? loss->paths->len : 0;
+    g_autoptr(GHashTable) seen = NULL;
     g_autoptr(GString) paths = NULL;
+    Slice *all;
     Fact *fact;
 
     if (loss->bytes == 0 && loss->files == 0 && loss->records == 0) {
         return;
     }
     paths = g_string_new(NULL);
-    for (unsigned i = 0; i < G_N_ELEMENTS(loss->paths) && loss->paths[i]; i++) {
-        g_string_append_printf(paths, "%s%s", i ? ", " : "", loss->paths[i]);
-    }
-    g_string_append(paths, loss->more_paths ? ", ..." : "");
+    seen = g_hash_table_new(g_str_hash, g_str_equal);
     fact = cell_fact(cell, FACT_LOST);
+    fact->files = all =
+        count > 0 ? effects_alloc(&cell->out->fx, count * sizeof(Slice)) : NULL;
+    for (unsigned i = 0; i < count; i++) {
+        char *path = loss->paths->pdata[i];
+
+        if (!g_hash_table_add(seen, path)) {
+            continue;
+        }
+        if (fact->file_count <= PATHS_SHOWN) {
+            g_string_append_printf(paths, "%s%s", i ? ", " : "",
+                                   fact->file_count < PATHS_SHOWN ? path
+                                                                  : "...");
+        }
+        all[fact->file_count++] = slice_text(path);
+    }
     fact->size = loss->bytes;
     fact->value = loss->files;
     fact->offset = loss->records;

@@ -93,8 +93,8 @@ world_visit_new(World *world, NodeId host, SimTime at, bool alone)
     return visit;
 }
 
-void
-world_visit_free(WorldVisit *visit)
+static void
+requeue(WorldVisit *visit)
 {
     GArray *postponed = visit->postponed;
 
@@ -102,6 +102,30 @@ world_visit_free(WorldVisit *visit)
         queue_push(visit->world->queue, &g_array_index(postponed, Event, i));
     }
     g_clear_pointer(&postponed, g_array_unref);
+}
+
+void
+world_visit_free(WorldVisit *visit)
+{
+    requeue(visit);
     cell_output_reset(visit->world->shared->output);
     g_free(visit);
+}
+
+const Record *
+world_visit_ask(World *world, NodeId host, SimTime at)
+{
+    WorldVisit visit = {world, world->shared->cells[host], .now = at};
+    const Record *record;
+
+    if (!visit.cell->up || !visit.cell->carrier->has_kernel) {
+        return NULL;
+    }
+    visit.postponed = g_array_new(FALSE, FALSE, sizeof(Event));
+    world_visit_send(&visit, slice_text(""));
+    do {
+        record = world_visit_next(&visit, visit.now + 1);
+    } while (record != NULL && record->event->kind != EVENT_VISIT);
+    requeue(&visit);
+    return record;
 }

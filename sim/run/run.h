@@ -237,6 +237,8 @@ typedef struct RunResult {
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
+    char explanation[2048];           /* lines, see explanation.h */
+    unsigned explaining_fault;        /* the first fault that they name, or 0 */
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];

@@ -5,11 +5,13 @@
 
 #include "sim/linearizability/linear_draw.h"
 #include "sim/linearizability/linear_text.h"
+#include "sim/protocols/commands/command_progress.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/trace/fault_names.h"
 
 static bool see_last_words(void *observer, const Record *record);
+static void explain(RunObserver *observer, RunResult *result);
 static void name_groups(Charts *charts, const Scenario *scenario);
 static bool write_why(const RunObserver *observer, GError **error);
 
@@ -25,6 +27,9 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
         engine_resume(observer->engine, see_last_words, observer);
         g_strlcpy(result->last_words, observer->last_words.text,
                   sizeof(result->last_words));
+    }
+    if (observer->explanation != NULL) {
+        explain(observer, result);
     }
     if (observer->folder != NULL) {
         g_autofree char *path = path_of(observer, "digest.ckpt");
@@ -88,8 +93,35 @@ see_last_words(void *data, const Record *record)
     }
     if (event_cell(record->event) == observer->last_words.host) {
         run_output_observe(observer->output, record);
+        damaged_files_observe(observer->damaged_files, record);
     }
     return last_words_observe(&observer->last_words, record);
+}
+
+/* The kernels are asked only if they are as the run has left them, and if their programs need not go on. */
+static void
+explain(RunObserver *observer, RunResult *result)
+{
+    const RunOptions *options = observer->options;
+
+    if (result->verdict != RUN_PASS && observer->events > 0) {
+        bool hangs;
+        NodeId host = command_progress_suspect(
+            observer->checks,
+            result->violation_count > 0 ? result->violations[0].check : NULL,
+            result->violations[0].node, &hangs);
+
+        damaged_files_explain(observer->damaged_files, host, result);
+        if (!observer->cut && observer->last_words.host == 0 &&
+            options->stop_at == SIM_NEVER && options->stop_event == 0 &&
+            options->visit == NULL && options->debugger == NULL) {
+            hang_explain(observer->hang, engine_leave(observer->engine),
+                         hangs ? host : 0, result);
+        }
+    }
+    hang_free(observer->hang);
+    damaged_files_free(observer->damaged_files);
+    explanation_free(observer->explanation);
 }
 
 /* Adds the names of groups to headings, lanes and the bars of faults. */

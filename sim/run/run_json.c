@@ -80,6 +80,12 @@ run_json(const RunOptions *options, const RunResult *result)
     json_violations(json, result);
     json_refusals(json, result->refusals);
     json_known(json, options->known, result);
+    if (result->explanation[0] != '\0') {
+        json_lines(json, "explanation", result->explanation);
+    }
+    if (result->explaining_fault != 0) {
+        MEMBER("explaining_fault", int, result->explaining_fault);
+    }
     signature_of(result, signature);
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);

@@ -194,6 +194,9 @@ observe_commands(RunObserver *observer, const Record *record)
             command_waits_not_back(observer->checks, id);
         }
     }
+    explanation_observe(observer->explanation, record);
+    damaged_files_observe(observer->damaged_files, record);
+    hang_observe(observer->hang, record);
     host_files_observe(observer->host_files, record);
     if (observer->messages != NULL) {
         run_messages_observe(observer->messages, record);
@@ -459,6 +462,10 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->cost = run_cost_new(options, scenario, engine_host_count(engine));
     if (scenario->expect.commands) {
         observer->host_files = g_ptr_array_new_with_free_func(g_free);
+        observer->explanation =
+            explanation_new(scenario, engine_host_count(engine));
+        observer->damaged_files = damaged_files_new(observer->explanation);
+        observer->hang = hang_new(observer->explanation);
     }
     about = run_observer_about(observer);
     digest_init(

@@ -7,6 +7,8 @@
 #include "sim/carriers/crash_box.h"
 #include "sim/checks/catch_up.h"
 #include "sim/metrics/metrics.h"
+#include "sim/run/commands/damaged_files.h"
+#include "sim/run/commands/hang.h"
 #include "sim/run/onset.h"
 #include "sim/run/run_clients.h"
 #include "sim/run/run_clocks.h"
@@ -44,9 +46,12 @@ struct RunObserver {
     Onset *onset;
     RunCost *cost;
     LastWords last_words;
-    RunKnown *known;      /* or NULL */
-    unsigned known_count; /* the first violations, which may all be known */
-    bool history_broken;  /* its model found a failure, known or not */
+    RunKnown *known;          /* or NULL */
+    unsigned known_count;     /* the first violations, which may all be known */
+    bool history_broken;      /* its model found a failure, known or not */
+    Explanation *explanation; /* these three are NULL without commands */
+    DamagedFiles *damaged_files;
+    Hang *hang;
     uint64_t events;
     uint64_t last_event; /* later records are not part of the run */
     uint64_t sample_at;  /* the next event for take_sample() */

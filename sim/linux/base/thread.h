@@ -189,8 +189,9 @@ typedef struct Thread {
     /* A call that is made again after a stop keeps the deadline of its wait. */
     SimTime last_deadline;
     bool keeps_deadline;
-    bool meets_stop; /* its process was stopped during its current call */
-    int call_error;  /* that a fault has given to its current call, or 0 */
+    bool meets_stop;  /* its process was stopped during its current call */
+    int call_error;   /* that a fault has given to its current call, or 0 */
+    const char *call; /* the name of its current or last system call, or NULL */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */

@@ -125,6 +125,19 @@ sys_lock_release(Inode *inode, const void *owner)
     apply(inode, all);
 }
 
+const Process *
+sys_lock_holder(const Inode *inode, const Process *waiter)
+{
+    const FileLock *lock;
+
+    LIST_FOREACH (lock, &inode->locks, link) {
+        if (lock->taker != waiter->id) {
+            return thread_find_process(lock->taker);
+        }
+    }
+    return waiter;
+}
+
 /* Returns true if the process @holder waits for @waiter, maybe through others.
  * Like Linux, it gives up after ten. */
 static bool

@@ -37,6 +37,7 @@ seedbed_linux_SOURCES += %D%/vdso.c %D%/vdso.h
 seedbed_linux_SOURCES += %D%/visitor.c %D%/visitor.h
 seedbed_linux_SOURCES += %D%/sys_clock.c %D%/sys_clock.h
 seedbed_linux_SOURCES += %D%/voidstar.c %D%/voidstar.h
+seedbed_linux_SOURCES += %D%/wait_list.c %D%/wait_list.h
 seedbed_linux_SOURCES += %D%/yield_point.c %D%/yield_point.h
 seedbed_linux_SOURCES += %D%/sys_aio.c
 seedbed_linux_SOURCES += %D%/sys_clone.c

@@ -156,6 +156,7 @@ answer(long number)
                       "%s uses system calls of 32 bits",
                       self->process->program);
     }
+    self->call = call->name;
     polling_before_call(number);
     if (leaves) {
         strace_call(number, call, arguments, STRACE_NO_RESULT);

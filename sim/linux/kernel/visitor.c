@@ -10,6 +10,7 @@
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/packer.h"
+#include "sim/linux/kernel/wait_list.h"
 
 static MailboxVisit visit;
 static char *command; /* NULL before the first input */
@@ -193,6 +194,11 @@ visitor_input(Slice bytes)
 {
     const uint8_t *rest = bytes.data + sizeof visit;
 
+    if (bytes.size == 0) {
+        thread_paused = true;
+        wait_list_state();
+        return;
+    }
     assert(bytes.size >= sizeof visit && !typed_all);
     memcpy(&visit, bytes.data, sizeof visit);
     if (command == NULL) {

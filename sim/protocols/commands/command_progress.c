@@ -3,6 +3,7 @@
 #include "sim/protocols/commands/command_progress.h"
 
 #include "sim/checks/after_faults.h"
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/command_waits.h"
 #include "sim/scenario/scenario_command.h"
@@ -125,4 +126,24 @@ command_progress_judge_end(CommandChecks *self)
             doubt_unfinished(self, id);
         }
     }
+}
+
+NodeId
+command_progress_suspect(const Checks *checks, const char *check, NodeId node,
+                         bool *hangs)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+    NodeId id = check != NULL ? node : self->first_failed;
+
+    id = id <= self->host_count ? id : 0;
+    *hangs =
+        id != 0 && (g_strcmp0(check, "after-faults") == 0 ||
+                    g_strcmp0(check, "service-back") == 0 ||
+                    (id == self->first_failed && self->hosts[id].begun &&
+                     !self->hosts[id].finished && !self->hosts[id].failed));
+    /* A node that fails at every start has no violation. */
+    for (NodeId other = 1; id == 0 && other <= self->host_count; other++) {
+        id = self->hosts[other].starts.failures > 0 ? other : 0;
+    }
+    return id;
 }
