@@ -11,6 +11,7 @@ libsim_a_SOURCES += %D%/report_log.c %D%/report_log.h
 libsim_a_SOURCES += %D%/report_log_compare.c %D%/report_log_compare.h
 libsim_a_SOURCES += %D%/report_story.c %D%/report_story.h
 libsim_a_SOURCES += %D%/report_tables.c %D%/report_tables.h
+libsim_a_SOURCES += %D%/report_tests.c %D%/report_tests.h
 libsim_a_SOURCES += %D%/report_timeline.c %D%/report_timeline.h
 libsim_a_SOURCES += %D%/report_words.c %D%/report_words.h
 libsim_a_SOURCES += %D%/chart_layout.c %D%/chart_layout.h

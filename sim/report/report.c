@@ -17,6 +17,7 @@
 #include "sim/report/report_log.h"
 #include "sim/report/report_story.h"
 #include "sim/report/report_tables.h"
+#include "sim/report/report_tests.h"
 #include "sim/report/report_timeline.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/util/html.h"
@@ -28,6 +29,7 @@
 #define PICTURE_MAX ((size_t)8 * 1024 * 1024)
 
 static void put_head(GString *out, const ReportData *data);
+static void put_explanation(GString *out, const ReportData *data);
 static void put_refusals(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data,
                          const ReportLog *log);
@@ -290,6 +292,7 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
             told = check;
         }
         if (violation != NULL && i == 0 && data->has_commands) {
+            put_explanation(out, data);
             report_log_last_lines(out, log, host_of(violation));
         }
     }
@@ -299,6 +302,30 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
         html_text(out, doubt);
         g_string_append(out, "</p>\n");
     }
+    if (count == 0) {
+        put_explanation(out, data);
+    }
+}
+
+static void
+put_explanation(GString *out, const ReportData *data)
+{
+    JsonArray *lines = report_json_array(data->run, "explanation");
+
+    if (lines == NULL) {
+        return;
+    }
+    g_string_append(out, "<ul class=\"explanation\">\n");
+    for (unsigned i = 0; i < json_array_get_length(lines); i++) {
+        JsonNode *line = json_array_get_element(lines, i);
+
+        if (json_node_get_value_type(line) == G_TYPE_STRING) {
+            g_string_append(out, "<li>");
+            html_text(out, json_node_get_string(line));
+            g_string_append(out, "</li>\n");
+        }
+    }
+    g_string_append(out, "</ul>\n");
 }
 
 /* Rows of one kind follow each other, and share their hint. */
@@ -491,6 +518,19 @@ put_timeline(GString *out, const ReportData *data)
                 packages[i]);
             html_text(out, kinds);
             g_string_append(out, "</li>");
+        }
+    }
+    for (const char *const *outcome = report_tests_outcomes; *outcome != NULL;
+         outcome++) {
+        unsigned count = 0;
+
+        for (unsigned i = 0; i < data->tests->len; i++) {
+            count += report_tests_is(data->tests->pdata[i], *outcome);
+        }
+        if (count > 0) {
+            g_string_append_printf(
+                out, "<li><i class=\"test t-%s\"></i>%u test%s %s</li>",
+                *outcome, count, count == 1 ? "" : "s", *outcome);
         }
     }
     g_string_append(out, "</ul>\n");

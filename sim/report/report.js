@@ -41,25 +41,25 @@
   document.querySelectorAll('svg.wide').forEach(function (svg) {
     var readout = document.getElementById(svg.id + '-readout');
     svg.addEventListener('pointerover', function (event) {
-      var at = event.target;
+      var at = /** @type {Element} */ (event.target);
       while (at && at !== svg) {
         var title = at.querySelector(':scope > title');
         if (title) { readout.textContent = title.textContent.trim(); return; }
-        at = at.parentNode;
+        at = at.parentElement;
       }
     });
   });
 
   addEventListener('beforeprint', function () {
     // Not the events: they would be fifty sheets.
-    document.querySelectorAll('details:not(.events)').forEach(function (details) {
+    document.querySelectorAll('details:not(.events)').forEach(function (/** @type {HTMLDetailsElement} */ details) {
       details.open = true;
     });
   });
 }());
 
 // The timeline and each chart zoom by themselves.
-document.querySelectorAll('svg[data-span]').forEach(function (svg) {
+document.querySelectorAll('svg[data-span]').forEach(function (/** @type {SVGSVGElement} */ svg) {
   'use strict';
   var left = +svg.dataset.left, width = +svg.dataset.width;
   var span = +svg.dataset.span, axis = +svg.dataset.axis;
@@ -112,7 +112,7 @@ document.querySelectorAll('svg[data-span]').forEach(function (svg) {
       step *= span * (high - low) / step > 18 ? 5 : 2;
     }
     var digits = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
-    svg.querySelectorAll('[data-ticks]').forEach(function (ticks) {
+    svg.querySelectorAll('[data-ticks]').forEach(function (/** @type {SVGElement} */ ticks) {
       var y = +ticks.dataset.ticks;
       ticks.textContent = '';
       for (var n = Math.ceil(low * span / step - 1e-9);
@@ -145,7 +145,7 @@ document.querySelectorAll('svg[data-span]').forEach(function (svg) {
     'all': function () { zoom(0, 1); }
   };
   var section = svg.closest('section');
-  section.querySelectorAll('[data-zoom]').forEach(function (button) {
+  section.querySelectorAll('[data-zoom]').forEach(function (/** @type {HTMLElement} */ button) {
     button.addEventListener('click', function () {
       actions[button.dataset.zoom]((low + high) / 2, (high - low) / 2);
     });

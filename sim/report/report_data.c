@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/report/report.h"
+#include "sim/report/report_tests.h"
 #include "sim/trace/story.h"
 #include "sim/util/json_text.h"
 
@@ -48,6 +49,7 @@ report_data_load(const char *folder, GError **error)
     data->faults = g_array_new(FALSE, FALSE, sizeof(ReportFault));
     g_array_set_clear_func(data->faults, clear_fault);
     data->clocks = g_array_new(FALSE, FALSE, sizeof(ReportClock));
+    data->tests = report_tests_load(folder);
     data->pictures = g_ptr_array_new_with_free_func(g_free);
     if (!g_file_test(folder, G_FILE_TEST_IS_DIR)) {
         g_set_error(error, DATA_ERROR, 0,
@@ -525,6 +527,7 @@ report_data_free(ReportData *data)
     g_array_unref(data->hits);
     g_array_unref(data->faults);
     g_array_unref(data->clocks);
+    g_ptr_array_unref(data->tests);
     g_free(data->scenario);
     g_free(data->plan);
     g_free(data->story);

@@ -61,6 +61,7 @@ typedef struct ReportData {
     GArray *roles;         /* ReportRole, by node and time as in the file */
     GArray *hits;          /* ReportHit */
     GArray *faults;        /* ReportFault */
+    GPtrArray *tests;      /* JsonObject: the lines of tests.jsonl */
     GArray *clocks;        /* ReportClock; empty if all are exact */
     char *scenario, *plan; /* contents of the files; NULL: missing */
     char *story;           /* all lines; NULL: folder of an older build */

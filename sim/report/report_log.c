@@ -11,6 +11,7 @@
 #include "sim/report/report_assets.h"
 #include "sim/report/report_event.h"
 #include "sim/report/report_log_compare.h"
+#include "sim/report/report_tests.h"
 #include "sim/util/html.h"
 
 #define LAST_LINES 10u
@@ -195,6 +196,42 @@ by_time(gconstpointer left, gconstpointer right)
     return (one->at > other->at) - (one->at < other->at);
 }
 
+/* Returns the number of the last fault that touched the failure. If the run does not name it, takes the last one before the failure, if possible at its host. Returns 0 if there is none. */
+static uint64_t
+opening_fault(const ReportData *data)
+{
+    JsonArray *all = report_json_array(data->run, "violations");
+    JsonObject *first = all != NULL && json_array_get_length(all) > 0
+                            ? report_json_item(all, 0)
+                            : NULL;
+    JsonObject *test = first != NULL ? report_tests_find(data, first) : NULL;
+    uint64_t named = (test != NULL ? report_json_count(test, "fault") : 0)
+                         ?: report_json_count(data->run, "explaining_fault");
+    SimTime until = test != NULL ? report_json_count(test, "end_ns")
+                                 : report_json_times(data->run).began;
+    g_autofree char *host =
+        g_strdup_printf("\\bn%" PRIu64 "\\b",
+                        first != NULL ? report_json_count(first, "node") : 0);
+    const ReportFault *last[2] = {NULL, NULL}; /* elsewhere, and at the host */
+
+    if (named != 0 ||
+        g_str_equal(report_json_text(data->run, "verdict", ""), "pass")) {
+        return named;
+    }
+    for (unsigned i = 0; i < data->faults->len; i++) {
+        const ReportFault *fault = &g_array_index(data->faults, ReportFault, i);
+        bool here = g_regex_match_simple(host, fault->whom, G_REGEX_RAW, 0);
+
+        if (fault->start <= until &&
+            (last[here] == NULL || fault->start >= last[here]->start)) {
+            last[here] = fault;
+        }
+    }
+    return last[1] != NULL   ? last[1]->line
+           : last[0] != NULL ? last[0]->line
+                             : 0;
+}
+
 void
 report_log(GString *out, const ReportLog *log)
 {
@@ -202,8 +239,10 @@ report_log(GString *out, const ReportLog *log)
         return;
     }
     g_string_append_printf(
-        out, "<section id=\"log\" class=\"long\" data-end=\"%" PRIu64 "\">\n",
-        log->data->end);
+        out,
+        "<section id=\"log\" class=\"long\" data-end=\"%" PRIu64
+        "\" data-fault=\"%" PRIu64 "\">\n",
+        log->data->end, opening_fault(log->data));
     put_tools(out, log);
     g_string_append(out, "<div id=\"log-rows\" tabindex=\"0\"></div>\n"
                          "<pre id=\"log-text\" hidden>");

@@ -4,10 +4,15 @@
 (function () {
   'use strict';
   const BLOCK = 100, AT_ONCE = 1000, BEFORE_TROUBLE = 6;
+  const FOLD_LEAST = 4, FOLD_PERIOD = 60;
+  // Dates, times, durations and counts of attempts differ in repeated lines.
+  const VARYING = /\b\d\d?:\d\d:[\d.,]+|T[\d:.]{8,}|\b1\d{9}[\d.]*|\b[\d.]{1,20} ?[mµun]?s\b|(attempt|retry|try)\W{1,3}\d+/gi;
   const looks = { '|': 'printed', '+': 'extra', '-': 'missing', '>': 'sent',
-    '!': 'sent trouble', '*': 'fault', 'X': 'failed', '.': 'remark' };
+    '!': 'sent trouble', '*': 'fault', 'X': 'failed', '.': 'remark',
+    '=': 'folded' };
   const signs = { '+': '+', '-': '−', '!': '!', '*': '⚡', 'X': '✗' };
-  const part = name => document.getElementById('log-' + name);
+  const part = name => /** @type {HTMLInputElement} */ (document.getElementById('log-' + name));
+  const about = document.getElementById('log').dataset;
   const box = part('rows'), search = part('search');
   const service = host => host.split(':')[0];
   const lines = part('text').textContent.split('\n').slice(0, -1).map(line => {
@@ -45,10 +50,18 @@
     block.style.height = '';
     shown.slice(block.first, block.first + BLOCK).forEach(line => {
       const row = add(block, 'div', looks[line.kind] + (line === current ? ' current' : ''));
-      add(row, 'a', 'at', line.time.slice(0, -3)).onclick = () => reveal(line);
+      add(row, 'a', 'at', line.time.slice(0, -3)).onclick = () => reveal(line.folded ? line.folded[0] : line);
       add(row, 'span', 'host', line.host).style.setProperty('--hue', hues.get(service(line.host)));
       add(row, 'b', 'sign', signs[line.kind]);
       const text = add(row, 'span', 'text', line.peer && '→ ' + line.peer + '  ');
+      if (line.folded) {
+        add(text, 'button', '', line.text).onclick = () => {
+          line.folded.forEach(other => { other.open = true; });
+          filter();
+          go(line.folded[0]);
+        };
+        return;
+      }
       const found = needle && needle.exec(line.text);
       text.append(found ? line.text.slice(0, found.index) : line.text);
       if (found) {
@@ -61,16 +74,44 @@
     if (entry.isIntersecting) { fill(entry.target); }
   }), { root: box, rootMargin: '600px' });
 
+  // Puts one row in place of a series of lines that all came shortly before,
+  // with no fault in between. So a loop that prints several lines folds, too.
+  function fold(all) {
+    const rows = [], seen = new Map();
+    let folded = [];
+    function flush() {
+      rows.push(...folded.length < FOLD_LEAST ? folded : [{
+        kind: '=', time: folded[0].time, host: '', peer: '', folded,
+        text: folded.length.toLocaleString('en') + ' repeated lines, until ' +
+          folded[folded.length - 1].time.slice(0, -3) + ' s' }]);
+      folded = [];
+    }
+    all.forEach((line, index) => {
+      line.key = line.key || [line.kind, line.host, line.peer, line.text.replace(VARYING, '')].join();
+      if ('*X'.includes(line.kind)) { seen.clear(); }
+      if (!line.open && index - seen.get(line.key) <= FOLD_PERIOD) {
+        folded.push(line);
+      } else {
+        flush();
+        rows.push(line);
+      }
+      seen.set(line.key, index);
+    });
+    flush();
+    return rows;
+  }
+
   // Faults and failures pass all filters but the span.
   function filter() {
     const messages = part('messages').value, marked = part('marked').checked;
     needle = search.value && new RegExp(search.value.replace(/[^\w ]/g, '\\$&'), 'i');
-    shown = lines.filter(line => line.at >= from && line.at <= to && (
+    const passed = lines.filter(line => line.at >= from && line.at <= to && (
       line.kind === '*' || line.kind === 'X' || (
         (!marked || '+-!'.includes(line.kind)) &&
         (!line.peer || messages === 'all' || (messages === 'near' && (line.near || needle))) &&
         (!chosen.size || chosen.has(service(line.host)) || chosen.has(service(line.peer))) &&
         (!needle || needle.test(line.text)))));
+    shown = needle ? passed : fold(passed);
     watcher.disconnect();
     box.textContent = '';
     for (let first = 0; first < shown.length; first += BLOCK) {
@@ -80,7 +121,7 @@
       if (first === 0 || shown.length <= AT_ONCE) { fill(block); } else { watcher.observe(block); }
     }
     box.scrollTop = 0;
-    part('count').textContent = shown.length.toLocaleString('en') + ' of ' +
+    part('count').textContent = passed.length.toLocaleString('en') + ' of ' +
       lines.length.toLocaleString('en') + ' lines' + (to === Infinity ? '' :
       ', from ' + from.toFixed(3) + ' to ' + to.toFixed(3) + ' s');
   }
@@ -88,17 +129,18 @@
     const index = shown.indexOf(line), number = Math.floor(index / BLOCK);
     if (index < 0) { return; }
     [...box.children].slice(Math.max(0, number - 1), number + 2).forEach(fill);
-    const row = box.children[number].children[index % BLOCK];
+    const row = /** @type {HTMLElement} */ (box.children[number].children[index % BLOCK]);
     box.querySelectorAll('.current').forEach(other => other.classList.remove('current'));
     row.classList.add('current');
     current = line;
     box.scrollTop = row.offsetTop - box.clientHeight / 5;
   }
   function reveal(line) {
+    line.open = true;
     search.value = '';
     part('marked').checked = false;
     chosen.clear();
-    [...part('services').children].forEach(button => { button.ariaPressed = false; });
+    [...part('services').children].forEach(button => { button.ariaPressed = 'false'; });
     if (line.peer && !line.near) { part('messages').value = 'all'; }
     filter();
     go(line);
@@ -130,13 +172,14 @@
     go(failure);
   };
   document.getElementById('timeline').addEventListener('span', event => {
-    const end = document.getElementById('log').dataset.end / 1e9;
-    const [low, high] = event.detail;
+    const end = +about.end / 1e9;
+    const [low, high] = /** @type {CustomEvent} */ (event).detail;
     from = low * end;
     to = low === 0 && high === 1 ? Infinity : high * end;
     filter();
     go(current);
   });
   filter();
-  go(fault || failure);
+  go(lines.find(line => line.kind === '*' && line.text.startsWith(`fault ${about.fault}:`)) ||
+    failure || fault);
 }());

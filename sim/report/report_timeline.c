@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/report/report_tests.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/util/html.h"
 
@@ -23,6 +24,8 @@
 #define TICKS_MAX    9u
 #define CROWD        4000u /* with more bands, the shortest are left out */
 #define NODES_MAX    30u   /* with more nodes, equal ones share a row */
+#define TEST_LANES                                                             \
+    6u /* further tests that overlap are drawn on top of others */
 
 /* Nodes with the same roles at the same times. */
 typedef struct Row {
@@ -49,6 +52,7 @@ static bool continues(const GArray *faults, unsigned before,
 static void draw_faults(const Timeline *timeline);
 static void draw_nodes(const Timeline *timeline);
 static void draw_hits(const Timeline *timeline);
+static unsigned draw_tests(Timeline timeline, GString *out);
 static void draw_axis(const Timeline *timeline);
 static void draw_onset(const Timeline *timeline);
 static void draw_violations(const Timeline *timeline);
@@ -67,6 +71,7 @@ report_timeline(GString *out, const ReportData *data)
     Timeline timeline = {.out = out,
                          .data = data,
                          .span = data->end > 0 ? (double)data->end : 1};
+    g_autoptr(GString) tests = g_string_new(NULL);
     unsigned height;
 
     timeline.lane_of = g_new0(unsigned, data->faults->len + 1);
@@ -89,6 +94,7 @@ report_timeline(GString *out, const ReportData *data)
                                                           : 26;
     timeline.axis_top =
         timeline.nodes_top + timeline.rows->len * timeline.node_height + 4;
+    timeline.axis_top += draw_tests(timeline, tests);
     height = timeline.axis_top + AXIS_HEIGHT;
     g_string_append_printf(
         out,
@@ -102,6 +108,7 @@ report_timeline(GString *out, const ReportData *data)
     draw_faults(&timeline);
     draw_nodes(&timeline);
     draw_hits(&timeline);
+    g_string_append(out, tests->str);
     draw_axis(&timeline);
     draw_onset(&timeline);
     draw_violations(&timeline);
@@ -345,6 +352,66 @@ draw_hits(const Timeline *timeline)
                   0);
         g_string_append(timeline->out, "</g>\n");
     }
+}
+
+static void
+draw_test(const Timeline *timeline, JsonObject *test, const char *outcome,
+          unsigned lane)
+{
+    SimTime begin = report_json_count(test, "begin_ns");
+    SimTime end = MAX(begin, report_json_count(test, "end_ns"));
+    const char *name = report_json_text(test, "name", "");
+    g_autofree char *class = g_strconcat("test t-", outcome, NULL);
+    unsigned y = timeline->axis_top + lane * FAULT_HEIGHT;
+
+    g_string_append(timeline->out, "<g><title>");
+    html_printf(timeline->out, "%s: %s, %.3f s to %.3f s\n%s\n%s", name,
+                outcome, (double)begin / 1e9, (double)end / 1e9,
+                report_json_text(test, "message", ""),
+                report_json_text(test, "reason", ""));
+    g_string_append(timeline->out, "</title>");
+    put_bar(timeline, class, begin, end, y, FAULT_HEIGHT - 2);
+    put_label(timeline, "faultname", begin, end, y + 11, name, 0);
+    g_string_append(timeline->out, "</g>\n");
+}
+
+/* Draws the tests into @out, where the axis would be. Returns their height. Failed ones come last, so that no other covers them. */
+static unsigned
+draw_tests(Timeline timeline, GString *out)
+{
+    const GPtrArray *tests = timeline.data->tests;
+    unsigned lanes = 0;
+
+    if (tests->len == 0) {
+        return 0;
+    }
+    timeline.out = out;
+    g_string_append_printf(
+        out, "<text class=\"who\" x=\"%u\" y=\"%u\">tests</text>\n",
+        timeline.left - 8, timeline.axis_top + 12);
+    for (const char *const *outcome = report_tests_outcomes; *outcome != NULL;
+         outcome++) {
+        SimTime free_from[TEST_LANES] = {0};
+
+        for (unsigned i = 0, drawn = 0; i < tests->len && drawn < CROWD; i++) {
+            JsonObject *test = tests->pdata[i];
+            SimTime begin = report_json_count(test, "begin_ns");
+            unsigned lane = 0;
+
+            while (lane < TEST_LANES && free_from[lane] > begin) {
+                lane++;
+            }
+            lane = lane < TEST_LANES ? lane : i % TEST_LANES;
+            free_from[lane] =
+                MAX(free_from[lane], report_json_count(test, "end_ns"));
+            lanes = MAX(lanes, lane + 1);
+            if (report_tests_is(test, *outcome)) {
+                draw_test(&timeline, test, *outcome, lane);
+                drawn++;
+            }
+        }
+    }
+    return lanes * FAULT_HEIGHT + 4;
 }
 
 /* Draws an axis with steps of 1, 2 or 5 times a power of ten. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_report_event
 SHELL_TESTS += %D%/test_charts.sh
+SHELL_TESTS += %D%/test_explanation.sh
 SHELL_TESTS += %D%/test_plot.sh
 SHELL_TESTS += %D%/test_report.sh
 SHELL_TESTS += %D%/test_report_browser.sh

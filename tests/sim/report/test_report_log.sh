@@ -41,6 +41,23 @@ says '^<h1>Test failed: paid once</h1>'
 says '<title>n2 .api:1. waiting, 0.000 s to 1.00. s'
 says '<title>n3 .job:1. done, 1.00. s to '
 
+# The log opens at the fault of the failed test, or else at the last one before the failure.
+printf '%s,pause,%s00000000,%s50000000,n1\n' 1 11 11 2 15 15 3 45 45 >>run/faults.csv
+rm -f run/tests.jsonl
+expect 0 "$seedbed" report run
+page run
+says 'data-fault="2"'
+says_not 'class="z test '
+{
+    printf '%s\n' '[1]' '{"outcome": 5}' '' '{"name'
+    printf '%100000s\n' '' | tr ' ' '['
+    echo '{"client": 4, "name": "paid once", "outcome": "failed", "begin_ns": 5, "end_ns": 2000000000, "fault": 1}'
+} >run/tests.jsonl
+expect 0 "$seedbed" report run
+page run
+says 'data-fault="1"'
+says '<title>paid once: failed, 0.000 s to 2.000 s'
+
 # Keys and receipts differ too, but only the second charge is marked.
 if [ "${TEST_FULL:-}" = 1 ]; then
     expect 1 "$seedbed" run "$till" --out run
