@@ -14,7 +14,7 @@ let unread = "", sessionId;
 browser.stdio[4].setEncoding("utf8").on("data", bytes => {
   const messages = (unread + bytes).split("\0");
   unread = messages.pop();
-  for (const message of messages.map(JSON.parse)) waiting[message.id]?.(message.result);
+  for (const message of messages.map(text => JSON.parse(text))) waiting[message.id]?.(message.result);
 });
 
 const command = (method, params) => new Promise(resolve => browser.stdio[3].write(

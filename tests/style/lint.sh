@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
-# all Lua scripts and pyflakes on those in Python.
+# all Lua scripts, pyflakes on those in Python, and eslint and tsc on the
+# JavaScript of the report.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
@@ -13,13 +14,15 @@
 set -u
 export LC_ALL=C
 
-for tool in clang-tidy shellcheck luacheck pyflakes3; do
+for tool in clang-tidy shellcheck luacheck pyflakes3 eslint tsc; do
+    package=${tool/luacheck/lua-check}
     command -v "$tool" >/dev/null || {
         echo "lint: found no $tool; install the Debian package" \
-            "${tool/luacheck/lua-check}" >&2
+            "${package/tsc/node-typescript}" >&2
         exit 255
     }
 done
+settings=$(cd "$(dirname "$0")" && pwd)
 cd "${1:?SOURCE is missing}" || exit 255
 shift
 export flags="$*"
@@ -61,7 +64,23 @@ judge_python() {
     sources -name '*.py' | xargs -r pyflakes3 2>&1
 }
 
-mistakes=$({ judge_c; judge_shell; judge_lua; judge_python; } |
+# Only Debian's own Node.js finds the modules of Debian's eslint by itself.
+judge_javascript() {
+    local files said
+
+    mapfile -t files < <(sources -path '*sim/report/*.js')
+    [ "${#files[@]}" -gt 0 ] || return
+    said=$(NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -f unix \
+        -c "$settings/eslint.json" "${files[@]}") ||
+        grep '^/' <<<"$said" || echo "${files[0]}:1:1: error: eslint fails"
+    said=$(tsc --allowJs --checkJs --noEmit --skipLibCheck --target es2020 \
+        --moduleResolution node --typeRoots /nonexistent \
+        "$settings/node.d.ts" "${files[@]}") ||
+        sed -E 's/\(([0-9]+),([0-9]+)\):/:\1:\2:/' <<<"$said" | grep '^[^ ]' ||
+        echo "${files[0]}:1:1: error: tsc fails"
+}
+
+mistakes=$({ judge_c; judge_shell; judge_lua; judge_python; judge_javascript; } |
     sed "s,^$PWD/,," | sort -u)
 if [ -n "$mistakes" ]; then
     echo "$mistakes"

@@ -1,13 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# `make lint` finds a mistake planted in a C file, a shell script and a Lua
-# script, and fails when a tool is missing or crashes.
+# `make lint` finds a mistake planted in a C file, a shell script, a Lua script
+# and JavaScript, and fails when a tool is missing or crashes.
 set -u
 
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
-for tool in clang-tidy shellcheck luacheck; do
+for tool in clang-tidy shellcheck luacheck eslint tsc; do
     command -v "$tool" >/dev/null || exit 77
 done
 work=$(mktemp -d) || exit 99
@@ -34,6 +34,11 @@ echo 'int first(const int *from) { return from ? *from : 0; }' \
 printf '#!/bin/sh\ncd /tmp || exit\n' >"$work/tree/tests/good.sh"
 echo 'sleep("1 s")' >"$work/tree/tests/good.lua"
 expect 0 'lint: no mistakes'
+
+mkdir -p "$work/tree/sim/report"
+echo 'const unused = document.titel;' >"$work/tree/sim/report/bad.js"
+expect 1 "sim/report/bad.js:1:25:*'titel'*no-unused-vars*lint: 2 mistakes"
+rm "$work/tree/sim/report/bad.js"
 
 echo 'slep(os.time())' >"$work/tree/tests/bad.lua"
 expect 1 "tests/bad.lua:1:1:*'slep'*'os'*lint: 2 mistakes"
