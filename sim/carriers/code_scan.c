@@ -387,6 +387,17 @@ section_named(Slice file, const Elf64_Ehdr *header, const char *wanted)
     return (Elf64_Shdr){0};
 }
 
+Slice
+code_scan_section(Slice file, const char *name, uint64_t *address)
+{
+    Elf64_Ehdr header;
+    Elf64_Shdr section =
+        section_named(file, fetch(file, 0, &header, sizeof header), name);
+
+    *address = section.sh_addr;
+    return part_of(file, section.sh_offset, section.sh_size);
+}
+
 char *
 code_scan_plain_name(const char *symbol)
 {

@@ -12,6 +12,9 @@
 GArray *code_scan_file(Slice file);
 /* Scans @memory, in which a thread is about to execute the byte @entry. */
 GArray *code_scan_memory(Slice memory, size_t entry, bool generated);
+/* Returns the section @name of @file, which is empty if it is missing. Stores
+ * the @address that it is linked for. */
+Slice code_scan_section(Slice file, const char *name, uint64_t *address);
 
 typedef struct CodeFunction {
     uint64_t offset, size; /* within its file */

@@ -15,6 +15,7 @@
 #include <ucontext.h>
 #include <unistd.h>
 
+#include "sim/carriers/call_frame.h"
 #include "sim/carriers/go_symbols.h"
 #include "sim/util/backtrace.h"
 
@@ -22,6 +23,13 @@
 #define PAGE          4096u
 #define PROGRAM_END   0x600000000000u     /* the kernel begins here */
 #define PAGE_HAS_DATA ((uint64_t)3 << 62) /* in pagemap: present or swapped */
+#define FRAMES_MAX    32u
+/* Functions of a runtime that is linked statically, and those that only report
+ * a failure. */
+#define NOT_OWN                                                                \
+    "^(_|(std|core|alloc)::|runtime\\.|pthread_|(raise|gsignal|c?free|die|"    \
+    "(m|c|re)alloc|malloc_\\w+|\\w*printf|(mem|str)[a-z]{3,4})$)|\\+0x|"       \
+    "(?i)(assert(ion)?(_?fail(ed)?)?|abort|panic|fatal)$"
 
 typedef struct Mapping {
     uint64_t start, end, inode;
@@ -152,6 +160,70 @@ load_bias(const Target *self, const Mapping *file, const Elf64_Ehdr *header)
     return file->start - (segment.p_vaddr - segment.p_offset);
 }
 
+/* Returns the function at the linked @address of @file, or NULL if it is not
+ * the user's. The caller owns it. Only symbols are read, so the result does
+ * not depend on debugging information or on the tools of this machine. */
+static char *
+own_function(Slice file, uint64_t address)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(CodeFunction));
+    uint64_t linked;
+    Slice text = code_scan_section(file, ".text", &linked);
+    uint64_t offset = address - linked + (uint64_t)(text.data - file.data);
+    char *name = NULL;
+
+    code_scan_functions(file, "", all);
+    for (unsigned i = 0; i < all->len; i++) {
+        CodeFunction *one = &g_array_index(all, CodeFunction, i);
+
+        if (name == NULL && offset - one->offset < one->size &&
+            !g_regex_match_simple(NOT_OWN, one->name, G_REGEX_RAW, 0)) {
+            name = g_steal_pointer(&one->name);
+        }
+        g_free(one->name);
+    }
+    return name;
+}
+
+/* Returns the innermost function of the user on a thread's stack, or NULL. The
+ * libraries of the system have no symbols. The caller owns the name. */
+static char *
+own_frame(const Target *self, const gregset_t general)
+{
+    uint64_t rip = (uint64_t)general[REG_RIP], rsp = (uint64_t)general[REG_RSP];
+    uint64_t rbp = (uint64_t)general[REG_RBP];
+    const Mapping *file;
+    Elf64_Ehdr header;
+
+    for (unsigned i = 0;
+         i < FRAMES_MAX && (file = file_at(self, rip)) != NULL &&
+         peek(self, file->start, &header, sizeof header);
+         i++) {
+        g_autofree char *path = path_of(self, file);
+        g_autoptr(GMappedFile) mapped = g_mapped_file_new(path, FALSE, NULL);
+        /* A return address may be behind the end of its function. */
+        uint64_t linked = rip - (i > 0) - load_bias(self, file, &header);
+        Slice bytes = mapped == NULL
+                          ? slice_text("")
+                          : slice_of(g_mapped_file_get_contents(mapped),
+                                     g_mapped_file_get_length(mapped));
+        char *name =
+            has_symbols(path, &header) ? own_function(bytes, linked) : NULL;
+        CallFrame frame;
+
+        if (name != NULL || !call_frame_find(bytes, linked, &frame)) {
+            return name;
+        }
+        rsp = (frame.from_rbp ? rbp : rsp) + frame.offset;
+        if (!peek(self, rsp - 8, &rip, 8) ||
+            (frame.saved_rbp != 0 &&
+             !peek(self, rsp - frame.saved_rbp, &rbp, 8))) {
+            break;
+        }
+    }
+    return NULL;
+}
+
 void
 core_file_name_place(pid_t pid, MailboxView *view)
 {
@@ -183,6 +255,16 @@ core_file_name_place(pid_t pid, MailboxView *view)
     snprintf(view->place, sizeof view->place, "%s%.100s%sat 0x%" PRIx64,
              name != NULL ? "in " : "", name ?: "", name != NULL ? " " : "",
              address);
+    if (view->signal != 0 &&
+        (name == NULL || strstr(name, ".so") != NULL ||
+         g_regex_match_simple(NOT_OWN, name, G_REGEX_RAW, 0))) {
+        g_autofree char *caller = own_frame(&self, general);
+
+        if (caller != NULL) {
+            g_strlcat(view->place, CORE_FILE_CALLER, sizeof view->place);
+            g_strlcat(view->place, caller, sizeof view->place);
+        }
+    }
     target_close(&self);
 }
 

@@ -19,4 +19,8 @@ void core_file_write(pid_t pid, const MailboxView *view, const char *folder);
  * libraries that the real process @pid has mapped. */
 void core_file_list_symbols(pid_t pid, int file);
 
+/* If a signal has hit a library, MailboxView.place ends with this text and the
+ * innermost function of the user. */
+#define CORE_FILE_CALLER ", called from "
+
 #endif

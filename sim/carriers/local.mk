@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/call_frame.c %D%/call_frame.h
 libsim_a_SOURCES += %D%/carrier.c %D%/carrier.h
 libsim_a_SOURCES += %D%/cluster_inline.c
 libsim_a_SOURCES += %D%/cluster_linux.c %D%/cluster_linux.h

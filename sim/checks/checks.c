@@ -9,6 +9,7 @@
 #include "nodes/probes.h"
 #include "sim/carriers/carrier.h"
 #include "sim/checks/checks_private.h"
+#include "sim/checks/failure_text.h"
 
 static void on_fact(Checks *checks, const Record *record, const Fact *fact);
 static void on_send(Checks *checks, const Record *record, const Fact *fact);
@@ -619,18 +620,49 @@ checks_properties(Checks *checks)
     return checks->properties = checks->properties ?: properties_new();
 }
 
+/* Returns what follows @name in @message, without values. The caller owns
+ * it. */
+static char *
+reason_of(const char *name, const char *message)
+{
+    return failure_text_plain(message + strnlen(message, strlen(name) + 2));
+}
+
+/* Returns true if the test @name has failed before with a message of the same
+ * kind, or in more ways than a verdict should list. */
+static bool
+is_repeated(const Checks *checks, const char *name, const char *message)
+{
+    g_autofree char *kind = reason_of(name, message);
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < checks->violations->len; i++) {
+        const Violation *one = checks->violations->pdata[i];
+        g_autofree char *other =
+            one->name == name ? reason_of(name, one->message) : NULL;
+
+        if (other != NULL && (strcmp(kind, other) == 0 || ++count == 4)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 checks_break(Checks *checks, const char *check, NodeId node, Property *property,
              const char *detail)
 {
-    if (property->failed++ == 0) {
-        g_autofree char *text = g_strconcat(
-            property->name, *detail != '\0' ? ": " : "", detail, NULL);
-        const char *end;
+    g_autofree char *text =
+        g_strconcat(property->name, *detail != '\0' ? ": " : "", detail, NULL);
+    const char *end;
 
-        /* A verdict has room for so many bytes. */
-        (void)g_utf8_validate(text, (gssize)MIN(strlen(text), 500), &end);
-        checks_violate(checks, check, node, "%.*s", (int)(end - text), text);
+    /* A verdict has room for so many bytes. */
+    (void)g_utf8_validate(text, (gssize)MIN(strlen(text), 500), &end);
+    text[end - text] = '\0';
+    if (property->failed++ == 0 ||
+        (strcmp(check, PROPERTIES_TEST) == 0 &&
+         !is_repeated(checks, property->name, text))) {
+        checks_violate(checks, check, node, "%s", text);
         ((Violation *)checks->violations->pdata[checks->violations->len - 1])
             ->name = property->name;
     }

@@ -26,7 +26,7 @@ typedef struct Violation {
     SimTime since; /* when it began; @at unless checks_since() set it */
     NodeId node;
     char *message;
-    const char *name; /* of the test or property, or NULL; borrowed */
+    const char *name; /* of the test, property or crash, or NULL; borrowed */
 } Violation;
 
 /* A message of a protocol that leaves @from, a node of the cluster. It is
@@ -237,7 +237,8 @@ COLD void checks_violate(Checks *checks, const char *check, NodeId node,
 /* Returns the user's tests and assertions. Borrowed. */
 Properties *checks_properties(Checks *checks);
 /* Counts a failure of one of them. Its first one is a violation of @check,
- * which is static. @detail may be "". */
+ * which is static, and so is each other kind of failure of a test. @detail may
+ * be "". */
 void checks_break(Checks *checks, const char *check, NodeId node,
                   Property *property, const char *detail);
 /* Says that the latest violation is about something that was due from @since on

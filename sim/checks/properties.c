@@ -82,7 +82,8 @@ properties_read(const char **text, Property *property)
 bool
 properties_is_missed(const Property *property)
 {
-    if (property->held > 0 || strstr(property->kind, "unreachable") != NULL) {
+    if (property->held > 0 || strstr(property->kind, "unreachable") != NULL ||
+        strcmp(property->kind, PROPERTIES_EXCEPTION) == 0) {
         return false;
     }
     return property->failed == 0 || strcmp(property->kind, "sometimes") == 0;

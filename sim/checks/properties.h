@@ -12,6 +12,8 @@
 
 #define PROPERTIES_TEST  "test"
 #define PROPERTIES_CHECK "property" /* the check for the other kinds */
+/* The kind for an exception that a node died of, which `restart` tolerates. */
+#define PROPERTIES_EXCEPTION "exception"
 
 /* A kind that users do not see, for two facts about the tests of a run. */
 #define PROPERTIES_SUITE   "suite"

@@ -272,7 +272,9 @@ judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt)
     result->violated += !broken && row->verdict == RESULTS_VIOLATED;
     if (plan->unsteady
             ? row->recheck == RESULTS_RECHECK_DIFFERS
-            : signature_alike(row->signature, plan->folder->signature, false)) {
+            : signature_alike(row->signature, plan->folder->signature, false) ||
+                  signature_was(plan->folder->signature, row->signature,
+                                row->violation.message)) {
         result->outcome = RETEST_FAILS;
     } else if (result->outcome == RETEST_DIFFERS) {
         return;

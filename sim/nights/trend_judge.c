@@ -232,6 +232,7 @@ trend_plan_shows(const TrendRow *plan, const TrendRow *kind)
 {
     return trend_is_plan_of(plan, kind->scenario) &&
            (strcmp(plan->signature, kind->signature) == 0 ||
+            strcmp(plan->signature, kind->key) == 0 ||
             (g_str_has_prefix(plan->signature, "determinism:") &&
              g_str_has_prefix(kind->signature, "determinism:")));
 }

@@ -303,6 +303,30 @@ read_troubles(const Reading *reading, GError **error)
     return true;
 }
 
+/* If an older build had another name for @group, lets that row go on. */
+static void
+continue_kind(const Reading *reading, const ResultsGroup *group)
+{
+    const GPtrArray *rows = reading->scenario->kinds;
+    TrendRow *older = NULL;
+
+    for (unsigned i = 0; i < rows->len; i++) {
+        TrendRow *row = rows->pdata[i];
+
+        if (strcmp(row->key, group->portable) == 0) {
+            return;
+        }
+        if (row->cells[reading->at].count == 0 &&
+            signature_was(row->key, group->portable, group->message)) {
+            older = row;
+        }
+    }
+    if (older != NULL) {
+        g_free(older->key);
+        older->key = g_strdup(group->portable);
+    }
+}
+
 /* Runs without a verdict count as kinds, too, so that they are news once. */
 static bool
 read_kinds(const Reading *reading, GError **error)
@@ -320,6 +344,7 @@ read_kinds(const Reading *reading, GError **error)
     for (unsigned i = 0; i < groups->len; i++) {
         const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
 
+        continue_kind(reading, group);
         add_kind(reading, group->portable, group->count, group->message,
                  (SweepUnit){group->fastest_variant, group->fastest_seed},
                  group->capsule_variant != 0 ? group->slug : NULL);

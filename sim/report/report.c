@@ -226,7 +226,7 @@ put_headline(GString *out, const ReportData *data)
     }
     check = report_json_text(first, "check", "?");
     known = check_table_find(check);
-    if (report_json_text(first, "name", NULL) != NULL) {
+    if (strcmp(check, "test") == 0 || strcmp(check, "property") == 0) {
         html_printf(out, "%s failed: %s",
                     strcmp(check, "test") == 0 ? "Test" : "Property",
                     report_json_text(first, "name", ""));

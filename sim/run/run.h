@@ -161,7 +161,7 @@ typedef struct RunViolation {
     SimTime at;
     NodeId node;
     char message[512];
-    char name[PROPERTIES_NAME_SIZE]; /* of the test or property, or "" */
+    char name[PROPERTIES_NAME_SIZE]; /* as in Violation, or "" */
     char role[16];   /* of @node at that time; "" if @node is 0 */
     char member[40]; /* trace_words_member() of @node */
     /* When it began and what happened then. If it was found at once, these are
@@ -213,7 +213,7 @@ typedef struct RunResult {
     char model[RUN_MODEL_SIZE], unmodelled[256];
     unsigned chart_rows; /* in charts.csv; 0: there is no such file */
     char chart[33];      /* the name of the first chart */
-    char summary[2048];  /* lines of CheckFamily.summarise */
+    char summary[6144];  /* lines of CheckFamily.summarise */
     /* The first ones only. The metric `failovers` counts all. */
     Failover failovers[RUN_FAILOVERS_MAX];
     unsigned failover_count;

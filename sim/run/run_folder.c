@@ -465,7 +465,11 @@ read_violation(RunFolder *folder, JsonObject *object)
         }
         signature_of_violation(&violation, signature);
         g_free(folder->signature);
-        folder->signature = g_strdup(signature);
+        /* A test keeps the kind that it was stored with. */
+        folder->signature = g_strdup(
+            violation.name[0] != '\0' && text_member(object, "signature", &name)
+                ? name
+                : signature);
         /* Folders of older builds don't have these. */
         if (text_member(json_node_get_object(first), "onset", &onset) &&
             count_member(json_node_get_object(first), "since_ns",

@@ -208,15 +208,24 @@ tell_cut(const RunObserver *observer, RunResult *result)
     }
 }
 
-/* Returns the index of the failed test with @signature, or else 0. */
+/* Returns the index of the test or crash with @signature, or else 0. */
 static unsigned
 find_wanted(const GPtrArray *found, const char *signature)
 {
     for (unsigned i = 0; signature != NULL && i < found->len; i++) {
         const Violation *one = found->pdata[i];
+        RunViolation named = {0};
+        char own[SIGNATURE_SIZE];
 
-        if (one->name != NULL &&
-            signature_is_named(signature, one->check, one->name)) {
+        if (one->name == NULL) {
+            continue;
+        }
+        g_strlcpy(named.check, one->check, sizeof(named.check));
+        g_strlcpy(named.name, one->name, sizeof(named.name));
+        g_strlcpy(named.message, one->message, sizeof(named.message));
+        signature_of_violation(&named, own);
+        if (strcmp(signature, own) == 0 ||
+            signature_was(signature, own, named.message)) {
             return i;
         }
     }

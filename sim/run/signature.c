@@ -6,9 +6,14 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/checks/failure_text.h"
 
 /* A word of at least this many hexadecimal digits is a hash. */
 #define HASH_DIGITS 8u
+#define REASON_SIZE 160u
+/* Older builds kept so many bytes of a program's last line. */
+#define LAST_LINE      "; its last line: "
+#define LAST_LINE_SIZE 159u
 
 /* Parts of patterns, for a text whose numbers are already '#'. */
 #define WORD_BEGINS "(?<![^\\s:(`'=])"
@@ -57,8 +62,19 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
     Criterion criterion;
 
     if (violation->name[0] != '\0') {
-        g_snprintf(text, SIGNATURE_SIZE, "%s: %s", violation->check,
-                   violation->name);
+        g_autofree char *head = g_strconcat(violation->name, ": ", NULL);
+        g_autofree char *plain =
+            strcmp(violation->check, PROPERTIES_TEST) == 0 &&
+                    g_str_has_prefix(violation->message, head)
+                ? failure_text_plain(violation->message + strlen(head))
+                : g_strdup("");
+        /* The end of a long message is cut where its values decide. */
+        g_autofree char *reason =
+            g_utf8_make_valid(plain, (gssize)strnlen(plain, REASON_SIZE));
+
+        g_snprintf(text, SIGNATURE_SIZE, "%s: %s%s", violation->check,
+                   *reason != '\0' ? head : violation->name,
+                   g_strchomp(reason));
         return;
     }
     if (violation->role[0] != '\0') {
@@ -81,7 +97,35 @@ signature_is_named(const char *signature, const char *check, const char *name)
 {
     g_autofree char *own = g_strconcat(check, ": ", name, NULL);
 
-    return strcmp(signature, own) == 0;
+    return strcmp(signature, own) == 0 ||
+           (strcmp(check, PROPERTIES_TEST) == 0 &&
+            g_str_has_prefix(signature, own) &&
+            g_str_has_prefix(signature + strlen(own), ": "));
+}
+
+bool
+signature_was(const char *stored, const char *signature, const char *message)
+{
+    static const char *const renamed[] = {
+        "panic",         "fatal-signal",       "node-exit", "client-exit",
+        "log-violation", "maelstrom-protocol", NULL};
+    g_autofree char *check = g_strndup(stored, strcspn(stored, " :"));
+    g_autofree char *start = NULL, *former = NULL;
+    const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
+
+    if (rest == NULL || !signature_alike(stored, signature, true)) {
+        return false;
+    }
+    if (!g_strv_contains(renamed, check)) {
+        return signature_is_named(signature, check, rest + 2);
+    }
+    start = g_strndup(message, line == NULL
+                                   ? strlen(message)
+                                   : (size_t)(line - message) +
+                                         strlen(LAST_LINE) + LAST_LINE_SIZE);
+    former = signature_of_message(start);
+    return strcmp(rest + 2, former) == 0 ||
+           strcmp(rest + 2, g_strchomp(former)) == 0;
 }
 
 char *

@@ -4,8 +4,9 @@
  * its numbers, because seeds and terms differ between runs of the same kind.
  * The folders of source files are left out, because checkouts differ.
  * For a missed criterion, it is the criterion itself with its numbers, which
- * are those of the scenario. For a test or a property, it is the check and the
- * name. */
+ * are those of the scenario. For a property or a failure of a Linux program
+ * (command_crashes.h), it is the check and the name. A test also has its
+ * message without values. */
 #ifndef SEEDBED_SIGNATURE_H
 #define SEEDBED_SIGNATURE_H
 
@@ -20,9 +21,14 @@ void signature_of(const RunResult *result, char text[SIGNATURE_SIZE]);
 /* Like signature_of(), for one violation. */
 void signature_of_violation(const RunViolation *violation,
                             char text[SIGNATURE_SIZE]);
-/* Returns true if @signature is that of the test or property @name. */
+/* Returns true if @signature is one of the test or property @name. */
 bool signature_is_named(const char *signature, const char *check,
                         const char *name);
+/* Returns true if older builds gave the signature @stored to a failure that now
+ * has @signature and @message. Their kinds were wider: a test had only its
+ * name, and a Linux program only its message. */
+bool signature_was(const char *stored, const char *signature,
+                   const char *message);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */
 char *signature_of_message(const char *message);

@@ -353,7 +353,9 @@ find_alike(const TrialsConfig *config, const RunResult *result,
         signature_of_violation(&result->violations[i], answer->signature);
         answer->failed_at = result->violations[i].at;
         answer->alike = signature_alike(answer->signature, config->signature,
-                                        config->loosely);
+                                        config->loosely) ||
+                        signature_was(config->signature, answer->signature,
+                                      result->violations[i].message);
     }
     if (!answer->alike && result->violation_count > 0) {
         signature_of(result, answer->signature);
@@ -392,6 +394,7 @@ trials_judge(const TrialsConfig *config, const RunResult *result,
 {
     memset(answer, 0, sizeof(*answer));
     answer->complete = true;
+    answer->passed = result->verdict == RUN_PASS;
     answer->unjudged =
         result->violation_count == 0 && lacked_data(config, result);
     find_alike(config, result, answer);

@@ -22,6 +22,7 @@ typedef struct Trial {
 /* The result of a trial. Plain data. */
 typedef struct TrialAnswer {
     bool alike;    /* it failed in the same way */
+    bool passed;   /* its verdict is pass */
     bool unjudged; /* nothing failed, but the check in question lacked data */
     char signature[SIGNATURE_SIZE]; /* "" if nothing was violated */
     SimTime failed_at;              /* of the first violation */

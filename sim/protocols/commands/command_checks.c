@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "sim/carriers/core_file.h"
 #include "sim/protocols/commands/command_last_words.h"
 #include "sim/protocols/commands/command_progress.h"
 #include "sim/protocols/commands/command_properties.h"
@@ -17,14 +18,32 @@
 
 #define INIT_TIME (10 * SIM_S) /* as in Maelstrom */
 
+/* @report may be NULL. What follows a host's failure within a second is taken
+ * for its consequence. */
 static void
-violate(CommandChecks *self, const char *check, NodeId id, const char *message)
+violate(CommandChecks *self, const char *check, NodeId id, const char *message,
+        const CrashCause *report)
 {
-    if (!self->hosts[id].failed) {
+    const GPtrArray *found = checks_violations(self->checks);
+    const char *kind = command_crashes_kind(self->crashes, id, message, report);
+    CommandHost *host = &self->hosts[id];
+    bool first = self->last_words->len == 0;
+
+    if (!host->failed || (!self->excused && kind != host->kind &&
+                          checks_now(self->checks) > host->failed_at + SIM_S)) {
         checks_violate(self->checks, check, id, "%s", message);
+        ((Violation *)found->pdata[found->len - 1])->name = host->kind = kind;
+        host->failed_at = checks_now(self->checks);
     }
-    self->hosts[id].failed = true;
+    host->failed = true;
     command_last_words_note(self, id);
+    if (first && report != NULL && report->what[0] != '\0') {
+        g_autofree char *line = g_strconcat(
+            "  cause       ", report->what,
+            report->frame[0] != '\0' ? " in " : "", report->frame, "\n", NULL);
+
+        g_string_prepend(self->last_words, line);
+    }
 }
 
 /* Makes the verdict unknown: "node 1 at 2.000 s: @what: @payload; @advice". */
@@ -45,7 +64,7 @@ doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
  * run ends as unknown. */
 static void
 blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
-      const char *message)
+      const char *message, const CrashCause *report)
 {
     CommandHost *host = &self->hosts[id];
     g_autofree char *cause =
@@ -56,7 +75,13 @@ blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
         checks_cut(self->checks);
         self->excused = host->failed = true;
     }
-    violate(self, check, id, message);
+    violate(self, check, id, message, report);
+}
+
+static void
+on_panic(void *self, NodeId id, const char *line, const CrashCause *report)
+{
+    blame(self, "panic", id, 0, line, report);
 }
 
 static void
@@ -64,9 +89,9 @@ violate_by_line(CommandChecks *self, NodeId id, uint64_t probe,
                 const char *line)
 {
     if (probe != COMMANDS_PROBE_PANIC) {
-        violate(self, "log-violation", id, line);
+        violate(self, "log-violation", id, line, NULL);
     } else if (!command_tests_own_panic(self->tests, id)) {
-        blame(self, "panic", id, 0, line);
+        command_crashes_begin(self->crashes, id, line);
     }
 }
 
@@ -113,8 +138,7 @@ judge_tests(CommandChecks *self, NodeId id, uint64_t process, uint64_t status)
     return failed && WIFEXITED((int)status);
 }
 
-/* The message has the last line, so that failures of different kinds have
- * different signatures. */
+/* Without a report, the last line tells kinds of failure apart. */
 static void
 on_command_end(CommandChecks *self, NodeId id, uint64_t process,
                uint64_t status, bool again)
@@ -130,7 +154,14 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
                    (restart != 0 && code != 126 && code != 127);
     g_autoptr(GString) text = g_string_new("its command ");
     g_autofree char *name = command_state_name(self, id);
+    CrashCause report;
+    bool crashed =
+        command_crashes_cause(self->crashes, id, (int)status, &report);
 
+    if (crashed && !report.sanitizer && !client &&
+        (allowed || host->stopping)) {
+        command_crashes_tolerate(self->crashes, id, &report);
+    }
     /* A shell gives 128 + SIGTERM if the signal has ended its child. */
     if (host->stopping && (!client || code == 0 || code == 128 + SIGTERM)) {
         return;
@@ -155,7 +186,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     }
     if (!allowed) {
         blame(self, client ? "client-exit" : "node-exit", id, process,
-              text->str);
+              text->str, &report);
     } else if (restart != 0) {
         g_autofree char *cause =
             command_last_words_cause(self, id, process, "");
@@ -172,6 +203,51 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
 }
 
 static void
+on_fatal_signal(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    const CommandHost *host = &self->hosts[id];
+    uint64_t status = probe->probe.values[COMMANDS_EXIT_STATUS];
+    g_autofree char *program = commands_companion_clean(record_payload(probe));
+    g_autoptr(GString) text = g_string_new(program);
+    CrashCause report;
+
+    commands_companion_ending(g_string_append_c(text, ' '), status);
+    if (!command_crashes_cause(self->crashes, id, (int)status, &report)) {
+        g_autofree char *death = g_path_get_basename(text->str);
+
+        g_strlcpy(report.what, death, sizeof report.what);
+        g_strlcpy(report.plain, death, sizeof report.plain);
+    }
+    if (report.frame[0] == '\0') {
+        g_strlcpy(report.frame, host->frame, sizeof report.frame);
+    }
+    g_string_append(text, host->place);
+    blame(self, "fatal-signal", id, probe->probe.values[COMMANDS_EXIT_PROCESS],
+          text->str, &report);
+}
+
+/* After a caught crash, the stack is that of the handler. So it does not show
+ * the caller. */
+static void
+on_place(CommandHost *host, const Effect *probe)
+{
+    g_autofree char *line = commands_companion_clean(record_payload(probe));
+    char *caller = strstr(line, CORE_FILE_CALLER);
+    const char *inner = strstr(line, "in ");
+    const char *name = inner != NULL ? inner + strlen("in ") : "";
+
+    if (caller != NULL) {
+        *caller = '\0';
+        name = g_str_has_prefix(line, "after")
+                   ? name
+                   : caller + strlen(CORE_FILE_CALLER);
+    }
+    g_snprintf(host->place, sizeof host->place, " %s", line);
+    g_snprintf(host->frame, sizeof host->frame, "%.*s", (int)strcspn(name, " "),
+               name);
+}
+
+static void
 on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 {
     uint64_t process = probe->probe.values[COMMANDS_EXIT_PROCESS];
@@ -181,13 +257,7 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
         self->hosts[id].spinner = 0;
     }
     if (is_fatal((int)status)) {
-        g_autofree char *program =
-            commands_companion_clean(record_payload(probe));
-        g_autoptr(GString) text = g_string_new(program);
-
-        commands_companion_ending(g_string_append_c(text, ' '), status);
-        g_string_append(text, self->hosts[id].place);
-        blame(self, "fatal-signal", id, process, text->str);
+        on_fatal_signal(self, id, probe);
     } else if (probe->probe.values[COMMANDS_EXIT_FIRST] != 0) {
         on_command_end(self, id, process, status,
                        probe->probe.values[COMMANDS_EXIT_END] ==
@@ -287,8 +357,7 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
 
     switch (probe->probe.id) {
     case MAILBOX_PROBE_PLACE:
-        line = commands_companion_clean(record_payload(probe));
-        g_snprintf(host->place, sizeof host->place, " %s", line);
+        on_place(host, probe);
         break;
     case MAILBOX_PROBE_SPIN:
         line = commands_companion_clean(record_payload(probe));
@@ -317,7 +386,7 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case COMMANDS_PROBE_BAD_MESSAGE:
         line = commands_companion_clean(record_payload(probe));
-        violate(self, "maelstrom-protocol", id, line);
+        violate(self, "maelstrom-protocol", id, line, NULL);
         break;
     case COMMANDS_PROBE_PROPERTY:
         command_properties_assert(self, id, probe);
@@ -398,12 +467,14 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
             if (round == 0 && effect->probe.id == PROBE_PRINTED) {
                 checks_read_fact(self->checks);
                 command_last_words_keep(host, record_payload(effect));
+                command_crashes_line(self->crashes, id, record_payload(effect));
             } else if (round ==
                        (effect->probe.id == MAILBOX_PROBE_EXIT ? 2 : 1)) {
                 on_probe(self, id, effect);
             }
         }
     }
+    command_crashes_step(self->crashes, id, record);
 }
 
 static void
@@ -417,6 +488,8 @@ observe(void *family, const Record *record)
         self->host_count = command_settings_host_count(scenario);
         self->hosts = g_new0(CommandHost, self->host_count + 1);
         self->tests = command_tests_new(self->checks, self->host_count);
+        self->crashes =
+            command_crashes_new(self->checks, self->host_count, on_panic, self);
         self->waits = waits_new(scenario);
     }
     if (self->waits != NULL) {
@@ -459,6 +532,7 @@ observe(void *family, const Record *record)
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
             command_refusals_survive(&self->hosts[fact->node].refusals,
                                      SIM_NEVER);
+            command_crashes_settle(self->crashes, fact->node);
             command_starts_stop(&self->hosts[fact->node].starts,
                                 checks_now(self->checks));
         }
@@ -480,7 +554,8 @@ judge_inits(void *family)
             violate(
                 self, "maelstrom-protocol", id,
                 "no init_ok with in_reply_to has come within 10 s; end each "
-                "message with a newline, and flush standard output");
+                "message with a newline, and flush standard output",
+                NULL);
             return;
         }
     }
@@ -555,11 +630,15 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     CommandChecks *self = family;
 
     command_progress_judge_starts(self);
+    if (self->crashes != NULL) {
+        command_crashes_finish(self->crashes);
+    }
     if (self->hosts == NULL || !checks_whole(self->checks)) {
         return;
     }
     for (NodeId id = 1; id <= self->host_count; id++) {
         end_open_lines(self, id);
+        command_crashes_settle(self->crashes, id);
         command_tests_judge(self->tests, id, -1);
     }
     doubt_spinners(self);
@@ -604,6 +683,7 @@ summarise(const void *family, GString *out)
         }
     }
     if (self->tests != NULL) {
+        command_crashes_summarise(self->crashes, out);
         command_tests_summarise(self->tests, out);
     }
     g_string_append(out, self->last_words->str);
@@ -647,6 +727,7 @@ destroy(void *family)
         g_free(self->hosts[id].error_words);
     }
     g_clear_pointer(&self->tests, command_tests_free);
+    g_clear_pointer(&self->crashes, command_crashes_free);
     g_string_free(self->last_words, TRUE);
     g_free(self->waits);
     g_free(self->hosts);

@@ -2,6 +2,7 @@
 /* Turns the last lines of a host into text for the summary. */
 #include "sim/protocols/commands/command_last_words.h"
 
+#include "sim/checks/failure_text.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_share.h"
@@ -9,12 +10,14 @@
 void
 command_last_words_keep(CommandHost *host, Slice line)
 {
-    char text[COMMAND_LINE_SIZE];
+    g_autofree char *whole = commands_companion_clean(line);
+    /* A chain of errors has its cause at the end. */
+    g_autofree char *text =
+        failure_text_shorten(whole, COMMAND_LINE_SIZE - 1, 120);
 
-    commands_companion_copy(text, sizeof text, line);
     if (text[0] != '\0') {
         g_strlcpy(host->lines[host->line_count++ % COMMAND_LINES_KEPT], text,
-                  COMMAND_LINE_SIZE);
+                  sizeof host->lines[0]);
     }
 }
 
@@ -90,6 +93,11 @@ command_last_words_cause(const CommandChecks *self, NodeId id, uint64_t process,
 
     for (unsigned i = 0; i < MIN(host->line_count, COMMAND_LINES_KEPT); i++) {
         g_string_append_printf(lines, "\n%s", host->lines[i]);
+    }
+    if (strstr(lines->str, "Sanitizer: CHECK failed: sanitizer_allocator") !=
+        NULL) {
+        return g_strdup("this sanitizer needs addresses that Seedbed uses; "
+                        "build the program without it");
     }
     return command_refusals_cause(&host->refusals, process, lines->str,
                                   checks_now(self->checks));

@@ -4,11 +4,10 @@
 
 #include "nodes/probes.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/crash_report.h"
 #include "sim/scenario/scenario_command.h"
 
-/* How the runtimes of Go and Rust begin to report one. */
-#define PANIC_PATTERN                                                          \
-    "^(panic: |fatal error: |(thread '.*' (\\(\\d+\\) )?)?panicked at )"
+#define PANIC_PATTERN "^(" CRASH_REPORT_PANIC "|" CRASH_REPORT_SANITIZER ")"
 
 struct CommandLog {
     NodeId id;
@@ -101,12 +100,14 @@ command_log_ignores(const CommandLog *log, Slice line)
 uint32_t
 command_log_failure(const CommandLog *log, Slice line)
 {
-    uint32_t probe =
-        matches(log->panic, line, NULL) ? COMMANDS_PROBE_PANIC
-        : matches(log->patterns[SCENARIO_LOG_VIOLATION], line, NULL)
-            ? COMMANDS_PROBE_VIOLATION
-            : 0;
+    uint32_t probe = matches(log->panic, line, NULL) ? COMMANDS_PROBE_PANIC : 0;
 
+    /* The other reports do not always end the run, so the user's key wins. */
+    if (matches(log->patterns[SCENARIO_LOG_VIOLATION], line, NULL) &&
+        (probe == 0 || g_strstr_len((const char *)line.data, (gssize)line.size,
+                                    "panic") == NULL)) {
+        probe = COMMANDS_PROBE_VIOLATION;
+    }
     return probe != 0 && command_log_ignores(log, line) ? 0 : probe;
 }
 

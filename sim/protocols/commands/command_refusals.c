@@ -300,7 +300,8 @@ needs_share(const CommandRefusals *self, const char *path, const char *message)
         return false;
     }
     if (names(message, path) ||
-        (strchr(name, '.') && names(message, name + 1))) {
+        (strchr(name, '.') && !g_ascii_isdigit(name[1]) &&
+         names(message, name + 1))) {
         return access(path, F_OK) == 0 || is_private(path);
     }
     return !self->restarted && is_private(path);

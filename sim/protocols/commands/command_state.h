@@ -6,6 +6,7 @@
 #include "sim/checks/checks.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/waits.h"
+#include "sim/protocols/commands/command_crashes.h"
 #include "sim/protocols/commands/command_refusals.h"
 #include "sim/protocols/commands/command_starts.h"
 #include "sim/protocols/commands/command_tests.h"
@@ -15,12 +16,15 @@
 
 typedef struct CommandHost {
     char lines[COMMAND_LINES_KEPT]
-              [COMMAND_LINE_SIZE]; /* a ring, since its last start */
+              [2 * COMMAND_LINE_SIZE]; /* a ring, since its last start */
     unsigned line_count;
     bool begun, stopping, finished, was_ready, has_led;
     bool quit;        /* its last exit was with 0, right after its start */
     bool in_template; /* it has a test template that has not ended */
-    bool failed; /* since its last start; what follows is no new violation */
+    bool failed;      /* since its last start */
+    SimTime failed_at;
+    const char *kind; /* the name of its latest violation, or NULL */
+    char frame[COMMAND_LINE_SIZE]; /* the user's function at `place`, or "" */
     const char *state; /* the fault that keeps it from running, or NULL */
     char place[COMMAND_LINE_SIZE]; /* " in FUNCTION at ADDRESS", or "" */
     uint64_t spinner; /* the process with a thread that spins, or 0 */
@@ -42,18 +46,19 @@ typedef struct CommandHost {
 
 typedef struct CommandChecks {
     Checks *checks;
-    CommandHost *hosts;  /* by id; NULL before the first record */
-    unsigned host_count; /* 0 until then */
-    CommandTests *tests; /* NULL until then */
-    Waits *waits;        /* may be NULL */
-    GString *last_words; /* for the summary, about the first failure */
-    NodeId first_failed; /* the host of last_words, or 0 */
-    bool excused;        /* see command_checks_excused() */
-    unsigned finished;   /* clients */
-    unsigned ready;      /* nodes that have been ready */
-    SimTime ready_at;    /* when the last of them was first ready */
-    unsigned restarts;   /* because of the key restart */
-    bool setup_complete; /* a program has reported it */
+    CommandHost *hosts;      /* by id; NULL before the first record */
+    unsigned host_count;     /* 0 until then */
+    CommandTests *tests;     /* NULL until then */
+    CommandCrashes *crashes; /* NULL until then */
+    Waits *waits;            /* may be NULL */
+    GString *last_words;     /* for the summary, about the first failure */
+    NodeId first_failed;     /* the host of last_words, or 0 */
+    bool excused;            /* see command_checks_excused() */
+    unsigned finished;       /* clients */
+    unsigned ready;          /* nodes that have been ready */
+    SimTime ready_at;        /* when the last of them was first ready */
+    unsigned restarts;       /* because of the key restart */
+    bool setup_complete;     /* a program has reported it */
     bool node_has_templates;
     bool past_first; /* a template has begun a command other than first_ */
     unsigned assertions, template_commands; /* evaluated, and begun */

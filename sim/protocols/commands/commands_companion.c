@@ -159,6 +159,7 @@ static const CompanionCheck check_names[] = {
     {"fatal-signal",
      "no process of a Linux program dies of SIGSEGV or the like", MANUAL},
     {"panic", "no Linux program prints a panic of Go or Rust", MANUAL},
+    {"sanitizer", "no Linux program prints the report of a sanitizer", MANUAL},
     {"log-violation", "no line of a Linux program matches log.violation",
      MANUAL},
     {"replicas-agree", "lines of log.applied have one hash for each index",

@@ -87,7 +87,8 @@ sweep_summary_doubt(const Conditions *conditions,
     for (unsigned i = 0; i < properties->len; i++) {
         const Property *one = &g_array_index(properties, Property, i);
 
-        if (one->tolerated > 0 && one->held + one->failed == 0) {
+        if (one->tolerated > 0 && g_str_equal(one->kind, PROPERTIES_TEST) &&
+            one->held + one->failed == 0) {
             return g_strdup_printf(
                 "the test %s was tolerated, and passed in no run; try it "
                 "without faults, and let it retry",
@@ -251,8 +252,6 @@ static void
 compare(SweepSummary *summary)
 {
     const SweepSince *since = summary->since;
-    g_autoptr(GHashTable) known = NULL;
-    g_autoptr(GHashTable) seen = NULL;
     /* Another failure may have ended a run before this one could happen. */
     uint64_t runs = summary->counts[RESULTS_PASS];
 
@@ -262,34 +261,35 @@ compare(SweepSummary *summary)
     }
     summary->differences =
         conditions_compare(since->conditions, summary->conditions);
-    known = g_hash_table_new(g_str_hash, g_str_equal);
-    seen = g_hash_table_new(g_str_hash, g_str_equal);
-    for (unsigned i = 0; i < since->groups->len; i++) {
-        g_hash_table_add(
-            known, g_array_index(since->groups, ResultsGroup, i).portable);
-    }
-    /* A kind that is now accepted is not resolved. */
-    for (unsigned i = 0; i < summary->known->len; i++) {
-        ResultsKnown *one = &g_array_index(summary->known, ResultsKnown, i);
-
-        if (one->runs > 0) {
-            g_hash_table_add(seen, one->name);
-        }
-    }
-    for (unsigned i = 0; i < summary->groups->len; i++) {
-        char *kind = g_array_index(summary->groups, ResultsGroup, i).portable;
-
-        g_hash_table_add(seen, kind);
-        g_array_index(summary->news, SweepNews, i) =
-            g_hash_table_contains(known, kind) ? SWEEP_NEWS_ONGOING
-                                               : SWEEP_NEWS_NEW;
+    for (unsigned k = 0; k < summary->groups->len; k++) {
+        g_array_index(summary->news, SweepNews, k) = SWEEP_NEWS_NEW;
     }
     for (unsigned i = 0; i < since->groups->len; i++) {
         const ResultsGroup *group =
             &g_array_index(since->groups, ResultsGroup, i);
         double missed = sweep_summary_missed(group->count, since->runs, runs);
+        bool seen = false;
 
-        if (!g_hash_table_contains(seen, group->portable)) {
+        for (unsigned k = 0; k < summary->groups->len; k++) {
+            const ResultsGroup *now =
+                &g_array_index(summary->groups, ResultsGroup, k);
+
+            if (strcmp(group->portable, now->portable) == 0 ||
+                signature_was(group->portable, now->portable, now->message)) {
+                g_array_index(summary->news, SweepNews, k) = SWEEP_NEWS_ONGOING;
+                seen = true;
+            }
+        }
+        /* A kind that is now accepted is not resolved. */
+        for (unsigned k = 0; k < summary->known->len; k++) {
+            const ResultsKnown *one =
+                &g_array_index(summary->known, ResultsKnown, k);
+
+            seen |= one->runs > 0 &&
+                    (strcmp(one->name, group->portable) == 0 ||
+                     signature_was(group->portable, one->name, ""));
+        }
+        if (!seen) {
             g_ptr_array_add(summary->resolved, g_strdup(group->signature));
             g_array_append_val(summary->missed, missed);
         }

@@ -19,7 +19,7 @@
 #define NEVER_SHOWN     12u /* facts, or sites */
 #define IDLE_SHOWN      4u  /* lines about invariants */
 #define TESTS_SHOWN     12u /* if all of them always passed */
-#define SIGNATURE_SHOWN 200 /* bytes of a signature */
+#define SIGNATURE_SHOWN 300 /* bytes of a signature */
 /* Above this chance, nearly every seed shows a new state. */
 #define CHANCE_SURE 0.99
 
@@ -222,10 +222,11 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
             : sweep_job_command(summary->options, &fastest, verb);
 
     fprintf(stream, "  %.*s\n", SIGNATURE_SHOWN, group->signature);
-    /* The signature of a test or a property has only its name. */
-    if (name != NULL && g_str_has_prefix(group->message, name + 2) &&
-        g_str_has_prefix(group->message + strlen(name + 2), ": ")) {
-        fprintf(stream, "    %s\n", group->message + strlen(name));
+    /* The signature of a test or a property lacks the values. */
+    if (name != NULL && strcmp(group->message, name + 2) != 0) {
+        const char *rest = strstr(group->message, ": ");
+
+        fprintf(stream, "    %s\n", rest != NULL ? rest + 2 : group->message);
     }
     fprintf(stream,
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64

@@ -272,7 +272,7 @@ grep -q '<failure type="test" message="k.a2: wrong"' all.xml ||
     fail "all.xml lacks the second test"
 set -- all/failures/*
 [ $# = 2 ] || fail "found $# kinds of failure"
-second=$(dirname "$(grep -l '"test: k.a2"' all/failures/*/run.json)")
+second=$(dirname "$(grep -l '"test: k.a2: wrong"' all/failures/*/run.json)")
 expect 0 "$seedbed" shrink "$second" --jobs 1
 says 'now test at .*k.a2: wrong'
 expect 0 "$seedbed" why "$second" --jobs 1 --futures 4

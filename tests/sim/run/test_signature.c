@@ -71,6 +71,75 @@ START_TEST(one_kind)
 }
 END_TEST
 
+/* Both messages of a row are one kind, and no two rows are. */
+static const char *const reasons[][2] = {
+    {"AssertionError: assert ['order-4'] == []   Left contains one more item: "
+     "'order-4'",
+     "assert ['order-1', '...er-7', {'a': 1...] == []   Left contains 2 more "
+     "items, first extra item: 'x'"},
+    {"AssertionError: lost: {'a', 'b'} assert {'a', 'b'} == set()  Extra items "
+     "in the left set: 'a'",
+     "AssertionError: lost: set() assert set() == {3}"},
+    {"assert 500 == 200  +  where 500 = <Response [500]>.status_code",
+     "assert None == -1"},
+    {"order 6f1c2a9e-abcd-4e0f-beef-0a1b2c3d4e5f is lost after 1.5s",
+     "order abcdefab-1234-4fff-8123-ffffffffffff is lost after 300ms"},
+    {"'charged twice'", "charged twice"},
+    {"'server was busy'", "server was busy"},
+    {"expect(received).toEqual(expected) // deep equality - Expected - 1 + "
+     "apple",
+     "expect(received).toEqual(expected)"},
+    {"expect(received).toBe(expected) Expected: 1",
+     "expect(received).toBe(expected) Expected: true"},
+    {"AssertionError: expected [ 'a' ] to deeply equal []",
+     "AssertionError: expected [ Array(3) ] to deeply equal [ 1 ]"},
+    {"a_test.go:12: Get(\"k\") = apple, want pear",
+     "/ci/7/a_test.go:40: Get(\"j\") = , want plum"},
+    {"a_test.go:12: stock: got [a b], want map[a:1]",
+     "a_test.go:13: stock: got <nil>, want &{x}"},
+    {"a_test.go:12: expected paid, got open",
+     "a_test.go:12: expected sent, got lost"},
+    {"expected order to exist", "expected order to exist"},
+    {"expected payment to exist", "expected payment to exist"},
+    {"AssertionFailedError: total ==> expected: <apple> but was: <null>",
+     "AssertionFailedError: total ==> expected: <[a, b]> but was: <pear>"},
+    {"AssertionFailedError: state ==> expected: <1> but was: <2>",
+     "AssertionFailedError: state ==> expected: <PAID> but was: <OPEN>"},
+    {"panicked at src/a.rs:1:2: assertion `left == right` failed left: Some(A) "
+     "right: None",
+     "panicked at a.rs:9:5: assertion `left == right` failed left: [] right: "
+     "[1]"},
+    {"{\"ts\":1.5,\"msg\":\"disk is full\",\"id\":\"a\"}",
+     "{\"ts\":27,\"msg\":\"disk is full\",\"id\":\"b\"}"},
+    {"{\"ts\":1.5,\"msg\":\"bad sum\",\"id\":\"a\"}",
+     "{\"ts\":2,\"msg\":\"bad sum\",\"id\":\"c\"}"},
+};
+
+static void
+of_test(const char *reason, char text[SIGNATURE_SIZE])
+{
+    RunViolation violation = {.check = "test", .name = "pays 2"};
+
+    g_snprintf(violation.message, sizeof violation.message, "pays 2: %s",
+               reason);
+    signature_of_violation(&violation, text);
+    ck_assert(signature_was("test: pays 2", text, violation.message));
+    ck_assert(!signature_was("test: pays", text, violation.message));
+}
+
+START_TEST(reasons_of_a_test)
+{
+    char one[SIGNATURE_SIZE], other[SIGNATURE_SIZE];
+
+    of_test(reasons[_i][0], one);
+    for (int i = 0; i <= _i; i++) {
+        of_test(reasons[i][1], other);
+        ck_assert_msg((strcmp(one, other) == 0) == (i == _i), "%s | %s", one,
+                      other);
+    }
+}
+END_TEST
+
 START_TEST(alike)
 {
     static const struct {
@@ -142,6 +211,7 @@ main(void)
     int failed;
 
     tcase_add_loop_test(cases, one_kind, 0, G_N_ELEMENTS(kinds));
+    tcase_add_loop_test(cases, reasons_of_a_test, 0, G_N_ELEMENTS(reasons));
     tcase_add_test(cases, alike);
     tcase_add_test(cases, slugs);
     tcase_add_test(cases, of_a_run);

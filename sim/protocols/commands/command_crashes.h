@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the cause of a program's failure in its output, and gives the violation
+ * the name of its kind: "SERVICE: ERROR in FRAME". */
+#ifndef SEEDBED_COMMAND_CRASHES_H
+#define SEEDBED_COMMAND_CRASHES_H
+
+#include "sim/checks/checks.h"
+#include "sim/protocols/commands/crash_report.h"
+
+typedef struct CommandCrashes CommandCrashes;
+
+/* Gets each panic of host @id, with its first @line. */
+typedef void (*CommandPanic)(void *user, NodeId id, const char *line,
+                             const CrashCause *report);
+
+CommandCrashes *command_crashes_new(Checks *checks, unsigned host_count,
+                                    CommandPanic on_panic, void *user);
+void command_crashes_free(CommandCrashes *self);
+void command_crashes_line(CommandCrashes *self, NodeId id, Slice line);
+/* Says that a panic or a sanitizer's report begins with @line, which
+ * command_crashes_line() has got. Its rest may come in later steps. */
+void command_crashes_begin(CommandCrashes *self, NodeId id, const char *line);
+/* Call it after each step of host @id. Reports a panic that is complete. */
+void command_crashes_step(CommandCrashes *self, NodeId id,
+                          const Record *record);
+/* Says that host @id adds nothing to a report that it has begun. */
+void command_crashes_settle(CommandCrashes *self, NodeId id);
+/* Finds the report that explains why a process ends now with @status, and
+ * forgets the output. Returns false if there is none; then @report is empty. */
+bool command_crashes_cause(CommandCrashes *self, NodeId id, int status,
+                           CrashCause *report);
+/* Returns the name of a kind, which lives as long as @self. @message counts if
+ * @report is NULL or has no error. */
+const char *command_crashes_kind(CommandCrashes *self, NodeId id,
+                                 const char *message, const CrashCause *report);
+/* Counts a death that the key restart allows. */
+void command_crashes_tolerate(CommandCrashes *self, NodeId id,
+                              const CrashCause *report);
+/* Reports open panics, and the reports of sanitizers that no program died
+ * of. */
+void command_crashes_finish(CommandCrashes *self);
+void command_crashes_summarise(const CommandCrashes *self, GString *out);
+
+#endif

@@ -1,0 +1,147 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# One cause is one kind of failure. The files crashes/*.txt have output of the
+# programs beside them.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+mkdir p
+cp "$srcdir"/tests/sim/linux/crashes/* p
+cat >s.yaml <<'YAML'
+duration: 9 s
+nodes: {groups: [{name: api, count: 1, share: [p], command: "true"}]}
+YAML
+api=nodes.groups.api
+
+# exit code, command, options
+node() {
+    code=$1 text=$2
+    shift 2
+    run "$code" --set "$api.command='cd p; $text'" "$@"
+}
+# command, check, the rest of the signature, options
+kind() {
+    text=$1 signature="\"$2: api: $3\","
+    shift 3
+    node 1 "$text" "$@"
+    grep '"signature"' run/run.json | grep -qF -- "$signature" ||
+        fail "$text: expected $signature found $(grep '"signature"' run/run.json)"
+}
+
+# Other flags, folders and lines change no kind.
+{ printf '\n\n'; cat p/crash.cc; } >moved.c
+for how in '-g -xc p/crash.cc' '-O2 -static moved.c'; do
+    # shellcheck disable=SC2086
+    gcc -pthread $how -o p/c
+    kind './c load' fatal-signal "Assertion \`count == 1' failed in load"
+    kind './c commit' fatal-signal "Assertion \`count == 2' failed in commit"
+    kind './c give' fatal-signal 'c was killed by SIGABRT in give_up'
+    kind './c measure' fatal-signal 'c was killed by SIGSEGV in measure'
+done
+if g++ -O2 -pthread p/crash.cc -o p/cc; then
+    kind './cc load' fatal-signal "Assertion \`count == 1' failed in load"
+    node 1 './cc pick'
+    says '^  cause +std::out_of_range: .* in shop::pick$'
+fi
+
+# file, ending, check, rest: the lines come at once, and then one in each step.
+recorded() {
+    kind "cat $1.txt; $2" "$3" "$4"
+    kind "while IFS= read -r x; do echo \"\$x\"; sleep 0.001; done <$1.txt; $2" "$3" "$4"
+}
+recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
+if command -v go >/dev/null && go build -o p/go p/crash.go; then
+    kind './go unlock' panic 'sync: unlock of unlocked mutex in main.unlock'
+    kind './go pad' panic 'strings: negative Repeat count in main.pad'
+fi
+lost='assertion `left == right` failed: orders are lost'
+recorded rust 'sleep 99' panic "$lost in crash::commit"
+if command -v rustc >/dev/null && rustc p/crash.rs -o p/rs; then
+    kind ./rs panic "$lost in crash.rs"
+fi
+java='java.lang.NumberFormatException: For input string: # in Crash.parse'
+recorded java 'sleep 3; exit 1' node-exit "$java"
+if [ -x /usr/bin/javac ] && /usr/bin/javac p/Crash.java; then
+    kind 'java Crash' node-exit "$java"
+fi
+recorded ruby 'exit 1' node-exit 'ArgumentError: invalid xmlschema format: # in parse (crash.rb)'
+if [ -x /usr/bin/ruby ]; then
+    node 1 'ruby crash.rb'
+    says '^  cause +ArgumentError: .*parse \(crash.rb\)$'
+fi
+recorded dotnet 'kill -ABRT $$' fatal-signal \
+    'System.FormatException: The input string # was not in a correct format. in Shop.Crash.Parse'
+if [ -x /usr/bin/python3 ]; then
+    for how in crash.py '-m crash'; do
+        node 1 "python3 $how"
+        says '^  cause +json.decoder.JSONDecodeError: .* in parse \(crash.py\)$'
+    done
+fi
+if [ -x /usr/bin/node ]; then
+    kind 'node crash.js pay || { echo npm error; exit 1; }' node-exit \
+        'TypeError: Cannot read properties of # (reading #) in Timeout.pay (crash.js)'
+    kind 'node crash.js load' node-exit \
+        'Error: ENOENT: no such file or directory, open # in Timeout.load (crash.js)'
+    kind 'node crash.js leave' node-exit 'its command ended with status #; its last line: no config'
+    node 0 'node crash.js connect 3000' --set "$api.restart=1 s" --set $api.log.ready=^up
+    says '^  exception +2 times: api: Error: connect ECONNREFUSED #$'
+    says_not 'only logged'
+fi
+
+# `restart` repairs a death, but both summaries name it. A logged stack is none.
+node 0 'mkdir /tmp/a && sleep 2 && cat java.txt && exit 1; sleep 99' --set "$api.restart=1 s"
+says "^  exception +1 time: api: $java$"
+expect 0 "$seedbed" sweep run/scenario.yaml --seeds 1..2 --jobs 1 --no-out
+says " 0 +0 +2  exception: api: $java$"
+node 0 'head -2 java.txt; sh -c "exit 1"; sleep 3; exit 1' --set $api.restart=never
+says_not '^  exception'
+node 0 'echo "fatal error: no connection"; sh -c "exit 1"; sleep 99'
+
+if gcc -fsanitize=undefined -pthread moved.c -o p/c; then
+    kind './c add' sanitizer \
+        'runtime error: signed integer overflow: # cannot be represented in type # in moved.c'
+fi
+recorded go-race 'sleep 99' sanitizer 'DATA RACE in main.(*Store).add'
+recorded thread 'sleep 99' sanitizer 'ThreadSanitizer: data race in add'
+recorded leak 'exit 23' node-exit 'LeakSanitizer: detected memory leaks in forget'
+says_not '^  sanitizer'
+kind 'sleep 2; cat address.txt go-race.txt; exit 1' sanitizer \
+    'AddressSanitizer: attempting double-free in release' --set "$api.restart=1 s"
+says '^  sanitizer at .*DATA RACE'
+node 0 'cat go-race.txt' --set "$api.log.ignore=DATA RACE"
+
+node 1 'echo "$(seq -f "loading module %g:" -s " " 40) it is empty"; exit 1'
+says '^  node-exit .*line: loading module 1: .* it is empty$'
+
+# Replicas share a kind. Each reason of a test is a kind, also within one run.
+cat >s.yaml <<'YAML'
+nodes: {groups: [{name: api, count: 3, command: "sleep 1.$(shuf -i 1-999 -n 1); echo no disk; exit 1"}]}
+YAML
+cat >t.yaml <<'YAML'
+nodes: {count: 1, command: sleep 99}
+clients:
+  - command: |
+      for why in "order-$(shuf -i 1-999 -n 1) is lost" "order-0 is lost" "charged twice"; do
+        printf -- '--- FAIL: TestPay (0s)\n    a_test.go:7: %s\nFAIL shop 0s\n' "$why"
+      done
+YAML
+# scenario, number of kinds, the name that older builds gave them, what these
+# left out of run.json
+kinds() {
+    expect 1 "$seedbed" sweep "$1.yaml" --seeds 1..4 --jobs 1 --out "$1/1"
+    [ "$(find "$1/1/failures" -name run.json | wc -l)" = "$2" ] || fail "not $2 kinds: $(cat stdout)"
+    says_not determinism
+    expect 1 "$seedbed" run "$1.yaml" --out "old-$1"
+    sed -i "s/\"signature\" : .*/\"signature\" : \"$3\",/; $4" "old-$1/run.json"
+    expect 0 "$seedbed" shrink "old-$1" --jobs 1 --out "small-$1"
+    says "$3$"
+    expect 1 "$seedbed" retest "old-$1" --jobs 1 --json
+    says '"outcome" : "fails"'
+    command -v sqlite3 >/dev/null || return 0
+    sqlite3 "$1/1/results.sqlite" "UPDATE runs SET signature = '$3'; DELETE FROM further_failures"
+    expect 1 "$seedbed" sweep "$1.yaml" --seeds 5..6 --jobs 1 --out "$1/2" --since "$1/1"
+    says 'ongoing, '
+    says_not 'new, |resolved'
+}
+kinds s 1 'node-exit: its command ended with status #; its last line: no disk' '/"name" : "api: /d'
+kinds t 2 'test: TestPay' ''
