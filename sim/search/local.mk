@@ -13,6 +13,7 @@ libsim_a_SOURCES += %D%/shrink.c %D%/shrink.h
 libsim_a_SOURCES += %D%/shrink_baseline.c %D%/shrink_baseline.h
 libsim_a_SOURCES += %D%/shrink_budget.c
 libsim_a_SOURCES += %D%/shrink_expect.c %D%/shrink_expect.h
+libsim_a_SOURCES += %D%/shrink_guard.c
 libsim_a_SOURCES += %D%/shrink_halves.c
 libsim_a_SOURCES += %D%/shrink_knob.c %D%/shrink_knob.h
 libsim_a_SOURCES += %D%/shrink_private.h

@@ -82,6 +82,7 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
     trials_one_free(shrink->best);
     trials_one_free(shrink->kept);
     g_clear_pointer(&shrink->attempts, g_hash_table_unref);
+    g_clear_pointer(&shrink->outcomes, g_hash_table_unref);
     run_folder_free(shrink->folder);
     g_free(shrink);
     return status;
@@ -191,6 +192,7 @@ reproduce(Shrink *shrink, GError **error)
     shrink->progress.before = shrink->result->before;
     shrink->start = shrink->result->before;
     shrink_accept(shrink, winner, &answer);
+    shrink_guard_begin(shrink);
     /* Faults after the failure are gone by now; they don't count. */
     shrink->start = shrink->progress.now;
     return SHRINK_DONE;
@@ -211,16 +213,17 @@ static ShrinkStatus
 resume(Shrink *shrink, GError **error)
 {
     TrialAnswer answer;
-    Trial *winner = NULL;
+    g_autoptr(Trial) winner = NULL;
 
     if (strcmp(shrink->earlier->scenario->name, shrink->folder->name) != 0) {
         return SHRINK_DONE;
     }
     shrink->config.fits = improves;
     if (trials_first(shrink->trials, 1, make_earlier, shrink, &winner,
-                     &answer) >= 0) {
+                     &answer) >= 0 &&
+        shrink_guard_allows(shrink, winner, &answer)) {
         shrink->start = size_of(winner, &answer);
-        shrink_accept(shrink, winner, &answer);
+        shrink_accept(shrink, g_steal_pointer(&winner), &answer);
         shrink->start = shrink->progress.now;
         shrink->result->continued = true;
     } else if (trials_over(shrink->trials)) {
@@ -378,51 +381,75 @@ must_finish(const ClientGroup *group)
            (group->script.text != NULL || group->command.text != NULL);
 }
 
-static Trial *
-make_unfinished(void *user, unsigned index)
-{
-    Trial *trial = make_same(user, index);
-    Scenario *scenario = trial->scenario;
-
-    for (unsigned i = 0; i < scenario->client_group_count; i++) {
-        scenario->clients[i].background |= must_finish(&scenario->clients[i]);
-    }
-    return trials_one_settle(trial);
-}
-
 /* A shortened scenario shall pass once the bug is fixed. If the run ends at its
  * failure, the original duration costs nothing. Otherwise it would lengthen the
  * history, so the clients need not finish. */
+Trial *
+shrink_as_result(const Shrink *shrink, const Trial *trial,
+                 const TrialAnswer *answer)
+{
+    Shrink with = *shrink;
+    Scenario *scenario;
+
+    with.best = trials_one_copy(trial);
+    with.answer = *answer;
+    if (ends_by_failure(&with)) {
+        cut(&with, true);
+        shrink_give_slack(&with, with.best->scenario);
+    }
+    scenario = with.best->scenario;
+    for (unsigned i = 0; i < scenario->client_group_count &&
+                         scenario->duration < shrink->duration;
+         i++) {
+        if (must_finish(&scenario->clients[i]) && ends_by_failure(&with)) {
+            scenario->duration = shrink->duration;
+        } else if (must_finish(&scenario->clients[i])) {
+            scenario->clients[i].background = true;
+        }
+    }
+    return with.best;
+}
+
+static Trial *
+make_result(void *user, G_GNUC_UNUSED unsigned index)
+{
+    const Shrink *shrink = user;
+
+    return trials_one_settle(
+        shrink_as_result(shrink, shrink->best, &shrink->answer));
+}
+
+/* Gives the best run the form of the result. Clients that need not finish may
+ * change its course, so then it is run again. */
 static void
 let_pass(Shrink *shrink)
 {
-    Scenario *scenario = shrink->best->scenario;
+    const Scenario *scenario = shrink->best->scenario;
     TrialsConfig config = shrink->config;
     bool needed = false;
     Trial *trial = NULL;
-    Trials *trials;
 
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         needed |= must_finish(&scenario->clients[i]);
     }
-    if (!needed || scenario->duration >= shrink->duration) {
-        return;
-    }
     if (ends_by_failure(shrink)) {
-        scenario->duration = shrink->duration;
-        return;
+        trial = shrink_as_result(shrink, shrink->best, &shrink->answer);
+    } else if (needed && scenario->duration < shrink->duration) {
+        Trials *trials;
+
+        config.wall_limit_ns = config.cpu_limit_ns = 0;
+        config.progress = NULL;
+        config.fits = NULL;
+        trials = trials_new(&config);
+        (void)trials_first(trials, 1, make_result, shrink, &trial,
+                           &shrink->answer);
+        shrink->result->runs += trials_runs(trials);
+        trials_free(trials);
     }
-    config.wall_limit_ns = config.cpu_limit_ns = 0;
-    config.progress = NULL;
-    config.fits = NULL;
-    trials = trials_new(&config);
-    if (trials_first(trials, 1, make_unfinished, shrink, &trial,
-                     &shrink->answer) >= 0) {
+    if (trial != NULL) {
         trials_one_free(shrink->best);
         shrink->best = trial;
     }
-    shrink->result->runs += trials_runs(trials);
-    trials_free(trials);
 }
 
 /* Repeats the smallest run with the isolation and workers of the original.
@@ -436,10 +463,6 @@ confirm(Shrink *shrink, GError **error)
     const Confirmed *confirmed;
     PoolAnswer answer;
 
-    if (ends_by_failure(shrink)) {
-        cut(shrink, true);
-        shrink_give_slack(shrink, shrink->best->scenario);
-    }
     let_pass(shrink);
     pool_start(pool, 0, repeat, shrink);
     while (!pool_wait(pool, -1, &answer)) {
@@ -532,8 +555,10 @@ is_same(const void *user, const RunResult *run)
         g_strlcpy(signature, answer.signature, sizeof signature);
     }
     return digest_equal(run->digest, shrink->answer.digest) &&
-           signature_alike(signature, shrink->config.signature,
-                           shrink->options->loosely);
+           (signature_alike(signature, shrink->config.signature,
+                            shrink->options->loosely) ||
+            signature_was(shrink->config.signature, signature,
+                          run->violations[0].message));
 }
 
 static void

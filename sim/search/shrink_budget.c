@@ -16,6 +16,7 @@ typedef struct Attempts {
     char **texts;     /* by index; NULL: the attempt is invalid or not new */
     unsigned left;    /* new attempts that may still be made */
     unsigned refused; /* the first index that was left out, or their number */
+    unsigned first;   /* the attempts before this one have been rejected */
 } Attempts;
 
 static Trial *make_counted(void *user, unsigned index);
@@ -36,32 +37,37 @@ shrink_budget_begin(Shrink *shrink)
 int
 shrink_try(Shrink *shrink, void *offer, unsigned count, TrialsMake make)
 {
-    g_autofree char **texts = g_new0(char *, count + 1);
-    Attempts attempts = {shrink, make, offer, texts, .refused = count};
-    TrialAnswer answer;
-    Trial *winner = NULL;
-    int found;
+    for (unsigned first = 0;;) {
+        g_autofree char **texts = g_new0(char *, count + 1);
+        Attempts attempts = {shrink,           make,          offer, texts,
+                             .refused = count, .first = first};
+        g_autoptr(Trial) winner = NULL;
+        TrialAnswer answer;
+        int found;
 
-    if (shrink->attempts != NULL) {
-        attempts.left =
-            shrink->attempts_max - g_hash_table_size(shrink->attempts);
-        make = make_counted;
-        offer = &attempts;
-    }
-    found = trials_first(shrink->trials, count, make, offer, &winner, &answer);
-    for (unsigned i = 0; i < count; i++) {
-        if (texts[i] != NULL && (found < 0 || i <= (unsigned)found)) {
-            g_hash_table_add(shrink->attempts, texts[i]);
-        } else {
-            g_free(texts[i]);
+        if (shrink->attempts != NULL) {
+            attempts.left =
+                shrink->attempts_max - g_hash_table_size(shrink->attempts);
         }
+        found = trials_first(shrink->trials, count, make_counted, &attempts,
+                             &winner, &answer);
+        for (unsigned i = 0; i < count; i++) {
+            if (texts[i] != NULL && (found < 0 || i <= (unsigned)found)) {
+                g_hash_table_add(shrink->attempts, texts[i]);
+            } else {
+                g_free(texts[i]);
+            }
+        }
+        if (found < 0) {
+            shrink->result->too_costly |= attempts.refused < count;
+            return -1;
+        }
+        if (shrink_guard_allows(shrink, winner, &answer)) {
+            shrink_accept(shrink, g_steal_pointer(&winner), &answer);
+            return found;
+        }
+        first = (unsigned)found + 1;
     }
-    if (found >= 0) {
-        shrink_accept(shrink, winner, &answer);
-    } else if (attempts.refused < count) {
-        shrink->result->too_costly = true;
-    }
-    return found;
 }
 
 /* An attempt that was made before costs nothing, as its answer is known. */
@@ -72,9 +78,17 @@ make_counted(void *user, unsigned index)
     g_autoptr(Trial) trial = NULL;
     g_autofree char *scenario = NULL, *text = NULL;
 
-    if (index > attempts->refused || attempts->shrink->result->too_costly ||
+    if (index < attempts->first || index > attempts->refused ||
+        attempts->shrink->result->too_costly ||
         (trial = attempts->make(attempts->offer, index)) == NULL) {
         return NULL;
+    }
+    if (trial->scenario->timed->count == 0 &&
+        attempts->shrink->outcome != SHRINK_FAILS) {
+        return NULL; /* shrink_guard_allows() would reject it */
+    }
+    if (attempts->shrink->attempts == NULL) {
+        return g_steal_pointer(&trial);
     }
     scenario = scenario_text(trial->scenario);
     text = g_strdup_printf("%" G_GUINT64_FORMAT " %s", trial->seed, scenario);

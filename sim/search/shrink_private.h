@@ -2,7 +2,8 @@
 /* Shared by the files of shrink: shrink.c reads the folder, keeps the best run
  * so far and confirms it, shrink_search.c has the steps of the search,
  * shrink_seeds.c those with other seeds, shrink_halves.c those for long plans,
- * and shrink_budget.c limits their attempts. */
+ * shrink_budget.c limits their attempts, and shrink_guard.c rejects runs that
+ * fail without their faults. */
 #ifndef SEEDBED_SHRINK_PRIVATE_H
 #define SEEDBED_SHRINK_PRIVATE_H
 
@@ -13,6 +14,12 @@
 #define SHRINK_FEW_FAULTS 2u
 /* Among more lines, halving finds a single fault sooner than trying each. */
 #define SHRINK_MANY_FAULTS 8u
+
+typedef enum ShrinkOutcome {
+    SHRINK_FAILS = 1,
+    SHRINK_UNKNOWN,
+    SHRINK_PASSES
+} ShrinkOutcome;
 
 typedef struct Shrink {
     const ShrinkOptions *options;
@@ -32,6 +39,8 @@ typedef struct Shrink {
     uint64_t seeds_events; /* spent on other seeds so far, roughly */
     GHashTable *attempts;  /* texts of those that count; NULL: no limit */
     unsigned attempts_max;
+    GHashTable *outcomes;  /* of runs without faults, by their text */
+    ShrinkOutcome outcome; /* of the original without faults */
     ShrinkProgress progress;
 } Shrink;
 
@@ -40,6 +49,15 @@ void shrink_accept(Shrink *shrink, Trial *trial, const TrialAnswer *answer);
 /* Makes the scenario longer, so that other seeds and futures have time to
  * fail. */
 void shrink_give_slack(const Shrink *shrink, Scenario *scenario);
+/* Returns @trial with the duration that it would have as the result. The caller
+ * owns it. */
+Trial *shrink_as_result(const Shrink *shrink, const Trial *trial,
+                        const TrialAnswer *answer);
+/* Runs the original without its faults. */
+void shrink_guard_begin(Shrink *shrink);
+/* Returns false if @trial does worse without its faults than the original. */
+bool shrink_guard_allows(Shrink *shrink, const Trial *trial,
+                         const TrialAnswer *answer);
 /* Only removes faults, the most promising attempts first. */
 void shrink_search_faults(Shrink *shrink);
 /* Tries the run without any of its faults. */

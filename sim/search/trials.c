@@ -212,7 +212,7 @@ take(Search *search, const PoolAnswer *come)
     }
     if (candidate->answer.alike) {
         search->bound = MIN(search->bound, (unsigned)come->id);
-    } else {
+    } else if (search->trials->all == NULL) {
         g_hash_table_add(search->trials->known,
                          g_memdup2(&candidate->text, sizeof(Known)));
     }

@@ -9,3 +9,4 @@ SHELL_TESTS += %D%/test_mutate_linux.sh
 SHELL_TESTS += %D%/test_shrink.sh
 SHELL_TESTS += %D%/test_why.sh
 EXTRA_DIST += %D%/measure_guided.sh
+SHELL_TESTS += %D%/test_shrink_guard.sh

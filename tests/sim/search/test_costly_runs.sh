@@ -98,7 +98,7 @@ seq -f '    - {at: %g00 ms, kind: kill, nodes: n1, for: 1 ms}' 10 21 >>s.yaml
 run 1 --quiet
 expect 0 "$seedbed" shrink run --jobs 1
 says '^  faults +12 +0$'
-says '^  3 runs in '
+says '^  4 runs in '
 
 # A server that never starts again has no verdict, but it has a cause.
 cat >s.yaml <<'YAML'
