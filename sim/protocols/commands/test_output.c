@@ -621,7 +621,7 @@ test_output_end(TestOutput *output)
         TestCase *one = &g_array_index(report->cases, TestCase, i - 1);
 
         /* Go holds results back, and its durations do not add up. */
-        if (output->framework == GO && one->timing == TEST_TIMING_ESTIMATED) {
+        if (output->framework == GO && one->timing != TEST_TIMING_EXACT) {
             one->timing = TEST_TIMING_LOOSE;
         }
         if (one->outcome == TEST_FAILED && one->message == NULL &&

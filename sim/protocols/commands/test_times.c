@@ -7,9 +7,8 @@
 
 /* More than a step of a kernel, and less than a round trip. */
 #define TOGETHER (300 * SIM_US)
-/* Runners round durations, and leave out their own work between tests. */
-#define ROUNDING (10 * SIM_MS)
-#define BETWEEN  SIM_MS
+/* Durations leave out the runner's own work between two tests. */
+#define BETWEEN SIM_MS
 
 #define DOTS ".FEsxXuR"
 
@@ -110,13 +109,14 @@ place_group(const TestTimes *times, unsigned first, unsigned end, GArray *cases,
         counts |= mark_at(times, i)->has_duration;
     }
     if (end - first == 1) {
-        counts &= from + sum > at + ROUNDING || from + sum + ROUNDING < at;
+        counts &= from + sum > at + TEST_TIMES_ROUNDING ||
+                  from + sum + TEST_TIMES_ROUNDING < at;
     } else if (sum == 0 && end - first == times->marks->len) {
         return;
     }
     for (unsigned i = end; i-- > first; later += mark_at(times, i)->duration) {
         const Mark *mark = mark_at(times, i);
-        SimTime margin = ROUNDING + (end - i) * BETWEEN;
+        SimTime margin = TEST_TIMES_ROUNDING + (end - i) * BETWEEN;
         TestCase *one;
 
         if (mark->owner == 0 || (mark->is_dot && times->lacks_dots) ||

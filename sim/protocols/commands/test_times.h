@@ -6,6 +6,9 @@
 
 #include "sim/protocols/commands/test_report.h"
 
+/* Runners round durations by up to this. */
+#define TEST_TIMES_ROUNDING (10 * SIM_MS)
+
 typedef struct TestTimes TestTimes;
 
 TestTimes *test_times_new(void);

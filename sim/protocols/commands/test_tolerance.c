@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/protocols/commands/test_times.h"
 #include "sim/protocols/commands/test_waiting.h"
 #include "sim/protocols/commands/test_wording.h"
 
@@ -54,7 +55,12 @@ is_abandoned(const LoggedRequest *request, const TestCase *test)
 static bool
 is_unrepaired(const LoggedRequest *request, const TestCase *test)
 {
-    return request->repaired > test->ended &&
+    /* What looks like a retry at the very end may be the next test. */
+    bool at_end =
+        test->timing != TEST_TIMING_EXACT &&
+        request->ended >= test->ended - MIN(test->ended, TEST_TIMES_ROUNDING);
+
+    return (request->repaired > test->ended || at_end) &&
            (is_abandoned(request, test) ||
             (request->ended <= test->ended && request_log_failed(request)));
 }
@@ -201,6 +207,16 @@ is_free(const Judging *judging, unsigned index)
            g_strcmp0(other->message, judging->test->message) == 0;
 }
 
+/* Returns true if @test has waited, but not as long as @request. */
+static bool
+outlasts(const LoggedRequest *request, const TestCase *test)
+{
+    SimTime length = test->ended - test->began;
+
+    return request->peer != 0 && length >= SIM_S &&
+           request->ended - request->began >= length - 2 * TEST_TIMES_ROUNDING;
+}
+
 /* Takes the last error within the times of @span, which the next test would
  * otherwise seem to share. With @stray, no failed test may have run then. */
 static bool
@@ -210,7 +226,9 @@ take_error(const Judging *judging, const TestCase *span, bool stray)
         const LoggedRequest *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
 
-        if (is_during(request, span) && is_unrepaired(request, span) &&
+        if (is_during(request, span) &&
+            (is_unrepaired(request, span) ||
+             (stray && outlasts(request, judging->test))) &&
             !(stray && owners->any) && is_free(judging, i) &&
             excuse(judging, "", request)) {
             owners->excused = judging->test;
