@@ -15,7 +15,8 @@
 /* The kind for an exception that a node died of, which `restart` tolerates. */
 #define PROPERTIES_EXCEPTION "exception"
 
-/* A kind that users do not see, for two facts about the tests of a run. */
+/* A kind for facts about all tests of a run. A sweep lists one only if it was
+ * tolerated. */
 #define PROPERTIES_SUITE   "suite"
 #define PROPERTIES_MET     "a fault met a test"
 #define PROPERTIES_UNNAMED "only failed tests have names"

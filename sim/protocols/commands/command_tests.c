@@ -144,8 +144,10 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
 {
     g_autofree char *message =
         commands_companion_clean(slice_text(one->message ?: ""));
-    Property *property = properties_get(checks_properties(tests->checks),
-                                        PROPERTIES_TEST, one->name);
+    bool itself = one->tolerated && strcmp(one->name, COMMAND_ITSELF) == 0;
+    Property *property =
+        properties_get(checks_properties(tests->checks),
+                       itself ? PROPERTIES_SUITE : PROPERTIES_TEST, one->name);
 
     if (one->outcome == TEST_SKIPPED) {
         tests->skipped++;
@@ -292,7 +294,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     Client *client = &tests->clients[id];
     TestReport *report = &client->junit;
     Judged judged = {id, g_array_ref(report->cases)};
-    bool names_passes = false;
+    bool names_passes = false, ran = status >= 0;
 
     if (client->output != NULL) {
         test_report_join(report, test_output_end(client->output));
@@ -302,6 +304,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     if (report->cases->len == 0 && !report->says_some &&
         is_awaited(tests, id) && is_status_of(status, 1)) {
         excuse_command(tests, id);
+        ran = report->cases->len == 0;
     }
     for (unsigned i = 0; i < report->cases->len; i++) {
         TestCase *one = &g_array_index(report->cases, TestCase, i);
@@ -312,7 +315,10 @@ judge_cases(CommandTests *tests, NodeId id, int status)
         checks_read_fact(tests->checks);
     }
     g_array_append_val(tests->judged, judged);
-    if (status >= 0 && report->cut == NULL &&
+    if (ran && is_awaited(tests, id)) {
+        tell_sweep(tests, COMMAND_ITSELF, true);
+    }
+    if (ran && report->cut == NULL &&
         (report->unnamed > 0 || (!names_passes && is_awaited(tests, id)))) {
         tell_sweep(tests, PROPERTIES_UNNAMED, true);
     }

@@ -213,7 +213,8 @@ outlasts(const LoggedRequest *request, const TestCase *test)
 {
     SimTime length = test->ended - test->began;
 
-    return request->peer != 0 && length >= SIM_S &&
+    return request->peer != 0 &&
+           length >= (request_log_failed(request) ? SILENCE_MIN : SIM_S) &&
            request->ended - request->began >= length - 2 * TEST_TIMES_ROUNDING;
 }
 
@@ -357,6 +358,32 @@ lacks_fixture(const Judging *judging)
     return lacks || (timed && !asks);
 }
 
+/* Returns true if the test fails as @earlier did, and has read nothing. It then
+ * repeats the error of a fixture; its writes clean up after the previous test. */
+static bool
+repeats(const Judging *judging, const TestCase *earlier)
+{
+    bool reads = false;
+
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        const LoggedRequest *request = judging->own->pdata[i];
+
+        reads |= !request->writes && request->target[0] != '\0';
+    }
+    return !reads && g_strcmp0(earlier->message, judging->message) == 0;
+}
+
+static bool
+uses_port(const Judging *judging, uint16_t port)
+{
+    bool uses = false;
+
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        uses |= ((const LoggedRequest *)judging->own->pdata[i])->port == port;
+    }
+    return uses;
+}
+
 /* Earlier tests and shared fixtures prepare what later tests use. */
 static bool
 by_fixture(const Judging *judging)
@@ -376,7 +403,10 @@ by_fixture(const Judging *judging)
         if (request->began < test->ended && spoils &&
             ((lacks && !(is_during(request, test) &&
                          request->repaired <= test->ended)) ||
-             (request->writes && reads_target(judging, request))) &&
+             (request->writes && reads_target(judging, request)) ||
+             (owners->excused != NULL && repeats(judging, owners->excused)) ||
+             (judging->wording.connection &&
+              !uses_port(judging, request->port))) &&
             excuse(judging, "it depends on an earlier step: ", request)) {
             return true;
         }

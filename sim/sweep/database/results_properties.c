@@ -122,7 +122,8 @@ results_properties(Results *results, GError **error)
         "', max(0, (SELECT ifnull(sum(held), 0)"
         "    FROM properties WHERE name = '" PROPERTIES_UNNAMED "'"
         "    AND " OF_SUITE ") - failed - tolerated), held), failed, tolerated"
-        "  FROM properties WHERE NOT " OF_SUITE " ORDER BY kind, name",
+        "  FROM properties WHERE NOT " OF_SUITE " OR tolerated > 0"
+        "  ORDER BY kind, name",
         error);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         Property one = {.held = (uint64_t)sqlite3_column_int64(list, 2),

@@ -72,6 +72,11 @@ at(4); assert False  # no fixture
 at(5); assert ask("GET /new") == 200
 at(6); ask("PUT /own"); assert ask("GET /own") == 0
 END
+judged 'tolerated tolerated failed' <<'END'
+at(3); ask("PUT /new")  # no fixture
+at(5); ask("PUT /clean"); assert False  # no fixture
+at(6); assert ask("PUT /own") == 0
+END
 judged 'tolerated tolerated failed' $pause <<'END'
 at(2.5); ask("PUT /late")
 at(5); assert ask("GET /late") == 404
