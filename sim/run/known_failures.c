@@ -210,14 +210,14 @@ all_give(const GPtrArray *patterns, const char *text, bool wanted)
     return true;
 }
 
-/* A signature may be cut inside a character, and an editor may add space or
+/* A signature may be cut inside a character, and an editor may change spaces or
  * compose accents in another way. The caller owns the result. */
 static char *
 normalized(const char *kind)
 {
     g_autofree char *valid = g_utf8_make_valid(kind, -1);
 
-    return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFC));
+    return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFKC));
 }
 
 bool
