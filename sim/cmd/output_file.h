@@ -19,8 +19,8 @@ typedef struct OutputGuard {
 bool output_file_check(const OutputGuard *guard, const char *option,
                        const char *path);
 /* Makes the missing folders above @path, which may be NULL. If that fails, the
- * write reports it. output_file_check() calls it unless the verb has a folder of
- * its own, which must stay empty until the verb has entered it. */
+ * write reports it. output_file_check() calls it unless the verb has its own
+ * folder, which must stay empty until the verb has entered it. */
 void output_file_make_folder(const char *path);
 /* Returns true if @path belongs to the verb's sweep, or to another one. */
 bool output_file_is_of_sweep(const OutputGuard *guard, const char *path);

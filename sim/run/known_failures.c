@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads strictly, because a misspelt key would make an entry accept too much. */
+/* Reads strictly: a misspelt key would make an entry accept too much. */
 #include "sim/run/known_failures.h"
 
 #include <inttypes.h>
@@ -106,7 +106,10 @@ read_entry(KnownFailures *known, const YamlNode *node, GError **error)
     if (entry->kind == NULL && entry->message->len == 0) {
         return refuse(node, "an entry with the key kind or message", error);
     }
-    entry->name = entry->name ?: entry->kind ?: g_regex_get_pattern(entry->message->pdata[0]);
+    if (entry->name == NULL) {
+        entry->name =
+            entry->kind ?: g_regex_get_pattern(entry->message->pdata[0]);
+    }
     return entry->reason != NULL ||
            refuse(node, "an entry with the key reason", error);
 }

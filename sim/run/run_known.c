@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A run of a sweep writes no output.txt, so the printed lines stay in memory. */
+/* A run of a sweep writes no output.txt, so printed lines stay in memory. */
 #include "sim/run/run_known.h"
 
 #include "sim/run/signature.h"

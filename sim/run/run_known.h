@@ -20,8 +20,8 @@ void run_known_free(RunKnown *known);
 void run_known_observe(RunKnown *known, const Record *record);
 /* Returns true if the kind and the message of @violation fit an entry. */
 bool run_known_may_accept(const RunKnown *known, const RunViolation *violation);
-/* If entries accept @last, the latest violation of @result, removes it and notes
- * them in RunResult.known. @known and @last may be NULL. */
+/* If entries accept @last, the latest violation of @result, removes it and
+ * notes them in RunResult.known. @known and @last may be NULL. */
 void run_known_filter(RunKnown *known, RunResult *result, RunViolation *last);
 /* If entries accept RunResult.unknown, clears it and notes them. */
 void run_known_filter_unknown(RunKnown *known, RunResult *result, SimTime end);

@@ -66,9 +66,13 @@ doubt_alike(RunObserver *observer)
 static void
 rank(RunResult *result, const char *wanted)
 {
-    static const char *const waits[] = {"script-error", "client-exit",
-                                        "after-faults", "liveness",
-                                        "unanswered",   NULL};
+    static const char *const waits[] = {"script-error",
+                                        "client-exit",
+                                        "after-faults",
+                                        "service-back",
+                                        "liveness",
+                                        "unanswered",
+                                        NULL};
     unsigned count = MIN(result->violation_count, RUN_VIOLATIONS_MAX), best = 0;
     RunViolation *all = result->violations, first;
     char signature[SIGNATURE_SIZE];

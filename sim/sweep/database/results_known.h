@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The known failures of a sweep: the entries, and the runs that they matched. On
- * an error, the functions return false or NULL and set @error. */
+/* The known failures of a sweep: the entries, and the runs that they matched.
+ * On an error, the functions return false or NULL and set @error. */
 #ifndef SEEDBED_RESULTS_KNOWN_H
 #define SEEDBED_RESULTS_KNOWN_H
 
@@ -22,7 +22,7 @@ typedef struct ResultsKnown {
  * That is an error if another sweep is @live in the folder. */
 bool results_known_define(Results *results, const KnownFailures *known,
                           const char *scenario, bool live, GError **error);
-/* Notes the entries that accepted failures of @row. @matches is RunResult.known. */
+/* Notes the entries that matched in @row. @matches is RunResult.known. */
 bool results_known_add(Results *results, const ResultsRow *row,
                        const KnownFailures *known, const uint8_t *matches,
                        GError **error);

@@ -81,7 +81,7 @@ echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
 if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands'; then
     exit 77
 fi
-# A process of a service crashes, and then a test fails.
+# Two processes of a service crash, and then a test fails.
 mkdir mounted
 cd mounted
 cat >compose.yaml <<'END'
@@ -90,13 +90,13 @@ x-seedbed: {faults: {timed: []}}
 services:
   server:
     <<: *here
-    command: [sh, -c, 'sleep 1; sh -c "kill -SEGV \$$\$$"; sleep 9; sleep 999']
+    command: [sh, -c, 'sleep 1; sh -c "kill -SEGV \$$\$$"; sleep 9; sh -c "kill -BUS \$$\$$"; sleep 999']
   tests:
     <<: *here
     volumes: [".:/srv/app:ro"]
     command: [sh, -c, 'sleep 20; echo 1..2; echo ok 1 - reads; echo not ok 2 - writes; exit 1']
 END
-for kind in SIGSEGV 'test: writes'; do
+for kind in SIGSEGV SIGBUS 'test: writes'; do
     sweep 1 compose.yaml --tests tests --resume --junit out/junit.xml
     says "^- kind: .*$kind"
     says 'a run without faults fails'
