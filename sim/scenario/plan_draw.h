@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Draws single faults during a run with faults.guided or faults.bursts. scenario_plan() draws
- * the plan with which such a run begins. */
+/* Draws single faults during a run with faults.guided or faults.bursts.
+ * scenario_plan() draws the plan with which such a run begins. */
 #ifndef SEEDBED_PLAN_DRAW_H
 #define SEEDBED_PLAN_DRAW_H
 

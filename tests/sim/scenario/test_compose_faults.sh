@@ -90,9 +90,10 @@ cat >shared.yaml <<END
 duration: 2 s
 shared_start: {until: 1 s}
 network: {links: delay 500us 250us}
-nodes: {count: 2, share: {/srv/app: app}, command: "$send 1 0; sleep 1.2; sleep 0.1; sleep 9"}
+nodes: {count: 2, share: {/srv/app: app}, command: "$send 200 0.001; sleep 1.2; sleep 0.1; sleep 9"}
 END
-expect 0 "$seedbed" sweep shared.yaml --seeds 1..60 --jobs 1 --no-out
+expect 0 "$seedbed" sweep shared.yaml --seeds 1..3 --jobs 1 --no-out --json
+says '"trials" *: *400,'
 
 # Other scenarios can ask for outages, and grow with them.
 echo '{duration: 100 s, nodes: {count: 2, command: sleep 9999}, faults: {nemesis: [outage]}}' >long.yaml
