@@ -166,7 +166,8 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
 {
     const char *own_name = scenario_command_of(scenario, self)->hostname;
     ScenarioAddress first[2] = {
-        [true] = {{[10] = 255, 255, 10, 0, (uint8_t)(id >> 8), (uint8_t)id}}};
+        [true].bytes = {
+            [10] = 255, 255, 10, 0, (uint8_t)(id >> 8), (uint8_t)id}};
     const uint8_t *ip = first[true].bytes + 12;
     g_autofree char *name = host_name(scenario, id);
     g_autofree char *plain = host_address(id);
