@@ -74,31 +74,27 @@
     if (entry.isIntersecting) { fill(entry.target); }
   }), { root: box, rootMargin: '600px' });
 
-  // Puts one row in place of a series of lines that all came shortly before,
+  // Puts one row in place of a host's series of lines that all came shortly before,
   // with no fault in between. So a loop that prints several lines folds, too.
   function fold(all) {
-    const rows = [], seen = new Map();
-    let folded = [];
-    function flush() {
-      rows.push(...folded.length < FOLD_LEAST ? folded : [{
-        kind: '=', time: folded[0].time, host: '', peer: '', folded,
-        text: folded.length.toLocaleString('en') + ' repeated lines, until ' +
-          folded[folded.length - 1].time.slice(0, -3) + ' s' }]);
-      folded = [];
-    }
-    all.forEach((line, index) => {
-      line.key = line.key || [line.kind, line.host, line.peer, line.text.replace(VARYING, '')].join();
-      if ('*X'.includes(line.kind)) { seen.clear(); }
-      if (!line.open && index - seen.get(line.key) <= FOLD_PERIOD) {
-        folded.push(line);
-      } else {
-        flush();
-        rows.push(line);
-      }
-      seen.set(line.key, index);
+    const hosts = new Map();
+    const series = all.map(line => {
+      if ('*X'.includes(line.kind)) { hosts.clear(); }
+      const host = hosts.get(line.host) || { seen: new Map(), count: 0, folded: [] };
+      hosts.set(line.host, host);
+      line.key = line.key || [line.kind, line.peer, line.text.replace(VARYING, '')].join();
+      const repeats = !line.open && host.count - host.seen.get(line.key) <= FOLD_PERIOD;
+      host.seen.set(line.key, host.count++);
+      if (repeats) { host.folded.push(line); } else { host.folded = []; }
+      return repeats ? host.folded : [];
     });
-    flush();
-    return rows;
+    return all.flatMap((line, index) => {
+      const folded = series[index];
+      if (folded.length < FOLD_LEAST) { return line; }
+      return line !== folded[0] ? [] : { kind: '=', time: line.time, host: line.host, peer: '', folded,
+        text: folded.length.toLocaleString('en') + ' repeated lines, until ' +
+          folded[folded.length - 1].time.slice(0, -3) + ' s' };
+    });
   }
 
   // Faults and failures pass all filters but the span.

@@ -372,6 +372,10 @@ draw_test(const Timeline *timeline, JsonObject *test, const char *outcome,
     g_string_append(timeline->out, "</title>");
     put_bar(timeline, class, begin, end, y, FAULT_HEIGHT - 2);
     put_label(timeline, "faultname", begin, end, y + 11, name, 0);
+    if (strchr(name, '.') != NULL && strchr(name, ' ') == NULL) {
+        put_label(timeline, "faultname", begin, end, y + 11,
+                  strrchr(name, '.') + 1, room_of(name));
+    }
     g_string_append(timeline->out, "</g>\n");
 }
 

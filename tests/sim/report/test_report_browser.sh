@@ -13,7 +13,8 @@ awk 'BEGIN { for (n = 0; n < 100000; n++)
 printf '[  4.500000000] node 3 (job:2) | odd %b\n' '</pre><script>ran=1</script>' \
     '<img src=x onerror=ran=1><!--' '\0\0377\r\t&lt;\0342\0200\0250(end' >>run/output.txt
 awk 'BEGIN { for (n = 10; n < 60; n++) for (k = 0; k < 2; k++)
-    printf "[  1.3%d00000%d] node 2 (job:1) | 12:00:%d %s\n", n, k, n, k ? "refused" : "attempt " n }' |
+    printf "[  1.3%d00000%d] node 2 (job:1) | 12:00:%d %s\n", n, k, n, k ? "refused" : "attempt " n
+    print "[  1.330500000] node 3 (job:2) | another host does not end the fold" }' |
     tee -a run/output_without_faults.txt >>run/output.txt
 echo 2,clock-step,1250000000,1250000000,n1 >>run/faults.csv
 for outcome in failed tolerated skipped passed passed passed passed passed; do
