@@ -196,7 +196,9 @@ by_time(gconstpointer left, gconstpointer right)
     return (one->at > other->at) - (one->at < other->at);
 }
 
-/* Returns the number of the last fault that touched the failure. If the run does not name it, takes the last one before the failure, if possible at its host. Returns 0 if there is none. */
+/* Returns the number of the last fault that touched the failure. If the run
+ * does not name it, takes the last one before the failure, if possible at its
+ * host. Returns 0 if there is none. */
 static uint64_t
 opening_fault(const ReportData *data)
 {

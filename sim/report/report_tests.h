@@ -8,7 +8,8 @@
 /* The outcomes, from the least important one on, and NULL. */
 extern const char *const report_tests_outcomes[];
 
-/* Returns a JsonObject for each valid line of tests.jsonl, which may be missing. The caller owns the list. */
+/* Returns a JsonObject for each valid line of tests.jsonl, which may be
+ * missing. The caller owns the list. */
 GPtrArray *report_tests_load(const char *folder);
 /* Returns the result of the test that @violation is about, or NULL. */
 JsonObject *report_tests_find(const ReportData *data, JsonObject *violation);

@@ -379,7 +379,8 @@ draw_test(const Timeline *timeline, JsonObject *test, const char *outcome,
     g_string_append(timeline->out, "</g>\n");
 }
 
-/* Draws the tests into @out, where the axis would be. Returns their height. Failed ones come last, so that no other covers them. */
+/* Draws the tests into @out, where the axis would be. Returns their height.
+ * Failed ones come last, so that no other covers them. */
 static unsigned
 draw_tests(Timeline timeline, GString *out)
 {
@@ -408,6 +409,9 @@ draw_tests(Timeline timeline, GString *out)
             lane = lane < TEST_LANES ? lane : i % TEST_LANES;
             free_from[lane] =
                 MAX(free_from[lane], report_json_count(test, "end_ns"));
+            if (report_tests_is(test, "failed")) { /* it may be very short */
+                free_from[lane] += (SimTime)(timeline.span / 100);
+            }
             lanes = MAX(lanes, lane + 1);
             if (report_tests_is(test, *outcome)) {
                 draw_test(&timeline, test, *outcome, lane);
