@@ -35,7 +35,8 @@ typedef struct DiskLoss {
     unsigned files;     /* files whose creation was undone */
     unsigned records;   /* lost changes of the folders of Linux programs */
     bool lied;          /* some of it had been acknowledged by a sync */
-    /* The paths of the files of Linux programs that lost bytes or records, some several times; or NULL. Borrowed until the next power loss. */
+    /* The paths of the files of Linux programs that lost bytes or records, some
+     * several times; or NULL. Borrowed until the next power loss. */
     GPtrArray *paths;
 } DiskLoss;
 

@@ -21,7 +21,9 @@ void world_visit_send(WorldVisit *visit, Slice bytes);
 /* Returns the next record of any cell, borrowed until the next call. Returns
  * NULL if there is none before @until. */
 const Record *world_visit_next(WorldVisit *visit, SimTime until);
-/* Asks the kernel of @host what its threads wait for, and stops them. Returns its answer, borrowed until the world goes on, or NULL if it is down, busy or has not begun. Only visits that are alone may follow. */
+/* Asks the kernel of @host what its threads wait for, and stops them. Returns
+ * its answer, borrowed until the world goes on, or NULL if it is down, busy or
+ * has not begun. Only visits that are alone may follow. */
 const Record *world_visit_ask(World *world, NodeId host, SimTime at);
 /* Returns the faults in force, such as "pause n1, kill n3", or "". The caller
  * owns the text. */

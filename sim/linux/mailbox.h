@@ -207,7 +207,8 @@ enum {
     /* MailboxDefeat, address; one line. The run cannot be judged, and the node
      * halts. */
     MAILBOX_PROBE_DEFEAT,
-    /* the path of a file or folder of the host, when it is first used. A folder comes again, with the value 1, when it is listed. */
+    /* the path of a file or folder of the host, when it is first used. A folder
+     * comes again, with the value 1, when it is listed. */
     MAILBOX_PROBE_HOST_FILE,
     /* MailboxView.place of the thread that the next probe is about */
     MAILBOX_PROBE_PLACE,
@@ -303,11 +304,13 @@ typedef struct MailboxVisit {
     uint16_t rows, columns; /* of the terminal */
 } MailboxVisit;
 
-/* An input from that channel without any bytes stops all threads, and asks what they wait for. The answers are these probes. */
+/* An input from that channel without any bytes stops all threads, and asks what
+ * they wait for. The answers are these probes. */
 enum {
     /* process; its name, and what it waits for, in words */
     MAILBOX_PROBE_WAIT = 940,
-    /* a stream to another host, MailboxSocket; the name of the process that waits for it */
+    /* a stream to another host, MailboxSocket; the name of the process that
+     * waits for it */
     MAILBOX_PROBE_SOCKET,
 };
 

@@ -98,26 +98,30 @@ see_last_words(void *data, const Record *record)
     return last_words_observe(&observer->last_words, record);
 }
 
-/* The kernels are asked only if they are as the run has left them, and if their programs need not go on. */
+/* The kernels are asked only if they are as the run has left them, and if their
+ * programs need not go on. */
 static void
 explain(RunObserver *observer, RunResult *result)
 {
     const RunOptions *options = observer->options;
 
     if (result->verdict != RUN_PASS && observer->events > 0) {
+        ExplanationText text = {.at = result->virtual_ns};
         bool hangs;
         NodeId host = command_progress_suspect(
             observer->checks,
             result->violation_count > 0 ? result->violations[0].check : NULL,
             result->violations[0].node, &hangs);
 
-        damaged_files_explain(observer->damaged_files, host, result);
+        damaged_files_explain(observer->damaged_files, host, &text);
         if (!observer->cut && observer->last_words.host == 0 &&
             options->stop_at == SIM_NEVER && options->stop_event == 0 &&
             options->visit == NULL && options->debugger == NULL) {
             hang_explain(observer->hang, engine_leave(observer->engine),
-                         hangs ? host : 0, result);
+                         hangs ? host : 0, &text);
         }
+        g_strlcpy(result->explanation, text.lines, sizeof result->explanation);
+        result->explaining_fault = text.fault;
     }
     hang_free(observer->hang);
     damaged_files_free(observer->damaged_files);

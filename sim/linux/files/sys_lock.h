@@ -9,7 +9,8 @@
 long sys_lock_fcntl(File *file, int command, void *argument);
 /* Removes all locks of @owner, which is a Process or a File. */
 void sys_lock_release(Inode *inode, const void *owner);
-/* Returns a process that has locked @inode, if possible not @waiter. Returns NULL if it has ended. */
+/* Returns a process that has locked @inode, if possible not @waiter. Returns
+ * NULL if it has ended. */
 const Process *sys_lock_holder(const Inode *inode, const Process *waiter);
 /* Prints /proc/locks. */
 void sys_lock_print(ProcfsFile *file);

@@ -6,7 +6,8 @@
 #include "sim/linux/files/sys_lock.h"
 #include "sim/linux/network/sock.h"
 
-/* How much a wait tells about its process. Runtimes have idle threads in all but the last. */
+/* How much a wait tells about its process. Runtimes have idle threads in all
+ * but the last. */
 typedef enum Rank {
     RANK_OTHER,
     RANK_FUTEX,
@@ -33,7 +34,8 @@ as_sock(File *file)
                : NULL;
 }
 
-/* Prints nothing for a stream to another host, which the simulator knows better. */
+/* Prints nothing for a stream to another host, which the simulator knows
+ * better. */
 static void
 print_file(Fifo *out, File *file)
 {

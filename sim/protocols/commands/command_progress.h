@@ -11,7 +11,9 @@
 void command_progress_judge_starts(CommandChecks *self);
 /* Only for a run that was neither violated nor cut. */
 void command_progress_judge_end(CommandChecks *self);
-/* Returns the host that a run which has not passed is about, or 0. @check and @node are those of its first violation; @check is NULL if it has none. Sets *@hangs if its command has begun, and has neither ended nor failed. */
+/* Returns the host that a run which has not passed is about, or 0. @check and
+ * @node are those of its first violation; @check is NULL if it has none. Sets
+ * *@hangs if its command has begun, and has neither ended nor failed. */
 NodeId command_progress_suspect(const Checks *checks, const char *check,
                                 NodeId node, bool *hangs);
 

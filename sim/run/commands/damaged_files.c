@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* After a power loss, each word that is printed is looked up among the damaged paths and their tails: "/a/b/c", "a/b/c", "b/c" and "c". */
+/* After a power loss, each word that is printed is looked up among the damaged
+ * paths and their tails: "/a/b/c", "a/b/c", "b/c" and "c". */
 #include "sim/run/commands/damaged_files.h"
 
 #include <string.h>
@@ -64,7 +65,8 @@ is_name(const char *line, const char *word, size_t size)
            (word - line >= 5 && g_str_has_prefix(word - 5, "file "));
 }
 
-/* A client may print the error of a server. But a node has its own files, often with the same names as other nodes. */
+/* A client may print the error of a server. But a node has its own files, often
+ * with the same names as other nodes. */
 static const Damage *
 find(const DamagedFiles *self, NodeId id, const char *line)
 {
@@ -140,7 +142,8 @@ damaged_files_observe(DamagedFiles *self, const Record *record)
 }
 
 void
-damaged_files_explain(DamagedFiles *self, NodeId failed, RunResult *result)
+damaged_files_explain(DamagedFiles *self, NodeId failed,
+                      ExplanationText *result)
 {
     g_assert(failed <= self->explanation->host_count);
     for (NodeId i = 0; i <= self->explanation->host_count; i++) {

@@ -7,12 +7,14 @@
 
 typedef struct DamagedFiles DamagedFiles;
 
-/* Borrows @explanation, which must see each record first. The caller owns the result. */
+/* Borrows @explanation, which must see each record first. The caller owns the
+ * result. */
 DamagedFiles *damaged_files_new(const Explanation *explanation);
 void damaged_files_free(DamagedFiles *self);
 void damaged_files_observe(DamagedFiles *self, const Record *record);
-/* Explains the last such error of each host, first that of @failed, which may be 0. */
+/* Explains the last such error of each host, first that of @failed, which may
+ * be 0. */
 void damaged_files_explain(DamagedFiles *self, NodeId failed,
-                           RunResult *result);
+                           ExplanationText *result);
 
 #endif

@@ -85,7 +85,7 @@ explanation_last_fault(const Explanation *self, NodeId host, FaultKind kind)
 }
 
 void
-explanation_add(RunResult *result, const ExplanationFault *fault,
+explanation_add(ExplanationText *result, const ExplanationFault *fault,
                 const char *format, ...)
 {
     g_autofree char *raw = NULL;
@@ -97,12 +97,11 @@ explanation_add(RunResult *result, const ExplanationFault *fault,
     va_end(arguments);
     commands_companion_copy(line, sizeof line - 1, slice_text(raw));
     g_strlcat(line, "\n", sizeof line);
-    if (strstr(result->explanation, line) == NULL &&
-        strlen(result->explanation) + strlen(line) <
-            sizeof result->explanation) {
-        g_strlcat(result->explanation, line, sizeof result->explanation);
-        if (fault != NULL && result->explaining_fault == 0) {
-            result->explaining_fault = fault->number;
+    if (strstr(result->lines, line) == NULL &&
+        strlen(result->lines) + strlen(line) < sizeof result->lines) {
+        g_strlcat(result->lines, line, sizeof result->lines);
+        if (fault != NULL && result->fault == 0) {
+            result->fault = fault->number;
         }
     }
 }

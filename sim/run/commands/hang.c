@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The kernels know which process waits for which connection. The records tell what was last sent on it. */
+/* The kernels know which process waits for which connection. The records tell
+ * what was last sent on it. */
 #include "sim/run/commands/hang.h"
 
 #include <string.h>
@@ -40,7 +41,7 @@ typedef struct Host {
 
 struct Hang {
     const Explanation *explanation;
-    RunResult *result;
+    ExplanationText *result;
     Host hosts[]; /* by id */
 };
 
@@ -153,7 +154,8 @@ find_loss(const Hang *self, NodeId peer, const Connection *connection)
     return NULL;
 }
 
-/* Returns a fault that kept @peer from answering @id: one that still does, or else the first since @connection was used. Returns NULL if there is none. */
+/* Returns a fault that kept @peer from answering @id: one that still does, or
+ * else the first since @connection was used. Returns NULL if there is none. */
 static const ExplanationFault *
 find_obstacle(const Hang *self, NodeId id, NodeId peer,
               const Connection *connection)
@@ -343,21 +345,22 @@ explain_host(Hang *self, NodeId id, bool stuck)
             ports_target(host->last_opened), (double)last->opened_at / 1e9);
         explain_host(self, peer, false);
     }
-    if (fault != NULL && self->result->explaining_fault == 0) {
+    if (fault != NULL && self->result->fault == 0) {
         explanation_add(self->result, fault, "%s was last hit by %s", name,
                         fault->text);
     }
 }
 
-/* Returns true if @wait is an old request to a server that still serves a client which is gone. */
+/* Returns true if @wait is an old request to a server that still serves a
+ * client which is gone. */
 static bool
 is_behind_lost_client(const Hang *self, NodeId id, const Wait *wait)
 {
     NodeId peer = link_peer(wait->link);
     const GArray *waits = self->hosts[peer].waits;
-    bool old = rank_of(self, id, wait) == RANK_REQUEST &&
-               find(self, id, wait->link)->used_at + OLD_REQUEST <
-                   self->result->virtual_ns;
+    bool old =
+        rank_of(self, id, wait) == RANK_REQUEST &&
+        find(self, id, wait->link)->used_at + OLD_REQUEST < self->result->at;
 
     for (unsigned i = 0; old && i < waits->len; i++) {
         if (rank_of(self, peer, &g_array_index(waits, Wait, i)) ==
@@ -369,14 +372,13 @@ is_behind_lost_client(const Hang *self, NodeId id, const Wait *wait)
 }
 
 void
-hang_explain(Hang *self, World *world, NodeId stuck, RunResult *result)
+hang_explain(Hang *self, World *world, NodeId stuck, ExplanationText *result)
 {
     g_assert(self->result == NULL && stuck <= self->explanation->host_count);
     self->result = result;
     for (NodeId id = 1; id <= self->explanation->host_count; id++) {
         if (scenario_command_of(self->explanation->scenario, id) != NULL) {
-            read_answer(self, id,
-                        world_visit_ask(world, id, result->virtual_ns));
+            read_answer(self, id, world_visit_ask(world, id, result->at));
         }
     }
     if (stuck != 0) {

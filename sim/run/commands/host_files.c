@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A line of the list is "HASH used PATH", or "HASH copied PATH" for a declared
- * file or folder of which the run folder has a copy. A folder whose names a program has read is "HASH listed PATH/". The first line is "HASH
- * kernel seedbed-linux". */
+ * file or folder of which the run folder has a copy. A folder whose names a
+ * program has read is "HASH listed PATH/". The first line is "HASH kernel
+ * seedbed-linux". */
 #include "sim/run/commands/host_files.h"
 
 #include <glib/gstdio.h>
