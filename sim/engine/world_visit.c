@@ -127,5 +127,5 @@ world_visit_ask(World *world, NodeId host, SimTime at)
         record = world_visit_next(&visit, visit.now + 1);
     } while (record != NULL && record->event->kind != EVENT_VISIT);
     requeue(&visit);
-    return record;
+    return record != NULL ? &visit.cell->out->record : NULL;
 }

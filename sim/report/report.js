@@ -12,7 +12,7 @@
   if (location.protocol === 'file:' && here && verb) {
     try {
       var folder = decodeURIComponent(here[1]);
-      command.textContent = verb[1] + (/^[\w=.\/,:+@%-]+$/.test(folder) ?
+      command.textContent = verb[1] + (/^[\w=./,:+@%-]+$/.test(folder) ?
         folder : "'" + folder.replace(/'/g, "'\\''") + "'");
     } catch (error) {
       // The name is not UTF-8, so the written command stays.
