@@ -64,7 +64,10 @@ char *
 failure_text_plain(const char *message)
 {
     static _Thread_local GRegex *compiled[G_N_ELEMENTS(rules)];
-    char *text = g_utf8_make_valid(message, -1);
+    /* A line of code at the start has no values of the run. */
+    const char *end = message[0] == '`' ? strstr(message, "`: ") : NULL;
+    int code = end != NULL ? (int)(end + strlen("`: ") - message) : 0;
+    g_autofree char *text = g_utf8_make_valid(message + code, -1);
 
     for (unsigned i = 0; i < G_N_ELEMENTS(rules); i++) {
         char *changed;
@@ -78,7 +81,7 @@ failure_text_plain(const char *message)
             text = changed;
         }
     }
-    return g_strstrip(text);
+    return g_strdup_printf("%.*s%s", code, message, g_strstrip(text));
 }
 
 char *

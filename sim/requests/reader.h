@@ -29,8 +29,9 @@ typedef struct ReaderMessage {
     char content[READER_CONTENT_SIZE]; /* without headers and framing */
     uint64_t hash;                     /* of all of the content */
     bool writes;                       /* the request may change data */
-    ReaderStatus status;               /* of an answer */
-    bool ends_with_close;              /* the answer has no length */
+    bool replaces;        /* its success alone decides what the target holds */
+    ReaderStatus status;  /* of an answer */
+    bool ends_with_close; /* the answer has no length */
     bool begun, complete;
 } ReaderMessage;
 

@@ -48,11 +48,11 @@ on_body(http_parser *parser, const char *data, size_t size)
 static ReaderStatus
 status_of(unsigned code)
 {
-    return code >= 500 || code == 408 || code == 429 ? READER_UNAVAILABLE
-           : code == 404 || code == 410              ? READER_MISSING
-           : code >= 400                             ? READER_REJECTED
-           : code == 202                             ? READER_LATER
-                                                     : READER_OK;
+    return code >= 500 || code == 408   ? READER_UNAVAILABLE
+           : code == 404 || code == 410 ? READER_MISSING
+           : code >= 400                ? READER_REJECTED
+           : code == 202                ? READER_LATER
+                                        : READER_OK;
 }
 
 /* Returns 1 if no body follows, whatever the headers say. */
@@ -68,6 +68,7 @@ on_headers(http_parser *parser)
 
         message->target[strcspn(message->target, "?")] = '\0';
         message->writes = !reader_is_among(method, "GET HEAD OPTIONS");
+        message->replaces = parser->method == HTTP_PUT;
         g_snprintf(message->title, sizeof message->title, "%s %s", method,
                    message->target);
     } else {

@@ -38,6 +38,7 @@ note_request(Redis *redis, Slice value, ReaderMessage *message)
     if (redis->read[0] == 1) {
         reader_append(message->title, sizeof message->title, value);
         message->writes = !reader_is_among(message->title, READS " " KEYLESS);
+        message->replaces = reader_is_among(message->title, "SET");
         redis->blocks = reader_is_among(message->title, BLOCKING);
     } else if (redis->read[0] == 2 &&
                !reader_is_among(message->title, KEYLESS)) {

@@ -33,6 +33,7 @@ struct RequestLog {
     GHashTable *connections;
     GHashTable *unrepaired; /* retry_key() -> GPtrArray of failed requests */
     GHashTable *words;      /* hashes of the words of all successes */
+    GHashTable *stored;     /* a target in `texts` -> LoggedRequest.stored */
     GStringChunk *texts;
     SimTime now;
 };
@@ -204,6 +205,7 @@ static void
 on_message(void *data, bool from_server, const ReaderMessage *message)
 {
     Connection *connection = data;
+    GHashTable *stored = connection->log->stored;
     GStringChunk *texts = connection->log->texts;
     LoggedRequest *request;
 
@@ -216,6 +218,11 @@ on_message(void *data, bool from_server, const ReaderMessage *message)
     request->target = g_string_chunk_insert_const(texts, message->target);
     request->hash = message->hash;
     request->writes = message->writes;
+    request->stored = g_hash_table_lookup(stored, request->target);
+    if (message->writes) {
+        g_hash_table_insert(stored, (char *)request->target,
+                            message->replaces ? request : NULL);
+    }
     request->status = message->status;
     g_queue_push_tail(&connection->contents, g_strdup(message->content));
 }
@@ -242,7 +249,8 @@ hang_up(Connection *connection, RequestEnd end)
         const LoggedRequest *request = g_queue_peek_head(&connection->waiting);
         bool farewell =
             (end == REQUEST_SILENCE && log->now - request->began < MOMENT) ||
-            (connection->closed && request->status == READER_UNKNOWN);
+            (connection->closed && request->status == READER_UNKNOWN &&
+             log->now - connection->heard < MOMENT);
 
         finish(connection, farewell ? REQUEST_CONNECTED : end);
     }
@@ -392,6 +400,7 @@ request_log_new(void)
                      .unrepaired = g_hash_table_new_full(
                          NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref),
                      .words = g_hash_table_new(NULL, NULL),
+                     .stored = g_hash_table_new(NULL, NULL),
                      .texts = g_string_chunk_new(4096)};
     return log;
 }
@@ -402,6 +411,7 @@ request_log_free(RequestLog *log)
     g_hash_table_unref(log->connections);
     g_hash_table_unref(log->unrepaired);
     g_hash_table_unref(log->words);
+    g_hash_table_unref(log->stored);
     g_string_chunk_free(log->texts);
     g_ptr_array_unref(log->all);
     g_free(log);

@@ -33,6 +33,8 @@ typedef struct LoggedRequest {
     const char *title, *target, *answer;
     uint64_t hash, answer_hash;
     bool writes;
+    /* The last earlier write to its target, if that replaces it; else NULL. */
+    const struct LoggedRequest *stored;
     bool known; /* earlier successes have had all words of its target */
 } LoggedRequest;
 

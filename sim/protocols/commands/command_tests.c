@@ -164,7 +164,13 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
             add_line(tests->firsts, "", one->reason);
         }
     } else {
-        checks_break(tests->checks, PROPERTIES_TEST, id, property, message);
+        g_autofree char *text =
+            one->source != NULL
+                ? g_strdup_printf("`%s`: %s", one->source, message)
+                : NULL;
+
+        checks_break(tests->checks, PROPERTIES_TEST, id, property,
+                     text ?: message);
         if (tests->failed++ == 0 && one->reason != NULL) {
             add_line(tests->firsts, "failed", property->name);
             add_line(tests->firsts, "", one->reason);
@@ -332,16 +338,20 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     Client *client = &tests->clients[id];
     const TestReport *report = &client->junit;
     bool ended = status >= 0, good;
+    uint64_t failed;
 
     if (client->requests == NULL) {
         return false;
     }
     judge_cases(tests, id, status);
     tests->passed += report->unnamed;
-    good = ended && tests->failed == before.failed;
+    failed = tests->failed - before.failed;
+    /* A known failure leaves the run whole, and must hide nothing. */
+    good = ended && (failed == 0 || checks_whole(tests->checks));
     if (good && report->cut != NULL) {
         doubt(tests, id, "has not reported all of its tests", report->cut);
-    } else if (good && report->seen && tests->passed == before.passed) {
+    } else if (good && failed == 0 && report->seen &&
+               tests->passed == before.passed) {
         doubt_no_pass(tests, id, tests->tolerated > before.tolerated);
     } else if (good && !report->seen && is_awaited(tests, id)) {
         if (report->says_none && !report->says_some) {
@@ -352,8 +362,8 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     }
     clear_client(client);
     client->junit = test_report_make();
-    return tests->failed > before.failed ||
-           is_status_of(status, tests->tolerated - before.tolerated);
+    return (failed > 0 && (!good || status == 0)) ||
+           is_status_of(status, failed + tests->tolerated - before.tolerated);
 }
 
 bool

@@ -10,6 +10,7 @@
 #include "sim/scenario/scenario_command.h"
 
 #define REASON_SIZE 400u
+#define SOURCE_SIZE 100u
 
 typedef enum Framework {
     ANY,
@@ -31,6 +32,7 @@ typedef enum Action {
     ABOUT,    /* the next lines are about a test */
     REASON,   /* `text` replaces the reason */
     MORE,     /* `text` continues the reason */
+    SOURCE,   /* `text` is the code of the failed assertion */
     SILENCE,  /* the next lines are no reason */
     PACKAGE,  /* a package of Go has passed */
     PLAN,     /* TAP announces `count` tests */
@@ -74,6 +76,7 @@ static const struct {
     {ANY, true, PARALLEL, "^(\\d+ workers \\[|gw0 |bringing up nodes)"},
     {PYTEST, false, ABOUT, "^_+ (ERROR at \\w+ of )?(?<name>[^_ ].*) _+$"},
     {PYTEST, false, REASON, "^E   +(?<text>\\S.*)"},
+    {PYTEST, false, SOURCE, "^(> +| {4})(?<text>(assert |self\\.assert).*)"},
     {GO, true, RESULT, "^=== RUN   (?<name>\\S+)$"},
     {GO, false, ABOUT, "^=== (CONT|NAME) +(?<name>\\S+)$"},
     {GO, true, RESULT,
@@ -140,6 +143,7 @@ static const struct {
     {JEST, false, FAILURE, "^  ● (?!Console$)(?<name>\\S.*)"},
     {JEST, false, MORE,
      "^    (?<text>(Expected|Received|Rejected)[\\w ]*: .*)"},
+    {JEST, false, SOURCE, "^ +> +\\d+ \\| +(?<text>.*\\bexpect\\(.*)"},
     {JEST, false, TICK, TICK_LINE},
     {JEST, false, FIRST, "^    (?<text>\\S.*)"},
     {MOCHA, true, SUMMARY,
@@ -173,6 +177,7 @@ struct TestOutput {
     TestTimes *times;
     bool parallel;
     GHashTable *reasons; /* name -> its reason */
+    GHashTable *sources; /* name -> its SOURCE */
     GHashTable *results; /* name -> 1 + the index of its case, in this run */
     char *running;       /* the test whose outcome is due, or NULL */
     char *about;         /* the test that the lines are about, or NULL */
@@ -354,14 +359,14 @@ on_result(TestOutput *output, const GMatchInfo *match, SimTime now)
 
 /* pytest heads the reason of "a.py::Class::test" with "Class.test". */
 static const char *
-reason_of(const TestOutput *output, const char *name)
+text_of(GHashTable *texts, const char *name)
 {
     const char *file_end = strstr(name, ".py::");
     g_autoptr(GString) head = g_string_new(file_end ? file_end + 5 : name);
 
     g_string_replace(head, "::", ".", 0);
-    return g_hash_table_lookup(output->reasons, head->str)
-               ?: g_hash_table_lookup(output->reasons, name);
+    return g_hash_table_lookup(texts, head->str)
+               ?: g_hash_table_lookup(texts, name);
 }
 
 /* In a later run of the suite, a test may fail for another reason. */
@@ -376,12 +381,14 @@ settle(TestOutput *output)
         if (one->outcome == TEST_FAILED) {
             bool shares = output->framework == VITEST && output->about != NULL;
 
-            set_text(&one->message,
-                     reason_of(output, shares ? output->about : one->name)
-                         ?: one->message);
+            set_text(&one->message, text_of(output->reasons,
+                                            shares ? output->about : one->name)
+                                        ?: one->message);
+            set_text(&one->source, text_of(output->sources, one->name));
         }
     }
     g_hash_table_remove_all(output->reasons);
+    g_hash_table_remove_all(output->sources);
 }
 
 static void
@@ -435,13 +442,20 @@ on_summary(TestOutput *output, const GMatchInfo *match)
 }
 
 static void
-on_timing(TestOutput *output, Action action, const GMatchInfo *match,
+on_detail(TestOutput *output, Action action, const GMatchInfo *match,
           SimTime now)
 {
     g_autofree char *name = group(match, "name");
 
     if (action == TICK) {
         test_times_mark(output->times, *name != '\0' ? name : NULL, now);
+    } else if (action == SOURCE && output->about != NULL) {
+        g_autofree char *text = group(match, "text");
+
+        g_hash_table_insert(
+            output->sources, g_strdup(output->about),
+            g_utf8_make_valid(g_strdelimit(text, "`", '\''),
+                              (gssize)strnlen(text, SOURCE_SIZE)));
     }
     output->parallel |= action == PARALLEL;
     note_duration(output, match);
@@ -517,7 +531,7 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         output->report.says_some |= count > number(match, "skipped");
         break;
     default:
-        on_timing(output, action, match, now);
+        on_detail(output, action, match, now);
         break;
     }
 }
@@ -652,6 +666,8 @@ test_output_new(void)
         scenario_command_pattern("\\x1b(\\[[\\d;:?]*[A-Za-z]|\\(B)", NULL);
     output->reasons =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    output->sources =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     output->results =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return output;
@@ -666,6 +682,7 @@ test_output_free(TestOutput *output)
     g_regex_unref(output->colour);
     test_times_free(output->times);
     g_hash_table_unref(output->reasons);
+    g_hash_table_unref(output->sources);
     g_hash_table_unref(output->results);
     test_report_clear(&output->report);
     g_free(output->running);

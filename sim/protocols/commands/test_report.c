@@ -13,6 +13,7 @@ clear_case(void *data)
 
     g_free(one->name);
     g_free(one->message);
+    g_free(one->source);
     g_free(one->reason);
 }
 
@@ -107,15 +108,19 @@ test_report_join(TestReport *report, const TestReport *printed)
         TestCase one = g_array_index(printed->cases, TestCase, i);
         int at = one.outcome == TEST_FAILED ? take_twin(names, one.name) : -1;
 
-        if (at >= 0 && one.timing == TEST_TIMING_EXACT) {
+        if (at >= 0) {
             TestCase *twin = &g_array_index(report->cases, TestCase, at);
 
-            twin->timing = one.timing;
-            twin->began = one.began;
-            twin->ended = one.ended;
-        } else if (at < 0 && (one.outcome == TEST_FAILED || !has_cases)) {
+            twin->source = g_strdup(one.source);
+            if (one.timing == TEST_TIMING_EXACT) {
+                twin->timing = one.timing;
+                twin->began = one.began;
+                twin->ended = one.ended;
+            }
+        } else if (one.outcome == TEST_FAILED || !has_cases) {
             one.name = g_strdup(one.name);
             one.message = g_strdup(one.message);
+            one.source = g_strdup(one.source);
             g_array_append_val(report->cases, one);
         }
     }

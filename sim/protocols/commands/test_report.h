@@ -21,6 +21,7 @@ typedef enum TestTiming {
 typedef struct TestCase {
     char *name;    /* one line */
     char *message; /* valid UTF-8; its first line has the reason. May be NULL */
+    char *source;  /* the line of code with the failed assertion, or NULL */
     TestOutcome outcome;
     SimTime earliest, latest; /* it has ended between these times */
     SimTime began, ended;     /* when it ran, with its fixtures */

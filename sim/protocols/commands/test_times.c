@@ -124,6 +124,9 @@ place_group(const TestTimes *times, unsigned first, unsigned end, GArray *cases,
             continue;
         }
         one = &g_array_index(cases, TestCase, mark->owner - 1);
+        if (one->timing != TEST_TIMING_UNKNOWN) {
+            continue; /* it had failed before its teardown did */
+        }
         one->timing = counts ? TEST_TIMING_ESTIMATED : timing;
         one->began =
             counts ? at - MIN(at, later + mark->duration + margin) : from;

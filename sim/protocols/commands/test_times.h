@@ -18,8 +18,8 @@ void test_times_free(TestTimes *times);
 void test_times_mark(TestTimes *times, const char *title, SimTime now);
 /* Gives the last mark a duration, unless it has one. */
 void test_times_duration(TestTimes *times, double seconds);
-/* Makes marks of a line that ends with dots such as "..F", which grows until it is
- * @whole. Other lines are ignored. */
+/* Makes marks of a line that ends with dots such as "..F", which grows until
+ * it is @whole. Other lines are ignored. */
 void test_times_dots(TestTimes *times, const char *line, bool whole,
                      SimTime now);
 /* Gives case @index the first free mark whose title ends @name, if any. */

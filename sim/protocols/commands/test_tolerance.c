@@ -184,6 +184,44 @@ by_users_pattern(const Judging *judging)
     return pattern != NULL;
 }
 
+/* Returns true if @read asks for what a server has confirmed to hold. */
+static bool
+is_confirmed(const LoggedRequest *read)
+{
+    const LoggedRequest *write = read->stored;
+
+    return !read->writes && write != NULL && write->ended <= read->began &&
+           write->port == read->port && write->end == REQUEST_ANSWERED &&
+           write->status == READER_OK;
+}
+
+/* A test of durability catches errors, and then reads what was confirmed. Its
+ * errors do not explain why that is missing. */
+static bool
+by_lost_write(const Judging *judging)
+{
+    const LoggedRequest *lost = NULL;
+    bool errors = false;
+
+    for (unsigned i = 0; i < judging->own->len; i++) {
+        const LoggedRequest *request = judging->own->pdata[i];
+
+        if (lost != NULL && request->hash == lost->hash) {
+            return false; /* it polls */
+        }
+        if (is_unrepaired(request, judging->test)) {
+            errors = true;
+            lost = NULL;
+        } else if (errors && request->status == READER_MISSING &&
+                   is_confirmed(request)) {
+            lost = request;
+        }
+    }
+    return lost != NULL && judging->test->timing >= TEST_TIMING_ESTIMATED &&
+           !judging->wording.wrapped &&
+           decide(judging, NULL, "a confirmed write is missing: ", lost);
+}
+
 /* A server that stays away after the faults is a finding. */
 static bool
 by_last_error(const Judging *judging)
@@ -281,7 +319,8 @@ by_quoted_error(const Judging *judging)
              (slow && says->connection && (says->usual || says->gave_up)) ||
              (failed &&
               test_wording_quotes(judging->message, request->answer)) ||
-             (failed && !exact && (says->wrapped || says->status))) &&
+             (failed && says->wrapped && (!exact || request->hash == 0)) ||
+             (failed && says->status && !exact)) &&
             excuse(judging, "", request)) {
             return true;
         }
@@ -321,8 +360,9 @@ reads_target(const Judging *judging, const LoggedRequest *write)
         const LoggedRequest *read = judging->own->pdata[i];
         size_t size = strlen(read->target);
 
-        if (size > 0 && !read->writes && read->began > write->began &&
-            read->began < write->repaired &&
+        if (size > 0 && !read->writes &&
+            !(is_confirmed(read) && read->stored->began > write->ended) &&
+            read->began > write->began && read->began < write->repaired &&
             strncmp(read->target, write->target, size) == 0 &&
             (write->target[size] == '\0' || write->target[size] == '/')) {
             return true;
@@ -359,7 +399,7 @@ lacks_fixture(const Judging *judging)
 }
 
 /* Returns true if the test fails as @earlier did, and has read nothing. It then
- * repeats the error of a fixture; its writes clean up after the previous test. */
+ * repeats the error of a fixture; its writes clean up after another test. */
 static bool
 repeats(const Judging *judging, const TestCase *earlier)
 {
@@ -401,8 +441,10 @@ by_fixture(const Judging *judging)
             (request->end == REQUEST_DROPPED && judging->wording.connection);
 
         if (request->began < test->ended && spoils &&
-            ((lacks && !(is_during(request, test) &&
-                         request->repaired <= test->ended)) ||
+            ((lacks &&
+              (judging->own->len == 0 || uses_port(judging, request->port)) &&
+              !(is_during(request, test) &&
+                request->repaired <= test->ended)) ||
              (request->writes && reads_target(judging, request)) ||
              (owners->excused != NULL && repeats(judging, owners->excused)) ||
              (judging->wording.connection &&
@@ -552,8 +594,9 @@ static void
 judge_test(Judging *judging, TestCase *test, const GPtrArray *unworded)
 {
     static bool (*const rules[])(const Judging *) = {
-        by_users_pattern, by_last_error, by_own_error,  by_fixture, by_polling,
-        by_quoted_error,  by_count,      by_other_wait, by_default};
+        by_users_pattern, by_last_error, by_lost_write,   by_own_error,
+        by_fixture,       by_polling,    by_quoted_error, by_count,
+        by_other_wait,    by_default};
     g_autoptr(GPtrArray) own = g_ptr_array_new();
 
     judging->test = test;

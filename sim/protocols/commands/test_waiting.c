@@ -113,6 +113,7 @@ test_waiting_slept(const GPtrArray *requests)
 
         if (is_success(request) && !request->writes) {
             bool slept = previous != NULL && previous->writes &&
+                         request->stored == NULL &&
                          request->began >= previous->ended + SLEEP_MIN;
 
             found = slept ? request : NULL;

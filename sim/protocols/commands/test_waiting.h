@@ -13,7 +13,8 @@
 GPtrArray *test_waiting_polls(const GPtrArray *requests, SimTime ended);
 /* Finds the only read after an answer with READER_LATER, or that answer. */
 const LoggedRequest *test_waiting_promised(const GPtrArray *requests);
-/* Finds the last read, if the test has slept between a write and it. */
+/* Finds the last read, if the test has slept between a write and it. A read of
+ * what the test has stored itself waits for nothing. */
 const LoggedRequest *test_waiting_slept(const GPtrArray *requests);
 
 #endif

@@ -222,6 +222,18 @@ echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/<error/<flakyError/; s/
 echo 'sleep 2; sh junit.sh good "a=AssertionError: 50 after EPIPE"' | client 1
 run 0 --set clients.0.tests.tolerate=EPIPE
 
+# A known failure hides no other assertion, no exit status and no missing test.
+cat >known.yaml <<'END'
+- {kind: "test: t.py::a: `assert status == 200`: assert # == #", reason: old}
+END
+asserts() {
+    echo "printf '== FAILURES ==\n__ a __\n>  assert $1\nE   assert 2 == 1\nFAILED t.py::a\n$2 failed in 0.01s\n'; exit $3"
+}
+asserts 'status == 200' 1 1 | client 0 --known known.yaml
+asserts 'charges == 1' 1 1 | client 1 --known known.yaml
+asserts 'status == 200' 1 70 | client 1 --known known.yaml
+asserts 'status == 200' 2 1 | client 2 --known known.yaml
+
 # Runs and sweeps that prove nothing.
 awaited='--set=end_when=[clients]'
 for line in 'No tests found, exiting with code 0' '[INFO] Tests are skipped.' \

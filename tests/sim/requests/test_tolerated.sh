@@ -65,6 +65,10 @@ echo 'at(2.5); ask("GET /old")' | judged tolerated $pause
 says 'GET /old to store:8000 at 2.5.* got no answer'
 echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 0' | judged tolerated $pause
 
+# A test that catches errors still finds a lost write.
+echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 200' | judged failed
+says 'a confirmed write is missing: GET /old'
+
 # Later tests may need what an earlier one could not prepare.
 judged 'tolerated tolerated tolerated failed' <<'END'
 at(3); ask("PUT /new")
@@ -77,10 +81,11 @@ at(3); ask("PUT /new")  # no fixture
 at(5); ask("PUT /clean"); assert False  # no fixture
 at(6); assert ask("PUT /own") == 0
 END
-judged 'tolerated tolerated failed' $pause <<'END'
+judged 'tolerated tolerated failed failed' $pause <<'END'
 at(2.5); ask("PUT /late")
 at(5); assert ask("GET /late") == 404
 at(6); assert ask("GET /old") == 0
+ask("PUT /late?again"); assert ask("GET /late") == 0
 END
 
 # A test that waits in vain counts if the system had time to recover.
@@ -90,7 +95,8 @@ again failed $worker --set clients.0.tests.recovery=2s
 echo 'poll("GET /mail", 60)  # Read timed out' | judged failed $worker
 says 'waited in vain'
 again tolerated $worker --set faults.timed.0.for=30s
-judged 'tolerated tolerated failed' $worker <<'END'
+judged 'failed tolerated tolerated failed' $worker <<'END'
+ask("PUT /own"); at(2.5); assert ask("GET /own") == 0
 ask("PUT /job"); at(3); assert ask("GET /mail") == 200
 ask("POST /status/202"); at(5); assert ask("GET /mail") == 200
 ask("PUT /job"); at(7); assert ask("GET /mail") == 200
