@@ -176,6 +176,8 @@ struct TestOutput {
     Framework framework;
     TestTimes *times;
     bool parallel;
+    char *open_line; /* the last one, or NULL */
+    SimTime open_line_at;
     GHashTable *reasons; /* name -> its reason */
     GHashTable *sources; /* name -> its SOURCE */
     GHashTable *results; /* name -> 1 + the index of its case, in this run */
@@ -565,6 +567,8 @@ test_output_open_line(TestOutput *output, Slice text, SimTime now)
     g_autofree char *plain = plain_text(output, text);
 
     test_times_dots(output->times, plain, false, now);
+    set_text(&output->open_line, plain);
+    output->open_line_at = now;
 }
 
 void
@@ -573,6 +577,12 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
     g_autofree char *text = plain_text(output, line);
     bool is_reason = false;
 
+    /* pytest ends the line of a result only after the test's teardown. */
+    if (output->framework == PYTEST &&
+        g_strcmp0(output->open_line, text) == 0) {
+        now = output->open_line_at;
+    }
+    set_text(&output->open_line, NULL);
     test_times_dots(output->times, text, true, now);
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
         g_autoptr(GMatchInfo) match = NULL;
@@ -685,6 +695,7 @@ test_output_free(TestOutput *output)
     g_hash_table_unref(output->sources);
     g_hash_table_unref(output->results);
     test_report_clear(&output->report);
+    g_free(output->open_line);
     g_free(output->running);
     g_free(output->about);
     g_free(output);
