@@ -335,15 +335,24 @@ checks_idle(const Checks *checks)
 void
 checks_doubt(Checks *checks, const char *why)
 {
-    if (checks->unknown == NULL) {
-        checks->unknown = g_strdup(why);
+    unsigned count = g_strv_length(checks->doubts);
+
+    if (count + 1 < G_N_ELEMENTS(checks->doubts) &&
+        !g_strv_contains(checks_doubts(checks), why)) {
+        checks->doubts[count] = g_strdup(why);
     }
 }
 
 const char *
 checks_unknown(const Checks *checks)
 {
-    return checks->unknown;
+    return checks->doubts[0];
+}
+
+const char *const *
+checks_doubts(const Checks *checks)
+{
+    return (const char *const *)checks->doubts;
 }
 
 void

@@ -142,6 +142,8 @@ const char *checks_explanation(const Checks *checks, const char *check);
 const char *checks_idle(const Checks *checks);
 /* Returns the first text of checks_doubt(), or NULL. Borrowed. */
 const char *checks_unknown(const Checks *checks);
+/* Returns the first 31 different ones, and then NULL. Borrowed. */
+const char *const *checks_doubts(const Checks *checks);
 /* Returns the nodes after the last record. Borrowed. */
 const ClusterView *checks_cluster(const Checks *checks);
 /* Returns false if a protocol knows that the entries that node @id has or

@@ -33,7 +33,7 @@ struct Checks {
     uint64_t witnessed; /* see checks_witness() */
     uint64_t facts_read, facts_discounted;
     char *idle;        /* or NULL */
-    char *unknown;     /* or NULL */
+    char *doubts[32];  /* the first different ones, and then NULL */
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
     Startup startup;

@@ -224,7 +224,9 @@ checks_free(Checks *checks)
     g_ptr_array_free(checks->violations, TRUE);
     cluster_view_clear(&checks->cluster);
     g_free(checks->idle);
-    g_free(checks->unknown);
+    for (char **doubt = checks->doubts; *doubt != NULL; doubt++) {
+        g_free(*doubt);
+    }
     g_clear_pointer(&checks->explanations, g_hash_table_unref);
     g_free(checks);
 }

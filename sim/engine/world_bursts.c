@@ -13,7 +13,7 @@
 #define LENGTH_MAX     (3500 * SIM_MS)
 #define CALM_MIN       (30 * SIM_S)
 #define CALM_MAX       (60 * SIM_S)
-#define SILENCE        (5 * SIM_S) /* after it, the tests may only just begin */
+#define SILENCE        (5 * SIM_S) /* then the first delay is drawn again */
 #define OUTAGE_ONE_IN  10u         /* bursts, until the run has had an outage */
 #define BURST_FAULTS   6u          /* at most */
 #define NUMBERS_BEFORE 100u /* so that a further timed line renumbers none */

@@ -63,6 +63,7 @@ reader_add_sql(ReaderMessage *message, Slice statement)
     for (char *word = strtok_r(text, gaps, &rest);
          word != NULL && message->target[0] == '\0';
          word = strtok_r(NULL, gaps, &rest)) {
+        message->commits |= reader_is_among(word, "COMMIT");
         message->writes |= reader_is_among(
             word, "INSERT UPDATE DELETE REPLACE MERGE TRUNCATE CREATE DROP "
                   "ALTER COPY CALL");

@@ -29,6 +29,7 @@ typedef struct ReaderMessage {
     char content[READER_CONTENT_SIZE]; /* without headers and framing */
     uint64_t hash;                     /* of all of the content */
     bool writes;                       /* the request may change data */
+    bool commits;                      /* it ends a transaction */
     bool replaces;        /* its success alone decides what the target holds */
     ReaderStatus status;  /* of an answer */
     bool ends_with_close; /* the answer has no length */

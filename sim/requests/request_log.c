@@ -15,6 +15,9 @@
 #define WORD_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-_"
 #define WORDS_MAX    (1u << 20)
 
+/* A key of RequestLog.unrepaired that is no port. */
+#define ANY_READ GSIZE_TO_POINTER(1u << 16)
+
 typedef struct Connection {
     LinkId link; /* the key in RequestLog.connections */
     RequestLog *log;
@@ -26,6 +29,7 @@ typedef struct Connection {
     GQueue waiting;        /* requests without an answer, the oldest first */
     GQueue contents;       /* of those that are complete; owned */
     LoggedRequest *latest; /* the last one that has ended, or NULL */
+    const LoggedRequest *write; /* the last one since a commit, or NULL */
 } Connection;
 
 struct RequestLog {
@@ -100,20 +104,35 @@ retry_key(const LoggedRequest *request, bool any)
                                                       : request->hash);
 }
 
-/* If a repeated write is rejected, the first one may be the reason. */
+/* Lets the next success with @key repair @request. */
 static void
-repair(RequestLog *log, const LoggedRequest *retry, bool any)
+await_retry(RequestLog *log, void *key, LoggedRequest *request)
 {
-    void *key = retry_key(retry, any);
     GPtrArray *failed = g_hash_table_lookup(log->unrepaired, key);
 
-    if (failed == NULL ||
-        (retry->writes && (retry->status == READER_REJECTED ||
-                           retry->status == READER_MISSING))) {
-        return;
+    if (failed == NULL) {
+        failed = g_ptr_array_new();
+        g_hash_table_insert(log->unrepaired, key, failed);
     }
-    for (unsigned i = 0; i < failed->len; i++) {
-        ((LoggedRequest *)failed->pdata[i])->repaired = log->now;
+    g_ptr_array_add(failed, request);
+}
+
+/* If a repeated write is rejected, the first one may be the reason. That is a
+ * repair only once the client goes on to read. */
+static void
+repair(RequestLog *log, const LoggedRequest *retry, void *key)
+{
+    GPtrArray *failed = g_hash_table_lookup(log->unrepaired, key);
+    bool rejected =
+        key != ANY_READ && retry->writes &&
+        (retry->status == READER_REJECTED || retry->status == READER_MISSING);
+
+    for (unsigned i = 0; failed != NULL && i < failed->len; i++) {
+        if (rejected) {
+            await_retry(log, ANY_READ, failed->pdata[i]);
+        } else {
+            ((LoggedRequest *)failed->pdata[i])->repaired = log->now;
+        }
     }
     g_hash_table_remove(log->unrepaired, key);
 }
@@ -130,17 +149,14 @@ finish(Connection *connection, RequestEnd end)
     request->ended = log->now;
     connection->latest = request;
     if (request_log_failed(request)) {
-        void *key = retry_key(request, request->status == READER_UNKNOWN);
-        GPtrArray *failed = g_hash_table_lookup(log->unrepaired, key);
-
-        if (failed == NULL) {
-            failed = g_ptr_array_new();
-            g_hash_table_insert(log->unrepaired, key, failed);
-        }
-        g_ptr_array_add(failed, request);
+        await_retry(log, retry_key(request, request->status == READER_UNKNOWN),
+                    request);
     } else if (end == REQUEST_ANSWERED) {
-        repair(log, request, false);
-        repair(log, request, true);
+        repair(log, request, retry_key(request, false));
+        repair(log, request, retry_key(request, true));
+        if (!request->writes && request->target[0] != '\0') {
+            repair(log, request, ANY_READ);
+        }
     }
 }
 
@@ -223,6 +239,15 @@ on_message(void *data, bool from_server, const ReaderMessage *message)
         g_hash_table_insert(stored, (char *)request->target,
                             message->replaces ? request : NULL);
     }
+    /* A commit stands for the write that it makes visible. */
+    if (message->commits && connection->write != NULL) {
+        request->target = connection->write->target;
+        request->hash = hash_pair(request->hash, connection->write->hash);
+        request->writes = true;
+    }
+    connection->write = message->commits  ? NULL
+                        : message->writes ? request
+                                          : connection->write;
     request->status = message->status;
     g_queue_push_tail(&connection->contents, g_strdup(message->content));
 }

@@ -93,6 +93,36 @@ rank(RunResult *result, const char *wanted)
     all[0] = first;
 }
 
+/* Unless the run has a doubt already, takes @why if no entry accepts it. */
+static void
+offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
+{
+    if (result->unknown[0] == '\0' && why[0] != '\0') {
+        g_strlcpy(result->unknown, why, sizeof(result->unknown));
+        if (observer->known != NULL) {
+            run_known_filter_unknown(observer->known, result, observer->now);
+        }
+    }
+}
+
+/* Keeps the first doubt that is no known failure. The history's is last. */
+static void
+choose_doubt(const RunObserver *observer, RunResult *result)
+{
+    g_autofree char *history = g_strdup(result->unknown);
+
+    result->unknown[0] = '\0';
+    tell_cut(observer, result);
+    if (observer->known != NULL && result->unknown[0] != '\0') {
+        run_known_filter_unknown(observer->known, result, observer->now);
+    }
+    for (const char *const *why = checks_doubts(observer->checks); *why != NULL;
+         why++) {
+        offer_doubt(observer, result, *why);
+    }
+    offer_doubt(observer, result, history);
+}
+
 bool
 run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
 {
@@ -148,14 +178,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     judge_expectations(observer, result);
     rank(result, observer->options->signature);
     name_members(observer->scenario, result);
-    if (checks_unknown(observer->checks) != NULL) {
-        g_strlcpy(result->unknown, checks_unknown(observer->checks),
-                  sizeof(result->unknown));
-    }
-    tell_cut(observer, result);
-    if (observer->known != NULL) {
-        run_known_filter_unknown(observer->known, result, observer->now);
-    }
+    choose_doubt(observer, result);
     if (checks_idle(observer->checks) != NULL) {
         g_strlcpy(result->idle, checks_idle(observer->checks),
                   sizeof(result->idle));

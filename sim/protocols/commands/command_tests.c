@@ -10,6 +10,7 @@
 #include "sim/protocols/commands/test_junit.h"
 #include "sim/protocols/commands/test_output.h"
 #include "sim/protocols/commands/test_tolerance.h"
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
 
 #define COMMAND_ITSELF "the command itself"
@@ -62,7 +63,7 @@ is_awaited(const CommandTests *tests, NodeId id)
 void
 command_tests_fact(CommandTests *tests, const Fact *fact)
 {
-    test_faults_fact(tests->faults, fact, tests->host_count,
+    test_faults_fact(tests->faults, fact, checks_scenario(tests->checks),
                      checks_now(tests->checks));
 }
 
@@ -218,7 +219,8 @@ note_meeting(CommandTests *tests, NodeId id)
                    tests->tolerated > 0 ||
                        (tests->last_request > 0 &&
                         test_faults_near(tests->faults, tests->first_request,
-                                         tests->last_request, 1, 0) != NULL));
+                                         tests->last_request,
+                                         TEST_FAULTS_IN_FORCE, 0) != NULL));
     }
 }
 
@@ -300,6 +302,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     Client *client = &tests->clients[id];
     TestReport *report = &client->junit;
     Judged judged = {id, g_array_ref(report->cases)};
+    g_autoptr(GPtrArray) timed_out = g_ptr_array_new();
     bool names_passes = false, ran = status >= 0;
 
     if (client->output != NULL) {
@@ -317,8 +320,17 @@ judge_cases(CommandTests *tests, NodeId id, int status)
 
         one->began = MIN(MAX(one->began, client->began), one->ended);
         names_passes |= one->outcome == TEST_PASSED;
-        judge_case(tests, id, one);
         checks_read_fact(tests->checks);
+        if (one->outcome == TEST_FAILED && !one->tolerated &&
+            test_wording_read(one->message ?: "").gave_up) {
+            g_ptr_array_add(timed_out, one);
+        } else {
+            judge_case(tests, id, one);
+        }
+    }
+    /* The first violation names the run, and a wrong result says more. */
+    for (unsigned i = 0; i < timed_out->len; i++) {
+        judge_case(tests, id, timed_out->pdata[i]);
     }
     g_array_append_val(tests->judged, judged);
     if (ran && is_awaited(tests, id)) {

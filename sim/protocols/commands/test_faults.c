@@ -2,6 +2,8 @@
 /* A fault without a duration, such as a reset, is in force for an instant. */
 #include "sim/protocols/commands/test_faults.h"
 
+#include "sim/protocols/commands/command_settings.h"
+
 /* After an outage, TCP may wait as long again before it retries, up to this. */
 #define BACK_OFF_MAX (120 * SIM_S)
 
@@ -21,16 +23,20 @@ test_faults_new(void)
 }
 
 void
-test_faults_fact(GArray *faults, const Fact *fact, unsigned host_count,
+test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
                  SimTime now)
 {
     FaultKind kind = (FaultKind)fact->fault_kind;
 
     if (fact->kind == FACT_FAULT && kind != FAULT_NONE &&
         kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW) {
-        TestFault fault = {fact->value, kind, now,
-                           fault_kind_is(kind, FAULT_FOR) ? SIM_NEVER : now,
-                           g_memdup2(fact->hosts, host_count + 1)};
+        TestFault fault = {
+            fact->value,
+            kind,
+            now,
+            fault_kind_is(kind, FAULT_FOR) ? SIM_NEVER : now,
+            g_memdup2(fact->hosts, command_settings_host_count(scenario) + 1),
+            scenario->faults_extend};
 
         g_assert(fault.hosts != NULL);
         g_array_append_val(faults, fault);
@@ -47,12 +53,15 @@ test_faults_fact(GArray *faults, const Fact *fact, unsigned host_count,
 }
 
 static SimTime
-usual_recovery(const TestFault *fault)
+time_to_recover(const TestFault *fault, SimTime recovery)
 {
     SimTime length = fault->ended - fault->began;
+    bool grows =
+        recovery == 0 || (fault->extends && recovery != TEST_FAULTS_IN_FORCE);
 
-    return TEST_FAULTS_RECOVERY +
-           (length > TEST_FAULTS_RECOVERY ? MIN(length, BACK_OFF_MAX) : 0);
+    return (recovery ?: TEST_FAULTS_RECOVERY) +
+           (grows && length > TEST_FAULTS_RECOVERY ? MIN(length, BACK_OFF_MAX)
+                                                   : 0);
 }
 
 const TestFault *
@@ -72,7 +81,7 @@ test_faults_near(const GArray *faults, SimTime from, SimTime to,
             fault_kind_is(fault->kind, FAULT_AWAY);
 
         if (fault->began <= to && rank >= best_rank &&
-            since <= (recovery ?: usual_recovery(fault))) {
+            since <= time_to_recover(fault, recovery)) {
             best = fault;
             best_rank = rank;
         }

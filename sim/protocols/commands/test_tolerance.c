@@ -79,7 +79,8 @@ cause_of(const Judging *judging, const LoggedRequest *request)
     return test_faults_near(
         judging->faults, broke ? request->opened : request->began,
         MAX(request->began, MIN(request->ended, judging->test->ended)),
-        one_way ? 1 : judging->command->recovery, request->peer);
+        one_way ? TEST_FAULTS_IN_FORCE : judging->command->recovery,
+        request->peer);
 }
 
 static const TestFault *

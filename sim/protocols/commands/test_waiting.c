@@ -116,7 +116,8 @@ test_waiting_slept(const GPtrArray *requests)
                          request->stored == NULL &&
                          request->began >= previous->ended + SLEEP_MIN;
 
-            found = slept ? request : NULL;
+            found =
+                slept || (found != NULL && !previous->writes) ? request : NULL;
         }
         previous = is_success(request) ? request : previous;
     }

@@ -233,6 +233,11 @@ asserts 'status == 200' 1 1 | client 0 --known known.yaml
 asserts 'charges == 1' 1 1 | client 1 --known known.yaml
 asserts 'status == 200' 1 70 | client 1 --known known.yaml
 asserts 'status == 200' 2 1 | client 2 --known known.yaml
+echo '- {message: more failures than, reason: old}' >>known.yaml
+run 0 --known known.yaml
+run 2 --known known.yaml --set 'nodes.log.ready=^never'
+echo 'sh junit.sh "a=timed out" b=twice' | client 1
+grep -q '"signature" : "test: k.b' run/run.json || fail "a time-out ranks above a wrong result"
 
 # Runs and sweeps that prove nothing.
 awaited='--set=end_when=[clients]'

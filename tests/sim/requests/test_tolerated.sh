@@ -64,6 +64,8 @@ echo 'at(2.5); assert ask("GET /old", 9) == 0' | judged failed $pause
 echo 'at(2.5); ask("GET /old")' | judged tolerated $pause
 says 'GET /old to store:8000 at 2.5.* got no answer'
 echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 0' | judged tolerated $pause
+echo 'at(2.5); assert retry("PUT /status/409") == 200' | judged tolerated $pause
+echo 'at(2.5); retry("PUT /status/409"); assert ask("GET /old") == 0' | judged failed $pause
 
 # A test that catches errors still finds a lost write.
 echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 200' | judged failed
@@ -97,7 +99,7 @@ says 'waited in vain'
 again tolerated $worker --set faults.timed.0.for=30s
 judged 'failed tolerated tolerated failed' $worker <<'END'
 ask("PUT /own"); at(2.5); assert ask("GET /own") == 0
-ask("PUT /job"); at(3); assert ask("GET /mail") == 200
+ask("PUT /job"); at(3); ask("GET /log"); assert ask("GET /mail") == 200
 ask("POST /status/202"); at(5); assert ask("GET /mail") == 200
 ask("PUT /job"); at(7); assert ask("GET /mail") == 200
 END
