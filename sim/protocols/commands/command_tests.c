@@ -337,8 +337,13 @@ judge_cases(CommandTests *tests, NodeId id, int status)
         tell_sweep(tests, COMMAND_ITSELF, true);
     }
     if (ran && report->cut == NULL &&
-        (report->unnamed > 0 || (!names_passes && is_awaited(tests, id)))) {
+        (report->unnamed > 0 ||
+         (!names_passes && !report->counts_passes && is_awaited(tests, id)))) {
         tell_sweep(tests, PROPERTIES_UNNAMED, true);
+        for (unsigned i = 0; i < report->cases->len; i++) {
+            tell_sweep(tests, g_array_index(report->cases, TestCase, i).name,
+                       true);
+        }
     }
     note_meeting(tests, id);
 }

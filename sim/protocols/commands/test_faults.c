@@ -76,8 +76,9 @@ test_faults_near(const GArray *faults, SimTime from, SimTime to,
         const TestFault *fault = &g_array_index(faults, TestFault, i);
         SimTime since = from - MIN(from, fault->ended);
         unsigned rank =
-            8u * !fault_kind_is(fault->kind, FAULT_SHIFT | FAULT_PPM) +
-            4u * (since == 0) + 2u * (peer != 0 && fault->hosts[peer] != 0) +
+            16u * !fault_kind_is(fault->kind, FAULT_SHIFT | FAULT_PPM) +
+            8u * (since == 0) + 2u * (fault->ended >= to) +
+            4u * (peer != 0 && fault->hosts[peer] != 0) +
             fault_kind_is(fault->kind, FAULT_AWAY);
 
         if (fault->began <= to && rank >= best_rank &&

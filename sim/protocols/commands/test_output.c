@@ -149,6 +149,7 @@ static const struct {
     {MOCHA, true, SUMMARY,
      "^  ((?<count>[1-9]\\d*) passing \\(\\w+\\)|(?<failed>\\d+) failing)$"},
     {MOCHA, false, TITLE, "^(?<indent>  \\d+\\) | {7,})(?<name>\\S.*)"},
+    {MOCHA, false, MORE, "^(?<text>\\S.* !== .*)"},
     {MOCHA, false, FIRST, "^ {5,6}(?<text>\\S.*)"},
     {ANY, true, TICK, TICK_LINE},
     {ANY, true, TICK, "^ {2,}\\d+\\) (?<name>.+)"},
@@ -639,6 +640,7 @@ test_output_end(TestOutput *output)
     TestReport *report = &output->report;
 
     settle(output);
+    report->counts_passes = report->seen && output->framework != GO;
     test_times_place(output->times, report->cases,
                      output->parallel || output->framework == CARGO);
     for (unsigned i = report->cases->len; i > 0; i--) {

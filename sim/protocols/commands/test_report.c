@@ -129,6 +129,7 @@ test_report_join(TestReport *report, const TestReport *printed)
         report->cut = g_strdup(printed->cut);
     }
     report->unnamed = has_cases ? 0 : printed->unnamed;
+    report->counts_passes = has_cases || printed->counts_passes;
     report->seen |= printed->seen;
     report->says_none = printed->says_none;
     report->says_some = printed->says_some;

@@ -19,6 +19,7 @@ typedef struct Owners {
     const TestCase *excused; /* the one that it has excused, or NULL */
     bool any;                /* one ran at its time */
     bool abandoned;          /* one has ended before the answer came */
+    bool needed; /* a later test has missed what it was to prepare */
 } Owners;
 
 typedef struct Judging {
@@ -372,57 +373,76 @@ reads_target(const Judging *judging, const LoggedRequest *write)
     return false;
 }
 
-/* Returns true if the test lacks something that no server has ever confirmed:
- * a connection, a login or an object. */
-static bool
-lacks_fixture(const Judging *judging)
+/* What the requests of a test say about its need for earlier steps. */
+typedef struct Needs {
+    bool asks, reads, writes;
+    bool lacks; /* it was rejected, or missed what no server has confirmed */
+    bool lost;  /* it missed what a server has confirmed */
+} Needs;
+
+static Needs
+needs_of(const Judging *judging)
 {
     bool timed = judging->test->timing != TEST_TIMING_UNKNOWN;
-    bool lacks = false, asks = false;
+    Needs needs = {.asks = !timed};
 
     for (unsigned i = 0; i < judging->own->len; i++) {
         const LoggedRequest *request = judging->own->pdata[i];
+        bool reads = !request->writes && request->target[0] != '\0';
 
-        asks |= request->end == REQUEST_ANSWERED;
-        if (request->status == READER_MISSING && request->known) {
-            return false;
-        }
+        needs.asks |= request->end == REQUEST_ANSWERED;
+        needs.reads |= reads;
+        needs.writes |= request->writes;
+        needs.lost |= request->status == READER_MISSING && request->known;
         if (request->status == READER_MISSING ||
             request->status == READER_REJECTED) {
-            lacks |=
+            needs.lacks |=
                 timed || test_wording_quotes(judging->message, request->answer);
-        } else if (timed && request->status == READER_OK && !request->writes &&
-                   request->target[0] != '\0') {
-            lacks = false; /* the test has gone on, so it expected that */
+        } else if (timed && reads && request->status == READER_OK) {
+            needs.lacks = false; /* the test has gone on, so it expected that */
         }
     }
-    return lacks || (timed && !asks);
+    return needs;
 }
 
-/* Returns true if the test fails as @earlier did, and has read nothing. It then
- * repeats the error of a fixture; its writes clean up after another test. */
+/* Returns true if the test has used the server of @failed. With @denied, its
+ * target must have answered with 401; so @failed was no login. */
 static bool
-repeats(const Judging *judging, const TestCase *earlier)
+uses(const Judging *judging, const LoggedRequest *failed, bool denied)
 {
-    bool reads = false;
-
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *request = judging->own->pdata[i];
+        const LoggedRequest *own = judging->own->pdata[i];
 
-        reads |= !request->writes && request->target[0] != '\0';
+        if (own->port == failed->port &&
+            (!denied || (strcmp(own->target, failed->target) == 0 &&
+                         strcmp(own->answer, "401") == 0))) {
+            return true;
+        }
     }
-    return !reads && g_strcmp0(earlier->message, judging->message) == 0;
+    return false;
 }
 
 static bool
-uses_port(const Judging *judging, uint16_t port)
+depends_on(const Judging *judging, const Needs *needs,
+           const LoggedRequest *failed, const Owners *owners)
 {
-    bool uses = false;
+    const TestCase *test = judging->test;
 
-    for (unsigned i = 0; i < judging->own->len; i++) {
-        uses |= ((const LoggedRequest *)judging->own->pdata[i])->port == port;
+    /* A runner repeats the error of a shared fixture. Writes may then only
+     * clean up after the previous test. */
+    if (owners->excused != NULL && !needs->reads &&
+        g_strcmp0(owners->excused->message, test->message) == 0) {
+        return true;
     }
-    return uses;
+    if (!uses(judging, failed, false)) {
+        return !needs->asks || judging->wording.connection;
+    }
+    if (failed->writes && reads_target(judging, failed)) {
+        return true;
+    }
+    return !needs->lost && !uses(judging, failed, true) &&
+           !(is_during(failed, test) && failed->repaired <= test->ended) &&
+           (!needs->asks || needs->lacks || (owners->needed && !needs->writes));
 }
 
 /* Earlier tests and shared fixtures prepare what later tests use. */
@@ -430,11 +450,11 @@ static bool
 by_fixture(const Judging *judging)
 {
     const TestCase *test = judging->test;
-    bool lacks = lacks_fixture(judging);
+    Needs needs = needs_of(judging);
 
     for (unsigned i = judging->all->len; i-- > 0;) {
         const LoggedRequest *request = judging->all->pdata[i];
-        const Owners *owners = &judging->owners[i];
+        Owners *owners = &judging->owners[i];
         bool failed = request_log_failed(request) || owners->abandoned;
         bool spoils =
             (failed &&
@@ -442,15 +462,9 @@ by_fixture(const Judging *judging)
             (request->end == REQUEST_DROPPED && judging->wording.connection);
 
         if (request->began < test->ended && spoils &&
-            ((lacks &&
-              (judging->own->len == 0 || uses_port(judging, request->port)) &&
-              !(is_during(request, test) &&
-                request->repaired <= test->ended)) ||
-             (request->writes && reads_target(judging, request)) ||
-             (owners->excused != NULL && repeats(judging, owners->excused)) ||
-             (judging->wording.connection &&
-              !uses_port(judging, request->port))) &&
+            depends_on(judging, &needs, request, owners) &&
             excuse(judging, "it depends on an earlier step: ", request)) {
+            owners->needed |= needs.lacks;
             return true;
         }
     }

@@ -105,7 +105,8 @@ results_tests_unmet(Results *results)
     return unmet;
 }
 
-/* If a runner names only failed tests, a test has held in its other runs. */
+/* A test has also held in the runs with nameless passes, except for those that
+ * have named it. The suite's property of the same name counts these. */
 GArray *
 results_properties(Results *results, GError **error)
 {
@@ -117,12 +118,12 @@ results_properties(Results *results, GError **error)
     }
     list = results_prepare(
         results,
-        "SELECT kind, name, iif(held = 0 AND failed + tolerated > 0"
-        "  AND kind = '" PROPERTIES_TEST
-        "', max(0, (SELECT ifnull(sum(held), 0)"
-        "    FROM properties WHERE name = '" PROPERTIES_UNNAMED "'"
-        "    AND " OF_SUITE ") - failed - tolerated), held), failed, tolerated"
-        "  FROM properties WHERE NOT " OF_SUITE " OR tolerated > 0"
+        "SELECT kind, name, iif(kind = '" PROPERTIES_TEST "'"
+        "  AND held = 0 AND failed + tolerated > 0, (SELECT"
+        "    total(iif(name = own.name, -held, held)) FROM properties"
+        "    WHERE name IN (own.name, '" PROPERTIES_UNNAMED "')"
+        "    AND " OF_SUITE "), held), failed, tolerated"
+        "  FROM properties AS own WHERE NOT " OF_SUITE " OR tolerated > 0"
         "  ORDER BY kind, name",
         error);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {

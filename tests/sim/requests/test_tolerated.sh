@@ -72,10 +72,11 @@ echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 200' | judged fai
 says 'a confirmed write is missing: GET /old'
 
 # Later tests may need what an earlier one could not prepare.
-judged 'tolerated tolerated tolerated failed' <<'END'
+judged 'tolerated tolerated tolerated tolerated failed' <<'END'
 at(3); ask("PUT /new")
 at(4); assert False  # no fixture
 at(5); assert ask("GET /new") == 200
+at(5.5); assert ask("GET /status/200") == 0
 at(6); ask("PUT /own"); assert ask("GET /own") == 0
 END
 judged 'tolerated tolerated failed' <<'END'
@@ -88,6 +89,10 @@ at(2.5); ask("PUT /late")
 at(5); assert ask("GET /late") == 404
 at(6); assert ask("GET /old") == 0
 ask("PUT /late?again"); assert ask("GET /late") == 0
+END
+judged 'tolerated failed' $pause <<'END'
+at(2.5); ask("POST /status/401?first")  # late
+at(5); assert ask("POST /status/401") == 201
 END
 
 # A test that waits in vain counts if the system had time to recover.
