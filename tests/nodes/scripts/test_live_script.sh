@@ -57,7 +57,7 @@ script 0 'sleep("1 h")' --background --duration 20ms
 script 254 'if'
 tells 't.lua:[12]:'
 for wrong in --nodes= --nodes=here --tls-ca=ca.pem --http=unix:one --duration=0s \
-    --timeout=5 --config=a --history=seven.lua --history=no/h; do
+    --timeout=5 --config=a --history=seven.lua --history=seven.lua/h; do
     script 254 'require "seven"' $wrong
     [ "$(wc -l <stderr)" -eq 1 ] || fail "$wrong: $(cat stderr)"
 done
