@@ -173,7 +173,7 @@ static const struct {
 
 struct TestOutput {
     TestReport report;
-    GRegex *patterns[G_N_ELEMENTS(rows)], *colour;
+    GRegex *colour;
     Framework framework;
     TestTimes *times;
     bool parallel;
@@ -541,14 +541,15 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
 
 /* Most clients run no tests, and so need few of the patterns. */
 static const GRegex *
-pattern_of(TestOutput *output, unsigned row)
+pattern_of(unsigned row)
 {
-    if (output->patterns[row] == NULL) {
-        output->patterns[row] =
-            g_regex_new(rows[row].pattern, G_REGEX_RAW, 0, NULL);
+    static _Thread_local GRegex *patterns[G_N_ELEMENTS(rows)];
+
+    if (patterns[row] == NULL) {
+        patterns[row] = g_regex_new(rows[row].pattern, G_REGEX_RAW, 0, NULL);
     }
-    g_assert(output->patterns[row] != NULL);
-    return output->patterns[row];
+    g_assert(patterns[row] != NULL);
+    return patterns[row];
 }
 
 /* Returns @line without colours. The caller owns it. */
@@ -592,7 +593,7 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
                       (rows[i].anywhere && !output->open) ||
                       rows[i].action == PARALLEL;
 
-        if (counts && g_regex_match(pattern_of(output, i), text, 0, &match)) {
+        if (counts && g_regex_match(pattern_of(i), text, 0, &match)) {
             if (rows[i].of != ANY) {
                 output->framework = rows[i].of;
                 output->report.seen |=
@@ -688,9 +689,6 @@ test_output_new(void)
 void
 test_output_free(TestOutput *output)
 {
-    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
-        g_clear_pointer(&output->patterns[i], g_regex_unref);
-    }
     g_regex_unref(output->colour);
     test_times_free(output->times);
     g_hash_table_unref(output->reasons);
