@@ -44,6 +44,7 @@ typedef enum Action {
     SUMMARY,  /* it counts tests that have `failed`, before or after FAILURE */
     TOTAL,    /* another framework has run `count` tests */
     TICK,     /* a test has ended; a failed one has a `name` */
+    DOT,      /* like TICK, but `name` is the letter of the outcome */
     TIME,     /* the last test has taken so many `ms` */
     PARALLEL, /* several tests run at a time */
 } Action;
@@ -153,8 +154,8 @@ static const struct {
     {MOCHA, false, FIRST, "^ {5,6}(?<text>\\S.*)"},
     {ANY, true, TICK, TICK_LINE},
     {ANY, true, TICK, "^ {2,}\\d+\\) (?<name>.+)"},
-    {ANY, true, TICK,
-     "^(?<name>\\w+ \\([\\w.]+\\)) \\.\\.\\. (ok|FAIL|ERROR)$"},
+    {GO, false, SILENCE, "^FAIL$"},
+    {ANY, true, DOT, "^(.* \\.\\.\\. )?(ok|(?<name>[FE])(AIL|RROR))$"},
     /* Maven and PHPUnit; RSpec, Minitest and ExUnit; .NET; all others. */
     {ANY, true, TOTAL,
      "^(\\[\\w+\\] )?Tests( run)?: (?<count>\\d+), (.*Skipped: "
@@ -452,6 +453,8 @@ on_detail(TestOutput *output, Action action, const GMatchInfo *match,
 
     if (action == TICK) {
         test_times_mark(output->times, *name != '\0' ? name : NULL, now);
+    } else if (action == DOT) {
+        test_times_dots(output->times, *name != '\0' ? name : ".", true, now);
     } else if (action == SOURCE && output->about != NULL) {
         g_autofree char *text = group(match, "text");
 

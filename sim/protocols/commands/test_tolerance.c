@@ -270,7 +270,7 @@ take_error(const Judging *judging, const TestCase *span, bool stray)
         if (is_during(request, span) &&
             (is_unrepaired(request, span) ||
              (stray && outlasts(request, judging->test))) &&
-            !(stray && owners->any) && is_free(judging, i) &&
+            !(stray && owners->any) && owners->excused == NULL &&
             excuse(judging, "", request)) {
             owners->excused = judging->test;
             return true;
@@ -562,7 +562,13 @@ by_default(const Judging *judging)
     const TestFault *fault =
         fault_at_report(judging, judging->command->recovery);
     bool unread = false, errors = false, retried = false, answers = false;
+    bool unsent = false;
 
+    for (unsigned i = 0; i < judging->all->len; i++) {
+        const LoggedRequest *request = judging->all->pdata[i];
+
+        unsent |= judging->owners[i].excused != NULL && request->hash == 0;
+    }
     for (unsigned i = 0; i < judging->own->len; i++) {
         const LoggedRequest *request = judging->own->pdata[i];
 
@@ -574,7 +580,10 @@ by_default(const Judging *judging)
     if (answers && !unread && !errors) {
         return decide(judging, NULL,
                       retried ? "all its requests were answered, after retries"
-                              : "all its requests were answered",
+                      : unsent
+                          ? "all its requests were answered; does it need the "
+                            "data of an earlier test, which could not connect?"
+                          : "all its requests were answered",
                       NULL);
     }
     if (fault == NULL && !errors) {
@@ -657,7 +666,18 @@ test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
             }
         }
     }
+    /* Where times overlap, a test that quotes a status has the first claim. */
     for (unsigned i = 0; i < failed->len; i++) {
-        judge_test(&judging, failed->pdata[i], unworded);
+        TestCase *test = failed->pdata[i];
+
+        if (test->timing == TEST_TIMING_ESTIMATED &&
+            test_wording_read(test->message ?: "").status) {
+            judge_test(&judging, g_steal_pointer(&failed->pdata[i]), unworded);
+        }
+    }
+    for (unsigned i = 0; i < failed->len; i++) {
+        if (failed->pdata[i] != NULL) {
+            judge_test(&judging, failed->pdata[i], unworded);
+        }
     }
 }

@@ -41,6 +41,8 @@ results = []
 if style == "dots":
     print("=== test session starts ===\nt.py ", end="", flush=True)
 for number, line in enumerate(["at(0.5); ask('PUT /old')", *open("tests")], 1):
+    if style == "verbose":
+        print(f"t{number} (tests.Store) ... ", end="", flush=True)
     began, why = time.monotonic(), None
     try:
         exec(line)
@@ -49,12 +51,18 @@ for number, line in enumerate(["at(0.5); ask('PUT /old')", *open("tests")], 1):
     results.append((f"t{number}", why, time.monotonic() - began))
     if style == "dots":
         print("F" if why else ".", end="", flush=True)
+    elif style == "verbose":
+        print("FAIL" if why else "ok", flush=True)
     elif style == "tap":
         print(f"not ok {number} - t{number}\n# {why}" if why else f"ok {number} - t{number}", flush=True)
 failed = [(name, why) for name, why, _ in results if why]
 if style == "dots":
     print("", *(f"FAILED t.py::{name} - {why}" for name, why in failed), sep="\n")
     print(f"=== {len(failed)} failed, {len(results) - len(failed)} passed in 1.00s ===")
+elif style == "verbose":
+    for name, why in failed:
+        print(f"FAIL: {name} (tests.Store)\nError: {why}")
+    print(f"Ran {len(results)} tests in 1.0s\nFAILED (failures={len(failed)})")
 elif style == "tap":
     print(f"1..{len(results)}")
 else:

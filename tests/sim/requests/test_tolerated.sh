@@ -39,14 +39,22 @@ at(5); assert ask("GET /status/503") == 200  # KeyError
 at(6); assert ask("GET /old") == 200  # Connection refused
 at(20); assert ask("GET /status/503") == 200  # Service Unavailable
 END
-for style in tap dots junit; do
+for style in tap dots verbose junit; do
     again 'tolerated tolerated failed failed' --set clients.0.variables.STYLE=$style
     says 'a connection to store:8000 at 3.* was refused \(fault 1: kill\)'
-    says 'all its requests were answered$'
+    says 'all its requests were answered'
     says_not 'unclear'
 done
 again 'failed tolerated failed failed' --set clients.0.tests.tolerate=KeyError
 again 'failed failed failed failed' --set clients.0.tests.tolerate=none
+
+# Quick tests overlap if only their durations are known.
+judged 'failed tolerated tolerated failed' --set clients.0.variables.STYLE=junit $pause <<'END'
+at(5); assert ask("GET /old") == 0
+assert ask("GET /status/503") == 200  # got 503
+assert ask("GET /status/503") == 200  # got 503
+assert ask("GET /old") == 0
+END
 
 # Without times, a test has to mention the error.
 judged 'tolerated failed tolerated' --set clients.0.variables.STYLE=untimed <<'END'
