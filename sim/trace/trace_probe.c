@@ -155,6 +155,22 @@ print_members(GString *out, const Effect *effect, const char *names)
     g_string_append_c(out, '\n');
 }
 
+/* Returns the size of the colour code at the start of @text, or 0. */
+static size_t
+colour_size(Slice text)
+{
+    size_t size = 2;
+
+    if (text.size <= size || text.data[0] != '\033' || text.data[1] != '[') {
+        return 0;
+    }
+    while (size + 1 < text.size &&
+           (g_ascii_isdigit(text.data[size]) || text.data[size] == ';')) {
+        size++;
+    }
+    return text.data[size] == 'm' ? size + 1 : 0;
+}
+
 /* Prints each line unchanged, except for characters that would control a
  * terminal. */
 static void
@@ -172,11 +188,16 @@ print_printed(TraceLine *line, const Effect *effect, NodeId self)
     }
     for (size_t i = 0; i < text.size; i++) {
         char byte = (char)text.data[i];
+        size_t colour = colour_size(slice_sub(text, i, text.size));
 
         if (fresh) {
             trace_line_cell(line, self, '|');
         }
         fresh = byte == '\n';
+        if (colour > 0) {
+            i += colour - 1;
+            continue;
+        }
         if (!fresh && byte != '\t' &&
             (g_ascii_iscntrl(byte) || (!readable && text.data[i] > 0x7e))) {
             byte = '?';

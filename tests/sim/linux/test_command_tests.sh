@@ -174,6 +174,7 @@ Error: oh
 $(printf '\033[2K\033[2m')      Tests  2 failed | 7 passed (9)
 END
 says '7 passed, 2 failed'
+printed '\|  FAIL  a.test.ts > q > one$'
 prints 1 ': sends: TypeError: oh$' <<'END'
 ✔ good (1.5ms)
 ✖ sends (3.1ms)
