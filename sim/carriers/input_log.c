@@ -51,7 +51,7 @@ outcome(const Mailbox *mailbox)
     return last < MAILBOX_EFFECTS_MAX &&
                    mailbox->effects[last].kind == EFFECT_PROBE &&
                    mailbox->effects[last].probe.id == MAILBOX_PROBE_CALLS
-               ? mailbox->effects[last].probe.values[1]
+               ? mailbox_fields(&mailbox->effects[last])->calls.hash
                : 0;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot of all Linux machines of this process. sim/linux/kernel/snapshot.h
+/* A snapshot of all Linux machines of this process. sim/linux/supervisor/snapshot.h
  * explains the mechanism.
  *
  * After linux_snapshot_take(), this process must not step any machine. Each

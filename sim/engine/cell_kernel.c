@@ -29,18 +29,18 @@ cell_kernel_signal(Cell *cell, CellProcesses processes)
 void
 cell_kernel_on_signal(Cell *cell)
 {
-    static const TimerId ids[] = {[CELL_PROCESSES_RUNNING] =
-                                      MAILBOX_TIMER_RESUME,
-                                  [CELL_PROCESSES_PAUSED] = MAILBOX_TIMER_PAUSE,
-                                  [CELL_PROCESSES_DYING] = MAILBOX_TIMER_KILL};
+    static const MailboxOrderKind orders[] = {
+        [CELL_PROCESSES_RUNNING] = MAILBOX_ORDER_RESUME,
+        [CELL_PROCESSES_PAUSED] = MAILBOX_ORDER_PAUSE,
+        [CELL_PROCESSES_DYING] = MAILBOX_ORDER_KILL};
 
     if (!cell->paused) {
         return; /* another event has told the kernel, or the power is lost */
     }
-    g_assert(cell->processes < G_N_ELEMENTS(ids));
+    g_assert(cell->processes < G_N_ELEMENTS(orders));
     cell->paused = false;
     cell->out->input.kind = INPUT_TIMER;
-    cell->out->input.timer.id = ids[cell->processes];
+    cell->out->input.timer.id = mailbox_pack_order(orders[cell->processes], 0);
     cell_step(cell);
     cell_wake(cell);
 }

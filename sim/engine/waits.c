@@ -33,14 +33,14 @@ waits_observe(Waits *waits, const Record *record)
             *stages |= 1u << SCENARIO_STAGE_SETTLED;
         } else if (effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
             waits->setup_complete |=
-                effect->probe.values[0] == MAILBOX_TEMPLATE_SETUP;
+                mailbox_fields(effect)->template.news == MAILBOX_TEMPLATE_SETUP;
         } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
-                   effect->probe.values[2] != 0 &&
-                   effect->probe.values[4] != MAILBOX_END_STOPPED) {
+                   mailbox_fields(effect)->exit.is_command != 0 &&
+                   mailbox_fields(effect)->exit.end != MAILBOX_END_STOPPED) {
             /* The first process has ended by itself. */
             *stages |= 1u << SCENARIO_STAGE_EXITED;
             *stages |= mailbox_is_success(effect) << SCENARIO_STAGE_ENDED;
-            *stages |= (effect->probe.values[4] == MAILBOX_END_STAYS)
+            *stages |= (mailbox_fields(effect)->exit.end == MAILBOX_END_STAYS)
                        << SCENARIO_STAGE_SETTLED;
         }
     }

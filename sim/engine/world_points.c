@@ -105,7 +105,7 @@ on_point(World *world, const Record *record, uint64_t number)
             world_strike_line(world, i, at);
         }
     }
-    world_orders_answer(world, id, at + RELEASED_AFTER, MAILBOX_TIMER_POINT,
+    world_orders_answer(world, id, at + RELEASED_AFTER, MAILBOX_ORDER_POINT,
                         now);
 }
 
@@ -184,8 +184,9 @@ world_points_observe(World *world, const Record *record)
 
         if (id == PROBE_PRINTED) {
             list_point(world, record, "print ", record_payload(effect));
-        } else if (id == MAILBOX_PROBE_POINT && effect->probe.values[0] != 0) {
-            on_point(world, record, effect->probe.values[0]);
+        } else if (id == MAILBOX_PROBE_POINT &&
+                   mailbox_fields(effect)->point.line != 0) {
+            on_point(world, record, mailbox_fields(effect)->point.line);
         } else if (id == MAILBOX_PROBE_POINT) {
             Slice text = record_payload(effect);
 
@@ -244,19 +245,19 @@ void
 world_points_tell_call(World *world, Active *active, bool begins)
 {
     const Fault *fault = active->fault;
-    uint64_t timer =
-        (uint64_t)fault->number << 8 |
-        (begins ? MAILBOX_TIMER_CALL_WAITS : MAILBOX_TIMER_CALL_GOES);
+    uint64_t order = mailbox_pack_order(begins ? MAILBOX_ORDER_CALL_WAITS
+                                               : MAILBOX_ORDER_CALL_GOES,
+                                        fault->number);
 
     g_assert(active->reached_by != 0);
     if (fault->kind == FAULT_CALL_ERROR) {
-        timer =
-            (uint64_t)plan_point_error(fault) << 8 | MAILBOX_TIMER_CALL_FAILS;
+        order = mailbox_pack_order(MAILBOX_ORDER_CALL_FAILS,
+                                   (uint64_t)plan_point_error(fault));
     }
     active->mattered = true;
     world_orders_answer(world, active->reached_by,
                         world->now + (begins ? TOLD_AFTER : RELEASED_AFTER),
-                        timer, active->reached_at);
+                        order, active->reached_at);
 }
 
 const Fault *

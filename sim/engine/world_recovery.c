@@ -111,7 +111,7 @@ begin(World *world, SimTime at)
          gone += CLAMP(gone / 2, LOOK_SOON, MAX(LOOK_SELDOM, time / 100))) {
         for (NodeId id = 1; id <= scenario->node_count; id++) {
             if (is_away(&world->services[id])) {
-                world_orders_answer(world, id, at + gone, MAILBOX_TIMER_LOOK,
+                world_orders_answer(world, id, at + gone, MAILBOX_ORDER_LOOK,
                                     at + gone);
             }
         }
@@ -167,20 +167,21 @@ world_recovery_observe(World *world, const Record *record)
 
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
-        const uint64_t *values = effect->probe.values;
+        const MailboxFields *fields = mailbox_fields(effect);
 
         if (effect->kind != EFFECT_PROBE) {
             continue;
         }
-        if (effect->probe.id == MAILBOX_PROBE_HEALTH && values[0] == 0) {
+        if (effect->probe.id == MAILBOX_PROBE_HEALTH &&
+            fields->health.status == 0) {
             service->healthy = true;
             service->back |= counts;
         } else if (mailbox_is_service(effect, MAILBOX_SERVICE_PORTS)) {
-            service->listens = values[1] > 0;
+            service->listens = fields->service.value > 0;
         } else if (mailbox_is_service(effect, MAILBOX_SERVICE_LISTENS)) {
             service->back |= counts;
         } else if (mailbox_is_success(effect)) {
-            service->finished = values[4] == MAILBOX_END_STAYS;
+            service->finished = fields->exit.end == MAILBOX_END_STAYS;
         }
     }
     if (world->recovers_from != 0 && was_away && !is_away(service) &&

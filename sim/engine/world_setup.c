@@ -16,14 +16,14 @@ struct WorldSetup {
 };
 
 static void
-answer(World *world, const Record *record, Stage from, Stage to, uint64_t timer)
+answer(World *world, const Record *record, Stage from, Stage to, uint64_t order)
 {
     SimTime now = event_at(record->event);
 
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
         if (world->setup->stages[id] == from) {
             world->setup->stages[id] = (uint8_t)to;
-            world_orders_answer(world, id, now + world_lookahead(world), timer,
+            world_orders_answer(world, id, now + world_lookahead(world), order,
                                 now);
         }
     }
@@ -41,14 +41,14 @@ world_setup_observe(World *world, const Record *record)
 
         if (effect->kind == EFFECT_PROBE &&
             effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
-            const uint64_t *values = effect->probe.values;
+            const MailboxFields *fields = mailbox_fields(effect);
 
             changed = true;
-            setup->complete |= values[0] == MAILBOX_TEMPLATE_SETUP;
-            if (values[0] == MAILBOX_TEMPLATE_WAITS) {
+            setup->complete |= fields->template.news == MAILBOX_TEMPLATE_SETUP;
+            if (fields->template.news == MAILBOX_TEMPLATE_WAITS) {
                 *stage = WAITS;
-            } else if (values[0] == MAILBOX_TEMPLATE_PREPARED) {
-                *stage = values[1] != 0 ? GATHERED : PREPARED;
+            } else if (fields->template.news == MAILBOX_TEMPLATE_PREPARED) {
+                *stage = fields->template.value != 0 ? GATHERED : PREPARED;
             }
         }
     }
@@ -59,13 +59,13 @@ world_setup_observe(World *world, const Record *record)
         uint64_t draw = streams_key(world->shared->seed, "template", 0, 0);
 
         answer(world, record, WAITS, PREPARES,
-               (draw >> 40) << 8 | MAILBOX_TIMER_SETUP);
+               mailbox_pack_order(MAILBOX_ORDER_SETUP, draw >> 40));
     }
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
         prepares |= setup->stages[id] == PREPARES;
     }
     if (!prepares) {
-        answer(world, record, GATHERED, PREPARED, MAILBOX_TIMER_DRIVE);
+        answer(world, record, GATHERED, PREPARED, MAILBOX_ORDER_DRIVE);
     }
     if (world->waits != NULL) {
         world_waits_update(world, record);

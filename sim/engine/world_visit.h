@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets the world go on after its run has ended, for a command that looks at a
- * host with Linux programs (sim/linux/kernel/visitor.h). No fault begins any
+ * host with Linux programs (sim/linux/supervisor/visitor.h). No fault begins any
  * more. Those in force end as planned. */
 #ifndef SEEDBED_WORLD_VISIT_H
 #define SEEDBED_WORLD_VISIT_H

@@ -3,12 +3,14 @@
 # flags of the other programs. Its folders may include those before them.
 
 EXTRA_DIST += %D%/compiled_python.h %D%/mailbox.h %D%/opcode.h %D%/README.md
+EXTRA_DIST += %D%/settings.def
 seedbed_linux_SOURCES =
 include %D%/base/local.mk
 include %D%/files/local.mk
 include %D%/network/local.mk
 include %D%/kernel/local.mk
 include %D%/proc/local.mk
+include %D%/supervisor/local.mk
 include %D%/boot/local.mk
 
 # The names of all errors, for traces.

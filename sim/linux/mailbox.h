@@ -33,26 +33,48 @@
 #define MAILBOX_IS_SYSTEM_ID(id)                                               \
     ((id) < 1000 || ((id) >= 60000 && (id) < 65535))
 
-/* The ids of INPUT_TIMER. */
-enum {
-    MAILBOX_TIMER_ALARM,  /* the deadline of border_end_step() */
-    MAILBOX_TIMER_OBEYED, /* an ordered fault has taken effect */
-    MAILBOX_TIMER_KILL,   /* kill all processes, then HALT */
-    MAILBOX_TIMER_PAUSE,  /* run no thread until a resume, a kill or a HALT */
-    MAILBOX_TIMER_RESUME,
-    /* The setup is complete. The bits above the first 8 choose a template. */
-    MAILBOX_TIMER_SETUP,
-    MAILBOX_TIMER_DRIVE, /* the first commands of all templates have ended */
+/* What the simulator tells a running kernel to do. */
+typedef enum MailboxOrderKind {
+    MAILBOX_ORDER_NONE,
+    MAILBOX_ORDER_OBEYED, /* an ordered fault has taken effect */
+    MAILBOX_ORDER_KILL,   /* kill all processes, then HALT */
+    MAILBOX_ORDER_PAUSE,  /* run no thread until a resume, a kill or a HALT */
+    MAILBOX_ORDER_RESUME,
+    /* The setup is complete. The value chooses a template. */
+    MAILBOX_ORDER_SETUP,
+    MAILBOX_ORDER_DRIVE, /* the first commands of all templates have ended */
     /* Answers MAILBOX_PROBE_POINT: the threads go on. */
-    MAILBOX_TIMER_POINT,
-    /* For the call at a point. The bits above the first 8 are the errno value,
+    MAILBOX_ORDER_POINT,
+    /* For the call at a point. The value is that of errno,
      * or the number of the line that makes the call slow. */
-    MAILBOX_TIMER_CALL_FAILS,
-    MAILBOX_TIMER_CALL_WAITS,
-    MAILBOX_TIMER_CALL_GOES,
+    MAILBOX_ORDER_CALL_FAILS,
+    MAILBOX_ORDER_CALL_WAITS,
+    MAILBOX_ORDER_CALL_GOES,
     /* Run the health check now, or else state MAILBOX_SERVICE_LISTENS. */
-    MAILBOX_TIMER_LOOK,
-};
+    MAILBOX_ORDER_LOOK,
+} MailboxOrderKind;
+
+typedef struct MailboxOrder {
+    MailboxOrderKind kind;
+    uint64_t value; /* 56 bits */
+} MailboxOrder;
+
+/* Traces store an order as an INPUT_TIMER with this id. The kernel's only timer
+ * has the id 0. */
+static inline TimerId
+mailbox_pack_order(MailboxOrderKind kind, uint64_t value)
+{
+    return value << 8 | kind;
+}
+
+/* The kind is MAILBOX_ORDER_NONE if @input is no order. */
+static inline MailboxOrder
+mailbox_order(const Input *input)
+{
+    TimerId id = input->kind == INPUT_TIMER ? input->timer.id : 0;
+
+    return (MailboxOrder){(MailboxOrderKind)(id & 255), id >> 8};
+}
 
 typedef enum MailboxTurn {
     MAILBOX_TURN_CARRIER = 1,
@@ -145,7 +167,7 @@ typedef enum MailboxSnapshotState {
     MAILBOX_SNAPSHOT_RUNS,       /* the future takes inputs */
 } MailboxSnapshotState;
 
-/* The parked processes of a snapshot (kernel/snapshot.h). */
+/* The parked processes of a snapshot (supervisor/snapshot.h). */
 typedef struct MailboxSnapshot {
     uint32_t state; /* a MailboxSnapshotState, and a futex */
     int cpu;        /* for the next future; -1: any */
@@ -186,7 +208,7 @@ typedef struct Mailbox {
     MailboxScan scan;
     MailboxEntries entries;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
-     * occur several times. See border_setting(). */
+     * occur several times. See settings.def. */
     char settings[MAILBOX_SETTINGS_SIZE];
     _Alignas(16) uint8_t input_bytes[MAILBOX_BYTES_SIZE];
     _Alignas(16) uint8_t effect_bytes[MAILBOX_BYTES_SIZE];
@@ -243,6 +265,64 @@ enum {
     MAILBOX_PROBE_SERVICE,
 };
 
+/* The values of those probes by name. */
+typedef union __attribute__((may_alias)) MailboxFields {
+    struct {
+        uint64_t count, hash;
+    } calls;
+    struct {
+        uint64_t thread;
+    } call;
+    struct {
+        uint64_t stream, process, is_open;
+    } output;
+    struct {
+        uint64_t process, status, is_command, parent, end;
+    } exit;
+    struct {
+        uint64_t kind, address;
+    } defeat;
+    struct {
+        uint64_t process, spins;
+    } spin;
+    struct {
+        uint64_t stream, failure;
+    } open_line;
+    struct {
+        uint64_t kind, process, name_size, error;
+    } refusal;
+    struct {
+        uint64_t news, status;
+    } visitor;
+    struct {
+        uint64_t news, value;
+    } template;
+    struct {
+        uint64_t status, is_last;
+    } health;
+    struct {
+        uint64_t line;
+    } point;
+    struct {
+        uint64_t thread, line, time;
+    } stall;
+    struct {
+        uint64_t news, value;
+    } service;
+    struct {
+        uint64_t link, how;
+    } socket;
+} MailboxFields;
+
+_Static_assert(sizeof(MailboxFields) <= PROBE_VALUES_MAX * sizeof(uint64_t),
+               "a probe has too many values");
+
+static inline MailboxFields *
+mailbox_fields(const Effect *probe)
+{
+    return (MailboxFields *)probe->probe.values;
+}
+
 #define MAILBOX_HEALTH_LATE 0x10000u
 
 typedef enum MailboxService {
@@ -257,7 +337,7 @@ mailbox_is_service(const Effect *effect, MailboxService news)
 {
     return effect->kind == EFFECT_PROBE &&
            effect->probe.id == MAILBOX_PROBE_SERVICE &&
-           effect->probe.values[0] == news;
+           mailbox_fields(effect)->service.news == news;
 }
 
 /* What follows when the node's command has ended. */
@@ -272,21 +352,22 @@ typedef enum MailboxEnd {
 static inline bool
 mailbox_is_success(const Effect *probe)
 {
-    const uint64_t *values = probe->probe.values;
+    const MailboxFields *fields = mailbox_fields(probe);
 
-    return probe->probe.id == MAILBOX_PROBE_EXIT && values[1] == 0 &&
-           values[2] != 0 && values[4] != MAILBOX_END_STOPPED;
+    return probe->probe.id == MAILBOX_PROBE_EXIT && fields->exit.status == 0 &&
+           fields->exit.is_command != 0 &&
+           fields->exit.end != MAILBOX_END_STOPPED;
 }
 
 #define MAILBOX_SDK_FOLDER      "/dev/antithesis"
 #define MAILBOX_SDK_STOP_FAULTS MAILBOX_SDK_FOLDER "/stop-faults"
 
-/* The steps of test templates (kernel/test_template.h). */
+/* The steps of test templates (supervisor/test_template.h). */
 typedef enum MailboxTemplate {
     MAILBOX_TEMPLATE_SETUP,    /* the simulator has read setup_complete */
-    MAILBOX_TEMPLATE_WAITS,    /* for MAILBOX_TIMER_SETUP */
+    MAILBOX_TEMPLATE_WAITS,    /* for MAILBOX_ORDER_SETUP */
     MAILBOX_TEMPLATE_HAS,      /* a command exists */
-    MAILBOX_TEMPLATE_PREPARED, /* 1: it waits for MAILBOX_TIMER_DRIVE */
+    MAILBOX_TEMPLATE_PREPARED, /* 1: it waits for MAILBOX_ORDER_DRIVE */
     MAILBOX_TEMPLATE_BEGINS,
     MAILBOX_TEMPLATE_ENDED, /* the command's status as of wait4() */
     MAILBOX_TEMPLATE_DONE,

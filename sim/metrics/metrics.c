@@ -408,7 +408,7 @@ on_program(Metrics *metrics, const Record *record, NodeId node)
         } else if (effect->kind == EFFECT_PROBE) {
             calls |= effect->probe.id == MAILBOX_PROBE_CALLS;
             ends |= effect->probe.id == MAILBOX_PROBE_EXIT &&
-                    effect->probe.values[2] != 0;
+                    mailbox_fields(effect)->exit.is_command != 0;
         }
     }
     if (state->exited ? calls && !ends : ends && !state->stopping) {

@@ -74,7 +74,7 @@ add_calls(RunCost *cost, HostCost *host, const Record *record)
 
         if (effect->kind == EFFECT_PROBE &&
             effect->probe.id == MAILBOX_PROBE_CALLS) {
-            uint64_t calls = effect->probe.values[0];
+            uint64_t calls = mailbox_fields(effect)->calls.count;
 
             cost->calls += calls - (calls < host->calls ? 0 : host->calls);
             host->calls = calls;

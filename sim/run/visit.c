@@ -68,7 +68,7 @@ static void
 on_probe(Session *self, const Effect *effect, GError **error)
 {
     const Visit *visit = self->given;
-    const uint64_t *values = effect->probe.values;
+    const MailboxFields *fields = mailbox_fields(effect);
     Slice bytes = record_payload(effect);
 
     if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
@@ -84,14 +84,15 @@ on_probe(Session *self, const Effect *effect, GError **error)
         fflush(visit->notes);
     } else if (effect->probe.id != MAILBOX_PROBE_VISITOR) {
         return;
-    } else if (values[0] == MAILBOX_NEWS_WAITS) {
+    } else if (fields->visitor.news == MAILBOX_NEWS_WAITS) {
         self->waits = true;
-    } else if (values[0] == MAILBOX_NEWS_ENDED) {
-        int status = (int)values[1];
+    } else if (fields->visitor.news == MAILBOX_NEWS_ENDED) {
+        int status = (int)fields->visitor.status;
 
         self->status =
             WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-    } else if (!visit->output(visit->user, (int)values[0], bytes, error)) {
+    } else if (!visit->output(visit->user, (int)fields->visitor.news, bytes,
+                              error)) {
         self->status = RUN_INTERNAL;
     }
 }

@@ -19,7 +19,7 @@ typedef struct Visit {
      * SIM_NEVER. */
     SimTime limit;
     /* For /bin/sh -c, or words (command_words.h). If the first word is empty,
-     * the others are patterns for sim/linux/kernel/packer.h. */
+     * the others are patterns for sim/linux/supervisor/packer.h. */
     const char *command;
     /* All else stands still, and standard input is empty. Otherwise the command
      * reads that of this process, and no time passes while it waits for it. */

@@ -43,7 +43,7 @@ see_probes(LastSteps *steps, NodeId id, const Effects *fx)
 
         command |= probe == MAILBOX_PROBE_CALLS;
         if (probe == MAILBOX_PROBE_SPIN) {
-            steps->spinner = effect->probe.values[1] != 0 ? id : 0;
+            steps->spinner = mailbox_fields(effect)->spin.spins != 0 ? id : 0;
         }
     }
     return command;

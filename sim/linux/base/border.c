@@ -3,6 +3,7 @@
 #include "sim/linux/base/border.h"
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/settings.h"
 
 #define MAILBOX BORDER_MAILBOX
 /* The last words of a kernel whose mailbox is full need room, too. */
@@ -186,12 +187,13 @@ border_start(void)
     step_end = input->now + BORDER_STEP;
     if (input->kind == INPUT_START) {
         border_first_boot = input->start.incarnation == 1;
-        wall_ahead = base_number(border_setting("wall_ahead", NULL));
+        wall_ahead = settings_wall_ahead();
     }
     wall_offset = input->wall + wall_ahead - input->now;
     dice = (Stream){dice_u64(&input->dice, 0), 0};
     bytes_used = 0;
-    if (input->kind == INPUT_TIMER && input->timer.id == MAILBOX_TIMER_ALARM) {
+    if (input->kind == INPUT_TIMER &&
+        mailbox_order(input).kind == MAILBOX_ORDER_NONE) {
         timer = SIM_NEVER;
     }
     return input;
@@ -213,8 +215,8 @@ end_step(void)
     }
     if (call_count != call_count_told) {
         call_count_told = call_count;
-        border_probe(MAILBOX_PROBE_CALLS, (uint64_t[]){call_count, call_hash},
-                     2, NULL, 0);
+        BORDER_PROBE(MAILBOX_PROBE_CALLS, calls, NULL, 0, .count = call_count,
+                     .hash = call_hash);
     }
     real_wake(&MAILBOX->turn, MAILBOX_TURN_CARRIER);
 }
@@ -250,8 +252,8 @@ border_defeat(MailboxDefeat kind, uintptr_t address, const char *format, ...)
     va_start(values, format);
     length = base_vformat(text, sizeof text, format, values);
     va_end(values);
-    border_probe(MAILBOX_PROBE_DEFEAT, (uint64_t[]){kind, address}, 2, text,
-                 length);
+    BORDER_PROBE(MAILBOX_PROBE_DEFEAT, defeat, text, length, .kind = kind,
+                 .address = address);
     border_effect(EFFECT_HALT, text, length);
     end_step();
     for (;;) {

@@ -24,7 +24,8 @@ uint64_t border_random(void);
 void border_random_fill(void *out, size_t size);
 
 /* Returns the value of the setting @key that follows the value @previous, or
- * the first if that is NULL. Returns NULL if there is no more. */
+ * the first if that is NULL. Returns NULL if there is no more. Call it
+ * only through settings.h. */
 const char *border_setting(const char *key, const char *previous);
 /* Copies new settings, which have the form of Mailbox.settings. */
 void border_replace_settings(Slice bytes);
@@ -39,6 +40,11 @@ void *border_payload(const Effect *effect);
 void *border_keep(const void *bytes, size_t size);
 void border_probe(uint32_t id, const uint64_t *values, unsigned count,
                   const void *payload, size_t size);
+/* States a probe. The last arguments initialise @member of MailboxFields. */
+#define BORDER_PROBE(id, member, payload, size, ...)                           \
+    border_probe(                                                              \
+        id, (const uint64_t *)&(MailboxFields){.member = {__VA_ARGS__}},       \
+        sizeof((MailboxFields){0}.member) / (sizeof(uint64_t)), payload, size)
 
 /* Returns false if the step has used its room for effects. */
 bool border_has_room(void);

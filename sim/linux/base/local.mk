@@ -8,6 +8,7 @@ seedbed_linux_SOURCES += %D%/fifo.c %D%/fifo.h
 seedbed_linux_SOURCES += %D%/real.c %D%/real.h
 seedbed_linux_SOURCES += %D%/real_file.c %D%/real_file.h
 seedbed_linux_SOURCES += %D%/refusal.c %D%/refusal.h
+seedbed_linux_SOURCES += %D%/settings.h
 seedbed_linux_SOURCES += %D%/sys_descriptor.c %D%/sys_descriptor.h
 seedbed_linux_SOURCES += %D%/thread.c %D%/thread.h %D%/thread_alarm.c %D%/thread_signal.c
 seedbed_linux_SOURCES += %D%/user.c %D%/user.h

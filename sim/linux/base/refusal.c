@@ -18,9 +18,10 @@ state(MailboxRefusal kind, int error, const char *text)
     uint64_t id = process != NULL ? (uint64_t)process->id : 0;
     char line[2 * TEXT_SIZE];
 
-    border_probe(MAILBOX_PROBE_REFUSAL,
-                 (uint64_t[]){kind, id, strlen(name), (uint64_t)error}, 4, line,
-                 base_format(line, sizeof line, "%s %s", name, text));
+    BORDER_PROBE(MAILBOX_PROBE_REFUSAL, refusal, line,
+                 base_format(line, sizeof line, "%s %s", name, text),
+                 .kind = kind, .process = id, .name_size = strlen(name),
+                 .error = (uint64_t)error);
 }
 
 long

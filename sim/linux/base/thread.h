@@ -83,8 +83,8 @@ typedef struct Process {
     bool stopped;       /* by a signal */
     bool in_vfork;      /* its parent waits */
     bool is_daemon;     /* it has taken the place of the node's shell */
-    bool is_visitor;    /* see kernel/visitor.h */
-    bool is_check;      /* see kernel/health.h */
+    bool is_visitor;    /* see supervisor/visitor.h */
+    bool is_check;      /* see supervisor/health.h */
     bool is_subreaper;  /* it adopts the orphans among its descendants */
     bool has_executed;  /* a program, since it was forked */
     bool no_huge_pages; /* see PR_SET_THP_DISABLE */

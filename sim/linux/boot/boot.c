@@ -9,24 +9,24 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/files/filesystem.h"
-#include "sim/linux/kernel/console.h"
 #include "sim/linux/kernel/cpu_model.h"
-#include "sim/linux/kernel/fault_order.h"
-#include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
 #include "sim/linux/kernel/point.h"
-#include "sim/linux/kernel/sdk_files.h"
-#include "sim/linux/kernel/snapshot.h"
 #include "sim/linux/kernel/stall.h"
+#include "sim/linux/kernel/sys_clock.h"
 #include "sim/linux/kernel/sys_credentials.h"
-#include "sim/linux/kernel/test_template.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
-#include "sim/linux/kernel/visitor.h"
-#include "sim/linux/kernel/sys_clock.h"
 #include "sim/linux/network/network.h"
 #include "sim/linux/proc/proc.h"
+#include "sim/linux/supervisor/console.h"
+#include "sim/linux/supervisor/fault_order.h"
+#include "sim/linux/supervisor/init.h"
+#include "sim/linux/supervisor/sdk_files.h"
+#include "sim/linux/supervisor/snapshot.h"
+#include "sim/linux/supervisor/test_template.h"
+#include "sim/linux/supervisor/visitor.h"
 
 #define WRFSBASE_WORKS 2u /* in AT_HWCAP2 */
 
@@ -74,8 +74,17 @@ prepare_process(long parent)
 static void
 handle(const Input *input)
 {
+    MailboxOrder order = mailbox_order(input);
+
     sys_clock_input(input);
     if (stall_input(input)) {
+        return;
+    }
+    if (order.kind != MAILBOX_ORDER_NONE) {
+        fault_order_obey(order);
+        point_obey(order);
+        test_template_obey(order);
+        init_obey(order);
         return;
     }
     if (maelstrom_wire_brings(input)) {
@@ -97,15 +106,11 @@ handle(const Input *input)
     case INPUT_READ:
         filesystem_input(input);
         break;
-    case INPUT_TIMER:
-        fault_order_input(input);
-        point_input(input);
-        test_template_input(input);
-        init_input(input);
-        break;
     case INPUT_STOP:
+        init_stop();
+        break;
     case INPUT_CONFIG:
-        init_input(input);
+        init_restart(input->config.bytes);
         break;
     default:
         break;

@@ -8,6 +8,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/base/refusal.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
@@ -33,11 +34,8 @@ checked(long result)
 uint64_t
 content_capacity(Volume volume)
 {
-    const char *size =
-        volume == VOLUME_DISK ? border_setting("disk_size", NULL) : NULL;
-
-    return size != NULL ? base_number(size) / BASE_PAGE * BASE_PAGE
-                        : MEMORY_CAPACITY;
+    return volume == VOLUME_DISK ? settings_disk_size() / BASE_PAGE * BASE_PAGE
+                                 : MEMORY_CAPACITY;
 }
 
 uint64_t

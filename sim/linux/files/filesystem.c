@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/host_view.h"
@@ -63,14 +64,6 @@ static Inode *home;
 static FileInfo *disk_files; /* NULL once they are being loaded */
 static unsigned disk_file_count;
 
-static const char *
-setting(const char *key, const char *otherwise)
-{
-    const char *value = border_setting(key, NULL);
-
-    return value != NULL ? value : otherwise;
-}
-
 static Inode *
 add_fixed(const char *path, Volume volume, mode_t mode)
 {
@@ -98,7 +91,7 @@ filesystem_add_device(const char *path, File *(*open)(int flags))
 void
 filesystem_make_root(const ProcfsRow *rows)
 {
-    (border_setting("image", NULL) ? image_view_start : host_view_start)();
+    (settings_image() ? image_view_start : host_view_start)();
     procfs_add(inode_root, rows);
 }
 
@@ -134,11 +127,11 @@ add_to_etc(const char *path)
     return inode;
 }
 
-/* Appends each value of the setting @key as a line. */
+/* Appends each item of the setting @list as a line. */
 static void
-append_settings(Inode *inode, const char *key)
+append_settings(Inode *inode, const char *(*list)(const char *))
 {
-    for (const char *line = NULL; (line = border_setting(key, line));) {
+    for (const char *line = NULL; (line = list(line));) {
         append(inode, "%s\n", line);
     }
 }
@@ -149,27 +142,26 @@ fill_etc(void)
     Inode *hosts = add_to_etc("/etc/hosts");
 
     append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
-    append_settings(hosts, "host");
-    append(add_to_etc("/etc/hostname"), "%s\n",
-           setting("hostname", "localhost"));
+    append_settings(hosts, settings_host);
+    append(add_to_etc("/etc/hostname"), "%s\n", settings_hostname());
     append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
     if (image_view_is_on()) {
         return;
     }
-    append_settings(add_to_etc("/etc/passwd"), "passwd");
-    append_settings(add_to_etc("/etc/group"), "group");
+    append_settings(add_to_etc("/etc/passwd"), settings_passwd);
+    append_settings(add_to_etc("/etc/group"), settings_group);
     append_settings(add_fixed("/etc/shadow", VOLUME_SYSTEM, S_IFREG | 0640),
-                    "shadow");
+                    settings_shadow);
     /* Reading takes time, so both texts have the same size. Then names of
      * groups do not change the course of a program that never asks for them. */
     append(add_to_etc("/etc/nsswitch.conf"), "%sservices: files\n",
-           setting("dns", NULL) == NULL
+           settings_dns(NULL) == NULL
                ? "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
                  "protocols: files\n"
                : "passwd:files\ngroup:files\nhosts: files dns\nnetworks:files\n"
                  "protocols:files\n");
     append(add_to_etc("/etc/machine-id"), "5eedbed0%024lx\n",
-           base_number(setting("name", "n0") + 1));
+           base_number(settings_name() + 1));
     append(add_to_etc("/etc/shells"), "/bin/sh\n/bin/bash\n/usr/bin/bash\n");
     add_to_etc("/etc/fstab");
     append(add_to_etc("/etc/timezone"), "Etc/UTC\n");
@@ -178,7 +170,7 @@ fill_etc(void)
 void
 filesystem_start(const Input *start)
 {
-    const char *home_path = setting("home", "/home/node");
+    const char *home_path = settings_home();
 
     assert(start->kind == INPUT_START && home == NULL);
     for (size_t i = 0; i < COUNT_OF(fixed_files); i++) {
@@ -273,7 +265,7 @@ evict(Inode *inode)
 
     if (inode->stored) {
         do {
-            empty = border_setting("empty", empty);
+            empty = settings_empty(empty);
         } while (empty != NULL && base_number(empty) != inode->number);
         if (empty != NULL) {
             content_resize(inode, 0);
@@ -288,7 +280,7 @@ evict(Inode *inode)
 void
 filesystem_restart(void)
 {
-    if (border_setting("damaged", NULL) != NULL) {
+    if (settings_damaged()) {
         evict(inode_root);
     }
 }

@@ -7,6 +7,7 @@
 #include "sim/image/image_index.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
+#include "sim/linux/base/settings.h"
 
 static const char *image; /* its folder on the host */
 static Inode **linked;    /* by ImageEntry.link; only at the start */
@@ -142,7 +143,7 @@ image_view_start(void)
     ImageEntry *root;
 
     assert(inode_root == NULL);
-    image = border_setting("image", NULL);
+    image = settings_image();
     root = read_index(0, sizeof *root);
     inode_root = add(NULL, "", root, base_strdup(""));
     inode_root->fixed = true;

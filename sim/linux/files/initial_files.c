@@ -2,6 +2,7 @@
 /* The files that a scenario gives a node. */
 #include "sim/linux/files/initial_files.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/image_view.h"
@@ -93,13 +94,13 @@ share_in_image(void)
     Lookup place;
     Inode *inode;
 
-    for (const char *value = NULL; (value = border_setting("share", value));) {
+    for (const char *value = NULL; (value = settings_share(value));) {
         if (*split(value, path) == '\0') {
             inode = inode_ref(initial_files_folder(path));
             fifo_push(&volumes, &inode, sizeof(Inode *));
         }
     }
-    for (const char *value = NULL; (value = border_setting("share", value));) {
+    for (const char *value = NULL; (value = settings_share(value));) {
         const char *host_path = split(value, path);
 
         initial_files_place(inode_root, path, true, &place);
@@ -133,7 +134,7 @@ initial_files_share(void)
         share_in_image();
         return;
     }
-    for (const char *value = NULL; (value = border_setting("share", value));) {
+    for (const char *value = NULL; (value = settings_share(value));) {
         const char *host_path = split(value, path);
 
         initial_files_place(inode_root, path, true, &place);
@@ -217,14 +218,14 @@ initial_files_write(Inode *home)
     Lookup place;
 
     *rights = CAPABILITIES_ALL; /* the folders may belong to other users */
-    for (const char *value = NULL; (value = border_setting("copy", value));) {
+    for (const char *value = NULL; (value = settings_copy(value));) {
         Inode *from = share(hidden, "copy", split(value, path));
 
         initial_files_place(home, path, false, &place);
         copy(&place, from);
         inode_empty(hidden);
     }
-    for (const char *value = NULL; (value = border_setting("text", value));) {
+    for (const char *value = NULL; (value = settings_text(value));) {
         const char *text = split(value, path);
         bool is_script = base_has_prefix(text, "#!");
 

@@ -2,6 +2,7 @@
 /* The content decides, because each framework has other names for the file. */
 #include "sim/linux/files/junit_watch.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 
 #define PIECE_SIZE 1024u
@@ -77,8 +78,7 @@ junit_watch_closed(Inode *inode)
     UserBytes room;
     Effect *probe;
 
-    if (border_setting("client", NULL) == NULL || inode->absent ||
-        !is_junit(inode)) {
+    if (!settings_client() || inode->absent || !is_junit(inode)) {
         return;
     }
     length = inode_path(inode, path) + 1;

@@ -3,6 +3,7 @@
 #include "sim/linux/files/mirror.h"
 
 #include "sim/disk/disk_names.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/mapped_file.h"
 
 /* A SYNC or READ that the disk has not answered. */
@@ -25,7 +26,7 @@ is_strict(void)
     static const char *model;
 
     if (model == NULL) {
-        model = border_setting("disk", NULL) ?: "ext4";
+        model = settings_disk();
     }
     return strcmp(model, "strict") == 0;
 }

@@ -4,6 +4,7 @@
 #include "sim/linux/files/overlay.h"
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/initial_files.h"
@@ -158,7 +159,7 @@ overlay_start(Inode *home)
                                               "/var/log", "/var/spool"};
     char path[PATH_MAX];
 
-    if (border_setting("user", NULL) == NULL) {
+    if (settings_user_group(NULL) == NULL) {
         return;
     }
     inode_entry(inode_root, "dev")->volume = VOLUME_MEMORY;
@@ -172,7 +173,7 @@ overlay_start(Inode *home)
         folder->origin = base_strdup(of_packages[i]);
         folder->refresh = inode_root->refresh;
     }
-    for (const char *at = NULL; (at = border_setting("folder", at));) {
+    for (const char *at = NULL; (at = settings_folder(at));) {
         add_package_folder(at);
     }
     add_folder("/mnt");

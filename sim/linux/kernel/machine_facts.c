@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
@@ -22,14 +23,11 @@ MachineFacts machine_facts = {
 void
 machine_facts_start(void)
 {
-    const char *memory = border_setting("memory", NULL);
-
-    machine_facts.cpus = (int)base_number(border_setting("cpus", NULL) ?: "1");
+    machine_facts.cpus = (int)settings_cpus();
     assert(machine_facts.cpus >= 1 && machine_facts.cpus <= 64);
-    machine_facts.memory =
-        memory != NULL ? base_page_up(base_number(memory)) : DEFAULT_MEMORY;
+    machine_facts.memory = base_page_up(settings_memory()) ?: DEFAULT_MEMORY;
     base_format(machine_facts.names.nodename, _UTSNAME_LENGTH, "%s",
-                border_setting("hostname", NULL));
+                settings_hostname());
 }
 
 uint64_t

@@ -111,8 +111,8 @@ reach(const char *name, const char *other)
         const char *pattern = strchr(line, ' ') + 1;
 
         if (matches(pattern, name) || (other && matches(pattern, other))) {
-            border_probe(MAILBOX_PROBE_POINT, (uint64_t[]){base_number(line)},
-                         1, name, strlen(name));
+            BORDER_PROBE(MAILBOX_PROBE_POINT, point, name, strlen(name),
+                         .line = base_number(line));
             thread_holds++;
         }
     }
@@ -253,8 +253,7 @@ point_after(long number, const long *arguments, long result)
     if ((result >= 0 || result == -EINPROGRESS) &&
         pass(name, "after", number, arguments) &&
         BORDER_MAILBOX->lists_points && has_effect(name, result)) {
-        border_probe(MAILBOX_PROBE_POINT, (uint64_t[]){0}, 1, name,
-                     strlen(name));
+        BORDER_PROBE(MAILBOX_PROBE_POINT, point, name, strlen(name), .line = 0);
     }
     (void)point_wait();
 }
@@ -288,25 +287,25 @@ point_wait(void)
 }
 
 void
-point_input(const Input *input)
+point_obey(MailboxOrder order)
 {
     Thread *waiter = thread_next_waiter(&thread_holds, NULL);
-    uint8_t kind = (uint8_t)input->timer.id;
-    uint64_t value = input->timer.id >> 8;
+    MailboxOrderKind kind = order.kind;
+    uint64_t value = order.value;
 
-    if (kind == MAILBOX_TIMER_POINT) {
+    if (kind == MAILBOX_ORDER_POINT) {
         assert(thread_holds > 0);
         if (--thread_holds == 0) {
             thread_wake(&thread_holds);
         }
-    } else if (kind == MAILBOX_TIMER_CALL_FAILS && waiter != NULL) {
+    } else if (kind == MAILBOX_ORDER_CALL_FAILS && waiter != NULL) {
         waiter->call_error = (int)value;
-    } else if (kind == MAILBOX_TIMER_CALL_WAITS && waiter != NULL) {
+    } else if (kind == MAILBOX_ORDER_CALL_WAITS && waiter != NULL) {
         thread_requeue(waiter, slow + value % sizeof slow);
-    } else if (kind == MAILBOX_TIMER_CALL_GOES) {
+    } else if (kind == MAILBOX_ORDER_CALL_GOES) {
         thread_wake(slow + value % sizeof slow);
     }
-    for (size_t i = 0; kind == MAILBOX_TIMER_KILL && i < sizeof slow; i++) {
+    for (size_t i = 0; kind == MAILBOX_ORDER_KILL && i < sizeof slow; i++) {
         thread_wake(slow + i);
     }
 }

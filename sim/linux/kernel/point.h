@@ -16,7 +16,7 @@ void point_line(const uint8_t *bytes, size_t size);
 /* Lets the current thread wait if it has reached a point. Returns like
  * point_before(). */
 long point_wait(void);
-/* Handles INPUT_TIMER. */
-void point_input(const Input *input);
+/* Ignores the orders for other parts of the kernel. */
+void point_obey(MailboxOrder order);
 
 #endif

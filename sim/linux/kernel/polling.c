@@ -40,9 +40,8 @@ state_spinning(bool spins)
     const char *program = self->process->program;
 
     self->spins = spins;
-    border_probe(MAILBOX_PROBE_SPIN,
-                 (uint64_t[]){(uint64_t)self->process->id, spins}, 2, program,
-                 strlen(program));
+    BORDER_PROBE(MAILBOX_PROBE_SPIN, spin, program, strlen(program),
+                 .process = (uint64_t)self->process->id, .spins = spins);
 }
 
 void

@@ -90,7 +90,7 @@ stall_input(const Input *input)
 {
     MailboxStall given;
 
-    if (input->kind == INPUT_TIMER && input->timer.id == MAILBOX_TIMER_KILL) {
+    if (mailbox_order(input).kind == MAILBOX_ORDER_KILL) {
         if (phase == FROZEN) {
             end();
         }
@@ -226,10 +226,9 @@ freeze(uint64_t rank)
         name =
             entries->entries[i].rank == rank ? entries->entries[i].name : name;
     }
-    border_probe(
-        MAILBOX_PROBE_STALL,
-        (uint64_t[]){(uint64_t)thread_current->id, order.line, order.time}, 3,
-        name, strlen(name));
+    BORDER_PROBE(MAILBOX_PROBE_STALL, stall, name, strlen(name),
+                 .thread = (uint64_t)thread_current->id, .line = order.line,
+                 .time = order.time);
     begin(FROZEN, order.time);
     thread_alarm(&lag, SIM_NEVER);
     thread_wait_firmly(&lag);

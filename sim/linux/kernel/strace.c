@@ -97,8 +97,8 @@ print_result(long result)
 static void
 state_line(void)
 {
-    border_probe(MAILBOX_PROBE_CALL, (uint64_t[]){(uint64_t)thread_current->id},
-                 1, fifo_bytes(&line), line.size);
+    BORDER_PROBE(MAILBOX_PROBE_CALL, call, fifo_bytes(&line), line.size,
+                 .thread = (uint64_t)thread_current->id);
     fifo_drop(&line, line.size);
 }
 

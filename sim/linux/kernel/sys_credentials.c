@@ -7,6 +7,7 @@
 #include <sys/prctl.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/sys_xattr.h"
 
 #define SELF      (&thread_current->credentials)
@@ -392,8 +393,8 @@ void
 sys_credentials_start(void)
 {
     Credentials *first = &credentials_initial;
-    const char *text = border_setting("user_group", NULL);
-    uid_t user = (uid_t)base_number(border_setting("user", NULL) ?: "1000");
+    const char *text = settings_user_group(NULL);
+    uid_t user = (uid_t)settings_user();
     gid_t group = text != NULL ? (gid_t)base_number(text) : user;
     gid_t *groups = NULL;
 
@@ -401,7 +402,7 @@ sys_credentials_start(void)
     first->group = (Ids){group, group, group, group};
     first->bounding = CAPABILITIES_ALL;
     first->permitted = first->effective = user == 0 ? CAPABILITIES_ALL : 0;
-    for (; text != NULL; text = border_setting("user_group", text)) {
+    for (; text != NULL; text = settings_user_group(text)) {
         groups = base_resize(groups, (first->group_count + 1) * sizeof *groups);
         insert_group(groups, first->group_count++, (gid_t)base_number(text));
     }

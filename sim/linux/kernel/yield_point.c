@@ -18,6 +18,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/counted_code.h"
 #include "sim/linux/kernel/inspect.h"
@@ -288,7 +289,7 @@ limit_seconds(void)
 {
     const char *at = NULL;
 
-    while ((at = border_setting("variable", at)) != NULL) {
+    while ((at = settings_variable(at)) != NULL) {
         if (base_has_prefix(at, LIMIT_VARIABLE)) {
             return base_number(at + sizeof LIMIT_VARIABLE - 1) ?: LIMIT_DEFAULT;
         }

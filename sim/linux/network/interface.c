@@ -5,6 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <net/if_arp.h>
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/network/sock.h"
 
 #define UP (IFF_UP | IFF_RUNNING)
@@ -52,7 +53,7 @@ interface_parse(const char *text)
 static void
 add_fixed(void)
 {
-    for (const char *at = NULL; (at = border_setting("address", at)) != NULL;) {
+    for (const char *at = NULL; (at = settings_address(at)) != NULL;) {
         struct Fixed one = {interface_parse(at),
                             (NodeId)base_number(at + INTERFACE_DIGITS + 5)};
 

@@ -6,6 +6,7 @@
  * that channel. It has no half-close. */
 #include "sim/linux/network/network.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/network/sock.h"
 
 /* Linux fills a large segment even if SO_SNDBUF is smaller. */
@@ -90,7 +91,7 @@ network_has_kernel(NodeId host)
     static const char *kernels;
 
     assert(host >= 1 && host <= BORDER_MAILBOX->host_count);
-    kernels = kernels ?: border_setting("kernels", NULL);
+    kernels = kernels ?: settings_kernels();
     return kernels[host - 1] == '1';
 }
 

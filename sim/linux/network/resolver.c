@@ -3,6 +3,7 @@
  * for interface_parse(), a space and a name in lower case. */
 #include "sim/linux/network/resolver.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/network/sock.h"
 
 #define PORT        53
@@ -44,7 +45,7 @@ find(const char *name, size_t size, Ip *ips, unsigned room)
     unsigned count = 0;
     bool known = false;
 
-    for (const char *at = NULL; (at = border_setting("dns", at)) != NULL;) {
+    for (const char *at = NULL; (at = settings_dns(at)) != NULL;) {
         uint64_t place;
 
         if (strcmp(at + INTERFACE_DIGITS + 1, name) != 0) {
@@ -76,7 +77,7 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
     int count;
 
     if (ports[1] != PORT || header->to >> 24 != IP_V4(INADDR_LOOPBACK) >> 24 ||
-        border_setting("dns", NULL) == NULL ||
+        settings_dns(NULL) == NULL ||
         (size = read_question(query, name)) == 0) {
         return false;
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How TCP connections begin and end. Within a host each step takes effect at
  * once at the other end. */
+#include "sim/linux/base/settings.h"
 #include "sim/linux/network/sock.h"
 
 #include <netinet/tcp.h>
@@ -32,10 +33,9 @@ sock_tcp_served(void)
 static void
 tell_served(void)
 {
-    if (border_setting("tells_ports", NULL) != NULL) {
-        border_probe(MAILBOX_PROBE_SERVICE,
-                     (uint64_t[]){MAILBOX_SERVICE_PORTS, sock_tcp_served()}, 2,
-                     NULL, 0);
+    if (settings_tells_ports()) {
+        BORDER_PROBE(MAILBOX_PROBE_SERVICE, service, NULL, 0,
+                     .news = MAILBOX_SERVICE_PORTS, .value = sock_tcp_served());
     }
 }
 
@@ -65,7 +65,7 @@ sock_tcp_listener(const SockAddress *to, const SockAddress *from, int interface)
     }
     sock = LIST_FIRST(&listeners);
     sock_address_print(&text, to);
-    fifo_print(&text, "; %s listens on %s", border_setting("name", NULL),
+    fifo_print(&text, "; %s listens on %s", settings_name(),
                sock == NULL ? "no port" : "");
     for (unsigned i = 0; sock != NULL && i < LISTENERS_NAMED; i++) {
         sock_address_print(&text, &sock->local);

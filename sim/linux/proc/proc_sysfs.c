@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* /sys: the CPUs, the disk, and the one control group, as a container sees it.
  * Each CPU has a socket of its own, since cpuid says so. */
+#include "sim/linux/base/settings.h"
 #include "sim/linux/proc/proc.h"
 
 #include "sim/linux/files/content.h"
@@ -19,8 +20,7 @@
 
 PRINTER(item, "%d\n", file->item)
 PRINTER(disk_size, "%lu\n", content_capacity(VOLUME_DISK) / SECTOR)
-PRINTER(memory_max, border_setting("memory", NULL) ? "%lu\n" : "max\n",
-        machine_facts.memory)
+PRINTER(memory_max, settings_memory() ? "%lu\n" : "max\n", machine_facts.memory)
 PRINTER(memory_used, "%lu\n", MEMORY_USED)
 PRINTER(memory_stat, "anon %lu\nfile 0\ninactive_file 0\nactive_file 0\n",
         MEMORY_USED)

@@ -15,6 +15,7 @@
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/kernel_settings.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/protocols/commands/sdk_line.h"
 #include "sim/scenario/scenario_command.h"
@@ -32,7 +33,7 @@ typedef struct CommandCarrier {
     CommandLog *log;
     CommandHistory *history; /* NULL for a node */
     bool stopping;           /* this incarnation got INPUT_STOP */
-    bool killed;             /* this incarnation got MAILBOX_TIMER_KILL */
+    bool killed;             /* this incarnation got MAILBOX_ORDER_KILL */
     bool finished;           /* a client or a job has ended for good */
     bool idle;               /* this incarnation has no command */
     uint64_t received;       /* messages of Maelstrom */
@@ -92,16 +93,19 @@ prepare_restart(CommandCarrier *host, const char *config)
 static Input
 restart_input(CommandCarrier *host, const Input *start)
 {
+    g_autoptr(GPtrArray) more = g_ptr_array_new_with_free_func(g_free);
     Input input = *start;
 
     if (host->base.disk_damaged) {
-        g_string_append_printf(host->restart, "damaged=1%c", '\0');
+        kernel_settings_damaged(more);
         for (unsigned i = 0; i < start->start.file_count; i++) {
             if (start->start.files[i].size == 0) {
-                g_string_append_printf(host->restart, "empty=%s%c",
-                                       start->start.files[i].name, '\0');
+                kernel_settings_empty(more, "%s", start->start.files[i].name);
             }
         }
+    }
+    for (unsigned i = 0; i < more->len; i++) {
+        g_string_append_c(g_string_append(host->restart, more->pdata[i]), '\0');
     }
     input.kind = INPUT_CONFIG;
     input.config.bytes = slice_of(host->restart->str, host->restart->len + 1);
@@ -138,15 +142,15 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
 {
     Effect *probe = &fx->items[index];
     Slice line = record_payload(probe);
-    bool is_whole = probe->probe.values[2] == 0;
+    bool is_whole = mailbox_fields(probe)->output.is_open == 0;
 
     if (host->history != NULL &&
-        probe->probe.values[0] == MAILBOX_OUTPUT_HISTORY) {
+        mailbox_fields(probe)->output.stream == MAILBOX_OUTPUT_HISTORY) {
         command_history_line(host->history, line, fx);
         return;
     }
     if (host->command->maelstrom != NULL &&
-        probe->probe.values[0] == MAILBOX_OUTPUT_STDOUT) {
+        mailbox_fields(probe)->output.stream == MAILBOX_OUTPUT_STDOUT) {
         maelstrom_message_send(host->scenario, fx, index);
         return;
     }
@@ -216,14 +220,14 @@ translate(CommandCarrier *host, Effects *fx)
             Slice text = record_payload(effect);
 
             effect->probe.count = 2;
-            effect->probe.values[1] =
+            mailbox_fields(effect)->open_line.failure =
                 text.size > 0 ? command_log_failure(host->log, text) : 0;
         } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
-                   effect->probe.values[COMMANDS_EXIT_FIRST] != 0) {
+                   mailbox_fields(effect)->exit.is_command != 0) {
             host->finished |= host->command->job && mailbox_is_success(effect);
             on_end(host, fx);
         } else if (effect->probe.id == MAILBOX_PROBE_HEALTH &&
-                   effect->probe.values[0] == 0) {
+                   mailbox_fields(effect)->health.status == 0) {
             command_log_ready(host->log, fx);
         } else if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
             host->base.has_kernel = false;
@@ -239,8 +243,7 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
     Input given = *input;
 
     host->stopping |= input->kind == INPUT_STOP;
-    host->killed |=
-        input->kind == INPUT_TIMER && input->timer.id == MAILBOX_TIMER_KILL;
+    host->killed |= mailbox_order(input).kind == MAILBOX_ORDER_KILL;
     if (!carrier->has_kernel && host->stopping) {
         effects_halt(fx, "stopped");
     }

@@ -206,7 +206,7 @@ static void
 on_fatal_signal(CommandChecks *self, NodeId id, const Effect *probe)
 {
     const CommandHost *host = &self->hosts[id];
-    uint64_t status = probe->probe.values[COMMANDS_EXIT_STATUS];
+    uint64_t status = mailbox_fields(probe)->exit.status;
     g_autofree char *program = commands_companion_clean(record_payload(probe));
     g_autoptr(GString) text = g_string_new(program);
     CrashCause report;
@@ -222,7 +222,7 @@ on_fatal_signal(CommandChecks *self, NodeId id, const Effect *probe)
         g_strlcpy(report.frame, host->frame, sizeof report.frame);
     }
     g_string_append(text, host->place);
-    blame(self, "fatal-signal", id, probe->probe.values[COMMANDS_EXIT_PROCESS],
+    blame(self, "fatal-signal", id, mailbox_fields(probe)->exit.process,
           text->str, &report);
 }
 
@@ -250,18 +250,17 @@ on_place(CommandHost *host, const Effect *probe)
 static void
 on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 {
-    uint64_t process = probe->probe.values[COMMANDS_EXIT_PROCESS];
-    uint64_t status = probe->probe.values[COMMANDS_EXIT_STATUS];
+    uint64_t process = mailbox_fields(probe)->exit.process;
+    uint64_t status = mailbox_fields(probe)->exit.status;
 
     if (process == self->hosts[id].spinner) {
         self->hosts[id].spinner = 0;
     }
     if (is_fatal((int)status)) {
         on_fatal_signal(self, id, probe);
-    } else if (probe->probe.values[COMMANDS_EXIT_FIRST] != 0) {
+    } else if (mailbox_fields(probe)->exit.is_command != 0) {
         on_command_end(self, id, process, status,
-                       probe->probe.values[COMMANDS_EXIT_END] ==
-                           MAILBOX_END_AGAIN);
+                       mailbox_fields(probe)->exit.end == MAILBOX_END_AGAIN);
     }
     command_refusals_exit(&self->hosts[id].refusals, probe,
                           checks_now(self->checks));
@@ -305,7 +304,7 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
         [MAILBOX_DEFEAT_DIVERGED] = {
             "it does not repeat",
             "see whether a file of the host has changed"}};
-    uint64_t kind = probe->probe.values[0];
+    uint64_t kind = mailbox_fields(probe)->defeat.kind;
     g_autofree char *line = commands_companion_clean(record_payload(probe)),
                     *text = NULL;
     char *advice;
@@ -342,7 +341,7 @@ on_stall(CommandChecks *self, NodeId id, const Effect *probe)
     g_autofree char *name = commands_companion_clean(record_payload(probe));
     g_autofree char *text =
         g_strdup_printf("node %u stalls in %s (fault %" PRIu64 ")", id, name,
-                        probe->probe.values[1]);
+                        mailbox_fields(probe)->stall.line);
 
     self->hosts[id].init_due = 0;
     checks_tell(self->checks, text);
@@ -361,8 +360,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case MAILBOX_PROBE_SPIN:
         line = commands_companion_clean(record_payload(probe));
-        host->spinner =
-            probe->probe.values[1] != 0 ? probe->probe.values[0] : 0;
+        host->spinner = mailbox_fields(probe)->spin.spins != 0
+                            ? mailbox_fields(probe)->spin.process
+                            : 0;
         g_snprintf(host->spin, sizeof host->spin, "%s%s", line, host->place);
         break;
     case MAILBOX_PROBE_STALL:
@@ -414,11 +414,12 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         violate_by_line(self, id, probe->probe.id, line);
         break;
     case MAILBOX_PROBE_OPEN_LINE:
-        output = probe->probe.values[0] == MAILBOX_OUTPUT_STDERR;
+        output =
+            mailbox_fields(probe)->open_line.stream == MAILBOX_OUTPUT_STDERR;
         g_free(host->open[output].text);
         host->open[output].text =
             commands_companion_clean(record_payload(probe));
-        host->open[output].failure = probe->probe.values[1];
+        host->open[output].failure = mailbox_fields(probe)->open_line.failure;
         break;
     default:
         command_refusals_probe(&host->refusals, probe,

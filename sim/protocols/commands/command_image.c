@@ -8,10 +8,8 @@
 
 #include "sim/image/image.h"
 #include "sim/protocols/commands/command_users.h"
+#include "sim/protocols/commands/kernel_settings.h"
 #include "sim/util/command_words.h"
-
-#define ADD(settings, ...)                                                     \
-    g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
 
 const Image *
 command_image_of(const ScenarioCommand *command)
@@ -94,14 +92,14 @@ command_image_home(const ScenarioCommand *command)
 }
 
 /* @name is a number, or a name with or without SIG. */
-static int
+static unsigned
 stop_signal(const char *name)
 {
     name += g_str_has_prefix(name, "SIG") ? strlen("SIG") : 0;
     for (int number = 1; number <= SIGSYS; number++) {
         if (g_ascii_strcasecmp(name, sigabbrev_np(number) ?: "TERM") == 0 ||
             g_ascii_strtoll(name, NULL, 10) == number) {
-            return number;
+            return (unsigned)number;
         }
     }
     return SIGTERM;
@@ -115,7 +113,7 @@ add_mounts(GSList *mounts, const char *home, char **items, bool are_volumes)
         size_t length = strcspn(*items, "\n");
         g_autofree char *name = g_strndup(*items, length);
         g_autofree char *path = g_canonicalize_filename(name, home);
-        g_autofree char *start = g_strconcat("share=", path, "\n", NULL);
+        g_autofree char *start = g_strconcat(path, "\n", NULL);
         bool taken = strcmp(path, "/") == 0;
 
         for (const GSList *at = mounts; at != NULL; at = at->next) {
@@ -142,16 +140,18 @@ command_image_add(GPtrArray *settings, const ScenarioCommand *command,
         settings, image->folder, command->user ?: image->user);
     g_autoptr(GSList) mounts = add_mounts(NULL, folder, command->share, false);
 
-    ADD(settings, "image=%s", image->folder);
+    kernel_settings_image(settings, "%s", image->folder);
+    kernel_settings_container(settings);
     if (command->init) {
-        ADD(settings, "init=1");
+        kernel_settings_init(settings);
     }
-    ADD(settings, "stop_signal=%d", stop_signal(image->stop_signal));
+    kernel_settings_stop_signal(settings, stop_signal(image->stop_signal));
     /* A folder comes before what is in it. */
     mounts = add_mounts(mounts, folder, command->volumes, true);
     mounts = add_mounts(mounts, "/", image->volumes, true);
     for (const GSList *at = mounts; at != NULL; at = at->next) {
-        g_ptr_array_add(settings, at->data);
+        kernel_settings_share(settings, "%s", (char *)at->data);
+        g_free(at->data);
     }
     for (unsigned i = g_strv_length(image->variables); i-- > 0;) {
         g_auto(GStrv) pair = g_strsplit(image->variables[i], "=", 2);

@@ -60,33 +60,37 @@ on_failure(CommandChecks *self, NodeId id, Property *property, uint64_t status)
 void
 command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
 {
-    const uint64_t *values = probe->probe.values;
+    const MailboxFields *fields = mailbox_fields(probe);
     g_autofree char *name = commands_companion_clean(record_payload(probe));
     Property *property = *name != '\0'
                              ? properties_get(checks_properties(self->checks),
                                               PROPERTIES_TEST, name)
                              : NULL;
 
-    if (values[0] == MAILBOX_TEMPLATE_SETUP && !self->setup_complete) {
+    if (fields->template.news == MAILBOX_TEMPLATE_SETUP &&
+        !self->setup_complete) {
         self->setup_complete = true;
         checks_tell(self->checks, "the setup is complete");
-    } else if (values[0] == MAILBOX_TEMPLATE_WAITS ||
-               values[0] == MAILBOX_TEMPLATE_DONE) {
-        self->hosts[id].in_template = values[0] == MAILBOX_TEMPLATE_WAITS;
-    } else if (values[0] == MAILBOX_TEMPLATE_HAS && property == NULL) {
+    } else if (fields->template.news == MAILBOX_TEMPLATE_WAITS ||
+               fields->template.news == MAILBOX_TEMPLATE_DONE) {
+        self->hosts[id].in_template =
+            fields->template.news == MAILBOX_TEMPLATE_WAITS;
+    } else if (fields->template.news == MAILBOX_TEMPLATE_HAS &&
+               property == NULL) {
         self->node_has_templates = true;
-    } else if (values[0] == MAILBOX_TEMPLATE_BEGINS) {
+    } else if (fields->template.news == MAILBOX_TEMPLATE_BEGINS) {
         g_autofree char *host = command_state_name(self, id);
         g_autofree char *line = g_strconcat(host, " runs ", name, NULL);
 
         checks_tell_detail(self->checks, line);
         self->template_commands++;
         self->past_first |= strstr(name, "/first_") == NULL;
-    } else if (values[0] == MAILBOX_TEMPLATE_ENDED && property != NULL) {
+    } else if (fields->template.news == MAILBOX_TEMPLATE_ENDED &&
+               property != NULL) {
         checks_read_fact(self->checks);
-        property->held += values[1] == 0;
-        if (values[1] != 0) {
-            on_failure(self, id, property, values[1]);
+        property->held += fields->template.value == 0;
+        if (fields->template.value != 0) {
+            on_failure(self, id, property, fields->template.value);
         }
     }
 }

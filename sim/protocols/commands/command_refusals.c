@@ -149,21 +149,23 @@ entry_for(CommandRefusals *self, const CommandRefusal *row)
 }
 
 static void
-add(CommandRefusals *self, const uint64_t *values, Slice text, SimTime now)
+add(CommandRefusals *self, const MailboxFields *fields, Slice text, SimTime now)
 {
-    CommandRefusal row = {.kind = (unsigned)values[0], .at = now};
-    uint64_t process = values[1];
+    CommandRefusal row = {.kind = (unsigned)fields->refusal.kind, .at = now};
+    uint64_t process = fields->refusal.process;
     Entry *entry;
 
     /* A program can overwrite the mailbox. */
-    if (values[0] >= MAILBOX_REFUSAL_KINDS || values[2] >= text.size) {
+    if (fields->refusal.kind >= MAILBOX_REFUSAL_KINDS ||
+        fields->refusal.name_size >= text.size) {
         return;
     }
     commands_companion_copy(row.program, sizeof row.program,
-                            slice_sub(text, 0, values[2]));
+                            slice_sub(text, 0, fields->refusal.name_size));
     commands_companion_copy(
         row.what, sizeof row.what,
-        slice_of(text.data + values[2] + 1, text.size - values[2] - 1));
+        slice_of(text.data + fields->refusal.name_size + 1,
+                 text.size - fields->refusal.name_size - 1));
     if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {
         return;
     }
@@ -178,7 +180,9 @@ add(CommandRefusals *self, const uint64_t *values, Slice text, SimTime now)
         *entry = (Entry){.state = SUSPECT, .since = now, .calls = self->calls};
         entry->outlived = outlived;
     }
-    entry->error = values[3] < G_N_ELEMENTS(error_words) ? (int)values[3] : 0;
+    entry->error = fields->refusal.error < G_N_ELEMENTS(error_words)
+                       ? (int)fields->refusal.error
+                       : 0;
     entry->row = row;
     entry->process = entry->heir = process;
     entry->finished = false;
@@ -188,9 +192,9 @@ void
 command_refusals_probe(CommandRefusals *self, const Effect *probe, SimTime now)
 {
     if (probe->probe.id == MAILBOX_PROBE_CALLS) {
-        self->calls = probe->probe.values[0];
+        self->calls = mailbox_fields(probe)->calls.count;
     } else if (probe->probe.id == MAILBOX_PROBE_REFUSAL) {
-        add(self, probe->probe.values, record_payload(probe), now);
+        add(self, mailbox_fields(probe), record_payload(probe), now);
         self->has_suspects = true;
     }
 }
@@ -206,10 +210,10 @@ is_suspect(const CommandRefusals *self, const Entry *entry, SimTime now)
 void
 command_refusals_exit(CommandRefusals *self, const Effect *probe, SimTime now)
 {
-    const uint64_t *values = probe->probe.values;
-    uint64_t process = values[COMMANDS_EXIT_PROCESS];
-    uint64_t parent = values[COMMANDS_EXIT_PARENT];
-    int status = (int)values[COMMANDS_EXIT_STATUS];
+    const MailboxFields *fields = mailbox_fields(probe);
+    uint64_t process = fields->exit.process;
+    uint64_t parent = fields->exit.parent;
+    int status = (int)fields->exit.status;
 
     for (GList *link = self->entries.head; link != NULL; link = link->next) {
         Entry *entry = link->data;
@@ -225,7 +229,7 @@ command_refusals_exit(CommandRefusals *self, const Effect *probe, SimTime now)
         }
         if (entry->finished || !is_suspect(self, entry, now)) {
             entry->state = SURVIVED;
-        } else if (values[COMMANDS_EXIT_FIRST] != 0 ||
+        } else if (fields->exit.is_command != 0 ||
                    (status != 0 && entry->heir == parent)) {
             entry->state = UNDECIDED;
         } else if (status != 0 && entry->heir == process && !entry->outlived) {

@@ -10,15 +10,13 @@
 #include "sim/protocols/commands/command_image.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_users.h"
+#include "sim/protocols/commands/kernel_settings.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_waits.h"
 
 #define HOME_FOLDER COMMAND_USERS_HOME
-
-#define ADD(settings, ...)                                                     \
-    g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
 
 static char *
 node_name(const Scenario *scenario, NodeId id)
@@ -106,14 +104,15 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
         g_regex_new("\\$(?|(\\w+)|\\{(\\w+)\\})", G_REGEX_RAW, 0, NULL);
 
     for (char **at = command->copy; at != NULL && *at != NULL; at++) {
-        ADD(settings, "copy=%s", *at);
+        kernel_settings_copy(settings, "%s", *at);
     }
     for (char **at = command->texts; at != NULL && *at != NULL; at++) {
         const char *text = strchr(*at, '\n');
         g_autofree char *content = g_regex_replace_eval(
             names, text, -1, 0, 0, expand_one, variables, NULL);
 
-        ADD(settings, "text=%.*s%s", (int)(text - *at), *at, content);
+        kernel_settings_text(settings, "%.*s%s", (int)(text - *at), *at,
+                             content);
     }
 }
 
@@ -155,7 +154,7 @@ add_names(GPtrArray *settings, const Scenario *scenario, NodeId id,
     for (char **name = names; *name != NULL; name++) {
         if (**name != '\0' &&
             !g_strv_contains((const char *const *)name + 1, *name)) {
-            ADD(settings, "dns=%s %s", digits, *name);
+            kernel_settings_dns(settings, "%s %s", digits, *name);
         }
     }
 }
@@ -177,7 +176,8 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
          i++) {
         g_autofree char *digits = digits_of(&address);
 
-        ADD(settings, "address=%s %03u %u", digits, address.prefix, id);
+        kernel_settings_address(settings, "%s %03u %u", digits, address.prefix,
+                                id);
         if (first[address.is_v4].prefix == 0) {
             first[address.is_v4] = address;
         }
@@ -187,10 +187,10 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
         add_names(settings, scenario, id, &first[false]);
     }
     if (id == self && own_name != NULL) {
-        ADD(settings, "host=%u.%u.%u.%u %s", ip[0], ip[1], ip[2], ip[3],
-            own_name);
+        kernel_settings_host(settings, "%u.%u.%u.%u %s", ip[0], ip[1], ip[2],
+                             ip[3], own_name);
     }
-    ADD(settings, "host=%s %s", plain, name);
+    kernel_settings_host(settings, "%s %s", plain, name);
 }
 
 /* Adds when the command runs again, and its health check. */
@@ -200,24 +200,24 @@ add_starts(GPtrArray *settings, const ScenarioCommand *command)
     ImageHealth health = scenario_command_health(command);
 
     if (command->restart != 0 && command->restart != SIM_NEVER) {
-        ADD(settings, "restart=%" PRIu64, command->restart);
+        kernel_settings_restart(settings, command->restart);
     }
     if (command->job || g_strcmp0(command->restart_on, "failure") == 0) {
-        ADD(settings, "restart_on_failure=1");
+        kernel_settings_restart_on_failure(settings);
     }
     if (command->restart_limit != 0) {
-        ADD(settings, "restart_limit=%u", command->restart_limit);
+        kernel_settings_restart_limit(settings, command->restart_limit);
     }
     if (command->job) {
-        ADD(settings, "job=1");
+        kernel_settings_job(settings);
     }
     if (health.command != NULL) {
-        ADD(settings, "health=%s", health.command);
-        ADD(settings, "health_interval=%" PRIu64, health.interval);
-        ADD(settings, "health_timeout=%" PRIu64, health.timeout);
-        ADD(settings, "health_retries=%u", health.retries);
-        ADD(settings, "health_start_period=%" PRIu64, health.start_period);
-        ADD(settings, "health_start_interval=%" PRIu64, health.start_interval);
+        kernel_settings_health(settings, "%s", health.command);
+        kernel_settings_health_interval(settings, health.interval);
+        kernel_settings_health_timeout(settings, health.timeout);
+        kernel_settings_health_retries(settings, health.retries);
+        kernel_settings_health_start_period(settings, health.start_period);
+        kernel_settings_health_start_interval(settings, health.start_interval);
     }
 }
 
@@ -229,7 +229,8 @@ add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     g_autofree char *name = command_users_add(settings, command->user);
 
     for (char **at = command->share; at != NULL && *at != NULL; at++) {
-        ADD(settings, "share=%s%s", **at == '/' ? "" : HOME_FOLDER "/", *at);
+        kernel_settings_share(settings, "%s%s",
+                              **at == '/' ? "" : HOME_FOLDER "/", *at);
     }
     if (command->user != NULL && name != NULL) {
         variables = g_environ_setenv(variables, "USER", name, FALSE);
@@ -251,18 +252,18 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
     if (!scenario_command_has_antithesis(scenario)) {
         return variables;
     }
-    ADD(settings, "antithesis=1");
+    kernel_settings_antithesis(settings);
     if (id > scenario->node_count) {
         SimTime stop =
             scenario->fault_bursts && scenario->fault_stop == SIM_NEVER
                 ? SCENARIO_BURSTS_STOP
                 : scenario->fault_stop;
 
-        ADD(settings, "template_time=%" PRIu64,
-            MIN(stop, scenario->duration / 2));
+        kernel_settings_template_time(settings,
+                                      MIN(stop, scenario->duration / 2));
         if (scenario_client_group(scenario, id - 1) !=
             scenario_client_group(scenario, id)) {
-            ADD(settings, "template_first=1");
+            kernel_settings_template_first(settings);
         }
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(own); i++) {
@@ -284,33 +285,34 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     GPtrArray *settings = g_ptr_array_new();
     g_autofree char *whole = command_image_text(command, text);
 
-    ADD(settings, "command=%s", whole);
-    ADD(settings, "name=%s", name);
-    ADD(settings, "hostname=%s", command->hostname ?: own_name);
-    ADD(settings, "wall_ahead=%" PRIu64,
-        scenario_command_date(scenario) - CLOCK_EPOCH);
-    ADD(settings, "home=%s", command_image_home(command));
-    ADD(settings, "disk=%s", command->disk_model ?: "ext4");
-    ADD(settings, "disk_size=%" PRIu64,
-        nodes != NULL ? nodes->disk_size : SCENARIO_COMMAND_CLIENT_DISK);
+    kernel_settings_command(settings, "%s", whole);
+    kernel_settings_name(settings, "%s", name);
+    kernel_settings_hostname(settings, "%s", command->hostname ?: own_name);
+    kernel_settings_wall_ahead(settings,
+                               scenario_command_date(scenario) - CLOCK_EPOCH);
+    kernel_settings_home(settings, "%s", command_image_home(command));
+    kernel_settings_disk(settings, "%s", command->disk_model ?: "ext4");
+    kernel_settings_disk_size(settings, nodes != NULL
+                                            ? nodes->disk_size
+                                            : SCENARIO_COMMAND_CLIENT_DISK);
     if (nodes == NULL) {
-        ADD(settings, "client=1");
+        kernel_settings_client(settings);
     } else if (nodes->memory_budget > 0) {
-        ADD(settings, "memory=%" PRIu64, nodes->memory_budget);
+        kernel_settings_memory(settings, nodes->memory_budget);
     }
-    ADD(settings, "cpus=%u", MAX(command->cpus, 1));
+    kernel_settings_cpus(settings, MAX(command->cpus, 1));
     if (command->maelstrom != NULL) {
         g_autofree char *init = maelstrom_message_init(scenario, id);
 
-        ADD(settings, "maelstrom=%s", init);
+        kernel_settings_maelstrom(settings, "%s", init);
     }
     add_starts(settings, command);
     if (nodes != NULL && scenario_waits_settles(scenario, nodes)) {
-        ADD(settings, "settles=1");
+        kernel_settings_settles(settings);
     }
     if (nodes != NULL && scenario->expect.back_within > 0 && !command->job &&
         scenario_command_health(command).command == NULL) {
-        ADD(settings, "tells_ports=1");
+        kernel_settings_tells_ports(settings);
     }
     for (NodeId host = 1; host <= command_settings_host_count(scenario);
          host++) {
@@ -318,7 +320,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         g_string_append_c(
             kernels, scenario_command_of(scenario, host) != NULL ? '1' : '0');
     }
-    ADD(settings, "kernels=%s", kernels->str);
+    kernel_settings_kernels(settings, "%s", kernels->str);
     add_files(settings, command, variables);
     variables = (command->image != NULL ? command_image_add : add_user)(
         settings, command, variables);
@@ -328,7 +330,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", FALSE);
     variables = add_antithesis(settings, scenario, id, variables);
     for (char **variable = variables; *variable != NULL; variable++) {
-        ADD(settings, "variable=%s", *variable);
+        kernel_settings_variable(settings, "%s", *variable);
     }
     g_ptr_array_add(settings, NULL);
     return (char **)g_ptr_array_free(settings, FALSE);

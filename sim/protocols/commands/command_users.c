@@ -8,9 +8,7 @@
 #include <string.h>
 
 #include "sim/linux/mailbox.h"
-
-#define ADD(settings, ...)                                                     \
-    g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
+#include "sim/protocols/commands/kernel_settings.h"
 
 /* The fields of passwd(5) and group(5). */
 enum { NAME, PASSWORD, ID, GROUP, MEMBERS = GROUP, HOME = 5 };
@@ -87,10 +85,11 @@ add_groups(GPtrArray *settings, const GPtrArray *users, const GPtrArray *groups,
             g_string_append_printf(members, "%s%s", members->len > 0 ? "," : "",
                                    *name);
             if (member == user && strcmp(row[ID], user[GROUP]) != 0) {
-                ADD(settings, "user_group=%s", row[ID]);
+                kernel_settings_user_group(settings, "%s", row[ID]);
             }
         }
-        ADD(settings, "group=%s:x:%s:%s", row[NAME], row[ID], members->str);
+        kernel_settings_group(settings, "%s:x:%s:%s", row[NAME], row[ID],
+                              members->str);
     }
 }
 
@@ -113,7 +112,8 @@ add_folders(GPtrArray *settings, const GPtrArray *users,
                 g_regex_match_simple("^(/var)?/run/(?!systemd|shm)"
                                      "\\w[\\w.-]*(/\\w[\\w.-]*)*/?$",
                                      path, G_REGEX_RAW, 0)) {
-                ADD(settings, "folder=%u %s %s %s",
+                kernel_settings_folder(
+                    settings, "%u %s %s %s",
                     (unsigned)g_ascii_strtoull(mode + strspn(mode, "~:"), NULL,
                                                8)
                         ?: 0755,
@@ -143,8 +143,10 @@ command_users_add(GPtrArray *settings, const char *user)
         if (own == NULL && !is_id(user)) {
             return NULL;
         }
-        ADD(settings, "user=%s", own != NULL ? own[ID] : user);
-        ADD(settings, "user_group=%s", own != NULL ? own[GROUP] : user);
+        kernel_settings_user(
+            settings, g_ascii_strtoull(own != NULL ? own[ID] : user, NULL, 10));
+        kernel_settings_user_group(settings, "%s",
+                                   own != NULL ? own[GROUP] : user);
         add_folders(settings, users, groups);
     }
     add_groups(settings, users, groups, own);
@@ -152,8 +154,8 @@ command_users_add(GPtrArray *settings, const char *user)
         char **row = users->pdata[i];
         g_autofree char *rest = g_strjoinv(":", row + ID);
 
-        ADD(settings, "passwd=%s:x:%s", row[NAME], rest);
-        ADD(settings, "shadow=%s:*:::::::", row[NAME]);
+        kernel_settings_passwd(settings, "%s:x:%s", row[NAME], rest);
+        kernel_settings_shadow(settings, "%s:*:::::::", row[NAME]);
     }
     return g_strdup(own != NULL ? own[NAME] : user);
 }
@@ -197,8 +199,8 @@ command_users_add_of_image(GPtrArray *settings, const char *folder,
     if (!is_id(user_id) || !is_id(group_id)) {
         return NULL;
     }
-    ADD(settings, "user=%s", user_id);
-    ADD(settings, "user_group=%s", group_id);
+    kernel_settings_user(settings, g_ascii_strtoull(user_id, NULL, 10));
+    kernel_settings_user_group(settings, "%s", group_id);
     for (unsigned i = 0; user != NULL && wanted[0] == '\0' && i < groups->len;
          i++) {
         char **row = groups->pdata[i];
@@ -206,7 +208,7 @@ command_users_add_of_image(GPtrArray *settings, const char *folder,
 
         if (g_strv_contains((const char *const *)members, user[NAME]) &&
             strcmp(row[ID], group_id) != 0) {
-            ADD(settings, "user_group=%s", row[ID]);
+            kernel_settings_user_group(settings, "%s", row[ID]);
         }
     }
     return g_strdup(user != NULL && user[HOME][0] != '\0' ? user[HOME] : "/");

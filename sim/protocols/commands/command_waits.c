@@ -188,11 +188,11 @@ command_waits_on_health(CommandChecks *self, NodeId id, const Effect *probe)
     glong length = g_utf8_strlen(output, -1);
     GString *text;
 
-    if (probe->probe.values[0] == 0) {
+    if (mailbox_fields(probe)->health.status == 0) {
         return;
     }
     text = g_string_new(NULL);
-    commands_companion_ending(text, probe->probe.values[0]);
+    commands_companion_ending(text, mailbox_fields(probe)->health.status);
     g_string_append_printf(
         text, " and printed%s%s",
         length == 0    ? " nothing"
@@ -202,7 +202,7 @@ command_waits_on_health(CommandChecks *self, NodeId id, const Effect *probe)
     g_free(host->health);
     host->health = g_string_free(text, FALSE);
     host->health_failures++;
-    if (probe->probe.values[1] != 0 && !host->was_ready &&
+    if (mailbox_fields(probe)->health.is_last != 0 && !host->was_ready &&
         self->fault_at == 0) {
         give_up(self, id);
     }

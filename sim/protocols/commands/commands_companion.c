@@ -52,22 +52,27 @@ path_words(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
 static void
 call_words(GString *out, const uint64_t *values, Slice bytes)
 {
-    g_string_append_printf(out, "[pid %" PRIu64 "] ", values[0]);
+    const MailboxFields *fields = (const void *)values;
+
+    g_string_append_printf(out, "[pid %" PRIu64 "] ", fields->call.thread);
     text_words(out, values, bytes);
 }
 
 static void
 exit_words(GString *out, const uint64_t *values, Slice bytes)
 {
+    const MailboxFields *fields = (const void *)values;
+
     call_words(out, values, bytes);
-    commands_companion_ending(g_string_append_c(out, ' '),
-                              values[COMMANDS_EXIT_STATUS]);
+    commands_companion_ending(g_string_append_c(out, ' '), fields->exit.status);
 }
 
 static void
 health_words(GString *out, const uint64_t *values, Slice bytes)
 {
-    commands_companion_ending(out, values[0]);
+    const MailboxFields *fields = (const void *)values;
+
+    commands_companion_ending(out, fields->health.status);
     text_words(g_string_append(out, bytes.size > 0 ? ": " : ""), values, bytes);
 }
 
@@ -84,6 +89,7 @@ property_words(GString *out, const uint64_t *values, Slice bytes)
 static void
 template_words(GString *out, const uint64_t *values, Slice bytes)
 {
+    const MailboxFields *fields = (const void *)values;
     static const char *const news[] = {"the setup is complete",
                                        "waits for the setup",
                                        "has ",
@@ -92,10 +98,12 @@ template_words(GString *out, const uint64_t *values, Slice bytes)
                                        "",
                                        "is done"};
 
-    g_string_append(out, news[MIN(values[0], MAILBOX_TEMPLATE_DONE)]);
+    g_string_append(out,
+                    news[MIN(fields->template.news, MAILBOX_TEMPLATE_DONE)]);
     text_words(out, values, bytes);
-    if (values[0] == MAILBOX_TEMPLATE_ENDED) {
-        commands_companion_ending(g_string_append_c(out, ' '), values[1]);
+    if (fields->template.news == MAILBOX_TEMPLATE_ENDED) {
+        commands_companion_ending(g_string_append_c(out, ' '),
+                                  fields->template.value);
     }
 }
 

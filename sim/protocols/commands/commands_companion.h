@@ -19,15 +19,6 @@ enum {
     COMMANDS_PROBE_BAD_INDEX, /* the line */
 };
 
-/* The values of MAILBOX_PROBE_EXIT. */
-enum {
-    COMMANDS_EXIT_PROCESS,
-    COMMANDS_EXIT_STATUS,
-    COMMANDS_EXIT_FIRST,
-    COMMANDS_EXIT_PARENT,
-    COMMANDS_EXIT_END
-};
-
 extern const Companion commands_companion;
 
 /* Appends "ended with status 1" or "was killed by SIGSEGV" for a @status of

@@ -18,6 +18,7 @@ libsim_a_SOURCES += %D%/command_tests.c %D%/command_tests.h
 libsim_a_SOURCES += %D%/command_users.c %D%/command_users.h
 libsim_a_SOURCES += %D%/command_waits.c %D%/command_waits.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
+libsim_a_SOURCES += %D%/kernel_settings.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
 libsim_a_SOURCES += %D%/sdk_line.c %D%/sdk_line.h

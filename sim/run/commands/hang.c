@@ -121,14 +121,15 @@ read_answer(Hang *self, NodeId id, const Record *record)
     for (unsigned i = 0; record != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
         uint64_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
-        Connection *connection = probe == MAILBOX_PROBE_SOCKET
-                                     ? find(self, id, effect->probe.values[0])
-                                     : NULL;
+        Connection *connection =
+            probe == MAILBOX_PROBE_SOCKET
+                ? find(self, id, mailbox_fields(effect)->socket.link)
+                : NULL;
         Wait wait = {0};
 
         if (connection != NULL) {
-            wait.link = effect->probe.values[0];
-            wait.how = (MailboxSocket)effect->probe.values[1];
+            wait.link = mailbox_fields(effect)->socket.link;
+            wait.how = (MailboxSocket)mailbox_fields(effect)->socket.how;
             connection->has_end[is_accepted(wait.link)] = true;
         }
         if (probe == MAILBOX_PROBE_WAIT || wait.how != MAILBOX_SOCKET_EXISTS) {

@@ -28,7 +28,7 @@ has_ended(NodeId host, const Record *record)
 
         ended |= effect->kind == EFFECT_PROBE &&
                  effect->probe.id == MAILBOX_PROBE_EXIT &&
-                 effect->probe.values[COMMANDS_EXIT_FIRST] != 0;
+                 mailbox_fields(effect)->exit.is_command != 0;
     }
     return ended;
 }

@@ -3,35 +3,72 @@
  * unless a server without an image has put itself into the background. After
  * that the command runs again, or the node halts, or a client stays idle. The
  * kernel goes on in each case. */
-#include "sim/linux/kernel/init.h"
+#include "sim/linux/supervisor/init.h"
 
 #include <sys/wait.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/filesystem.h"
-#include "sim/linux/files/image_view.h"
 #include "sim/linux/files/procfs.h"
-#include "sim/linux/kernel/console.h"
-#include "sim/linux/kernel/health.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
-#include "sim/linux/kernel/test_template.h"
 #include "sim/linux/kernel/trap.h"
+#include "sim/linux/supervisor/console.h"
+#include "sim/linux/supervisor/health.h"
+#include "sim/linux/supervisor/test_template.h"
 #include "sim/util/command_words.h"
 
 #define SHELL "/bin/sh"
+
+typedef enum State {
+    DOWN,       /* no process is left, and only the simulator can start one */
+    RUNNING,    /* the first process lives */
+    DETACHED,   /* the first process has left daemons, which take its place */
+    COMPLETING, /* a test template is done, and has killed the processes */
+    ENDING,     /* the command has ended by itself; the rest are being killed */
+    RESTARTING, /* as ENDING, and then the delay before the next start */
+    STOPPING,   /* the first process has got the stop signal */
+    STOPPING_DETACHED, /* the daemons have got the stop signal */
+    DYING, /* the command was stopped or killed; the rest have yet to end */
+} State;
+
+#define BIT(state)     (1u << (state))
+#define SERVING_STATES (BIT(RUNNING) | BIT(DETACHED))
+#define STOPPED_STATES (BIT(STOPPING) | BIT(STOPPING_DETACHED) | BIT(DYING))
+
+/* A kill also leads from each state to DYING. */
+static const unsigned successors[] = {
+    [DOWN] = BIT(RUNNING),
+    [RUNNING] = BIT(DETACHED) | BIT(COMPLETING) | BIT(ENDING) |
+                BIT(RESTARTING) | BIT(STOPPING),
+    [DETACHED] = BIT(ENDING) | BIT(RESTARTING) | BIT(STOPPING_DETACHED),
+    [COMPLETING] = BIT(ENDING) | BIT(STOPPING),
+    [ENDING] = BIT(DOWN),
+    [RESTARTING] = BIT(RUNNING),
+    [DYING] = BIT(DOWN),
+};
 
 static void begin_again(ThreadAlarm *alarm);
 static void complete(void);
 
 static ThreadAlarm restart = {.ring = begin_again};
-static int first_id; /* 0: the command has ended, or a fault has killed it */
-static int first_status;
-static bool again;        /* the command that has ended runs again */
+static State state;
+static int first_id, first_status;
 static uint64_t restarts; /* since the simulator last started the command */
-static bool completed;    /* a test template has ended the command */
-static bool stopping;
-static bool detached; /* the last process takes the place of the first */
+
+static bool
+is_in(unsigned states)
+{
+    return (BIT(state) & states) != 0;
+}
+
+static void
+enter(State next)
+{
+    assert(next == DYING || (successors[state] & BIT(next)) != 0);
+    state = next;
+}
 
 /* Looks for the program in the folders @search, as execvp() does. */
 static long
@@ -68,7 +105,7 @@ load(const char *command)
     long error;
 
     do {
-        variable = border_setting("variable", variable);
+        variable = settings_variable(variable);
         fifo_push(&list, &variable, sizeof variable);
         search = variable && base_has_prefix(variable, "PATH=") ? variable + 5
                                                                 : search;
@@ -134,7 +171,7 @@ run_first_thread(void)
     thread_current->process->folder = filesystem_home();
     console_open(thread_current->process);
     test_template_start(complete);
-    init_run_shell(border_setting("command", NULL));
+    init_run_shell(settings_command());
 }
 
 static bool
@@ -152,13 +189,13 @@ all_ended(void)
 static Space *
 begin(void)
 {
-    bool is_init = image_view_is_on() && border_setting("init", NULL) == NULL;
+    bool is_init = settings_container() && !settings_init();
     Process *process = life_begin(NULL, is_init ? 1 : life_new_id());
 
     /* PAM gives each session the limits of process 1. */
     memcpy(procfs_init.limits, process->limits, sizeof process->limits);
     first_id = process->id;
-    detached = stopping = completed = false;
+    enter(RUNNING);
     health_start();
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
@@ -178,8 +215,8 @@ signal_all(int number)
 
     TAILQ_FOREACH (process, &thread_processes, link) {
         /* An engine sends the stop signal only to the first process. */
-        bool spared = stopping && number != SIGKILL && number != SIGCONT &&
-                      !detached && image_view_is_on() &&
+        bool spared = is_in(STOPPED_STATES) && number != SIGKILL &&
+                      number != SIGCONT && settings_container() &&
                       process->id != first_id;
 
         if (process->space != NULL && !process->is_visitor && !spared) {
@@ -191,13 +228,14 @@ signal_all(int number)
 static void
 complete(void)
 {
-    completed = true;
+    enter(COMPLETING);
     signal_all(SIGKILL);
 }
 
 static void
 halt(const char *reason)
 {
+    enter(DOWN);
     thread_paused = false;
     thread_alarm(&restart, SIM_NEVER);
     border_effect(EFFECT_HALT, reason, strlen(reason));
@@ -208,17 +246,19 @@ on_all_ended(void)
 {
     char reason[64];
 
-    if (stopping) {
+    assert(is_in(BIT(DYING) | BIT(RESTARTING) | BIT(ENDING)));
+    if (state == DYING) {
         halt("stopped");
-    } else if (again) {
+    } else if (state == RESTARTING) {
         restarts++;
-        thread_alarm(&restart, thread_after(base_number(
-                                   border_setting("restart", NULL))));
-    } else if (border_setting("client", NULL) == NULL) {
+        thread_alarm(&restart, thread_after(settings_restart()));
+    } else if (!settings_client()) {
         base_format(reason, sizeof reason, "its command ended %s %d",
                     WIFEXITED(first_status) ? "with status" : "by signal",
                     WTERMSIG(first_status) ?: WEXITSTATUS(first_status));
         halt(reason);
+    } else {
+        enter(DOWN);
     }
 }
 
@@ -229,60 +269,73 @@ detach(void)
 {
     Process *process;
 
-    detached = true;
+    enter(DETACHED);
     TAILQ_FOREACH (process, &thread_processes, link) {
         process->is_daemon = process->parent == NULL;
     }
 }
 
 static bool
+is_server(void)
+{
+    return !settings_client() && !settings_job();
+}
+
+static bool
 restarts_after(int status)
 {
-    const char *limit = border_setting("restart_limit", NULL);
+    return settings_restart() != 0 &&
+           (status != 0 || !settings_restart_on_failure()) &&
+           restarts < settings_restart_limit();
+}
 
-    return border_setting("restart", NULL) != NULL &&
-           (status != 0 ||
-            border_setting("restart_on_failure", NULL) == NULL) &&
-           (limit == NULL || restarts < base_number(limit));
+/* Returns true if the end of @process is the end of the command. */
+static bool
+ends_command(const Process *process)
+{
+    /* Nobody else would see that a daemon has failed. */
+    if (is_in(SERVING_STATES) && is_server() && process->is_daemon &&
+        WIFEXITED(process->status) && process->status != 0) {
+        return true;
+    }
+    if (is_in(BIT(DETACHED) | BIT(STOPPING_DETACHED))) {
+        return all_ended();
+    }
+    return is_in(BIT(RUNNING) | BIT(COMPLETING) | BIT(STOPPING)) &&
+           process->id == first_id;
 }
 
 static void
 on_node_ended(const Process *process)
 {
-    bool last = all_ended();
-    bool serves = !stopping && border_setting("client", NULL) == NULL &&
-                  border_setting("job", NULL) == NULL;
-    /* Nobody else would see that a daemon has failed. */
-    bool failed = serves && first_id != 0 && process->is_daemon &&
-                  WIFEXITED(process->status) && process->status != 0;
-    bool first = process->id == first_id || (detached && last) || failed;
-    int status = first && completed ? 0 : process->status;
+    bool last = all_ended(), first = ends_command(process);
+    int status = first && state == COMPLETING ? 0 : process->status;
 
-    if (first && !last && serves && process->status == 0 &&
-        !image_view_is_on()) {
+    if (first && !last && state == RUNNING && is_server() && status == 0 &&
+        !settings_container()) {
         detach();
         first = false;
     }
     test_template_ended(process);
-    again = first ? !completed && restarts_after(status) : again;
-    border_probe(MAILBOX_PROBE_EXIT,
-                 (uint64_t[]){(uint64_t)process->id, (uint64_t)status, first,
-                              process->parent != NULL
-                                  ? (uint64_t)process->parent->id
-                                  : 0,
-                              stopping ? MAILBOX_END_STOPPED
-                              : again  ? MAILBOX_END_AGAIN
-                                       : MAILBOX_END_STAYS},
-                 5, process->program, strlen(process->program));
     if (first) {
-        first_id = 0;
-        detached = false;
+        enter(is_in(STOPPED_STATES)                           ? DYING
+              : state != COMPLETING && restarts_after(status) ? RESTARTING
+                                                              : ENDING);
+    }
+    BORDER_PROBE(MAILBOX_PROBE_EXIT, exit, process->program,
+                 strlen(process->program), .process = (uint64_t)process->id,
+                 .status = (uint64_t)status, .is_command = first,
+                 .parent = process->parent ? (uint64_t)process->parent->id : 0,
+                 .end = is_in(STOPPED_STATES) ? MAILBOX_END_STOPPED
+                        : state == RESTARTING ? MAILBOX_END_AGAIN
+                                              : MAILBOX_END_STAYS);
+    if (first) {
         first_status = status;
         test_template_stop();
         health_stop();
     }
     /* A shell ends at once with SIGTERM, but its children may need time. */
-    if (first && (!stopping || image_view_is_on())) {
+    if (first && (state != DYING || settings_container())) {
         signal_all(SIGKILL);
     }
     if (last) {
@@ -299,8 +352,7 @@ on_ended(const Process *process)
 Space *
 init_start(void)
 {
-    Space *space =
-        *border_setting("command", NULL) != '\0' ? begin() : base_new(Space);
+    Space *space = *settings_command() != '\0' ? begin() : base_new(Space);
 
     life_ended = on_ended;
     space->born = true;
@@ -311,7 +363,7 @@ init_start(void)
 static void
 stop(int number)
 {
-    stopping = true;
+    assert(is_in(STOPPED_STATES));
     test_template_stop();
     health_stop();
     signal_all(number);
@@ -321,32 +373,43 @@ stop(int number)
 }
 
 void
-init_input(const Input *input)
+init_stop(void)
 {
-    if (input->kind == INPUT_STOP) {
-        stop((int)base_number(border_setting("stop_signal", NULL) ?: "0")
-                 ?: SIGTERM);
-    } else if (input->kind == INPUT_CONFIG) {
-        border_replace_settings(input->config.bytes);
-        filesystem_restart();
-        restarts = 0;
-        begin_again(&restart);
-    } else if (input->timer.id == MAILBOX_TIMER_KILL) {
-        first_id = 0;
-        detached = thread_paused = false;
-        stop(SIGKILL);
-    } else if (input->timer.id == MAILBOX_TIMER_LOOK) {
-        if (first_id != 0 && !stopping) {
-            health_look();
-        }
-    } else if (input->timer.id == MAILBOX_TIMER_PAUSE) {
-        Process *process;
+    if (!is_in(STOPPED_STATES)) {
+        enter(is_in(BIT(RUNNING) | BIT(COMPLETING)) ? STOPPING
+              : state == DETACHED                   ? STOPPING_DETACHED
+                                                    : DYING);
+    }
+    stop((int)settings_stop_signal());
+}
 
+void
+init_restart(Slice settings)
+{
+    assert(state == DOWN);
+    border_replace_settings(settings);
+    filesystem_restart();
+    restarts = 0;
+    begin_again(&restart);
+}
+
+void
+init_obey(MailboxOrder order)
+{
+    Process *process;
+
+    if (order.kind == MAILBOX_ORDER_KILL) {
+        thread_paused = false;
+        enter(DYING);
+        stop(SIGKILL);
+    } else if (order.kind == MAILBOX_ORDER_LOOK && is_in(SERVING_STATES)) {
+        health_look();
+    } else if (order.kind == MAILBOX_ORDER_PAUSE) {
         thread_paused = true;
         TAILQ_FOREACH (process, &thread_processes, link) {
             thread_interrupt_for_stop(process);
         }
-    } else if (input->timer.id == MAILBOX_TIMER_RESUME && thread_paused) {
+    } else if (order.kind == MAILBOX_ORDER_RESUME && thread_paused) {
         thread_paused = false;
         signal_all(SIGCONT);
     }

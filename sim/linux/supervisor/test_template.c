@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The phases follow each other in the order of their names. The world tells
  * when the setup is complete, and when all first commands have ended. */
-#include "sim/linux/kernel/test_template.h"
+#include "sim/linux/supervisor/test_template.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/lookup.h"
-#include "sim/linux/kernel/console.h"
-#include "sim/linux/kernel/fault_order.h"
-#include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
+#include "sim/linux/supervisor/console.h"
+#include "sim/linux/supervisor/fault_order.h"
+#include "sim/linux/supervisor/init.h"
 #include "sim/util/command_words.h"
 
 #define FOLDER       "/opt/antithesis/test/v1/"
@@ -64,8 +65,8 @@ static ThreadAlarm next = {.ring = drive};
 static void
 tell(MailboxTemplate news, uint64_t value, const char *text)
 {
-    border_probe(MAILBOX_PROBE_TEMPLATE, (uint64_t[]){news, value}, 2, text,
-                 strlen(text));
+    BORDER_PROBE(MAILBOX_PROBE_TEMPLATE, template, text, strlen(text),
+                 .news = news, .value = value);
 }
 
 /* Returns a random command of one of the @kinds, or NULL if there is none. */
@@ -236,18 +237,16 @@ test_template_ended(const Process *process)
 }
 
 void
-test_template_input(const Input *input)
+test_template_obey(MailboxOrder order)
 {
-    uint64_t id = input->timer.id;
-
-    if (state.phase == SETUP && (uint8_t)id == MAILBOX_TIMER_SETUP) {
+    if (state.phase == SETUP && order.kind == MAILBOX_ORDER_SETUP) {
         state.phase = PREPARE;
-        state.template = (unsigned)((id >> 8) % template_count);
-        if (border_setting("template_first", NULL) != NULL) {
+        state.template = (unsigned)(order.value % template_count);
+        if (settings_template_first()) {
             begin(choose(BIT(FIRST)));
         }
         thread_alarm(&next, thread_after(1));
-    } else if (state.phase == GATHER && id == MAILBOX_TIMER_DRIVE) {
+    } else if (state.phase == GATHER && order.kind == MAILBOX_ORDER_DRIVE) {
         const Command *driver = choose(DRIVERS);
         const Command *last = choose(BIT(EVENTUALLY) | BIT(FINALLY));
 
@@ -255,8 +254,7 @@ test_template_input(const Input *input)
         state.single = driver != NULL && driver->kind == SINGLETON;
         state.last = last != NULL ? last->kind : FINALLY;
         state.width = 1 + (unsigned)(border_random() % PARALLEL_MAX);
-        state.until =
-            thread_after(base_number(border_setting("template_time", NULL)));
+        state.until = thread_after(settings_template_time());
         /* Another client may have the drivers. */
         state.has_driven = driver == NULL;
         thread_alarm(&next, thread_after(1));
@@ -305,9 +303,8 @@ test_template_start(void (*done)(void))
 {
     Inode *all;
 
-    if (border_setting("template_time", NULL) == NULL) {
-        if (border_setting("antithesis", NULL) != NULL &&
-            list(inode_root, FOLDER) != NULL) {
+    if (settings_template_time() == SIM_NEVER) {
+        if (settings_antithesis() && list(inode_root, FOLDER) != NULL) {
             tell(MAILBOX_TEMPLATE_HAS, 0, "");
         }
         return;

@@ -9,7 +9,7 @@
 
 /* Call it when the command begins. */
 void health_start(void);
-/* Answers MAILBOX_TIMER_LOOK. Call it only while the command runs. */
+/* Answers MAILBOX_ORDER_LOOK. Call it only while the command runs. */
 void health_look(void);
 /* Kills the current check, and runs no more. */
 void health_stop(void);

@@ -14,7 +14,7 @@ void test_template_start(void (*done)(void));
 void test_template_stop(void);
 /* Call it for each process that has ended. */
 void test_template_ended(const Process *process);
-/* Handles INPUT_TIMER. */
-void test_template_input(const Input *input);
+/* Ignores the orders for other parts of the kernel. */
+void test_template_obey(MailboxOrder order);
 
 #endif

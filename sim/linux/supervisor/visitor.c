@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The visitor has ordinary pipes or an ordinary terminal. The kernel holds
  * their other ends, and moves bytes whenever no thread runs. */
-#include "sim/linux/kernel/visitor.h"
+#include "sim/linux/supervisor/visitor.h"
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/pipe_end.h"
 #include "sim/linux/files/pty.h"
-#include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
-#include "sim/linux/kernel/packer.h"
 #include "sim/linux/kernel/wait_list.h"
+#include "sim/linux/supervisor/init.h"
+#include "sim/linux/supervisor/packer.h"
 
 static MailboxVisit visit;
 static char *command; /* NULL before the first input */
@@ -26,8 +26,8 @@ static bool typed_all, waits;
 static void
 tell(MailboxNews news, const void *bytes, size_t size)
 {
-    border_probe(MAILBOX_PROBE_VISITOR,
-                 (uint64_t[]){news, (uint64_t)first_status}, 2, bytes, size);
+    BORDER_PROBE(MAILBOX_PROBE_VISITOR, visitor, bytes, size, .news = news,
+                 .status = (uint64_t)first_status);
 }
 
 static void

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real process that has ended the last step leads the others. While a
  * future runs, parked processes use only their stacks and the mailbox. */
-#include "sim/linux/kernel/snapshot.h"
+#include "sim/linux/supervisor/snapshot.h"
 
 #include <linux/futex.h>
 #include <sched.h>

@@ -8,8 +8,8 @@
 
 /* Adds the command and its device. Call it before filesystem_start(). */
 void fault_order_start(void);
-/* Handles INPUT_TIMER. */
-void fault_order_input(const Input *input);
+/* Ignores the orders for other parts of the kernel. */
+void fault_order_obey(MailboxOrder order);
 /* Orders that all faults end, and that none begins for @time. Returns the
  * number of the order. */
 uint64_t fault_order_quiet(SimTime time);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Each entry has its name and its target in entries of their own, as GNU tar
  * has long ones. The reader needs no owners, times or checksums. */
-#include "sim/linux/kernel/packer.h"
+#include "sim/linux/supervisor/packer.h"
 
 #include <sys/wait.h>
 #include <unistd.h>

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The times are those of Docker: each interval begins when a check has ended,
  * and no check begins in a paused node. */
-#include "sim/linux/kernel/health.h"
+#include "sim/linux/supervisor/health.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
-#include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/network/sock.h"
+#include "sim/linux/supervisor/init.h"
 
 /* A second with fewer system calls is idle. A node that does not listen must be
  * idle for longer than the usual `sleep 10` of an entry point. */
@@ -27,12 +28,6 @@ static uint64_t failures;
 static bool was_healthy, syncing;
 static char output[4096]; /* the end of what the check has printed */
 static size_t output_size;
-
-static uint64_t
-number(const char *key)
-{
-    return base_number(border_setting(key, NULL));
-}
 
 static long
 output_write(File *file, UserBytes *from, off_t offset)
@@ -78,15 +73,15 @@ run_first_thread(void)
             descriptor_file(&kind, sizeof(File), fd ? O_WRONLY : O_RDONLY),
             false);
     }
-    init_run_shell(border_setting("health", NULL));
+    init_run_shell(settings_health());
 }
 
 static void
 wait_interval(void)
 {
-    thread_alarm(&due, thread_after(number(border_now < counts_from
-                                               ? "health_start_interval"
-                                               : "health_interval")));
+    thread_alarm(&due, thread_after(border_now < counts_from
+                                        ? settings_health_start_interval()
+                                        : settings_health_interval()));
 }
 
 static void
@@ -101,7 +96,8 @@ on_synced(void *owner, long error)
 static void
 tell(MailboxService news)
 {
-    border_probe(MAILBOX_PROBE_SERVICE, (uint64_t[]){news, 0}, 2, NULL, 0);
+    BORDER_PROBE(MAILBOX_PROBE_SERVICE, service, NULL, 0, .news = news,
+                 .value = 0);
 }
 
 /* Entry points of images do not sync what they set up, since that is long ago
@@ -153,9 +149,9 @@ conclude(uint64_t status)
         return;
     }
     failures += status != 0 && began >= counts_from;
-    border_probe(MAILBOX_PROBE_HEALTH,
-                 (uint64_t[]){status, failures == number("health_retries")}, 2,
-                 output, output_size);
+    BORDER_PROBE(MAILBOX_PROBE_HEALTH, health, output, output_size,
+                 .status = status,
+                 .is_last = failures == settings_health_retries());
     if (status != 0) {
         wait_interval();
     }
@@ -179,7 +175,7 @@ ring(ThreadAlarm *alarm)
     first_id = process->id;
     began = border_now;
     output_size = 0;
-    thread_alarm(alarm, thread_after(number("health_timeout")));
+    thread_alarm(alarm, thread_after(settings_health_timeout()));
     thread_new(process, process->id, run_first_thread);
     thread_fork_space(life_new_space(process));
 }
@@ -190,12 +186,12 @@ health_start(void)
     static ThreadAlarm start;
 
     assert(first_id == 0 && !due.set);
-    if (start.ring == NULL && border_setting("settles", NULL) != NULL) {
+    if (start.ring == NULL && settings_settles()) {
         start.ring = watch_start;
         thread_alarm(&start, thread_after(SIM_S));
     }
-    if (border_setting("health", NULL) != NULL) {
-        counts_from = thread_after(number("health_start_period"));
+    if (settings_health() != NULL) {
+        counts_from = thread_after(settings_health_start_period());
         failures = 0;
         wait_interval();
     }
@@ -204,7 +200,7 @@ health_start(void)
 void
 health_look(void)
 {
-    if (border_setting("health", NULL) == NULL) {
+    if (settings_health() == NULL) {
         if (sock_tcp_served() > 0) {
             tell(MAILBOX_SERVICE_LISTENS);
         }

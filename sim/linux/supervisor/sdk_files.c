@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* They are regular files and no devices, because SDKs truncate and sync
  * them. */
-#include "sim/linux/kernel/sdk_files.h"
+#include "sim/linux/supervisor/sdk_files.h"
 
+#include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/opened.h"
-#include "sim/linux/kernel/fault_order.h"
-#include "sim/linux/kernel/voidstar.h"
+#include "sim/linux/supervisor/fault_order.h"
+#include "sim/linux/supervisor/voidstar.h"
 
 #define AT_ONCE       8192u /* a step has room for so many lines */
 #define LINE_SIZE_MAX ((size_t)16 << 20)
@@ -88,7 +89,7 @@ sdk_files_start(void)
 {
     const mode_t mode = S_IFREG | 0666;
 
-    if (border_setting("antithesis", NULL) == NULL) {
+    if (!settings_antithesis()) {
         return;
     }
     filesystem_add_fixed(MAILBOX_SDK_FOLDER, VOLUME_MEMORY,

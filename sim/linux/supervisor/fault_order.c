@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Each write to the device is the payload of a PROBE_FAULT (nodes/probes.h). An
  * empty line ends the faults that this machine has ordered. */
-#include "sim/linux/kernel/fault_order.h"
+#include "sim/linux/supervisor/fault_order.h"
 
 #include "nodes/probes.h"
 #include "sim/linux/files/filesystem.h"
@@ -24,7 +24,7 @@ order_write(File *file, UserBytes *from, off_t offset)
         return size == 0 ? 0 : -EMSGSIZE;
     }
     user_take(from, text, size);
-    border_probe(PROBE_FAULT, (uint64_t[]){0, HANDLE, 0, MAILBOX_TIMER_OBEYED},
+    border_probe(PROBE_FAULT, (uint64_t[]){0, HANDLE, 0, MAILBOX_ORDER_OBEYED},
                  4, text, size - (text[size - 1] == '\n'));
     fault_order_await(++ordered);
     return (long)size;
@@ -34,7 +34,7 @@ uint64_t
 fault_order_quiet(SimTime time)
 {
     border_probe(PROBE_FAULT,
-                 (uint64_t[]){0, HANDLE, 0, MAILBOX_TIMER_OBEYED, time}, 5, "",
+                 (uint64_t[]){0, HANDLE, 0, MAILBOX_ORDER_OBEYED, time}, 5, "",
                  0);
     return ++ordered;
 }
@@ -83,10 +83,9 @@ fault_order_start(void)
 }
 
 void
-fault_order_input(const Input *input)
+fault_order_obey(MailboxOrder order)
 {
-    assert(input->kind == INPUT_TIMER);
-    if (input->timer.id == MAILBOX_TIMER_OBEYED) {
+    if (order.kind == MAILBOX_ORDER_OBEYED) {
         obeyed++;
         assert(obeyed <= ordered);
         thread_wake(&obeyed);

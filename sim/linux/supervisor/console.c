@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* To programs the outputs are pipes that are never full, as in a container. */
-#include "sim/linux/kernel/console.h"
+#include "sim/linux/supervisor/console.h"
 
 #include <sys/ioctl.h>
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/fifo.h"
+#include "sim/linux/base/settings.h"
 #include "sim/linux/kernel/point.h"
 
 #define LINE_MAX_SIZE 65536u /* a longer line is split */
@@ -38,8 +39,9 @@ static void
 state_open_line(Console *console, size_t size)
 {
     if (size > 0 || console->told) {
-        border_probe(MAILBOX_PROBE_OPEN_LINE, (uint64_t[]){console->output}, 1,
-                     fifo_bytes(&console->line), size);
+        BORDER_PROBE(MAILBOX_PROBE_OPEN_LINE, open_line,
+                     fifo_bytes(&console->line), size,
+                     .stream = console->output);
     }
     console->told = size > 0;
 }
@@ -70,10 +72,10 @@ state_line(Console *console, size_t size)
 {
     check_size(size);
     state_open_line(console, 0);
-    border_probe(MAILBOX_PROBE_OUTPUT,
-                 (uint64_t[]){console->output, (uint64_t)console->writer,
-                              size == console->line.size},
-                 3, fifo_bytes(&console->line), size);
+    BORDER_PROBE(MAILBOX_PROBE_OUTPUT, output, fifo_bytes(&console->line), size,
+                 .stream = console->output,
+                 .process = (uint64_t)console->writer,
+                 .is_open = size == console->line.size);
     border_hash_bytes(fifo_bytes(&console->line), size);
     point_line(fifo_bytes(&console->line), size);
     border_now += LINE_TIME;
@@ -257,7 +259,7 @@ console_feed(Slice bytes)
 void
 console_open(Process *process)
 {
-    const char *init = border_setting("maelstrom", NULL);
+    const char *init = settings_maelstrom();
     Console *input = descriptor_file(init != NULL ? &piped_kind : &input_kind,
                                      sizeof(Console), O_RDONLY);
 

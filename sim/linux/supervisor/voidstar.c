@@ -2,7 +2,7 @@
 /* The whole ELF file is written out, so that it has the same bytes with every
  * compiler and linker. It needs no C library, so glibc and musl both load it.
  * Seedbed does not use coverage, so those functions return 0. */
-#include "sim/linux/kernel/voidstar.h"
+#include "sim/linux/supervisor/voidstar.h"
 
 /* clang-format off */
 __asm__(

@@ -7,9 +7,12 @@
 
 /* Starts the command in the real process that has booted. Returns its space. */
 Space *init_start(void);
-/* Handles INPUT_STOP, INPUT_CONFIG and INPUT_TIMER, which stop, restart, kill
- * and pause the command (mailbox.h). */
-void init_input(const Input *input);
+/* Sends the stop signal. The node halts when all processes have ended. */
+void init_stop(void);
+/* Runs the command of a node that has halted, with new @settings. */
+void init_restart(Slice settings);
+/* Kills, pauses or resumes the command, or runs its health check. */
+void init_obey(MailboxOrder order);
 /* Lets the current thread, the first of a new process, run @command with the
  * node's variables. It may be a list of words (sim/util/command_words.h). */
 _Noreturn void init_run_shell(const char *command);
