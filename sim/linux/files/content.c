@@ -8,14 +8,8 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/base/refusal.h"
-#include "sim/linux/base/settings.h"
-#include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
-
-#define MEMORY_CAPACITY ((uint64_t)1 << 30)
-
-static uint64_t used[VOLUME_DISK + 1];
 
 /* Returns the @result of a real call, unless the host has failed. A program
  * must never see that, since the next run would differ. */
@@ -32,38 +26,30 @@ checked(long result)
 }
 
 uint64_t
-content_capacity(Volume volume)
+content_used(Volume *volume)
 {
-    return volume == VOLUME_DISK ? settings_disk_size() / BASE_PAGE * BASE_PAGE
-                                 : MEMORY_CAPACITY;
+    return volume->used;
 }
 
 uint64_t
-content_used(Volume volume)
+content_room(Volume *volume)
 {
-    return used[volume];
-}
+    bool (*refuses)(void) = volume->operations->refuses_space;
 
-uint64_t
-content_room(Volume volume)
-{
-    uint64_t capacity = content_capacity(volume);
-
-    if (used[volume] >= capacity ||
-        (volume == VOLUME_DISK && mirror_refuses_space())) {
+    if (volume->used >= volume->capacity || (refuses != NULL && refuses())) {
         return 0;
     }
-    return capacity - used[volume];
+    return volume->capacity - volume->used;
 }
 
 static void
 set_space(Inode *inode, uint64_t start, uint64_t end, bool taken)
 {
-    Volume volume = inode->original ? VOLUME_SYSTEM : inode->volume;
+    Volume *volume = inode->original ? VOLUME_SYSTEM : inode->volume;
 
-    used[volume] -= inode->space.bytes;
+    volume->used -= inode->space.bytes;
     extents_set(&inode->space, start, end, taken);
-    used[volume] += inode->space.bytes;
+    volume->used += inode->space.bytes;
 }
 
 static void
@@ -92,13 +78,13 @@ reach(const Inode *inode, uint64_t start, uint64_t end)
     return end;
 }
 
-/* The scenario sets the size of the disk, but MEMORY_CAPACITY is Seedbed's. */
+/* The scenario sets the size of the disk, but that of memory is Seedbed's. */
 static long
 no_space(const Inode *inode)
 {
     return inode->volume == VOLUME_MEMORY
                ? refusal_error(ENOSPC, "more than %lu GiB of files in memory",
-                               MEMORY_CAPACITY >> 30)
+                               VOLUME_MEMORY_CAPACITY >> 30)
                : -ENOSPC;
 }
 
@@ -190,6 +176,12 @@ punch(Inode *inode, uint64_t offset, uint64_t size)
 long
 content_load(Inode *inode)
 {
+    return VOLUME_CALL(inode, load, inode);
+}
+
+long
+content_fetch(Inode *inode)
+{
     while (inode->absent) {
         uint64_t at = MIN(extents_next(&inode->written, inode->loaded, true),
                           inode->absent_end);
@@ -229,7 +221,7 @@ content_free(Inode *inode)
     set_space(inode, 0, EXTENTS_END, false);
     base_free(inode->space.edges);
     base_free(inode->written.edges);
-    mirror_remove(inode);
+    VOLUME_CALL(inode, freed, inode);
     mapped_file_forget(inode);
 }
 
@@ -340,6 +332,12 @@ content_store(Inode *inode, uint64_t start, uint64_t end)
     copy_to_disk(inode, start, end);
 }
 
+static void
+store_cached(Inode *inode, uint64_t start, uint64_t end)
+{
+    VOLUME_CALL(inode, written, inode, start, end);
+}
+
 /* Stores bytes that do not wait in the cache, so the next commit makes them
  * durable. */
 static void
@@ -355,16 +353,16 @@ store_direct(Inode *inode, uint64_t start, uint64_t end)
     }
 }
 
-/* The disk gets the time of the first change in each second. */
 void
 content_touch(Inode *inode)
 {
     SimTime before = inode->modified;
 
     inode_touch(inode);
-    if ((!credentials_capable(CAP_FSETID) && inode_drop_privileges(inode)) ||
-        inode->modified / SIM_S != before / SIM_S) {
-        folder_log_attributes(inode);
+    if (!credentials_capable(CAP_FSETID) && inode_drop_privileges(inode)) {
+        VOLUME_CALL(inode, changed, inode);
+    } else {
+        VOLUME_CALL(inode, touched, inode, before);
     }
 }
 
@@ -402,7 +400,7 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
 long
 content_write(Inode *inode, UserBytes *from, uint64_t offset)
 {
-    return write_with(content_store, inode, from, offset);
+    return write_with(store_cached, inode, from, offset);
 }
 
 long
@@ -429,7 +427,7 @@ content_resize(Inode *inode, uint64_t size)
         inode->size = size;
         inode->absent = false;
         checked(real_file_resize(content_descriptor(inode), size));
-        mirror_resize(inode);
+        VOLUME_CALL(inode, resized, inode);
     }
     inode->emptied |= size == 0;
     content_touch(inode);
@@ -451,8 +449,8 @@ content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
                             extents_next(&inode->written, data, false));
 
         punch(inode, start, next - start);
-        (whole ? store_direct : content_store)(inode, data,
-                                               MIN(next, inode->size));
+        (whole && inode->stored ? store_direct : store_cached)(
+            inode, data, MIN(next, inode->size));
         extents_set(&inode->written, start, next, false);
         if (frees) {
             set_space(inode, start, next, false);

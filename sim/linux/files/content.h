@@ -19,6 +19,8 @@
 void content_restore(Inode *inode, uint64_t size);
 /* Fetches them if that is still to do, and may wait for it. Keep a
  * reference. */
+long content_fetch(Inode *inode);
+/* Calls VolumeOperations.load, which may wait. Keep a reference. */
 long content_load(Inode *inode);
 /* Drops the whole pages from @start to @end from the cache, so that they are
  * fetched again. Does nothing while the file has a shared mapping. */
@@ -50,10 +52,9 @@ long content_resize(Inode *inode, uint64_t size);
 long content_reserve(Inode *inode, uint64_t start, uint64_t end);
 /* Returns false if Inode.written and Inode.space may lack pages with bytes. */
 bool content_shows_holes(const Inode *inode);
-/* Returns the bytes of @volume. */
-uint64_t content_capacity(Volume volume);
-uint64_t content_used(Volume volume);
-/* Returns how many of them are free. Call it only if the answer matters. */
-uint64_t content_room(Volume volume);
+/* Returns the bytes that the files of @volume take. */
+uint64_t content_used(Volume *volume);
+/* Returns how many bytes are free. Call it only if the answer matters. */
+uint64_t content_room(Volume *volume);
 
 #endif

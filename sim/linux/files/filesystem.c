@@ -25,7 +25,7 @@
 
 static const struct {
     const char *path;
-    Volume volume;
+    Volume *volume;
     mode_t mode;
     const char *target;
     dev_t device;
@@ -65,7 +65,7 @@ static FileInfo *disk_files; /* NULL once they are being loaded */
 static unsigned disk_file_count;
 
 static Inode *
-add_fixed(const char *path, Volume volume, mode_t mode)
+add_fixed(const char *path, Volume *volume, mode_t mode)
 {
     Lookup place;
 
@@ -77,7 +77,7 @@ add_fixed(const char *path, Volume volume, mode_t mode)
 }
 
 Inode *
-filesystem_add_fixed(const char *path, Volume volume, mode_t mode)
+filesystem_add_fixed(const char *path, Volume *volume, mode_t mode)
 {
     return add_fixed(path, volume, mode);
 }
@@ -91,6 +91,7 @@ filesystem_add_device(const char *path, File *(*open)(int flags))
 void
 filesystem_make_root(const ProcfsRow *rows)
 {
+    volume_disk.capacity = settings_disk_size() / BASE_PAGE * BASE_PAGE;
     (settings_image() ? image_view_start : host_view_start)();
     procfs_add(inode_root, rows);
 }

@@ -24,7 +24,7 @@ long filesystem_open_program(const char *path, File **file, char *resolved);
  * filesystem_start(). @open returns a new open file each time. */
 void filesystem_add_device(const char *path, File *(*open)(int flags));
 /* The same for any kind of file, at any time before the first thread. */
-Inode *filesystem_add_fixed(const char *path, Volume volume, mode_t mode);
+Inode *filesystem_add_fixed(const char *path, Volume *volume, mode_t mode);
 /* Adds a short @text that can be executed, like a device. */
 void filesystem_add_script(const char *path, const char *text);
 

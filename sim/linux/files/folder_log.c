@@ -92,9 +92,7 @@ folder_log_entries(const Lookup *place, const Lookup *other)
 {
     Fifo records = {0};
 
-    if (place->folder->volume != VOLUME_DISK) {
-        return;
-    }
+    assert(place->folder->volume == VOLUME_DISK);
     push_record(&records, place->folder, place->name,
                 inode_entry(place->folder, place->name));
     if (other != NULL) {
@@ -111,11 +109,9 @@ folder_log_attributes(const Inode *inode)
 {
     Fifo records = {0};
 
-    if (inode->volume == VOLUME_DISK) {
-        push_record(&records, NULL, "", inode);
-        mirror_log(inode, inode, inode, &records);
-        fifo_clear(&records);
-    }
+    push_record(&records, NULL, "", inode);
+    mirror_log(inode, inode, inode, &records);
+    fifo_clear(&records);
 }
 
 static Inode *

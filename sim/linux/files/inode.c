@@ -15,7 +15,7 @@ Inode *inode_root;
 static ino_t last_number;
 
 Inode *
-inode_new(Volume volume, mode_t mode)
+inode_new(Volume *volume, mode_t mode)
 {
     Inode *inode = base_new(Inode);
 
@@ -42,7 +42,7 @@ inode_restore(ino_t number, mode_t mode)
 }
 
 Inode *
-inode_add_fixed(Inode *folder, const char *name, Volume volume, mode_t mode)
+inode_add_fixed(Inode *folder, const char *name, Volume *volume, mode_t mode)
 {
     Inode *inode = base_new(Inode);
     uint64_t hash = folder != NULL ? folder->number : 0;
@@ -221,6 +221,12 @@ inode_touch(Inode *inode)
     inode->modified = inode->changed = border_wall();
 }
 
+bool
+inode_is_read_only(const Inode *inode)
+{
+    return inode->volume->operations->read_only;
+}
+
 long
 inode_permits(const Inode *inode, int wanted)
 {
@@ -234,7 +240,7 @@ inode_permits(const Inode *inode, int wanted)
         }
         return (wanted & ~granted) != 0 ? -EACCES : 0; /* even for root */
     }
-    if ((wanted & W_OK) != 0 && inode->volume == VOLUME_SYSTEM &&
+    if ((wanted & W_OK) != 0 && inode_is_read_only(inode) &&
         !S_ISCHR(inode->mode)) {
         return -EROFS;
     }

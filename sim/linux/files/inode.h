@@ -8,15 +8,7 @@
 #include "sim/linux/base/descriptor.h"
 #include "sim/linux/base/fifo.h"
 #include "sim/linux/files/extents.h"
-
-/* Where an inode is kept. */
-typedef enum Volume {
-    VOLUME_SYSTEM = 1, /* read-only: of the host, or made up */
-    VOLUME_MEMORY,     /* until the node ends */
-    VOLUME_DISK,
-} Volume;
-
-typedef struct Inode Inode;
+#include "sim/linux/files/volume.h"
 
 typedef struct InodeEntry {
     char *name;
@@ -25,7 +17,7 @@ typedef struct InodeEntry {
 
 struct Inode {
     ino_t number;
-    Volume volume;
+    Volume *volume;
     mode_t mode;
     uid_t user;
     gid_t group;
@@ -98,12 +90,12 @@ struct Inode {
 extern Inode *inode_root;
 
 /* Returns an inode without names and references. Give it one or the other. */
-Inode *inode_new(Volume volume, mode_t mode);
+Inode *inode_new(Volume *volume, mode_t mode);
 /* The same for one that the disk had. No new inode will get its @number. */
 Inode *inode_restore(ino_t number, mode_t mode);
 /* Adds a fixed inode to @folder, in place of any that has this @name. Its
  * number and its times depend only on its path. */
-Inode *inode_add_fixed(Inode *folder, const char *name, Volume volume,
+Inode *inode_add_fixed(Inode *folder, const char *name, Volume *volume,
                        mode_t mode);
 Inode *inode_ref(Inode *inode);
 void inode_unref(Inode *inode);
@@ -124,6 +116,7 @@ bool inode_is_within(const Inode *inode, const Inode *folder);
 
 /* Notes that the content has changed now. */
 void inode_touch(Inode *inode);
+bool inode_is_read_only(const Inode *inode);
 /* Returns 0 if the current thread may use @inode as @wanted (R_OK, W_OK, X_OK),
  * or a negative errno value. */
 long inode_permits(const Inode *inode, int wanted);

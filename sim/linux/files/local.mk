@@ -52,3 +52,4 @@ seedbed_linux_SOURCES += \
 	%D%/sys_xattr.h
 
 EXTRA_DIST += %D%/README.md
+seedbed_linux_SOURCES += %D%/volume.c %D%/volume.h

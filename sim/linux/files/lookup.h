@@ -13,14 +13,14 @@ typedef enum LookupLink {
 } LookupLink;
 
 /* Where a path leads. It holds no references, so it is void after a wait. */
-typedef struct Lookup {
+struct Lookup {
     Inode
         *folder;  /* of the last name; NULL if that is no entry, such as ".." */
     Inode *inode; /* NULL: there is no such entry */
     File *file;   /* for a link in /proc to a file without an inode */
     bool slash;   /* after the last name */
     char name[NAME_MAX + 1];
-} Lookup;
+};
 
 /* Returns the folder that "/" means to the current process. */
 Inode *lookup_root(void);

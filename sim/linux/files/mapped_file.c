@@ -59,8 +59,8 @@ flush(MappedFile *file, uint64_t page, uint64_t end)
             page++;
             left--;
         }
-        content_store(file->inode, start,
-                      MIN(page * BASE_PAGE, file->inode->size));
+        VOLUME_CALL(file->inode, written, file->inode, start,
+                    MIN(page * BASE_PAGE, file->inode->size));
         if (left == 0) {
             return page;
         }

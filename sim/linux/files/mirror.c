@@ -164,9 +164,7 @@ mirror_log(const Inode *inode, const Inode *other, const Inode *changed,
            const Fifo *records)
 {
     assert(records->size > 0 && other->volume == inode->volume);
-    if (inode->volume != VOLUME_DISK) {
-        return;
-    }
+    assert(inode->volume == VOLUME_DISK);
     add_effect(EFFECT_WRITE, log_name(inode), fifo_bytes(records),
                records->size)
         ->disk.offset =

@@ -8,7 +8,7 @@
 typedef struct Mount {
     const char *path;
     int id, parent;
-    Volume volume;
+    Volume *volume;
     unsigned device; /* the major number times 256, plus the minor one */
     const char *source, *type;
     long magic;

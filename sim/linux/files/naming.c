@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "sim/linux/files/content.h"
-#include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mirror.h"
 
@@ -32,7 +31,7 @@ static void
 release(Inode *inode)
 {
     if (inode != NULL && inode->stored && inode->references > 1) {
-        folder_log_attributes(inode);
+        VOLUME_CALL(inode, changed, inode);
     }
     inode_unref(inode);
 }
@@ -72,7 +71,7 @@ long
 naming_changed(Inode *inode)
 {
     inode->changed = border_wall();
-    folder_log_attributes(inode);
+    VOLUME_CALL(inode, changed, inode);
     inotify_file(inode, IN_ATTRIB);
     return 0;
 }
@@ -114,7 +113,7 @@ naming_create(Lookup *place, mode_t mode, const char *target)
     set_entry(place, place->inode);
     mirror_paths(place->inode);
     inotify_entry(place, place->inode, IN_CREATE);
-    folder_log_entries(place, NULL);
+    VOLUME_CALL(place->folder, named, place, NULL);
     return 0;
 }
 
@@ -140,7 +139,7 @@ naming_link(const Lookup *place, Inode *inode)
     inode->linkable = false;
     inotify_links(inode);
     inotify_entry(place, inode, IN_CREATE);
-    folder_log_entries(place, NULL);
+    VOLUME_CALL(place->folder, named, place, NULL);
     return 0;
 }
 
@@ -170,7 +169,7 @@ naming_remove(const Lookup *place, bool is_folder)
     }
     inode_ref(place->inode); /* its content must outlast its entry */
     set_entry(place, NULL);
-    folder_log_entries(place, NULL);
+    VOLUME_CALL(place->folder, named, place, NULL);
     inotify_links(place->inode);
     inotify_entry(place, place->inode, IN_DELETE);
     release(place->inode);
@@ -250,7 +249,7 @@ naming_rename(const Lookup *from, const Lookup *to, unsigned flags)
     }
     set_entry(to, from->inode);
     set_entry(from, exchange ? to->inode : NULL);
-    folder_log_entries(to, from);
+    VOLUME_CALL(to->folder, named, to, from);
     mirror_paths(from->inode);
     inotify_move(from, to, exchange ? NULL : to->inode);
     if (exchange) {

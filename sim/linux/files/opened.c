@@ -258,11 +258,11 @@ command_regular(File *file, int command, void *argument)
 
     switch (command) {
     case F_GET_SEALS:
-        return inode->volume != VOLUME_MEMORY
+        return !inode->volume->operations->in_memory
                    ? -EINVAL
                    : inode->seals | (inode->sealable ? 0 : F_SEAL_SEAL);
     case F_ADD_SEALS:
-        if (inode->volume != VOLUME_MEMORY ||
+        if (!inode->volume->operations->in_memory ||
             seals >= 2 * F_SEAL_FUTURE_WRITE) {
             return -EINVAL;
         }
@@ -419,10 +419,7 @@ opened_free(File *file)
     if (opened->written) {
         junit_watch_closed(inode);
     }
-    if (inode->emptied) {
-        inode->emptied = false;
-        mirror_order(inode);
-    }
+    VOLUME_CALL(inode, closed, inode, file->flags);
     if (--inode->opens == 0 && inode->host_path != NULL && inode->real >= 0) {
         real_file_close(inode->real);
         inode->real = -1;

@@ -108,10 +108,9 @@ describe_volume(const Inode *inode, struct statfs *out)
     static const Mount nameless = {.volume = VOLUME_SYSTEM,
                                    .magic = PIPEFS_MAGIC};
     const Mount *mount = inode != NULL ? mounts_find(inode) : &nameless;
-    Volume volume = mount->volume;
-    uint64_t size = volume == VOLUME_SYSTEM && mount != mounts_all()
-                        ? 0
-                        : content_capacity(volume);
+    Volume *volume = mount->volume;
+    uint64_t size =
+        volume == VOLUME_SYSTEM && mount != mounts_all() ? 0 : volume->capacity;
     uint64_t room = size == 0 ? 0 : content_room(volume);
 
     USER_PUT(out, (struct statfs){
@@ -222,8 +221,7 @@ sys_readlink(const char *path, void *bytes, int size)
 static bool
 can_change(const Inode *inode)
 {
-    if (inode != NULL && inode->volume == VOLUME_SYSTEM &&
-        !S_ISCHR(inode->mode)) {
+    if (inode != NULL && inode_is_read_only(inode) && !S_ISCHR(inode->mode)) {
         user_fail(EROFS);
     }
     return inode != NULL;

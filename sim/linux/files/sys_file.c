@@ -7,13 +7,11 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/sys_descriptor.h"
 #include "sim/linux/files/content.h"
-#include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
-#include "sim/linux/files/overlay.h"
 
 #define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 #define OPEN_FLAGS 037777703 /* all that Linux knows */
@@ -85,7 +83,7 @@ create_unnamed(Lookup *place, int flags, mode_t mode)
     inode->parent = inode_ref(folder);
     inode->linkable = (flags & O_EXCL) == 0;
     mirror_paths(inode);
-    folder_log_attributes(inode);
+    VOLUME_CALL(inode, changed, inode);
     return 0;
 }
 
@@ -108,7 +106,7 @@ prepare(Lookup *place, int flags, mode_t mode)
     }
     error = may_open(place->inode, flags);
     if (error == 0 && (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) {
-        error = overlay_copy_up(place->inode);
+        error = VOLUME_CALL(place->inode, copy_up, place->inode);
     }
     if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode)) {
         return resize(place->inode, 0);
@@ -241,7 +239,8 @@ sys_truncate(const char *path, off_t size)
     if (!S_ISREG(found.inode->mode)) {
         return S_ISDIR(found.inode->mode) ? -EISDIR : -EINVAL;
     }
-    error = inode_permits(found.inode, W_OK) ?: overlay_copy_up(found.inode);
+    error = inode_permits(found.inode, W_OK)
+                ?: VOLUME_CALL(found.inode, copy_up, found.inode);
     if (error == 0) {
         error = resize(inode_ref(found.inode), (uint64_t)size);
         inode_unref(found.inode);

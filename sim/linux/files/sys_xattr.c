@@ -83,7 +83,7 @@ check(const Inode *inode, const char *from, char *name, int wanted)
     if (length == 0 || length > XATTR_NAME_MAX) {
         return -ERANGE;
     }
-    if (inode == NULL || (wanted == W_OK && inode->volume == VOLUME_SYSTEM)) {
+    if (inode == NULL || (wanted == W_OK && inode_is_read_only(inode))) {
         return inode == NULL ? denied : -EROFS;
     }
     if (base_has_prefix(name, "security.")) {

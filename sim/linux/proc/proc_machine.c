@@ -160,7 +160,7 @@ static void
 print_partitions(ProcfsFile *file)
 {
     PROCFS_PRINT(file, "major minor  #blocks  name\n\n 254 %8d %10lu vda\n", 0,
-                 content_capacity(VOLUME_DISK) >> 10);
+                 volume_disk.capacity >> 10);
 }
 
 static void

@@ -19,7 +19,7 @@
 #define MEMORY_USED (machine_facts.memory - machine_facts_free_memory())
 
 PRINTER(item, "%d\n", file->item)
-PRINTER(disk_size, "%lu\n", content_capacity(VOLUME_DISK) / SECTOR)
+PRINTER(disk_size, "%lu\n", volume_disk.capacity / SECTOR)
 PRINTER(memory_max, settings_memory() ? "%lu\n" : "max\n", machine_facts.memory)
 PRINTER(memory_used, "%lu\n", MEMORY_USED)
 PRINTER(memory_stat, "anon %lu\nfile 0\ninactive_file 0\nactive_file 0\n",

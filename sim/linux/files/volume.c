@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The three volumes that every node has. */
+#include "sim/linux/files/volume.h"
+
+#include "sim/linux/files/content.h"
+#include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/mirror.h"
+#include "sim/linux/files/overlay.h"
+
+/* The disk gets the time of the first change in each second. */
+static void
+disk_touched(const Inode *inode, SimTime before)
+{
+    if (inode->modified / SIM_S != before / SIM_S) {
+        folder_log_attributes(inode);
+    }
+}
+
+static void
+disk_closed(Inode *inode, int flags)
+{
+    (void)flags;
+    if (inode->emptied) {
+        inode->emptied = false;
+        mirror_order(inode);
+    }
+}
+
+static const VolumeOperations system_operations = {.read_only = true};
+static const VolumeOperations memory_operations = {.in_memory = true};
+static const VolumeOperations disk_operations = {
+    .refuses_space = mirror_refuses_space,
+    .load = content_fetch,
+    .copy_up = overlay_copy_up,
+    .named = folder_log_entries,
+    .changed = folder_log_attributes,
+    .written = content_store,
+    .resized = mirror_resize,
+    .touched = disk_touched,
+    .closed = disk_closed,
+    .freed = mirror_remove,
+};
+
+Volume volume_system = {.operations = &system_operations,
+                        .capacity = VOLUME_MEMORY_CAPACITY};
+Volume volume_memory = {.operations = &memory_operations,
+                        .capacity = VOLUME_MEMORY_CAPACITY};
+Volume volume_disk = {.operations = &disk_operations};

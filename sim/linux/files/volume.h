@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A volume is a file system. All keep their inodes in the one tree of inode.h,
+ * and differ in what else happens when an inode is used. */
+#ifndef SEEDBED_VOLUME_H
+#define SEEDBED_VOLUME_H
+
+#include "sim/linux/base/base.h"
+
+#define VOLUME_MEMORY_CAPACITY ((uint64_t)1 << 30)
+
+typedef struct Inode Inode;
+typedef struct Lookup Lookup;
+
+/* Each function may be NULL. A result of the type long is 0 or a negative errno
+ * value. */
+typedef struct VolumeOperations {
+    bool read_only;
+    bool in_memory; /* its files take memory, and know seals */
+    /* Returns true if a fault refuses further space. */
+    bool (*refuses_space)(void);
+
+    /* Prepares the bytes of @inode for any use. May wait. */
+    long (*load)(Inode *inode);
+    /* Prepares the bytes of @inode for a change. May wait. */
+    long (*copy_up)(Inode *inode);
+
+    /* The entry at @place has changed. After a rename, @from is the old place,
+     * and otherwise NULL. */
+    void (*named)(const Lookup *place, const Lookup *from);
+    /* The owner, mode, times or extended attributes have changed. */
+    void (*changed)(const Inode *inode);
+    /* The bytes from @start to @end have changed. */
+    void (*written)(Inode *inode, uint64_t start, uint64_t end);
+    void (*resized)(const Inode *inode);
+    /* Follows each change of bytes or size. Inode.modified was @before. */
+    void (*touched)(const Inode *inode, SimTime before);
+    /* An open file with @flags ends. Inode.opens still counts it. */
+    void (*closed)(Inode *inode, int flags);
+    void (*freed)(const Inode *inode);
+} VolumeOperations;
+
+typedef struct Volume {
+    const VolumeOperations *operations;
+    uint64_t capacity, used; /* bytes */
+} Volume;
+
+extern Volume volume_system, volume_memory, volume_disk;
+#define VOLUME_SYSTEM (&volume_system) /* of the host, or made up */
+#define VOLUME_MEMORY (&volume_memory) /* lost at a power loss */
+#define VOLUME_DISK   (&volume_disk)
+
+/* Calls the operation @name of the volume of @inode. Yields 0 without one. */
+#define VOLUME_CALL(inode, name, ...)                                          \
+    ((inode)->volume->operations->name != NULL                                 \
+         ? (inode)->volume->operations->name(__VA_ARGS__)                      \
+         : (__typeof__((inode)->volume->operations->name(__VA_ARGS__)))0)
+
+#endif
