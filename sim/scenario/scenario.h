@@ -83,8 +83,9 @@ typedef struct ScenarioCommand {
     ImageHealth health; /* its keys only; see scenario_command_health() */
     bool image_health;  /* the image's HEALTHCHECK counts: this is no client */
     char *hostname;
-    char **aliases, **addresses; /* see scenario_addresses.h */
-    SimTime recovery;            /* the key tests.recovery */
+    char **aliases, **addresses;       /* see scenario_addresses.h */
+    char **networks, **ports, **hosts; /* see scenario_networks.h */
+    SimTime recovery;                  /* the key tests.recovery */
     unsigned cpus;
     char *disk_model;
     char *user;                    /* a name or a number; NULL: the default */
@@ -253,6 +254,7 @@ typedef struct Scenario {
     SimTime stream_reset;   /* 0: not set, and there are Linux programs */
     uint64_t stream_buffer; /* bytes, per direction */
     uint64_t stream_read;   /* most bytes at once; 0: all that arrived */
+    bool containers;        /* the key network.containers */
     /* clients */
     ClientGroup *clients;
     unsigned client_group_count;

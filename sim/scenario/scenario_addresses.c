@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_networks.h"
 
 #define LIST_MAX    1024u
 #define NAME_FORM   "^(?=.{1,64}\\z)[\\w-]{1,63}(\\.[\\w-]{1,63})*\\z"
@@ -15,6 +16,16 @@ static bool
 is_name(const char *text)
 {
     return g_regex_match_simple(NAME_FORM, text, G_REGEX_RAW, 0);
+}
+
+bool
+scenario_addresses_parse_ip(const char *text, ScenarioAddress *address)
+{
+    bool is_v4 = strchr(text, ':') == NULL;
+
+    *address = (ScenarioAddress){{[10] = 255, 255}, .is_v4 = is_v4};
+    return inet_pton(is_v4 ? AF_INET : AF_INET6, text,
+                     address->bytes + (is_v4 ? 12 : 0)) == 1;
 }
 
 /* Returns false unless @text is an address that a host can have on eth0. */
@@ -27,8 +38,7 @@ parse(const char *text, ScenarioAddress *address)
     guint64 prefix = is_v4 ? 24 : 64;
     uint8_t *first = address->bytes + (is_v4 ? 12 : 0);
 
-    *address = (ScenarioAddress){{[10] = 255, 255}, .is_v4 = is_v4};
-    if (inet_pton(is_v4 ? AF_INET : AF_INET6, ip, first) != 1 ||
+    if (!scenario_addresses_parse_ip(ip, address) ||
         (*rest != '\0' &&
          !g_ascii_string_to_unsigned(rest + 1, 10, 1, is_v4 ? 32 : 128, &prefix,
                                      NULL))) {
@@ -58,13 +68,37 @@ scenario_addresses_at(const Scenario *scenario, NodeId id, unsigned index,
            parse(command->addresses[at], address);
 }
 
+/* Returns NULL if @text is an item of @key, and otherwise what is expected. */
+static const char *
+item_wanted(const char *key, const char *text)
+{
+    g_autofree char *part = NULL;
+
+    if (g_str_has_suffix(key, "aliases")) {
+        part = g_strdelimit(g_strndup(text, strcspn(text, "@")), "#", '1');
+        return is_name(part) ? NULL : NAME_WANTED;
+    }
+    if (g_str_has_suffix(key, "networks")) {
+        return text[0] != '\0' ? NULL : "the name of a network";
+    }
+    if (g_str_has_suffix(key, "ports")) {
+        return scenario_networks_parse_ports(text, &(ScenarioPorts){0})
+                   ? NULL
+                   : "ports such as 8080:80 or 127.0.0.1:5000-5001:53-54/udp";
+    }
+    if (g_str_has_suffix(key, "hosts")) {
+        part = scenario_networks_hosts_line(text);
+        return part != NULL ? NULL : "NAME=ADDRESS or NAME=host-gateway";
+    }
+    return parse(text, &(ScenarioAddress){0})
+               ? NULL
+               : "a host's address such as 172.28.0.5 or 172.28.0.5/16";
+}
+
 bool
 scenario_addresses_read_list(ScenarioReader *reader, const char *key,
                              const YamlNode *node, char ***into)
 {
-    bool names = g_str_has_suffix(key, "aliases");
-    ScenarioAddress address;
-
     g_assert(*into == NULL);
     if (node->kind != YAML_KIND_LIST || node->count > LIST_MAX) {
         return scenario_read_fail(reader, node, key,
@@ -73,13 +107,10 @@ scenario_addresses_read_list(ScenarioReader *reader, const char *key,
     *into = g_new0(char *, node->count + 1);
     for (unsigned i = 0; i < node->count; i++) {
         const YamlNode *item = node->items[i];
+        const char *wanted = item_wanted(key, item->text ?: "");
 
-        if (item->kind != YAML_KIND_SCALAR ||
-            !(names ? is_name(item->text) : parse(item->text, &address))) {
-            return scenario_read_fail(
-                reader, item, key,
-                names ? NAME_WANTED
-                      : "a host's address such as 172.28.0.5 or 172.28.0.5/16");
+        if (wanted != NULL) {
+            return scenario_read_fail(reader, item, key, wanted);
         }
         (*into)[i] = g_strdup(item->text);
     }

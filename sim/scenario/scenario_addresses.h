@@ -11,11 +11,13 @@ typedef struct ScenarioAddress {
     bool is_v4;
 } ScenarioAddress;
 
+/* Returns false unless @text is an address of IPv4 or IPv6, without prefix. */
+bool scenario_addresses_parse_ip(const char *text, ScenarioAddress *address);
 /* Stores the item number @index, from 0, of those that host @id gets of the key
  * `addresses`. Returns false after the last. */
 bool scenario_addresses_at(const Scenario *scenario, NodeId id, unsigned index,
                            ScenarioAddress *address);
-/* Reads the value of `aliases` or `addresses`, whichever @key names. */
+/* Reads the value of `aliases`, `addresses` or a key of scenario_networks.h. */
 bool scenario_addresses_read_list(ScenarioReader *reader, const char *key,
                                   const YamlNode *node, char ***into);
 /* Checks host names, and that no two hosts have one address. Call it when all

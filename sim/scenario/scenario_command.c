@@ -31,7 +31,7 @@ static const char *const command_keys[] = {
     "keep",      "restart_on", "restart_limit", "job",        "health",
     "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
     "workdir",   "volumes",    "tests",         "build",      "init",
-    NULL};
+    "networks",  "ports",      "hosts",         NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -466,6 +466,9 @@ scenario_command_clear(ScenarioCommand *command)
     g_free(command->hostname);
     g_strfreev(command->aliases);
     g_strfreev(command->addresses);
+    g_strfreev(command->networks);
+    g_strfreev(command->ports);
+    g_strfreev(command->hosts);
     g_free(command->disk_model);
     g_free(command->user);
     for (unsigned i = 0; i < SCENARIO_LOG_COUNT; i++) {

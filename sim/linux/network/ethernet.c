@@ -42,7 +42,7 @@ ethernet_send(const struct ethhdr *head, Slice payload)
         uint8_t mac[ETH_ALEN];
 
         ethernet_mac(host, mac);
-        if (host != BORDER_MAILBOX->self &&
+        if (host != BORDER_MAILBOX->self && host_table_reaches(host) &&
             ((head->h_dest[0] & 1) != 0
                  ? is_arp || network_has_kernel(host)
                  : memcmp(mac, head->h_dest, ETH_ALEN) == 0)) {
@@ -181,7 +181,7 @@ ethernet_resolve(Ip ip)
     NodeId host = interface_first_host(ip);
     Neighbour *neighbour;
 
-    if (host != 0 && host != BORDER_MAILBOX->self) {
+    if (host != 0 && host != BORDER_MAILBOX->self && host_table_reaches(host)) {
         return host;
     }
     if ((neighbour = find(ip)) == NULL) {

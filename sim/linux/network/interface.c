@@ -139,6 +139,17 @@ interface_first_host(Ip ip)
 }
 
 Ip
+interface_address_of(NodeId host)
+{
+    for (size_t i = 0; i < fixed_count; i++) {
+        if (fixed[i].host == host && ip_is_v4(fixed[i].ip)) {
+            return fixed[i].ip;
+        }
+    }
+    return INTERFACE_NETWORK + host;
+}
+
+Ip
 interface_host_mask(const InterfaceAddress *address)
 {
     size_t bits = 8 * ip_size(address->ip) - address->prefix;

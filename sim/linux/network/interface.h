@@ -57,6 +57,8 @@ int interface_named(const char *name);
 void interface_count(int index, InterfaceDirection direction, size_t size);
 /* Returns the host that has begun with the address @ip, or 0. */
 NodeId interface_first_host(Ip ip);
+/* Returns the address of IPv4 to which the names of @host resolve. */
+Ip interface_address_of(NodeId host);
 
 /* These return 0 or a negative errno value, and send events of netlink. */
 long interface_add(InterfaceAddress address);

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_linux_SOURCES += %D%/ethernet.c %D%/ethernet.h
+seedbed_linux_SOURCES += %D%/forwarding.c %D%/forwarding.h
+seedbed_linux_SOURCES += %D%/host_table.c %D%/host_table.h
 seedbed_linux_SOURCES += %D%/interface.c %D%/interface.h
 seedbed_linux_SOURCES += %D%/interface_ioctl.c
 seedbed_linux_SOURCES += %D%/ip.c %D%/ip.h

@@ -128,7 +128,8 @@ network_send_datagram(const IpHeader *header, Slice payload)
     NodeId host = interface_first_host(header->to);
 
     if (header->protocol != IPPROTO_UDP || payload.size < UDP_HEADER_SIZE ||
-        host == 0 || !is_plain(header->from, header->to, host) ||
+        host == 0 || !host_table_reaches(host) ||
+        !is_plain(header->from, header->to, host) ||
         ((header->hops != IP_HOPS || header->class != 0) &&
          network_has_kernel(host))) {
         return false;
@@ -300,7 +301,7 @@ on_link(Sock *sock, LinkState state)
         sock_on_end(sock);
     } else if (state == PORTS_TIMED_OUT) {
         sock_finish(sock, ETIMEDOUT);
-    } else {
+    } else if (!sock_tcp_try_next(sock)) {
         sock_on_reset(sock);
     }
 }
@@ -308,12 +309,13 @@ on_link(Sock *sock, LinkState state)
 long
 network_open(Sock *sock)
 {
-    NodeId host = ethernet_resolve(sock->remote.ip);
+    Forwarding way = sock_tcp_way(sock);
+    NodeId host = way.host ?: ethernet_resolve(way.to);
     Channel channel = host == 0 || network_has_kernel(host)
                           ? CHANNEL_TCP
-                          : ports_channel(sock->remote.port);
+                          : ports_channel(way.port);
     LinkId link = channel == CHANNEL_TCP
-                      ? ports_stream(host, sock->remote.port, sock->local.port)
+                      ? ports_stream(host, way.port, sock->local.port)
                       : link_stream(host, channel, sock->local.port);
 
     if (host == 0) {
@@ -323,12 +325,10 @@ network_open(Sock *sock)
         sock->state = SOCK_IDLE;
         return -EADDRNOTAVAIL;
     }
-    if (is_plain(sock->local.ip, sock->remote.ip, host) ||
-        !network_has_kernel(host)) {
+    if (is_plain(way.from, way.to, host) || !network_has_kernel(host)) {
         control(EFFECT_OPEN, link);
     } else {
-        PortsOpening opening =
-            opening_of(link, sock->local.ip, sock->remote.ip);
+        PortsOpening opening = opening_of(link, way.from, way.to);
 
         border_effect(EFFECT_LOCAL, &opening, sizeof opening)->local.to =
             CHANNEL_TCP;
@@ -348,7 +348,7 @@ network_on_neighbour(Ip ip, NodeId host)
         return;
     }
     TAILQ_FOREACH (sock, &sock_all, next) {
-        bool has_moved = sock->remote.ip == ip &&
+        bool has_moved = sock->remote.ip == ip && sock->forwarding.host == 0 &&
                          (host == 0 || link_peer(sock->link) != host);
 
         if (has_moved && sock->state == SOCK_CONNECTING && !sock->retry.set) {

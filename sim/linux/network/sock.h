@@ -10,6 +10,8 @@
 
 #include "sim/linux/base/descriptor.h"
 #include "sim/linux/network/ethernet.h"
+#include "sim/linux/network/forwarding.h"
+#include "sim/linux/network/host_table.h"
 #include "sim/linux/network/netlink.h"
 #include "sim/linux/network/network.h"
 
@@ -198,6 +200,8 @@ struct Sock {
     Ip group_source;         /* of IP_MULTICAST_IF */
 
     SockAddress local, remote;
+    Forwarding forwarding; /* of a TCP connection that this end has opened */
+    Ip dialled; /* the address of the latest forwarded datagram, or 0 */
     bool keeps_ip, keeps_port; /* bind() has chosen them */
     bool unaccepted;           /* it waits in a listener */
     ino_t inode;               /* of a Unix socket with a path */
@@ -373,6 +377,11 @@ Sock *sock_tcp_listener(const SockAddress *to, const SockAddress *from,
 /* Like sock_admit(). The socket inherits the options. */
 Sock *sock_tcp_admit(Sock *listener, const SockAddress *local,
                      const SockAddress *remote);
+/* Returns the addresses of a connecting socket as its listener sees them. */
+Forwarding sock_tcp_way(const Sock *sock);
+/* Call it after a reset. Returns true if @sock now connects to another host that
+ * may have its listener. */
+bool sock_tcp_try_next(Sock *sock);
 /* These handle a FIN and a reset. */
 void sock_on_end(Sock *sock);
 void sock_on_reset(Sock *sock);

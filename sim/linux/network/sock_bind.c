@@ -154,7 +154,8 @@ is_claimed(const Sock *sock, Claim claim)
     while (hold != NULL && !(is_active(hold) && collide(hold->claim, claim))) {
         hold = hold->next;
     }
-    return hold != NULL;
+    return hold != NULL ||
+           forwarding_occupies(claim.type, claim.ip, (uint16_t)claim.port);
 }
 
 bool

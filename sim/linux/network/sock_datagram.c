@@ -58,6 +58,7 @@ prepare(Sock *sock, SockTransfer *transfer)
 {
     SockAddress *to = &transfer->envelope.address;
     IpHeader *header = &transfer->envelope.header;
+    Forwarding way;
     long result;
 
     if (to->family == 0 && sock->state != SOCK_CONNECTED) {
@@ -67,8 +68,18 @@ prepare(Sock *sock, SockTransfer *transfer)
     if (to->port == 0 && sock->type != SOCK_RAW) {
         return -EINVAL;
     }
-    if ((result = sock_route(sock, to, header)) != 0) {
-        return result < 0 ? result : -ENETUNREACH;
+    if ((result = sock_route(sock, to, header)) < 0) {
+        return result;
+    }
+    way = forwarding_find(sock->type, header->to, to->port, 0);
+    if (way.host != 0) {
+        sock->dialled = header->to;
+        header->from = way.from;
+        header->to = way.to;
+        header->interface = INTERFACE_ETH;
+        to->port = way.port;
+    } else if (result != 0) {
+        return -ENETUNREACH;
     }
     header->protocol = (uint8_t)sock->protocol;
     if (!transfer->has_hops) {
@@ -169,12 +180,38 @@ put(Sock *sock, const IpHeader *header, uint16_t source, Slice head, Slice rest)
     }
 }
 
+/* Returns true if a socket takes the datagram as a published port's answer. */
+static bool
+put_forwarded(const IpHeader *header, uint16_t source, uint16_t target,
+              Slice bytes)
+{
+    IpHeader seen = *header;
+    uint16_t port;
+    Sock *sock;
+
+    LIST_FOREACH (sock, sock_at_port(target), same_name) {
+        if (sock->dialled != 0 &&
+            (port = forwarding_reverse(sock->dialled, header->from, source))) {
+            seen.from = sock->dialled;
+            seen.to = interface_route(seen.from, 0).source;
+            if (sock_fitness(sock, &seen, port, target) > 0) {
+                put(sock, &seen, port, bytes, (Slice){0});
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool
 sock_udp_arrive(const IpHeader *header, uint16_t source, uint16_t target,
                 Slice bytes)
 {
     Sock *best = sock_find(SOCK_DGRAM, header, source, target), *sock;
 
+    if (put_forwarded(header, source, target, bytes)) {
+        return true;
+    }
     if (best != NULL && interface_holding(header->to) != NULL) {
         put(best, header, source, bytes, (Slice){0});
         return true;

@@ -25,6 +25,7 @@ sock_tcp_served(void)
 
         count += sock->keeps_port &&
                  (ip_is_any(sock->local.ip) ||
+                  host_table_is_outside(BORDER_MAILBOX->self) ||
                   (own != NULL && own->interface == INTERFACE_ETH));
     }
     return count;
@@ -78,25 +79,22 @@ sock_tcp_listener(const SockAddress *to, const SockAddress *from, int interface)
     return NULL;
 }
 
-/* Begins to connect. The outcome is in the state and the error of @sock. */
-static long
-begin(Sock *sock, const SockAddress *to)
+Forwarding
+sock_tcp_way(const Sock *sock)
 {
-    IpHeader header = {0};
-    long result = sock_route(sock, to, &header);
+    return sock->forwarding.host != 0
+               ? sock->forwarding
+               : (Forwarding){sock->local.ip, sock->remote.ip, 0,
+                              sock->remote.port};
+}
 
-    assert(sock->state == SOCK_IDLE && sock->link == 0 && sock->peer == NULL);
-    if (result != 0 || (result = sock_bind_any(sock)) != 0) {
-        return result < 0 ? result : -ENETUNREACH;
-    }
-    sock->local.ip = header.from;
-    sock->remote = sock_address_ip(header.to, to->port);
-    sock->remote.interface = header.interface;
-    sock->state = SOCK_CONNECTING;
-    network_counters.active_opens++;
-    sock->shut = 0;
-    sock->error = 0;
-    if (interface_holding(header.to) == NULL) {
+static long
+send_syn(Sock *sock)
+{
+    NodeId host = sock->forwarding.host;
+
+    if (host != 0 ? host != BORDER_MAILBOX->self
+                  : interface_holding(sock->remote.ip) == NULL) {
         return network_open(sock);
     }
     sock->retry = (ThreadAlarm){.ring = connect_here, .owner = sock};
@@ -108,21 +106,65 @@ begin(Sock *sock, const SockAddress *to)
     return 0;
 }
 
+bool
+sock_tcp_try_next(Sock *sock)
+{
+    if (sock->state != SOCK_CONNECTING || sock->forwarding.host == 0) {
+        return false;
+    }
+    if (sock->link != 0) {
+        network_close(sock, false);
+    }
+    sock->forwarding = forwarding_find(
+        SOCK_STREAM, sock->remote.ip, sock->remote.port, sock->forwarding.host);
+    return sock->forwarding.host != 0 && send_syn(sock) == 0;
+}
+
+/* Begins to connect. The outcome is in the state and the error of @sock. */
+static long
+begin(Sock *sock, const SockAddress *to)
+{
+    IpHeader header = {0};
+    long result = sock_route(sock, to, &header);
+
+    assert(sock->state == SOCK_IDLE && sock->link == 0 && sock->peer == NULL);
+    if (result >= 0) {
+        sock->forwarding = forwarding_find(SOCK_STREAM, header.to, to->port, 0);
+        result = sock->forwarding.host != 0 ? 0 : result;
+    }
+    if (result != 0 || (result = sock_bind_any(sock)) != 0) {
+        return result < 0 ? result : -ENETUNREACH;
+    }
+    sock->local.ip = header.from;
+    sock->remote = sock_address_ip(header.to, to->port);
+    sock->remote.interface = header.interface;
+    sock->state = SOCK_CONNECTING;
+    network_counters.active_opens++;
+    sock->shut = 0;
+    sock->error = 0;
+    return send_syn(sock);
+}
+
 /* Connects within the host. A listener with a full backlog ignores the SYN. */
 static void
 connect_here(ThreadAlarm *retry)
 {
     Sock *sock = retry->owner;
+    Forwarding way = sock_tcp_way(sock);
+    SockAddress to =
+        way.host ? sock_address_ip(way.to, way.port) : sock->remote;
     Sock *listener =
-        sock_tcp_listener(&sock->remote, &sock->local, sock->remote.interface);
+        sock_tcp_listener(&to, &sock->local, sock->remote.interface);
 
     assert(sock->state == SOCK_CONNECTING);
     if (border_now >= sock->retries_end) {
         sock_finish(sock, ETIMEDOUT);
     } else if (listener == NULL) {
-        sock_on_reset(sock);
+        if (!sock_tcp_try_next(sock)) {
+            sock_on_reset(sock);
+        }
     } else if (listener->waiting_count <= listener->backlog) {
-        sock->peer = sock_tcp_admit(listener, &sock->remote, &sock->local);
+        sock->peer = sock_tcp_admit(listener, &to, &sock->local);
         sock->peer->peer = sock;
         sock->state = SOCK_CONNECTED;
         sock_changed(sock);

@@ -8,11 +8,11 @@
 
 #include "sim/engine/clock.h"
 #include "sim/protocols/commands/command_image.h"
+#include "sim/protocols/commands/command_network.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/protocols/commands/maelstrom_message.h"
-#include "sim/scenario/scenario_addresses.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_waits.h"
 
@@ -22,35 +22,6 @@ static char *
 node_name(const Scenario *scenario, NodeId id)
 {
     return g_strdup_printf("%c%u", id <= scenario->node_count ? 'n' : 'c', id);
-}
-
-/* The name in /etc/hosts would hide another host's alias, so it gives way. */
-static char *
-host_name(const Scenario *scenario, NodeId id)
-{
-    g_autofree char *name = node_name(scenario, id);
-    bool taken = false;
-
-    for (unsigned i = 0; i < scenario->host_group_count; i++) {
-        const NodeGroup *group = &scenario->hosts[i];
-        const ScenarioCommand *other =
-            scenario_command_of(scenario, group->first);
-
-        if (other == NULL || (group->first == id && group->count == 1)) {
-            continue;
-        }
-        taken |= g_ascii_strcasecmp(other->hostname ?: "", name) == 0;
-        for (char **at = other->aliases; at != NULL && *at != NULL; at++) {
-            taken |= g_ascii_strcasecmp(*at, name) == 0;
-        }
-    }
-    return g_strconcat(name, taken ? "-host" : "", NULL);
-}
-
-static char *
-host_address(NodeId id)
-{
-    return g_strdup_printf("10.0.%u.%u", id >> 8, id & 255);
 }
 
 /* Takes @variables, which may be NULL, and adds each NAME=VALUE of @lines. */
@@ -72,8 +43,8 @@ static char **
 variables_of(const Scenario *scenario, NodeId id, const char *config)
 {
     char **own = scenario_command_of(scenario, id)->variables.lines;
-    g_autofree char *name = host_name(scenario, id);
-    g_autofree char *address = host_address(id);
+    g_autofree char *name = command_network_name(scenario, id);
+    g_autofree char *address = command_network_address(id);
     g_autoptr(GString) lines = g_string_new(NULL);
     g_auto(GStrv) changed = g_strsplit(config, "\n", -1);
     g_auto(GStrv) list = NULL;
@@ -114,83 +85,6 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
         kernel_settings_text(settings, "%.*s%s", (int)(text - *at), *at,
                              content);
     }
-}
-
-/* Returns @address for interface_parse(). The caller owns the text. */
-static char *
-digits_of(const ScenarioAddress *address)
-{
-    GString *text = g_string_new(NULL);
-
-    for (size_t i = 0; i < sizeof address->bytes; i++) {
-        g_string_append_printf(text, "%02x", address->bytes[i]);
-    }
-    return g_string_free(text, FALSE);
-}
-
-/* Lets the names of host @id resolve to @address. */
-static void
-add_names(GPtrArray *settings, const Scenario *scenario, NodeId id,
-          const ScenarioAddress *address)
-{
-    const NodeGroup *group =
-        node_group_of(scenario->hosts, scenario->host_group_count, id);
-    const ScenarioCommand *command = scenario_command_of(scenario, id);
-    g_autofree char *digits = digits_of(address);
-    g_autofree char *aliases = command != NULL && command->aliases != NULL
-                                   ? g_strjoinv(" ", command->aliases)
-                                   : NULL;
-    g_autoptr(GString) all = g_string_new(aliases);
-    g_auto(GStrv) names = NULL;
-
-    if (group->name[0] != '\0') {
-        g_string_append_printf(all, " %s %s-%u", group->name, group->name,
-                               id - group->first + 1);
-    }
-    if (command != NULL && command->hostname != NULL) {
-        g_string_append_printf(all, " %s", command->hostname);
-    }
-    names = g_strsplit(g_string_ascii_down(all)->str, " ", -1);
-    for (char **name = names; *name != NULL; name++) {
-        if (**name != '\0' &&
-            !g_strv_contains((const char *const *)name + 1, *name)) {
-            kernel_settings_dns(settings, "%s %s", digits, *name);
-        }
-    }
-}
-
-/* Tells the kernel of @self about the fixed addresses and the names of @id. */
-static void
-add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
-{
-    const char *own_name = scenario_command_of(scenario, self)->hostname;
-    ScenarioAddress first[2] = {
-        [true].bytes = {
-            [10] = 255, 255, 10, 0, (uint8_t)(id >> 8), (uint8_t)id}};
-    const uint8_t *ip = first[true].bytes + 12;
-    g_autofree char *name = host_name(scenario, id);
-    g_autofree char *plain = host_address(id);
-    ScenarioAddress address;
-
-    for (unsigned i = 0; scenario_addresses_at(scenario, id, i, &address);
-         i++) {
-        g_autofree char *digits = digits_of(&address);
-
-        kernel_settings_address(settings, "%s %03u %u", digits, address.prefix,
-                                id);
-        if (first[address.is_v4].prefix == 0) {
-            first[address.is_v4] = address;
-        }
-    }
-    add_names(settings, scenario, id, &first[true]);
-    if (first[false].prefix != 0) {
-        add_names(settings, scenario, id, &first[false]);
-    }
-    if (id == self && own_name != NULL) {
-        kernel_settings_host(settings, "%u.%u.%u.%u %s", ip[0], ip[1], ip[2],
-                             ip[3], own_name);
-    }
-    kernel_settings_host(settings, "%s %s", plain, name);
 }
 
 /* Adds when the command runs again, and its health check. */
@@ -280,8 +174,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     const ScenarioGroup *nodes = scenario_node_group(scenario, id);
     g_auto(GStrv) variables = variables_of(scenario, id, config);
     g_autofree char *name = node_name(scenario, id);
-    g_autofree char *own_name = host_name(scenario, id);
-    g_autoptr(GString) kernels = g_string_new(NULL); /* a digit for each host */
+    g_autofree char *own_name = command_network_name(scenario, id);
     GPtrArray *settings = g_ptr_array_new();
     g_autofree char *whole = command_image_text(command, text);
 
@@ -314,13 +207,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         scenario_command_health(command).command == NULL) {
         kernel_settings_tells_ports(settings);
     }
-    for (NodeId host = 1; host <= command_settings_host_count(scenario);
-         host++) {
-        add_host(settings, scenario, id, host);
-        g_string_append_c(
-            kernels, scenario_command_of(scenario, host) != NULL ? '1' : '0');
-    }
-    kernel_settings_kernels(settings, "%s", kernels->str);
+    command_network_add(settings, scenario, id);
     add_files(settings, command, variables);
     variables = (command->image != NULL ? command_image_add : add_user)(
         settings, command, variables);

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
+#include "sim/scenario/compose/compose_networks.h"
 #include "sim/scenario/compose/compose_variables.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/selector.h"
@@ -196,77 +197,11 @@ add_variables(ComposeService *service)
     put(service, "variables", all->count > 0 ? all : NULL);
 }
 
-/* Appends a copy of @text to the list @key, unless it is there or NULL. */
 static void
-add_word(ComposeService *service, const char *key, const YamlNode *place,
-         const char *text)
-{
-    if (text != NULL && text[0] != '\0' &&
-        !compose_tree_has(compose_tree_get(service->group, key), text) &&
-        strcmp(text, compose_tree_text(service->group, "name")) != 0) {
-        compose_tree_put(service->compose,
-                         compose_service_part(service, key, YAML_KIND_LIST),
-                         NULL,
-                         compose_tree_scalar(service->compose, place, text));
-    }
-}
-
-/* Returns true if the service @node has @name in the network @network. If that
- * is NULL, any network will do. */
-static bool
-has_name(const YamlNode *node, const char *name, const char *network)
-{
-    const YamlNode *networks = compose_tree_get(node, "networks");
-    bool own = strcmp(node->key, name) == 0 ||
-               g_strcmp0(compose_tree_text(node, "container_name"), name) == 0;
-    bool found =
-        own && networks == NULL && strcmp(network ?: "default", "default") == 0;
-
-    COMPOSE_EACH (one, networks) {
-        found |=
-            strcmp(network ?: one->key, one->key) == 0 &&
-            (own || compose_tree_has(compose_tree_get(one, "aliases"), name));
-    }
-    return found;
-}
-
-/* All services share one network, so a name must mean the same in each. */
-static void
-add_alias(ComposeService *service, const YamlNode *alias, const char *network)
-{
-    COMPOSE_EACH (other, service->services) {
-        if (has_name(other, alias->text, NULL) &&
-            !has_name(other, alias->text, network) && other != service->node) {
-            compose_tree_fail(
-                service->compose, alias,
-                "the alias \"%.60s\" cannot be honoured: it means services.%s "
-                "in another network, but there is only one; rename it",
-                alias->text, other->key);
-        }
-    }
-    add_word(service, "aliases", alias, alias->text);
-}
-
-static void
-add_names(ComposeService *service)
+check_name(ComposeService *service)
 {
     const YamlNode *node = service->node;
-    size_t length = strlen(node->key);
 
-    put(service, "hostname", get(service, "hostname"));
-    add_word(service, "aliases", node, node->key);
-    add_word(service, "aliases", node,
-             compose_tree_text(node, "container_name"));
-    COMPOSE_EACH (network, get(service, "networks")) {
-        COMPOSE_EACH (item, network) {
-            if (g_str_has_suffix(item->key, "_address")) {
-                add_word(service, "addresses", item, item->text);
-            }
-        }
-        COMPOSE_EACH (alias, compose_tree_get(network, "aliases")) {
-            add_alias(service, alias, network->key);
-        }
-    }
     COMPOSE_EACH (other, service->services) {
         if (other != node &&
             strcmp(group_name(service->compose, other->key),
@@ -275,12 +210,6 @@ add_names(ComposeService *service)
                               "services.%s and services.%s: found names that "
                               "differ only in case or punctuation; rename one",
                               node->key, other->key);
-        }
-        COMPOSE_EACH (link, compose_tree_get(other, "links")) {
-            if (g_str_has_prefix(link->text, node->key) &&
-                link->text[length] == ':') {
-                add_word(service, "aliases", link, link->text + length + 1);
-            }
         }
     }
 }
@@ -487,7 +416,8 @@ compose_service_translate(ComposeService *service)
     add_program(service);
     add_variables(service);
     compose_mounts_translate(service);
-    add_names(service);
+    check_name(service);
+    compose_networks_translate(service);
     add_waits(service);
     if (!service->tests) {
         add_health(service);

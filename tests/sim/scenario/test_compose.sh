@@ -45,7 +45,7 @@ services:
     profiles: [test]
     volumes: [".:/app:ro", "./results:/results"]
     depends_on: {db: {condition: service_healthy}}
-  debug: {image: debug, profiles: [debug], network_mode: host}
+  debug: {image: debug, profiles: [debug], network_mode: "service:db"}
 volumes: {data: }
 networks: {back: }
 secrets: {key: {file: web.env}}
@@ -79,7 +79,9 @@ echo OWN=2 >part/.env
 
 expect 0 env SHELL_VALUE=shell "$seedbed" translate compose.yaml --tests tests
 has <<'END'
-{name: "cache", count: 1, image: "cache:12", never_kill: true}
+- name: "cache"
+image: "cache:12"
+networks: ["default"]
 - name: "web-app"
   count: 2
 image: "myapp-Web.App"
@@ -87,7 +89,8 @@ command: ["sh", "-c", "echo \"$X\"", "a b", "", "c\"d"]
 variables: {SINGLE: "It's $ONE", DOUBLE: "a\t$ONE 1", PLAIN: "a#b It's $ONE", ONE: "1"}
 share: {/base: "base", /part: "base", /run/secrets/key: "web.env"}
 texts: {/etc/motd: "hello 1"}
-aliases: ["Web.App"]
+aliases: ["Web.App", "myapp-Web.App-#"]
+ports: ["80:80"]
 after: {db: started}
 restart_on: "failure"
 restart_limit: 3
@@ -95,7 +98,8 @@ command: ["new"]
 variables: {A: "1", B: "yesshell"}
 copy: {/conf: "base/base.yaml"}
 volumes: ["/data", "/new"]
-aliases: ["sql", "database"]
+aliases: ["myapp-db-#", "database", "sql"]
+networks: ["back"]
 addresses: ["172.28.0.5"]
 health: {command: "is ready", interval: 1.5 min}
 memory: 1.5 GiB
@@ -125,7 +129,7 @@ faults: {nemesis: [pause]}
 END
 expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
 has <<'END'
-{name: cache, count: 3, image: "cache:2", never_kill: true, cpus: 4}
+{name: cache, count: 3, image: "cache:2", aliases: ["part-cache-#"], never_kill: true, cpus: 4}
 {name: more, count: 1, program: echo}
 END
 says_not 'random|compose|end_when'
@@ -136,7 +140,7 @@ for key in random nemesis; do
 done
 
 expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
-complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service is a host of its own on one network'
+complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service has its own ports; use bridge, host or none'
 expect 254 "$seedbed" run compose.yaml --tests test
 complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
 expect 254 "$seedbed" run compose.yaml --tests ''
@@ -156,7 +160,7 @@ expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
 grep -q 'translates its Compose files once' "$folder/stderr" || fail "--vary"
 
 expect 0 "$seedbed" list compose
-says '^services.ports +ignored'
+says '^services.expose +ignored'
 
 # A sweep names the lines of the Compose file too, not those of the translation.
 while IFS='|' read -r services message; do
@@ -174,7 +178,6 @@ done <<'END'
 {a: {extends: a}}|2:16: extends: the service "a" extends itself
 {a: {image: x, env_file: no}}|2:36: env_file: cannot read no
 {a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
-{a: {image: x, networks: {n: {aliases: [b]}}}, b: {image: x}}|2:51: the alias "b" cannot be honoured: it means services.b in another network, but there is only one; rename it
 {a: {image: x, mem_limit: 5x}}|2:26: mem_limit: found "5x", expected a size such as 512m or 2g
 {a: {image: x, volumes: ["v:/v"]}, b: {image: x, volumes: ["v:/w:ro"]}}|2:36: services.a.volumes cannot be honoured: "v" is shared with b, but each has a disk of its own
 {a: {image: x, scale: 2, volumes: ["v:/v"]}}|2:46: services.a.volumes cannot be honoured: "v" is shared with the other replicas of a, but each has a disk of its own
