@@ -594,6 +594,40 @@ checks_tell_idle(Checks *checks, const char *text)
 }
 
 void
+checks_omit(Checks *checks, const char *topic, const char *item)
+{
+    g_autofree char *text = g_strconcat(topic, "\n", item, NULL);
+
+    if (!g_slist_find_custom(checks->omitted, text, (GCompareFunc)strcmp)) {
+        checks->omitted = g_slist_insert_sorted(
+            checks->omitted, g_steal_pointer(&text), (GCompareFunc)strcmp);
+    }
+}
+
+char *
+checks_omitted(const Checks *checks)
+{
+    GString *lines = g_string_new(NULL);
+    const char *previous = "";
+
+    for (const GSList *at = checks->omitted; at != NULL; at = at->next) {
+        const char *text = at->data;
+        size_t length = strcspn(text, "\n");
+
+        if (strncmp(text, previous, length + 1) == 0) {
+            g_string_append(lines, ", ");
+        } else {
+            g_string_append_printf(lines,
+                                   "%s%.*s: ", lines->len > 0 ? "\n" : "",
+                                   (int)length, text);
+        }
+        g_string_append(lines, text + length + 1);
+        previous = text;
+    }
+    return g_string_free(lines, FALSE);
+}
+
+void
 checks_situate(Checks *checks, uint32_t situations)
 {
     checks->cluster.situations = situations;

@@ -224,6 +224,11 @@ void checks_explain(Checks *checks, const char *check, const char *why);
 void checks_tell(const Checks *checks, const char *text);
 /* Adds a line to the result of checks_idle(). */
 void checks_tell_idle(Checks *checks, const char *text);
+/* Names something that the run leaves out. Summaries have one line for each
+ * @topic, with each of its items once. Both texts are single lines. */
+void checks_omit(Checks *checks, const char *topic, const char *item);
+/* Returns those lines, separated by newlines. The caller owns the text. */
+char *checks_omitted(const Checks *checks);
 /* Like checks_tell(). A summary that lacks room leaves out details in favour of
  * headlines. A headline may be about an earlier time. */
 void checks_tell_detail(const Checks *checks, const char *text);

@@ -224,6 +224,7 @@ checks_free(Checks *checks)
     g_ptr_array_free(checks->violations, TRUE);
     cluster_view_clear(&checks->cluster);
     g_free(checks->idle);
+    g_slist_free_full(checks->omitted, g_free);
     for (char **doubt = checks->doubts; *doubt != NULL; doubt++) {
         g_free(*doubt);
     }

@@ -26,6 +26,7 @@ static void print_takeover(FILE *stream, const RunResult *result);
 static bool has_metric(const RunResult *result, const char *name);
 static const char *at_least(const RunResult *result, const char *name);
 static void print_failovers(FILE *stream, const RunResult *result);
+static void print_omitted(FILE *stream, const RunResult *result);
 static void print_refusals(FILE *stream, const RunResult *result);
 static void print_faults(FILE *stream, const RunResult *result);
 static void print_idle(FILE *stream, const RunResult *result);
@@ -66,6 +67,7 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     fputs(result->summary, stream);
     fputs(result->last_words, stream);
     print_refusals(stream, result);
+    print_omitted(stream, result);
     if (result->changed_file[0] != '\0') {
         fprintf(stream, "  warning     %s changed during the run\n",
                 result->changed_file);
@@ -143,6 +145,17 @@ print_refusals(FILE *stream, const RunResult *result)
 }
 
 /* Omits the lines about elections and clients if the run had none. */
+static void
+print_omitted(FILE *stream, const RunResult *result)
+{
+    g_auto(GStrv) lines = g_strsplit(result->omitted, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        fprintf(stream, "  %-11s %s\n", line == lines ? "not judged" : "",
+                *line);
+    }
+}
+
 static void
 print_traffic(FILE *stream, const RunResult *result)
 {

@@ -180,6 +180,7 @@ typedef struct RunDifference {
 #define RUN_VIOLATIONS_MAX 16u
 #define RUN_METRICS_MAX    352u
 #define RUN_FAILOVERS_MAX  64u
+#define RUN_OMITTED_SIZE   1024u
 #define RUN_IDLE_SIZE      192u
 
 /* Plain data, because it is in memory shared with the child. */
@@ -237,6 +238,7 @@ typedef struct RunResult {
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
+    char omitted[RUN_OMITTED_SIZE];   /* see checks_omitted() */
     char explanation[2048];           /* lines, see explanation.h */
     unsigned explaining_fault;        /* the first fault that they name, or 0 */
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];

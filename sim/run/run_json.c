@@ -73,8 +73,11 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->changed_file[0] != '\0') {
         json_text_member(json, "changed_file", result->changed_file);
     }
-    if (result->idle[0] != '\0') {
-        MEMBER("not_judged", string, result->idle);
+    if (result->idle[0] != '\0' || result->omitted[0] != '\0') {
+        g_autofree char *lines =
+            g_strconcat(result->idle, "\n", result->omitted, NULL);
+
+        MEMBER("not_judged", string, g_strstrip(lines));
     }
     json_builder_set_member_name(json, "violations");
     json_violations(json, result);

@@ -20,6 +20,7 @@ typedef struct Totals {
     Checks *checks;
 } Totals;
 
+static void tell_omitted(Checks *checks, RunResult *result);
 static void judge_history(RunObserver *observer, RunResult *result);
 static void doubt_missed_order(const RunObserver *observer);
 static void tell_cut(const RunObserver *observer, RunResult *result);
@@ -179,6 +180,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     rank(result, observer->options->signature);
     name_members(observer->scenario, result);
     choose_doubt(observer, result);
+    tell_omitted(observer->checks, result);
     if (checks_idle(observer->checks) != NULL) {
         g_strlcpy(result->idle, checks_idle(observer->checks),
                   sizeof(result->idle));
@@ -257,6 +259,26 @@ find_wanted(const GPtrArray *found, const char *signature)
         }
     }
     return 0;
+}
+
+static void
+tell_omitted(Checks *checks, RunResult *result)
+{
+    const char *keys = checks_scenario(checks)->without_effect;
+    g_autofree char *lines = NULL;
+    const char *end;
+
+    if (keys != NULL) {
+        checks_omit(
+            checks,
+            "Compose keys that are not honoured (see `seedbed list compose`)",
+            keys);
+    }
+    lines = checks_omitted(checks);
+    g_utf8_validate_len(
+        lines, MIN(strlen(lines), RUN_OMITTED_SIZE - sizeof "..."), &end);
+    g_snprintf(result->omitted, RUN_OMITTED_SIZE, "%.*s%s", (int)(end - lines),
+               lines, *end != '\0' ? "..." : "");
 }
 
 static void

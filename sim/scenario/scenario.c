@@ -486,6 +486,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->mutation);
     g_free(scenario->shared_start);
     g_free(scenario->date);
+    g_free(scenario->without_effect);
     g_free(scenario->antithesis);
     for (unsigned i = 0;
          scenario->groups != &scenario->plain && i < scenario->group_count;

@@ -60,6 +60,11 @@ typedef enum ScenarioLog {
     SCENARIO_LOG_COUNT
 } ScenarioLog;
 
+/* A command that runs beside that of a node. */
+typedef struct ScenarioHook {
+    char *command, *user;
+} ScenarioHook;
+
 /* The key `command` and those that go with it, see scenario_command.h. Members
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
@@ -79,6 +84,11 @@ typedef struct ScenarioCommand {
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
     char *restart_on;
     unsigned restart_limit;
+    SimTime restart_max, stop_grace;
+    bool like_docker, stdin_open;
+    char *stop_signal, *privileges, *user_groups;
+    ScenarioLines limits, sysctls; /* "NAME=VALUE" */
+    ScenarioHook post_start, pre_stop;
     bool job; /* the node has done its work when it ends with status 0 */
     ImageHealth health; /* its keys only; see scenario_command_health() */
     bool image_health;  /* the image's HEALTHCHECK counts: this is no client */
@@ -226,6 +236,7 @@ typedef struct Scenario {
     char *date;            /* of commands; see scenario_command_date() */
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;
+    char *without_effect;   /* keys of the Compose file, or NULL */
     char *antithesis;       /* "true", "false" or NULL */
     ScenarioLines end_when; /* criteria_read_end() judges them */
     bool ends_with_clients; /* the first line of end_when is `clients` */

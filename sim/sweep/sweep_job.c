@@ -276,6 +276,7 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
         row->criterion_count++;
     }
     memcpy(row->idle, result->idle, sizeof(row->idle));
+    memcpy(row->omitted, result->omitted, sizeof(row->omitted));
     row->rates = result->rates;
     row->reached = result->reached;
     row->state_count = result->state_count;

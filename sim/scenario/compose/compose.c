@@ -337,6 +337,9 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose, &project, compose_tree_get(settings, "profiles"), tests);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     add_groups(service, tests, scenario);
+    compose_tree_put(
+        compose, scenario, "without_effect",
+        compose_tree_scalar(compose, scenario, compose->without_effect));
     /* A null for nemesis or random removes the default faults. */
     scenario = overlay(
         compose, scenario,

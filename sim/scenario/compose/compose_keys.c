@@ -26,6 +26,8 @@ static const ComposeKeys table[] = {
 #define USED(map, keys, form, detail)                                          \
     {map, keys, "used", FORM_##form, detail, ""},
 #define IGNORED(map, keys, why) {map, keys, "ignored", FORM_NONE, NULL, why},
+#define NOTED(map, keys, harmless, why)                                        \
+    {map, keys, "noted", FORM_ANY, harmless, why},
 #define REFUSED(map, keys, harmless, why)                                      \
     {map, keys, "refused", FORM_ANY, harmless, why},
 #include "sim/scenario/compose/compose_keys.def"
@@ -320,6 +322,18 @@ is_harmless(const YamlNode *node, const char *pattern)
 }
 
 void
+compose_keys_note(Compose *compose, const char *key)
+{
+    const char *old = compose->without_effect;
+    g_auto(GStrv) keys = g_strsplit(old ?: "", ", ", -1);
+
+    if (!g_strv_contains((const char *const *)keys, key)) {
+        compose->without_effect = compose_tree_printf(
+            compose, "%s%s%s", old ?: "", old ? ", " : "", key);
+    }
+}
+
+void
 compose_keys_refuse(Compose *compose, const char *map, const YamlNode *node,
                     const char *path)
 {
@@ -331,13 +345,20 @@ compose_keys_refuse(Compose *compose, const char *map, const YamlNode *node,
         if (row == NULL) {
             continue;
         }
-        if (strcmp(row->handling, "refused") == 0 &&
+        if (row->form == FORM_ANY && row->detail != NULL &&
             !is_harmless(
                 item, compose_tree_printf(compose, "^(%s|)$", row->detail))) {
-            compose_tree_fail(compose, item, "%s cannot be honoured: %s", name,
-                              row->why);
+            if (strcmp(row->handling, "noted") == 0) {
+                compose_keys_note(compose, inner);
+            } else {
+                compose_tree_fail(compose, item, "%s cannot be honoured: %s",
+                                  name, row->why);
+            }
         } else if (row->form == FORM_MAP) {
             compose_keys_refuse(compose, inner, item, name);
+        }
+        COMPOSE_EACH (one, row->form == FORM_ITEMS ? item : NULL) {
+            compose_keys_refuse(compose, inner, one, name);
         }
         COMPOSE_EACH (named, row->form == FORM_NAMED ? item : NULL) {
             compose_keys_refuse(compose, inner, named,

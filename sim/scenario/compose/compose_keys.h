@@ -8,7 +8,7 @@
 
 typedef struct ComposeKeys {
     const char *map, *keys; /* blanks separate the keys */
-    const char *handling;   /* "used", "ignored" or "refused" */
+    const char *handling;   /* "used", "ignored", "noted" or "refused" */
     int form;
     const char *detail, *why;
 } ComposeKeys;
@@ -20,7 +20,9 @@ const ComposeKeys *compose_keys_at(unsigned number);
  * Reports unknown keys and values of a wrong kind. */
 YamlNode *compose_keys_read(Compose *compose, const char *map,
                             const YamlNode *node, const char *folder);
-/* Reports a key that cannot be honoured. @node comes from compose_keys_read(),
+/* Lets summaries name @key, such as "services.tty", as not honoured. */
+void compose_keys_note(Compose *compose, const char *key);
+/* Refuses or notes the keys that cannot be honoured. @node comes from compose_keys_read(),
  * and @path is its path in the file. */
 void compose_keys_refuse(Compose *compose, const char *map,
                          const YamlNode *node, const char *path);

@@ -70,7 +70,8 @@ typedef struct ResultsRow {
     } criteria[CRITERIA_MAX];
     unsigned criterion_count;
     char idle[RUN_IDLE_SIZE]; /* see RunResult */
-    Rates rates;              /* of the links */
+    char omitted[RUN_OMITTED_SIZE];
+    Rates rates; /* of the links */
     Reached reached;
     CoverageState states[COVERAGE_STATES_MAX]; /* passed through */
     unsigned state_count;

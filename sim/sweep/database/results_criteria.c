@@ -5,7 +5,7 @@
 
 #include "sim/run/run_expect.h"
 
-static bool add_idle(Results *results, const ResultsRow *row, GError **error);
+static bool add_idle(Results *results, const char *text, GError **error);
 static void clear_criterion(void *criterion);
 static void clear_idle(void *idle);
 
@@ -46,11 +46,18 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
         }
         sqlite3_reset(add);
     }
-    return row->idle[0] == '\0' || add_idle(results, row, error);
+    g_auto(GStrv) lines = g_strsplit(row->omitted, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        if (!add_idle(results, *line, error)) {
+            return false;
+        }
+    }
+    return row->idle[0] == '\0' || add_idle(results, row->idle, error);
 }
 
 static bool
-add_idle(Results *results, const ResultsRow *row, GError **error)
+add_idle(Results *results, const char *text, GError **error)
 {
     bool good;
 
@@ -64,7 +71,7 @@ add_idle(Results *results, const ResultsRow *row, GError **error)
             return false;
         }
     }
-    sqlite3_bind_text(results->add_idle, 1, row->idle, -1, SQLITE_STATIC);
+    sqlite3_bind_text(results->add_idle, 1, text, -1, SQLITE_STATIC);
     good = sqlite3_step(results->add_idle) == SQLITE_DONE ||
            results_fail(results, error);
     sqlite3_reset(results->add_idle);
