@@ -155,6 +155,7 @@ deliver(Cell *cell, const Event *event)
     case EVENT_OBEYED:
         return cell_on_obeyed(cell, event);
     case EVENT_VISIT:
+    case EVENT_VOLUME:
         return on_visit(cell, event);
     default:
         g_assert_not_reached();
@@ -446,6 +447,9 @@ on_visit(Cell *cell, const Event *event)
         return !cell->up && start(cell, true);
     }
     cell_scrap(cell, event->data);
+    if (event->kind == EVENT_VOLUME && event->c != cell->boot) {
+        return false;
+    }
     if (cell->up) {
         cell->out->input.kind = INPUT_LOCAL;
         cell->out->input.local.from = (Channel)event->a;
@@ -624,7 +628,7 @@ cell_facts_clear(FactList *facts)
 void
 cell_event_drop(const Event *event)
 {
-    if (event->kind == EVENT_DATAGRAM ||
+    if (event->kind == EVENT_DATAGRAM || event->kind == EVENT_VOLUME ||
         (event->kind == EVENT_VISIT && event->data != NULL)) {
         bytes_unref(event->data);
     } else if (event->kind == EVENT_CHUNK || event->kind == EVENT_SEGMENT) {

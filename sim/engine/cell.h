@@ -55,7 +55,8 @@ typedef enum EventKind {
     EVENT_SIGNAL,        /* a fault has changed Cell.processes */
     EVENT_SEGMENT,       /* of a flow, see tcp_flow.h; data = Chunk */
     EVENT_SOCKET,        /* a = link, b = instance, c = channel */
-    EVENT_VISIT, /* for a kernel: a = channel; data = Bytes, NULL to boot */
+    EVENT_VISIT,  /* for a kernel: a = channel; data = Bytes, NULL to boot */
+    EVENT_VOLUME, /* as EVENT_VISIT, from world_volumes.h; c = boot */
 } EventKind;
 
 /* The processes of a kernel (Carrier.has_kernel). */

@@ -10,6 +10,7 @@
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/engine/tcp.h"
+#include "sim/linux/mount_wire.h"
 
 /* The first TIMERS_FEW timers of a cell are searched linearly. */
 #define TIMERS_FEW 8u
@@ -194,7 +195,9 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         cell_child_signal(cell, effect->child.token, effect->child.number);
         break;
     case EFFECT_LOCAL:
-        if (tcp_socket_effect(cell, effect)) {
+        /* The world reads the packets of volumes from the record. */
+        if ((effect->local.to == MOUNT_CHANNEL && cell->carrier->has_kernel) ||
+            tcp_socket_effect(cell, effect)) {
             break;
         }
         cell_nonsense(cell, "a LOCAL effect for channel %u left its member",

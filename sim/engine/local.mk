@@ -51,3 +51,4 @@ libsim_a_SOURCES += %D%/world_waits.c
 HOST_FILES += %D%/pace %D%/workers
 
 EXTRA_DIST += %D%/README.md
+libsim_a_SOURCES += %D%/world_volumes.c %D%/world_volumes.h

@@ -703,6 +703,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->guide =
         world_guide_new(shared->scenario, plan, shared->own_seed, NULL);
     world->queue = queue;
+    world->volumes = world_volumes_new(shared, queue);
     world->statements = statements_new(shared->scenario->cluster_count);
     world->next_seq = 1;
     world->step_at = SIM_NEVER;
@@ -753,6 +754,7 @@ world_free(World *world)
     plan_free(world->plan);
     g_free(world->error);
     g_free(world->guide);
+    g_clear_pointer(&world->volumes, world_volumes_free);
     g_clear_pointer(&world->points, g_tree_unref);
     g_free(world->waits);
     g_free(world->waiting);

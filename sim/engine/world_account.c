@@ -40,6 +40,9 @@ world_observe(World *world, Record *record)
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
+    if (RARE(world->volumes != NULL)) {
+        world_volumes_observe(world->volumes, record);
+    }
     if (RARE(world->has_points)) {
         world_points_observe(world, record);
     }

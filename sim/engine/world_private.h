@@ -9,6 +9,7 @@
 #include "sim/engine/statements.h"
 #include "sim/engine/waits.h"
 #include "sim/engine/world.h"
+#include "sim/engine/world_volumes.h"
 
 /* A line of the plan, from its beginning to its end. */
 typedef struct Active {
@@ -87,12 +88,13 @@ struct World {
     GTree *points;         /* name -> WorldPoint; NULL unless they are listed */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
-    char *error;       /* see world_error() */
-    WorldGuide *guide; /* NULL: no faults are aimed */
-    Waits *waits;      /* NULL: nothing waits any more */
-    bool *waiting;     /* by index in Scenario.hosts */
-    WorldSetup *setup; /* NULL without the interface of Antithesis */
-    GArray *quiets;    /* of WorldQuiet, in order; NULL before the first */
+    char *error;           /* see world_error() */
+    WorldVolumes *volumes; /* NULL: no volume is shared */
+    WorldGuide *guide;     /* NULL: no faults are aimed */
+    Waits *waits;          /* NULL: nothing waits any more */
+    bool *waiting;         /* by index in Scenario.hosts */
+    WorldSetup *setup;     /* NULL without the interface of Antithesis */
+    GArray *quiets;        /* of WorldQuiet, in order; NULL before the first */
     bool all_ready;
     SimTime origin; /* see world_origin() */
     WorldBursts bursts;

@@ -146,8 +146,9 @@ world_lookahead(const World *world)
 SimTime
 world_window(const World *world)
 {
-    return world->guide != NULL ? world->shared->scenario->floor
-                                : world->lookahead;
+    return world->guide != NULL || world->volumes != NULL
+               ? world->shared->scenario->floor
+               : world->lookahead;
 }
 
 void

@@ -376,7 +376,9 @@ on_effect(RequestLog *log, const Effect *effect)
     } else if (effect->kind == EFFECT_OPEN &&
                (effect->stream.link & LINK_ACCEPTED) == 0) {
         on_open(log, effect->stream.link);
-    } else if (effect->kind == EFFECT_LOCAL && payload.size == sizeof opening) {
+    } else if (effect->kind == EFFECT_LOCAL &&
+               effect->local.to == CHANNEL_TCP &&
+               payload.size == sizeof opening) {
         memcpy(&opening, payload.data, sizeof opening);
         on_open(log, opening.link);
     } else if (effect->kind == EFFECT_CLOSE &&

@@ -60,3 +60,5 @@ HOST_FILES += %D%/catalogue
 HOST_FILES += %D%/compose/compose_mounts %D%/compose/compose_variables
 
 EXTRA_DIST += %D%/README.md
+libsim_a_SOURCES += %D%/scenario_mounts.c %D%/scenario_mounts.h
+libsim_a_SOURCES += %D%/compose/compose_storage.c %D%/compose/compose_storage.h

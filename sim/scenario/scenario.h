@@ -79,6 +79,7 @@ typedef struct ScenarioCommand {
     /* Each list has texts "NAME\nVALUE", and NULL at its end. */
     char **share, **copy; /* a path in the machine, and one of the host */
     char **texts;         /* a path in the machine, and the content */
+    char **mounts;        /* a path in the machine, and options */
     char **versions;      /* a name for upgrades, and its command */
     char **keep;          /* only patterns of paths in the machine */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */

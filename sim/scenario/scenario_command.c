@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_share.h"
 #include "sim/util/command_words.h"
@@ -31,7 +32,7 @@ static const char *const command_keys[] = {
     "keep",      "restart_on", "restart_limit", "job",        "health",
     "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
     "workdir",   "volumes",    "tests",         "build",      "init",
-    "networks",  "ports",      "hosts",         NULL};
+    "networks",  "ports",      "hosts",         "mounts",     NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -65,7 +66,8 @@ read_file(ScenarioReader *reader, const ScenarioField *field, const char *key,
            : shared && g_path_is_absolute(item->text)
                ? g_strdup(value)
                : g_path_get_basename(value);
-    if (!scenario_share_is_path(name, true)) {
+    if (!scenario_share_is_path(name, true) &&
+        !(strcmp(name, "/") == 0 && g_str_has_suffix(key, "mounts"))) {
         scenario_read_refuse(reader, item, item->key != NULL, key,
                              "found a wrong path, expected names with / "
                              "between them, without . and ..");
@@ -268,6 +270,15 @@ check_lists(const Keys *keys, const ScenarioCommand *command)
                   "expected large files in share or copy");
 }
 
+static bool
+check_mounts(const Keys *keys, const ScenarioCommand *command)
+{
+    g_autofree char *problem = NULL;
+
+    g_array_unref(scenario_mounts_parse(command->mounts, &problem));
+    return problem == NULL || refuse(keys, "mounts", problem);
+}
+
 /* Checks the keys that refine `restart` and `health.command`. */
 static bool
 check_starts(const Keys *keys, const ScenarioCommand *command)
@@ -384,7 +395,7 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
         scenario_share_anew(command);
     }
     return check_patterns(keys, command) && check_lists(keys, command) &&
-           check_starts(keys, command);
+           check_mounts(keys, command) && check_starts(keys, command);
 }
 
 bool
@@ -453,6 +464,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_free(command->workdir);
     g_free(command->build);
     g_strfreev(command->volumes);
+    g_strfreev(command->mounts);
     g_free(command->maelstrom);
     g_strfreev(command->variables.lines);
     g_strfreev(command->variables.places);

@@ -9,6 +9,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/volume_log.h"
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
@@ -77,7 +78,7 @@ handle(const Input *input)
     MailboxOrder order = mailbox_order(input);
 
     sys_clock_input(input);
-    if (stall_input(input)) {
+    if (stall_input(input) || volume_log_input(input)) {
         return;
     }
     if (order.kind != MAILBOX_ORDER_NONE) {

@@ -39,17 +39,21 @@ content_room(Volume *volume)
     if (volume->used >= volume->capacity || (refuses != NULL && refuses())) {
         return 0;
     }
-    return volume->capacity - volume->used;
+    return MIN(volume->capacity - volume->used,
+               volume->whole != NULL ? content_room(volume->whole)
+                                     : UINT64_MAX);
 }
 
 static void
 set_space(Inode *inode, uint64_t start, uint64_t end, bool taken)
 {
     Volume *volume = inode->original ? VOLUME_SYSTEM : inode->volume;
+    uint64_t before = inode->space.bytes;
 
-    volume->used -= inode->space.bytes;
     extents_set(&inode->space, start, end, taken);
-    volume->used += inode->space.bytes;
+    for (; volume != NULL; volume = volume->whole) {
+        volume->used += inode->space.bytes - before;
+    }
 }
 
 static void
@@ -82,7 +86,8 @@ reach(const Inode *inode, uint64_t start, uint64_t end)
 static long
 no_space(const Inode *inode)
 {
-    return inode->volume == VOLUME_MEMORY
+    return inode->volume->operations->in_memory &&
+                   content_room(inode->volume) == content_room(VOLUME_MEMORY)
                ? refusal_error(ENOSPC, "more than %lu GiB of files in memory",
                                VOLUME_MEMORY_CAPACITY >> 30)
                : -ENOSPC;
@@ -442,7 +447,7 @@ content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
     bool whole = (start | end) % BASE_PAGE == 0;
 
     assert(inode->host_path == NULL && !inode->absent && start < end);
-    inode_ref(inode);
+    volume_claim_firmly(inode_ref(inode));
     while (start < end && content_load(inode) == 0) {
         uint64_t data = extents_next(&inode->written, start, true);
         uint64_t next = MIN(MIN(end, base_page_up(data + CONTENT_WRITE_MAX)),
@@ -458,6 +463,7 @@ content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
         start = next;
         if (start < end && !border_has_room()) {
             thread_yield();
+            volume_claim_firmly(inode);
         }
     }
     content_touch(inode);

@@ -12,6 +12,7 @@
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/initial_files.h"
 #include "sim/linux/files/mirror.h"
+#include "sim/linux/files/mount_setup.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/overlay.h"
@@ -61,7 +62,8 @@ static const struct {
 bool filesystem_loading;
 
 static Inode *home;
-static FileInfo *disk_files; /* NULL once they are being loaded */
+static bool mounted;         /* since the command last started */
+static FileInfo *disk_files; /* NULL once they are loaded */
 static unsigned disk_file_count;
 
 static Inode *
@@ -199,6 +201,7 @@ filesystem_start(const Input *start)
         overlay_start(home);
         initial_files_share();
     }
+    mount_setup_start();
     disk_file_count = start->start.file_count;
     disk_files = base_alloc((disk_file_count + 1) * sizeof(FileInfo));
     memcpy(disk_files, start->start.files, disk_file_count * sizeof(FileInfo));
@@ -210,28 +213,43 @@ filesystem_input(const Input *input)
     mirror_input(input);
 }
 
+static void
+load_disk(void)
+{
+    bool installed = folder_log_load(disk_files, disk_file_count);
+
+    if (!installed) {
+        initial_files_write(home);
+    }
+    home = mount_setup_renew(home);
+    mirror_install(installed);
+    base_free(disk_files);
+    disk_files = NULL;
+}
+
+void
+filesystem_remount(void)
+{
+    mounted = false;
+}
+
 File *
 filesystem_home(void)
 {
-    FileInfo *files = disk_files;
     File *file;
 
-    if (files != NULL) {
-        bool installed;
-
-        disk_files = NULL;
-        filesystem_loading = true;
-        installed = folder_log_load(files, disk_file_count);
-        if (!installed) {
-            initial_files_write(home);
-        }
-        mirror_install(installed);
-        base_free(files);
-        filesystem_loading = false;
-        thread_wake(&filesystem_loading);
-    }
     while (filesystem_loading) {
         thread_wait_firmly(&filesystem_loading);
+    }
+    if (!mounted) {
+        mounted = filesystem_loading = true;
+        if (disk_files != NULL) {
+            load_disk();
+        } else {
+            home = mount_setup_renew(home);
+        }
+        filesystem_loading = false;
+        thread_wake(&filesystem_loading);
     }
     opened_new(home, O_PATH, &file);
     return file;
@@ -299,6 +317,7 @@ filesystem_make_socket(const char *path)
     if (error != 0) {
         return error == -EEXIST ? -EADDRINUSE : error;
     }
+    VOLUME_CALL(place.inode, hold, place.inode);
     return (long)place.inode->number;
 }
 
@@ -314,6 +333,6 @@ filesystem_find_socket(const char *path)
     if (!S_ISSOCK(found.inode->mode)) {
         return -ECONNREFUSED;
     }
-    error = inode_permits(found.inode, W_OK);
+    error = inode_permits(found.inode, W_OK) ?: content_load(found.inode);
     return error != 0 ? error : (long)found.inode->number;
 }

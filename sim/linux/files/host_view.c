@@ -66,6 +66,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     bool declared)
 {
     mode_t type = facts->st_mode & S_IFMT;
+    bool replicated = folder->volume->operations->claim != NULL;
     bool runs = (facts->st_mode & S_IXUSR) != 0;
     char target[PATH_MAX] = "";
     Inode *inode;
@@ -75,10 +76,12 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
             : type != S_IFREG && type != S_IFDIR) {
         return NULL;
     }
-    inode = inode_add_fixed(folder, name, VOLUME_SYSTEM,
+    inode = inode_add_fixed(folder, name,
+                            replicated ? folder->volume : VOLUME_SYSTEM,
                             type | (runs ? 0755 : 0644));
     inode->host_path = base_strdup(path);
     inode->declared = declared;
+    inode->fixed = !replicated;
     if (type == S_IFLNK) {
         inode->mode |= ACCESSPERMS;
         inode->target = base_strdup(target);
@@ -295,7 +298,7 @@ host_view_open(Inode *inode)
     long fd;
 
     assert(S_ISREG(inode->mode) && inode->host_path != NULL && inode->real < 0);
-    if (image_view_is_on() && !inode->declared) {
+    if (inode->image != NULL) {
         image_view_open(inode);
         return 0;
     }

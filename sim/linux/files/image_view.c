@@ -12,6 +12,7 @@
 static const char *image; /* its folder on the host */
 static Inode **linked;    /* by ImageEntry.link; only at the start */
 static uint32_t linked_room;
+static bool starting;
 
 static void refresh(Inode *folder, const char *name);
 
@@ -50,9 +51,9 @@ join(const char *folder, const char *name)
 
 /* The caller frees the bytes. */
 static void *
-read_index(uint64_t offset, uint64_t size)
+read_index(const char *folder, uint64_t offset, uint64_t size)
 {
-    char *path = join(image, IMAGE_INDEX_FILE);
+    char *path = join(folder, IMAGE_INDEX_FILE);
     long fd = REAL(openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
     void *bytes = base_alloc(size + 1);
 
@@ -66,7 +67,9 @@ read_index(uint64_t offset, uint64_t size)
 static Inode *
 add(Inode *folder, const char *name, const ImageEntry *entry, char *origin)
 {
-    Inode *inode = inode_add_fixed(folder, name, VOLUME_DISK, entry->mode);
+    Inode *inode = inode_add_fixed(
+        folder, name, folder != NULL ? folder->volume : VOLUME_DISK,
+        entry->mode);
 
     inode->fixed = false;
     inode->user = entry->user;
@@ -74,6 +77,7 @@ add(Inode *folder, const char *name, const ImageEntry *entry, char *origin)
     inode->accessed = inode->modified = inode->changed = inode->created =
         (SimTime)entry->modified_seconds * SIM_S;
     inode->origin = origin;
+    inode->image = folder != NULL ? folder->image : NULL;
     if (S_ISDIR(inode->mode)) {
         inode->refresh = refresh;
         inode->index_offset = entry->offset;
@@ -86,7 +90,7 @@ static void
 add_entry(Inode *folder, const ImageEntry *entry)
 {
     const char *name = entry->texts, *target = name + strlen(name) + 1;
-    uint32_t link = S_ISDIR(entry->mode) ? 0 : entry->link;
+    uint32_t link = S_ISDIR(entry->mode) || !starting ? 0 : entry->link;
     Inode *inode;
 
     while (link != 0 && link >= linked_room) {
@@ -104,13 +108,13 @@ add_entry(Inode *folder, const ImageEntry *entry)
     if (S_ISLNK(inode->mode)) {
         inode->target = base_strdup(target);
     } else if (S_ISREG(inode->mode)) {
-        inode->host_path = join(image, target);
+        inode->host_path = join(folder->image, target);
         inode->size = entry->size;
         inode->original = true;
     }
     if (link != 0) {
         linked[link] = inode;
-    } else if (entry->link != 0) {
+    } else if (entry->link != 0 && starting) {
         inode_list(inode);
     }
 }
@@ -126,30 +130,56 @@ refresh(Inode *folder, const char *name)
         return;
     }
     folder->listed = true;
-    entries = read_index(folder->index_offset, folder->index_size);
+    entries =
+        read_index(folder->image, folder->index_offset, folder->index_size);
     for (uint64_t at = 0; at < folder->index_size; at += entry->entry_size) {
         entry = (const void *)(entries + at);
         insist(entry->entry_size > sizeof *entry &&
                    entry->entry_size <= folder->index_size - at,
-               0, image);
+               0, folder->image);
         add_entry(folder, entry);
     }
     base_free(entries);
 }
 
+Inode *
+image_view_root(const char *folder)
+{
+    ImageEntry *entry = read_index(folder, 0, sizeof *entry);
+    Inode *root = add(NULL, "", entry, base_strdup(""));
+
+    root->image = folder;
+    base_free(entry);
+    return root;
+}
+
+void
+image_view_fill(Inode *folder, const Inode *model)
+{
+    assert(folder->entry_count == 0 && model->refresh == refresh);
+    folder->mode = model->mode;
+    folder->user = model->user;
+    folder->group = model->group;
+    folder->image = model->image;
+    folder->index_offset = model->index_offset;
+    folder->index_size = model->index_size;
+    folder->origin = folder->origin ?: base_strdup("");
+    folder->refresh = refresh;
+    folder->listed = folder->declared = false;
+}
+
 void
 image_view_start(void)
 {
-    ImageEntry *root;
 
     assert(inode_root == NULL);
     image = settings_image();
-    root = read_index(0, sizeof *root);
-    inode_root = add(NULL, "", root, base_strdup(""));
+    inode_root = image_view_root(image);
     inode_root->fixed = true;
+    starting = true;
     inode_list(inode_root);
+    starting = false;
     inode_add_fixed(inode_root, "dev", VOLUME_SYSTEM, S_IFDIR | 0755);
-    base_free(root);
     base_free(linked);
 }
 

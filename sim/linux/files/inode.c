@@ -88,8 +88,8 @@ inode_unref(Inode *inode)
             return;
         }
         assert(inode->links == 0 && inode->entry_count == 0);
-        assert(inode->opens == 0 && LIST_EMPTY(&inode->locks));
         content_free(inode);
+        assert(inode->opens == 0 && LIST_EMPTY(&inode->locks));
         base_free(inode->entries);
         base_free(inode->name);
         base_free(inode->target);
@@ -206,11 +206,36 @@ inode_empty(Inode *inode)
     }
 }
 
+Inode *
+inode_visible(Inode *inode)
+{
+    while (inode != NULL && inode->covered_by != NULL) {
+        inode = inode->covered_by;
+    }
+    return inode;
+}
+
+/* The root of a mount has the name of its mount point. */
+static const Inode *
+named_as(const Inode *inode)
+{
+    while (inode->covers != NULL) {
+        inode = inode->covers;
+    }
+    return inode;
+}
+
+Inode *
+inode_above(const Inode *inode)
+{
+    return named_as(inode)->parent;
+}
+
 bool
 inode_is_within(const Inode *inode, const Inode *folder)
 {
     while (inode != NULL && inode != folder) {
-        inode = inode->parent;
+        inode = inode_above(inode);
     }
     return inode != NULL;
 }
@@ -224,7 +249,10 @@ inode_touch(Inode *inode)
 bool
 inode_is_read_only(const Inode *inode)
 {
-    return inode->volume->operations->read_only;
+    const Mount *mount = mounts_attached(inode);
+
+    return inode->volume->operations->read_only ||
+           (mount != NULL && mount->read_only);
 }
 
 long
@@ -241,8 +269,13 @@ inode_permits(const Inode *inode, int wanted)
         return (wanted & ~granted) != 0 ? -EACCES : 0; /* even for root */
     }
     if ((wanted & W_OK) != 0 && inode_is_read_only(inode) &&
-        !S_ISCHR(inode->mode)) {
+        !S_ISCHR(inode->mode) && !S_ISSOCK(inode->mode) &&
+        !S_ISFIFO(inode->mode)) {
         return -EROFS;
+    }
+    if ((wanted & X_OK) != 0 && S_ISREG(inode->mode) &&
+        mounts_attached(inode) != NULL && mounts_attached(inode)->no_exec) {
+        return -EACCES;
     }
     if (thread_current == NULL || credentials_capable(CAP_DAC_OVERRIDE)) {
         granted = R_OK | W_OK | ((inode->mode & 0111) != 0 ? X_OK : search);
@@ -327,7 +360,7 @@ inode_path(const Inode *inode, char *out)
     char *end = out + PATH_MAX - 1, *start = end;
 
     *end = '\0';
-    for (; inode->parent != NULL; inode = inode->parent) {
+    for (; (inode = named_as(inode))->parent != NULL; inode = inode->parent) {
         size_t length = strlen(inode->name);
 
         if (length >= (size_t)(start - out)) {

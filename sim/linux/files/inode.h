@@ -30,6 +30,10 @@ struct Inode {
     Inode *parent;   /* with @name: the last entry that it got */
     char *name;
 
+    /* See mounts_attach(). */
+    const struct Mount *mount;  /* NULL unless it is the root of this mount */
+    Inode *covers, *covered_by; /* the mount point of a root, and the reverse */
+
     /* A regular file. */
     uint64_t size;
     int real;         /* the descriptor of its content, or -1 */
@@ -75,6 +79,7 @@ struct Inode {
     bool original; /* a regular file whose bytes the disk does not have */
     bool copying;  /* the disk has the bytes, but they are not durable yet */
 
+    const char *image; /* the folder of the image that it is from, or NULL */
     uint64_t index_offset, index_size; /* of a folder; see image_view.h */
 
     /* Made up. */
@@ -111,6 +116,10 @@ unsigned inode_list(Inode *inode);
 void inode_set_entry(Inode *folder, const char *name, Inode *inode);
 /* Removes all entries of @inode and of the folders below it. */
 void inode_empty(Inode *inode);
+/* Returns the root that is mounted on @inode, or else @inode, which may be NULL. */
+Inode *inode_visible(Inode *inode);
+/* Returns the folder that ".." means in @inode, or NULL for the root. */
+Inode *inode_above(const Inode *inode);
 /* Returns true if @inode is @folder or below it. */
 bool inode_is_within(const Inode *inode, const Inode *folder);
 

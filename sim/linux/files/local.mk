@@ -53,3 +53,6 @@ seedbed_linux_SOURCES += \
 
 EXTRA_DIST += %D%/README.md
 seedbed_linux_SOURCES += %D%/volume.c %D%/volume.h
+seedbed_linux_SOURCES += %D%/mount_setup.c %D%/mount_setup.h
+seedbed_linux_SOURCES += %D%/replica.c %D%/replica.h
+seedbed_linux_SOURCES += %D%/volume_log.c %D%/volume_log.h

@@ -64,12 +64,11 @@ step(const char *name, size_t length, Lookup *out, const Walk *state)
         if (folder == state->root && (state->rules & RESOLVE_BENEATH)) {
             return -EXDEV;
         }
-        out->inode = folder->parent != NULL && folder != state->root
-                         ? folder->parent
-                         : folder;
+        out->inode =
+            folder != state->root ? inode_above(folder) ?: folder : folder;
     } else if (strcmp(out->name, ".") != 0) {
         out->folder = folder;
-        out->inode = inode_find(folder, out->name);
+        out->inode = inode_visible(inode_find(folder, out->name));
     }
     return check_mount(out->inode, state);
 }
@@ -144,9 +143,9 @@ walk(Inode *start, const char *path, LookupLink link, Lookup *out, Walk *state)
     return 0;
 }
 
-static long
-walk_from(Inode *start, const char *path, LookupLink link, unsigned rules,
-          Lookup *out)
+long
+lookup_from(Inode *start, const char *path, LookupLink link, unsigned rules,
+            Lookup *out)
 {
     Walk state = {.root = rules & SCOPED ? start : lookup_root(),
                   .rules = rules,
@@ -166,7 +165,7 @@ walk_from(Inode *start, const char *path, LookupLink link, unsigned rules,
 long
 lookup_walk(Inode *start, const char *path, LookupLink link, Lookup *out)
 {
-    return walk_from(start, path, link, 0, out);
+    return lookup_from(start, path, link, 0, out);
 }
 
 static File *
@@ -194,7 +193,7 @@ lookup_with_rules(int at, const char *path, LookupLink link, unsigned rules,
             return -ENOTDIR;
         }
     }
-    return walk_from(start, path, link, rules, out);
+    return lookup_from(start, path, link, rules, out);
 }
 
 long

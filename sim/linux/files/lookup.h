@@ -34,6 +34,10 @@ long lookup_at(int at, const char *path, LookupLink link, Lookup *out);
 long lookup_with_rules(int at, const char *path, LookupLink link,
                        unsigned rules, Lookup *out);
 
+/* As lookup_walk(), with the RESOLVE_ flags @rules. */
+long lookup_from(Inode *start, const char *path, LookupLink link,
+                 unsigned rules, Lookup *out);
+
 /* These take a text of the program, and fail as the system call should. */
 void lookup_user(int at, const char *path, LookupLink link, Lookup *out);
 /* The path must exist. @flags may have AT_SYMLINK_NOFOLLOW and

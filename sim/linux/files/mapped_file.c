@@ -95,7 +95,8 @@ mapped_file_store(Inode *inode, uint64_t offset)
     MappedFile *file = inode->mapped;
     uint64_t page = offset / BASE_PAGE;
 
-    assert(inode->stored && !inode->absent && offset % BASE_PAGE == 0);
+    assert(!inode->absent && offset % BASE_PAGE == 0);
+    VOLUME_CALL(inode, hold, inode);
     if (offset >= inode->size) {
         return false;
     }

@@ -8,6 +8,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mirror.h"
+#include "sim/linux/files/mounts.h"
 
 static void
 set_entry(const Lookup *place, Inode *inode)
@@ -64,7 +65,7 @@ may_remove(const Lookup *place, bool is_folder)
     if (S_ISDIR(place->inode->mode) != is_folder) {
         return is_folder ? -ENOTDIR : -EISDIR;
     }
-    return place->inode->fixed ? -EBUSY : 0;
+    return place->inode->fixed || place->inode->mount != NULL ? -EBUSY : 0;
 }
 
 long
@@ -106,14 +107,12 @@ naming_create(Lookup *place, mode_t mode, const char *target)
     if (S_ISDIR(mode) && content_room(place->folder->volume) == 0) {
         return -ENOSPC; /* other inodes need no block */
     }
+    volume_claim_or_repeat(place->folder);
     place->inode = naming_new_inode(place->folder, mode);
     if (target != NULL) {
         place->inode->target = base_strdup(target);
     }
-    set_entry(place, place->inode);
-    mirror_paths(place->inode);
-    inotify_entry(place, place->inode, IN_CREATE);
-    VOLUME_CALL(place->folder, named, place, NULL);
+    naming_add(place, place->inode);
     return 0;
 }
 
@@ -134,13 +133,22 @@ naming_link(const Lookup *place, Inode *inode)
     if (inode->links == 0 && !inode->linkable) {
         return -ENOENT;
     }
+    volume_claim_or_repeat(place->folder);
+    volume_claim_or_repeat(inode);
+    naming_add(place, inode);
+    return 0;
+}
+
+void
+naming_add(const Lookup *place, Inode *inode)
+{
+    assert(inode_entry(place->folder, place->name) == NULL);
     set_entry(place, inode);
     mirror_paths(inode);
     inode->linkable = false;
     inotify_links(inode);
     inotify_entry(place, inode, IN_CREATE);
     VOLUME_CALL(place->folder, named, place, NULL);
-    return 0;
 }
 
 long
@@ -167,13 +175,22 @@ naming_remove(const Lookup *place, bool is_folder)
     if (inode_list(place->inode) > 0) {
         return -ENOTEMPTY;
     }
+    volume_claim_or_repeat(place->folder);
+    volume_claim_or_repeat(place->inode);
+    naming_drop(place);
+    return 0;
+}
+
+void
+naming_drop(const Lookup *place)
+{
+    assert(place->inode != NULL && place->inode->entry_count == 0);
     inode_ref(place->inode); /* its content must outlast its entry */
     set_entry(place, NULL);
     VOLUME_CALL(place->folder, named, place, NULL);
     inotify_links(place->inode);
     inotify_entry(place, place->inode, IN_DELETE);
     release(place->inode);
-    return 0;
 }
 
 /* Checks whether the two paths of a rename fit each other. */
@@ -186,7 +203,8 @@ check_paths(const Lookup *from, const Lookup *to, unsigned flags)
         return from->folder != NULL && flags == RENAME_NOREPLACE ? -EEXIST
                                                                  : -EBUSY;
     }
-    if (from->folder->volume != to->folder->volume) {
+    if (from->folder->volume != to->folder->volume ||
+        mounts_attached(from->folder) != mounts_attached(to->folder)) {
         return -EXDEV;
     }
     if (from->inode == NULL || (exchange && to->inode == NULL)) {
@@ -243,6 +261,16 @@ naming_rename(const Lookup *from, const Lookup *to, unsigned flags)
     if (error != 0) {
         return error;
     }
+    volume_claim_or_repeat(from->inode);
+    volume_claim_or_repeat(to->folder);
+    volume_claim_or_repeat(to->inode);
+    naming_move(from, to, exchange);
+    return 0;
+}
+
+void
+naming_move(const Lookup *from, const Lookup *to, bool exchange)
+{
     if (to->inode != NULL) {
         inode_ref(to->inode);
         mirror_order(from->inode);
@@ -257,5 +285,4 @@ naming_rename(const Lookup *from, const Lookup *to, unsigned flags)
         inotify_move(to, from, NULL);
     }
     release(to->inode);
-    return 0;
 }

@@ -18,4 +18,9 @@ long naming_remove(const Lookup *place, bool is_folder);
 /* @flags are those of renameat2(). */
 long naming_rename(const Lookup *from, const Lookup *to, unsigned flags);
 
+/* These make a change that is known to be allowed. */
+void naming_add(const Lookup *place, Inode *inode);
+void naming_drop(const Lookup *place);
+void naming_move(const Lookup *from, const Lookup *to, bool exchange);
+
 #endif

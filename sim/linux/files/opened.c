@@ -96,11 +96,15 @@ long
 opened_write(Opened *opened, UserBytes *from, off_t offset, uint64_t *start)
 {
     Inode *inode = opened->inode;
-    long count, error = content_load(inode);
+    long count, error;
+    uint64_t at;
+
+    volume_claim_firmly(inode);
+    error = content_load(inode);
     /* Linux appends even for pwrite(). */
-    uint64_t at = (opened->file.flags & O_APPEND) || (from->flags & RWF_APPEND)
-                      ? inode->size
-                      : (uint64_t)(offset < 0 ? opened->offset : offset);
+    at = (opened->file.flags & O_APPEND) || (from->flags & RWF_APPEND)
+             ? inode->size
+             : (uint64_t)(offset < 0 ? opened->offset : offset);
 
     if (inode->sink != NULL) {
         *start = 0;
@@ -497,6 +501,7 @@ opened_new(Inode *inode, int flags, File **out)
     const FileKind *kind = kind_of(inode, flags);
 
     if (kind == NULL && S_ISFIFO(inode->mode)) {
+        VOLUME_CALL(inode, hold, inode);
         return pipe_end_open(inode, flags, out);
     }
     if (kind == NULL) {

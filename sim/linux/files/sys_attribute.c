@@ -219,11 +219,12 @@ sys_readlink(const char *path, void *bytes, int size)
 /* Fails if the attributes of @inode can only be read. Returns false for a pipe
  * or socket without an inode, whose attributes have no effect. */
 static bool
-can_change(const Inode *inode)
+can_change(Inode *inode)
 {
     if (inode != NULL && inode_is_read_only(inode) && !S_ISCHR(inode->mode)) {
         user_fail(EROFS);
     }
+    volume_claim_or_repeat(inode);
     return inode != NULL;
 }
 

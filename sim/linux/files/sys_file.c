@@ -34,6 +34,7 @@ resize(Inode *inode, uint64_t size)
     if (inode->row != NULL) { /* a file of /proc or /sys has no size */
         return 0;
     }
+    volume_claim_or_repeat(inode);
     error = may_resize(inode, size) ?: content_resize(inode, size);
     if (error == 0) {
         inotify_file(inode, IN_MODIFY);
@@ -242,6 +243,7 @@ sys_truncate(const char *path, off_t size)
     error = inode_permits(found.inode, W_OK)
                 ?: VOLUME_CALL(found.inode, copy_up, found.inode);
     if (error == 0) {
+        volume_claim_or_repeat(found.inode);
         error = resize(inode_ref(found.inode), (uint64_t)size);
         inode_unref(found.inode);
     }
@@ -294,6 +296,7 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     if (how != 0 && (opened->inode->seals & CONTENT_WRITE_SEALS)) {
         return -EPERM;
     }
+    volume_claim_or_repeat(opened->inode);
     error = content_load(opened->inode);
     if (error == 0 && !keeps_size && end > opened->inode->size) {
         error = may_resize(opened->inode, end);

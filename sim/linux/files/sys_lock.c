@@ -13,8 +13,9 @@
 #define END_OF_ANY_FILE INT64_MAX
 
 typedef struct FileLock {
-    const void *owner;
-    int process_id; /* -1 unless it is a POSIX lock */
+    const void *owner; /* NULL for a lock of another replica */
+    uint32_t author;   /* that replica, or 0 */
+    int process_id;    /* -1 unless it is a POSIX lock */
     bool of_flock;
     short type;        /* F_RDLCK or F_WRLCK; in a request also F_UNLCK */
     off_t first, last; /* bytes */
@@ -22,6 +23,11 @@ typedef struct FileLock {
     int taker; /* the process that has taken it */
     LIST_ENTRY(FileLock) link, all_link;
 } FileLock;
+
+typedef struct ExportedLock {
+    off_t first, last;
+    int type, of_flock;
+} ExportedLock;
 
 /* The process for whose POSIX lock a thread waits. */
 typedef struct LockWait {
@@ -37,7 +43,7 @@ typedef struct LockWatch {
 
 /* Has the locks of pipes and other files without an inode. Each such file is
  * one byte of it, at the file's number. */
-static Inode nameless;
+static Inode nameless = {.volume = VOLUME_SYSTEM};
 static LIST_HEAD(, LockWait) waits;
 static LIST_HEAD(, FileLock) all_locks;
 
@@ -79,11 +85,21 @@ add(Inode *inode, const FileLock *like, off_t first, off_t last)
     LIST_INSERT_HEAD(&all_locks, lock, all_link);
 }
 
+static void
+drop(Inode *inode, FileLock *lock)
+{
+    LIST_REMOVE(lock, link);
+    LIST_REMOVE(lock, all_link);
+    base_free(lock);
+    thread_wake(&inode->locks);
+}
+
 /* Gives a range the type of @wanted. The owner's other locks are cut, or joined
  * with it if they have this type. */
 static void
 apply(Inode *inode, FileLock wanted)
 {
+    bool changes = wanted.type != F_UNLCK;
     FileLock *next;
 
     for (FileLock *lock = LIST_FIRST(&inode->locks); lock != NULL;
@@ -105,13 +121,57 @@ apply(Inode *inode, FileLock wanted)
         if (lock->last > wanted.last) {
             add(inode, lock, wanted.last + 1, lock->last);
         }
-        LIST_REMOVE(lock, link);
-        LIST_REMOVE(lock, all_link);
-        base_free(lock);
-        thread_wake(&inode->locks);
+        drop(inode, lock);
+        changes = true;
     }
     if (wanted.type != F_UNLCK) {
         add(inode, &wanted, wanted.first, wanted.last);
+    }
+    if (changes) {
+        VOLUME_CALL(inode, locked, inode);
+    }
+}
+
+void
+sys_lock_export(const Inode *inode, Fifo *out)
+{
+    const FileLock *lock;
+
+    LIST_FOREACH (lock, &inode->locks, link) {
+        if (lock->owner != NULL) {
+            fifo_push(out,
+                      &(ExportedLock){lock->first, lock->last, lock->type,
+                                      lock->of_flock},
+                      sizeof(ExportedLock));
+        }
+    }
+}
+
+void
+sys_lock_drop_foreign(Inode *inode, uint32_t first, uint32_t last)
+{
+    for (FileLock *lock = LIST_FIRST(&inode->locks), *next; lock; lock = next) {
+        next = LIST_NEXT(lock, link);
+        if (lock->owner == NULL && first <= lock->author &&
+            lock->author <= last) {
+            drop(inode, lock);
+        }
+    }
+}
+
+void
+sys_lock_import(Inode *inode, uint32_t author, const void *bytes, size_t size)
+{
+    assert(size % sizeof(ExportedLock) == 0);
+    sys_lock_drop_foreign(inode, author, author);
+    for (const ExportedLock *one = bytes; size > 0;
+         one++, size -= sizeof *one) {
+        add(inode,
+            &(FileLock){.author = author,
+                        .of_flock = one->of_flock,
+                        .type = (short)one->type,
+                        .taker = -1},
+            one->first, one->last);
     }
 }
 
@@ -194,6 +254,9 @@ acquire(Inode *inode, const FileLock *wanted, bool blocks)
         if (error != 0) {
             return error;
         }
+    }
+    if (wanted->type != F_UNLCK) {
+        volume_claim_or_repeat(inode);
     }
     apply(inode, *wanted);
     return 0;

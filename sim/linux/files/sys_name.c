@@ -165,8 +165,7 @@ next_entry(const Opened *opened)
         return (InodeEntry){".", folder};
     }
     if (opened->offset == 1) {
-        return (InodeEntry){"..",
-                            folder == inode_root ? folder : folder->parent};
+        return (InodeEntry){"..", inode_above(folder) ?: folder};
     }
     if (opened->last_name != NULL) {
         index = inode_position(folder, opened->last_name) +

@@ -136,6 +136,7 @@ set(Inode *inode, const char *from, const void *bytes, size_t size, int flags)
     if (error != 0) {
         return error;
     }
+    volume_claim_or_repeat(inode);
     old = find(inode, name);
     if ((flags & (old != NULL ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
         return old != NULL ? -EEXIST : -ENODATA;
@@ -157,6 +158,7 @@ drop(Inode *inode, const char *from)
 {
     char name[PATH_MAX];
 
+    volume_claim_or_repeat(inode);
     return check(inode, from, name, W_OK)
                ?: (sys_xattr_drop(inode, name) ? naming_changed(inode)
                                                : -ENODATA);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The three volumes that every node has. */
+/* The three volumes that every node has, and the right to change a volume. */
 #include "sim/linux/files/volume.h"
 
 #include "sim/linux/files/content.h"
@@ -46,3 +46,27 @@ Volume volume_system = {.operations = &system_operations,
 Volume volume_memory = {.operations = &memory_operations,
                         .capacity = VOLUME_MEMORY_CAPACITY};
 Volume volume_disk = {.operations = &disk_operations};
+bool volume_repeats_call;
+
+bool
+volume_claim(Inode *inode)
+{
+    return VOLUME_CALL(inode, claim, inode);
+}
+
+void
+volume_claim_firmly(Inode *inode)
+{
+    assert(inode->references > 0);
+    while (volume_claim(inode)) {
+    }
+}
+
+void
+volume_claim_or_repeat(Inode *inode)
+{
+    if (inode != NULL && volume_claim(inode)) {
+        volume_repeats_call = true;
+        user_fail(EINTR);
+    }
+}

@@ -23,6 +23,10 @@ typedef struct VolumeOperations {
     long (*load)(Inode *inode);
     /* Prepares the bytes of @inode for a change. May wait. */
     long (*copy_up)(Inode *inode);
+    /* See volume_claim(). */
+    bool (*claim)(Inode *inode);
+    /* @inode gets a state that only this kernel has: it is a bound socket, an open pipe, or written through a mapping. */
+    void (*hold)(Inode *inode);
 
     /* The entry at @place has changed. After a rename, @from is the old place,
      * and otherwise NULL. */
@@ -34,6 +38,8 @@ typedef struct VolumeOperations {
     void (*resized)(const Inode *inode);
     /* Follows each change of bytes or size. Inode.modified was @before. */
     void (*touched)(const Inode *inode, SimTime before);
+    /* The locks of this node have changed. */
+    void (*locked)(const Inode *inode);
     /* An open file with @flags ends. Inode.opens still counts it. */
     void (*closed)(Inode *inode, int flags);
     void (*freed)(const Inode *inode);
@@ -42,6 +48,8 @@ typedef struct VolumeOperations {
 typedef struct Volume {
     const VolumeOperations *operations;
     uint64_t capacity, used; /* bytes */
+    struct Volume *whole;    /* NULL, or its files also take space there */
+    unsigned device;         /* 0: mounts.c knows it */
 } Volume;
 
 extern Volume volume_system, volume_memory, volume_disk;
@@ -54,5 +62,17 @@ extern Volume volume_system, volume_memory, volume_disk;
     ((inode)->volume->operations->name != NULL                                 \
          ? (inode)->volume->operations->name(__VA_ARGS__)                      \
          : (__typeof__((inode)->volume->operations->name(__VA_ARGS__)))0)
+
+/* Call one of these before a change of @inode, and do not wait in between.
+ *
+ * Returns true if it had to wait for another node, which may have changed or
+ * freed any inode of the volume. Then check everything again, and repeat it. */
+bool volume_claim(Inode *inode);
+/* For an inode that the caller has a reference to. */
+void volume_claim_firmly(Inode *inode);
+/* For a system call that has done nothing yet. After a wait, this leaves the
+ * call and sets volume_repeats_call. @inode may be NULL. */
+void volume_claim_or_repeat(Inode *inode);
+extern bool volume_repeats_call;
 
 #endif

@@ -17,7 +17,8 @@
 static bool
 is_watched(const AreasAttachment *one)
 {
-    return one->inode != NULL && one->inode->stored &&
+    return one->inode != NULL &&
+           one->inode->volume->operations->written != NULL &&
            (one->protection & PROT_WRITE);
 }
 

@@ -13,6 +13,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/files/volume.h"
 #include "sim/linux/kernel/call_filter.h"
 #include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
@@ -167,6 +168,11 @@ answer(long number)
         self->registers->general[REG_RAX] = error;
     } else if (allowed) {
         run(call, arguments);
+        while (volume_repeats_call) {
+            volume_repeats_call = false;
+            descriptor_release(self);
+            run(call, arguments);
+        }
     }
     if (!leaves || general[REG_RAX] != 0) {
         strace_call(number, call, arguments, general[REG_RAX]);

@@ -197,6 +197,7 @@ begin(void)
     first_id = process->id;
     enter(RUNNING);
     health_start();
+    filesystem_remount();
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
 }

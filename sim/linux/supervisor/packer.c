@@ -186,7 +186,7 @@ put_tree(Inode *inode, const char *pattern)
     inode_list(inode_ref(inode));
     for (unsigned i = 0; i < inode->entry_count; i++) {
         const char *name = inode->entries[i].name;
-        Inode *entry = inode_ref(inode->entries[i].inode);
+        Inode *entry = inode_ref(inode_visible(inode->entries[i].inode));
 
         if (length + strlen(name) + 1 < sizeof path &&
             (all || ((name[0] != '.' || pattern[1] == '.') &&

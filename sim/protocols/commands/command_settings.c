@@ -10,6 +10,7 @@
 #include "sim/protocols/commands/command_image.h"
 #include "sim/protocols/commands/command_network.h"
 #include "sim/linux/mailbox.h"
+#include "sim/protocols/commands/command_mounts.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/protocols/commands/maelstrom_message.h"
@@ -123,6 +124,9 @@ add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     g_autofree char *name = command_users_add(settings, command->user);
 
     for (char **at = command->share; at != NULL && *at != NULL; at++) {
+        if (command_mounts_takes(command, *at)) {
+            continue;
+        }
         kernel_settings_share(settings, "%s%s",
                               **at == '/' ? "" : HOME_FOLDER "/", *at);
     }
@@ -209,6 +213,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     }
     command_network_add(settings, scenario, id);
     add_files(settings, command, variables);
+    command_mounts_add(settings, scenario, command);
     variables = (command->image != NULL ? command_image_add : add_user)(
         settings, command, variables);
     variables = g_environ_setenv(variables, "HOME", HOME_FOLDER, FALSE);

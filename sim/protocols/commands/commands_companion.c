@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "sim/companion/trace_words.h"
+#include "sim/linux/mount_wire.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_replicas.h"
 #include "sim/protocols/commands/maelstrom_message.h"
@@ -146,6 +147,7 @@ static const CompanionProbe probes[] = {
 
 static const CompanionChannel channels[] = {
     {.channel = MAILBOX_CHANNEL_STALL, .name = "stall"},
+    {.channel = MOUNT_CHANNEL, .name = "volumes"},
     {.channel = CHANNEL_MAELSTROM_SERVERS,
      .name = "servers",
      .message = maelstrom_message_words,

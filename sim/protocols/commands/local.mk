@@ -33,3 +33,4 @@ libsim_a_SOURCES += %D%/test_waiting.c %D%/test_waiting.h
 libsim_a_SOURCES += %D%/test_wording.c %D%/test_wording.h
 
 EXTRA_DIST += %D%/README.md
+libsim_a_SOURCES += %D%/command_mounts.c %D%/command_mounts.h

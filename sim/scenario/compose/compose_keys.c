@@ -134,11 +134,13 @@ split_volume(Compose *compose, const YamlNode *node)
     g_auto(GStrv) parts = g_strsplit(node->text, ":", 4);
     unsigned count = g_strv_length(parts);
     YamlNode *map = compose_tree_yaml(
-        compose, node, "{type: %s, read_only: %s}",
+        compose, node, "{type: %s, read_only: %s%s}",
         count > 1 && strchr("./~", parts[0][0]) != NULL ? "bind" : "volume",
         count == 3 && g_regex_match_simple("\\bro\\b", parts[2], 0, 0)
             ? "true"
-            : "false");
+            : "false",
+        count == 3 && strstr(parts[2], "nocopy") ? ", volume: {nocopy: true}"
+                                                 : "");
 
     if (count == 0 || count > 3 || parts[0][0] == '\0') {
         compose_tree_expect(compose, node, "a volume: SOURCE:TARGET[:ro]");

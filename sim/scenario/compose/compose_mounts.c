@@ -1,33 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A bind mount becomes `share` if it is read-only, and else `copy`. A volume, a
- * tmpfs and a bind mount of no files become folders of the node's own disk. */
+/* Shared files and each tmpfs become `mounts`. Any other bind mount becomes
+ * `share` if it is read-only, and else `copy`. Other volumes, and bind mounts of
+ * no files, become folders of the node's own disk. */
 #include "sim/scenario/compose/compose_mounts.h"
 
 #include <string.h>
 #include <sys/stat.h>
 
+#include "nodes/quantity.h"
 #include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/compose_storage.h"
 #include "sim/scenario/compose/compose_variables.h"
 
 static const char *
 target_of(Compose *compose, const char *path, const char *folder)
 {
     return compose_tree_keep(compose, g_canonicalize_filename(path, folder));
-}
-
-/* Returns the `volumes` of the service @node by their targets. Of several with
- * one target, the last counts. */
-static const YamlNode *
-mounts_of(Compose *compose, const YamlNode *node)
-{
-    YamlNode *mounts = compose_tree_new(compose, node, YAML_KIND_MAP);
-
-    COMPOSE_EACH (mount, compose_tree_get(node, "volumes")) {
-        compose_tree_put(
-            compose, mounts,
-            target_of(compose, compose_tree_text(mount, "target"), "/"), mount);
-    }
-    return mounts;
 }
 
 static bool
@@ -42,55 +30,96 @@ is_written(const YamlNode *mount)
     return !compose_tree_flag(mount, "read_only", false);
 }
 
-/* Returns the absolute path of a file that the project names. */
-static const char *
-host_path(Compose *compose, const char *path)
-{
-    return target_of(compose, compose_tree_path(compose, compose->folder, path),
-                     NULL);
-}
-
-/* Returns a text that is the same for mounts of the same files. Returns NULL if
- * no other mount can have them. */
-static const char *
-storage_of(Compose *compose, const YamlNode *mount)
-{
-    const char *source = compose_tree_text(mount, "source") ?: "";
-
-    if (is_type(mount, "bind")) {
-        return host_path(compose, source);
-    }
-    return source[0] == '\0' || !is_type(mount, "volume")
-               ? NULL
-               : compose_tree_printf(compose, "%s/%s", source,
-                                     compose_tree_text(mount, "volume.subpath")
-                                         ?: "");
-}
-
-/* An empty folder that is mounted twice can only be meant to pass files on. */
+/* Takes @options, in which a comma comes before each. Does nothing if there are none. */
 static void
-refuse_if_shared(ComposeService *service, const YamlNode *mount)
+add_mount(ComposeService *service, const YamlNode *place, const char *target,
+          GString *options)
+{
+    if (options->len > 0) {
+        compose_tree_put(
+            service->compose,
+            compose_service_part(service, "mounts", YAML_KIND_MAP), target,
+            compose_tree_scalar(service->compose, place, options->str + 1));
+    }
+    g_string_free(options, TRUE);
+}
+
+/* @text is a size of Docker, or NULL. */
+static void
+append_size(Compose *compose, GString *options, const YamlNode *place,
+            const char *text)
+{
+    static const char units[] = "kmgt";
+    const char *unit;
+    double size;
+    char *end;
+
+    if (text == NULL) {
+        return;
+    }
+    if (g_str_has_suffix(text, "%")) {
+        compose_keys_note(compose, "a tmpfs size in percent");
+        return;
+    }
+    if (!g_regex_match_simple(
+            "^(\\d{1,15}|\\d{1,9}(\\.\\d+)? ?[kmg]i?|\\d{1,3}ti?)b?$", text,
+            G_REGEX_CASELESS, 0)) {
+        compose_tree_fail(compose, place,
+                          "found \"%.60s\", expected a size such as 512m or 2g",
+                          text);
+        return;
+    }
+    size = g_ascii_strtod(text, &end);
+    unit = memchr(units, g_ascii_tolower(end[*end == ' ']), strlen(units));
+    size *= (double)((uint64_t)1 << (unit ? 10 * (unit - units + 1) : 0));
+    g_string_append_printf(
+        options, ",size=%s",
+        compose_tree_keep(compose, quantity_text_size((uint64_t)size)));
+}
+
+/* @node is a number as YAML reads it, or NULL. */
+static void
+append_mode(Compose *compose, GString *options, const YamlNode *node)
+{
+    guint64 mode = 0;
+
+    if (node == NULL) {
+        return;
+    }
+    if (!g_ascii_string_to_unsigned(
+            node->text + (g_str_has_prefix(node->text, "0o") ? 2 : 0),
+            node->text[0] == '0' ? 8 : 10, 0, 07777, &mode, NULL)) {
+        compose_tree_expect(compose, node, "a mode such as 0440");
+    }
+    g_string_append_printf(options, ",mode=%o", (unsigned)mode);
+}
+
+/* @given has options of mount(8). @mount may be a map with further ones. */
+static void
+add_tmpfs(ComposeService *service, const YamlNode *mount, const char *target,
+          const char *given)
 {
     Compose *compose = service->compose;
-    const char *storage = storage_of(compose, mount);
+    g_auto(GStrv) words = g_strsplit(given, ",", -1);
+    GString *options = g_string_new(is_written(mount) ? ",tmpfs" : ",tmpfs,ro");
 
-    COMPOSE_EACH (node, storage != NULL ? service->services : NULL) {
-        unsigned others = compose_service_count(compose, node);
-
-        others -= strcmp(node->key, service->node->key) == 0;
-        COMPOSE_EACH (other, others > 0 ? mounts_of(compose, node) : NULL) {
-            if (g_strcmp0(storage_of(compose, other), storage) == 0 &&
-                is_written(mount)) {
-                compose_tree_fail(
-                    compose, mount,
-                    "services.%s.volumes cannot be honoured: \"%s\" is shared "
-                    "with %s%s, but each has a disk of its own",
-                    service->node->key, compose_tree_text(mount, "source"),
-                    node == service->node ? "the other replicas of " : "",
-                    node->key);
-            }
+    if (!g_strv_contains((const char *const *)words, "exec")) {
+        g_string_append(options, ",noexec");
+    }
+    for (char **word = words; *word != NULL; word++) {
+        if (g_str_has_prefix(*word, "size=")) {
+            append_size(compose, options, mount, *word + strlen("size="));
+        } else if (g_regex_match_simple("^(ro$|(mode|uid|gid)=)", *word, 0,
+                                        0)) {
+            g_string_append_printf(options, ",%s", *word);
+        } else if (g_str_has_prefix(*word, "nr_")) {
+            compose_keys_note(compose, "nr_blocks and nr_inodes of a tmpfs");
         }
     }
+    append_size(compose, options, mount,
+                compose_tree_text(mount, "tmpfs.size"));
+    append_mode(compose, options, compose_tree_get(mount, "tmpfs.mode"));
+    add_mount(service, mount, target, options);
 }
 
 static void
@@ -149,27 +178,33 @@ is_left_out(Compose *compose, const char *folder, const char *name)
 /* A run must not see its own results. So a folder in which Seedbed runs, or one
  * above it, is taken entry by entry. */
 static void
-add_tree(ComposeService *service, const YamlNode *mount, const char *target,
-         const char *source)
+add_tree(ComposeService *service, const YamlNode *mounts, const YamlNode *mount,
+         const char *target, const char *source)
 {
     Compose *compose = service->compose;
-    const char *whole = host_path(compose, source);
+    const char *whole = compose_storage_host_path(compose, source);
     const char *here = compose_tree_printf(
         compose, "%s/", compose_tree_keep(compose, g_get_current_dir()));
     g_autoptr(GDir) entries =
         g_str_has_prefix(here, compose_tree_printf(compose, "%s/", whole))
             ? g_dir_open(whole, 0, NULL)
             : NULL;
-    const YamlNode *mounts = mounts_of(compose, service->node);
+    const char *shared = compose_tree_text(mount, "shared");
     g_autoptr(GSList) names = NULL;
     const char *name;
 
     if (entries == NULL) {
-        add_file(service, is_written(mount) ? "copy" : "share", mount, target,
-                 source);
+        add_file(
+            service, is_written(mount) && !shared ? "copy" : "share", mount,
+            shared == NULL ? target
+                           : compose_tree_printf(compose, "@%s%s", shared,
+                                                 target + strlen(mount->key)),
+            source);
         return;
     }
-    add_folder(service, mount, target);
+    if (shared == NULL) {
+        add_folder(service, mount, target);
+    }
     while ((name = g_dir_read_name(entries)) != NULL) {
         names = g_slist_insert_sorted(
             names, compose_tree_keep(compose, g_strdup(name)),
@@ -180,7 +215,7 @@ add_tree(ComposeService *service, const YamlNode *mount, const char *target,
 
         if (!is_left_out(compose, whole, at->data) &&
             compose_tree_named(mounts, inner) == NULL) {
-            add_tree(service, mount, inner,
+            add_tree(service, mounts, mount, inner,
                      compose_tree_path(compose, source, at->data));
         }
     }
@@ -199,25 +234,67 @@ is_empty(GDir *entries)
     return name == NULL;
 }
 
+/* Adds a shared volume, or a folder of the disk. */
 static void
-add_bind(ComposeService *service, const YamlNode *mount)
+add_volume(ComposeService *service, const YamlNode *mount)
 {
-    const char *source = compose_tree_text(mount, "source");
-    const char *whole = host_path(service->compose, source);
-    g_autoptr(GDir) entries = g_dir_open(whole, 0, NULL);
+    Compose *compose = service->compose;
+    const char *shared = compose_tree_text(mount, "shared");
+    GString *options = g_string_new(is_written(mount) ? "" : ",ro");
 
-    if (g_regex_match_simple("^/(|(dev|proc|sys)(/.*)?|.*\\.sock)$", whole,
-                             G_REGEX_RAW, 0)) {
+    if (compose_tree_flag(mount, "volume.nocopy",
+                          is_type(mount, "bind") &&
+                              !compose_tree_get(mount, "named"))) {
+        g_string_append(options, ",nocopy");
+    }
+    if (shared != NULL && is_written(mount) && !service->tests) {
+        compose_keys_note(
+            compose,
+            compose_tree_printf(compose,
+                                "disk faults and power losses on the shared %s",
+                                mount->key));
+    }
+    if (shared != NULL) {
+        g_string_append_printf(options, ",volume=%s", shared);
+    } else {
+        add_folder(service, mount, mount->key);
+    }
+    add_mount(service, mount, mount->key, options);
+}
+
+static void
+add_bind(ComposeService *service, const YamlNode *mounts, const YamlNode *mount)
+{
+    Compose *compose = service->compose;
+    const char *whole = compose_tree_text(mount, "storage");
+    g_autoptr(GDir) entries = g_dir_open(whole, 0, NULL);
+    bool empty = entries != NULL ? is_empty(entries)
+                                 : !g_file_test(whole, G_FILE_TEST_EXISTS);
+
+    if (g_regex_match_simple("^/(etc/(localtime|timezone)|dev/u?random)$",
+                             whole, G_REGEX_RAW, 0)) {
+        compose_keys_note(compose, compose_tree_printf(
+                                       compose, "the bind mount of %s", whole));
+    } else if (strcmp(whole, "/dev/shm") == 0) {
+        add_tmpfs(service, mount, mount->key, "exec,mode=1777");
+    } else if (strcmp(whole, "/dev/null") == 0) {
+        compose_tree_put(compose,
+                         compose_service_part(service, "texts", YAML_KIND_MAP),
+                         mount->key, compose_tree_scalar(compose, mount, ""));
+    } else if (g_regex_match_simple("^/(|(dev|proc|sys)(/.*)?|.*\\.sock)$",
+                                    whole, G_REGEX_RAW, 0)) {
         compose_tree_fail(service->compose, mount,
                           "services.%s.volumes cannot be honoured: %s belongs "
                           "to this machine, which a service cannot reach",
                           service->node->key, whole);
-    } else if (entries != NULL ? is_empty(entries)
-                               : !g_file_test(whole, G_FILE_TEST_EXISTS)) {
-        refuse_if_shared(service, mount);
-        add_folder(service, mount, mount->key);
     } else {
-        add_tree(service, mount, mount->key, source);
+        if (empty || compose_tree_get(mount, "shared") != NULL) {
+            add_volume(service, mount);
+        }
+        if (!empty) {
+            add_tree(service, mounts, mount, mount->key,
+                     compose_tree_text(mount, "source"));
+        }
     }
 }
 
@@ -239,6 +316,22 @@ definition_of(ComposeService *service, const char *kind, const YamlNode *name)
         compose, kind, definition,
         compose_tree_printf(compose, "%s.%s", kind, name->text));
     return definition;
+}
+
+/* Compose ignores these keys for a config or secret from a file. */
+static void
+add_owner(ComposeService *service, const YamlNode *item, const char *target)
+{
+    GString *options = g_string_new(NULL);
+
+    COMPOSE_EACH (value, item) {
+        if (value->text != NULL && (strcmp(value->key, "uid") == 0 ||
+                                    strcmp(value->key, "gid") == 0)) {
+            g_string_append_printf(options, ",%s=%s", value->key, value->text);
+        }
+    }
+    append_mode(service->compose, options, compose_tree_get(item, "mode"));
+    add_mount(service, item, target, options);
 }
 
 /* Adds the configs or secrets, whose relative targets start at @folder. */
@@ -265,6 +358,7 @@ add_texts(ComposeService *service, const char *kind, const char *folder)
             compose_tree_put(
                 compose, compose_service_part(service, "texts", YAML_KIND_MAP),
                 target, compose_tree_scalar(compose, item, text));
+            add_owner(service, item, target);
         } else if (definition != NULL) {
             compose_tree_fail(compose, definition,
                               "%s.%s: found no content, expected a file or a "
@@ -278,26 +372,44 @@ void
 compose_mounts_translate(ComposeService *service)
 {
     Compose *compose = service->compose;
+    const YamlNode *node = service->node,
+                   *mounts = compose_storage_mounts(service);
+    const YamlNode *shm = compose_tree_get(node, "shm_size");
 
-    COMPOSE_EACH (mount, mounts_of(compose, service->node)) {
-        if (is_type(mount, "bind")) {
-            add_bind(service, mount);
-            continue;
+    if (compose_tree_flag(node, "read_only", false)) {
+        add_mount(service, node, "/", g_string_new(",ro"));
+    }
+    if (compose_tree_get(service->group, "image") != NULL &&
+        compose_tree_named(mounts, "/dev/shm") == NULL) {
+        add_tmpfs(service, shm ?: compose_tree_scalar(compose, node, ""),
+                  "/dev/shm",
+                  g_strcmp0(compose_tree_text(node, "ipc"), "host") == 0
+                      ? "exec"
+                      : compose_tree_printf(compose, "size=%s",
+                                            shm ? shm->text : "64m"));
+    }
+    COMPOSE_EACH (mount, mounts) {
+        if (compose_tree_get(mount, "named") != NULL) {
+            definition_of(service, "volumes", compose_tree_get(mount, "named"));
         }
-        if (!is_type(mount, "volume") && !is_type(mount, "tmpfs")) {
+        if (is_type(mount, "bind")) {
+            add_bind(service, mounts, mount);
+        } else if (is_type(mount, "volume") ||
+                   compose_tree_get(mount, "shared") != NULL) {
+            add_volume(service, mount);
+        } else if (is_type(mount, "tmpfs")) {
+            add_tmpfs(service, mount, mount->key,
+                      compose_tree_text(mount, "options") ?: "");
+        } else {
             compose_tree_expect(compose, compose_tree_get(mount, "type"),
                                 "bind, volume or tmpfs");
-        } else if (storage_of(compose, mount) != NULL) {
-            definition_of(service, "volumes",
-                          compose_tree_get(mount, "source"));
-            refuse_if_shared(service, mount);
         }
-        add_folder(service, mount, mount->key);
     }
-    COMPOSE_EACH (item, compose_tree_get(service->node, "tmpfs")) {
+    COMPOSE_EACH (item, compose_tree_get(node, "tmpfs")) {
         g_autofree char *path = g_strndup(item->text, strcspn(item->text, ":"));
 
-        add_folder(service, item, target_of(compose, path, "/"));
+        add_tmpfs(service, item, target_of(compose, path, "/"),
+                  (strchr(item->text, ':') ?: ":") + 1);
     }
     add_texts(service, "configs", "/");
     add_texts(service, "secrets", "/run/secrets");
@@ -306,9 +418,9 @@ compose_mounts_translate(ComposeService *service)
 bool
 compose_mounts_persist(const ComposeService *service)
 {
-    COMPOSE_EACH (mount, mounts_of(service->compose, service->node)) {
-        if (is_type(mount, "volume") && is_written(mount) &&
-            storage_of(service->compose, mount) != NULL) {
+    COMPOSE_EACH (mount, compose_storage_mounts(service)) {
+        if (!is_type(mount, "tmpfs") && is_written(mount) &&
+            compose_tree_get(mount, "named") != NULL) {
             return true;
         }
     }

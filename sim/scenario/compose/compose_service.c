@@ -329,7 +329,9 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
 static void
 add_waits(ComposeService *service)
 {
-    COMPOSE_EACH (link, get(service, "links")) {
+    COMPOSE_EACH (link,
+                  compose_tree_merge(service->compose, get(service, "links"),
+                                     get(service, "volumes_from"), true)) {
         g_autofree char *name = g_strndup(link->text, strcspn(link->text, ":"));
 
         add_wait(service, name, link);

@@ -87,7 +87,9 @@ networks: ["default"]
 image: "myapp-Web.App"
 command: ["sh", "-c", "echo \"$X\"", "a b", "", "c\"d"]
 variables: {SINGLE: "It's $ONE", DOUBLE: "a\t$ONE 1", PLAIN: "a#b It's $ONE", ONE: "1"}
-share: {/base: "base", /part: "base", /run/secrets/key: "web.env"}
+/base: "ro,nocopy,volume=bind+5/base"
+/part: "ro,nocopy,volume=bind+5/base"
+share: {"@bind+5/base": "base", /run/secrets/key: "web.env"}
 texts: {/etc/motd: "hello 1"}
 aliases: ["Web.App", "myapp-Web.App-#"]
 ports: ["80:80"]
@@ -96,8 +98,9 @@ restart_on: "failure"
 restart_limit: 3
 command: ["new"]
 variables: {A: "1", B: "yesshell"}
-copy: {/conf: "base/base.yaml"}
-volumes: ["/data", "/new"]
+/conf: "nocopy,volume=bind+5/base/base.yaml"
+volumes: ["/data"]
+/new: "tmpfs,noexec"
 aliases: ["myapp-db-#", "database", "sql"]
 networks: ["back"]
 addresses: ["172.28.0.5"]
@@ -109,10 +112,10 @@ stop: 20 s
 nemesis: [all]
 end_when: [clients]
 after: {db: ready}
-volumes: ["/app", "/results"]
-/app/web.env: "web.env"
+/results: "nocopy,volume=bind+5/results"
+"@bind+5/web.env": "web.env"
 END
-says_not 'debug|/app/out|random'
+says_not 'debug|/out|/old|random'
 [ "$(grep -c never_kill "$folder/stdout")" -eq 1 ] || fail "never_kill"
 
 expect 0 env SHELL_VALUE= "$seedbed" translate compose.yaml --tests tests --set compose.after_faults=9s
@@ -129,7 +132,11 @@ faults: {nemesis: [pause]}
 END
 expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
 has <<'END'
-{name: cache, count: 3, image: "cache:2", aliases: ["part-cache-#"], never_kill: true, cpus: 4}
+count: 3
+image: "cache:2"
+aliases: ["part-cache-#"]
+never_kill: true
+cpus: 4
 {name: more, count: 1, program: echo}
 END
 says_not 'random|compose|end_when'
@@ -179,10 +186,9 @@ done <<'END'
 {a: {image: x, env_file: no}}|2:36: env_file: cannot read no
 {a: {image: x, depends_on: [b]}}|2:39: services.a depends on "b", which does not exist or is not in an active profile
 {a: {image: x, mem_limit: 5x}}|2:26: mem_limit: found "5x", expected a size such as 512m or 2g
-{a: {image: x, volumes: ["v:/v"]}, b: {image: x, volumes: ["v:/w:ro"]}}|2:36: services.a.volumes cannot be honoured: "v" is shared with b, but each has a disk of its own
-{a: {image: x, scale: 2, volumes: ["v:/v"]}}|2:46: services.a.volumes cannot be honoured: "v" is shared with the other replicas of a, but each has a disk of its own
+{a: {image: x, volumes_from: [a]}}|2:41: services.a.volumes_from: found "a", expected another service of the project, and no cycle
+{a: {image: x, shm_size: big}}|2:26: found "big", expected a size such as 512m or 2g
 {a: {image: x, volumes: ["/run/docker.sock:/s"]}}|2:36: services.a.volumes cannot be honoured: /run/docker.sock belongs to this machine, which a service cannot reach
-{a: {image: x, volumes: ["e:/v"]}}|1:20: volumes.e.external cannot be honoured: a volume is a new folder on the service's disk; for existing files, use a bind mount
 {a: {image: x, working_dir: app}}|2:39: nodes.groups.0.workdir: found a relative path, expected one such as /app
 END
 echo 'include: [x.yaml]' >x.yaml
@@ -200,8 +206,20 @@ expect 0 "$seedbed" translate named/compose.yaml --set 'faults.timed=[{at: 1 s, 
 says_not 'nemesis|bursts'
 says 'stop: 10 s'
 echo 'services: {a: {scale: 2, volumes: ["./inbox:/in"]}}' >named/compose.override.yaml
-expect 254 "$seedbed" translate named/compose.yaml
-grep -q 'is shared with the other replicas' "$folder/stderr"
+expect 0 "$seedbed" translate named/compose.yaml
+says '/in: "nocopy,volume=bind.1"'
+says 'without_effect: .*power losses on the shared /in'
+# Files that one container has, or that nobody writes, are not shared.
+cat >x.yaml <<'END'
+services:
+  a: {image: x, volumes: ["./base:/b", "./base/in:/b/in", "./part:/p:ro", "e:/e"]}
+  b: {image: x, volumes: ["./part:/p:ro"]}
+volumes: {e: {external: true}}
+END
+expect 0 "$seedbed" translate x.yaml
+says 'copy: ./b: "base"'
+says 'without_effect: "volumes.external"'
+says_not volume=
 
 if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'; then
     exit 77

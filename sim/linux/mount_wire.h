@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the simulator and a kernel tell each other about mounts.
+ *
+ * Each kernel keeps a replica of the shared volumes that it mounts
+ * (files/replica.h). For each volume, the world keeps the log of all changes,
+ * and lets one kernel write at a time (sim/engine/world_volumes.h). */
+#ifndef SEEDBED_MOUNT_WIRE_H
+#define SEEDBED_MOUNT_WIRE_H
+
+#include "nodes/node.h"
+
+/* The flags of a mount. One that is neither a tmpfs nor shared shows the file
+ * or folder that the node has at its path anyway. */
+enum {
+    MOUNT_TMPFS = 1,
+    MOUNT_SHARED = 2,
+    MOUNT_READ_ONLY = 4,
+    MOUNT_NO_EXEC = 8,
+    MOUNT_NO_COPY = 16,
+};
+#define MOUNT_UNSET UINT32_MAX /* a mode or an owner that is not given */
+
+/* An EFFECT_LOCAL to this channel has one packet. An INPUT_LOCAL from it has
+ * one or more. */
+#define MOUNT_CHANNEL (CHANNEL_MAX - 8)
+
+typedef enum MountPacketKind {
+    /* In the log. */
+    MOUNT_CHANGE = 1, /* only kernels understand the payload */
+    MOUNT_GONE,       /* the kernel of the host has lost power */
+    /* From a kernel. */
+    MOUNT_JOIN,    /* asks for the log, and for all that is added later */
+    MOUNT_WANT,    /* asks for the right to write */
+    MOUNT_RELEASE, /* answers MOUNT_RECALL */
+    /* From the world. */
+    MOUNT_JOINED, /* follows the log that MOUNT_JOIN has asked for */
+    MOUNT_GRANT,  /* follows all changes of earlier writers */
+    MOUNT_RECALL, /* another kernel wants to write */
+} MountPacketKind;
+
+typedef struct MountPacket {
+    uint32_t size; /* with the payload that follows; a multiple of 8 */
+    uint32_t kind;
+    uint32_t volume; /* from 0 */
+    NodeId host;     /* the sender, or the subject of MOUNT_GONE */
+} MountPacket;
+
+#endif
