@@ -21,7 +21,6 @@
 
 #ifdef __x86_64__
 #define PAGE          4096u
-#define PROGRAM_END   0x600000000000u     /* the kernel begins here */
 #define PAGE_HAS_DATA ((uint64_t)3 << 62) /* in pagemap: present or swapped */
 #define FRAMES_MAX    32u
 /* Functions of a runtime that is linked statically, and those that only report
@@ -68,7 +67,7 @@ target_open(pid_t pid)
         /* NOLINTNEXTLINE(cert-err34-c) */
         if (sscanf(*line, "%" SCNx64 "-%" SCNx64 " %4s %*s %*s %" SCNu64,
                    &one.start, &one.end, one.rights, &one.inode) == 4 &&
-            one.end <= PROGRAM_END && one.rights[0] == 'r') {
+            one.end <= MAILBOX_KERNEL && one.rights[0] == 'r') {
             g_array_append_val(self.mappings, one);
         }
     }

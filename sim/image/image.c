@@ -10,6 +10,7 @@
 #include "sim/util/shell_word.h"
 
 #define VARIABLE "SEEDBED_IMAGES"
+#define ADVICE_END "` and " VARIABLE "=images"
 
 typedef struct Answer {
     Image *image;
@@ -155,9 +156,17 @@ set_missing(const char *name, const char *digest, const char *answers,
     shell_word(copy, to);
     g_set_error(
         error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
-        "this machine lacks it; get it with `%s`, or with `%s` and " VARIABLE
-        "=images%s",
+        "this machine lacks it; get it with `%s`, or with `%s" ADVICE_END "%s",
         pull->str, copy->str, answers);
+}
+
+const char *
+image_obstacles(const GError *error)
+{
+    const char *end = strstr(error->message, ADVICE_END);
+
+    g_assert(end != NULL);
+    return end + strlen(ADVICE_END);
 }
 
 static Image *

@@ -41,6 +41,9 @@ typedef struct Image {
  * NULL and sets @error to one line. The first call may take long. Later ones,
  * also of other threads and of forked processes, give the same answer. */
 const Image *image_get(const char *reference, GError **error);
+/* After IMAGE_ERROR_MISSING for a reference without a digest: returns the
+ * errors of engines and sources, each after "; ". Borrowed from @error. */
+const char *image_obstacles(const GError *error);
 /* Returns @reference without its digest. The caller owns the text. */
 char *image_name(const char *reference);
 

@@ -16,12 +16,14 @@
 
 #define LIST           IMAGE_INDEX_LIST
 #define ATTRIBUTES_MAX 4000u /* bytes; as in ext4, they must fit a page */
+#define TAR_BLOCK 512
 
 /* Gives the bytes of one reader's entry to another reader. */
 typedef struct Pipe {
     ImageReader *from;
     GChecksum *checksum; /* or NULL */
     int64_t size;
+    bool padded; /* by read_padded(), behind `size` bytes */
     uint8_t bytes[1 << 16];
 } Pipe;
 
@@ -56,6 +58,21 @@ read_pipe(ImageReader *to, void *data, const void **bytes)
         size = -1;
     } else if (pipe->checksum != NULL) {
         g_checksum_update(pipe->checksum, pipe->bytes, size);
+    }
+    return size;
+}
+
+/* Some tools end a layer with the last byte of its last file. */
+static la_ssize_t
+read_padded(ImageReader *to, void *data, const void **bytes)
+{
+    Pipe *pipe = data;
+    la_ssize_t size = read_pipe(to, data, bytes);
+
+    if (size == 0 && !pipe->padded && archive_filter_count(to) == 1) {
+        pipe->padded = true;
+        size = -pipe->size & (TAR_BLOCK - 1);
+        memset(pipe->bytes, 0, (size_t)size);
     }
     return size;
 }
@@ -111,7 +128,7 @@ write_content(const char *folder, unsigned number, ImageReader *tar,
 
 /* Returns NULL, or what went wrong. */
 static const char *
-read_entries(const char *folder, ImageReader *tar, GVariantBuilder *list)
+read_entries(const char *folder, ImageReader *tar, const Pipe *pipe, GVariantBuilder *list)
 {
     int64_t room = IMAGE_LAYER_SIZE_MAX;
     struct archive_entry *entry;
@@ -127,6 +144,7 @@ read_entries(const char *folder, ImageReader *tar, GVariantBuilder *list)
         const char *target = link ?: archive_entry_symlink(entry) ?: "";
         mode_t mode = link != NULL ? 0 : archive_entry_mode(entry);
         int64_t size = S_ISREG(mode) ? archive_entry_size(entry) : 0;
+        int64_t start = archive_filter_bytes(tar, 0);
 
         if (size < 0 || (room -= size) < 0) {
             return "its files have more than 32 GiB";
@@ -140,6 +158,10 @@ read_entries(const char *folder, ImageReader *tar, GVariantBuilder *list)
         if (S_ISREG(mode) &&
             (problem = write_content(folder, number, tar, size)) != NULL) {
             return problem;
+        }
+        if (pipe->padded && start + size > pipe->size &&
+            archive_entry_sparse_count(entry) == 0) {
+            return "it ends within a file, so it is damaged";
         }
         g_variant_builder_add(list, "(^ay^ay@ayuuutx)", path, target,
                               attributes_of(entry), mode,
@@ -171,8 +193,8 @@ fill(const char *folder, const char *digest, ImageReader *from, GError **error)
     if (archive_read_open(plain, pipes, NULL, read_pipe, NULL) == ARCHIVE_OK &&
         archive_read_next_header(plain, &(struct archive_entry *){0}) ==
             ARCHIVE_OK) {
-        problem = archive_read_open(tar, pipes + 1, NULL, read_pipe, NULL) == 0
-                      ? read_entries(folder, tar, entries)
+        problem = archive_read_open(tar, pipes + 1, NULL, read_padded, NULL) == 0
+                      ? read_entries(folder, tar, pipes + 1, entries)
                       : archive_error_string(tar);
         while (problem == NULL && read_pipe(tar, pipes + 1, &rest) > 0) {
         }

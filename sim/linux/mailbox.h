@@ -16,7 +16,10 @@
 
 #include "nodes/effects.h"
 
-#define MAILBOX_ADDRESS    0x600100000000u
+/* The kernel's lowest address, as in local.mk. Sanitizers claim fixed ranges
+ * up to 0x7e8000000000, and expect libraries and stacks above that. */
+#define MAILBOX_KERNEL     0x7ef000000000u
+#define MAILBOX_ADDRESS    0x7ef100000000u
 #define MAILBOX_DESCRIPTOR 3 /* of its memory file, when the kernel starts */
 
 #define MAILBOX_EFFECTS_MAX   16384u

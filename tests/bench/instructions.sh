@@ -43,11 +43,11 @@ count() {
     echo "$1 $sum"
 }
 
-# count_kernel NAME SCENARIO: the kernel's code begins at 0x600000000000. Real
+# count_kernel NAME SCENARIO: the kernel's code begins at 0x7ef000000000. Real
 # time decides how often it waits for its turn, so the waits do not count.
 count_kernel() {
     expect 0 env ASAN_OPTIONS=detect_leaks=0 strace -f -i -o trace "$seedbed" run "$2" --no-out
-    calls=$(grep -E '\[0000600000.{6}\] [a-z]' trace | grep -vcE 'FUTEX_WAIT|rt_sigreturn')
+    calls=$(grep -E '\[00007ef000.{6}\] [a-z]' trace | grep -vcE 'FUTEX_WAIT|rt_sigreturn')
     signals=$(grep -cE -e '--- SIG(SYS|SEGV|ILL|TRAP) ' trace)
     printf '%s\n' "$1-real-calls $calls" "$1-real-signals $signals"
 }

@@ -25,11 +25,11 @@
 
 #define BASE_PAGE ((uintptr_t)4096)
 /* Programs live below, and the kernel's code is linked here. */
-#define BASE_KERNEL ((uintptr_t)0x600000000000)
-#define BASE_STACKS ((uintptr_t)0x600200000000)
-#define BASE_COPIES ((uintptr_t)0x600300000000)
-#define BASE_HEAP   ((uintptr_t)0x600400000000)
-#define BASE_END    ((uintptr_t)0x600800000000)
+#define BASE_KERNEL ((uintptr_t)MAILBOX_KERNEL)
+#define BASE_STACKS ((uintptr_t)0x7ef200000000)
+#define BASE_COPIES ((uintptr_t)0x7ef300000000)
+#define BASE_HEAP   ((uintptr_t)0x7ef400000000)
+#define BASE_END    ((uintptr_t)0x7ef800000000)
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define PRINTF(at)      __attribute__((format(printf, at, (at) + 1)))

@@ -163,6 +163,33 @@ real_file_mapping(int fd, bool shared)
     file->privately |= !shared;
 }
 
+/* Without a reserve, the machine's free memory decides nothing. */
+long
+real_file_map(uintptr_t start, size_t size, int protection, bool shared, int fd,
+              off_t offset)
+{
+    long result;
+
+    if (fd >= 0) {
+        real_file_mapping(fd, shared);
+    }
+    result = REAL(mmap, start, size, protection,
+                  (shared ? MAP_SHARED : MAP_PRIVATE) |
+                      (fd < 0 ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
+                  fd, offset);
+    if (result == -EPERM && fd >= 0 && (protection & PROT_EXEC)) {
+        char link[32], path[256] = "";
+
+        base_format(link, sizeof link, "/proc/self/fd/%d", fd);
+        REAL(readlinkat, AT_FDCWD, link, path, sizeof path - 1);
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "a file system that is mounted noexec has its program %s; "
+                      "move the program, or for an image set XDG_CACHE_HOME",
+                      path);
+    }
+    return result;
+}
+
 RealFileUndo
 real_file_record(void)
 {

@@ -33,7 +33,11 @@ void real_file_close(int fd);
 int real_file_changing(int fd);
 /* Returns 0 or a negative errno value. */
 long real_file_resize(int fd, uint64_t size);
-/* Call it before @fd is mapped. */
+/* As mmap() at the fixed address @start. If @fd is negative, the memory is
+ * anonymous. Ends the run if the machine forbids to run the file. */
+long real_file_map(uintptr_t start, size_t size, int protection, bool shared,
+                   int fd, off_t offset);
+/* Call it before @fd is mapped in another way. */
 void real_file_mapping(int fd, bool shared);
 
 /* Begins to record changes. Recordings may be nested. Like real_file_undo(), it

@@ -87,6 +87,7 @@ typedef struct Process {
     bool is_check;      /* see supervisor/health.h */
     bool is_subreaper;  /* it adopts the orphans among its descendants */
     bool has_executed;  /* a program, since it was forked */
+    bool has_traced;    /* it may be the tracer of a thread */
     bool no_huge_pages; /* see PR_SET_THP_DISABLE */
     unsigned personality;
     int exit_signal;  /* for its parent */
@@ -173,6 +174,9 @@ typedef struct Thread {
     /* The instruction whose fault it handles, or 0; and since when. */
     uintptr_t crash_address;
     SimTime crash_at;
+
+    const Process *tracer; /* has stopped the thread with ptrace(), or NULL */
+    bool tracer_knows;     /* wait4() has reported that stop */
 
     unsigned stack; /* its number */
     void *stack_pointer;

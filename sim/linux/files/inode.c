@@ -317,8 +317,10 @@ count_links(const Inode *inode)
 {
     nlink_t count = 2;
 
-    if (!S_ISDIR(inode->mode) || inode->volume == VOLUME_SYSTEM ||
-        inode->refresh != NULL || inode->links == 0) {
+    if (S_ISDIR(inode->mode) && inode->row != NULL) {
+        inode->refresh((Inode *)inode, NULL); /* as for /proc/ID/task */
+    } else if (!S_ISDIR(inode->mode) || inode->volume == VOLUME_SYSTEM ||
+               inode->refresh != NULL || inode->links == 0) {
         return inode->links;
     }
     for (unsigned i = 0; i < inode->entry_count; i++) {

@@ -7,8 +7,8 @@
 #include "sim/linux/kernel/mappings.h"
 
 /* Mappings are placed below this address, and the first stack above it. */
-#define AREAS_TOP         ((uintptr_t)0x5f0000000000)
-#define AREAS_STACK_END   ((uintptr_t)0x5ffffffff000)
+#define AREAS_TOP         ((uintptr_t)0x7eef00000000)
+#define AREAS_STACK_END   ((uintptr_t)0x7eeffffff000)
 #define AREAS_STACK_SIZE  ((uintptr_t)8 << 20)
 #define AREAS_BREAKPOINTS 16u
 #define AREAS_CALL_SITES  48u

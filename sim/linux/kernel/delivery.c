@@ -180,7 +180,8 @@ delivery_run(long call)
     for (;;) {
         int number;
 
-        while (process->stopped) {
+        while (process->stopped ||
+               (self->tracer != NULL && !thread_is_killed(process))) {
             thread_wait_firmly(&process->stopped);
         }
         if (self->has_blocked_before &&

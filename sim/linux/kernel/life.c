@@ -14,6 +14,7 @@
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/pidfd.h"
 #include "sim/linux/kernel/semaphores.h"
+#include "sim/linux/kernel/sys_ptrace.h"
 #include "sim/linux/kernel/sys_time.h"
 
 #define STACK_SPARE ((uintptr_t)128 << 10) /* that Linux gives a new stack */
@@ -315,6 +316,7 @@ life_end_process(int status)
     }
     process->space = NULL;
     pty_leave(process);
+    sys_ptrace_release(process);
     abandon_children(process);
     life_end_vfork(process);
     thread_tell_parent(process, status);

@@ -172,15 +172,9 @@ map_or_die(uintptr_t start, size_t size, int protection, const Image *image,
     Areas *areas = areas_current();
     int real = image != NULL ? image->real : -1;
 
-    if (real >= 0) {
-        real_file_mapping(real, false);
-    }
     if (start < 16 * BASE_PAGE || start >= BASE_KERNEL ||
         size > BASE_KERNEL - start ||
-        REAL(mmap, start, size, protection,
-             MAP_PRIVATE | MAP_FIXED | MAP_NORESERVE |
-                 (real < 0 ? MAP_ANONYMOUS : 0),
-             real, offset) < 0) {
+        real_file_map(start, size, protection, false, real, offset) < 0) {
         life_end_process(SIGSEGV);
     }
     areas_mark(areas, start, size, true);
@@ -317,7 +311,7 @@ forget_old_program(Process *process)
         thread_fork_space(life_new_space(process));
     }
     life_end_vfork(process);
-    REAL(munmap, 0, BASE_KERNEL);
+    real_need(REAL(munmap, 0, BASE_KERNEL));
     areas_free(process->space->areas, process);
     process->space->areas = areas_copy(NULL);
     descriptor_close_on_exec(process);

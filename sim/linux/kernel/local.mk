@@ -40,6 +40,7 @@ seedbed_linux_SOURCES += %D%/sys_placement.c
 seedbed_linux_SOURCES += %D%/sys_poll.c
 seedbed_linux_SOURCES += %D%/sys_process.c
 seedbed_linux_SOURCES += %D%/sys_scheduling.c
+seedbed_linux_SOURCES += %D%/sys_ptrace.c %D%/sys_ptrace.h
 seedbed_linux_SOURCES += %D%/sys_shm.c
 seedbed_linux_SOURCES += %D%/sys_signal.c
 seedbed_linux_SOURCES += %D%/sys_time.c %D%/sys_time.h

@@ -11,6 +11,9 @@
 
 /* Threads share all of these, and processes none. */
 #define AS_THREAD (CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD)
+/* The tracer of LeakSanitizer. It leaves the descriptors and the working folder
+ * as they are, so it gets copies. */
+#define AS_TRACER (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_UNTRACED)
 #define NAMESPACES                                                             \
     (CLONE_NEWNS | CLONE_NEWCGROUP | CLONE_NEWUTS | CLONE_NEWIPC |             \
      CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWTIME |             \
@@ -82,7 +85,7 @@ check(const struct clone_args *request)
         return -EINVAL;
     }
     if ((flags & NAMESPACES) || request->set_tid != 0 ||
-        (shared != 0 && shared != AS_THREAD)) {
+        (shared != 0 && shared != AS_THREAD && flags != AS_TRACER)) {
         return refusal_error(flags & NAMESPACES ? EPERM : EINVAL,
                              "clone() with the flags 0x%lx", flags);
     }

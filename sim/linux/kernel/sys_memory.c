@@ -191,20 +191,6 @@ is_heap(size_t size, int protection, int flags)
            !(is_reserve && (protection & PROT_WRITE));
 }
 
-/* Without a reserve, the machine's free memory decides nothing. */
-static long
-map_really(uintptr_t start, size_t size, int protection, bool shared, int real,
-           off_t offset)
-{
-    if (real >= 0) {
-        real_file_mapping(real, shared);
-    }
-    return REAL(mmap, start, size, protection,
-                (shared ? MAP_SHARED : MAP_PRIVATE) |
-                    (real < 0 ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
-                real, offset);
-}
-
 long
 sys_mmap(char *address, size_t size, int protection, int flags, int fd,
          off_t offset)
@@ -247,7 +233,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         anonymous = anonymous_new(size);
         offset = (off_t)((size_t)offset % BASE_PAGE);
     }
-    result = map_really(start, size, protection, shared,
+    result = real_file_map(start, size, protection, shared,
                         anonymous != NULL ? anonymous->real : real, offset);
     if (result >= 0) {
         areas_mark(areas_current(), start, size, true);

@@ -13,6 +13,7 @@
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/kernel/sys_credentials.h"
+#include "sim/linux/kernel/sys_ptrace.h"
 #include "sim/linux/kernel/pidfd.h"
 
 #define WAIT_FLAGS                                                             \
@@ -128,6 +129,12 @@ sys_wait4(int id, int *status, int flags, struct rusage *usage)
 
     if ((unsigned)flags & ~WAIT_FLAGS) {
         return -EINVAL;
+    }
+    if (sys_ptrace_take_stop(id)) {
+        if (status != NULL) {
+            USER_PUT(status, W_STOPCODE(SIGSTOP));
+        }
+        return id;
     }
     child = await_child(id, flags | WEXITED);
     if (child == NULL) {

@@ -5,6 +5,7 @@ Adds an image to the OCI layout PATH, or writes an archive as `docker save`
 does. CONFIG is the JSON of its "config". Each line of ENTRIES is "layer", or
 "TYPE MODE OWNER PATH ARGUMENT". The types are f (with a text), c (a copy of a
 file), d, l (symbolic link), h (hard link) and b (a huge size without bytes).
+$LAYER_SIZE cuts the last layer to so many bytes.
 """
 import gzip
 import hashlib
@@ -77,6 +78,7 @@ def write_docker(path, name, config, layers):
 def main(form, path, name, config):
     layers = [b"".join(map(entry, part.strip().splitlines())) + bytes(1024)
               for part in sys.stdin.buffer.read().decode().split("layer\n")]
+    layers[-1] = layers[-1][:int(os.environ.get("LAYER_SIZE", len(layers[-1])))]
     whole = json.dumps({
         "os": "linux", "architecture": os.environ.get("PLATFORM", "amd64"),
         "config": json.loads(config),

@@ -245,6 +245,25 @@ printed 'its interpreter is missing'
 refused 'found several images' --set nodes.image=./glibc
 refused 'has no image 3' --set nodes.image=./glibc:3
 
+refused 'make it with .make it.; docker says: the daemon is down' \
+    --set nodes.image=absent --set 'nodes.build=make it'
+
+# A layer may lack its padding, but no byte of a file.
+for size in 517 518; do
+    printf 'c 755 0 cat %s\nlayer\nf 644 0 note hello\n' "$busybox" |
+        (export LAYER_SIZE=$size && image oci cut $size '{"Cmd": ["/cat", "note"]}') >first
+done
+run 0 --set nodes.image=./cut:518
+printed '\| hello$'
+refused 'it ends within a file' --set nodes.image=./cut:517
+
+mkdir noexec
+if unshare -rm mount -t tmpfs none noexec; then
+    expect 2 unshare -rm sh -c 'mount -t tmpfs -o noexec none noexec && exec env "$@"' sh \
+        XDG_CACHE_HOME="$folder/noexec" "$seedbed" run s.yaml --no-out --set nodes.image=./cut:518
+    says 'mounted noexec has its program .*/noexec/seedbed/.*XDG_CACHE_HOME'
+fi
+
 # pattern, entry
 bad() {
     echo "$2" | image docker bad.tar bad '{}' >first

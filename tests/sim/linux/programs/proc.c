@@ -60,6 +60,14 @@ number_after(const char *text)
     return strtol(strstr(content, text) + strlen(text), NULL, 10);
 }
 
+static long
+links(const char *path)
+{
+    struct stat facts;
+
+    return stat(path, &facts) ?: (long)facts.st_nlink;
+}
+
 static void *
 help(void *barrier)
 {
@@ -81,9 +89,13 @@ threads(void)
     CPU_SET(cpu, &cpus);
     SHOW(sched_setaffinity(0, sizeof cpus, &cpus));
     SHOW(sched_getaffinity(1 << 30, sizeof cpus, &cpus));
+    SHOW(links("/proc/self/task"));
     pthread_barrier_init(&barrier, NULL, 2);
     pthread_create(&helper, NULL, help, &barrier);
     pthread_barrier_wait(&barrier);
+    SHOW(links("/proc/self/task"));
+    SHOW(links("/proc/self/fd"));
+    SHOW(links("/proc/self") > 2 && links("/proc") > 2);
     SHOW(pthread_setname_np(helper, "helper"));
     SHOW(load("/proc/self/task/%d/status", helper_id));
     SHOW(has("Name:\thelper\n") && has("Threads:\t2\n"));
