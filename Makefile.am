@@ -152,7 +152,8 @@ if FUZZ
 	@$(MAKE) $(AM_MAKEFLAGS) $(FUZZERS)
 	@for fuzzer in $(FUZZERS); do \
 	  echo "  FUZZ     $$fuzzer"; \
-	  $$fuzzer $(FUZZ_FLAGS) -artifact_prefix=$$fuzzer- \
+	  seeds=$$(ls -d $(top_srcdir)/tests/fuzz/seeds/$${fuzzer##*/}/* 2>/dev/null | paste -sd,); \
+	  $$fuzzer $(FUZZ_FLAGS) -artifact_prefix=$$fuzzer- $${seeds:+-seed_inputs=$$seeds} \
 	    >$$fuzzer.log 2>&1 || { tail -n 40 $$fuzzer.log; exit 1; }; \
 	done
 else

@@ -2,9 +2,11 @@
 # libFuzzer targets. All that they call is instrumented: --enable-fuzz.
 FUZZERS =
 FUZZERS += %D%/fuzz_broker
+FUZZERS += %D%/fuzz_compose
 FUZZERS += %D%/fuzz_control
 FUZZERS += %D%/fuzz_frame
 FUZZERS += %D%/fuzz_history
+FUZZERS += %D%/fuzz_image
 FUZZERS += %D%/fuzz_job_trace
 FUZZERS += %D%/fuzz_kv_request
 FUZZERS += %D%/fuzz_linear
@@ -15,6 +17,7 @@ FUZZERS += %D%/fuzz_raft_wire
 FUZZERS += %D%/fuzz_report
 FUZZERS += %D%/fuzz_scenario
 FUZZERS += %D%/fuzz_tasks
+FUZZERS += %D%/fuzz_test_report
 FUZZERS += %D%/fuzz_tlv
 FUZZERS += %D%/fuzz_toml
 %C%_fuzz_toml_LDADD = libmycelium.a $(LDADD)
@@ -23,4 +26,4 @@ FUZZERS += %D%/fuzz_web
 EXTRA_PROGRAMS += $(FUZZERS)
 %D%/%: LTO_LINK = -fsanitize=fuzzer
 
-EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/README.md %D%/seeds
