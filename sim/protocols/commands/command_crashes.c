@@ -110,7 +110,9 @@ command_crashes_step(CommandCrashes *self, NodeId id, const Record *record)
     }
     found = crash_report_read(output->text->str + output->start, CRASH_AT_START,
                               &report);
-    if (checks_now(self->checks) > output->begun_at + PANIC_TIME ||
+    /* A sanitizer may first wait for a program that reads symbols. */
+    if (checks_now(self->checks) >
+            output->begun_at + (report.sanitizer ? BURST_GAP : PANIC_TIME) ||
         (!report.sanitizer && (found || !is_doubtful(output->first_line)) &&
          (report.complete ||
           output->wakes_at > record->input->now + PANIC_SLEEP))) {

@@ -84,6 +84,28 @@ command_last_words_note(CommandChecks *self, NodeId id)
     }
 }
 
+/* Returns NULL unless @lines say that a sanitizer itself cannot work. The caller
+ * owns the text. */
+static char *
+sanitizer_obstacle(const char *lines)
+{
+    g_auto(GStrv) parts =
+        strstr(lines, "Sanitizer") == NULL
+            ? NULL
+            : g_regex_split_simple(
+                  "(\\w+Sanitizer):? (?:CHECK failed: sanitizer_allocator|"
+                  "failed to allocate .* at address|can not mmap|requires a "
+                  "kernel|"
+                  "unexpected memory mapping|has encountered a fatal error)",
+                  lines, G_REGEX_RAW, 0);
+
+    return parts == NULL || parts[1] == NULL
+               ? NULL
+               : g_strdup_printf("%s cannot run here; lift any `ulimit -v`, or "
+                                 "build the program without it",
+                                 parts[1]);
+}
+
 char *
 command_last_words_cause(const CommandChecks *self, NodeId id, uint64_t process,
                          const char *message)
@@ -94,11 +116,7 @@ command_last_words_cause(const CommandChecks *self, NodeId id, uint64_t process,
     for (unsigned i = 0; i < MIN(host->line_count, COMMAND_LINES_KEPT); i++) {
         g_string_append_printf(lines, "\n%s", host->lines[i]);
     }
-    if (strstr(lines->str, "Sanitizer: CHECK failed: sanitizer_allocator") !=
-        NULL) {
-        return g_strdup("this sanitizer needs addresses that Seedbed uses; "
-                        "build the program without it");
-    }
-    return command_refusals_cause(&host->refusals, process, lines->str,
-                                  checks_now(self->checks));
+    return sanitizer_obstacle(lines->str)
+               ?: command_refusals_cause(&host->refusals, process, lines->str,
+                                         checks_now(self->checks));
 }

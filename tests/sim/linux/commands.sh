@@ -32,3 +32,16 @@ printed_times() {
         fail "'$2' was not printed $1 times:
 $(head -60 run/output.txt)"
 }
+
+# exit code, options: a seed has the same digest after a snapshot as in `run`.
+snapshots_agree() {
+    code=$1
+    shift
+    rm -rf swept
+    expect "$code" "$seedbed" sweep s.yaml --seeds 1..3 --jobs 1 --out swept "$@"
+    says 'saved the start of 2 of 3'
+    run "$code" --seed 3 "$@"
+    digest=$("$build/tests/sim/sweep/ask_sqlite" swept/results.sqlite \
+        'SELECT digest FROM runs WHERE seed = 3')
+    grep -q "${digest:?}" run/run.json || fail "another digest after a snapshot: $*"
+}
