@@ -165,14 +165,17 @@ start_kernel(Machine *self, GError **error)
     if (reason != 0) {
         g_set_error(error, CARRIER_ERROR, 0, "cannot start " KERNEL ": %s",
                     g_strerror(reason));
-    } else if (self->cpu >= 0) {
+        return false;
+    }
+    memory_guard_offer(self->group);
+    if (self->cpu >= 0) {
         cpu_set_t cores;
 
         CPU_ZERO(&cores);
         CPU_SET((size_t)self->cpu, &cores);
         sched_setaffinity(self->group, sizeof cores, &cores);
     }
-    return reason == 0;
+    return true;
 }
 
 static bool
@@ -343,13 +346,28 @@ cluster_linux_wake(uint32_t *word, uint32_t value)
     syscall(SYS_futex, word, FUTEX_WAKE, 1);
 }
 
+/* Kills the node and returns false if it uses too much real memory. */
+static bool
+fits_machine(Machine *self)
+{
+    self->overuse =
+        memory_guard_check(&self->guard, self->group, self->mailbox->memory);
+    if (self->overuse != NULL) {
+        kill(-self->group, SIGKILL);
+    }
+    return self->overuse == NULL;
+}
+
 bool
 cluster_linux_await(Machine *self, uint32_t *word, uint32_t value, int *status)
 {
+    const struct timespec period = {0, MEMORY_GUARD_PERIOD_US * 1000};
+
     while (__atomic_load_n(word, __ATOMIC_ACQUIRE) == value) {
-        if (syscall(SYS_futex, word, FUTEX_WAIT, value,
-                    &(struct timespec){1, 0}) != 0 &&
-            errno == ETIMEDOUT && !cluster_linux_reap(self, status)) {
+        if (syscall(SYS_futex, word, FUTEX_WAIT, value, &period) != 0 &&
+            errno == ETIMEDOUT &&
+            (!cluster_linux_reap(self, status) ||
+             (word == &self->mailbox->turn && !fits_machine(self)))) {
             return false;
         }
     }
@@ -365,6 +383,7 @@ take_turns(Machine *self, int *status)
 
     cluster_linux_wake(turn, MAILBOX_TURN_KERNEL);
     return cluster_linux_await(self, turn, MAILBOX_TURN_KERNEL, status) &&
+           fits_machine(self) &&
            (self->reaped >= self->mailbox->ended ||
             cluster_linux_reap(self, status));
 }
@@ -477,6 +496,8 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
         give_up(fx, MAILBOX_DEFEAT_DIVERGED,
                 g_strdup("it made other calls when it was rewound to count a "
                          "long computation"));
+    } else if (!served && self->overuse != NULL) {
+        give_up(fx, MAILBOX_DEFEAT_LIMIT, g_strdup(self->overuse));
     } else if (!served) {
         give_up(fx, MAILBOX_DEFEAT_LIMIT,
                 g_strdup_printf("the real machine has ended its process: %s",

@@ -6,6 +6,7 @@
 #include "sim/carriers/cluster_linux.h"
 #include "sim/carriers/debugger.h"
 #include "sim/carriers/input_log.h"
+#include "sim/carriers/memory_guard.h"
 #include "sim/linux/mailbox.h"
 
 typedef struct Machine {
@@ -19,6 +20,8 @@ typedef struct Machine {
     int cpu;
     InputLog *inputs;         /* NULL before the first start */
     const Debugger *debugger; /* may be NULL */
+    MemoryGuard guard;
+    const char *overuse; /* why the guard has ended the node, or NULL */
 } Machine;
 
 /* Returns all machines of this process. Borrowed. */

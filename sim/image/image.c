@@ -9,7 +9,7 @@
 #include "sim/image/image_engine.h"
 #include "sim/util/shell_word.h"
 
-#define VARIABLE "SEEDBED_IMAGES"
+#define VARIABLE   "SEEDBED_IMAGES"
 #define ADVICE_END "` and " VARIABLE "=images"
 
 typedef struct Answer {

@@ -16,7 +16,7 @@
 
 #define LIST           IMAGE_INDEX_LIST
 #define ATTRIBUTES_MAX 4000u /* bytes; as in ext4, they must fit a page */
-#define TAR_BLOCK 512
+#define TAR_BLOCK      512
 
 /* Gives the bytes of one reader's entry to another reader. */
 typedef struct Pipe {
@@ -128,7 +128,8 @@ write_content(const char *folder, unsigned number, ImageReader *tar,
 
 /* Returns NULL, or what went wrong. */
 static const char *
-read_entries(const char *folder, ImageReader *tar, const Pipe *pipe, GVariantBuilder *list)
+read_entries(const char *folder, ImageReader *tar, const Pipe *pipe,
+             GVariantBuilder *list)
 {
     int64_t room = IMAGE_LAYER_SIZE_MAX;
     struct archive_entry *entry;
@@ -193,9 +194,10 @@ fill(const char *folder, const char *digest, ImageReader *from, GError **error)
     if (archive_read_open(plain, pipes, NULL, read_pipe, NULL) == ARCHIVE_OK &&
         archive_read_next_header(plain, &(struct archive_entry *){0}) ==
             ARCHIVE_OK) {
-        problem = archive_read_open(tar, pipes + 1, NULL, read_padded, NULL) == 0
-                      ? read_entries(folder, tar, pipes + 1, entries)
-                      : archive_error_string(tar);
+        problem =
+            archive_read_open(tar, pipes + 1, NULL, read_padded, NULL) == 0
+                ? read_entries(folder, tar, pipes + 1, entries)
+                : archive_error_string(tar);
         while (problem == NULL && read_pipe(tar, pipes + 1, &rest) > 0) {
         }
     }

@@ -201,6 +201,7 @@ typedef struct Mailbox {
     /* When threads have left the kernel so often, a long computation begins.
      * The marks are in order, and outlast a rewind. */
     uint64_t marks[MAILBOX_MARKS_MAX];
+    uint64_t memory; /* the larger of the settings memory and memory_limit */
     bool can_rewind; /* the carrier has kept all inputs */
     MailboxSnapshot snapshots[MAILBOX_SNAPSHOTS_MAX];
     bool snapshots_spoiled; /* a future has done what cannot be undone */
@@ -266,6 +267,9 @@ enum {
     MAILBOX_PROBE_STALL,
     /* MailboxService, its value */
     MAILBOX_PROBE_SERVICE,
+    /* 1 if the largest process is killed at the memory limit, or 0 if only
+     * pages without an exact count exceed that; the name of the process */
+    MAILBOX_PROBE_MEMORY,
 };
 
 /* The values of those probes by name. */

@@ -98,6 +98,7 @@ typedef struct ScenarioCommand {
     char **networks, **ports, **hosts; /* see scenario_networks.h */
     SimTime recovery;                  /* the key tests.recovery */
     unsigned cpus;
+    uint64_t memory_limit; /* 0: none */
     char *disk_model;
     char *user;                    /* a name or a number; NULL: the default */
     char *log[SCENARIO_LOG_COUNT]; /* regular expressions */

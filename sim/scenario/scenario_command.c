@@ -32,7 +32,8 @@ static const char *const command_keys[] = {
     "keep",      "restart_on", "restart_limit", "job",        "health",
     "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
     "workdir",   "volumes",    "tests",         "build",      "init",
-    "networks",  "ports",      "hosts",         "mounts",     NULL};
+    "networks",  "ports",      "hosts",         "mounts",     "memory_limit",
+    NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 

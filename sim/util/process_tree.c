@@ -102,3 +102,46 @@ process_tree_memory_max(void)
     return cgroup_limit(":memory:", "/sys/fs/cgroup/memory",
                         "/memory.limit_in_bytes", most);
 }
+
+uint64_t
+process_tree_memory_available(void)
+{
+    g_autofree char *text = read_text(g_strdup("/proc/meminfo"));
+
+    return *text != '\0' ? number_after(text, "MemAvailable:") << 10
+                         : INT64_MAX;
+}
+
+static uint64_t
+bytes_of(pid_t pid, bool divided)
+{
+    static const char *const keys[2][3] = {
+        {"\nRssAnon:", "\nRssShmem:", "\nVmSwap:"},
+        {"\nPss_Anon:", "\nPss_Shmem:", "\nSwapPss:"}};
+    g_autofree char *status =
+        read_text(g_strdup_printf("/proc/%d/status", pid));
+    g_autofree char *shares =
+        divided ? read_text(g_strdup_printf("/proc/%d/smaps_rollup", pid))
+                : NULL;
+    uint64_t sum = number_after(status, "\nVmPTE:");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(keys[0]); i++) {
+        sum += number_after(shares ?: status, keys[divided][i]);
+    }
+    return sum << 10;
+}
+
+uint64_t
+process_tree_group_bytes(pid_t group, bool divided)
+{
+    g_autoptr(GDir) all = g_dir_open("/proc", 0, NULL);
+    uint64_t sum = 0;
+
+    g_assert(group > 0);
+    for (const char *name; all != NULL && (name = g_dir_read_name(all));) {
+        pid_t pid = (pid_t)number_after(name, "");
+
+        sum += pid > 0 && getpgid(pid) == group ? bytes_of(pid, divided) : 0;
+    }
+    return sum;
+}

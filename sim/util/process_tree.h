@@ -3,6 +3,7 @@
 #ifndef SEEDBED_PROCESS_TREE_H
 #define SEEDBED_PROCESS_TREE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -18,5 +19,10 @@ typedef struct ProcessTreeUsage {
 ProcessTreeUsage process_tree_usage(pid_t root);
 /* Returns the machine's memory, or less if a cgroup limits this process. */
 uint64_t process_tree_memory_max(void);
+/* Returns the bytes that the machine can give without swapping. */
+uint64_t process_tree_memory_available(void);
+/* Returns the memory, swap and page tables of the process group @group. A
+ * shared page counts once for each process, unless @divided, which is slow. */
+uint64_t process_tree_group_bytes(pid_t group, bool divided);
 
 #endif

@@ -73,6 +73,7 @@ real_confine(void)
         ALLOW(fallocate),
         ALLOW(clone),
         ALLOW(prctl),
+        ALLOW(getrusage),
         ALLOW(getpid),
         ALLOW(getppid),
         ALLOW(setpgid),

@@ -182,10 +182,11 @@ real_file_map(uintptr_t start, size_t size, int protection, bool shared, int fd,
 
         base_format(link, sizeof link, "/proc/self/fd/%d", fd);
         REAL(readlinkat, AT_FDCWD, link, path, sizeof path - 1);
-        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "a file system that is mounted noexec has its program %s; "
-                      "move the program, or for an image set XDG_CACHE_HOME",
-                      path);
+        border_defeat(
+            MAILBOX_DEFEAT_LIMIT, 0,
+            "a file system that is mounted noexec has its program %s; "
+            "move the program, or for an image set XDG_CACHE_HOME",
+            path);
     }
     return result;
 }

@@ -30,6 +30,7 @@ Thread *thread_current;
 bool thread_paused;
 unsigned thread_holds;
 void (*thread_on_resume)(void), (*thread_on_choice)(void);
+void (*thread_on_suspend)(Space *here);
 void (*thread_on_snapshot)(Space *here, bool leads);
 bool thread_has_wrfsbase;
 
@@ -574,6 +575,9 @@ resume(Space *here, Thread *thread)
     }
     slice_left = 1 + dice_below(border_random(), slice_max);
     switch_stack(&scheduler, thread->stack_pointer);
+    if (thread_on_suspend != NULL) {
+        thread_on_suspend(here);
+    }
 }
 
 void

@@ -62,6 +62,8 @@ typedef struct Space {
     int real_process; /* 0: the first */
     uintptr_t thread_pointer;
     struct Areas *areas; /* what is mapped */
+    long faults;         /* page faults that memory_limit.c has seen */
+    int faults_of;       /* the value of real_process at that time */
 } Space;
 
 typedef TAILQ_HEAD(Threads, Thread) Threads;
@@ -288,6 +290,8 @@ bool thread_peek(Space *space, void *to, uintptr_t from, size_t size);
 void thread_fork_space(Space *space);
 /* NULL, or is called in the real process of thread_current before it runs. */
 extern void (*thread_on_resume)(void);
+/* NULL, or is called in the real process of @here after a thread has run. */
+extern void (*thread_on_suspend)(Space *here);
 /* NULL, or is called in no thread before the scheduler chooses one. */
 extern void (*thread_on_choice)(void);
 /* Returns true if a thread of a visitor can run. */

@@ -13,6 +13,7 @@
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/stall.h"
 #include "sim/linux/kernel/sys_clock.h"
@@ -150,6 +151,7 @@ run(void)
     vdso_start();
     inspect_start();
     machine_facts_start();
+    memory_limit_start();
     filesystem_make_root(proc_machine_rows);
     fault_order_start();
     interface_start();

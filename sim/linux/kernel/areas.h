@@ -73,6 +73,7 @@ typedef struct Areas {
     uintptr_t arguments, variables, variables_end, auxiliary, auxiliary_end;
     Mappings mappings;
     uint64_t resident_peak;
+    uint64_t inherited; /* bytes written before the fork (memory_limit.h) */
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
     AreasCallSite call_sites[AREAS_CALL_SITES];
     unsigned call_site_count;

@@ -21,11 +21,14 @@
 
 /* Some programs take the low ids for signs of a container. */
 #define FIRST_ID 100
+/* With those that nobody has waited for. It is the default of pid_max. */
+#define PROCESSES_MAX 32768u
 
 void (*life_ended)(const Process *process);
 
 /* Counts only the processes that have been reaped. */
 static LifeTotals past = {.last_id = FIRST_ID - 1};
+static unsigned process_count;
 
 int
 life_new_id(void)
@@ -69,6 +72,11 @@ life_begin(Process *parent, int id)
 {
     Process *process = base_new(Process);
 
+    if (++process_count > PROCESSES_MAX) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "it has more than %u processes; wait for those that end",
+                      PROCESSES_MAX);
+    }
     process->id = id;
     process->parent = parent;
     TAILQ_INIT(&process->threads);
@@ -148,6 +156,7 @@ life_reap(Process *process)
     base_free(process->program);
     past.used += process->used;
     past.waits += process->waits;
+    process_count--;
     base_free(process);
 }
 

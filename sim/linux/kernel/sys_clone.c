@@ -6,6 +6,7 @@
 
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
+#include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/pidfd.h"
 #include "sim/linux/kernel/trap.h"
 
@@ -171,7 +172,8 @@ start(const struct clone_args *request)
     inherit(thread_new(process, id, flags & CLONE_VM ? begin : begin_in_copy),
             request);
     if ((flags & CLONE_VM) == 0) {
-        thread_fork_space(life_new_space(process));
+        memory_limit_fork(life_new_space(process));
+        thread_fork_space(process->space);
     }
     if (flags & CLONE_PIDFD) {
         USER_PUT((int *)request->pidfd, pidfd_new(id, 0));

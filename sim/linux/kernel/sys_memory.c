@@ -234,7 +234,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         offset = (off_t)((size_t)offset % BASE_PAGE);
     }
     result = real_file_map(start, size, protection, shared,
-                        anonymous != NULL ? anonymous->real : real, offset);
+                           anonymous != NULL ? anonymous->real : real, offset);
     if (result >= 0) {
         areas_mark(areas_current(), start, size, true);
         mappings_add(&areas_current()->mappings,

@@ -50,9 +50,14 @@ general_of(const Thread *thread)
     const uint64_t *r = (const uint64_t *)thread->registers->general;
 
     return (struct user_regs_struct){
-        r[REG_R15], r[REG_R14], r[REG_R13], r[REG_R12], r[REG_RBP], r[REG_RBX],
-        r[REG_R11], r[REG_R10], r[REG_R9], r[REG_R8], r[REG_RAX], r[REG_RCX],
-        r[REG_RDX], r[REG_RSI], r[REG_RDI], .rip = r[REG_RIP],
+        r[REG_R15],        r[REG_R14],
+        r[REG_R13],        r[REG_R12],
+        r[REG_RBP],        r[REG_RBX],
+        r[REG_R11],        r[REG_R10],
+        r[REG_R9],         r[REG_R8],
+        r[REG_RAX],        r[REG_RCX],
+        r[REG_RDX],        r[REG_RSI],
+        r[REG_RDI],        .rip = r[REG_RIP],
         .rsp = r[REG_RSP], .fs_base = thread->thread_pointer};
 }
 
@@ -72,7 +77,8 @@ read_set(const Thread *thread, uint64_t set, struct iovec *out)
     size = MIN(size, room.iov_len);
     cpu_model_normalise(thread->registers);
     user_write(room.iov_base,
-               set == NT_PRSTATUS ? (void *)&general : thread->registers->vector,
+               set == NT_PRSTATUS ? (void *)&general
+                                  : thread->registers->vector,
                size);
     USER_PUT(&out->iov_len, size);
     return 0;

@@ -20,6 +20,7 @@
 #include "sim/linux/kernel/delivery.h"
 #include "sim/linux/kernel/emulation.h"
 #include "sim/linux/kernel/instruction.h"
+#include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/stall.h"
@@ -158,6 +159,7 @@ answer(long number)
                       self->process->program);
     }
     self->call = call->name;
+    memory_limit_before_call(number);
     polling_before_call(number);
     if (leaves) {
         strace_call(number, call, arguments, STRACE_NO_RESULT);

@@ -9,6 +9,7 @@
 
 #include "sim/carriers/core_file.h"
 #include "sim/protocols/commands/command_last_words.h"
+#include "sim/protocols/commands/command_memory.h"
 #include "sim/protocols/commands/command_progress.h"
 #include "sim/protocols/commands/command_properties.h"
 #include "sim/protocols/commands/command_settings.h"
@@ -175,6 +176,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     self->finished += client && status == 0;
     self->restarts += again;
     commands_companion_ending(text, status);
+    command_memory_explain(self, id, text, &report);
     if (allowed) {
         g_autofree char *line = g_strconcat(name, ": ", text->str, NULL);
 
@@ -401,6 +403,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case MAILBOX_PROBE_JUNIT:
         command_tests_junit(self->tests, id, record_payload(probe));
+        break;
+    case MAILBOX_PROBE_MEMORY:
+        command_memory_probe(self, id, probe);
         break;
     case MAILBOX_PROBE_LEAK:
         on_leak(self, probe);
@@ -631,6 +636,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     CommandChecks *self = family;
 
     command_progress_judge_starts(self);
+    command_memory_finish(self);
     if (self->crashes != NULL) {
         command_crashes_finish(self->crashes);
     }

@@ -32,7 +32,8 @@ command_image_check(const ScenarioCommand *command, const char **key)
     if (g_error_matches(error, IMAGE_ERROR, IMAGE_ERROR_MISSING) &&
         command->build != NULL && strchr(command->image, ' ') == NULL) {
         return g_strdup_printf("%s: this machine lacks it; make it with `%s`%s",
-                               command->image, command->build, image_obstacles(error));
+                               command->image, command->build,
+                               image_obstacles(error));
     }
     if (image == NULL) {
         return g_strdup(error->message);

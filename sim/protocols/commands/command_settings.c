@@ -88,6 +88,17 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     }
 }
 
+static void
+add_memory(GPtrArray *settings, uint64_t budget, uint64_t limit)
+{
+    if (budget > 0 || limit > 0) {
+        kernel_settings_memory(settings, budget ?: limit);
+    }
+    if (limit > 0) {
+        kernel_settings_memory_limit(settings, limit);
+    }
+}
+
 /* Adds when the command runs again, and its health check. */
 static void
 add_starts(GPtrArray *settings, const ScenarioCommand *command)
@@ -194,9 +205,9 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
                                             : SCENARIO_COMMAND_CLIENT_DISK);
     if (nodes == NULL) {
         kernel_settings_client(settings);
-    } else if (nodes->memory_budget > 0) {
-        kernel_settings_memory(settings, nodes->memory_budget);
     }
+    add_memory(settings, nodes != NULL ? nodes->memory_budget : 0,
+               command->memory_limit);
     kernel_settings_cpus(settings, MAX(command->cpus, 1));
     if (command->maelstrom != NULL) {
         g_autofree char *init = maelstrom_message_init(scenario, id);

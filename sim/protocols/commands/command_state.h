@@ -36,6 +36,10 @@ typedef struct CommandHost {
     } open[2];
     SimTime began;    /* its last start */
     SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
+    /* The latest kill at the memory limit; its time is 0 if there was none. */
+    CrashCause memory_kill;
+    SimTime memory_kill_at;
+    bool over_limit; /* it has exceeded that limit, and no kill has followed */
     CommandStarts starts;
     CommandRefusals refusals;
     /* The message and command_last_words_of() of the last allowed exit. */

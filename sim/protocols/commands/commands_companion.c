@@ -124,6 +124,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),
     SAYS(MAILBOX_PROBE_POINT, "point", text_words),
     SAYS(MAILBOX_PROBE_STALL, "stall", call_words),
+    SAYS(MAILBOX_PROBE_MEMORY, "out of memory", text_words),
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
     SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),
     SAYS(MAILBOX_PROBE_JUNIT, "JUnit file", path_words),

@@ -7,6 +7,7 @@ libsim_a_SOURCES += %D%/command_crashes.c %D%/command_crashes.h
 libsim_a_SOURCES += %D%/crash_report.c %D%/crash_report.h
 libsim_a_SOURCES += %D%/command_last_words.c %D%/command_last_words.h
 libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
+libsim_a_SOURCES += %D%/command_memory.c %D%/command_memory.h
 libsim_a_SOURCES += %D%/command_network.c %D%/command_network.h
 libsim_a_SOURCES += %D%/command_progress.c %D%/command_progress.h
 libsim_a_SOURCES += %D%/command_properties.c %D%/command_properties.h

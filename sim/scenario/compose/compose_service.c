@@ -387,14 +387,23 @@ add_limits(ComposeService *service)
                                  ?: get(service, "mem_limit");
     const YamlNode *cpus =
         get(service, "deploy.resources.limits.cpus") ?: get(service, "cpus");
+    const YamlNode *with_swap = get(service, "memswap_limit");
+    const char *expected = "a size such as 512m or 2g";
+    uint64_t size =
+        memory ? quantity(compose, memory, units, factors, expected) : 0;
 
-    if (memory != NULL) {
+    if (memory != NULL && !service->tests) {
         put(service, "memory",
-            value_of(compose, memory, SCENARIO_TYPE_SIZE,
-                     quantity(compose, memory, units, factors,
-                              "a size such as 512m or 2g")));
+            value_of(compose, memory, SCENARIO_TYPE_SIZE, size));
     }
-    if (cpus != NULL) {
+    if (size > 0 && with_swap != NULL) {
+        size = strcmp(with_swap->text, "-1") == 0 ? 0 : quantity(compose, with_swap, units, factors, expected) ?: size;
+    }
+    if (size > 0) {
+        put(service, "memory_limit",
+            value_of(compose, memory, SCENARIO_TYPE_SIZE, size));
+    }
+    if (cpus != NULL && !service->tests) {
         uint64_t whole = (number_of(compose, cpus, 1000) + 999) / 1000;
 
         put(service, "cpus",
@@ -424,6 +433,6 @@ compose_service_translate(ComposeService *service)
     if (!service->tests) {
         add_health(service);
         add_restart(service);
-        add_limits(service);
     }
+    add_limits(service);
 }
