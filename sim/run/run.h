@@ -235,6 +235,8 @@ typedef struct RunResult {
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
     bool interrupted;         /* see run_interrupt.h */
+    /* The real machine has ended a Linux program, so the run need not repeat. */
+    bool lost_process;
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */

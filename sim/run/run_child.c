@@ -174,8 +174,9 @@ compare(RunResult *first, const RunResult *second)
     char is[DIGEST_TEXT_SIZE];
     RunViolation *violation;
 
-    if (digest_equal(first->digest, second->digest) &&
-        first->violation_count == second->violation_count) {
+    if (first->lost_process || second->lost_process ||
+        (digest_equal(first->digest, second->digest) &&
+         first->violation_count == second->violation_count)) {
         return RUN_VIOLATED;
     }
     digest_text(first->digest, was);

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/carriers/cluster_linux.h"
 #include "sim/companion/trace_words.h"
 #include "sim/anomalies/anomaly_text.h"
 #include "sim/linearizability/linear_text.h"
@@ -194,6 +195,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     }
     result->virtual_ns = observer->now;
     result->plan_origin = world_origin(engine_world(observer->engine));
+    result->lost_process = !cluster_linux_is_intact();
     result->digest = digest_value(&observer->digest);
     memcpy(result->faults, world_counts(engine_world(observer->engine)),
            sizeof(result->faults));

@@ -186,6 +186,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
         fill_row(&reply->row, unit, &result);
         add_tail(reply, &result, tail);
         memcpy(reply->known, result.known, sizeof(reply->known));
+        reply->lost_process = result.lost_process;
         g_strlcpy(reply->changed_file, result.changed_file, RUN_FILE_SIZE);
     }
     reply->row.cpu_ns = real_clock_used() - cpu;
@@ -319,6 +320,10 @@ run_again(const SweepJob *job, unsigned at, SweepReply *reply)
         g_strlcpy(reply->error, error->message, sizeof(reply->error));
         g_clear_error(&error);
         reply->status = status;
+        return;
+    }
+    if (reply->lost_process || second.lost_process) {
+        row->by_process = false;
         return;
     }
     row->recheck = RESULTS_RECHECK_SAME;

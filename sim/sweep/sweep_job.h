@@ -55,6 +55,7 @@ typedef struct SweepReply {
     uint64_t began;                    /* real_clock_date() */
     uint8_t known[KNOWN_FAILURES_MAX]; /* as in RunResult */
     unsigned tail_size;
+    bool lost_process; /* as in RunResult */
 } SweepReply;
 
 /* Makes the verdict of @row unknown, because @file has changed. */

@@ -217,6 +217,7 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     } else if (job->signature[0] == '\0') {
         return; /* the database does not list the folder of a storm */
     } else if (strcmp(reply->row.signature, job->signature) != 0 &&
+               !reply->lost_process &&
                !g_str_has_prefix(job->signature, "determinism:")) {
         take_odd_capsule(sweep, job, reply);
     } else if (!results_set_capsule(sweep->folder.results, job->signature,
