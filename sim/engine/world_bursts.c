@@ -15,6 +15,7 @@
 #define CALM_MAX       (60 * SIM_S)
 #define SILENCE        (5 * SIM_S) /* then the first delay is drawn again */
 #define OUTAGE_ONE_IN  10u         /* bursts, until the run has had an outage */
+#define RESTART_ONE_IN 4u          /* bursts */
 #define BURST_FAULTS   6u          /* at most */
 #define NUMBERS_BEFORE 100u /* so that a further timed line renumbers none */
 
@@ -37,10 +38,24 @@ draw_delay(WorldBursts *self)
     return between(self, 0, most_ms[scale] * SIM_MS);
 }
 
-/* Draws one of the long or of the short entries, by their frequencies. Returns
- * NULL if there is none. */
+static bool
+is_short(const FaultRate *rate)
+{
+    return !plan_draw_is_outage(rate);
+}
+
+static bool
+is_restart(const FaultRate *rate)
+{
+    return is_short(rate) &&
+           (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL);
+}
+
+/* Draws one of the entries that fit, by their frequencies. Returns NULL if
+ * there is none. */
 static const FaultRate *
-draw_entry(WorldBursts *self, const Scenario *scenario, bool outage)
+draw_entry(WorldBursts *self, const Scenario *scenario,
+           bool (*fits)(const FaultRate *))
 {
     const FaultRate *drawn = NULL;
     uint64_t sum = 0;
@@ -49,7 +64,7 @@ draw_entry(WorldBursts *self, const Scenario *scenario, bool outage)
         const FaultRate *rate = &scenario->rates[i];
         uint64_t weight = 1000000 * SIM_S / rate->mean_between + 1;
 
-        if (plan_draw_is_outage(rate) == outage) {
+        if (fits(rate)) {
             sum += weight;
             drawn = stream_below(&self->stream, sum) < weight ? rate : drawn;
         }
@@ -92,7 +107,7 @@ add_burst(World *world, SimTime at)
     WorldBursts *self = &world->bursts;
     SimTime length = between(self, LENGTH_MIN, LENGTH_MAX);
     uint64_t count = between(self, 3, BURST_FAULTS);
-    const FaultRate *entry = draw_entry(self, scenario, true);
+    const FaultRate *entry = draw_entry(self, scenario, plan_draw_is_outage);
 
     g_assert(at >= self->end);
     self->end = self->aims_until = at + length;
@@ -100,9 +115,15 @@ add_burst(World *world, SimTime at)
         stream_below(&self->stream, OUTAGE_ONE_IN) == 0) {
         self->had_outage = true;
         add_fault(world, entry, at, SIM_NEVER);
+    } else if (stream_below(&self->stream, RESTART_ONE_IN) == 0 &&
+               (entry = draw_entry(self, scenario, is_restart)) != NULL) {
+        /* A test that does not retry notices lost data only if a restart
+         * fits between two of its requests. */
+        add_fault(world, entry, at + between(self, 0, SIM_S), at + LENGTH_MIN);
+        count = 0;
     }
     for (unsigned i = 0;
-         i < count && (entry = draw_entry(self, scenario, false)) != NULL;
+         i < count && (entry = draw_entry(self, scenario, is_short)) != NULL;
          i++) {
         add_fault(world, entry, at + (i < 2 ? 0 : between(self, 0, length / 2)),
                   at + length);
