@@ -57,7 +57,7 @@ wait $! || code=$?
 some="--bug raft-double-vote --bug raft-stale-vote-counted --tries 6 --shrink 1"
 # shellcheck disable=SC2086
 ./seedbed bugs --measure $some --out "$folder/some" >/dev/null 2>&1 &
-wait_until test -s "$folder/some/tries.jsonl"
+while kill -0 $! && [ ! -s "$folder/some/tries.jsonl" ]; do sleep 0.05; done
 kill -9 $! 2>/dev/null || true
 wait $! || true
 printf '{"bug":"raft-double-vote","try":1,"fo' >>"$folder/some/tries.jsonl"
