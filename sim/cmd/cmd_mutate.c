@@ -318,8 +318,6 @@ cmd_mutate(int argc, char **argv)
          "leave out these mutations; may be repeated", "PATTERN"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &given.sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
-        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &given.tests,
-         COMMAND_TESTS_HELP, "SERVICE"},
         {"isolation", 'i', 0, G_OPTION_ARG_STRING, &given.isolation,
          "run nodes inside seedbed (inline, default) or each in a process",
          "inline|process"},
@@ -341,7 +339,6 @@ cmd_mutate(int argc, char **argv)
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    command_add_tests(&given);
     if (given.guided) {
         command_add_set(&given, PLAN_DRAW_GUIDED_SET);
     }

@@ -8,6 +8,7 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_file.h"
 
@@ -19,7 +20,6 @@
 typedef struct Request {
     const char *folder;
     char *repeat, *jobs, *today, *out, *junit;
-    char **tests;
     gboolean json, quiet;
     RetestOptions options;
     bool owns_out; /* the folder `out` exists, and has no old failures */
@@ -29,6 +29,7 @@ static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
 static bool judge(Request *request, const GArray *plans, GError **error);
+static bool drop_compose_sets(char **sets);
 static bool take_code(Request *request, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
                         const char *reason, bool final);
@@ -48,8 +49,6 @@ cmd_retest(int argc, char **argv)
         {"program-of", 0, 0, G_OPTION_ARG_FILENAME, &request.today,
          "run the node program and companion that this scenario names",
          "SCENARIO"},
-        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &request.tests,
-         "with --program-of: " COMMAND_TESTS_HELP, "SERVICE"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &request.options.bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &request.jobs,
@@ -80,7 +79,6 @@ cmd_retest(int argc, char **argv)
     g_free(request.today);
     g_free(request.out);
     g_free(request.junit);
-    g_strfreev(request.tests);
     g_strfreev(request.options.sets);
     g_strfreev(request.options.bugs);
     g_strfreev(request.options.criteria);
@@ -184,13 +182,14 @@ judge(Request *request, const GArray *plans, GError **error)
         return false;
     }
     options->jobs = (unsigned)number;
-    if (request->today == NULL && request->tests != NULL) {
-        g_set_error(error, RETEST_REFUSED, 0,
-                    "--tests: expected it only with --program-of");
-        return false;
-    }
     if (request->today != NULL && !take_code(request, error)) {
         g_prefix_error(error, "--program-of: ");
+        return false;
+    }
+    if (drop_compose_sets(options->sets) && request->today == NULL) {
+        g_set_error(error, RETEST_REFUSED, 0,
+                    "an option for Compose, such as --tests: expected it only "
+                    "with --program-of");
         return false;
     }
     if (plans->len == 0) {
@@ -205,21 +204,34 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
+/* Stored scenarios are translated already. Returns true if @sets had one. */
+static bool
+drop_compose_sets(char **sets)
+{
+    char **kept = sets;
+
+    for (; sets != NULL && *sets != NULL; sets++) {
+        g_autofree char *set = g_steal_pointer(sets);
+
+        if (!compose_takes_set(set)) {
+            *kept++ = g_steal_pointer(&set);
+        }
+    }
+    return kept != sets;
+}
+
 /* Reads the scenario of --program-of, and notes its criteria. On an error,
  * returns false and sets @error. */
 static bool
 take_code(Request *request, GError **error)
 {
     RetestOptions *options = &request->options;
-    g_auto(CommandOptions) given = {.sets = g_strdupv(options->sets),
-                                    .tests = g_strdupv(request->tests)};
     g_autofree char *path = catalogue_find(request->today);
     Scenario *scenario;
 
-    command_add_tests(&given);
-    scenario = scenario_load(path, (const char *const *)given.sets,
-                             given.sets != NULL ? g_strv_length(given.sets) : 0,
-                             0, error);
+    scenario = scenario_load(
+        path, (const char *const *)options->sets,
+        options->sets != NULL ? g_strv_length(options->sets) : 0, 0, error);
     if (scenario == NULL) {
         return false;
     }

@@ -9,6 +9,7 @@
 #include "sim/cmd/batch.h"
 #include "sim/cmd/command.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose_options.h"
 #include "sim/util/arguments.h"
 
 #define VERB "sbatch"
@@ -145,6 +146,7 @@ split(Batch *batch, int argc, char **argv, const GOptionEntry *entries)
         }
         g_ptr_array_add(batch->sweep_words, g_strdup(argv[i]));
     }
+    compose_options_take_command(batch->sweep_words);
     return head;
 }
 

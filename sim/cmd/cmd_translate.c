@@ -11,8 +11,6 @@ cmd_translate(int argc, char **argv)
 {
     g_auto(CommandOptions) given = {0};
     const GOptionEntry entries[] = {
-        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &given.tests,
-         COMMAND_TESTS_HELP, "SERVICE"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &given.sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
@@ -27,7 +25,6 @@ cmd_translate(int argc, char **argv)
                        NULL, 1, 1, operands, &status)) {
         return status;
     }
-    command_add_tests(&given);
     path = catalogue_find(operands[0]);
     tree = scenario_source_tree(path, (const char *const *)given.sets,
                                 given.sets ? g_strv_length(given.sets) : 0,

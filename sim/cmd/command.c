@@ -12,13 +12,14 @@
 #include "config.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
-#include "sim/scenario/compose/compose.h"
+#include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
 #define WORKERS_MOST  64u
 
+static char *take_compose(int *argc, char ***argv);
 static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
 static bool parse_isolation(const char *verb, const char *text,
@@ -53,8 +54,6 @@ command_parse(int *argc, char ***argv, const char *synopsis,
          "process events in another legal order, chosen by K", "K"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->sets,
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
-        {"tests", 0, 0, G_OPTION_ARG_STRING_ARRAY, &o->tests,
-         COMMAND_TESTS_HELP, "SERVICE"},
         {"known", 0, 0, G_OPTION_ARG_FILENAME, &o->known_path,
          "accept these failures (default: " KNOWN_FAILURES_FILE
          " beside SCENARIO)",
@@ -79,6 +78,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     g_autofree char *summary = g_strdup_printf("Example:\n  %s", example);
     g_autofree char *program = g_strdup_printf("seedbed %s", verb);
     GError *error = NULL;
+    char *file = NULL;
 
     g_option_context_set_summary(context, summary);
     if (options != NULL) {
@@ -86,6 +86,10 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     if (entries != NULL) {
         g_option_context_add_main_entries(context, entries, NULL);
+    }
+    if (command_takes_compose(verb)) {
+        compose_options_describe(context);
+        file = take_compose(argc, argv);
     }
     g_option_context_set_help_enabled(context, FALSE);
     g_set_prgname(program);
@@ -115,6 +119,9 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         (*argc)--;
         memmove(&(*argv)[1], &(*argv)[2], (size_t)(*argc) * sizeof(char *));
     }
+    if (*argc == 1 && file != NULL && strcmp(synopsis, "FOLDER") != 0) {
+        (*argv)[(*argc)++] = file;
+    }
     if (*argc - 1 < (int)operand_min || *argc - 1 > (int)operand_max) {
         command_complain(verb, "found %d operand%s, expected: seedbed %s%s%s",
                          *argc - 1, *argc == 2 ? "" : "s", verb,
@@ -125,7 +132,6 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         operands[i] = (int)i + 1 < *argc ? (*argv)[i + 1] : NULL;
     }
     o->verb = verb;
-    command_add_tests(o);
     if (o->beyond_budget) {
         command_add_set(o, "faults.beyond_budget=true");
     }
@@ -158,14 +164,30 @@ command_add_set(CommandOptions *options, const char *set)
     options->sets[count + 1] = NULL;
 }
 
-void
-command_add_tests(CommandOptions *options)
+bool
+command_takes_compose(const char *verb)
 {
-    for (char **name = options->tests; name != NULL && *name != NULL; name++) {
-        g_autofree char *set = g_strconcat(COMPOSE_TESTS_SET, *name, NULL);
+    return g_strv_contains((const char *const[]){"run", "verify", "sweep",
+                                                 "mutate", "translate",
+                                                 "retest", NULL},
+                           verb);
+}
 
-        command_add_set(options, set);
-    }
+/* Turns the options for Compose into --set. Returns the file that stands for a
+ * missing scenario, or NULL. The words are never freed. */
+static char *
+take_compose(int *argc, char ***argv)
+{
+    static GPtrArray *kept;
+    char *file;
+
+    g_assert(kept == NULL);
+    kept = arguments_new(*argv);
+    file = compose_options_take(kept);
+    *argc = (int)kept->len;
+    g_ptr_array_add(kept, file);
+    *argv = (char **)kept->pdata;
+    return file;
 }
 
 /* Splits "-j2" into "-j 2", which GLib expects for this option. The words are
@@ -377,7 +399,6 @@ command_options_clear(CommandOptions *options)
     g_free(options->known_path);
     known_failures_free(options->known);
     g_free(options->explore);
-    g_strfreev(options->tests);
     g_strfreev(options->sets);
     g_strfreev(options->bugs);
     g_free(options->out);

@@ -39,8 +39,6 @@ int cmd_trend(int argc, char **argv);
 int cmd_verify(int argc, char **argv);
 int cmd_why(int argc, char **argv);
 
-#define COMMAND_TESTS_HELP "run this service of a Compose file as the tests"
-
 /* The options of run, verify and sweep, as the user gave them. */
 typedef struct CommandOptions {
     const char *verb;
@@ -51,7 +49,6 @@ typedef struct CommandOptions {
     char *explore;
     char *known_path;
     KnownFailures *known; /* set by command_read_known() */
-    char **tests;         /* also in `sets` */
     char **sets;
     char **bugs;
     char *out;
@@ -65,8 +62,8 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
-/* Appends the --set that --tests stands for, each time that it was given. */
-void command_add_tests(CommandOptions *options);
+/* Returns true if @verb has the options of compose_options.h. */
+bool command_takes_compose(const char *verb);
 /* Returns false if --guided would change no run of the scenario at @path.
  * Mistakes in the scenario are left to the run. */
 bool command_has_faults_to_aim(const char *path, char **sets, uint64_t seed);

@@ -12,6 +12,8 @@
 #include "nodes/host/stamp.h"
 #include "sim/cmd/command.h"
 #include "sim/run/run_snapshots.h"
+#include "sim/scenario/compose/compose_options.h"
+#include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -109,8 +111,9 @@ refuse_exit(void)
 }
 
 static int
-run_verb(const Command *command, int argc, char **argv)
+run_verb(const Command *command, char **argv)
 {
+    static GPtrArray *words; /* verbs keep pointers to them */
     g_autoptr(GError) error = NULL;
     int status;
 
@@ -118,9 +121,14 @@ run_verb(const Command *command, int argc, char **argv)
         command_complain(command->name, "%s", error->message);
         return RUN_BAD_ARGUMENTS;
     }
+    words = arguments_new(argv);
+    if (command_takes_compose(command->name)) {
+        compose_options_take_command(words);
+    }
+    g_ptr_array_add(words, NULL);
     busy = getpid();
     atexit(refuse_exit);
-    status = printed(command->main(argc, argv));
+    status = printed(command->main((int)words->len - 1, (char **)words->pdata));
     busy = 0;
     /* exit() would run the destructors of a shared object, and crash if that
      * was overwritten. */
@@ -170,7 +178,7 @@ main(int argc, char **argv)
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
         if (strcmp(argv[1], commands[i].name) == 0) {
-            return run_verb(&commands[i], argc - 1, argv + 1);
+            return run_verb(&commands[i], argv + 1);
         }
     }
     fprintf(

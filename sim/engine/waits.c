@@ -69,7 +69,7 @@ waits_blocker(const Waits *waits, const NodeGroup *waiter, ScenarioWait *wait)
 Waits *
 waits_new(const Scenario *scenario)
 {
-    bool any = scenario->faults_wait ||
+    bool any = scenario->faults_wait || scenario_waits_for_all(scenario) ||
                scenario->shared_until == SHARED_START_READY ||
                scenario_waits_calm(scenario, NULL) > 0;
     ScenarioWait wait;

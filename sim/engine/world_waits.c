@@ -4,6 +4,7 @@
  * later. So the times do not depend on the workers. */
 #include "sim/engine/world_private.h"
 
+#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 
 static void
@@ -17,6 +18,20 @@ release(World *world, const NodeGroup *group, SimTime at)
         event.kind = EVENT_START;
         event.b = 1;
         queue_push(world->queue, &event);
+    }
+}
+
+static void
+release_execs(World *world, SimTime at)
+{
+    const Scenario *scenario = world->shared->scenario;
+    const ClientGroup *group;
+
+    for (NodeId id = scenario->node_count + 1;
+         (group = scenario_client_group(scenario, id)) != NULL; id++) {
+        if (group->command.exec != NULL) {
+            world_orders_answer(world, id, at, MAILBOX_ORDER_EXEC, at);
+        }
     }
 }
 
@@ -60,6 +75,7 @@ world_waits_update(World *world, const Record *record)
             world->origin = at - at % SIM_MS + SIM_MS;
             world_queue_plan(world);
         }
+        release_execs(world, MAX(at, world->origin));
     }
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         const NodeGroup *group = &scenario->hosts[i];

@@ -55,6 +55,7 @@ typedef enum MailboxOrderKind {
     MAILBOX_ORDER_CALL_GOES,
     /* Run the health check now, or else state MAILBOX_SERVICE_LISTENS. */
     MAILBOX_ORDER_LOOK,
+    MAILBOX_ORDER_EXEC, /* start the command of the setting "exec" */
 } MailboxOrderKind;
 
 typedef struct MailboxOrder {
@@ -282,6 +283,7 @@ typedef union __attribute__((may_alias)) MailboxFields {
     } call;
     struct {
         uint64_t stream, process, is_open;
+        uint64_t of_server; /* of the command beside the setting "exec" */
     } output;
     struct {
         uint64_t process, status, is_command, parent, end;

@@ -70,6 +70,10 @@ add_command(GStrvBuilder *sets, const char *path, const ScenarioCommand *today)
     g_string_append_printf(text, "%s=", scenario_command_key(today));
     scenario_command_append_text(text, today->text);
     g_strv_builder_add(sets, text->str);
+    g_string_printf(text, "%sexec=", path);
+    if (scenario_command_append_text(text, today->exec)) {
+        g_strv_builder_add(sets, text->str);
+    }
     if (today->image != NULL) {
         add_text(sets, path, "image", today->image);
     }

@@ -69,6 +69,8 @@ typedef struct ScenarioHook {
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
     char *text;              /* for /bin/sh -c, or words (command_words.h) */
+    char *exec;              /* of a client: runs beside `text`, and ends it */
+    char **lend;             /* absolute paths of the host, ended by NULL */
     char *entrypoint;        /* always words */
     char *image, *workdir;   /* `image` is a reference of sim/image/image.h */
     bool init;               /* the command is not process 1 of its image */
@@ -153,6 +155,7 @@ typedef struct ClientGroup {
     ScenarioCommand command;
     ScenarioLines after;  /* see scenario_waits.h */
     SimTime after_faults; /* 0: the group does not wait for their end */
+    bool after_ready;     /* it waits until all nodes have started */
     bool background;      /* its script or command need not finish */
     bool open_loop;       /* a rate is given: operations start on time */
     uint64_t rate_milli;  /* open loop: operations per 1,000 s and client */

@@ -23,8 +23,10 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.ignore",   "log.violation", "log.ready",   "log.leader",
     "log.follower", "log.candidate", "log.applied", "tests.tolerate"};
 
-static const char *const image_keys[] = {"build", "workdir", "volumes", "init",
+/* The first two also go with the key `lend`. */
+static const char *const image_keys[] = {"workdir", "volumes", "build", "init",
                                          NULL};
+static const char *const exec_keys[] = {"restart", "health", NULL};
 
 static const char *const command_keys[] = {
     "variables", "share",      "copy",          "texts",      "versions",
@@ -323,7 +325,8 @@ read_image(const Keys *keys, ScenarioCommand *command)
         }
     }
     if (command->image == NULL) {
-        return has_none_of(keys, image_keys, true,
+        return has_none_of(keys, image_keys + (command->lend != NULL ? 2 : 0),
+                           true,
                            "found a key for images, expected it beside image");
     }
     if (!g_regex_match_simple("^[\\w./]", command->image, G_REGEX_RAW, 0)) {
@@ -338,7 +341,7 @@ read_image(const Keys *keys, ScenarioCommand *command)
             .text = path, .line = image->line, .source = image->source});
     }
     command->text = command->text ?: g_strdup(COMMAND_WORDS_MARK);
-    command->image_health = keys->root != NULL;
+    command->image_health = keys->root != NULL || command->exec != NULL;
     return command->workdir == NULL || command->workdir[0] == '/' ||
            refuse(keys, "workdir",
                   "found a relative path, expected one such as /app");
@@ -386,8 +389,8 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
         return refuse(keys, "disk.model",
                       "found an unknown model, expected ext4 or strict");
     }
-    if (command->image != NULL) {
-        /* ./NAME is a file of the image. */
+    if (command->image != NULL || command->lend != NULL) {
+        /* ./NAME is a file of the image, or of the working folder. */
     } else if (maelstrom == NULL || maelstrom->line != 0) {
         scenario_share_named(scenario->path, command);
     } else if (share != NULL && share->line == 0) {
@@ -452,14 +455,36 @@ bool
 scenario_command_read_client(ScenarioReader *reader, const Scenario *scenario,
                              const YamlNode *item, ClientGroup *group)
 {
-    return read_group(&(Keys){reader, item, NULL}, scenario, group->program,
-                      false, &group->command);
+    const Keys keys = {reader, item, NULL};
+    const ScenarioCommand *command = &group->command;
+
+    if (strcmp(group->program, SCENARIO_COMMAND_PROGRAM) != 0 &&
+        (command->exec || command->lend)) {
+        return refuse(
+            &keys, command->exec ? "exec" : "lend",
+            "found a key for Linux programs, expected it beside command");
+    }
+    for (char **at = command->lend; at != NULL && *at != NULL; at++) {
+        if (**at != '/' || !scenario_share_is_path(*at, true) ||
+            command->user == NULL || command->image != NULL) {
+            return refuse(
+                &keys, "lend",
+                "expected absolute paths, with the key user and no image");
+        }
+    }
+    return read_group(&keys, scenario, group->program, false,
+                      &group->command) &&
+           (command->exec != NULL ||
+            has_none_of(&keys, exec_keys, false,
+                        "found a key for servers, expected it beside exec"));
 }
 
 void
 scenario_command_clear(ScenarioCommand *command)
 {
     g_free(command->text);
+    g_free(command->exec);
+    g_strfreev(command->lend);
     g_free(command->entrypoint);
     g_free(command->image);
     g_free(command->workdir);

@@ -320,8 +320,9 @@ read_paths(ScenarioReader *reader, const char *key, const YamlNode *node,
 {
     static const char form[] = "^(\\.\\./)*((?!\\.\\./)[^/]+/)*"
                                "(?!\\.\\.?/?\\z)[^/]+/?\\z";
-    bool in_node =
-        g_str_has_suffix(key, "keep") || g_str_has_suffix(key, "volumes");
+    bool in_node = g_str_has_suffix(key, "keep") ||
+                   g_str_has_suffix(key, "volumes") ||
+                   g_str_has_suffix(key, "lend");
 
     if (node->kind != YAML_KIND_LIST) {
         return scenario_read_fail(reader, node, key, "a list of paths");

@@ -19,21 +19,47 @@ after_of(const Scenario *scenario, const NodeGroup *group)
 }
 
 bool
-scenario_waits_settles(const Scenario *scenario, const ScenarioGroup *group)
+scenario_waits_for_all(const Scenario *scenario)
 {
-    return scenario->fault_bursts && scenario->faults_wait &&
-           group->command.text != NULL && !group->command.job &&
-           !scenario_command_gets_ready(&group->command);
+    bool found = false;
+
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        found |= scenario->clients[i].after_ready ||
+                 scenario->clients[i].command.exec != NULL;
+    }
+    return found;
 }
 
-/* Stores the wait for group number @index of those that have to settle. */
-static bool
-settling_at(const Scenario *scenario, unsigned index, ScenarioWait *wait)
+bool
+scenario_waits_settles(const Scenario *scenario, const ScenarioCommand *command)
 {
-    for (unsigned i = 0; i < scenario->group_count; i++) {
-        if (scenario_waits_settles(scenario, &scenario->groups[i]) &&
-            index-- == 0) {
-            *wait = (ScenarioWait){&scenario->hosts[i], SCENARIO_STAGE_SETTLED};
+    return ((scenario->fault_bursts && scenario->faults_wait) ||
+            scenario_waits_for_all(scenario)) &&
+           command->text != NULL && !command->job &&
+           !scenario_command_gets_ready(command);
+}
+
+/* Stores the wait for the start of server group number @index. With @settling,
+ * only groups that have to settle count. */
+static bool
+start_at(const Scenario *scenario, unsigned index, bool settling,
+         ScenarioWait *wait)
+{
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+        const ScenarioCommand *command =
+            scenario_command_of(scenario, group->first)
+                ?: &(ScenarioCommand){0};
+        ScenarioStage stage = command->job ? SCENARIO_STAGE_ENDED
+                              : scenario_command_gets_ready(command)
+                                  ? SCENARIO_STAGE_READY
+                              : scenario_waits_settles(scenario, command)
+                                  ? SCENARIO_STAGE_SETTLED
+                                  : SCENARIO_STAGE_STARTED;
+
+        if ((!group->clients || command->exec != NULL) &&
+            (!settling || stage == SCENARIO_STAGE_SETTLED) && index-- == 0) {
+            *wait = (ScenarioWait){group, stage};
             return true;
         }
     }
@@ -50,21 +76,17 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
     unsigned count = lines != NULL ? g_strv_length(lines) : 0;
     g_auto(GStrv) words = NULL;
 
-    if (waiter == NULL && index < scenario->group_count) {
-        const ScenarioCommand *command = &scenario->groups[index].command;
-
-        wait->group = &scenario->hosts[index];
-        wait->stage =
-            command->job                           ? SCENARIO_STAGE_ENDED
-            : scenario_command_gets_ready(command) ? SCENARIO_STAGE_READY
-            : scenario_waits_settles(scenario, &scenario->groups[index])
-                ? SCENARIO_STAGE_SETTLED
-                : SCENARIO_STAGE_STARTED;
-        return true;
+    if (waiter == NULL) {
+        return start_at(scenario, index, false, wait);
     }
     if (index >= count) {
-        return waiter != NULL && waiter->clients && scenario->clients_wait &&
-               settling_at(scenario, index - count, wait);
+        const ClientGroup *client =
+            scenario_client_group(scenario, waiter->first);
+
+        return client != NULL && client->command.exec == NULL &&
+               scenario->clients_wait &&
+               (client->after_ready || scenario->fault_bursts) &&
+               start_at(scenario, index - count, !client->after_ready, wait);
     }
     words = g_strsplit(lines[index], "=", 2);
     *wait = (ScenarioWait){
@@ -84,8 +106,10 @@ scenario_waits_for_ready(const Scenario *scenario, NodeId id)
 
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         const NodeGroup *waiter = &scenario->hosts[i];
+        char **lines = after_of(scenario, waiter)->lines;
 
-        for (unsigned k = 0; scenario_waits_at(scenario, waiter, k, &wait);
+        for (unsigned k = 0; lines != NULL && lines[k] != NULL &&
+                             scenario_waits_at(scenario, waiter, k, &wait);
              k++) {
             if (wait.stage == SCENARIO_STAGE_READY && wait.group->first == id) {
                 return after_of(scenario, waiter)->places[k];
@@ -226,13 +250,17 @@ complete_bursts(Scenario *scenario)
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         const NodeGroup *group = &scenario->hosts[i];
 
-        circle |= !group->clients &&
-                  waits_for_client(scenario, group, SCENARIO_STAGE_STARTED);
+        circle |=
+            (!group->clients ||
+             scenario_client_group(scenario, group->first)->command.exec !=
+                 NULL) &&
+            waits_for_client(scenario, group, SCENARIO_STAGE_STARTED);
         needs_stop |= scenario_waits_calm(scenario, group) > 0 &&
                       !waits_for_client(scenario, group, SCENARIO_STAGE_ENDED);
     }
     scenario->clients_wait = !circle;
-    if (needs_stop && scenario->fault_stop == SIM_NEVER) {
+    if (scenario->fault_bursts && needs_stop &&
+        scenario->fault_stop == SIM_NEVER) {
         scenario->fault_stop = scenario->fault_start + SCENARIO_BURSTS_STOP;
     }
 }
@@ -312,7 +340,7 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
             return false;
         }
     }
-    if (scenario->fault_bursts) {
+    if (scenario->fault_bursts || scenario_waits_for_all(scenario)) {
         complete_bursts(scenario);
     }
     if (scenario->expect.back_within > 0 &&

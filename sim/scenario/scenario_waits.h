@@ -26,9 +26,11 @@ typedef struct ScenarioWait {
  * false after the last. */
 bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
                        unsigned index, ScenarioWait *wait);
-/* Returns true if the faults wait until the nodes of @group have settled. */
+/* Returns true if the faults wait until the hosts of @command have settled. */
 bool scenario_waits_settles(const Scenario *scenario,
-                            const ScenarioGroup *group);
+                            const ScenarioCommand *command);
+/* Returns true if a client waits until all nodes are ready. */
+bool scenario_waits_for_all(const Scenario *scenario);
 /* Returns the start of a message about a key that waits for the group that
  * begins with @id to be ready, or NULL if none does. The text is borrowed. */
 const char *scenario_waits_for_ready(const Scenario *scenario, NodeId id);

@@ -86,6 +86,7 @@ typedef struct Process {
     bool in_vfork;      /* its parent waits */
     bool is_daemon;     /* it has taken the place of the node's shell */
     bool is_visitor;    /* see supervisor/visitor.h */
+    bool is_exec;       /* it descends from the setting "exec" */
     bool is_check;      /* see supervisor/health.h */
     bool is_subreaper;  /* it adopts the orphans among its descendants */
     bool has_executed;  /* a program, since it was forked */

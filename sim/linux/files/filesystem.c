@@ -199,6 +199,7 @@ filesystem_start(const Input *start)
         home = inode_ref(add_fixed(home_path, VOLUME_DISK, FOLDER));
         fill_etc();
         overlay_start(home);
+        overlay_lend(home);
         initial_files_share();
     }
     mount_setup_start();

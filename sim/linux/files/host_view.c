@@ -53,11 +53,11 @@ is_shown(const Inode *folder, const char *name)
  * its package, which is the same on each installation. For shared files, see
  * compiled_python.h. */
 static bool
-keeps_time(const char *path)
+keeps_time(const Inode *folder, const char *path)
 {
     size_t length = strlen(path);
 
-    return base_has_prefix(path, "/usr/") &&
+    return (folder->lent || base_has_prefix(path, "/usr/")) &&
            strcmp(path + length - 3, ".py") == 0;
 }
 
@@ -89,7 +89,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
         inode->refresh = refresh;
     } else {
         inode->size = (uint64_t)facts->st_size;
-        if (!declared && keeps_time(path)) {
+        if (!declared && keeps_time(folder, path)) {
             inode->modified = (SimTime)facts->st_mtim.tv_sec * SIM_S;
         }
     }
@@ -165,7 +165,10 @@ refresh(Inode *folder, const char *name)
     /* In the other folders, hidden entries come and go all the time. */
     if (folder->declared || (folder->shown == NULL &&
                              !base_has_prefix(folder->host_path, "/var"))) {
-        state_use(folder);
+        /* Other programs change a home folder all the time. */
+        if (!folder->lent) {
+            state_use(folder);
+        }
         if (name == NULL) {
             border_probe(MAILBOX_PROBE_HOST_FILE, (uint64_t[]){1}, 1,
                          folder->host_path, strlen(folder->host_path));

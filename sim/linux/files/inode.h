@@ -71,6 +71,7 @@ struct Inode {
     char *host_path;
     const char *const *shown; /* NULL, or the only entries; see host_view.c */
     bool declared;            /* by the scenario */
+    bool lent;                /* see the setting "lend" */
     bool listed;              /* all entries are there */
     bool stated;              /* as MAILBOX_PROBE_HOST_FILE */
 

@@ -7,6 +7,7 @@
 #include "sim/linux/base/settings.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/initial_files.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/opened.h"
@@ -39,6 +40,9 @@ overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
 {
     bool is_public = (facts->st_mode & S_IROTH) != 0;
 
+    if (folder->lent) {
+        return true;
+    }
     for (size_t i = 0; i < COUNT_OF(hidden); i++) {
         if (base_has_prefix(path, hidden[i])) {
             return false;
@@ -72,6 +76,12 @@ void
 overlay_adopt(Inode *inode, const struct stat *facts)
 {
     move_to_disk(inode);
+    if (inode->lent || inode->parent->lent) {
+        inode->lent = true;
+        inode->user = (uid_t)settings_user();
+        inode->group = (gid_t)base_number(settings_user_group(NULL));
+        return;
+    }
     inode->user = system_id(facts->st_uid);
     inode->group = system_id(facts->st_gid);
     inode->mode = facts->st_mode;
@@ -187,6 +197,40 @@ overlay_start(Inode *home)
     /* The accounts come from these files, so a replay must name changes. */
     border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, "/etc/passwd", 11);
     border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, "/etc/group", 10);
+}
+
+static void
+lend(const char *path)
+{
+    Lookup place;
+    Inode *inode;
+
+    initial_files_place(inode_root, path, true, &place);
+    if (place.inode != NULL) {
+        inode_ref(place.inode); /* a folder keeps its entries */
+    }
+    inode = host_view_share(place.folder, place.name, path);
+    if (inode != NULL) {
+        inode->declared = false;
+        inode->lent = true;
+        overlay_adopt(inode, NULL);
+    }
+}
+
+void
+overlay_lend(Inode *home)
+{
+    const char *path = settings_home();
+    Lookup place;
+
+    for (const char *at = NULL; (at = settings_lend(at)) != NULL;) {
+        lend(at);
+        initial_files_place(inode_root, path, true, &place);
+        if (place.inode != home) {
+            inode_set_entry(home->parent, home->name, NULL);
+            inode_set_entry(place.folder, place.name, home);
+        }
+    }
 }
 
 void

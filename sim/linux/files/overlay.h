@@ -10,6 +10,9 @@
 /* Moves the tree to the disk, and adds the folders of packages. Call it before
  * shared files are added. Does nothing without the setting "user". */
 void overlay_start(Inode *home);
+/* Adds the paths of the setting "lend". The working folder @home hides the
+ * host's folder in its place. */
+void overlay_lend(Inode *home);
 /* Returns true if programs see the host's @path as an entry of @folder. */
 bool overlay_shows(const Inode *folder, const char *path,
                    const struct stat *facts);

@@ -91,6 +91,7 @@ life_begin(Process *parent, int id)
     }
     process->is_visitor = parent->is_visitor;
     process->is_check = parent->is_check;
+    process->is_exec = parent->is_exec;
     process->group = parent->group;
     process->session = parent->session;
     process->left_terminal = parent->left_terminal;

@@ -27,6 +27,7 @@ typedef struct Console {
     ThreadAlarm patience; /* for the end of the line */
     bool told;            /* the simulator knows that the line has begun */
     bool messages;        /* its lines are never split */
+    bool of_server;       /* its lines are no results of tests */
 } Console;
 
 /* Standard input if it is a pipe, or NULL. Its `line` has the unread bytes. */
@@ -72,10 +73,10 @@ state_line(Console *console, size_t size)
 {
     check_size(size);
     state_open_line(console, 0);
-    BORDER_PROBE(MAILBOX_PROBE_OUTPUT, output, fifo_bytes(&console->line), size,
-                 .stream = console->output,
-                 .process = (uint64_t)console->writer,
-                 .is_open = size == console->line.size);
+    BORDER_PROBE(
+        MAILBOX_PROBE_OUTPUT, output, fifo_bytes(&console->line), size,
+        .stream = console->output, .process = (uint64_t)console->writer,
+        .is_open = size == console->line.size, .of_server = console->of_server);
     border_hash_bytes(fifo_bytes(&console->line), size);
     point_line(fifo_bytes(&console->line), size);
     border_now += LINE_TIME;
@@ -115,7 +116,9 @@ console_write(File *file, UserBytes *from, off_t offset)
 
     assert(offset == -1);
     console->writer = thread_current->process->id;
-    written[console->output] = console;
+    if (!console->of_server) {
+        written[console->output] = console;
+    }
     fifo_push_user(line, from, size);
     while ((end = memchr(fifo_bytes(line) + searched, '\n',
                          line->size - searched)) != NULL) {
@@ -274,6 +277,7 @@ console_open(Process *process)
             descriptor_file(&output_kind, sizeof(Console), O_WRONLY);
 
         console->output = (MailboxOutput)fd;
+        console->of_server = settings_exec() != NULL && !process->is_exec;
         console->messages = init != NULL && fd == MAILBOX_OUTPUT_STDOUT;
         console->patience =
             (ThreadAlarm){.ring = lose_patience, .owner = console};

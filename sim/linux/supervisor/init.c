@@ -45,7 +45,7 @@ static const unsigned successors[] = {
     [DETACHED] = BIT(ENDING) | BIT(RESTARTING) | BIT(STOPPING_DETACHED),
     [COMPLETING] = BIT(ENDING) | BIT(STOPPING),
     [ENDING] = BIT(DOWN),
-    [RESTARTING] = BIT(RUNNING),
+    [RESTARTING] = BIT(RUNNING) | BIT(ENDING),
     [DYING] = BIT(DOWN),
 };
 
@@ -54,7 +54,7 @@ static void complete(void);
 
 static ThreadAlarm restart = {.ring = begin_again};
 static State state;
-static int first_id, first_status;
+static int first_id, first_status, exec_id;
 static uint64_t restarts; /* since the simulator last started the command */
 
 static bool
@@ -174,13 +174,40 @@ run_first_thread(void)
     init_run_shell(settings_command());
 }
 
+static void
+run_exec(void)
+{
+    thread_current->process->folder = filesystem_home();
+    console_open(thread_current->process);
+    init_run_shell(settings_exec());
+}
+
+static void
+begin_exec(void)
+{
+    Process *process = life_begin(NULL, life_new_id());
+
+    assert(settings_client() && exec_id == 0);
+    process->is_exec = true;
+    exec_id = process->id;
+    thread_new(process, process->id, run_exec);
+    thread_fork_space(life_new_space(process));
+}
+
+/* Tests outlive a restart of their server, so that they can be judged. */
+static bool
+outlives(const Process *process)
+{
+    return process->is_visitor || (process->is_exec && state == RESTARTING);
+}
+
 static bool
 all_ended(void)
 {
     const Thread *thread = TAILQ_FIRST(&thread_all);
 
     while (thread != NULL &&
-           (thread->process->is_visitor || thread->process->is_check)) {
+           (outlives(thread->process) || thread->process->is_check)) {
         thread = TAILQ_NEXT(thread, link);
     }
     return thread == NULL;
@@ -220,7 +247,7 @@ signal_all(int number)
                       number != SIGCONT && settings_container() &&
                       process->id != first_id;
 
-        if (process->space != NULL && !process->is_visitor && !spared) {
+        if (process->space != NULL && !outlives(process) && !spared) {
             thread_signal(process, NULL, number, SI_USER, 1, 0);
         }
     }
@@ -294,6 +321,9 @@ restarts_after(int status)
 static bool
 ends_command(const Process *process)
 {
+    if (process->is_exec) {
+        return process->id == exec_id && is_in(BIT(RUNNING) | BIT(RESTARTING));
+    }
     /* Nobody else would see that a daemon has failed. */
     if (is_in(SERVING_STATES) && is_server() && process->is_daemon &&
         WIFEXITED(process->status) && process->status != 0) {
@@ -319,19 +349,28 @@ on_node_ended(const Process *process)
     }
     test_template_ended(process);
     if (first) {
-        enter(is_in(STOPPED_STATES)                           ? DYING
-              : state != COMPLETING && restarts_after(status) ? RESTARTING
-                                                              : ENDING);
+        enter(is_in(STOPPED_STATES) ? DYING
+              : state != COMPLETING && !process->is_exec &&
+                      restarts_after(status)
+                  ? RESTARTING
+                  : ENDING);
     }
-    BORDER_PROBE(MAILBOX_PROBE_EXIT, exit, process->program,
-                 strlen(process->program), .process = (uint64_t)process->id,
-                 .status = (uint64_t)status, .is_command = first,
-                 .parent = process->parent ? (uint64_t)process->parent->id : 0,
-                 .end = is_in(STOPPED_STATES) ? MAILBOX_END_STOPPED
-                        : state == RESTARTING ? MAILBOX_END_AGAIN
-                                              : MAILBOX_END_STAYS);
+    if (settings_exec() != NULL) {
+        last = all_ended() && !outlives(process);
+        /* The end of the server kills the tests, which is no success. */
+        status = status ?: first && !process->is_exec ? SIGKILL : 0;
+    }
+    BORDER_PROBE(
+        MAILBOX_PROBE_EXIT, exit, process->program, strlen(process->program),
+        .process = (uint64_t)process->id, .status = (uint64_t)status,
+        .is_command = first && !(settings_client() && state == RESTARTING),
+        .parent = process->parent ? (uint64_t)process->parent->id : 0,
+        .end = is_in(STOPPED_STATES) ? MAILBOX_END_STOPPED
+               : state == RESTARTING ? MAILBOX_END_AGAIN
+                                     : MAILBOX_END_STAYS);
     if (first) {
         first_status = status;
+        thread_alarm(&restart, SIM_NEVER);
         test_template_stop();
         health_stop();
     }
@@ -405,6 +444,9 @@ init_obey(MailboxOrder order)
         stop(SIGKILL);
     } else if (order.kind == MAILBOX_ORDER_LOOK && is_in(SERVING_STATES)) {
         health_look();
+    } else if (order.kind == MAILBOX_ORDER_EXEC &&
+               is_in(BIT(RUNNING) | BIT(RESTARTING))) {
+        begin_exec();
     } else if (order.kind == MAILBOX_ORDER_PAUSE) {
         thread_paused = true;
         TAILQ_FOREACH (process, &thread_processes, link) {

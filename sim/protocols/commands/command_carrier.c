@@ -143,6 +143,7 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
     Effect *probe = &fx->items[index];
     Slice line = record_payload(probe);
     bool is_whole = mailbox_fields(probe)->output.is_open == 0;
+    uint64_t of_server = mailbox_fields(probe)->output.of_server;
 
     if (host->history != NULL &&
         mailbox_fields(probe)->output.stream == MAILBOX_OUTPUT_HISTORY) {
@@ -155,8 +156,9 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
         return;
     }
     probe->probe.id = PROBE_PRINTED;
-    probe->probe.count = 1;
+    probe->probe.count = of_server != 0 ? probe->probe.count : 1;
     memset(probe->probe.values, 0, sizeof(probe->probe.values));
+    mailbox_fields(probe)->output.of_server = of_server;
     if (line.size == 0) {
         probe->part_count = 1;
         probe->parts = effects_alloc(fx, sizeof(Slice));
@@ -323,7 +325,8 @@ check_user(const Scenario *scenario, NodeId id, const char *user,
            GError **error)
 {
     g_autoptr(GPtrArray) unused = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *name = command_users_add(unused, user), *place = NULL;
+    g_autofree char *name = command_users_add(unused, user, NULL),
+                    *place = NULL;
 
     if (name == NULL) {
         place = place_of(scenario, id, "user");

@@ -147,7 +147,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     const Scenario *scenario = checks_scenario(self->checks);
     CommandHost *host = &self->hosts[id];
     const ScenarioCommand *command = scenario_command_of(scenario, id);
-    SimTime restart = command->restart;
+    SimTime restart = command->exec == NULL ? command->restart : 0;
     bool client = id > scenario->node_count;
     uint64_t code = status >> 8 & 0xff;
     /* With 126 and 127, the shell could not run the program at all. */

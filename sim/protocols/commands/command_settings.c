@@ -132,7 +132,9 @@ add_starts(GPtrArray *settings, const ScenarioCommand *command)
 static char **
 add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
 {
-    g_autofree char *name = command_users_add(settings, command->user);
+    g_autofree char *name = command_users_add(
+        settings, command->user,
+        command->lend != NULL ? g_environ_getenv(variables, "HOME") : NULL);
 
     for (char **at = command->share; at != NULL && *at != NULL; at++) {
         if (command_mounts_takes(command, *at)) {
@@ -215,7 +217,14 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         kernel_settings_maelstrom(settings, "%s", init);
     }
     add_starts(settings, command);
-    if (nodes != NULL && scenario_waits_settles(scenario, nodes)) {
+    if (command->exec != NULL) {
+        kernel_settings_exec(settings, "%s", command->exec);
+    }
+    for (char **at = command->lend; at != NULL && *at != NULL; at++) {
+        kernel_settings_lend(settings, "%s", *at);
+    }
+    if ((nodes != NULL || command->exec != NULL) &&
+        scenario_waits_settles(scenario, command)) {
         kernel_settings_settles(settings);
     }
     if (nodes != NULL && scenario->expect.back_within > 0 && !command->job &&

@@ -85,8 +85,10 @@ command_tests_step(CommandTests *tests, NodeId id, const Record *record)
         const Effect *effect = &record->fx->items[i];
         uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
 
-        if (probe == PROBE_PRINTED || (probe == MAILBOX_PROBE_OPEN_LINE &&
-                                       record_payload(effect).size > 0)) {
+        /* A server beside the tests has further values in its probes. */
+        if ((probe == PROBE_PRINTED && effect->probe.count == 1) ||
+            (probe == MAILBOX_PROBE_OPEN_LINE &&
+             record_payload(effect).size > 0)) {
             client->output = client->output ?: test_output_new();
             (probe == PROBE_PRINTED ? test_output_line : test_output_open_line)(
                 client->output, record_payload(effect), now);

@@ -128,7 +128,7 @@ add_folders(GPtrArray *settings, const GPtrArray *users,
 /* Without @user, a machine has only the accounts of every Debian system. So its
  * runs do not depend on which other packages are installed. */
 char *
-command_users_add(GPtrArray *settings, const char *user)
+command_users_add(GPtrArray *settings, const char *user, const char *home)
 {
     g_autoptr(GPtrArray) users = read_table(
         user != NULL ? "/etc/passwd" : "/usr/share/base-passwd/passwd.master",
@@ -148,6 +148,10 @@ command_users_add(GPtrArray *settings, const char *user)
         kernel_settings_user_group(settings, "%s",
                                    own != NULL ? own[GROUP] : user);
         add_folders(settings, users, groups);
+    }
+    if (own != NULL && home != NULL) { /* Java does not read HOME */
+        g_free(own[HOME]);
+        own[HOME] = g_strdup(home);
     }
     add_groups(settings, users, groups, own);
     for (unsigned i = 0; i < users->len; i++) {

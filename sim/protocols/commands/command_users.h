@@ -9,7 +9,8 @@
 
 /* Adds the kernel's settings for the value @user of the key `user`, which may
  * be NULL. Returns the user's name (owned), or NULL if @user is unknown. */
-char *command_users_add(GPtrArray *settings, const char *user);
+char *command_users_add(GPtrArray *settings, const char *user,
+                        const char *home /* or NULL */);
 /* The same for the @value USER or USER:GROUP, with the files passwd and group
  * in @folder. Empty means root. Returns the user's home folder (owned), or NULL
  * if a name is unknown. */

@@ -8,8 +8,7 @@
 
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
-
-#define EXTENSION "x-seedbed"
+#include "sim/scenario/compose/compose_tests.h"
 
 /* The duration, besides the waits for first health checks. Tests end a run
  * sooner. */
@@ -47,7 +46,7 @@ compose_takes_set(const char *set)
 }
 
 /* Returns the value of a key `compose` as a map. @node may be NULL. */
-static const YamlNode *
+static YamlNode *
 read_settings(Compose *compose, const YamlNode *node)
 {
     if (node != NULL && node->kind != YAML_KIND_MAP) {
@@ -60,20 +59,42 @@ read_settings(Compose *compose, const YamlNode *node)
                         : NULL;
 }
 
+/* Returns @list with paths that start at the project's folder, not here. */
+static YamlNode *
+from_here(Compose *compose, const YamlNode *list)
+{
+    YamlNode *moved =
+        list != NULL ? compose_tree_new(compose, list, YAML_KIND_LIST) : NULL;
+
+    COMPOSE_EACH (path, list) {
+        compose_tree_put(
+            compose, moved, NULL,
+            compose_tree_scalar(
+                compose, path,
+                compose_tree_path(compose, compose->here, path->text)));
+    }
+    return moved;
+}
+
 static const YamlNode *
 settings_of_sets(Compose *compose, const char *const *sets, unsigned set_count)
 {
+    static const char *const paths[] = {"more_files", "env_files"};
     YamlTree *tree = yaml_tree_parse("{}", 2, "--set", NULL);
-    const YamlNode *root;
+    YamlNode *root;
     const char *tests = NULL;
 
     for (unsigned i = 0; i < set_count && compose->error == NULL; i++) {
-        bool names = g_str_has_prefix(sets[i], COMPOSE_TESTS_SET);
-        bool empty = strcmp(sets[i], COMPOSE_TESTS_SET) == 0;
+        bool names = g_regex_match_simple(
+            "^compose\\.(tests|run|exec)=", sets[i], G_REGEX_RAW, 0);
+        bool empty = names && strchr(sets[i], '=')[1] == '\0';
 
         if (empty || (names && tests != NULL && strcmp(tests, sets[i]) != 0)) {
+            const char *option = strchr(sets[i], '.') + 1;
+
             g_set_error(&compose->error, YAML_TREE_ERROR, 0,
-                        "--tests: found %s, expected the name of one service",
+                        "--%.*s: found %s, expected the name of one service",
+                        (int)strcspn(option, "="), option,
                         empty ? "nothing" : "two names");
         } else if (compose_takes_set(sets[i])) {
             tests = names ? sets[i] : tests;
@@ -82,7 +103,50 @@ settings_of_sets(Compose *compose, const char *const *sets, unsigned set_count)
     }
     root = compose_tree_copy(compose, yaml_tree_root(tree), NULL);
     yaml_tree_free(tree);
-    return read_settings(compose, compose_tree_get(root, "compose"));
+    root = read_settings(compose, compose_tree_get(root, "compose"));
+    for (unsigned i = 0; root != NULL && i < G_N_ELEMENTS(paths); i++) {
+        compose_tree_put(compose, root, paths[i],
+                         from_here(compose, compose_tree_get(root, paths[i])));
+    }
+    return root;
+}
+
+/* One way to run the tests in @over replaces any other in @base. */
+static const YamlNode *
+merge_settings(Compose *compose, YamlNode *base, const YamlNode *over)
+{
+    static const char *const keys[] = {"tests", "run", "exec", "command"};
+    bool replaced = false;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
+        replaced |= base != NULL && compose_tree_get(over, keys[i]) != NULL;
+    }
+    for (unsigned i = 0; replaced && i < G_N_ELEMENTS(keys); i++) {
+        compose_tree_put(compose, base, keys[i], NULL);
+    }
+    return compose_tree_merge(compose, base, over, false);
+}
+
+/* Returns the list @files with @own in place of the file that the user has
+ * named, or NULL if it lacks that file. */
+static const YamlNode *
+with_own(Compose *compose, const YamlNode *files, YamlNode *own)
+{
+    g_autofree char *named = g_canonicalize_filename(compose->path, NULL);
+
+    for (unsigned i = 0; i < files->count; i++) {
+        g_autofree char *path = g_canonicalize_filename(
+            compose_tree_path(compose, compose->folder, files->items[i]->text),
+            NULL);
+
+        if (strcmp(path, named) == 0) {
+            YamlNode *copy = compose_tree_copy(compose, files, NULL);
+
+            copy->items[i] = own;
+            return copy;
+        }
+    }
+    return NULL;
 }
 
 /* Returns the file that the user has named, and the override file that Compose
@@ -171,6 +235,25 @@ overlay(Compose *compose, const YamlNode *scenario, const YamlNode *own)
     return all;
 }
 
+/* If @service has just been refused, says how to do without it. */
+static void
+suggest_without(const ComposeService *service)
+{
+    Compose *compose = service->compose;
+    GError *error = compose->error;
+    const char *name = service->node->key;
+
+    if (error != NULL && !service->tests && service->services->count > 1 &&
+        strstr(error->message, " cannot be honoured: ") != NULL &&
+        strstr(error->message,
+               compose_tree_printf(compose, "services.%s.", name)) != NULL) {
+        error->message = g_strconcat(
+            compose_tree_keep(compose, error->message),
+            "; if the tests do not need the service, add --without ", name,
+            NULL);
+    }
+}
+
 /* Adds the groups and the duration to @scenario. */
 static void
 add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
@@ -193,6 +276,7 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
             continue;
         }
         compose_service_translate(&service);
+        suggest_without(&service);
         seconds += compose_service_wait(&service) / SIM_S;
         /* Only these two say that a service is made to come back. */
         if (!service.tests && !compose_tree_get(service.group, "restart") &&
@@ -203,7 +287,8 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
         compose_tree_put(
             compose, service.tests ? clients : nodes->items[0], NULL,
             compose_tree_merge(compose, service.group,
-                               compose_tree_get(node, EXTENSION), false));
+                               compose_tree_get(node, COMPOSE_EXTENSION),
+                               false));
     }
     if (nodes->items[0]->count == 0) {
         compose_tree_fail(compose, scenario,
@@ -221,27 +306,6 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
     }
 }
 
-/* Returns the service that @settings name as the tests, or NULL. */
-static const YamlNode *
-tests_of(Compose *compose, const ComposeProject *project,
-         const YamlNode *settings)
-{
-    const YamlNode *name = compose_tree_get(settings, "tests");
-    const YamlNode *services = compose_tree_get(project->root, "services");
-    const YamlNode *tests =
-        compose_tree_named(services, compose_tree_text(name, ""));
-    const char *expected = "one of the services";
-
-    if (name != NULL && tests == NULL) {
-        COMPOSE_EACH (service, services) {
-            expected =
-                compose_tree_printf(compose, "%s %s", expected, service->key);
-        }
-        compose_tree_expect(compose, name, expected);
-    }
-    return tests;
-}
-
 /* Lets the tests of @scenario run once more, @time after the faults. */
 static void
 add_second_run(Compose *compose, YamlNode *scenario, const YamlNode *time)
@@ -251,8 +315,10 @@ add_second_run(Compose *compose, YamlNode *scenario, const YamlNode *time)
     YamlNode *group;
 
     if (clients == NULL || clients->kind != YAML_KIND_LIST ||
-        clients->count == 0 || !compose_tree_text(clients->items[0], "name")) {
-        compose_tree_expect(compose, time, "it only with --tests");
+        clients->count == 0 || compose_tree_get(clients->items[0], "exec") ||
+        !compose_tree_text(clients->items[0], "name")) {
+        compose_tree_expect(compose, time,
+                            "it only with tests, and not with --exec");
         return;
     }
     group = compose_tree_copy(compose, clients->items[0], NULL);
@@ -280,8 +346,8 @@ warn_of_no_tests(const ComposeProject *project)
             likely = service->key;
         }
     }
-    return g_strconcat("warning: no service runs as the tests; name it with "
-                       "--tests ",
+    return g_strconcat("warning: no service runs as the tests; give their "
+                       "command behind --, or name it with --tests ",
                        likely, NULL);
 }
 
@@ -317,24 +383,26 @@ static const YamlNode *
 translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
           const YamlNode *own, bool faults_set)
 {
-    const ComposeProject project = compose_project_read(compose, files);
-    const YamlNode *extension = compose_tree_get(project.root, EXTENSION);
+    const ComposeProject project = compose_project_read(
+        compose, files, compose_tree_get(settings, "env_files"));
+    const YamlNode *extension =
+        compose_tree_get(project.root, COMPOSE_EXTENSION);
     ComposeService service = {.compose = compose, .project = &project};
     const YamlNode *tests;
     bool usual =
         !faults_set && !has_own_faults(extension) && !has_own_faults(own);
     YamlNode *scenario, *faults;
 
-    settings = compose_tree_merge(
+    settings = merge_settings(
         compose, read_settings(compose, compose_tree_get(extension, "compose")),
-        settings, false);
-    tests = tests_of(compose, &project, settings);
+        settings);
+    if (compose->error == NULL) {
+        compose_tests_choose(&service, settings);
+    }
     if (compose->error != NULL) {
         return NULL;
     }
-    service.tests_name = tests != NULL ? tests->key : NULL;
-    service.services = compose_project_services(
-        compose, &project, compose_tree_get(settings, "profiles"), tests);
+    tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     add_groups(service, tests, scenario);
     compose_tree_put(
@@ -372,7 +440,7 @@ compose_translate(const YamlTree *tree, const char *path,
                   const char *const *sets, unsigned set_count, GError **error)
 {
     g_autofree char *name = g_path_get_basename(path);
-    const YamlNode *root, *key, *settings, *files, *scenario = NULL;
+    const YamlNode *root, *key, *settings, *files, *more, *scenario = NULL;
     YamlTree *result = NULL;
     Compose compose;
 
@@ -380,12 +448,25 @@ compose_translate(const YamlTree *tree, const char *path,
     compose_tree_init(&compose, path);
     root = compose_tree_copy(&compose, yaml_tree_root(tree), NULL);
     key = compose_tree_get(root, "compose");
-    settings =
-        compose_tree_merge(&compose, read_settings(&compose, key),
-                           settings_of_sets(&compose, sets, set_count), false);
+    settings = merge_settings(&compose, read_settings(&compose, key),
+                              settings_of_sets(&compose, sets, set_count));
+    more = compose_tree_get(settings, "more_files");
     files = compose_tree_get(settings, "files");
     if (files == NULL && key == NULL) {
-        files = own_files(&compose, compose_tree_scalar(&compose, root, name));
+        YamlNode *own = compose_tree_scalar(&compose, root, name);
+        YamlNode *alone = compose_tree_new(&compose, root, YAML_KIND_LIST);
+
+        compose_tree_put(&compose, alone, NULL, own);
+        files = with_own(
+            &compose,
+            more
+                ?: from_here(
+                       &compose,
+                       compose_project_listed(
+                           &compose, compose_tree_get(settings, "env_files"))),
+            own);
+        more = files != NULL ? NULL : more;
+        files = files ?: more != NULL ? alone : own_files(&compose, own);
     } else if (files == NULL || files->count == 0) {
         compose_tree_expect(&compose, files ?: key,
                             "the path of a Compose file");
@@ -393,8 +474,9 @@ compose_translate(const YamlTree *tree, const char *path,
         files = own_files(&compose, files->items[0]);
     }
     if (compose.error == NULL) {
-        scenario = translate(&compose, files, settings, key ? root : NULL,
-                             sets_faults(sets, set_count));
+        scenario = translate(
+            &compose, compose_tree_merge(&compose, files, more, true), settings,
+            key ? root : NULL, sets_faults(sets, set_count));
     }
     if (compose.error == NULL) {
         result = yaml_tree_of(scenario);

@@ -6,9 +6,6 @@
 
 #include "sim/scenario/yaml/yaml_tree.h"
 
-/* The option --tests SERVICE is this --set. */
-#define COMPOSE_TESTS_SET "compose.tests="
-
 /* Returns true if @tree needs compose_translate(). */
 bool compose_is_in(const YamlTree *tree);
 /* Returns true if the --set option @set is for the translation, and not for its

@@ -210,8 +210,73 @@ read_files(Compose *compose, const YamlNode *entry, YamlNode *variables,
     return all;
 }
 
+const YamlNode *
+compose_project_listed(Compose *compose, const YamlNode *env_files)
+{
+    const YamlNode place = {.source = "COMPOSE_FILE"};
+    YamlNode *entry = compose_tree_new(compose, &place, YAML_KIND_MAP);
+    YamlNode *list = compose_tree_new(compose, &place, YAML_KIND_LIST);
+    bool good = compose->error == NULL;
+    const YamlNode *variables;
+    const char *separator;
+    g_auto(GStrv) paths = NULL;
+
+    compose_tree_put(compose, entry, "env_file", env_files);
+    variables = read_variables(compose, entry, compose->here, NULL);
+    if (good) {
+        g_clear_error(&compose->error); /* the project may not use this .env */
+    }
+    separator = compose_variables_get(variables, "COMPOSE_PATH_SEPARATOR");
+    paths = g_strsplit(
+        compose_variables_get(variables, "COMPOSE_FILE") ?: "",
+        separator != NULL && *separator != '\0' ? separator : ":", -1);
+    for (char **path = paths; *path != NULL; path++) {
+        compose_tree_put(
+            compose, list, NULL,
+            compose_tree_scalar(compose, list, **path != '\0' ? *path : NULL));
+    }
+    return list;
+}
+
+char *
+compose_project_find(char *const *env_files)
+{
+    static const char *const names[] = {"compose.yaml", "compose.yml",
+                                        "docker-compose.yml",
+                                        "docker-compose.yaml"};
+    g_autofree char *here = g_get_current_dir();
+    const char *up = "";
+    const YamlNode *listed;
+    YamlNode *list;
+    Compose compose;
+    char *found;
+
+    compose_tree_init(&compose, ".");
+    list =
+        compose_tree_new(&compose, &(YamlNode){.source = ""}, YAML_KIND_LIST);
+    for (; *env_files != NULL; env_files++) {
+        compose_tree_put(&compose, list, NULL,
+                         compose_tree_scalar(&compose, list, *env_files));
+    }
+    listed = compose_project_listed(&compose, list->count > 0 ? list : NULL);
+    found = listed->count > 0 ? g_strdup(listed->items[0]->text) : NULL;
+    for (const char *at = here; at != NULL; at = strchr(at + 1, '/')) {
+        for (unsigned i = 0; found == NULL && i < G_N_ELEMENTS(names); i++) {
+            const char *path =
+                compose_tree_printf(&compose, "%s%s", up, names[i]);
+
+            found =
+                g_file_test(path, G_FILE_TEST_EXISTS) ? g_strdup(path) : NULL;
+        }
+        up = compose_tree_printf(&compose, "../%s", up);
+    }
+    compose_tree_clear(&compose);
+    return found;
+}
+
 ComposeProject
-compose_project_read(Compose *compose, const YamlNode *files)
+compose_project_read(Compose *compose, const YamlNode *files,
+                     const YamlNode *env_files)
 {
     YamlNode *entry = compose_tree_new(compose, files, YAML_KIND_MAP);
     YamlNode *variables;
@@ -219,6 +284,7 @@ compose_project_read(Compose *compose, const YamlNode *files)
 
     g_assert(files->count > 0);
     compose_tree_put(compose, entry, "path", files);
+    compose_tree_put(compose, entry, "env_file", env_files);
     variables =
         read_variables(compose, entry, project_folder(compose, entry), NULL);
     /* The last name counts, also for the variables of earlier files. */

@@ -13,8 +13,16 @@ typedef struct ComposeProject {
 } ComposeProject;
 
 /* Reads and merges the files of the list @files, which is not empty. Resolves
- * variables, extends and include. */
-ComposeProject compose_project_read(Compose *compose, const YamlNode *files);
+ * variables, extends and include. @env_files is a list, or NULL for .env. */
+ComposeProject compose_project_read(Compose *compose, const YamlNode *files,
+                                    const YamlNode *env_files);
+/* Returns the list in COMPOSE_FILE, which may be empty. Its paths start at the
+ * current folder. */
+const YamlNode *compose_project_listed(Compose *compose,
+                                       const YamlNode *env_files);
+/* Returns the file that Compose reads first if no option names one, or NULL.
+ * @env_files ends with NULL. The caller owns the path. */
+char *compose_project_find(char *const *env_files);
 /* Returns a map of the services that run: those without profiles, those with
  * one of the list @profiles, and those with a profile of the service @tests.
  * Both may be NULL. */

@@ -151,22 +151,31 @@ build_command(const ComposeService *service)
     return compose_tree_keep(service->compose, g_string_free(text, FALSE));
 }
 
+const YamlNode *
+compose_service_image(const ComposeService *service, const YamlNode *node)
+{
+    const ComposeService other = {.node = node};
+    const YamlNode *image = get(&other, "image"), *build = get(&other, "build");
+
+    return image != NULL || build == NULL
+               ? image
+               : compose_tree_scalar(
+                     service->compose, build,
+                     compose_tree_printf(service->compose, "%s-%s",
+                                         service->project->name, node->key));
+}
+
 static void
 add_program(ComposeService *service)
 {
-    const YamlNode *image = get(service, "image");
+    const YamlNode *image = compose_service_image(service, service->node);
     const YamlNode *build = get(service, "build");
 
-    if (image == NULL && build == NULL) {
+    if (image == NULL && get(service, "x-seedbed.lend") == NULL) {
         compose_tree_fail(service->compose, service->node,
                           "services.%s: found no image and no build, expected "
                           "one of them",
                           service->node->key);
-    } else if (image == NULL) {
-        put_text(service, "image", build,
-                 compose_tree_printf(service->compose, "%s-%s",
-                                     service->project->name,
-                                     service->node->key));
     }
     put(service, "image", image);
     if (build != NULL) {
@@ -313,7 +322,8 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
                           "exist or is not in an active profile",
                           service->node->key, name);
     } else if (strcmp(state, "ready") == 0 &&
-               g_strcmp0(name, service->tests_name) == 0) {
+               g_strcmp0(name, service->tests_name) == 0 &&
+               compose_tree_get(other, "x-seedbed.exec") == NULL) {
         compose_tree_fail(compose, entry,
                           "service_healthy cannot be honoured: services.%s "
                           "runs the tests, and so gets no health check",
@@ -433,6 +443,13 @@ compose_service_translate(ComposeService *service)
     if (!service->tests) {
         add_health(service);
         add_restart(service);
+    } else if (get(service, "x-seedbed.exec") != NULL) {
+        ComposeService server = *service;
+
+        server.group = compose_tree_new(compose, node, YAML_KIND_MAP);
+        add_restart(&server);
+        put(service, "restart", compose_tree_get(server.group, "restart"));
+        add_health(service);
     }
     add_limits(service);
 }

@@ -19,6 +19,9 @@ typedef struct ComposeService {
 
 /* Sets @service->group. */
 void compose_service_translate(ComposeService *service);
+/* Returns the name of the image of the service @node, or NULL. */
+const YamlNode *compose_service_image(const ComposeService *service,
+                                      const YamlNode *node);
 /* Returns the number of replicas of the service @node, which may be 0. */
 unsigned compose_service_count(Compose *compose, const YamlNode *node);
 /* Returns how long health checks may delay the start, after the translation. */

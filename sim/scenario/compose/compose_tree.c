@@ -263,6 +263,9 @@ compose_tree_init(Compose *compose, const char *path)
                          .nodes = g_ptr_array_new_with_free_func(free_node),
                          .texts = g_ptr_array_new_with_free_func(g_free)};
     compose->folder = compose_tree_keep(compose, g_path_get_dirname(path));
+    compose->here = strcmp(compose->folder, ".") == 0
+                        ? "."
+                        : compose_tree_keep(compose, g_get_current_dir());
 }
 
 void

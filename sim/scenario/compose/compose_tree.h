@@ -11,6 +11,7 @@
 typedef struct Compose {
     const char *path;   /* of the file that the user has named */
     const char *folder; /* of `path`; relative paths in values start here */
+    const char *here;   /* the current folder, as such a path */
     GPtrArray *nodes, *texts;
     const char *without_effect; /* see compose_keys_note(); or NULL */
     GError *error;

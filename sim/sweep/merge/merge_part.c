@@ -11,7 +11,7 @@
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
-#include "sim/scenario/compose/compose.h"
+#include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
 
 const char *const merge_part_build_values[] = {"build", "files_hash", "against",
@@ -190,13 +190,9 @@ read_run_options(MergePart *part, char **command)
 {
     g_autoptr(GPtrArray) words = arguments_new(command);
     g_auto(GStrv) axes = arguments_take_all(words, "vary", 0);
-    g_auto(GStrv) tests = arguments_take_all(words, "tests", 0);
     RunOptions *run = &part->run;
 
-    for (char **name = tests; name != NULL && *name != NULL; name++) {
-        g_ptr_array_add(words,
-                        g_strconcat("--set=" COMPOSE_TESTS_SET, *name, NULL));
-    }
+    g_free(compose_options_take(words));
     if (arguments_take_flag(words, "--beyond-budget")) {
         g_ptr_array_add(words, g_strdup("--set=faults.beyond_budget=true"));
     }

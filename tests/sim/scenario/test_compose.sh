@@ -147,7 +147,7 @@ for key in random nemesis; do
 done
 
 expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
-complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service has its own ports; use bridge, host or none'
+complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service has its own ports; use bridge, host or none; if the tests do not need the service, add --without debug'
 expect 254 "$seedbed" run compose.yaml --tests test
 complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
 expect 254 "$seedbed" run compose.yaml --tests ''

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The current folder is a bind mount, so a run folder stores it. Toolchains are
+ * too large for that, and are only lent. */
+#include "sim/scenario/compose/compose_host.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/compose/compose_variables.h"
+
+/* Other variables would make a seed depend on the terminal or the CI job, and
+ * put its secrets into run folders. */
+#define OF_TOOLS                                                               \
+    "^(PATH|HOME|LANG|LC_ALL|TZ|CI|CC|CXX|LD_LIBRARY_PATH|CLASSPATH|"          \
+    "\\w+_(HOME|ROOT|OPTS|OPTIONS)|CONDA_PREFIX|NODE_PATH|GO[A-Z0-9]+|"        \
+    "(CGO_|PYTHON|PYENV_|RUBY|RBENV_|GEM_|BUNDLE_|RUST|CARGO_|ASDF_|PERL|PHP|" \
+    "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_)\\w*|\\w+_ENV|(\\w+_|PY)?TEST\\w*)$"
+#define OF_STORES                                                              \
+    "^(PG[A-Z]+|(DB|DATABASE|POSTGRES|MYSQL|REDIS|MONGO(DB)?)_\\w+)$"
+#define SECRET "TOKEN|SECRET|PASSW|KEY|AUTH|CREDENTIAL|__"
+#define OF_SESSION                                                             \
+    "^(GITHUB|GITLAB|CI|RUNNER|SSH|SEEDBED|DOCKER|BASH)_|DISPLAY|(?i:proxy)"
+#define LOCAL "\\b(localhost|127\\.0\\.0\\.1)\\b"
+
+/* The kernel shows or makes up these folders. */
+#define OF_KERNEL                                                              \
+    "^/((bin|sbin|lib|lib32|lib64|usr|etc|dev|proc|sys|run)(/"                 \
+    ".*)?|tmp|var|var/tmp|)$"
+
+static bool
+matches(const char *pattern, const char *text)
+{
+    return g_regex_match_simple(pattern, text, G_REGEX_RAW, 0);
+}
+
+static bool
+is_passed(const char *name, const char *value)
+{
+    return matches("^[A-Za-z]\\w*$", name) && !matches(OF_SESSION, name) &&
+           g_utf8_validate(value, -1, NULL) &&
+           (matches(OF_STORES, name) ||
+            (!matches(SECRET, name) &&
+             (matches(OF_TOOLS, name) || matches(LOCAL, value))));
+}
+
+static bool
+is_within(const char *path, const char *folder)
+{
+    return g_str_has_prefix(path, folder) &&
+           strchr("/", path[strlen(folder)]) != NULL;
+}
+
+static void
+append(Compose *compose, YamlNode *list, const char *text)
+{
+    compose_tree_put(compose, list, NULL,
+                     compose_tree_scalar(compose, list, text));
+}
+
+/* Adds @path and the place that it leads to, unless the tests see them. */
+static void
+lend(Compose *compose, YamlNode *lent, const char *here, const char *path)
+{
+    g_autofree char *real = path[0] == '/' ? realpath(path, NULL) : NULL;
+    g_autofree char *plain = g_canonicalize_filename(path, "/");
+
+    for (unsigned i = 0; real != NULL && i < 2; i++) {
+        const char *one = i == 0 ? real : plain;
+        bool seen = matches(OF_KERNEL, one) || is_within(one, here) ||
+                    !g_utf8_validate(one, -1, NULL);
+
+        COMPOSE_EACH (other, lent) {
+            seen |= is_within(one, other->text);
+        }
+        if (!seen) {
+            append(compose, lent, one);
+        }
+    }
+}
+
+/* A program in PREFIX/bin needs the rest of PREFIX. In a virtual environment,
+ * python is a link to another prefix. */
+static void
+lend_tools(Compose *compose, YamlNode *lent, const char *here, const char *path)
+{
+    g_autofree char *python =
+        realpath(compose_tree_path(compose, path, "python"), NULL);
+    const char *const places[] = {path, python};
+
+    for (unsigned i = 0; i < 2 && places[i] != NULL; i++) {
+        g_auto(GStrv) parts = g_regex_split_simple(
+            "/(?:s?bin|shims)(?:/[^/]*)?$", places[i], G_REGEX_RAW, 0);
+
+        lend(compose, lent, here, parts[0] ?: "");
+        lend(compose, lent, here, places[i]);
+    }
+}
+
+static void
+lend_all(Compose *compose, YamlNode *lent, const char *here,
+         const YamlNode *variables, const char *program)
+{
+    const char *const usual[] = {"/usr/local", "/etc/ld.so.cache", "/opt",
+                                 "/nix", "/snap"};
+    const char *git = compose_tree_path(compose, here, ".git");
+    g_autofree char *real = realpath(program, NULL),
+                    *folder = g_path_get_dirname(program);
+    g_autofree char *above = g_strdup(here);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(usual); i++) {
+        if (g_file_test(usual[i], G_FILE_TEST_EXISTS)) {
+            append(compose, lent, usual[i]);
+        }
+    }
+    lend(compose, lent, here, compose_tree_text(variables, "HOME") ?: "");
+    for (char *end; (end = strrchr(above, '/')) != above;) {
+        *end = '\0';
+        if (g_file_test(compose_tree_path(compose, above, ".git"),
+                        G_FILE_TEST_EXISTS)) {
+            lend(compose, lent, here, above);
+        }
+    }
+    COMPOSE_EACH (variable, variables) {
+        g_auto(GStrv) paths = g_strsplit(variable->text, ":", -1);
+
+        for (char **path = paths; *path != NULL; path++) {
+            lend_tools(compose, lent, here, *path);
+        }
+    }
+    lend_tools(compose, lent, here, folder);
+    lend_tools(compose, lent, here, real ?: "");
+    if (g_file_test(git, G_FILE_TEST_EXISTS)) {
+        append(compose, lent, git);
+    }
+}
+
+static int
+by_text(gconstpointer one, gconstpointer other, gpointer unused)
+{
+    (void)unused;
+    return strcmp(*(char *const *)one, *(char *const *)other);
+}
+
+/* Returns the absolute path of the program @word, or NULL. */
+static const char *
+find_program(Compose *compose, const char *word, const char *search)
+{
+    const char *list = search ?: "/usr/bin:/bin";
+    g_auto(GStrv) folders = g_strsplit(strchr(word, '/') ? "." : list, ":", -1);
+
+    for (char **folder = folders; *folder != NULL; folder++) {
+        const char *path =
+            compose_tree_path(compose, **folder ? *folder : ".", word);
+
+        if (g_file_test(path, G_FILE_TEST_IS_EXECUTABLE) &&
+            !g_file_test(path, G_FILE_TEST_IS_DIR)) {
+            return compose_tree_keep(compose,
+                                     g_canonicalize_filename(path, NULL));
+        }
+    }
+    return NULL;
+}
+
+static void
+set(Compose *compose, const YamlNode *map, const char *key, const char *text)
+{
+    compose_tree_put(compose, (YamlNode *)map, key,
+                     compose_tree_scalar(compose, map, text));
+}
+
+YamlNode *
+compose_host_service(Compose *compose, const YamlNode *command)
+{
+    YamlNode *node = compose_tree_yaml(
+        compose, command,
+        "{command: [], environment: {}, volumes: [{type: bind}], user: node, "
+        "network_mode: host, x-seedbed: {lend: []}}");
+    YamlNode *words = node->items[0], *variables = node->items[1];
+    const char *here = compose_tree_keep(compose, realpath(".", NULL)) ?: "/";
+    g_auto(GStrv) names = g_listenv();
+    const char *program;
+
+    g_assert(command->count > 0);
+    g_qsort_with_data(names, (int)g_strv_length(names), sizeof *names, by_text,
+                      NULL);
+    for (char **name = names; *name != NULL; name++) {
+        if (is_passed(*name, compose_variables_get(NULL, *name) ?: "")) {
+            set(compose, variables, *name, compose_variables_get(NULL, *name));
+        }
+    }
+    COMPOSE_EACH (word, command) {
+        g_auto(GStrv) pair = g_strsplit(word->text, "=", 2);
+
+        if (words->count == 0 && matches("^[A-Za-z_]\\w*=", word->text)) {
+            set(compose, variables, pair[0], pair[1]);
+        } else {
+            append(compose, words, word->text);
+        }
+    }
+    /* Go would print the results of a real run from its cache. */
+    set(compose, variables, "GOFLAGS",
+        g_strchomp(compose_tree_printf(compose, "-count=1 %s",
+                                       compose_tree_text(variables, "GOFLAGS")
+                                           ?: "")));
+    set(compose, variables, "PWD", here);
+    set(compose, node, "working_dir", here);
+    set(compose, node->items[2]->items[0], "source", here);
+    set(compose, node->items[2]->items[0], "target", here);
+    program = words->count > 0
+                  ? find_program(compose, words->items[0]->text,
+                                 compose_tree_text(variables, "PATH"))
+                  : NULL;
+    if (program == NULL) {
+        compose_tree_expect(
+            compose, words->count > 0 ? words->items[0] : command,
+            "a program of this machine, or --run SERVICE for one of an image");
+    } else {
+        lend_all(compose, (YamlNode *)compose_tree_get(node, "x-seedbed.lend"),
+                 here, variables, program);
+    }
+    return node;
+}

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each way to run the tests becomes an ordinary service, so that mounts, ports
+ * and names need to know none of them. */
+#include "sim/scenario/compose/compose_tests.h"
+
+#include <string.h>
+
+#include "sim/scenario/compose/compose_host.h"
+
+/* Returns the service that @name names, or NULL. */
+static const YamlNode *
+find(const ComposeService *service, const YamlNode *name)
+{
+    const YamlNode *all = compose_tree_get(service->project->root, "services");
+    const YamlNode *found =
+        compose_tree_named(all, compose_tree_text(name, ""));
+    const char *expected = "one of the services";
+
+    if (name != NULL && found == NULL) {
+        COMPOSE_EACH (node, all) {
+            expected = compose_tree_printf(service->compose, "%s %s", expected,
+                                           node->key);
+        }
+        compose_tree_expect(service->compose, name, expected);
+    }
+    return found;
+}
+
+/* Removes those of the space-separated @keys from @map, which may be NULL. With
+ * @others, removes all other keys. */
+static void
+drop(Compose *compose, const YamlNode *map, const char *keys, bool others)
+{
+    g_auto(GStrv) names = g_strsplit(keys, " ", -1);
+
+    for (unsigned i = map != NULL && map->kind == YAML_KIND_MAP ? map->count
+                                                                : 0;
+         i-- > 0;) {
+        const char *key = map->items[i]->key;
+
+        if (g_strv_contains((const char *const *)names, key) != others) {
+            compose_tree_put(compose, (YamlNode *)map, key, NULL);
+        }
+    }
+}
+
+static void
+leave_out(Compose *compose, YamlNode *services, const char *name)
+{
+    compose_tree_put(compose, services, name, NULL);
+    COMPOSE_EACH (node, services) {
+        drop(compose, compose_tree_get(node, "depends_on"), name, false);
+        COMPOSE_EACH (link, compose_tree_get(node, "links")) {
+            if (g_str_has_prefix(link->text, name) &&
+                strcspn(link->text, ":") == strlen(name)) {
+                ((YamlNode *)link)->tag = YAML_TAG_RESET;
+            }
+        }
+    }
+}
+
+/* Returns true if @node is there for others, and not only for commands. */
+static bool
+serves(const YamlNode *services, const YamlNode *node)
+{
+    bool found = compose_tree_get(node, "ports") ||
+                 compose_tree_get(node, "expose") ||
+                 compose_tree_get(node, "healthcheck.test");
+
+    COMPOSE_EACH (other, services) {
+        found |= compose_tree_named(compose_tree_get(other, "depends_on"),
+                                    node->key) != NULL;
+    }
+    return found;
+}
+
+static void
+set_count(Compose *compose, YamlNode *node, unsigned count)
+{
+    drop(compose, compose_tree_get(node, "deploy"), "replicas", false);
+    compose_tree_put(compose, node, "scale",
+                     compose_tree_yaml(compose, node, "%u", count));
+}
+
+/* Returns one more container of @node. If @beside, @node runs too, and keeps
+ * its names and ports. */
+static YamlNode *
+container_of(const ComposeService *service, const YamlNode *node, bool beside)
+{
+    Compose *compose = service->compose;
+    YamlNode *copy = compose_tree_copy(compose, node, NULL);
+
+    set_count(compose, copy, 1);
+    drop(compose, compose_tree_get(copy, COMPOSE_EXTENSION),
+         "image tests keep variables share copy texts", true);
+    if (beside) {
+        drop(compose, copy, "ports container_name hostname", false);
+        COMPOSE_EACH (network, compose_tree_get(copy, "networks")) {
+            drop(compose, network, "aliases ipv4_address ipv6_address", false);
+        }
+        compose_tree_put(compose, copy, "image",
+                         compose_service_image(service, node));
+    }
+    return copy;
+}
+
+/* Adds the service that runs @command to @services, and returns its name. @way
+ * is the setting that names @node; both are NULL for this machine. */
+static const char *
+add_tests(const ComposeService *service, YamlNode *services,
+          const YamlNode *way, const YamlNode *node, const YamlNode *command)
+{
+    Compose *compose = service->compose;
+    bool exec = way != NULL && strcmp(way->key, "exec") == 0;
+    YamlNode *running =
+        node != NULL ? (YamlNode *)compose_tree_named(services, node->key)
+                     : NULL;
+    unsigned count =
+        running != NULL ? compose_service_count(compose, running) : 0;
+    bool beside = exec ? count > 1
+                       : count > 0 && command != NULL && serves(services, node);
+    YamlNode *tests = node != NULL ? container_of(service, node, beside)
+                                   : compose_host_service(compose, command);
+    YamlNode *keys =
+        compose_tree_yaml(compose, tests, COMPOSE_EXTENSION ": {%s}",
+                          exec ? "" : "after_ready: true");
+    const char *name = node != NULL && !beside ? node->key : "tests";
+
+    while ((node == NULL || beside) && compose_tree_named(services, name)) {
+        name = compose_tree_printf(compose, "own-%s", name);
+    }
+    if (exec) {
+        compose_tree_put(compose, keys->items[0], "exec", command);
+    } else if (node != NULL && command != NULL) {
+        compose_tree_put(compose, tests, "command", command);
+    }
+    if (exec && beside) {
+        set_count(compose, running, count - 1);
+    }
+    compose_tree_put(compose, services, name,
+                     compose_tree_merge(compose, tests, keys, false));
+    return name;
+}
+
+/* Returns the one of tests, run and exec that @settings have, or NULL. */
+static const YamlNode *
+way_of(Compose *compose, const YamlNode *settings, const YamlNode *command)
+{
+    const YamlNode *tests = compose_tree_get(settings, "tests");
+    const YamlNode *run = compose_tree_get(settings, "run");
+    const YamlNode *exec = compose_tree_get(settings, "exec");
+
+    if ((tests != NULL) + (run != NULL) + (exec != NULL) > 1) {
+        compose_tree_fail(
+            compose, exec ?: run,
+            "found several of --tests, --run and --exec, expected one");
+    } else if (tests != NULL && command != NULL) {
+        compose_tree_fail(
+            compose, tests,
+            "found a command with --tests, expected --run or --exec for it");
+    } else if ((exec != NULL && command == NULL) ||
+               (command != NULL &&
+                (command->count == 0 || command->items[0]->text[0] == '\0'))) {
+        compose_tree_fail(
+            compose, command ?: exec,
+            "found no command for the tests, expected one behind --");
+    }
+    return tests ?: run ?: exec;
+}
+
+void
+compose_tests_choose(ComposeService *service, const YamlNode *settings)
+{
+    Compose *compose = service->compose;
+    const YamlNode *command = compose_tree_get(settings, "command");
+    const YamlNode *way = way_of(compose, settings, command);
+    const YamlNode *node = find(service, way);
+    YamlNode *services = compose_tree_copy(
+        compose,
+        compose_project_services(compose, service->project,
+                                 compose_tree_get(settings, "profiles"), node),
+        NULL);
+
+    g_assert(service->services == NULL);
+    service->services = services;
+    COMPOSE_EACH (name, compose_tree_get(settings, "without")) {
+        if (find(service, name) == node && node != NULL &&
+            strcmp(way->key, "run") != 0) {
+            compose_tree_expect(compose, name,
+                                "a service that does not run the tests");
+        }
+        leave_out(compose, services, name->text);
+    }
+    if (compose->error != NULL || (way == NULL && command == NULL)) {
+        return;
+    }
+    service->tests_name =
+        way != NULL && strcmp(way->key, "tests") == 0
+            ? node->key
+            : add_tests(service, services, way, node, command);
+    /* The tests are a copy of the service as the project has it. */
+    COMPOSE_EACH (name, compose_tree_get(settings, "without")) {
+        if (strcmp(name->text, service->tests_name) != 0) {
+            leave_out(compose, services, name->text);
+        }
+    }
+}

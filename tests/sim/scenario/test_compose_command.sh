@@ -1,0 +1,122 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Compose's options, and the tests as a command: on this machine, with --run and
+# with --exec. This machine's programs stand in for images.
+# shellcheck disable=SC2016  # the tests' shell expands these
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+unset COMPOSE_FILE COMPOSE_PROFILES COMPOSE_PROJECT_NAME
+disable_tools gnuplot
+export HOME="$folder/home"
+mkdir -p "$HOME/my app/ci" "$HOME/tool/bin" "$HOME/options/ci"
+
+cd "$HOME/options"
+cat >compose.yaml <<'END'
+services:
+  db: {image: "db:${TAG:-none}"}
+  api: {build: ., ports: ["80:80"], depends_on: [db], container_name: only}
+  cli: {image: cli, profiles: [tools]}
+END
+echo 'services: {db: {user: override}}' >compose.override.yaml
+echo 'services: {db: {user: second}}' >ci/test.yaml
+echo TAG=dot >.env
+echo TAG=given >ci/env
+expect 0 "$seedbed" translate
+says 'db:dot' && says override && says_not 'cli"'
+for files in '-f compose.yaml -f ci/test.yaml' 'compose.yaml --file=ci/test.yaml'; do
+    # shellcheck disable=SC2086
+    expect 0 "$seedbed" translate $files --env-file ci/env --profile tools
+    says 'db:given' && says second && says 'cli"'
+done
+expect 0 env COMPOSE_FILE=compose.yaml:ci/test.yaml "$seedbed" translate
+says second
+expect 0 env COMPOSE_FILE=compose.yaml:ci/test.yaml "$seedbed" translate -f compose.yaml
+says_not 'second|override'
+(cd ci && expect 0 "$seedbed" translate --env-file env && says 'db:given')
+expect 0 "$seedbed" translate -- compose.yaml
+says_not '^clients'
+expect 0 "$seedbed" translate --run api --without db -- pytest -f --json 'a, "b"'
+says '"a, \\"b\\""' && says_not '"db'
+[ "$(grep -c '"options-api"' "$folder/stdout")" = 2 ] || fail "no api beside the tests"
+[ "$(grep -c '"only"' "$folder/stdout")" = 1 ] || fail "the tests have api's name"
+expect 0 "$seedbed" translate --run cli -- make
+[ "$(grep -c 'image: "cli"' "$folder/stdout")" = 1 ] || fail "cli runs twice"
+for wrong in '--exec api' '--run' '--run nobody -- x' '--tests api -- x' '--without nobody' \
+    '--run api --exec api -- x' '-f none.yaml' '--env-file none' '-- no-such-program' '-- A=1'; do
+    # shellcheck disable=SC2086
+    expect 254 "$seedbed" translate $wrong
+    [ "$(wc -l <"$folder/stderr")" = 1 ] || fail "$wrong: not one line"
+done
+echo 'services: {ui: {image: ui, volumes: ["/run/none.sock:/s"]}}' >compose.override.yaml
+expect 254 "$seedbed" translate
+grep -q 'add --without ui$' "$folder/stderr" || fail "$(cat "$folder/stderr")"
+expect 0 "$seedbed" translate --without ui
+
+echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
+if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
+    ! /usr/bin/perl -e 1; then
+    exit 77
+fi
+
+cd "$HOME/my app"
+cat >ci/serve <<'END'
+#!/usr/bin/perl
+sleep 5; $| = 1; open(F, ">>/var/tmp/starts"); print F "x"; close F;
+socket(S, 2, 1, 0); setsockopt(S, 1, 2, 1);
+bind(S, pack("Snx12", 2, 7000)) && listen(S, 9) or die;
+while (accept(C, S)) {
+    print "--- FAIL: TestOfTheServer (0.00s)\n"; $_ = <C>; exit 0 if /quit/;
+    print C "$ENV{WHO}\n"; close C;
+}
+END
+cat >ci/ask <<'END'
+#!/bin/bash
+exec 3<>"/dev/tcp/$1" && echo "$2" >&3 && grep -x "$2" <&3
+END
+cat >"$HOME/tool/bin/check" <<'END'
+#!/bin/sh -ex
+ci/ask "$ADDRESS" db
+test "$GIVEN,$API_TOKEN,$(cat ~/tool/data kept .git/HEAD | tr -d '\n')" = 1,,abc
+echo changed >>kept; echo changed >>~/tool/data; mkdir ~/new new; rm ~/tool/bin/check
+grep changed ~/tool/data
+END
+chmod +x ci/* "$HOME/tool/bin/check"
+mkdir .git
+echo a >"$HOME/tool/data" && echo b >kept && echo c >.git/HEAD
+cat >compose.yaml <<'END'
+x-here: &here {image: none, command: /srv/serve, volumes: ["./ci:/srv:ro"], x-seedbed: {image: null}}
+services:
+  db: {<<: *here, environment: {WHO: db}, ports: ["7001:7000"]}
+  api: {<<: *here, environment: {WHO: api}, restart: "${RESTART:-no}", healthcheck: {test: test -e /var/tmp/starts, interval: 2s}}
+  web: {<<: *here, environment: {WHO: web}, depends_on: {api: {condition: service_healthy}}}
+END
+calm=--set=faults.nemesis=null
+export PATH="$HOME/tool/bin:$PATH" ADDRESS=localhost/7001 API_TOKEN=hidden
+
+expect 0 "$seedbed" run $calm -- GIVEN=1 check
+[ "$(cat kept "$HOME/tool/data" | tr -d '\n')" = ba ] || fail "a real file has changed"
+if [ -e new ] || [ -e "$HOME/new" ] || grep -r hidden out/compose/1/*.yaml; then
+    fail "a new real file, or a stored secret"
+fi
+echo edited >kept
+expect 0 "$seedbed" replay out/compose/1
+expect 1 "$seedbed" run $calm -- GIVEN=1 check
+
+expect 0 "$seedbed" run $calm --run api -- sh -c \
+    'test $WHO = api -a ! -e /var/tmp/starts && /srv/ask api/7000 api && /srv/ask web/7000 web'
+expect 0 "$seedbed" verify $calm --exec api -- sh -c \
+    'test -e /var/tmp/starts && /srv/ask localhost/7000 api && /srv/ask web/7000 web'
+expect 1 env RESTART=always "$seedbed" run $calm --exec api -- false
+# The end of the server is no pass, and tests outlive its restart.
+quit='/srv/ask localhost/7000 quit; sleep 9; grep xx /var/tmp/starts'
+expect 1 "$seedbed" run $calm --exec api -- sh -c "$quit"
+expect 0 env RESTART=always "$seedbed" run $calm --exec api -- sh -c "$quit"
+
+# Faults meet the tests, also after a snapshot.
+for way in '' --run=api --exec=api; do
+    expect 1 "$seedbed" sweep $way --seeds 1..8 --out "out/sweep$way" --set clients.0.tests.tolerate=none -- \
+        sh -c 'cd /srv; test -e ask || cd ~/my*/ci
+            for i in $(seq 20); do timeout 0.2 ./ask ${ADDRESS:-db/7000} db || exit; sleep 0.3; done'
+    says '[1-9] passed, [1-9] violated, 0 unknown'
+    expect 1 "$seedbed" replay "$(find "out/sweep$way/failures" -mindepth 1 -maxdepth 1 | head -n 1)"
+done
