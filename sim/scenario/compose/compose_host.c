@@ -102,7 +102,6 @@ lend_all(Compose *compose, YamlNode *lent, const char *here,
 {
     const char *const usual[] = {"/usr/local", "/etc/ld.so.cache", "/opt",
                                  "/nix", "/snap"};
-    const char *git = compose_tree_path(compose, here, ".git");
     g_autofree char *real = realpath(program, NULL),
                     *folder = g_path_get_dirname(program);
     g_autofree char *above = g_strdup(here);
@@ -129,9 +128,6 @@ lend_all(Compose *compose, YamlNode *lent, const char *here,
     }
     lend_tools(compose, lent, here, folder);
     lend_tools(compose, lent, here, real ?: "");
-    if (g_file_test(git, G_FILE_TEST_EXISTS)) {
-        append(compose, lent, git);
-    }
 }
 
 static int
@@ -174,11 +170,12 @@ compose_host_service(Compose *compose, const YamlNode *command)
     YamlNode *node = compose_tree_yaml(
         compose, command,
         "{command: [], environment: {}, volumes: [{type: bind}], user: node, "
-        "network_mode: host, x-seedbed: {lend: []}}");
+        "network_mode: host, x-seedbed: {lend: [], mounts: {}}}");
     YamlNode *words = node->items[0], *variables = node->items[1];
+    YamlNode *lent = (YamlNode *)compose_tree_get(node, "x-seedbed.lend");
     const char *here = compose_tree_keep(compose, realpath(".", NULL)) ?: "/";
     g_auto(GStrv) names = g_listenv();
-    const char *program;
+    const char *git = compose_tree_path(compose, here, ".git"), *program;
 
     g_assert(command->count > 0);
     g_qsort_with_data(names, (int)g_strv_length(names), sizeof *names, by_text,
@@ -215,8 +212,11 @@ compose_host_service(Compose *compose, const YamlNode *command)
             compose, words->count > 0 ? words->items[0] : command,
             "a program of this machine, or --run SERVICE for one of an image");
     } else {
-        lend_all(compose, (YamlNode *)compose_tree_get(node, "x-seedbed.lend"),
-                 here, variables, program);
+        lend_all(compose, lent, here, variables, program);
+    }
+    if (g_file_test(git, G_FILE_TEST_EXISTS)) { /* a bind mount lacks it */
+        append(compose, lent, git);
+        set(compose, compose_tree_get(node, "x-seedbed.mounts"), git, "noexec");
     }
     return node;
 }

@@ -197,7 +197,10 @@ shared_name(const ComposeService *service, const YamlNode *all,
             const YamlNode *mount)
 {
     const char *storage = text(mount, "storage"), *rest = NULL;
-    bool shared = false,
+    /* A volume copies a file only when it is written. It has no power loss,
+     * which the tests do not get anyway. */
+    bool shared = service->tests && *storage == '/' &&
+                  !compose_tree_flag(mount, "read_only", false),
          single = compose_service_count(service->compose, service->node) == 1;
     unsigned number = 0, outermost = 0;
 
