@@ -189,6 +189,9 @@ cell_stop(Cell *cell, SimTime time)
         return;
     }
     cell->stopping = true;
+    if (cell->group != NULL) {
+        time = cell->group->command.stop_grace ?: time;
+    }
     cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1, cell_seq(cell),
               0, &told);
     cell_emit(cell, cell->id, EVENT_CLASS_TIMER, cell->now + 1 + time,

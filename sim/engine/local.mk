@@ -43,6 +43,7 @@ libsim_a_SOURCES += %D%/world_points.c
 libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_setup.c
+libsim_a_SOURCES += %D%/template_rounds.c %D%/template_rounds.h
 libsim_a_SOURCES += %D%/world_state.c
 libsim_a_SOURCES += %D%/world_visit.c %D%/world_visit.h
 libsim_a_SOURCES += %D%/world_waits.c

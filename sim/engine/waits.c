@@ -16,11 +16,15 @@ waits_observe(Waits *waits, const Record *record)
 {
     uint8_t *stages = &waits->stages[event_cell(record->event)];
     uint8_t before = *stages;
+    const ScenarioGroup *group =
+        scenario_node_group(waits->scenario, event_cell(record->event));
 
     if (record->input == NULL) {
         return false;
     }
-    *stages |= 1u << SCENARIO_STAGE_STARTED;
+    if (group == NULL || group->command.post_start.command == NULL) {
+        *stages |= 1u << SCENARIO_STAGE_STARTED;
+    }
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 
@@ -29,6 +33,8 @@ waits_observe(Waits *waits, const Record *record)
         }
         if (effect->probe.id == PROBE_READY) {
             *stages |= 1u << SCENARIO_STAGE_READY;
+        } else if (mailbox_is_service(effect, MAILBOX_SERVICE_POST_START)) {
+            *stages |= 1u << SCENARIO_STAGE_STARTED;
         } else if (mailbox_is_service(effect, MAILBOX_SERVICE_SETTLED)) {
             *stages |= 1u << SCENARIO_STAGE_SETTLED;
         } else if (effect->probe.id == MAILBOX_PROBE_TEMPLATE) {
@@ -38,7 +44,8 @@ waits_observe(Waits *waits, const Record *record)
                    mailbox_fields(effect)->exit.is_command != 0 &&
                    mailbox_fields(effect)->exit.end != MAILBOX_END_STOPPED) {
             /* The first process has ended by itself. */
-            *stages |= 1u << SCENARIO_STAGE_EXITED;
+            *stages |=
+                1u << SCENARIO_STAGE_STARTED | 1u << SCENARIO_STAGE_EXITED;
             *stages |= mailbox_is_success(effect) << SCENARIO_STAGE_ENDED;
             *stages |= (mailbox_fields(effect)->exit.end == MAILBOX_END_STAYS)
                        << SCENARIO_STAGE_SETTLED;

@@ -759,6 +759,7 @@ world_free(World *world)
     g_free(world->waits);
     g_free(world->waiting);
     g_free(world->setup);
+    g_free(world->rounds);
     g_free(world->services);
     g_clear_pointer(&world->quiets, g_array_unref);
     g_clear_pointer(&world->shared->ways, ways_free);

@@ -88,6 +88,13 @@ add_fault(World *world, const FaultRate *entry, SimTime at, SimTime end)
     if (at < limits.fault_stop && world->error == NULL &&
         plan_draw_one(&limits, world->plan, &rate, stream_u64(&self->stream),
                       &fault)) {
+        /* The end of a burst does not shorten the time to stop. */
+        if (fault.kind == FAULT_STOP && limits.groups->command.like_docker) {
+            fault.amount =
+                MAX(fault.amount,
+                    (int64_t)MIN((SimTime)rate.amount_min,
+                                 world->shared->scenario->fault_stop - at));
+        }
         fault.number = MAX(world->plan->number_max, NUMBERS_BEFORE) + 1;
         if (world->judge == NULL ||
             world->judge(world->judge_user, &fault, &error)) {

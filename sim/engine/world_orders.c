@@ -53,11 +53,13 @@ take(World *world, const Record *record, const Effect *effect)
     NodeId id = event_cell(record->event);
     const uint64_t *values = effect->probe.values;
     g_autoptr(GError) error = NULL;
+    SimTime grace = 0;
     Fault fault;
 
     /* A fifth value is the length of a quiet period. */
     if (effect->probe.count > 4 && effects_parts_size(effect) == 0) {
-        begin_quiet(world, values[4]);
+        grace = world_orders_grace(world, world->order_at);
+        begin_quiet(world, MIN(values[4], SIM_NEVER - grace) + grace);
     } else if (effects_parts_size(effect) == 0) {
         end(world, id, values[1]);
     } else {
@@ -79,7 +81,7 @@ take(World *world, const Record *record, const Effect *effect)
         plan_fault_clear(&fault);
     }
     if (effect->probe.count > 3) {
-        world_orders_answer(world, id, world->order_at + OBEYED_AFTER,
+        world_orders_answer(world, id, world->order_at + grace + OBEYED_AFTER,
                             values[3], event_at(record->event));
     }
 }
@@ -125,6 +127,27 @@ begin_quiet(World *world, SimTime time)
             world_end_line(world, i, quiet.from);
         }
     }
+}
+
+SimTime
+world_orders_grace(const World *world, SimTime at)
+{
+    const Scenario *scenario = world->shared->scenario;
+    SimTime longest = 0, end = at;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        longest = MAX(longest, scenario->groups[i].command.stop_grace);
+    }
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Fault *fault = world->actives[i].fault;
+        SimTime began = world_line_at(world, fault);
+
+        if (fault->kind == FAULT_STOP && began < at &&
+            (longest > 0 || scenario->groups->command.like_docker)) {
+            end = MAX(end, began + MAX(longest, (SimTime)fault->amount));
+        }
+    }
+    return end - at;
 }
 
 bool

@@ -95,6 +95,8 @@ struct World {
     bool *waiting;         /* by index in Scenario.hosts */
     WorldSetup *setup;     /* NULL without the interface of Antithesis */
     GArray *quiets;        /* of WorldQuiet, in order; NULL before the first */
+    /* NULL without `setup`. */
+    struct TemplateRounds *rounds;
     bool all_ready;
     SimTime origin; /* see world_origin() */
     WorldBursts bursts;
@@ -175,6 +177,9 @@ bool world_points_unwatch(World *world, Active *active);
 void world_points_observe(World *world, const Record *record);
 /* Tells the kernel that the fault of a call begins, or that it ends. */
 void world_points_tell_call(World *world, Active *active, bool begins);
+
+/* Returns how long after @at a container may still be stopping. */
+SimTime world_orders_grace(const World *world, SimTime at);
 
 /* world_setup.c. The caller frees the result, which may be NULL. */
 WorldSetup *world_setup_new(const Scenario *scenario);

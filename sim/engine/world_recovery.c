@@ -55,7 +55,7 @@ world_recovery_calm(World *world, SimTime at)
         }
     }
     world->calm_at = MIN(world->calm_at, at);
-    return world->outage_time -
+    return world_orders_grace(world, at) + world->outage_time -
            (MAX(world->outage_end, world->calm_at) - world->calm_at);
 }
 

@@ -4,6 +4,9 @@
  * comes one window after its cause. */
 #include "sim/engine/world_private.h"
 
+#include <string.h>
+
+#include "sim/engine/template_rounds.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
@@ -12,6 +15,7 @@ typedef enum Stage { UNHEARD, WAITS, PREPARES, GATHERED, PREPARED } Stage;
 
 struct WorldSetup {
     bool complete;
+    uint64_t draw; /* chooses the template in a Compose project; 0: not yet */
     uint8_t stages[NODE_ID_MAX + 1]; /* of clients */
 };
 
@@ -34,6 +38,7 @@ world_setup_observe(World *world, const Record *record)
 {
     WorldSetup *setup = world->setup;
     uint8_t *stage = &setup->stages[event_cell(record->event)];
+    bool in_rounds = template_rounds_run(world->rounds);
     bool changed = false, prepares = false;
 
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
@@ -52,12 +57,28 @@ world_setup_observe(World *world, const Record *record)
             }
         }
     }
+    changed |=
+        template_rounds_observe(world->rounds, world, record, setup->complete);
     if (!changed) {
         return;
+    }
+    in_rounds |= template_rounds_run(world->rounds);
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        if (setup->stages[id] != UNHEARD &&
+            (in_rounds || id <= world->shared->scenario->node_count)) {
+            setup->stages[id] = PREPARED;
+        }
     }
     if (setup->complete) {
         uint64_t draw = streams_key(world->shared->seed, "template", 0, 0);
 
+        /* That seed is the same for all runs with a shared start. */
+        if (setup->draw == 0 && record->input != NULL &&
+            world->shared->scenario->groups->command.like_docker &&
+            memchr(setup->stages, WAITS, sizeof setup->stages) != NULL) {
+            setup->draw = dice_u64(&record->input->dice, 1);
+        }
+        draw = setup->draw ?: draw;
         answer(world, record, WAITS, PREPARES,
                mailbox_pack_order(MAILBOX_ORDER_SETUP, draw >> 40));
     }
@@ -96,7 +117,8 @@ world_setup_holds(const World *world)
             }
         }
     }
-    return scenario->antithesis != NULL && !setup->complete;
+    return template_rounds_hold(world->rounds, scenario) ||
+           (scenario->antithesis != NULL && !setup->complete);
 }
 
 WorldSetup *

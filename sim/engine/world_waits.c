@@ -2,6 +2,7 @@
 /* Starts the groups that wait for others, and the plan that waits for all
  * nodes. As with orders, the cause is a record and the effect comes one window
  * later. So the times do not depend on the workers. */
+#include "sim/engine/template_rounds.h"
 #include "sim/engine/world_private.h"
 
 #include "sim/linux/mailbox.h"
@@ -101,6 +102,7 @@ world_waits_begin(World *world)
 
     world->waits = waits_new(scenario);
     world->setup = world_setup_new(scenario);
+    world->rounds = world->setup != NULL ? template_rounds_new() : NULL;
     world->waiting = g_new0(bool, scenario->host_group_count);
     world->origin = scenario->faults_wait ? SIM_NEVER : 0;
     for (unsigned i = 0; i < scenario->host_group_count; i++) {

@@ -55,7 +55,8 @@ typedef enum MailboxOrderKind {
     MAILBOX_ORDER_CALL_GOES,
     /* Run the health check now, or else state MAILBOX_SERVICE_LISTENS. */
     MAILBOX_ORDER_LOOK,
-    MAILBOX_ORDER_EXEC, /* start the command of the setting "exec" */
+    MAILBOX_ORDER_EXEC,  /* start the command of the setting "exec" */
+    MAILBOX_ORDER_ROUND, /* the value comes from mailbox_pack_round() */
 } MailboxOrderKind;
 
 typedef struct MailboxOrder {
@@ -228,8 +229,9 @@ enum {
     MAILBOX_PROBE_CALL,
     /* MailboxOutput, process, 1 if it had no end; one line without its end */
     MAILBOX_PROBE_OUTPUT,
-    /* process, status as of wait4(), 1 if it ran the node's command, parent
-     * or 0, MailboxEnd; the name of its program */
+    /* process, status as of wait4(), 1 if it ran the node's command, parent or
+     * 0, MailboxEnd, the time until it runs again or 0; the name of its
+     * program */
     MAILBOX_PROBE_EXIT,
     /* MailboxDefeat, address; one line. The run cannot be judged, and the node
      * halts. */
@@ -286,7 +288,7 @@ typedef union __attribute__((may_alias)) MailboxFields {
         uint64_t of_server; /* of the command beside the setting "exec" */
     } output;
     struct {
-        uint64_t process, status, is_command, parent, end;
+        uint64_t process, status, is_command, parent, end, delay;
     } exit;
     struct {
         uint64_t kind, address;
@@ -339,6 +341,10 @@ typedef enum MailboxService {
     MAILBOX_SERVICE_SETTLED, /* the node seems to have finished its start */
     MAILBOX_SERVICE_LISTENS, /* the command runs, and serves a port */
     MAILBOX_SERVICE_SYNCS,   /* the next effect is the kernel's own SYNC */
+    MAILBOX_SERVICE_SYSCTL,  /* the payload names one that cannot be set */
+    /* A hook has ended. The value is its status as of wait4(). */
+    MAILBOX_SERVICE_POST_START,
+    MAILBOX_SERVICE_PRE_STOP,
 } MailboxService;
 
 static inline bool
@@ -373,14 +379,46 @@ mailbox_is_success(const Effect *probe)
 
 /* The steps of test templates (supervisor/test_template.h). */
 typedef enum MailboxTemplate {
-    MAILBOX_TEMPLATE_SETUP,    /* the simulator has read setup_complete */
-    MAILBOX_TEMPLATE_WAITS,    /* for MAILBOX_ORDER_SETUP */
-    MAILBOX_TEMPLATE_HAS,      /* a command exists */
+    MAILBOX_TEMPLATE_SETUP, /* the simulator has read setup_complete */
+    MAILBOX_TEMPLATE_WAITS, /* for MAILBOX_ORDER_SETUP */
+    /* A command exists: its MailboxCommand, and above 8 bits the hash of its
+     * template's name. */
+    MAILBOX_TEMPLATE_HAS,
     MAILBOX_TEMPLATE_PREPARED, /* 1: it waits for MAILBOX_ORDER_DRIVE */
     MAILBOX_TEMPLATE_BEGINS,
     MAILBOX_TEMPLATE_ENDED, /* the command's status as of wait4() */
-    MAILBOX_TEMPLATE_DONE,
+    MAILBOX_TEMPLATE_DONE,  /* 1: the client's own command goes on */
+    MAILBOX_TEMPLATE_SKIPS, /* a command that can never run */
+    MAILBOX_TEMPLATE_CUTS,  /* the client's own command has used up its time */
 } MailboxTemplate;
+
+typedef enum MailboxCommand {
+    MAILBOX_FIRST,
+    MAILBOX_PARALLEL,
+    MAILBOX_SERIAL,
+    MAILBOX_SINGLETON,
+    MAILBOX_ANYTIME,
+    MAILBOX_EVENTUALLY,
+    MAILBOX_FINALLY,
+    MAILBOX_COMMAND_KINDS,
+} MailboxCommand;
+
+/* The steps of a template that nodes take part in. A host answers all but the
+ * end with MAILBOX_TEMPLATE_PREPARED. */
+typedef enum MailboxRound {
+    MAILBOX_ROUND_FIRST,
+    MAILBOX_ROUND_PAUSE, /* lets a shared start end before drivers are drawn */
+    MAILBOX_ROUND_DRIVE, /* with MAILBOX_EVENTUALLY, it ends with a kill */
+    MAILBOX_ROUND_LAST,
+    MAILBOX_ROUND_END, /* with MAILBOX_FIRST, a client's own command goes on */
+} MailboxRound;
+
+/* @kinds has a bit for each MailboxCommand that the host may run. */
+static inline uint64_t
+mailbox_pack_round(MailboxRound round, unsigned kinds, uint32_t template)
+{
+    return (uint64_t) template << 16 | kinds << 8 | round;
+}
 
 /* A visitor is a command that looks at a node after the run. An INPUT_LOCAL
  * from this channel is for it: a MailboxVisit, and then bytes. Those of the

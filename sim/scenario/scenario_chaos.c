@@ -9,6 +9,7 @@
 #include "sim/scenario/nemesis_fit.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/plan_read.h"
+#include "sim/scenario/scenario_container.h"
 #include "sim/scenario/scenario_waits.h"
 #include "sim/scenario/selector.h"
 
@@ -262,6 +263,10 @@ add_package(const Nemesis *nemesis, Scenario *scenario)
         bool good = read_rate(&plain, list->items[i], &rate);
 
         g_assert(good);
+        if (plan_read_stops(rate.kind) &&
+            scenario->groups->command.like_docker) {
+            rate.amount_min = rate.amount_max = SCENARIO_CONTAINER_GRACE;
+        }
         if (g_strcmp0(rate.peers, "clients") != 0 ||
             scenario->client_group_count > 0) {
             scenario->rates[scenario->rate_count++] = rate;

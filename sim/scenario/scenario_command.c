@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/scenario_container.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_share.h"
@@ -36,6 +37,11 @@ static const char *const command_keys[] = {
     "workdir",   "volumes",    "tests",         "build",      "init",
     "networks",  "ports",      "hosts",         "mounts",     "memory_limit",
     NULL};
+
+static const char *const container_keys[] = {
+    "restart_max", "like_docker", "stop_signal", "stop_grace",
+    "post_start",  "pre_stop",    "stdin_open",  "limits",
+    "sysctls",     "privileges",  "user_groups", NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -282,13 +288,17 @@ check_mounts(const Keys *keys, const ScenarioCommand *command)
     return problem == NULL || refuse(keys, "mounts", problem);
 }
 
-/* Checks the keys that refine `restart` and `health.command`. */
+/* Checks the keys about how the command starts and stops. */
 static bool
 check_starts(const Keys *keys, const ScenarioCommand *command)
 {
     const ImageHealth *health = &command->health;
-    const char *on = command->restart_on;
+    const char *on = command->restart_on, *key;
+    g_autofree char *wrong = scenario_container_check(command, &key);
 
+    if (wrong != NULL) {
+        return refuse(keys, key, wrong);
+    }
     if (on != NULL && strcmp(on, "exit") != 0 && strcmp(on, "failure") != 0) {
         return refuse(keys, "restart_on",
                       "found an unknown word, expected exit or failure");
@@ -360,10 +370,12 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
         keys->reader, keys->item, scenario_read_find(keys->root, "nodes"));
 
     if (strcmp(program, SCENARIO_COMMAND_PROGRAM) != 0) {
+        const char *what =
+            "found a key for Linux programs, expected it beside command";
+
         scenario_command_clear(command);
-        return has_none_of(keys, command_keys, defaults_count,
-                           "found a key for Linux programs, expected it beside "
-                           "command");
+        return has_none_of(keys, command_keys, defaults_count, what) &&
+               has_none_of(keys, container_keys, defaults_count, what);
     }
     if (maelstrom != NULL) {
         g_free(command->text);
@@ -500,6 +512,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_strfreev(command->keep);
     g_strfreev(command->versions);
     g_free(command->restart_on);
+    scenario_container_clear(command);
     g_free(command->health.command);
     g_free(command->hostname);
     g_strfreev(command->aliases);

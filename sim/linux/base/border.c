@@ -3,7 +3,7 @@
 #include "sim/linux/base/border.h"
 
 #include "sim/linux/base/real.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 
 #define MAILBOX BORDER_MAILBOX
 /* The last words of a kernel whose mailbox is full need room, too. */

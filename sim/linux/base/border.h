@@ -25,7 +25,7 @@ void border_random_fill(void *out, size_t size);
 
 /* Returns the value of the setting @key that follows the value @previous, or
  * the first if that is NULL. Returns NULL if there is no more. Call it
- * only through settings.h. */
+ * only through setting_readers.h. */
 const char *border_setting(const char *key, const char *previous);
 /* Copies new settings, which have the form of Mailbox.settings. */
 void border_replace_settings(Slice bytes);

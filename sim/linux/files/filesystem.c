@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/host_view.h"

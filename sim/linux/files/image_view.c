@@ -7,7 +7,7 @@
 #include "sim/image/image_index.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 
 static const char *image; /* its folder on the host */
 static Inode **linked;    /* by ImageEntry.link; only at the start */

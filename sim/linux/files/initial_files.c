@@ -2,7 +2,7 @@
 /* The files that a scenario gives a node. */
 #include "sim/linux/files/initial_files.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/image_view.h"

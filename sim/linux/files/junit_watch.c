@@ -2,7 +2,7 @@
 /* The content decides, because each framework has other names for the file. */
 #include "sim/linux/files/junit_watch.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 
 #define PIECE_SIZE 1024u

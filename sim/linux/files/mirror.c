@@ -3,7 +3,7 @@
 #include "sim/linux/files/mirror.h"
 
 #include "sim/disk/disk_names.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/mapped_file.h"
 
 /* A SYNC or READ that the disk has not answered. */

@@ -5,7 +5,7 @@
 
 #include <linux/openat2.h>
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/initial_files.h"

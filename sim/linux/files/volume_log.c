@@ -3,7 +3,7 @@
  * needs no thread, so paused or killed processes block nobody. */
 #include "sim/linux/files/volume_log.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 
 /* The simulator has the whole log in memory. */
 #define LOG_SIZE_MAX ((uint64_t)1 << 30)

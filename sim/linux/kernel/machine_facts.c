@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/calls.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"

@@ -16,7 +16,7 @@
 #include <sys/prctl.h>
 
 #include "sim/linux/base/real.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 

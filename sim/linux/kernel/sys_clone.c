@@ -4,6 +4,7 @@
 
 #include <sys/mman.h>
 
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/memory_limit.h"
@@ -66,6 +67,9 @@ has_too_many_threads(void)
         count += process->credentials.user.real == user
                      ? MAX(process->thread_count, 1)
                      : 0;
+    }
+    if (life_totals().threads >= settings_pids()) {
+        return true;
     }
     return count >= limit && user != 0 &&
            !credentials_capable(CAP_SYS_RESOURCE);

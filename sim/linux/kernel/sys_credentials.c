@@ -7,7 +7,7 @@
 #include <sys/prctl.h>
 
 #include "sim/linux/base/calls.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/sys_xattr.h"
 
 #define SELF      (&thread_current->credentials)

@@ -18,7 +18,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/counted_code.h"
 #include "sim/linux/kernel/inspect.h"

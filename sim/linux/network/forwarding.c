@@ -3,7 +3,7 @@
  * other members of Published in five digits each, with spaces between them. */
 #include "sim/linux/network/forwarding.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/network/sock.h"
 
 typedef struct Published {

@@ -3,7 +3,7 @@
  * `host`, or else 1 if it is in reach, and 0 if not. */
 #include "sim/linux/network/host_table.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 
 static char
 reach_of(NodeId host)

@@ -5,7 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <net/if_arp.h>
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/network/sock.h"
 
 #define UP (IFF_UP | IFF_RUNNING)

@@ -6,7 +6,7 @@
  * that channel. It has no half-close. */
 #include "sim/linux/network/network.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/network/sock.h"
 
 /* Linux fills a large segment even if SO_SNDBUF is smaller. */

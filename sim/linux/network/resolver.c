@@ -3,7 +3,7 @@
  * for interface_parse(), a space and a name in lower case. */
 #include "sim/linux/network/resolver.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/network/sock.h"
 
 #define PORT        53

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How TCP connections begin and end. Within a host each step takes effect at
  * once at the other end. */
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/network/sock.h"
 
 #include <netinet/tcp.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* /sys: the CPUs, the disk, and the one control group, as a container sees it.
  * Each CPU has a socket of its own, since cpuid says so. */
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/proc/proc.h"
 
 #include "sim/linux/files/content.h"
@@ -26,6 +26,8 @@ PRINTER(memory_stat, "anon %lu\nfile 0\ninactive_file 0\nactive_file 0\n",
         MEMORY_USED)
 PRINTER(node_memory, "Node 0 MemTotal: %lu kB\nNode 0 MemFree: %lu kB\n",
         machine_facts.memory >> 10, machine_facts_free_memory() >> 10)
+PRINTER(pids_max, settings_pids() < UINT64_MAX ? "%lu\n" : "max\n",
+        settings_pids())
 PRINTER(threads, "%u\n", life_totals().threads)
 PRINTER(cpu_stat,
         "usage_usec %lu\nuser_usec %lu\nsystem_usec 0\nnr_periods 0\n"
@@ -178,7 +180,7 @@ static const ProcfsRow control_group[] = {
     {"memory.swap.current", .text = "0"},
     {"memory.swap.max", .text = "0"},
     {"pids.current", .print = print_threads},
-    {"pids.max", .text = "max"},
+    {"pids.max", .print = print_pids_max},
     {0},
 };
 

@@ -6,7 +6,7 @@
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/fifo.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/kernel/point.h"
 
 #define LINE_MAX_SIZE 65536u /* a longer line is split */
@@ -29,6 +29,8 @@ typedef struct Console {
     bool messages;        /* its lines are never split */
     bool of_server;       /* its lines are no results of tests */
 } Console;
+
+int console_reader;
 
 /* Standard input if it is a pipe, or NULL. Its `line` has the unread bytes. */
 static Console *piped;
@@ -145,11 +147,12 @@ static long
 console_read(File *file, UserBytes *to, off_t offset)
 {
     assert(offset == -1);
-    if ((Console *)file != piped || to->left == 0) {
+    if (file->kind->type != S_IFIFO || to->left == 0) {
         return 0;
     }
-    return piped->line.size > 0 ? (long)fifo_pop_user(&piped->line, to)
-                                : -EAGAIN;
+    return (Console *)file == piped && piped->line.size > 0
+               ? (long)fifo_pop_user(&piped->line, to)
+               : -EAGAIN;
 }
 
 static long
@@ -263,7 +266,9 @@ void
 console_open(Process *process)
 {
     const char *init = settings_maelstrom();
-    Console *input = descriptor_file(init != NULL ? &piped_kind : &input_kind,
+    bool open = init != NULL ||
+                (settings_stdin_open() && process->id == console_reader);
+    Console *input = descriptor_file(open ? &piped_kind : &input_kind,
                                      sizeof(Console), O_RDONLY);
 
     border_on_exchange = state_open_lines;

@@ -11,5 +11,7 @@
 void console_open(Process *process);
 /* Appends @bytes to standard input, if that is an open pipe. */
 void console_feed(Slice bytes);
+/* The process to which the setting "stdin_open" applies. */
+extern int console_reader;
 
 #endif

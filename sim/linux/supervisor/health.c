@@ -3,7 +3,7 @@
  * and no check begins in a paused node. */
 #include "sim/linux/supervisor/health.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/mapped_file.h"

@@ -8,18 +8,21 @@
 #include <sys/wait.h>
 
 #include "sim/linux/base/calls.h"
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/supervisor/console.h"
+#include "sim/linux/supervisor/container.h"
 #include "sim/linux/supervisor/health.h"
 #include "sim/linux/supervisor/test_template.h"
 #include "sim/util/command_words.h"
 
 #define SHELL "/bin/sh"
+/* After so long a life, Docker's delay for restarts begins anew. */
+#define LONG_LIFE (10 * SIM_S)
 
 typedef enum State {
     DOWN,       /* no process is left, and only the simulator can start one */
@@ -50,10 +53,17 @@ static const unsigned successors[] = {
 };
 
 static void begin_again(ThreadAlarm *alarm);
+static void begin_post_start(ThreadAlarm *alarm);
 static void complete(void);
 
 static ThreadAlarm restart = {.ring = begin_again};
+static ThreadAlarm post_start = {.ring = begin_post_start};
 static State state;
+static int post_start_id, pre_stop_id; /* of their processes; 0: none runs */
+static SimTime began, delay; /* of the last start, and before the next one */
+/* Compose starts the command next, and so runs post_start. After a crash, the
+ * engine does. */
+static bool composed;
 static int first_id, first_status, exec_id;
 static uint64_t restarts; /* since the simulator last started the command */
 
@@ -157,6 +167,9 @@ init_run_shell(const char *command)
                       SHELL " cannot be run, or its command or a variable has "
                             "more than 128 KiB");
     }
+    if (!thread_current->process->is_visitor) {
+        container_enter();
+    }
     status = load(command);
     descriptor_release(thread_current);
     if (status != 0) {
@@ -170,8 +183,43 @@ run_first_thread(void)
 {
     thread_current->process->folder = filesystem_home();
     console_open(thread_current->process);
+    container_set_sysctls();
     test_template_start(complete);
     init_run_shell(settings_command());
+}
+
+static void
+run_hook(void)
+{
+    Process *process = thread_current->process;
+
+    process->folder = filesystem_home();
+    console_open(process);
+    init_run_shell(container_enter_hook(process->id == pre_stop_id
+                                            ? settings_pre_stop()
+                                            : settings_post_start()));
+}
+
+/* Starts a process beside the command, and stores its id in *@id. */
+static Process *
+begin_beside(int *id, void (*run)(void))
+{
+    Process *process = life_begin(NULL, life_new_id());
+
+    assert(*id == 0);
+    *id = process->id;
+    thread_new(process, process->id, run);
+    thread_fork_space(life_new_space(process));
+    return process;
+}
+
+static void
+begin_post_start(ThreadAlarm *alarm)
+{
+    assert(alarm == &post_start);
+    if (is_in(SERVING_STATES)) {
+        begin_beside(&post_start_id, run_hook);
+    }
 }
 
 static void
@@ -180,18 +228,6 @@ run_exec(void)
     thread_current->process->folder = filesystem_home();
     console_open(thread_current->process);
     init_run_shell(settings_exec());
-}
-
-static void
-begin_exec(void)
-{
-    Process *process = life_begin(NULL, life_new_id());
-
-    assert(settings_client() && exec_id == 0);
-    process->is_exec = true;
-    exec_id = process->id;
-    thread_new(process, process->id, run_exec);
-    thread_fork_space(life_new_space(process));
 }
 
 /* Tests outlive a restart of their server, so that they can be judged. */
@@ -221,9 +257,18 @@ begin(void)
 
     /* PAM gives each session the limits of process 1. */
     memcpy(procfs_init.limits, process->limits, sizeof process->limits);
-    first_id = process->id;
+    console_reader = first_id = process->id;
+    began = border_now;
     enter(RUNNING);
-    health_start();
+    if (composed && settings_post_start() != NULL) {
+        thread_alarm(&post_start, thread_after(SIM_MS));
+    } else {
+        if (settings_post_start() != NULL) {
+            BORDER_PROBE(MAILBOX_PROBE_SERVICE, service, NULL, 0,
+                         .news = MAILBOX_SERVICE_POST_START);
+        }
+        health_start();
+    }
     filesystem_remount();
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
@@ -279,7 +324,7 @@ on_all_ended(void)
         halt("stopped");
     } else if (state == RESTARTING) {
         restarts++;
-        thread_alarm(&restart, thread_after(settings_restart()));
+        thread_alarm(&restart, thread_after(delay));
     } else if (!settings_client()) {
         base_format(reason, sizeof reason, "its command ended %s %d",
                     WIFEXITED(first_status) ? "with status" : "by signal",
@@ -355,6 +400,12 @@ on_node_ended(const Process *process)
                   ? RESTARTING
                   : ENDING);
     }
+    if (first && state == RESTARTING) {
+        delay = border_now - began < LONG_LIFE
+                    ? MIN(2 * delay, settings_restart_max())
+                    : 0;
+        delay = MAX(delay, settings_restart());
+    }
     if (settings_exec() != NULL) {
         last = all_ended() && !outlives(process);
         /* The end of the server kills the tests, which is no success. */
@@ -367,7 +418,8 @@ on_node_ended(const Process *process)
         .parent = process->parent ? (uint64_t)process->parent->id : 0,
         .end = is_in(STOPPED_STATES) ? MAILBOX_END_STOPPED
                : state == RESTARTING ? MAILBOX_END_AGAIN
-                                     : MAILBOX_END_STAYS);
+                                     : MAILBOX_END_STAYS,
+        .delay = state == RESTARTING ? delay : 0);
     if (first) {
         first_status = status;
         thread_alarm(&restart, SIM_NEVER);
@@ -383,30 +435,61 @@ on_node_ended(const Process *process)
     }
 }
 
+/* A hook that was killed with the command has not failed. */
+static void
+on_hook_ended(const Process *process)
+{
+    bool starts = process->id == post_start_id;
+
+    *(starts ? &post_start_id : &pre_stop_id) = 0;
+    if (!is_in(starts ? SERVING_STATES : STOPPED_STATES & ~BIT(DYING))) {
+        return;
+    }
+    BORDER_PROBE(MAILBOX_PROBE_SERVICE, service, NULL, 0,
+                 .news = starts ? MAILBOX_SERVICE_POST_START
+                                : MAILBOX_SERVICE_PRE_STOP,
+                 .value = (uint64_t)process->status);
+    if (starts) {
+        composed = false;
+        health_start();
+    } else {
+        signal_all((int)settings_stop_signal());
+    }
+}
+
 static void
 on_ended(const Process *process)
 {
+    if (process->id == post_start_id || process->id == pre_stop_id) {
+        on_hook_ended(process);
+    }
     (process->is_check ? health_ended : on_node_ended)(process);
 }
 
 Space *
 init_start(void)
 {
-    Space *space = *settings_command() != '\0' ? begin() : base_new(Space);
+    Space *space;
+
+    composed = border_first_boot;
+    space = *settings_command() != '\0' ? begin() : base_new(Space);
 
     life_ended = on_ended;
     space->born = true;
     return space;
 }
 
-/* Sends a signal to all processes, and halts when they have ended. */
+/* Sends the signal @number unless it is 0. Halts when all processes have
+ * ended. */
 static void
 stop(int number)
 {
     assert(is_in(STOPPED_STATES));
     test_template_stop();
     health_stop();
-    signal_all(number);
+    if (number != 0) {
+        signal_all(number);
+    }
     if (all_ended()) {
         on_all_ended();
     }
@@ -415,12 +498,18 @@ stop(int number)
 void
 init_stop(void)
 {
+    bool hooks = is_in(SERVING_STATES) && settings_pre_stop() != NULL;
+
+    composed = true;
     if (!is_in(STOPPED_STATES)) {
         enter(is_in(BIT(RUNNING) | BIT(COMPLETING)) ? STOPPING
               : state == DETACHED                   ? STOPPING_DETACHED
                                                     : DYING);
     }
-    stop((int)settings_stop_signal());
+    if (hooks) {
+        begin_beside(&pre_stop_id, run_hook);
+    }
+    stop(hooks ? 0 : (int)settings_stop_signal());
 }
 
 void
@@ -429,7 +518,7 @@ init_restart(Slice settings)
     assert(state == DOWN);
     border_replace_settings(settings);
     filesystem_restart();
-    restarts = 0;
+    restarts = delay = 0;
     begin_again(&restart);
 }
 
@@ -442,11 +531,13 @@ init_obey(MailboxOrder order)
         thread_paused = false;
         enter(DYING);
         stop(SIGKILL);
-    } else if (order.kind == MAILBOX_ORDER_LOOK && is_in(SERVING_STATES)) {
+    } else if (order.kind == MAILBOX_ORDER_LOOK && is_in(SERVING_STATES) &&
+               !post_start.set && post_start_id == 0) {
         health_look();
     } else if (order.kind == MAILBOX_ORDER_EXEC &&
                is_in(BIT(RUNNING) | BIT(RESTARTING))) {
-        begin_exec();
+        assert(settings_client());
+        begin_beside(&exec_id, run_exec)->is_exec = true;
     } else if (order.kind == MAILBOX_ORDER_PAUSE) {
         thread_paused = true;
         TAILQ_FOREACH (process, &thread_processes, link) {

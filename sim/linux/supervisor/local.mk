@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_linux_SOURCES += %D%/console.c %D%/console.h
+seedbed_linux_SOURCES += %D%/container.c %D%/container.h
 seedbed_linux_SOURCES += %D%/fault_order.c %D%/fault_order.h
 seedbed_linux_SOURCES += %D%/health.c %D%/health.h
 seedbed_linux_SOURCES += %D%/init.c %D%/init.h

@@ -3,7 +3,7 @@
  * them. */
 #include "sim/linux/supervisor/sdk_files.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/opened.h"

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The phases follow each other in the order of their names. The world tells
- * when the setup is complete, and when all first commands have ended. */
+ * when the setup is complete, and when all first commands have ended. If nodes
+ * have commands, it orders each round, and the phase between two rounds is
+ * GATHER. */
 #include "sim/linux/supervisor/test_template.h"
 
-#include "sim/linux/base/settings.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/lookup.h"
 #include "sim/linux/kernel/life.h"
@@ -15,27 +17,18 @@
 #define FOLDER       "/opt/antithesis/test/v1/"
 #define PARALLEL_MAX 4u
 
-enum {
-    FIRST,
-    PARALLEL,
-    SERIAL,
-    SINGLETON,
-    ANYTIME,
-    EVENTUALLY,
-    FINALLY,
-    KINDS
-};
-
 #define BIT(kind) (1u << (kind))
-#define DRIVERS   (BIT(PARALLEL) | BIT(SERIAL) | BIT(SINGLETON))
+#define DRIVERS                                                                \
+    (BIT(MAILBOX_PARALLEL) | BIT(MAILBOX_SERIAL) | BIT(MAILBOX_SINGLETON))
 
-static const char *const prefixes[KINDS] = {
+static const char *const prefixes[MAILBOX_COMMAND_KINDS] = {
     "first_",   "parallel_driver_", "serial_driver_", "singleton_driver_",
     "anytime_", "eventually_",      "finally_"};
 
 typedef struct Command {
     unsigned template, kind;
-    char *name; /* "TEMPLATE/FILE" */
+    uint32_t hash; /* of the template's name */
+    char *name;    /* "TEMPLATE/FILE" */
 } Command;
 
 static void drive(ThreadAlarm *alarm);
@@ -44,12 +37,14 @@ static Command *commands;
 static unsigned command_count, template_count;
 
 static struct {
-    enum { IDLE, SETUP, PREPARE, GATHER, DRIVE, DRAIN, CHECK } phase;
+    enum { IDLE, SETUP, PREPARE, GATHER, DRIVE, DRAIN, CHECK, RELEASED } phase;
     unsigned template;
+    unsigned kinds;   /* that may run on this host */
+    bool in_rounds;   /* the world orders each round */
     unsigned width;   /* the most parallel drivers */
     bool single;      /* a singleton is the only driver */
     bool has_driven;  /* a driver or an anytime command has begun */
-    unsigned last;    /* EVENTUALLY or FINALLY */
+    unsigned last;    /* MAILBOX_EVENTUALLY or MAILBOX_FINALLY */
     SimTime until;    /* the end of DRIVE */
     uint64_t quiet;   /* the order that stops the faults */
     unsigned running; /* the used items of `processes` */
@@ -78,7 +73,8 @@ choose(unsigned kinds)
 
     for (unsigned i = 0; i < command_count; i++) {
         if (commands[i].template == state.template &&
-            (BIT(commands[i].kind) & kinds) && border_random() % ++seen == 0) {
+            (BIT(commands[i].kind) & kinds & state.kinds) &&
+            border_random() % ++seen == 0) {
             chosen = &commands[i];
         }
     }
@@ -156,30 +152,31 @@ kill_running(void)
 static unsigned
 allowed_kinds(void)
 {
-    unsigned kinds = count_running(BIT(ANYTIME)) == 0 ? BIT(ANYTIME) : 0;
+    unsigned kinds =
+        count_running(BIT(MAILBOX_ANYTIME)) == 0 ? BIT(MAILBOX_ANYTIME) : 0;
 
     if (state.single) {
-        return state.has_driven ? kinds : BIT(SINGLETON);
+        return state.has_driven ? kinds : BIT(MAILBOX_SINGLETON);
     }
     if (count_running(DRIVERS) == 0) {
-        return kinds | BIT(PARALLEL) | BIT(SERIAL);
+        return kinds | BIT(MAILBOX_PARALLEL) | BIT(MAILBOX_SERIAL);
     }
-    return count_running(BIT(SERIAL)) == 0 &&
+    return count_running(BIT(MAILBOX_SERIAL)) == 0 &&
                    count_running(DRIVERS) < state.width
-               ? kinds | BIT(PARALLEL)
+               ? kinds | BIT(MAILBOX_PARALLEL)
                : kinds;
 }
 
 static void
 drive_on(void)
 {
-    bool over =
-        state.has_driven && (state.single ? count_running(BIT(SINGLETON)) == 0
-                                          : border_now >= state.until);
+    bool over = state.has_driven &&
+                (state.single ? count_running(BIT(MAILBOX_SINGLETON)) == 0
+                              : border_now >= state.until);
 
     if (over) {
         state.phase = DRAIN;
-        if (state.last == EVENTUALLY) {
+        if (state.last == MAILBOX_EVENTUALLY) {
             kill_running();
         }
         return;
@@ -189,6 +186,21 @@ drive_on(void)
     SimTime gap = border_random() % 2 == 0 ? 10 * SIM_MS : SIM_S;
 
     thread_alarm(&next, thread_after(1 + border_random() % gap));
+}
+
+/* If a template has only first_ commands, these have @released the client's own
+ * command, which is the workload. */
+static void
+finish(bool released)
+{
+    state.phase = IDLE;
+    tell(MAILBOX_TEMPLATE_DONE, released, "");
+    if (settings_client() && released) {
+        state.phase = RELEASED;
+        thread_alarm(&next, thread_after(settings_template_limit()));
+    } else if (settings_client()) {
+        state.done();
+    }
 }
 
 /* Takes the next step. It is an alarm, because a process cannot begin while
@@ -207,7 +219,7 @@ drive(ThreadAlarm *alarm)
     if (state.running > 0) {
         return;
     }
-    if (state.phase == PREPARE) {
+    if (state.phase == PREPARE || (state.phase == DRAIN && state.in_rounds)) {
         state.phase = GATHER;
         tell(MAILBOX_TEMPLATE_PREPARED, 1, "");
     } else if (state.phase == DRAIN && choose(BIT(state.last)) != NULL) {
@@ -215,8 +227,10 @@ drive(ThreadAlarm *alarm)
         state.quiet = fault_order_quiet(SIM_NEVER);
         begin(choose(BIT(state.last)));
     } else if (state.phase == DRAIN || state.phase == CHECK) {
+        finish(false);
+    } else if (state.phase == RELEASED) {
         state.phase = IDLE;
-        tell(MAILBOX_TEMPLATE_DONE, 0, "");
+        tell(MAILBOX_TEMPLATE_CUTS, 0, "");
         state.done();
     }
 }
@@ -236,28 +250,86 @@ test_template_ended(const Process *process)
     }
 }
 
+static void
+begin_driving(void)
+{
+    const Command *driver = choose(DRIVERS);
+    const Command *last =
+        choose(BIT(MAILBOX_EVENTUALLY) | BIT(MAILBOX_FINALLY));
+
+    state.phase = DRIVE;
+    state.single = driver != NULL && driver->kind == MAILBOX_SINGLETON;
+    state.last = last != NULL ? last->kind : MAILBOX_FINALLY;
+    state.width = 1 + (unsigned)(border_random() % PARALLEL_MAX);
+    state.until = thread_after(settings_template_time());
+    /* Another client may have the drivers. */
+    state.has_driven = driver == NULL;
+    thread_alarm(&next, thread_after(1));
+}
+
+static bool
+has_only_first(void)
+{
+    for (unsigned i = 0; i < command_count; i++) {
+        if (commands[i].template == state.template &&
+            commands[i].kind != MAILBOX_FIRST) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* @value comes from mailbox_pack_round(). */
+static void
+begin_round(uint64_t value)
+{
+    MailboxRound round = (uint8_t)value;
+
+    assert(state.running == 0);
+    state.in_rounds = true;
+    state.kinds = (uint8_t)(value >> 8);
+    state.template = template_count; /* this host may lack the template */
+    for (unsigned i = 0; i < command_count; i++) {
+        if (commands[i].hash == value >> 16) {
+            state.template = commands[i].template;
+        }
+    }
+    if (round == MAILBOX_ROUND_END) {
+        finish(state.kinds != 0);
+    } else if (round == MAILBOX_ROUND_DRIVE) {
+        begin_driving();
+        state.last = state.kinds & BIT(MAILBOX_EVENTUALLY) ? MAILBOX_EVENTUALLY
+                                                           : MAILBOX_FINALLY;
+    } else {
+        state.phase = PREPARE;
+        state.quiet =
+            round == MAILBOX_ROUND_LAST ? fault_order_quiet(SIM_NEVER) : 0;
+        begin(choose(state.kinds));
+        thread_alarm(&next, thread_after(2 * SIM_MS));
+    }
+}
+
 void
 test_template_obey(MailboxOrder order)
 {
     if (state.phase == SETUP && order.kind == MAILBOX_ORDER_SETUP) {
         state.phase = PREPARE;
+        state.kinds = ~0u;
+        state.in_rounds = false;
         state.template = (unsigned)(order.value % template_count);
         if (settings_template_first()) {
-            begin(choose(BIT(FIRST)));
+            begin(choose(BIT(MAILBOX_FIRST)));
         }
         thread_alarm(&next, thread_after(1));
     } else if (state.phase == GATHER && order.kind == MAILBOX_ORDER_DRIVE) {
-        const Command *driver = choose(DRIVERS);
-        const Command *last = choose(BIT(EVENTUALLY) | BIT(FINALLY));
-
-        state.phase = DRIVE;
-        state.single = driver != NULL && driver->kind == SINGLETON;
-        state.last = last != NULL ? last->kind : FINALLY;
-        state.width = 1 + (unsigned)(border_random() % PARALLEL_MAX);
-        state.until = thread_after(settings_template_time());
-        /* Another client may have the drivers. */
-        state.has_driven = driver == NULL;
-        thread_alarm(&next, thread_after(1));
+        if (has_only_first()) {
+            finish(true);
+        } else {
+            begin_driving();
+        }
+    } else if (order.kind == MAILBOX_ORDER_ROUND &&
+               (state.phase == SETUP || state.phase == GATHER)) {
+        begin_round(order.value);
     }
 }
 
@@ -275,24 +347,45 @@ list(Inode *start, const char *path)
     return found.inode;
 }
 
+/* Returns MAILBOX_COMMAND_KINDS if @name has none of the prefixes. */
+static unsigned
+kind_of(const char *name)
+{
+    unsigned kind = 0;
+
+    while (kind < MAILBOX_COMMAND_KINDS &&
+           !base_has_prefix(name, prefixes[kind])) {
+        kind++;
+    }
+    return kind;
+}
+
 static void
 add_template(const Inode *folder, const char *name)
 {
     unsigned before = command_count;
     char path[2 * NAME_MAX + 2];
+    uint32_t hash = 0;
 
-    for (unsigned i = 0; folder != NULL && i < folder->entry_count; i++) {
-        for (unsigned kind = 0; kind < KINDS; kind++) {
-            const InodeEntry *entry = &folder->entries[i];
+    for (const char *at = name; *at != '\0'; at++) {
+        hash = (hash ^ (uint8_t)*at) * 16777619u;
+    }
+    for (unsigned i = 0; i < folder->entry_count; i++) {
+        const InodeEntry *entry = &folder->entries[i];
+        unsigned kind = kind_of(entry->name);
 
-            if (base_has_prefix(entry->name, prefixes[kind]) &&
-                !S_ISDIR(entry->inode->mode)) {
-                base_format(path, sizeof path, "%s/%s", name, entry->name);
-                commands = base_resize(commands,
-                                       (command_count + 1) * sizeof *commands);
-                commands[command_count++] =
-                    (Command){template_count, kind, base_strdup(path)};
-            }
+        if (S_ISDIR(entry->inode->mode) ||
+            base_has_prefix(entry->name, "helper_")) {
+            continue;
+        }
+        base_format(path, sizeof path, "%s/%s", name, entry->name);
+        if (kind < MAILBOX_COMMAND_KINDS) {
+            commands =
+                base_resize(commands, (command_count + 1) * sizeof *commands);
+            commands[command_count++] =
+                (Command){template_count, kind, hash, base_strdup(path)};
+        } else if (entry->inode->mode & 0111) {
+            tell(MAILBOX_TEMPLATE_SKIPS, 0, path);
         }
     }
     template_count += command_count > before;
@@ -311,7 +404,14 @@ test_template_start(void (*done)(void))
     }
     all = commands == NULL ? list(inode_root, FOLDER) : NULL;
     for (unsigned i = 0; all != NULL && i < all->entry_count; i++) {
-        add_template(list(all, all->entries[i].name), all->entries[i].name);
+        const char *name = all->entries[i].name;
+        Inode *folder = list(all, name);
+
+        if (folder != NULL) {
+            add_template(folder, name);
+        } else if (kind_of(name) < MAILBOX_COMMAND_KINDS) {
+            tell(MAILBOX_TEMPLATE_SKIPS, 0, name);
+        }
     }
     state.done = done;
     state.phase = template_count > 0 ? SETUP : IDLE;
@@ -319,7 +419,9 @@ test_template_start(void (*done)(void))
                             : MAILBOX_TEMPLATE_PREPARED,
          0, "");
     for (unsigned i = 0; i < command_count; i++) {
-        tell(MAILBOX_TEMPLATE_HAS, 0, commands[i].name);
+        tell(MAILBOX_TEMPLATE_HAS,
+             (uint64_t)commands[i].hash << 8 | commands[i].kind,
+             commands[i].name);
     }
 }
 

@@ -226,7 +226,10 @@ translate(CommandCarrier *host, Effects *fx)
                 text.size > 0 ? command_log_failure(host->log, text) : 0;
         } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
                    mailbox_fields(effect)->exit.is_command != 0) {
-            host->finished |= host->command->job && mailbox_is_success(effect);
+            host->finished |=
+                (host->command->job || host->command->like_docker) &&
+                mailbox_is_success(effect) &&
+                mailbox_fields(effect)->exit.end == MAILBOX_END_STAYS;
             on_end(host, fx);
         } else if (effect->probe.id == MAILBOX_PROBE_HEALTH &&
                    mailbox_fields(effect)->health.status == 0) {

@@ -142,7 +142,7 @@ judge_tests(CommandChecks *self, NodeId id, uint64_t process, uint64_t status)
 /* Without a report, the last line tells kinds of failure apart. */
 static void
 on_command_end(CommandChecks *self, NodeId id, uint64_t process,
-               uint64_t status, bool again)
+               uint64_t status, SimTime delay)
 {
     const Scenario *scenario = checks_scenario(self->checks);
     CommandHost *host = &self->hosts[id];
@@ -174,7 +174,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         status == 0 && (checks_now(self->checks) < host->starts.began + SIM_S ||
                         (host->quit && self->fault_at > host->starts.began));
     self->finished += client && status == 0;
-    self->restarts += again;
+    self->restarts += delay != 0;
     commands_companion_ending(text, status);
     command_memory_explain(self, id, text, &report);
     if (allowed) {
@@ -196,7 +196,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         command_starts_exit(&host->starts, command,
                             (status != 0 || command->maelstrom != NULL) &&
                                 !command_waits_excuses(self, id),
-                            again, checks_now(self->checks), self->fault_at);
+                            delay, checks_now(self->checks), self->fault_at);
         g_free(host->error);
         g_free(host->error_words);
         host->error = g_strjoin("; ", text->str, cause, NULL);
@@ -262,7 +262,7 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
         on_fatal_signal(self, id, probe);
     } else if (mailbox_fields(probe)->exit.is_command != 0) {
         on_command_end(self, id, process, status,
-                       mailbox_fields(probe)->exit.end == MAILBOX_END_AGAIN);
+                       mailbox_fields(probe)->exit.delay);
     }
     command_refusals_exit(&self->hosts[id].refusals, probe,
                           checks_now(self->checks));
@@ -406,6 +406,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case MAILBOX_PROBE_MEMORY:
         command_memory_probe(self, id, probe);
+        break;
+    case MAILBOX_PROBE_SERVICE:
+        command_waits_on_service(self, id, probe);
         break;
     case MAILBOX_PROBE_LEAK:
         on_leak(self, probe);

@@ -3,10 +3,10 @@
  * "Image Configuration". */
 #include "sim/protocols/commands/command_image.h"
 
-#include <signal.h>
 #include <string.h>
 
 #include "sim/image/image.h"
+#include "sim/protocols/commands/command_container.h"
 #include "sim/protocols/commands/command_mounts.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
@@ -42,6 +42,11 @@ command_image_check(const ScenarioCommand *command, const char **key)
     if (strcmp(text, COMMAND_WORDS_MARK) == 0) {
         return g_strdup(
             "found no command in the image, expected the key command");
+    }
+    *key = command_container_add(unused, command);
+    if (*key != NULL) {
+        return g_strdup("found an unknown user or group, expected numbers, or "
+                        "names that the image has");
     }
     user = command->user ?: image->user;
     *key = command->user != NULL ? "user" : "image";
@@ -93,20 +98,6 @@ command_image_home(const ScenarioCommand *command)
     return image->workdir[0] == '/' ? image->workdir : "/";
 }
 
-/* @name is a number, or a name with or without SIG. */
-static unsigned
-stop_signal(const char *name)
-{
-    name += g_str_has_prefix(name, "SIG") ? strlen("SIG") : 0;
-    for (int number = 1; number <= SIGSYS; number++) {
-        if (g_ascii_strcasecmp(name, sigabbrev_np(number) ?: "TERM") == 0 ||
-            g_ascii_strtoll(name, NULL, 10) == number) {
-            return (unsigned)number;
-        }
-    }
-    return SIGTERM;
-}
-
 /* A volume is a share without a file of the host. */
 static GSList *
 add_mounts(const ScenarioCommand *command, GSList *mounts, const char *home,
@@ -150,7 +141,6 @@ command_image_add(GPtrArray *settings, const ScenarioCommand *command,
     if (command->init) {
         kernel_settings_init(settings);
     }
-    kernel_settings_stop_signal(settings, stop_signal(image->stop_signal));
     /* A folder comes before what is in it. */
     mounts = add_mounts(command, mounts, folder, command->volumes, true);
     mounts = add_mounts(command, mounts, "/", image->volumes, true);

@@ -25,6 +25,7 @@ command_properties_assert(CommandChecks *self, NodeId id, const Effect *probe)
 
     checks_read_fact(self->checks);
     self->assertions += values[1] != SDK_DECLARED;
+    self->past_first |= values[1] != SDK_DECLARED && self->hosts[id].released;
     if (values[1] == SDK_HELD) {
         property->held++;
     } else if (values[1] == SDK_FAILED && values[0] == SDK_SOMETIMES) {
@@ -41,6 +42,12 @@ on_failure(CommandChecks *self, NodeId id, Property *property, uint64_t status)
     g_autoptr(GString) text = g_string_new(NULL);
     g_autofree char *cause = command_last_words_cause(self, id, 0, "");
 
+    if (cause == NULL && self->fault_at != 0 &&
+        id <= checks_scenario(self->checks)->node_count &&
+        strstr(property->name, "/first_") != NULL) {
+        cause =
+            g_strdup("faults had begun; let them wait with `antithesis: true`");
+    }
     commands_companion_ending(text, status);
     if (self->hosts[id].line_count > 0) {
         g_string_append_printf(text, "; the last line: %s",
@@ -57,15 +64,24 @@ on_failure(CommandChecks *self, NodeId id, Property *property, uint64_t status)
     command_last_words_note(self, id);
 }
 
+static void
+omit_host(CommandChecks *self, NodeId id, const char *topic)
+{
+    g_autofree char *name = command_state_name(self, id);
+
+    checks_omit(self->checks, topic, name);
+}
+
 void
 command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
 {
     const MailboxFields *fields = mailbox_fields(probe);
     g_autofree char *name = commands_companion_clean(record_payload(probe));
-    Property *property = *name != '\0'
-                             ? properties_get(checks_properties(self->checks),
-                                              PROPERTIES_TEST, name)
-                             : NULL;
+    Property *property =
+        *name != '\0' && fields->template.news != MAILBOX_TEMPLATE_SKIPS
+            ? properties_get(checks_properties(self->checks), PROPERTIES_TEST,
+                             name)
+            : NULL;
 
     if (fields->template.news == MAILBOX_TEMPLATE_SETUP &&
         !self->setup_complete) {
@@ -75,6 +91,24 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
                fields->template.news == MAILBOX_TEMPLATE_DONE) {
         self->hosts[id].in_template =
             fields->template.news == MAILBOX_TEMPLATE_WAITS;
+        self->hosts[id].released = fields->template.value != 0;
+        if (self->hosts[id].in_template && self->hosts[id].running > 0 &&
+            id <= checks_scenario(self->checks)->node_count) {
+            omit_host(self, id,
+                      "finally_ commands, because a restart has interrupted a "
+                      "command of");
+        }
+        self->hosts[id].running = 0;
+    } else if (fields->template.news == MAILBOX_TEMPLATE_SKIPS) {
+        checks_omit(self->checks,
+                    "commands that never run, because they are not named "
+                    "TEMPLATE/PREFIX_NAME with a known prefix",
+                    name);
+    } else if (fields->template.news == MAILBOX_TEMPLATE_CUTS) {
+        omit_host(
+            self, id,
+            "workloads that were ended after three quarters of the duration");
+        self->hosts[id].released = false;
     } else if (fields->template.news == MAILBOX_TEMPLATE_HAS &&
                property == NULL) {
         self->node_has_templates = true;
@@ -83,11 +117,13 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
         g_autofree char *line = g_strconcat(host, " runs ", name, NULL);
 
         checks_tell_detail(self->checks, line);
+        self->hosts[id].running++;
         self->template_commands++;
         self->past_first |= strstr(name, "/first_") == NULL;
     } else if (fields->template.news == MAILBOX_TEMPLATE_ENDED &&
                property != NULL) {
         checks_read_fact(self->checks);
+        self->hosts[id].running--;
         property->held += fields->template.value == 0;
         if (fields->template.value != 0) {
             on_failure(self, id, property, fields->template.value);
@@ -105,6 +141,18 @@ command_properties_judge_end(CommandChecks *self)
     for (NodeId id = 1; id <= self->host_count; id++) {
         const CommandHost *host = &self->hosts[id];
 
+        self->past_first |= host->released && host->finished;
+        /* Ordinary tests decide when the run ends. */
+        if (id <= scenario->node_count && scenario->client_group_count > 0) {
+            if (host->in_template) {
+                omit_host(self, id,
+                          self->setup_complete
+                              ? "test templates that have not run to their end"
+                              : "test templates that have not begun, because "
+                                "no program reported setup_complete");
+            }
+            continue;
+        }
         waits |= host->in_template;
         if (host->in_template && (self->setup_complete || host->finished)) {
             g_autofree char *name = command_state_name(self, id);
@@ -118,10 +166,10 @@ command_properties_judge_end(CommandChecks *self)
             command_last_words_note(self, id);
         }
     }
-    if (self->node_has_templates && self->template_commands == 0) {
+    if (self->node_has_templates) {
         checks_tell_idle(self->checks,
                          "a node has test templates, but only clients run "
-                         "them; with Compose, name its service in --tests");
+                         "them, and nodes with like_docker");
     }
     if (self->template_commands > 0 && !self->past_first &&
         !command_tests_have_passed(self->tests)) {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/engine/clock.h"
+#include "sim/protocols/commands/command_container.h"
 #include "sim/protocols/commands/command_image.h"
 #include "sim/protocols/commands/command_network.h"
 #include "sim/linux/mailbox.h"
@@ -43,7 +44,10 @@ with_lines(char **variables, char **lines)
 static char **
 variables_of(const Scenario *scenario, NodeId id, const char *config)
 {
-    char **own = scenario_command_of(scenario, id)->variables.lines;
+    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    const Image *image =
+        command->like_docker ? command_image_of(command) : NULL;
+    char **all;
     g_autofree char *name = command_network_name(scenario, id);
     g_autofree char *address = command_network_address(id);
     g_autoptr(GString) lines = g_string_new(NULL);
@@ -56,7 +60,20 @@ variables_of(const Scenario *scenario, NodeId id, const char *config)
         g_string_append_printf(lines, "CLIENT=%u\n", id - scenario->node_count);
     }
     list = g_strsplit(lines->str, "\n", -1);
-    return with_lines(with_lines(with_lines(NULL, list), own), changed);
+    all = with_lines(NULL, list);
+    if (image != NULL) {
+        all =
+            g_environ_setenv(all, "HOSTNAME", command->hostname ?: name, TRUE);
+        for (char **at = image->variables; *at != NULL; at++) {
+            g_auto(GStrv) pair = g_strsplit(*at, "=", 2);
+
+            if (g_strv_length(pair) == 2 &&
+                g_environ_getenv(all, pair[0]) != NULL) {
+                all = g_environ_setenv(all, pair[0], pair[1], TRUE);
+            }
+        }
+    }
+    return with_lines(with_lines(all, command->variables.lines), changed);
 }
 
 static gboolean
@@ -164,7 +181,8 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
         return variables;
     }
     kernel_settings_antithesis(settings);
-    if (id > scenario->node_count) {
+    if (id > scenario->node_count ||
+        scenario_command_of(scenario, id)->like_docker) {
         SimTime stop =
             scenario->fault_bursts && scenario->fault_stop == SIM_NEVER
                 ? SCENARIO_BURSTS_STOP
@@ -172,6 +190,7 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
 
         kernel_settings_template_time(settings,
                                       MIN(stop, scenario->duration / 2));
+        kernel_settings_template_limit(settings, scenario->duration / 4 * 3);
         if (scenario_client_group(scenario, id - 1) !=
             scenario_client_group(scenario, id)) {
             kernel_settings_template_first(settings);
@@ -236,6 +255,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     command_mounts_add(settings, scenario, command);
     variables = (command->image != NULL ? command_image_add : add_user)(
         settings, command, variables);
+    command_container_add(settings, command);
     variables = g_environ_setenv(variables, "HOME", HOME_FOLDER, FALSE);
     variables = g_environ_setenv(
         variables, "PATH",

@@ -39,7 +39,7 @@ command_starts_begin(CommandStarts *starts, SimTime at)
 
 void
 command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
-                    bool error, bool again, SimTime now, SimTime fault_at)
+                    bool error, SimTime delay, SimTime now, SimTime fault_at)
 {
     SimTime life = time_since(starts->began, now);
     bool disturbed = !scenario_command_gets_ready(command) &&
@@ -62,7 +62,7 @@ command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
         starts->failed_at = now;
         starts->longest = MAX(starts->longest, life);
     }
-    command_starts_begin(starts, again ? now + command->restart : SIM_NEVER);
+    command_starts_begin(starts, delay != 0 ? now + delay : SIM_NEVER);
 }
 
 void

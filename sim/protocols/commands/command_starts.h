@@ -23,10 +23,11 @@ typedef struct CommandStarts {
 } CommandStarts;
 
 void command_starts_begin(CommandStarts *starts, SimTime at);
-/* Notes that @command has ended by itself, and whether it starts @again. A
- * fault last began or ended at @fault_at. */
+/* Notes that @command has ended by itself, and starts again after @delay unless
+ * that is 0. A fault last began or ended at @fault_at. */
 void command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
-                         bool error, bool again, SimTime now, SimTime fault_at);
+                         bool error, SimTime delay, SimTime now,
+                         SimTime fault_at);
 /* Notes that a fault or the end of the run stops the program. */
 void command_starts_stop(CommandStarts *starts, SimTime now);
 /* Returns since when the program fails at every start, or SIM_NEVER. */

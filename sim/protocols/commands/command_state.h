@@ -19,7 +19,9 @@ typedef struct CommandHost {
               [2 * COMMAND_LINE_SIZE]; /* a ring, since its last start */
     unsigned line_count;
     bool begun, stopping, finished, was_ready, has_led;
-    bool quit;        /* its last exit was with 0, right after its start */
+    bool quit;     /* its last exit was with 0, right after its start */
+    bool released; /* a first_ command has made its own command the workload */
+    unsigned running; /* commands of a template that have not ended */
     bool in_template; /* it has a test template that has not ended */
     bool failed;      /* since its last start */
     SimTime failed_at;

@@ -217,3 +217,14 @@ command_users_add_of_image(GPtrArray *settings, const char *folder,
     }
     return g_strdup(user != NULL && user[HOME][0] != '\0' ? user[HOME] : "/");
 }
+
+char *
+command_users_ids(const char *folder, const char *value)
+{
+    g_autoptr(GPtrArray) ids = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *home = command_users_add_of_image(ids, folder, value);
+
+    return home != NULL ? g_strjoin(" ", strchr(ids->pdata[0], '=') + 1,
+                                    strchr(ids->pdata[1], '=') + 1, NULL)
+                        : NULL;
+}

@@ -17,4 +17,8 @@ char *command_users_add(GPtrArray *settings, const char *user,
 char *command_users_add_of_image(GPtrArray *settings, const char *folder,
                                  const char *value);
 
+/* Returns the ids "USER GROUP" for such a @value, or NULL if the image lacks
+ * one. The caller owns the text. */
+char *command_users_ids(const char *folder, const char *value);
+
 #endif

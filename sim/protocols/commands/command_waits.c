@@ -242,3 +242,30 @@ command_waits_excuses(const CommandChecks *self, NodeId id)
             self->fault_at >
                 host->starts.began + 2 * host->starts.longest + SIM_S);
 }
+
+void
+command_waits_on_service(CommandChecks *self, NodeId id, const Effect *probe)
+{
+    uint64_t status = mailbox_fields(probe)->service.value;
+    bool starts = mailbox_is_service(probe, MAILBOX_SERVICE_POST_START);
+
+    if (mailbox_is_service(probe, MAILBOX_SERVICE_SYSCTL)) {
+        g_autofree char *name = commands_companion_clean(record_payload(probe));
+
+        checks_omit(self->checks, "sysctls that cannot be set", name);
+    } else if (status != 0 &&
+               (starts ||
+                mailbox_is_service(probe, MAILBOX_SERVICE_PRE_STOP))) {
+        g_autofree char *name = command_state_name(self, id);
+        g_autoptr(GString) text = g_string_new(name);
+
+        g_string_append(text, starts ? ": post_start " : ": pre_stop ");
+        commands_companion_ending(text, status);
+        if (starts && self->fault_at == 0) {
+            checks_doubt(self->checks, text->str);
+            command_last_words_note(self, id);
+        } else {
+            checks_tell(self->checks, text->str);
+        }
+    }
+}

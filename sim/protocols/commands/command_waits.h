@@ -19,5 +19,8 @@ void command_waits_not_back(Checks *checks, NodeId id);
  * that the reason for an unknown verdict. */
 void command_waits_doubt(CommandChecks *self, GString *why, NodeId id,
                          ScenarioStage stage);
+/* Reports a hook that has failed, and a sysctl that was not set. */
+void command_waits_on_service(CommandChecks *self, NodeId id,
+                              const Effect *probe);
 
 #endif

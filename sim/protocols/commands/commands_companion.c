@@ -97,10 +97,12 @@ template_words(GString *out, const uint64_t *values, Slice bytes)
                                        "is prepared",
                                        "begins ",
                                        "",
-                                       "is done"};
+                                       "is done",
+                                       "never runs ",
+                                       "ends the command"};
 
     g_string_append(out,
-                    news[MIN(fields->template.news, MAILBOX_TEMPLATE_DONE)]);
+                    news[MIN(fields->template.news, MAILBOX_TEMPLATE_CUTS)]);
     text_words(out, values, bytes);
     if (fields->template.news == MAILBOX_TEMPLATE_ENDED) {
         commands_companion_ending(g_string_append_c(out, ' '),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/command_carrier.c %D%/command_carrier.h
 libsim_a_SOURCES += %D%/command_checks.c %D%/command_checks.h
+libsim_a_SOURCES += %D%/command_container.c %D%/command_container.h
 libsim_a_SOURCES += %D%/command_history.c %D%/command_history.h
 libsim_a_SOURCES += %D%/command_image.c %D%/command_image.h
 libsim_a_SOURCES += %D%/command_crashes.c %D%/command_crashes.h

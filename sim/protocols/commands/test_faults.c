@@ -3,6 +3,7 @@
 #include "sim/protocols/commands/test_faults.h"
 
 #include "sim/protocols/commands/command_settings.h"
+#include "sim/scenario/scenario_container.h"
 
 /* After an outage, TCP may wait as long again before it retries, up to this. */
 #define BACK_OFF_MAX (120 * SIM_S)
@@ -22,6 +23,23 @@ test_faults_new(void)
     return faults;
 }
 
+/* A container may take longer to stop than its fault lasts. */
+static void
+count_stopping(TestFault *fault, const Scenario *scenario)
+{
+    for (NodeId id = 1; id <= scenario->node_count; id++) {
+        const ScenarioCommand *command =
+            &scenario_node_group(scenario, id)->command;
+        SimTime grace = command->stop_grace
+                            ?: command->like_docker * SCENARIO_CONTAINER_GRACE;
+
+        if (fault->hosts[id] != 0) {
+            fault->stopping++;
+            fault->killed_by = MAX(fault->killed_by, fault->began + grace);
+        }
+    }
+}
+
 void
 test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
                  SimTime now)
@@ -36,9 +54,14 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
             now,
             fault_kind_is(kind, FAULT_FOR) ? SIM_NEVER : now,
             g_memdup2(fact->hosts, command_settings_host_count(scenario) + 1),
-            scenario->faults_extend};
+            scenario->faults_extend,
+            0,
+            0};
 
         g_assert(fault.hosts != NULL);
+        if (kind == FAULT_STOP) {
+            count_stopping(&fault, scenario);
+        }
         g_array_append_val(faults, fault);
     } else if (fact->kind == FACT_HEAL ||
                (fact->kind == FACT_RELEASE && kind == FAULT_NONE)) {
@@ -46,8 +69,16 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
             TestFault *fault = &g_array_index(faults, TestFault, i);
 
             if (fault->number == fact->value) {
-                fault->ended = MIN(fault->ended, now);
+                fault->ended = MIN(fault->ended, MAX(now, fault->killed_by));
             }
+        }
+    }
+    for (unsigned i = 0; fact->kind == FACT_RESTART && i < faults->len; i++) {
+        TestFault *fault = &g_array_index(faults, TestFault, i);
+
+        if (fault->stopping > 0 && fault->hosts[fact->node] != 0 &&
+            --fault->stopping == 0) {
+            fault->ended = MIN(fault->ended, now);
         }
     }
 }

@@ -22,8 +22,8 @@ YamlNode *compose_keys_read(Compose *compose, const char *map,
                             const YamlNode *node, const char *folder);
 /* Lets summaries name @key, such as "services.tty", as not honoured. */
 void compose_keys_note(Compose *compose, const char *key);
-/* Refuses or notes the keys that cannot be honoured. @node comes from compose_keys_read(),
- * and @path is its path in the file. */
+/* Refuses or notes the keys that cannot be honoured. @node comes from
+ * compose_keys_read(), and @path is its path in the file. */
 void compose_keys_refuse(Compose *compose, const char *map,
                          const YamlNode *node, const char *path);
 

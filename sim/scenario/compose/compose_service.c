@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/compose/compose_container.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
 #include "sim/scenario/compose/compose_networks.h"
@@ -352,6 +353,68 @@ add_waits(ComposeService *service)
 }
 
 static void
+add_stop(ComposeService *service)
+{
+    const YamlNode *grace = get(service, "stop_grace_period");
+
+    put(service, "stop_signal", get(service, "stop_signal"));
+    if (grace != NULL) {
+        put(service, "stop_grace",
+            value_of(service->compose, grace, SCENARIO_TYPE_DURATION,
+                     duration_of(service->compose, grace) ?: 1));
+    }
+}
+
+/* Returns the number of CPUs in a list such as 0-3,6; 0 if @node is NULL. */
+static uint64_t
+count_cpus(Compose *compose, const YamlNode *node)
+{
+    g_auto(GStrv) ranges = g_strsplit(node != NULL ? node->text : "", ",", -1);
+    uint64_t count = 0;
+
+    for (char **range = ranges; *range != NULL; range++) {
+        char *end;
+        uint64_t low = g_ascii_strtoull(*range, &end, 10);
+        uint64_t high = *end == '-' ? g_ascii_strtoull(end + 1, &end, 10) : low;
+
+        if (end == *range || *end != '\0' || high < low) {
+            compose_tree_expect(compose, node, "CPUs such as 0-3,6");
+        }
+        count += high - low + 1;
+    }
+    return count;
+}
+
+static void
+add_cpus(ComposeService *service)
+{
+    Compose *compose = service->compose;
+    const YamlNode *cpus =
+        get(service, "deploy.resources.limits.cpus") ?: get(service, "cpus");
+    const YamlNode *quota = get(service, "cpu_quota"),
+                   *period = get(service, "cpu_period");
+    uint64_t listed = count_cpus(compose, get(service, "cpuset")), whole = 0;
+
+    if (cpus != NULL) {
+        whole = (number_of(compose, cpus, 1000) + 999) / 1000;
+    } else if (quota != NULL && quota->text[0] != '-') {
+        static const char *const units[] = {"", "us", "ms", "s", NULL};
+        static const double factors[] = {1, 1, 1e3, 1e6};
+        uint64_t each =
+            (period ? quantity(compose, period, units, factors, "microseconds")
+                    : 0)
+                ?: 100000;
+
+        whole = (quantity(compose, quota, units, factors, "microseconds") +
+                 each - 1) /
+                each;
+    }
+    whole = MIN(whole ?: listed, listed ?: whole);
+    put(service, "cpus",
+        value_of(compose, service->node, SCENARIO_TYPE_COUNT, MIN(whole, 64)));
+}
+
+static void
 add_restart(ComposeService *service)
 {
     Compose *compose = service->compose;
@@ -361,6 +424,7 @@ add_restart(ComposeService *service)
                                : get(service, "restart");
     const char *text = word != NULL ? word->text : policy ? "any" : "no";
     const YamlNode *limit = compose_tree_get(policy, "max_attempts");
+    SimTime delay = duration_of(compose, compose_tree_get(policy, "delay"));
 
     if (g_regex_match_simple("^(no|none|false)$", text, 0, 0)) {
         return;
@@ -377,8 +441,10 @@ add_restart(ComposeService *service)
     }
     put(service, "restart",
         value_of(compose, word ?: policy, SCENARIO_TYPE_DURATION,
-                 duration_of(compose, compose_tree_get(policy, "delay"))
-                     ?: SIM_S));
+                 delay ?: 100 * SIM_MS));
+    put(service, "restart_max",
+        value_of(compose, word ?: policy, SCENARIO_TYPE_DURATION,
+                 delay != 0 ? 0 : 60 * SIM_S));
     put(service, "restart_limit",
         value_of(compose, limit, SCENARIO_TYPE_COUNT,
                  limit != NULL ? number_of(compose, limit, 1) : 0));
@@ -395,8 +461,6 @@ add_limits(ComposeService *service)
     Compose *compose = service->compose;
     const YamlNode *memory = get(service, "deploy.resources.limits.memory")
                                  ?: get(service, "mem_limit");
-    const YamlNode *cpus =
-        get(service, "deploy.resources.limits.cpus") ?: get(service, "cpus");
     const YamlNode *with_swap = get(service, "memswap_limit");
     const char *expected = "a size such as 512m or 2g";
     uint64_t size =
@@ -412,12 +476,6 @@ add_limits(ComposeService *service)
     if (size > 0) {
         put(service, "memory_limit",
             value_of(compose, memory, SCENARIO_TYPE_SIZE, size));
-    }
-    if (cpus != NULL && !service->tests) {
-        uint64_t whole = (number_of(compose, cpus, 1000) + 999) / 1000;
-
-        put(service, "cpus",
-            value_of(compose, cpus, SCENARIO_TYPE_COUNT, MIN(whole, 64)));
     }
 }
 
@@ -436,11 +494,14 @@ compose_service_translate(ComposeService *service)
                  compose_service_count(compose, node)));
     add_program(service);
     add_variables(service);
+    compose_container_translate(service);
+    add_cpus(service);
     compose_mounts_translate(service);
     check_name(service);
     compose_networks_translate(service);
     add_waits(service);
     if (!service->tests) {
+        add_stop(service);
         add_health(service);
         add_restart(service);
     } else if (get(service, "x-seedbed.exec") != NULL) {
@@ -449,6 +510,8 @@ compose_service_translate(ComposeService *service)
         server.group = compose_tree_new(compose, node, YAML_KIND_MAP);
         add_restart(&server);
         put(service, "restart", compose_tree_get(server.group, "restart"));
+        put(service, "restart_max",
+            compose_tree_get(server.group, "restart_max"));
         add_health(service);
     }
     add_limits(service);

@@ -10,6 +10,8 @@ SHELL_TESTS += %D%/test_chaos.sh
 SHELL_TESTS += %D%/test_compose.sh
 SHELL_TESTS += %D%/test_compose_faults.sh
 SHELL_TESTS += %D%/test_compose_command.sh
+SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh
+EXTRA_DIST += %D%/containers.sh
 SHELL_TESTS += %D%/test_compose_networks.sh
 SHELL_TESTS += %D%/test_upkeep.sh
 

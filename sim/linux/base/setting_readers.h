@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the settings of sim/linux/settings.def. The row "cpus" gives
  * settings_cpus(). Texts stay valid when the settings are replaced. */
-#ifndef SEEDBED_SETTINGS_H
-#define SEEDBED_SETTINGS_H
+#ifndef SEEDBED_SETTING_READERS_H
+#define SEEDBED_SETTING_READERS_H
 
 #include <signal.h>
 
