@@ -49,7 +49,9 @@ scenario_text(const Scenario *scenario)
             (g_str_has_prefix(field->path, "nodes.health.") &&
              scenario->plain.command.health.command == NULL &&
              scenario->plain.command.image == NULL) ||
-            (g_str_has_prefix(field->path, "nodes.log.") &&
+            ((g_str_has_prefix(field->path, "nodes.log.") ||
+              g_str_has_prefix(field->path, "nodes.post_start.") ||
+              g_str_has_prefix(field->path, "nodes.pre_stop.")) &&
              G_STRUCT_MEMBER(const char *, scenario, field->offset) == NULL)) {
             continue;
         }

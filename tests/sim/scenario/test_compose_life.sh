@@ -61,6 +61,7 @@ run 0
 printed_at 'b;c .etc 0' '1.0 5.0'
 printed_at next 1.0
 printed_at '(70|got)' '4.0 4.0'
+expect 0 "$seedbed" replay run
 expect 0 "$seedbed" verify s.yaml
 project 'post_start: [{command: missing}]' "$loop"
 run 2
@@ -93,6 +94,7 @@ for tests in idle a; do
     says 'not honoured .*: services.platform$'
     says 'sysctls that cannot be set: net.ipv4.ip_forward, no.such$'
 done
+expect 0 "$seedbed" replay run
 run 0 --json
 says '"not_judged".*services.platform'
 expect 0 "$seedbed" sweep s.yaml --seeds 1..3 --jobs 1 --out all --set shared_start=null
