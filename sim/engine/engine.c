@@ -14,6 +14,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
 #include "sim/engine/window.h"
+#include "sim/engine/world_visit.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/selector.h"
@@ -390,7 +391,11 @@ engine_awaits_services(const Engine *engine, SimTime now)
 World *
 engine_leave(Engine *engine)
 {
-    while (engine->window != NULL && window_next(engine->window) != NULL) {
+    const Record *record;
+
+    while (engine->window != NULL &&
+           (record = window_next(engine->window)) != NULL) {
+        world_visit_skip(engine->world, record);
     }
     cell_output_reset(engine->shared.output);
     return engine->world;

@@ -129,3 +129,11 @@ world_visit_ask(World *world, NodeId host, SimTime at)
     requeue(&visit);
     return record != NULL ? &visit.cell->out->record : NULL;
 }
+
+void
+world_visit_skip(World *world, const Record *record)
+{
+    if (world->volumes != NULL) {
+        world_volumes_observe(world->volumes, record);
+    }
+}
