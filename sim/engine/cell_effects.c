@@ -10,7 +10,7 @@
 
 #include "nodes/scripts/maelstrom_wire.h"
 #include "sim/engine/tcp.h"
-#include "sim/linux/mount_wire.h"
+#include "sim/util/mount_wire.h"
 
 /* The first TIMERS_FEW timers of a cell are searched linearly. */
 #define TIMERS_FEW 8u

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets the world go on after its run has ended, for a command that looks at a
- * host with Linux programs (sim/linux/supervisor/visitor.h). No fault begins any
- * more. Those in force end as planned. */
+ * host with Linux programs (sim/linux/supervisor/visitor.h). No fault begins
+ * any more. Those in force end as planned. */
 #ifndef SEEDBED_WORLD_VISIT_H
 #define SEEDBED_WORLD_VISIT_H
 
@@ -29,7 +29,8 @@ const Record *world_visit_ask(World *world, NodeId host, SimTime at);
  * owns the text. */
 char *world_visit_faults(const World *world);
 
-/* For a record after the end of the run, which no observer gets. The replicas of shared volumes still need its changes. */
+/* For a record after the end of the run, which no observer gets. The replicas
+ * of shared volumes still need its changes. */
 void world_visit_skip(World *world, const Record *record);
 
 #endif

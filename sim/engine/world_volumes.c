@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "sim/linux/mount_wire.h"
+#include "sim/util/mount_wire.h"
 #include "sim/scenario/scenario_mounts.h"
 
 /* Further packets go into another input. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The world's part in shared volumes (sim/linux/mount_wire.h). It passes each
+/* The world's part in shared volumes (sim/util/mount_wire.h). It passes each
  * change on after network.floor, before any packet of the same step arrives. */
 #ifndef SEEDBED_WORLD_VOLUMES_H
 #define SEEDBED_WORLD_VOLUMES_H

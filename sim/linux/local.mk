@@ -35,4 +35,3 @@ seedbed_linux_LINK = $(CC) -static -nostdlib -Wl,--no-relax \
 	-Wl,-Ttext-segment=0x7ef000000000 -Wl,-z,noexecstack -Wl,-z,norelro \
 	-Wl,--build-id -o $@
 seedbed_linux_LDADD =
-seedbed_linux_SOURCES += %D%/mount_wire.h

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_SCENARIO_MOUNTS_H
 #define SEEDBED_SCENARIO_MOUNTS_H
 
-#include "sim/linux/mount_wire.h"
+#include "sim/util/mount_wire.h"
 #include "sim/scenario/scenario.h"
 
 typedef struct ScenarioMount {
@@ -16,7 +16,8 @@ typedef struct ScenarioMount {
 } ScenarioMount;
 
 /* Returns the ScenarioMount of each item of ScenarioCommand.mounts. If one is
- * wrong and @problem is not NULL, stores a message there. The caller owns both. */
+ * wrong and @problem is not NULL, stores a message there. The caller owns
+ * both. */
 GArray *scenario_mounts_parse(char **items, char **problem);
 /* Returns the names of all shared volumes, by number. The caller owns them. */
 GPtrArray *scenario_mounts_volumes(const Scenario *scenario);

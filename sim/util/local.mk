@@ -39,3 +39,4 @@ HOST_FILES += %D%/whole_dir
 HOST_FILES += %D%/whole_file
 
 EXTRA_DIST += %D%/README.md
+libsim_a_SOURCES += %D%/mount_wire.h

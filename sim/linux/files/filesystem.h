@@ -16,7 +16,8 @@ void filesystem_input(const Input *input);
  * anything. */
 File *filesystem_home(void);
 extern bool filesystem_loading; /* a thread is loading the files */
-/* Call it for each start of the command. The next filesystem_home() then empties each tmpfs. */
+/* Call it for each start of the command. The next filesystem_home() then
+ * empties each tmpfs. */
 void filesystem_remount(void);
 /* Opens @path, a text of the kernel, to execute it. Returns 0 or a negative
  * errno value. Stores a file whose `map` works in *@file, and the path without

@@ -10,9 +10,11 @@
 bool image_view_is_on(void);
 /* Makes inode_root. */
 void image_view_start(void);
-/* Returns the root of any image, outside of the tree. @folder must stay valid. */
+/* Returns the root of any image, outside of the tree. @folder must stay
+ * valid. */
 Inode *image_view_root(const char *folder);
-/* Gives the empty @folder of a replica the owner, mode and entries of @model, a folder of an image. Hard links become separate files. */
+/* Gives the empty @folder of a replica the owner, mode and entries of @model, a
+ * folder of an image. Hard links become separate files. */
 void image_view_fill(Inode *folder, const Inode *model);
 /* Sets inode->real for a regular file of the image. */
 void image_view_open(Inode *inode);

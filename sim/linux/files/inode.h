@@ -117,7 +117,8 @@ unsigned inode_list(Inode *inode);
 void inode_set_entry(Inode *folder, const char *name, Inode *inode);
 /* Removes all entries of @inode and of the folders below it. */
 void inode_empty(Inode *inode);
-/* Returns the root that is mounted on @inode, or else @inode, which may be NULL. */
+/* Returns the root that is mounted on @inode, or else @inode, which may be
+ * NULL. */
 Inode *inode_visible(Inode *inode);
 /* Returns the folder that ".." means in @inode, or NULL for the root. */
 Inode *inode_above(const Inode *inode);

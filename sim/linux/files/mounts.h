@@ -21,9 +21,11 @@ const Mount *mounts_find(const Inode *inode);
 /* Returns mounts_find(@inode)->device, but faster. */
 dev_t mounts_device(const Inode *inode);
 
-/* Adds @count rows, and returns the first, for the caller to set their paths. Call it once. */
+/* Adds @count rows, and returns the first, for the caller to set their paths.
+ * Call it once. */
 Mount *mounts_extend(unsigned count);
-/* Shows @root in the place of @point, which may be the same inode, and fills in the row @mount. The caller keeps a reference to @root. */
+/* Shows @root in the place of @point, which may be the same inode, and fills in
+ * the row @mount. The caller keeps a reference to @root. */
 void mounts_attach(Mount *mount, Inode *root, Inode *point);
 void mounts_detach(Inode *root);
 /* Returns the mount of @inode if that is from mounts_attach(), or else NULL. */

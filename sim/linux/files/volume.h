@@ -25,7 +25,8 @@ typedef struct VolumeOperations {
     long (*copy_up)(Inode *inode);
     /* See volume_claim(). */
     bool (*claim)(Inode *inode);
-    /* @inode gets a state that only this kernel has: it is a bound socket, an open pipe, or written through a mapping. */
+    /* @inode gets a state that only this kernel has: it is a bound socket, an
+     * open pipe, or written through a mapping. */
     void (*hold)(Inode *inode);
 
     /* The entry at @place has changed. After a rename, @from is the old place,

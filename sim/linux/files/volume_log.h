@@ -4,7 +4,7 @@
 #define SEEDBED_VOLUME_LOG_H
 
 #include "sim/linux/base/thread.h"
-#include "sim/linux/mount_wire.h"
+#include "sim/util/mount_wire.h"
 
 typedef struct VolumeLog VolumeLog;
 
@@ -16,7 +16,8 @@ VolumeLog *volume_log_get(unsigned number, const char *name,
 /* Waits until all changes from before the boot are applied. */
 void volume_log_await(void);
 /* Returns false if this kernel may write until the current thread next waits.
- * Otherwise asks for that right, waits, and returns true; then call it again. */
+ * Otherwise asks for that right, waits, and returns true; then call it
+ * again. */
 bool volume_log_claim(VolumeLog *log);
 /* Adds a MOUNT_CHANGE, whose payload of @size bytes the caller fills. */
 MountPacket *volume_log_append(VolumeLog *log, size_t size);

@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 
 #include "sim/companion/trace_words.h"
-#include "sim/linux/mount_wire.h"
+#include "sim/util/mount_wire.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_replicas.h"
 #include "sim/protocols/commands/maelstrom_message.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared files and each tmpfs become `mounts`. Any other bind mount becomes
- * `share` if it is read-only, and else `copy`. Other volumes, and bind mounts of
- * no files, become folders of the node's own disk. */
+ * `share` if it is read-only, and else `copy`. Other volumes, and bind mounts
+ * of no files, become folders of the node's own disk. */
 #include "sim/scenario/compose/compose_mounts.h"
 
 #include <string.h>
@@ -30,7 +30,8 @@ is_written(const YamlNode *mount)
     return !compose_tree_flag(mount, "read_only", false);
 }
 
-/* Takes @options, in which a comma comes before each. Does nothing if there are none. */
+/* Takes @options, in which a comma comes before each. Does nothing if there are
+ * none. */
 static void
 add_mount(ComposeService *service, const YamlNode *place, const char *target,
           GString *options)

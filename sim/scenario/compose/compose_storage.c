@@ -107,8 +107,8 @@ resolve(const ComposeService *service, const YamlNode *node, YamlNode *mount)
                                   : storage);
 }
 
-/* volumes_from also takes the volumes that only the image declares. If the image
- * is missing, the run reports that. */
+/* volumes_from also takes the volumes that only the image declares. If the
+ * image is missing, the run reports that. */
 static void
 add_image_volumes(const ComposeService *service, const YamlNode *node,
                   YamlNode *mounts)

@@ -84,7 +84,12 @@ def race():
         time.sleep(0.001)
         os.pwrite(fd, b"%d" % (count + 1), 0)
         os.close(fd)
+    with open("appended", "ab", 0) as file:
+        until(2)
+        for _ in range(900):
+            file.write(b"x")
     until(3)
+    assert len(read("appended")) == 2700
     print("won", len(read("wins")), len(set(read("wins"))) > 1, int(read("flock")), int(read("lockf")))
 
 

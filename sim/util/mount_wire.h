@@ -2,8 +2,8 @@
 /* What the simulator and a kernel tell each other about mounts.
  *
  * Each kernel keeps a replica of the shared volumes that it mounts
- * (files/replica.h). For each volume, the world keeps the log of all changes,
- * and lets one kernel write at a time (sim/engine/world_volumes.h). */
+ * (sim/linux/files/replica.h). For each volume, the world keeps the log of all
+ * changes, and lets one kernel write at a time (sim/engine/world_volumes.h). */
 #ifndef SEEDBED_MOUNT_WIRE_H
 #define SEEDBED_MOUNT_WIRE_H
 
