@@ -68,6 +68,7 @@ struct Carrier {
     bool disk_full;     /* that fault is in force */
     bool lists_points;  /* as in the Mailbox of a kernel */
     const char *points; /* for Mailbox.points, or NULL; never freed */
+    const char *hosts;  /* for Mailbox.hosts, or NULL; borrowed */
     bool disk_damaged;  /* by a fault; the carrier clears it at INPUT_START */
     /* The carrier sets this while it runs a kernel for Linux programs. Only
      * kill() ends a kernel: it takes inputs after a HALT, and start() then runs
@@ -123,6 +124,7 @@ carrier_pass_on(const Carrier *outer, Carrier *inner)
     inner->disk_full = outer->disk_full;
     inner->lists_points = outer->lists_points;
     inner->points = outer->points;
+    inner->hosts = outer->hosts;
 }
 
 #endif

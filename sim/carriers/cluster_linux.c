@@ -485,6 +485,8 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     self->mailbox->lists_points = carrier->lists_points;
     g_strlcpy(self->mailbox->points, carrier->points ?: "",
               MAILBOX_POINTS_SIZE);
+    g_strlcpy(self->mailbox->hosts, carrier->hosts ?: "",
+              sizeof self->mailbox->hosts);
     put_input(self, inputs);
     served =
         serve(self, debugger_core_folder(self->debugger, carrier->node, inputs),

@@ -8,10 +8,11 @@
 
 #define BYTES_MAX ((uint64_t)256 << 20)
 
-/* In the file, Mailbox.points and the input's bytes follow it. */
+/* In the file, Mailbox.points, Mailbox.hosts and the input's bytes follow it. */
 typedef struct Entry {
     Input input;
     bool disk_full;
+    uint16_t hosts_size;
     unsigned points_size;
     size_t size;
     uint64_t before; /* from outcome(), of the previous step */
@@ -59,15 +60,18 @@ bool
 input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
 {
     unsigned points = (unsigned)strlen(mailbox->points);
-    const Entry entry = {mailbox->input, mailbox->disk_full, points, size,
-                         outcome(mailbox)};
+    size_t hosts = strlen(mailbox->hosts);
+    const Entry entry = {
+        mailbox->input, mailbox->disk_full, (uint16_t)hosts, points,
+        size,           outcome(mailbox)};
 
     log->count++;
-    log->bytes += sizeof entry + size + points;
+    log->bytes += sizeof entry + size + points + hosts;
     if (log->file != NULL &&
         (log->bytes > BYTES_MAX ||
          fwrite_unlocked(&entry, sizeof entry, 1, log->file) != 1 ||
          fwrite_unlocked(mailbox->points, 1, points, log->file) != points ||
+         fwrite_unlocked(mailbox->hosts, 1, hosts, log->file) != hosts ||
          fwrite_unlocked(mailbox->input_bytes, 1, size, log->file) != size)) {
         g_clear_pointer(&log->file, fclose);
     }
@@ -99,6 +103,8 @@ input_log_read(InputLog *log, Mailbox *mailbox)
     mailbox->points[entry.points_size] = '\0';
     return fread(mailbox->points, 1, entry.points_size, log->file) ==
                entry.points_size &&
+           fread(mailbox->hosts, 1, entry.hosts_size, log->file) ==
+               entry.hosts_size &&
            fread(mailbox->input_bytes, 1, entry.size, log->file) ==
                entry.size &&
            fseek(log->file, 0, SEEK_CUR) == 0;

@@ -85,6 +85,9 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_SIGNAL:
         cell_kernel_on_signal(cell);
         break;
+    case EVENT_HOST:
+        cell->hosts[event->a - 1] = (char)event->b;
+        break;
     case EVENT_GONE:
         break; /* sim/engine/statements.c fills in the record */
     case EVENT_TIMER:
@@ -281,6 +284,7 @@ start(Cell *cell, bool idle)
     if (cell->world->scenario->buggify && !cell->is_client) {
         setup.buggify = streams_key(cell->world->seed, "buggify", 0, 0) | 1;
     }
+    cell_kernel_renew(cell);
     cell->incarnation++;
     if (!cell->up && !boot(cell)) {
         return start(cell, idle);
@@ -743,6 +747,7 @@ cell_free(Cell *cell)
     g_array_free(cell->held, TRUE);
     g_array_free(cell->unsent, TRUE);
     g_queue_free(cell->inbox);
+    g_free(cell->hosts);
     g_free(cell->config);
     g_free(cell);
 }

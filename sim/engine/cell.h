@@ -47,7 +47,7 @@ typedef enum EventKind {
     EVENT_STOP_LATE,     /* c = incarnation: its time to stop is over */
     EVENT_CONFIG,        /* c = incarnation */
     EVENT_BLOCK,         /* Cell.block_wanted has changed */
-    EVENT_CYCLE,         /* of the world; a = plan index of a block */
+    EVENT_CYCLE,         /* of the world; a = index of a block or upgrade */
     EVENT_CHILD_WAKE,    /* a = token: the child takes its next steps */
     EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
     EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
@@ -57,6 +57,7 @@ typedef enum EventKind {
     EVENT_SOCKET,        /* a = link, b = instance, c = channel */
     EVENT_VISIT,  /* for a kernel: a = channel; data = Bytes, NULL to boot */
     EVENT_VOLUME, /* as EVENT_VISIT, from world_volumes.h; c = boot */
+    EVENT_HOST,   /* a = a host, b = its new byte in Cell.hosts */
 } EventKind;
 
 /* The processes of a kernel (Carrier.has_kernel). */
@@ -259,6 +260,14 @@ typedef struct Cell {
     SimTime busy_until;
     bool cpu_queued;
     GQueue *inbox; /* Event, waiting for the CPU */
+
+    /* Mailbox.hosts as this cell knows it; NULL without network.containers. */
+    char *hosts;
+    unsigned moves;        /* its MAILBOX_HOST_MOVES from the next start on */
+    bool new_image;        /* the next start boots another image */
+    bool stateless;        /* a new image gets an empty disk */
+    uint64_t segment_size; /* of the fault segment; 0: none is in force */
+    uint64_t cut_count;    /* writes that the fault segment has cut */
 
     GHashTable *children; /* by token; NULL until the first SPAWN */
 

@@ -5,6 +5,7 @@
 #include "sim/engine/cell_private.h"
 
 #include "nodes/ports.h"
+#include "sim/engine/tcp.h"
 #include "sim/linux/mailbox.h"
 
 /* All other inputs wait for the signal, so that the program takes no step after
@@ -52,6 +53,27 @@ cell_kernel_on_halt(Cell *cell)
     cell_note_end(cell);
     cell->processes = CELL_PROCESSES_GONE;
     cell_wake(cell);
+}
+
+void
+cell_kernel_renew(Cell *cell)
+{
+    g_assert(!cell_runs(cell));
+    if (cell->hosts != NULL) {
+        char *own = &cell->hosts[cell->id - 1];
+
+        *own = (char)((*own & ~MAILBOX_HOST_MOVES) | (int)cell->moves);
+    }
+    if (cell->new_image && cell->up) {
+        tcp_kill(cell);
+        cell_disk_abandon(cell);
+        cell_stop_program(cell);
+        disk_kill(cell->disk);
+    }
+    if (cell->new_image && cell->stateless) {
+        (void)disk_wipe(cell->disk);
+    }
+    cell->new_image = false;
 }
 
 void

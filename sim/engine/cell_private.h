@@ -56,6 +56,8 @@ void cell_end_process(Cell *cell);
 void cell_note_end(Cell *cell);
 /* Kills, pauses or resumes the processes of a kernel. */
 void cell_kernel_signal(Cell *cell, CellProcesses processes);
+/* Before a start, takes the address and the image that faults have chosen. */
+void cell_kernel_renew(Cell *cell);
 /* Handle EVENT_SIGNAL, and the HALT of a kernel that goes on. */
 COLD void cell_kernel_on_signal(Cell *cell);
 void cell_kernel_on_halt(Cell *cell);

@@ -507,10 +507,16 @@ check_upgrade(const Engine *engine, const Fault *fault,
     if (group->command.text != NULL) {
         return scenario_command_find(group->command.versions, name ?: "") !=
                    NULL ||
-               refuse_fault(fault,
-                            "found no such name in nodes.versions, expected "
-                            "one for nodes with a Linux program",
-                            error);
+               scenario_command_find(group->command.images, name ?: "") !=
+                   NULL ||
+               refuse_fault(
+                   fault,
+                   group->command.image != NULL
+                       ? "found no such name in nodes.images or "
+                         "nodes.versions, expected one in each group of `nodes`"
+                       : "found no such name in nodes.versions, expected "
+                         "one for nodes with a Linux program",
+                   error);
     }
     if (name != NULL && group->outside && programs_needs_cluster(name)) {
         g_snprintf(text, sizeof(text),

@@ -30,7 +30,8 @@ typedef enum FactKind {
     FACT_PAUSE,
     FACT_RESUME,
     FACT_DROP,    /* a message reached a node that was down, or a full inbox:
-                   * text says which */
+                   * text says which. value: not 0 if a program now learns that
+ * this fault drop-idle has broken its connection */
     FACT_FAULT,   /* a line of the plan took effect: value = its number, text =
                    * the fault with the nodes that it hit */
     FACT_HEAL,    /* a fault ended: value = its number in the plan */

@@ -283,6 +283,9 @@ tcp_reset(Cell *cell, const Event *event)
         return false;
     }
     told = !end->closing;
+    if (told && end->flow != NULL && end->flow->dropped_by != 0) {
+        tcp_idle_note(cell, end);
+    }
     tcp_abandon(cell, end);
     if (told) {
         cell_input_link(cell, event->a,

@@ -4,12 +4,22 @@
 
 #include "sim/engine/cell_private.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/streams.h"
 
 #define GAP_PROBES_MAX     3u
 #define SEND_BUFFER_MAX    (4u << 20) /* tcp_wmem */
 #define RECEIVE_BUFFER_MAX (6u << 20) /* tcp_rmem */
+/* On a slower link, a reader has time to wake between two segments. */
+#define SLOW_RATE 100000000u /* bits per second */
+/* After so many bytes without a break, only some chunks are cut there. */
+#define BULK_BYTES      (64u << 10)
+#define BULK_CUT_ONE_IN 8u
+/* For the fault segment. */
+#define CUT_PAUSE        SIM_MS
+#define CUT_RESET_ONE_IN 4u
 
-static Chunk *next_segment(Cell *cell, StreamEnd *end);
+static Chunk *next_segment(Cell *cell, StreamEnd *end, bool *cut);
+static void after_cut(Cell *cell, StreamEnd *end);
 static bool transmit(Cell *cell, StreamEnd *end, Chunk *chunk);
 static void send_control(Cell *cell, StreamEnd *end, ChunkKind kind,
                          SimTime echo);
@@ -44,11 +54,13 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
 {
     Flow *flow = end->flow;
     Chunk *chunk;
+    bool cut = false;
 
     if (flow->broken) {
         return;
     }
-    while (flow->lost_at == 0 && (chunk = next_segment(cell, end)) != NULL) {
+    while (flow->lost_at == 0 && !flow->broken &&
+           (chunk = next_segment(cell, end, &cut)) != NULL) {
         size_t size = size_of(chunk);
 
         g_queue_pop_head_link(end->unsent);
@@ -65,6 +77,13 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
         flow->sent += MAX(size, 1);
         end->unsent_bytes -= size;
         end->unacked_bytes += size;
+        flow->spoke_last |= size > 0;
+        if (cut) {
+            after_cut(cell, end);
+        }
+    }
+    if (flow->sent == flow->acked && end->unsent->length == 0) {
+        flow->flight_start = flow->sent;
     }
     /* The segments behind a gap reveal it (RFC 8985). */
     while (flow->lost_at != 0 && flow->acked > 0 &&
@@ -79,31 +98,80 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
     tcp_timer_set(cell, end);
 }
 
-/* A link loses a chunk as a whole. So chunks are large, and save steps, only if
- * the link treats no packet by itself. */
+/* Draws a number below @count for the next byte that @end sends. */
+static uint64_t
+draw(const Cell *cell, const StreamEnd *end, const char *purpose,
+     uint64_t count)
+{
+    const CellWorld *world = cell->world;
+
+    return dice_below(streams_key(world->seed ^ world->salt, purpose,
+                                  end->link ^ end->instance, end->flow->sent),
+                      count);
+}
+
+/* Returns a random multiple of @segment that is less than @size. */
+static size_t
+some_segments(const Cell *cell, const StreamEnd *end, size_t size,
+              size_t segment)
+{
+    g_assert(segment > 0 && size > segment);
+    return segment *
+           (1 + draw(cell, end, "segment.count", (size - 1) / segment));
+}
+
+/* A chunk arrives or is lost as a whole. So chunks are large, and save steps,
+ * unless the link loses packets or is slow. On a slow link, writes queue up and
+ * share segments, so a segment may end anywhere in a write. */
 static size_t
 segment_size(const Cell *cell, const StreamEnd *end)
 {
     const NetemConfig *config =
         ways_between(cell->world->ways, cell->id, link_peer(end->link));
+    size_t segment = ports_segment(end->flow->status.segment_max, PORTS_MSS);
+    uint64_t flight = end->flow->sent - MAX(end->flow->flight_start, 1);
 
-    return config != NULL &&
-                   ((config->words & (NETEM_LOSS | NETEM_CORRUPT)) != 0 ||
-                    config->mtu_drop)
-               ? ports_segment(end->flow->status.segment_max, PORTS_MSS)
+    if (config != NULL &&
+        ((config->words & (NETEM_LOSS | NETEM_CORRUPT)) != 0 ||
+         config->mtu_drop)) {
+        return segment;
+    }
+    if (config == NULL || config->rate == 0 || config->rate >= SLOW_RATE ||
+        !ports_is_tcp(end->link)) {
+        return PORTS_BURST;
+    }
+    if (flight < BULK_BYTES) {
+        return segment - flight % segment;
+    }
+    return draw(cell, end, "segment.bulk", BULK_CUT_ONE_IN) == 0
+               ? some_segments(cell, end, PORTS_BURST, segment)
                : PORTS_BURST;
 }
 
+/* The first part of a write that the fault segment has cut is on its way. */
+static void
+after_cut(Cell *cell, StreamEnd *end)
+{
+    cell->cut_count++;
+    end->last_arrival += CUT_PAUSE;
+    if (draw(cell, end, "segment.reset", CUT_RESET_ONE_IN) == 0) {
+        tcp_emit_reset(cell, link_peer(end->link), end->last_arrival,
+                       link_far_end(end->link, cell->id), end->instance, false);
+        tcp_break(cell, end, false);
+    }
+}
+
 /* Returns the first unsent chunk, cut to the size that may leave now. Returns
- * NULL if nothing may leave. */
+ * NULL if nothing may leave. Sets *@cut if the fault segment has cut it. */
 static Chunk *
-next_segment(Cell *cell, StreamEnd *end)
+next_segment(Cell *cell, StreamEnd *end, bool *cut)
 {
     const Flow *flow = end->flow;
     Chunk *chunk = g_queue_peek_head(end->unsent), *part;
     uint64_t in_flight = flow->sent - flow->acked;
     size_t size, room;
 
+    *cut = false;
     if (chunk != NULL && (cell->block & FACT_BLOCK_SEND) != 0) {
         cell->unsent_count++;
         return NULL;
@@ -122,6 +190,11 @@ next_segment(Cell *cell, StreamEnd *end)
         return NULL;
     }
     size = MIN(size, room);
+    if (cell->segment_size != 0 && size > cell->segment_size &&
+        chunk->read == 0 && flow->is_linux && ports_is_tcp(end->link)) {
+        size = some_segments(cell, end, size, cell->segment_size);
+        *cut = true;
+    }
     if (size == chunk->bytes->size) {
         return chunk;
     }
@@ -229,7 +302,12 @@ tcp_flow_reset(Cell *cell, LinkId link, uint64_t instance, SimTime after)
     Chunk chunk = {.kind = CHUNK_RESET,
                    .channel = link_channel(link),
                    .message = (uint64_t)cell->id << 40 | cell_seq(cell)};
+    const StreamEnd *end = tcp_lookup(cell, link, instance);
 
+    if (end != NULL && end->flow->dropped_by != 0 &&
+        (end->flow->silenced || (link & LINK_ACCEPTED) != 0)) {
+        return;
+    }
     if (tcp_transmit(cell, link, &chunk, &after)) {
         tcp_emit_reset(cell, peer, after, far_link, instance, false);
     } else if (way_to(cell, peer) == PARTITION_HELD) {
@@ -254,6 +332,12 @@ receive(Cell *cell, const Chunk *chunk)
         }
         if (cell->powered && (chunk->kind != CHUNK_ACK || ends_handshake)) {
             tcp_flow_reset(cell, chunk->link, chunk->instance, 0);
+        }
+        return false;
+    }
+    if (end->flow->dropped_by != 0) {
+        if (chunk->kind != CHUNK_ACK) {
+            tcp_idle_refuse(cell, end, chunk);
         }
         return false;
     }
@@ -284,6 +368,7 @@ receive(Cell *cell, const Chunk *chunk)
     }
     end->flow->received += MAX(size_of(chunk), has_number);
     end->flow->undelivered += size_of(chunk);
+    end->flow->spoke_last &= size_of(chunk) == 0;
     if (chunk->kind != CHUNK_ACK) {
         send_control(cell, end, CHUNK_ACK, chunk->stamp);
     }

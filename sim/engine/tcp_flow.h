@@ -48,6 +48,11 @@ typedef struct Flow {
     uint64_t tuned_read;           /* socket.read at tuned_at */
     SimTime tuned_at;
 
+    uint64_t flight_start; /* `sent` when last all was sent and acknowledged */
+    bool spoke_last;       /* the latest data were sent by this end */
+    unsigned dropped_by;   /* the number of a fault drop-idle, or 0 */
+    bool silenced;         /* that fault is in force */
+
     FlowWait wait;
     unsigned tries, unanswered;
     SimTime waits_since, tried_at, heard_at;
@@ -83,6 +88,11 @@ void tcp_timer_measure(Flow *flow, SimTime round_trip);
 /* Returns the retransmission time-out with its back-off. */
 SimTime tcp_timer_interval(const Cell *cell, const StreamEnd *end);
 void tcp_timer_ring(Cell *cell, StreamEnd *end);
+
+/* tcp_idle.c. @chunk has come for @end, which the fault drop-idle has hit. */
+void tcp_idle_refuse(Cell *cell, StreamEnd *end, const Chunk *chunk);
+/* Records that the program learns of the loss of such an @end. */
+void tcp_idle_note(Cell *cell, const StreamEnd *end);
 
 /* tcp_socket.c. Queues a PortsStatus for the kernel if it needs one. */
 void tcp_socket_report(Cell *cell, StreamEnd *end);

@@ -145,7 +145,9 @@ apply(World *world, unsigned index)
     case FAULT_STALL:
     case FAULT_MEMORY:
     case FAULT_STOP:
+    case FAULT_MOVE:
     case FAULT_CONFIG:
+    case FAULT_DROP_IDLE:
         world_apply_life(world, active);
         break;
     case FAULT_PARTITION:
@@ -251,6 +253,7 @@ world_heal_line(World *world, unsigned index)
         case FAULT_CRASH:
         case FAULT_KILL:
         case FAULT_STOP:
+        case FAULT_MOVE:
             if (--world->down[id] == 0) {
                 world_account_stop(world, active, id);
                 cell->held_down = false;
@@ -284,7 +287,7 @@ on_step(World *world)
     world_queue_step(world);
 }
 
-/* A block begins, or the gap after it. */
+/* Switches a periodic block on or off, or goes on with an upgrade of images. */
 static void
 on_cycle(World *world, unsigned index)
 {
@@ -292,7 +295,13 @@ on_cycle(World *world, unsigned index)
     SimTime period = active->fault->period;
     SimTime amount = (SimTime)active->fault->amount;
 
-    if (!active->in_force) {
+    if (active->queued != NULL && world_hosts_replace_next(world, active)) {
+        g_autofree char *text =
+            g_strdup_printf("upgrade goes on with n%u", active->replaces);
+
+        world_say(world, FACT_FAULT, active, text);
+    }
+    if (!active->in_force || active->queued != NULL) {
         return;
     }
     active->blocks = !active->blocks;
@@ -451,7 +460,8 @@ resolve(World *world, Active *active)
 static bool
 hits_clients(FaultKind kind)
 {
-    return kind == FAULT_SLOW ||
+    return kind == FAULT_SLOW || kind == FAULT_DNS || kind == FAULT_DROP_IDLE ||
+           kind == FAULT_SEGMENT ||
            fault_kind_is(kind,
                          FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS | FAULT_CALL);
 }
@@ -657,6 +667,12 @@ world_strike_line(World *world, unsigned index, SimTime at)
 }
 
 void
+world_continue_line(World *world, unsigned index, SimTime at)
+{
+    push(world, EVENT_CYCLE, at, index);
+}
+
+void
 world_end_line(World *world, unsigned index, SimTime at)
 {
     push(world, EVENT_HEAL, at, index);
@@ -730,6 +746,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     }
     world_count_configured(world);
     world_waits_begin(world);
+    world_hosts_begin(world);
     world_bursts_begin(world);
     world->calm_at = SIM_NEVER;
     if (shared->scenario->expect.back_within > 0) {
@@ -747,6 +764,7 @@ world_free(World *world)
         g_free(world->actives[i].damage);
         g_free(world->actives[i].work);
         g_free(world->actives[i].watched);
+        g_free(world->actives[i].queued);
     }
     g_free(world->actives);
     statements_free(world->statements);

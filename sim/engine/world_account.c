@@ -55,6 +55,9 @@ world_observe(World *world, Record *record)
     if (RARE(world->services != NULL)) {
         world_recovery_observe(world, record);
     }
+    if (RARE(world->has_hosts)) {
+        world_hosts_observe(world, record);
+    }
     if (RARE(world->bursts.on)) {
         world_bursts_observe(world, record);
     }
@@ -190,7 +193,7 @@ observe_fact(World *world, const Fact *fact)
             if (active->in_force && active->nodes[fact->node] &&
                 (active->fault->kind == FAULT_CRASH ||
                  active->fault->kind == FAULT_KILL ||
-                 active->fault->kind == FAULT_STOP)) {
+                 fault_kind_stops(active->fault->kind))) {
                 active->mattered = true;
             }
         }
@@ -208,7 +211,7 @@ blame_stops(World *world, NodeId node)
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];
 
-        if (active->fault->kind == FAULT_STOP && active->nodes[node]) {
+        if (fault_kind_stops(active->fault->kind) && active->nodes[node]) {
             active->mattered = true;
         }
     }
@@ -277,6 +280,7 @@ world_account_cost(const World *world, const Active *active)
         case FAULT_CRASH:
         case FAULT_KILL:
         case FAULT_STOP:
+        case FAULT_MOVE:
             cost += cell->undone_count;
             break;
         case FAULT_UPGRADE:
@@ -295,6 +299,9 @@ world_account_cost(const World *world, const Active *active)
             break;
         case FAULT_BLOCK_RECEIVE:
             cost += cell->unread_count;
+            break;
+        case FAULT_SEGMENT:
+            cost += cell->cut_count;
             break;
         case FAULT_SLOW:
             cost += cell->slowed_count;
@@ -370,7 +377,7 @@ static bool
 was_missed(const World *world, const Active *active)
 {
     /* It was told to stop. */
-    uint64_t told = active->fault->kind == FAULT_STOP;
+    uint64_t told = fault_kind_stops(active->fault->kind);
     SimTime now = world->now;
 
     for (unsigned id = 1; id <= world->shared->host_count; id++) {

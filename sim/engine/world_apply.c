@@ -4,6 +4,7 @@
 
 #include "sim/engine/tcp.h"
 #include "sim/engine/world_private.h"
+#include "sim/image/image.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
@@ -41,6 +42,10 @@ world_apply_life(World *world, Active *active)
             world->roles[id].role = 0;
             break;
         case FAULT_STOP:
+        case FAULT_MOVE:
+            if (active->fault->kind == FAULT_MOVE) {
+                world_hosts_move(world, cell);
+            }
             world->down[id]++;
             cell->held_down = true;
             cell_stop(cell, (SimTime)active->fault->amount);
@@ -51,6 +56,10 @@ world_apply_life(World *world, Active *active)
             break;
         case FAULT_STALL:
             world_apply_stall(world, active, cell, false);
+            break;
+        case FAULT_DROP_IDLE:
+            active->mattered |= tcp_idle_drop(cell, active->fault->number,
+                                              (SimTime)active->fault->amount);
             break;
         case FAULT_CONFIG:
             world_apply_config(world, cell);
@@ -85,7 +94,7 @@ world_apply_stall(World *world, const Active *active, Cell *cell, bool ends)
 static bool
 is_stop(FaultKind kind)
 {
-    return kind == FAULT_CRASH || kind == FAULT_KILL || kind == FAULT_STOP;
+    return kind == FAULT_CRASH || kind == FAULT_KILL || fault_kind_stops(kind);
 }
 
 /* The program gets the smallest budget of all lines in force, or else that of
@@ -131,29 +140,67 @@ world_apply_config(World *world, Cell *cell)
     cell_configure(cell, plan_settings(cell->group->config, more));
 }
 
-void
-world_apply_upgrade(World *world, const Active *active)
+/* Returns NULL unless @program is a name in nodes.images of @cell. */
+static const char *
+image_of(const Cell *cell, const char *program)
 {
-    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
-        Cell *cell = world->shared->cells[id];
-        const Active *latest;
-        const char *program;
+    return scenario_command_find(cell->group->command.images, program ?: "");
+}
 
-        if (!active->nodes[id]) {
-            continue;
+static bool
+has_items(char *const *list)
+{
+    return list != NULL && list[0] != NULL;
+}
+
+bool
+world_apply_program(World *world, const Active *active, Cell *cell)
+{
+    const ScenarioCommand *command = &cell->group->command;
+    const Active *latest = latest_upgrade(world, cell->id);
+    const char *program = latest != NULL ? program_of(world, latest->fault)
+                                         : cell->group->program;
+    const char *old = image_of(cell, cell->carrier->program);
+
+    if (!active->in_force &&
+        program == (cell->carrier->program ?: cell->group->program)) {
+        return false; /* a later upgrade has replaced this one */
+    }
+    if (image_of(cell, program) != old) {
+        cell->new_image = true;
+        cell->stateless =
+            !has_items(command->volumes) && !has_items(command->copy) &&
+            !has_items(image_get(old ?: command->image, NULL)->volumes);
+        world_hosts_move(world, cell);
+    }
+    cell->carrier->program = program;
+    if (cell_runs(cell)) {
+        cell_stop(cell, (SimTime)active->fault->amount);
+    } else if (cell->incarnation > 0) {
+        cell_restart(cell, world->now + 1); /* unless it is held down */
+    }
+    return true;
+}
+
+void
+world_apply_upgrade(World *world, Active *active)
+{
+    for (NodeId id = 1; id <= world->shared->scenario->node_count; id++) {
+        Cell *cell = world->shared->cells[id];
+
+        if (active->nodes[id] &&
+            image_of(cell, program_of(world, active->fault))) {
+            active->queued =
+                active->queued
+                    ?: g_new0(uint8_t, world->shared->host_count + 1);
+            active->queued[id] = true;
+        } else if (active->nodes[id]) {
+            (void)world_apply_program(world, active, cell);
         }
-        latest = latest_upgrade(world, id);
-        program = latest != NULL ? program_of(world, latest->fault)
-                                 : cell->group->program;
-        if (!active->in_force && program == cell->carrier->program) {
-            continue; /* a later upgrade has replaced this one */
-        }
-        cell->carrier->program = program;
-        if (cell_runs(cell)) {
-            cell_stop(cell, (SimTime)active->fault->amount);
-        } else if (cell->incarnation > 0) {
-            cell_restart(cell, world->now + 1); /* unless it is held down */
-        }
+    }
+    if (active->queued != NULL) {
+        active->replaces = 0; /* going back does not wait for a broken image */
+        (void)world_hosts_replace_next(world, active);
     }
 }
 
@@ -355,6 +402,12 @@ world_apply_end(World *world, Active *active, Cell *cell)
     case FAULT_PAUSE:
         if (--world->still[cell->id] == 0) {
             cell_pause(cell, false, world->now);
+        }
+        break;
+    case FAULT_DROP_IDLE:
+        for (NodeId id = 1; id <= world->shared->host_count; id++) {
+            tcp_idle_end_silence(world->shared->cells[id],
+                                 active->fault->number);
         }
         break;
     case FAULT_CALL_SLOW:

@@ -89,7 +89,8 @@ add_fault(World *world, const FaultRate *entry, SimTime at, SimTime end)
         plan_draw_one(&limits, world->plan, &rate, stream_u64(&self->stream),
                       &fault)) {
         /* The end of a burst does not shorten the time to stop. */
-        if (fault.kind == FAULT_STOP && limits.groups->command.like_docker) {
+        if (fault_kind_stops(fault.kind) &&
+            limits.groups->command.like_docker) {
             fault.amount =
                 MAX(fault.amount,
                     (int64_t)MIN((SimTime)rate.amount_min,

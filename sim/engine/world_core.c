@@ -110,6 +110,7 @@ release(World *world, Active *active, NodeId id)
     case FAULT_CRASH:
     case FAULT_KILL:
     case FAULT_STOP:
+    case FAULT_MOVE:
         if (--world->down[id] == 0) {
             cell->held_down = false;
             if (cell->is_client) {

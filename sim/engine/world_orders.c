@@ -142,7 +142,7 @@ world_orders_grace(const World *world, SimTime at)
         const Fault *fault = world->actives[i].fault;
         SimTime began = world_line_at(world, fault);
 
-        if (fault->kind == FAULT_STOP && began < at &&
+        if (fault_kind_stops(fault->kind) && began < at &&
             (longest > 0 || scenario->groups->command.like_docker)) {
             end = MAX(end, began + MAX(longest, (SimTime)fault->amount));
         }

@@ -36,6 +36,9 @@ typedef struct Active {
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
     const char *hit; /* the function of a stall, interned; or NULL */
+    NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
+    bool started;    /* the node `replaces` has started again */
+    uint8_t *queued; /* the nodes whose images are replaced later, or NULL */
 } Active;
 
 typedef struct WorldRole {
@@ -107,6 +110,9 @@ struct World {
     SimTime recovers_from;  /* when the wait for services began, or 0 */
     SimTime outage_time;    /* how long outages have extended the run */
     SimTime outage_end;     /* the planned end of the latest outage */
+    SimTime hosts_at;       /* when the latest EVENT_HOST happens */
+    uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
+    bool has_hosts;         /* world_hosts_observe() has work to do */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -146,6 +152,8 @@ void world_queue_plan(World *world);
 /* Queue the beginning of a new line, and an end that the plan does not have. */
 void world_add_line(World *world, const Fault *fault);
 void world_end_line(World *world, unsigned index, SimTime at);
+/* Queues an EVENT_CYCLE. */
+void world_continue_line(World *world, unsigned index, SimTime at);
 /* Queues the beginning of a line whose point has been reached. */
 void world_strike_line(World *world, unsigned index, SimTime at);
 /* Like world_add_line(), but the line gets the place that it would have had in
@@ -198,6 +206,15 @@ void world_recovery_observe(World *world, const Record *record);
  * Returns for how long there have been long outages. */
 SimTime world_recovery_calm(World *world, SimTime at);
 
+/* world_hosts.c */
+void world_hosts_begin(World *world);
+void world_hosts_observe(World *world, const Record *record);
+/* Gives @cell another address at its next start, if it can have one. */
+void world_hosts_move(const World *world, Cell *cell);
+/* Replaces the image of the next node in Active.queued. Returns false if none
+ * is left. */
+bool world_hosts_replace_next(World *world, Active *active);
+
 /* world_waits.c */
 void world_waits_begin(World *world);
 void world_waits_observe(World *world, const Record *record);
@@ -222,7 +239,9 @@ void world_apply_memory(World *world, Cell *cell);
 void world_apply_end(World *world, Active *active, Cell *cell);
 void world_apply_config(World *world, Cell *cell);
 /* Restarts the nodes of @active with the program that they should have now. */
-void world_apply_upgrade(World *world, const Active *active);
+void world_apply_upgrade(World *world, Active *active);
+/* Does that for one node. Returns false if there is nothing to do. */
+bool world_apply_program(World *world, const Active *active, Cell *cell);
 /* Marks the nodes that an upgrade has given the program of @fault. */
 void world_apply_upgraded(const World *world, const Fault *fault,
                           uint8_t *nodes);

@@ -4,7 +4,10 @@
  * end in any order. */
 #include "sim/engine/world_private.h"
 
+#include "sim/linux/mailbox.h"
+
 static void recompute_node(World *world, Cell *cell);
+static void recompute_network(const World *world, Cell *cell);
 static void recompute_block(const World *world, Cell *cell);
 
 /* Applies the lines in force to each node. */
@@ -15,6 +18,7 @@ world_state_recompute(World *world)
 
     for (unsigned id = 1; id <= shared->host_count; id++) {
         recompute_node(world, shared->cells[id]);
+        recompute_network(world, shared->cells[id]);
         recompute_block(world, shared->cells[id]);
     }
 }
@@ -82,6 +86,27 @@ recompute_node(World *world, Cell *cell)
                                              ? active->fault->file
                                              : "");
             }
+        }
+    }
+}
+
+static void
+recompute_network(const World *world, Cell *cell)
+{
+    char unused = 0, *own = cell->hosts ? &cell->hosts[cell->id - 1] : &unused;
+
+    *own &= ~MAILBOX_HOST_NO_DNS;
+    cell->segment_size = 0;
+    for (unsigned i = 0;
+         world->shared->scenario->expect.commands && i < world->plan->count;
+         i++) {
+        const Active *active = &world->actives[i];
+        bool hits = active->in_force && active->nodes[cell->id];
+
+        if (hits && active->fault->kind == FAULT_DNS) {
+            *own |= MAILBOX_HOST_NO_DNS;
+        } else if (hits && active->fault->kind == FAULT_SEGMENT) {
+            cell->segment_size = (uint64_t)active->fault->amount;
         }
     }
 }

@@ -23,8 +23,9 @@ struct WorldVolumes {
     Queue *queue;
     SharedVolume *all;
     unsigned count;
-    GByteArray **unsent; /* by host */
-    SimTime at;          /* when the unsent packets arrive */
+    GByteArray **unsent;             /* by host */
+    SimTime at;                      /* when the unsent packets arrive */
+    uint64_t boots[NODE_ID_MAX + 1]; /* Cell.boot, as of the latest record */
     uint64_t seq;
 };
 
@@ -40,7 +41,7 @@ flush(WorldVolumes *volumes, NodeId host)
 
     event.kind = EVENT_VOLUME;
     event.a = MOUNT_CHANNEL;
-    event.c = cell->boot;
+    event.c = volumes->boots[host];
     event.data = bytes_copy(packets->data, packets->len);
     queue_push(volumes->queue, &event);
     g_byte_array_set_size(packets, 0);
@@ -151,6 +152,14 @@ world_volumes_observe(WorldVolumes *volumes, const Record *record)
     NodeId id = event_cell(record->event);
 
     volumes->at = event_at(record->event) + shared->scenario->floor;
+    /* A node with a new image boots without a power loss. */
+    if (record->input != NULL && record->input->kind == INPUT_START &&
+        record->input->start.incarnation == shared->cells[id]->boot) {
+        volumes->boots[id] = shared->cells[id]->boot;
+        for (unsigned i = 0; i < volumes->count; i++) {
+            leave(volumes, i, id);
+        }
+    }
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
 

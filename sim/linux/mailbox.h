@@ -181,6 +181,22 @@ typedef struct MailboxSnapshot {
     uint32_t round, started, answers; /* futexes among the parked processes */
 } MailboxSnapshot;
 
+/* The bits of a byte in Mailbox.hosts. */
+enum {
+    MAILBOX_HOST_MOVES = 15,  /* see mailbox_host_number() */
+    MAILBOX_HOST_DOWN = 16,   /* its command does not run */
+    MAILBOX_HOST_NO_DNS = 32, /* the fault dns; only in the host's own byte */
+    MAILBOX_HOST_LISTED = 64, /* always set */
+};
+
+/* Returns the last 16 bits of the IPv4 address of @host, whose byte in
+ * Mailbox.hosts is @state. */
+static inline unsigned
+mailbox_host_number(NodeId host, unsigned state)
+{
+    return (state & MAILBOX_HOST_MOVES) * (NODE_ID_MAX + 1) + host;
+}
+
 typedef struct Mailbox {
     uint32_t turn;  /* a MailboxTurn, and a futex */
     uint32_t ended; /* real processes that the carrier has to reap */
@@ -210,6 +226,8 @@ typedef struct Mailbox {
     /* A line for each fault that waits for a point, such as "3 after send *":
      * its number, and a pattern in which * stands for any bytes. */
     char points[MAILBOX_POINTS_SIZE];
+    /* With network.containers, a byte for each host from 1 on. Then zeros. */
+    char hosts[NODE_ID_MAX + 1];
     MailboxView view;
     MailboxScan scan;
     MailboxEntries entries;
@@ -273,6 +291,8 @@ enum {
     /* 1 if the largest process is killed at the memory limit, or 0 if only
      * pages without an exact count exceed that; the name of the process */
     MAILBOX_PROBE_MEMORY,
+    /* MailboxLookup, the host that a program has looked for, a port or 0 */
+    MAILBOX_PROBE_LOOKUP,
 };
 
 /* The values of those probes by name. */
@@ -321,6 +341,9 @@ typedef union __attribute__((may_alias)) MailboxFields {
         uint64_t news, value;
     } service;
     struct {
+        uint64_t result, host, port;
+    } lookup;
+    struct {
         uint64_t link, how;
     } socket;
 } MailboxFields;
@@ -336,10 +359,17 @@ mailbox_fields(const Effect *probe)
 
 #define MAILBOX_HEALTH_LATE 0x10000u
 
+typedef enum MailboxLookup {
+    MAILBOX_LOOKUP_FOUND,
+    MAILBOX_LOOKUP_FAILED,
+    MAILBOX_LOOKUP_STALE, /* a connection goes to an old address of the host */
+} MailboxLookup;
+
 typedef enum MailboxService {
     MAILBOX_SERVICE_PORTS,   /* sock_tcp_served() has changed to the value */
     MAILBOX_SERVICE_SETTLED, /* the node seems to have finished its start */
     MAILBOX_SERVICE_LISTENS, /* the command runs, and serves a port */
+    MAILBOX_SERVICE_BEGINS,  /* the command starts */
     MAILBOX_SERVICE_SYNCS,   /* the next effect is the kernel's own SYNC */
     MAILBOX_SERVICE_SYSCTL,  /* the payload names one that cannot be set */
     /* A hook has ended. The value is its status as of wait4(). */
@@ -464,6 +494,7 @@ typedef enum MailboxRefusal {
     MAILBOX_REFUSAL_FILE,       /* the path of a missing file */
     MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
     MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
+    MAILBOX_REFUSAL_HOST, /* a name or an address, and why it leads nowhere */
     MAILBOX_REFUSAL_KINDS,
 } MailboxRefusal;
 

@@ -156,6 +156,9 @@ trouble_of(uint32_t kind)
     case FAULT_CLOG:
     case FAULT_CLOG_SWIZZLE:
     case FAULT_LINK:
+    case FAULT_DNS:
+    case FAULT_DROP_IDLE:
+    case FAULT_SEGMENT:
         return TROUBLE_LINK;
     case FAULT_PAUSE:
     case FAULT_CALL_SLOW:

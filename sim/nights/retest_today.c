@@ -61,10 +61,10 @@ add_script(GStrvBuilder *sets, const char *path, const ScenarioScript *old,
 static void
 add_command(GStrvBuilder *sets, const char *path, const ScenarioCommand *today)
 {
-    static const char *const keys[] = {"share", "copy", "texts", "versions",
-                                       "mounts"};
-    char **const lists[] = {today->share, today->copy, today->texts,
-                            today->versions, today->mounts};
+    static const char *const keys[] = {"share",    "copy",   "texts",
+                                       "versions", "mounts", "images"};
+    char **const lists[] = {today->share,    today->copy,   today->texts,
+                            today->versions, today->mounts, today->images};
     g_autoptr(GString) text = g_string_new(path);
 
     g_string_append_printf(text, "%s=", scenario_command_key(today));

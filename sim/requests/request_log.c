@@ -6,17 +6,22 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
+#include "sim/linux/mailbox.h"
 #include "sim/requests/conversation.h"
 
 /* A connection that is first used later than this was opened for a pool. A
  * client that closes sooner than this has not waited for an answer. */
 #define MOMENT (10 * SIM_MS)
+/* A program learns no sooner than this that a look-up has failed. */
+#define LOOKUP_TIME (500 * SIM_US)
 
 #define WORD_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-_"
 #define WORDS_MAX    (1u << 20)
 
 /* A key of RequestLog.unrepaired that is no port. */
 #define ANY_READ GSIZE_TO_POINTER(1u << 16)
+/* The key for the look-ups of a host. */
+#define LOOKUP_OF(host) GSIZE_TO_POINTER((size_t)(host) << 17)
 
 typedef struct Connection {
     LinkId link; /* the key in RequestLog.connections */
@@ -366,6 +371,25 @@ on_bytes(RequestLog *log, LinkId link, bool from_server, Slice bytes)
 }
 
 static void
+on_lookup(RequestLog *log, const MailboxFields *fields)
+{
+    LinkId link = ports_stream((NodeId)fields->lookup.host,
+                               (uint16_t)fields->lookup.port, 0);
+    bool stale = fields->lookup.result == MAILBOX_LOOKUP_STALE;
+    LoggedRequest *request;
+
+    if (fields->lookup.result == MAILBOX_LOOKUP_FOUND) {
+        repair(log, &(LoggedRequest){0}, LOOKUP_OF(link_peer(link)));
+        return;
+    }
+    request = add(log, link, stale ? REQUEST_STALE : REQUEST_UNRESOLVED);
+    request->ended += LOOKUP_TIME;
+    await_retry(log,
+                stale ? retry_key(request, true) : LOOKUP_OF(request->peer),
+                request);
+}
+
+static void
 on_effect(RequestLog *log, const Effect *effect)
 {
     Slice payload = record_payload(effect);
@@ -373,6 +397,9 @@ on_effect(RequestLog *log, const Effect *effect)
 
     if (effect->kind == EFFECT_SEND) {
         on_bytes(log, effect->send.link, false, payload);
+    } else if (effect->kind == EFFECT_PROBE &&
+               effect->probe.id == MAILBOX_PROBE_LOOKUP) {
+        on_lookup(log, mailbox_fields(effect));
     } else if (effect->kind == EFFECT_OPEN &&
                (effect->stream.link & LINK_ACCEPTED) == 0) {
         on_open(log, effect->stream.link);

@@ -13,6 +13,8 @@ typedef enum RequestEnd {
     REQUEST_SILENCE, /* it still waits, or its host has given up */
     REQUEST_REFUSED,
     REQUEST_RESET, /* the connection broke or was closed before the answer */
+    REQUEST_UNRESOLVED, /* a look-up of the peer has failed; the port is 0 */
+    REQUEST_STALE,      /* it went to an address that the peer has left */
     REQUEST_ANSWERED,
     /* The next two are about a connection without a request. */
     REQUEST_CONNECTED,

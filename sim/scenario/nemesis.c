@@ -113,6 +113,22 @@ static const Nemesis packages[] = {
      "- {kind: crash, every: 3 min, nodes: one, for: 30..150 s}\n"
      "- {kind: partition, every: 8 min, nodes: one, for: 75..600 s}\n"
      "- {kind: kill, every: 12 min, nodes: one, for: 75..600 s}\n"},
+    {"platform",
+     "containers return with another address, look-ups fail, and idle "
+     "connections are dropped in silence",
+     "- {kind: move, every: 6 s, nodes: one, for: 0.1..2 s}\n"
+     "- {kind: dns, every: 8 s, nodes: all, for: 0.2..3 s}\n"
+     "- {kind: dns, every: 20 s, nodes: clients, for: 0.2..2 s}\n"
+     "- {kind: drop-idle, every: 6 s, nodes: one, amount: 0.5..2 s,"
+     " for: 0.5..3 s}\n"},
+    {"segment",
+     "long writes of Linux programs arrive in parts, or end with a reset",
+     "- {kind: segment, every: 4 s, nodes: all, amount: 536..1448 B,"
+     " for: 0.5..3 s}\n"
+     "- {kind: segment, every: 8 s, nodes: one, amount: 1448 B,"
+     " for: 0.5..3 s}\n"
+     "- {kind: segment, every: 12 s, nodes: clients, amount: 536..1448 B,"
+     " for: 0.5..3 s}\n"},
 };
 
 const Nemesis *
@@ -164,6 +180,9 @@ nemesis_of(FaultKind kind)
         return "partition";
     case FAULT_LINK:
     case FAULT_RESET:
+    case FAULT_DNS:
+    case FAULT_DROP_IDLE:
+    case FAULT_SEGMENT:
         return "packet";
     case FAULT_CLOCK_STEP:
     case FAULT_CLOCK_DRIFT:
@@ -177,6 +196,7 @@ nemesis_of(FaultKind kind)
     case FAULT_DISK_WIPE:
         return "disk";
     case FAULT_STOP:
+    case FAULT_MOVE:
     case FAULT_CONFIG:
     case FAULT_UPGRADE:
         return "upkeep";

@@ -86,6 +86,10 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
     bool clients =
         scenario->client_group_count > 0 && !scenario->expect.maelstrom;
 
+    if (!scenario->containers &&
+        (is(rate->package, "platform") || is(rate->package, "segment"))) {
+        return false;
+    }
     rate->ends_at_stop = true;
     rate->mean_between *= plan_draw_is_outage(rate) ? OUTAGES_RARER : 1;
     if (is(rate->nodes, "leader") && !may_state_leader(scenario)) {
@@ -94,11 +98,11 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
             replace(&rate->peers, NULL);
         }
     }
-    if (rate->kind == FAULT_STOP && scenario->expect.commands) {
+    if (fault_kind_stops(rate->kind) && scenario->expect.commands) {
         rate->amount_max = LINUX_STOP_TIME;
     }
     if (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL ||
-        rate->kind == FAULT_STOP) {
+        fault_kind_stops(rate->kind)) {
         return spare(scenario, word, rate);
     }
     if (rate->kind == FAULT_STALL) {

@@ -258,6 +258,12 @@ fault_kind_example(FaultKind kind)
                              "before: \"sync *.wal\", error: ENOSPC}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
+        [FAULT_MOVE] = "{at: \"5 s\", kind: move, nodes: one, for: \"2 s\"}",
+        [FAULT_DNS] = "{at: \"5 s\", kind: dns, nodes: one, for: \"2 s\"}",
+        [FAULT_DROP_IDLE] = "{at: \"5 s\", kind: drop-idle, nodes: one, "
+                            "amount: \"1 s\", for: \"2 s\"}",
+        [FAULT_SEGMENT] = "{at: \"5 s\", kind: segment, nodes: one, amount: "
+                          "\"536 B\", for: \"2 s\"}",
         [FAULT_STALL] = "{at: \"5 s\", kind: stall, nodes: leader, function: "
                         "append_entries, amount: \"1 s\", for: \"3 s\"}",
     };

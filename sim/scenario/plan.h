@@ -141,6 +141,12 @@ fault_kind_is(FaultKind kind, unsigned flags)
 {
     return (fault_kind_needs(kind) & flags) != 0;
 }
+/* Returns true if @kind stops its nodes in good order until its end. */
+static inline bool
+fault_kind_stops(FaultKind kind)
+{
+    return kind == FAULT_STOP || kind == FAULT_MOVE;
+}
 const char *fault_kind_manual(FaultKind kind);
 /* Returns an example of a plan's line with a fault of @kind, without a number.
  * Static. */

@@ -397,7 +397,7 @@ end_at(Fault *fault, SimTime stop)
         return;
     }
     fault->duration = MIN(fault->duration ?: left, left);
-    if (fault->kind == FAULT_STOP) {
+    if (fault_kind_stops(fault->kind)) {
         fault->amount = MIN(fault->amount, (int64_t)left);
     }
 }

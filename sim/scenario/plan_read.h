@@ -34,7 +34,7 @@ bool plan_read_cycle(ScenarioReader *reader, const YamlNode *node,
 static inline bool
 plan_read_stops(FaultKind kind)
 {
-    return kind == FAULT_STOP || kind == FAULT_UPGRADE;
+    return fault_kind_stops(kind) || kind == FAULT_UPGRADE;
 }
 
 #endif

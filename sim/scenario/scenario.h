@@ -83,6 +83,7 @@ typedef struct ScenarioCommand {
     char **texts;         /* a path in the machine, and the content */
     char **mounts;        /* a path in the machine, and options */
     char **versions;      /* a name for upgrades, and its command */
+    char **images;        /* a name for upgrades, and its image */
     char **keep;          /* only patterns of paths in the machine */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
     char *restart_on;

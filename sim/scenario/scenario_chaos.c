@@ -98,7 +98,7 @@ exceeds_budget(const Scenario *scenario, const FaultRate *rate)
 
     if (!scenario->quorum_budget || rate->nodes == NULL ||
         (rate->kind != FAULT_CRASH && rate->kind != FAULT_KILL &&
-         rate->kind != FAULT_PAUSE && rate->kind != FAULT_STOP)) {
+         rate->kind != FAULT_PAUSE && !fault_kind_stops(rate->kind))) {
         return false;
     }
     if (selector_parse(rate->nodes, NULL, &selector, NULL)) {
@@ -267,7 +267,8 @@ add_package(const Nemesis *nemesis, Scenario *scenario)
             scenario->groups->command.like_docker) {
             rate.amount_min = rate.amount_max = SCENARIO_CONTAINER_GRACE;
         }
-        if (g_strcmp0(rate.peers, "clients") != 0 ||
+        if ((g_strcmp0(rate.peers, "clients") != 0 &&
+             g_strcmp0(rate.nodes, "clients") != 0) ||
             scenario->client_group_count > 0) {
             scenario->rates[scenario->rate_count++] = rate;
         } else {

@@ -25,18 +25,18 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.follower", "log.candidate", "log.applied", "tests.tolerate"};
 
 /* The first two also go with the key `lend`. */
-static const char *const image_keys[] = {"workdir", "volumes", "build", "init",
-                                         NULL};
+static const char *const image_keys[] = {"workdir", "volumes", "build",
+                                         "init",    "images",  NULL};
 static const char *const exec_keys[] = {"restart", "health", NULL};
 
 static const char *const command_keys[] = {
-    "variables", "share",      "copy",          "texts",      "versions",
-    "restart",   "cpus",       "log",           "disk.model", "user",
-    "keep",      "restart_on", "restart_limit", "job",        "health",
-    "hostname",  "aliases",    "addresses",     "image",      "entrypoint",
-    "workdir",   "volumes",    "tests",         "build",      "init",
-    "networks",  "ports",      "hosts",         "mounts",     "memory_limit",
-    NULL};
+    "variables",    "share",      "copy",          "texts",      "versions",
+    "restart",      "cpus",       "log",           "disk.model", "user",
+    "keep",         "restart_on", "restart_limit", "job",        "health",
+    "hostname",     "aliases",    "addresses",     "image",      "entrypoint",
+    "workdir",      "volumes",    "tests",         "build",      "init",
+    "networks",     "ports",      "hosts",         "mounts",     "images",
+    "memory_limit", NULL};
 
 static const char *const container_keys[] = {
     "restart_max", "like_docker", "stop_signal", "stop_grace",
@@ -54,6 +54,19 @@ host_path(const YamlNode *node)
     g_autofree char *base = g_canonicalize_filename(folder, NULL);
 
     return g_canonicalize_filename(node->text, base);
+}
+
+/* If *@text has the path of an image from @start on, makes it absolute. */
+static void
+place_image(char **text, size_t start, const YamlNode *place)
+{
+    if ((*text)[start] == '.' || g_str_has_suffix(*text, ".tar")) {
+        g_autofree char *old = *text;
+        g_autofree char *path = host_path(&(YamlNode){
+            .text = old + start, .line = place->line, .source = place->source});
+
+        *text = g_strdup_printf("%.*s%s", (int)start, old, path);
+    }
 }
 
 /* Returns an item of a list of ScenarioCommand, or NULL after an error. */
@@ -344,11 +357,9 @@ read_image(const Keys *keys, ScenarioCommand *command)
                       "found no image, expected a name such as postgres:15 or "
                       "a path such as ./app.tar");
     }
-    if (command->image[0] == '.' || g_str_has_suffix(command->image, ".tar")) {
-        g_autofree char *path = command->image;
-
-        command->image = host_path(&(YamlNode){
-            .text = path, .line = image->line, .source = image->source});
+    place_image(&command->image, 0, image);
+    for (char **at = command->images; at != NULL && *at != NULL; at++) {
+        place_image(at, strcspn(*at, "\n") + 1, image);
     }
     command->text = command->text ?: g_strdup(COMMAND_WORDS_MARK);
     command->image_health = keys->root != NULL || command->exec != NULL;
@@ -511,6 +522,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_strfreev(command->texts);
     g_strfreev(command->keep);
     g_strfreev(command->versions);
+    g_strfreev(command->images);
     g_free(command->restart_on);
     scenario_container_clear(command);
     g_free(command->health.command);

@@ -139,13 +139,23 @@ append_settings(Inode *inode, const char *(*list)(const char *))
     }
 }
 
+void
+filesystem_write_hosts(void)
+{
+    static Inode *hosts;
+
+    if (hosts != NULL) {
+        content_resize(hosts, 0);
+    }
+    hosts = hosts ?: inode_ref(add_to_etc("/etc/hosts"));
+    append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
+    append_settings(hosts, settings_host);
+}
+
 static void
 fill_etc(void)
 {
-    Inode *hosts = add_to_etc("/etc/hosts");
-
-    append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
-    append_settings(hosts, settings_host);
+    filesystem_write_hosts();
     append(add_to_etc("/etc/hostname"), "%s\n", settings_hostname());
     append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
     if (image_view_is_on()) {

@@ -170,7 +170,9 @@ ask(ThreadAlarm *retry)
     if (neighbour->tries++ == TRIES) {
         learn(ip, 0);
     } else {
-        (ip_is_v4(ip) ? send_arp : send_discovery)(0, own, ip);
+        if (!host_table_is_stale(ip)) {
+            (ip_is_v4(ip) ? send_arp : send_discovery)(0, own, ip);
+        }
         thread_alarm(retry, border_now + SIM_S);
     }
 }
@@ -181,7 +183,8 @@ ethernet_resolve(Ip ip)
     NodeId host = interface_first_host(ip);
     Neighbour *neighbour;
 
-    if (host != 0 && host != BORDER_MAILBOX->self && host_table_reaches(host)) {
+    if (host != 0 && host != BORDER_MAILBOX->self && host_table_reaches(host) &&
+        !host_table_is_stale(ip)) {
         return host;
     }
     if ((neighbour = find(ip)) == NULL) {

@@ -4,6 +4,7 @@
 #include "sim/linux/network/host_table.h"
 
 #include "sim/linux/base/setting_readers.h"
+#include "sim/linux/network/interface.h"
 
 static char
 reach_of(NodeId host)
@@ -25,4 +26,51 @@ bool
 host_table_is_outside(NodeId host)
 {
     return reach_of(host) == 'h';
+}
+
+static unsigned
+state_of(NodeId host)
+{
+    assert(host >= 1 && host <= BORDER_MAILBOX->host_count);
+    return (uint8_t)BORDER_MAILBOX->hosts[host - 1];
+}
+
+bool
+host_table_is_live(void)
+{
+    return state_of(1) != 0;
+}
+
+bool
+host_table_has(NodeId host, unsigned bit)
+{
+    return (state_of(host) & bit) != 0;
+}
+
+Ip
+host_table_address(NodeId host)
+{
+    return INTERFACE_NETWORK + mailbox_host_number(host, state_of(host));
+}
+
+NodeId
+host_table_owner(Ip ip)
+{
+    NodeId host = (NodeId)ip & NODE_ID_MAX;
+
+    return ip - INTERFACE_NETWORK <= UINT16_MAX && host >= 1 &&
+                   host <= BORDER_MAILBOX->host_count &&
+                   (ip == INTERFACE_NETWORK + host ||
+                    host_table_has(host, MAILBOX_HOST_MOVES))
+               ? host
+               : 0;
+}
+
+bool
+host_table_is_stale(Ip ip)
+{
+    NodeId host = host_table_owner(ip);
+
+    return host != 0 && ip != host_table_address(host) &&
+           interface_first_host(ip) == host;
 }

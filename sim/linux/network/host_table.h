@@ -9,5 +9,15 @@
 bool host_table_reaches(NodeId host);
 /* Returns true if @host is in the network `host`. */
 bool host_table_is_outside(NodeId host);
+/* Returns true with network.containers. Otherwise no host moves or is down. */
+bool host_table_is_live(void);
+/* Returns true if the byte of @host in Mailbox.hosts has @bit. */
+bool host_table_has(NodeId host, unsigned bit);
+/* Returns the first address of IPv4 that @host has now. */
+Ip host_table_address(NodeId host);
+/* Returns the host whose first address @ip is or may have been, or 0. */
+NodeId host_table_owner(Ip ip);
+/* Returns true if the owner of @ip has another address now. */
+bool host_table_is_stale(Ip ip);
 
 #endif

@@ -91,6 +91,19 @@ interface_start(void)
         interface_add(address);
     }
     add_fixed();
+    interface_follow_move();
+}
+
+bool
+interface_follow_move(void)
+{
+    for (InterfaceAddress *at = interface_addresses; at; at = at->next) {
+        if (host_table_is_stale(at->ip)) {
+            at->ip = host_table_address(BORDER_MAILBOX->self);
+            return true;
+        }
+    }
+    return false;
 }
 
 const Interface *
@@ -135,7 +148,7 @@ interface_first_host(Ip ip)
             return (NodeId)(ip - initial[i].ip);
         }
     }
-    return fixed_host(ip);
+    return fixed_host(ip) ?: host_table_owner(ip);
 }
 
 Ip
@@ -146,7 +159,7 @@ interface_address_of(NodeId host)
             return fixed[i].ip;
         }
     }
-    return INTERFACE_NETWORK + host;
+    return host_table_address(host);
 }
 
 Ip

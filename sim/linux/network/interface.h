@@ -47,6 +47,9 @@ typedef struct InterfaceRoute {
 } InterfaceRoute;
 
 void interface_start(void);
+/* Takes the address that the fault move has given this host. Returns false if
+ * it has that one already. */
+bool interface_follow_move(void);
 /* Reads an address of a setting: INTERFACE_DIGITS hexadecimal digits. */
 Ip interface_parse(const char *text);
 /* Returns NULL if there is no such interface. */

@@ -7,6 +7,8 @@
 #include "sim/linux/network/network.h"
 
 #include "sim/linux/base/setting_readers.h"
+#include "sim/linux/files/filesystem.h"
+#include "sim/linux/network/resolver.h"
 #include "sim/linux/network/sock.h"
 
 /* Linux fills a large segment even if SO_SNDBUF is smaller. */
@@ -85,6 +87,15 @@ network_input(const Input *input)
     }
 }
 
+void
+network_restart(void)
+{
+    resolver_restart();
+    if (interface_follow_move()) {
+        filesystem_write_hosts();
+    }
+}
+
 bool
 network_has_kernel(NodeId host)
 {
@@ -99,7 +110,7 @@ network_has_kernel(NodeId host)
 static IpHeader
 plain_header(NodeId from, NodeId to)
 {
-    return (IpHeader){INTERFACE_NETWORK + from, INTERFACE_NETWORK + to,
+    return (IpHeader){host_table_address(from), host_table_address(to),
                       INTERFACE_ETH, .protocol = IPPROTO_UDP, .hops = IP_HOPS};
 }
 
@@ -107,8 +118,8 @@ plain_header(NodeId from, NodeId to)
 static bool
 is_plain(Ip from, Ip to, NodeId host)
 {
-    return from == INTERFACE_NETWORK + BORDER_MAILBOX->self &&
-           to == INTERFACE_NETWORK + host;
+    return from == host_table_address(BORDER_MAILBOX->self) &&
+           to == host_table_address(host);
 }
 
 void
@@ -176,8 +187,8 @@ take_request(LinkId link)
         at = &request->next;
     }
     if (request == NULL) {
-        return opening_of(link, INTERFACE_NETWORK + link_peer(link),
-                          INTERFACE_NETWORK + BORDER_MAILBOX->self);
+        return opening_of(link, host_table_address(link_peer(link)),
+                          host_table_address(BORDER_MAILBOX->self));
     }
     opening = request->opening;
     *at = request->next;
@@ -306,6 +317,24 @@ on_link(Sock *sock, LinkState state)
     }
 }
 
+static void
+note_old_address(const SockAddress *to)
+{
+    NodeId host = host_table_owner(to->ip);
+    Fifo text = {0};
+
+    if (host_table_is_stale(to->ip)) {
+        BORDER_PROBE(MAILBOX_PROBE_LOOKUP, lookup, NULL, 0,
+                     .result = MAILBOX_LOOKUP_STALE, .host = host,
+                     .port = to->port);
+        sock_address_print(&text, to);
+        refusal_note(MAILBOX_REFUSAL_HOST,
+                     "%.*s; n%u has moved to another address", (int)text.size,
+                     fifo_bytes(&text), host);
+        fifo_clear(&text);
+    }
+}
+
 long
 network_open(Sock *sock)
 {
@@ -319,6 +348,7 @@ network_open(Sock *sock)
                       : link_stream(host, channel, sock->local.port);
 
     if (host == 0) {
+        note_old_address(&sock->remote);
         return 0; /* network_on_neighbour() goes on */
     }
     if (find(link) != NULL) {

@@ -26,5 +26,7 @@ extern NetworkCounters network_counters;
 
 /* Handles INPUT_MESSAGE, INPUT_LINK and INPUT_LOCAL. */
 void network_input(const Input *input);
+/* Call it with the new settings when the simulator starts the command again. */
+void network_restart(void);
 
 #endif

@@ -12,7 +12,43 @@
 #define MESSAGE_MAX 512u /* further addresses are left out */
 #define TYPE_A      1
 #define TYPE_AAAA   28
+#define FAILURE     2
 #define NO_NAME     3
+/* Docker allows caching for 600 s. That is longer than Seedbed waits for a
+ * service to recover from a move. */
+#define TTL        600u
+#define TTL_MOVING 30u
+
+/* Docker asks other servers before it gives up. The time also lets observers see
+ * which test has asked. */
+#define FAILURE_TIME SIM_MS
+
+typedef struct Reply {
+    ThreadAlarm alarm;
+    IpHeader header;
+    uint16_t port;
+    size_t size;
+    uint8_t bytes[MESSAGE_MAX];
+} Reply;
+
+static bool restarted;
+
+void
+resolver_restart(void)
+{
+    restarted = true;
+}
+
+/* Some servers end if a name is missing at their start. Compose would start them
+ * after their dependencies, but a fault starts them at any time. */
+static bool
+is_spared(void)
+{
+    return (restarted || !border_first_boot) && !settings_client() &&
+           (settings_restart() == 0 ||
+            settings_restart_limit() != UINT64_MAX) &&
+           sock_tcp_served() == 0;
+}
 
 /* Returns the size of @query up to the end of its question, or 0. */
 static size_t
@@ -38,30 +74,79 @@ read_question(Slice query, char name[NAME_SIZE])
 }
 
 /* Shuffles the addresses of @name that have @size bytes into @ips, as many as
- * fit. Returns their number, or -1 if the name is unknown. */
+ * fit. Returns their number, or -NO_NAME. Stores the last host with the name in
+ * *@host, even if that is down. */
 static int
-find(const char *name, size_t size, Ip *ips, unsigned room)
+find(const char *name, size_t size, Ip *ips, unsigned room, NodeId *host)
 {
     unsigned count = 0;
     bool known = false;
 
     for (const char *at = NULL; (at = settings_dns(at)) != NULL;) {
         uint64_t place;
+        Ip ip;
 
         if (strcmp(at + INTERFACE_DIGITS + 1, name) != 0) {
             continue;
         }
+        ip = interface_parse(at);
+        *host = interface_first_host(ip);
+        if (host_table_has(*host, MAILBOX_HOST_DOWN) &&
+            *host != BORDER_MAILBOX->self && !is_spared()) {
+            continue;
+        }
         known = true;
-        if (ip_size(interface_parse(at)) != size) {
+        if (ip_size(ip) != size) {
             continue;
         }
         place = dice_below(border_random(), ++count);
         if (place < room) {
             ips[MIN(count - 1, room)] = ips[place];
-            ips[place] = interface_parse(at);
+            ips[place] =
+                host_table_is_stale(ip) ? host_table_address(*host) : ip;
         }
     }
-    return known ? (int)MIN(count, room) : -1;
+    return known ? (int)MIN(count, room) : -NO_NAME;
+}
+
+/* Like find(), but may also return -FAILURE. Tells the observers. */
+static int
+look_up(const char *name, size_t size, Ip *ips, unsigned room)
+{
+    NodeId host = 0;
+    int count = find(name, size, ips, room, &host);
+
+    if (host == 0 || !host_table_is_live()) {
+        return count;
+    }
+    if (host_table_has(BORDER_MAILBOX->self, MAILBOX_HOST_NO_DNS) &&
+        !is_spared()) {
+        count = -FAILURE;
+    }
+    if (count < 0) {
+        refusal_note(MAILBOX_REFUSAL_HOST, "%s; %s", name,
+                     count == -FAILURE ? "the fault dns broke the look-up"
+                                       : "no host of this name was running");
+    }
+    if (size == 4) {
+        MailboxLookup result =
+            count < 0 ? MAILBOX_LOOKUP_FAILED : MAILBOX_LOOKUP_FOUND;
+
+        BORDER_PROBE(MAILBOX_PROBE_LOOKUP, lookup, NULL, 0, .host = host,
+                     .result = result);
+    }
+    return count;
+}
+
+/* Sends and frees the Reply of @alarm. */
+static void
+send_reply(ThreadAlarm *alarm)
+{
+    Reply *reply = alarm->owner;
+
+    sock_udp_arrive(&reply->header, PORT, reply->port,
+                    slice_of(reply->bytes, reply->size));
+    base_free(reply);
 }
 
 bool
@@ -73,7 +158,7 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
     Ip ips[MESSAGE_MAX / 16] = {0};
     char name[NAME_SIZE];
     size_t size, width;
-    unsigned type;
+    unsigned type, ttl = host_table_is_live() ? TTL_MOVING : TTL;
     int count;
 
     if (ports[1] != PORT || header->to >> 24 != IP_V4(INADDR_LOOPBACK) >> 24 ||
@@ -83,24 +168,34 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
     }
     type = (unsigned)query.data[size - 4] << 8 | query.data[size - 3];
     width = type == TYPE_A ? 4 : type == TYPE_AAAA ? 16 : 0;
-    count = find(name, width, ips,
-                 (unsigned)((MESSAGE_MAX - size) / (12 + MAX(width, 4))));
+    count = look_up(name, width, ips,
+                    (unsigned)((MESSAGE_MAX - size) / (12 + MAX(width, 4))));
     memcpy(reply, query.data, size);
     /* An authoritative answer of a server that offers recursion. */
     memcpy(reply + 2,
            (uint8_t[10]){0x84 | (query.data[2] & 1),
-                         count < 0 ? 0x80 | NO_NAME : 0x80, 0, 1, 0,
+                         (uint8_t)(0x80 | MAX(-count, 0)), 0, 1, 0,
                          (uint8_t)MAX(count, 0)},
            10);
     for (int i = 0; i < count; i++) {
-        /* The name of the question, the class IN, and 600 s to live. */
+        /* The name of the question, the class IN, and the time to live. */
         memcpy(reply + size,
-               (uint8_t[]){0xc0, HEAD_SIZE, 0, (uint8_t)type, 0, 1, 0, 0, 2, 88,
-                           0, (uint8_t)width},
+               (uint8_t[]){0xc0, HEAD_SIZE, 0, (uint8_t)type, 0, 1, 0, 0,
+                           (uint8_t)(ttl >> 8), (uint8_t)ttl, 0,
+                           (uint8_t)width},
                12);
         ip_store(ips[i], reply + size + 12, width);
         size += 12 + width;
     }
-    sock_udp_arrive(&back, PORT, ports[0], slice_of(reply, size));
+    if (count < 0 && host_table_is_live()) {
+        Reply *late = base_new(Reply);
+
+        *late = (Reply){
+            {.ring = send_reply, .owner = late}, back, ports[0], .size = size};
+        memcpy(late->bytes, reply, size);
+        thread_alarm(&late->alarm, border_now + FAILURE_TIME);
+    } else {
+        sock_udp_arrive(&back, PORT, ports[0], slice_of(reply, size));
+    }
     return true;
 }

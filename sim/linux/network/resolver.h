@@ -10,5 +10,7 @@
  * resolver. Call it if no socket has taken the datagram. */
 bool resolver_answer(const IpHeader *header, const uint16_t ports[2],
                      Slice query);
+/* Notes that a fault has restarted the command. */
+void resolver_restart(void);
 
 #endif

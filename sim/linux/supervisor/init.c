@@ -14,6 +14,7 @@
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
 #include "sim/linux/kernel/trap.h"
+#include "sim/linux/network/network.h"
 #include "sim/linux/supervisor/console.h"
 #include "sim/linux/supervisor/container.h"
 #include "sim/linux/supervisor/health.h"
@@ -260,6 +261,8 @@ begin(void)
     console_reader = first_id = process->id;
     began = border_now;
     enter(RUNNING);
+    BORDER_PROBE(MAILBOX_PROBE_SERVICE, service, NULL, 0,
+                 .news = MAILBOX_SERVICE_BEGINS);
     if (composed && settings_post_start() != NULL) {
         thread_alarm(&post_start, thread_after(SIM_MS));
     } else {
@@ -518,6 +521,7 @@ init_restart(Slice settings)
     assert(state == DOWN);
     border_replace_settings(settings);
     filesystem_restart();
+    network_restart();
     restarts = delay = 0;
     begin_again(&restart);
 }

@@ -51,9 +51,11 @@ current_settings(const CommandCarrier *host, const char *config)
             ? scenario_command_find(host->command->versions, host->base.program)
             : NULL;
 
-    return command_settings_new(host->scenario, host->base.node,
-                                config ? version ?: host->command->text : "",
-                                config ?: "");
+    return command_settings_new(
+        host->scenario, host->base.node,
+        config ? version ?: host->command->text : "", config ?: "",
+        scenario_command_find(host->command->images, host->base.program ?: ""),
+        host->base.hosts ? (uint8_t)host->base.hosts[host->base.node - 1] : 0);
 }
 
 /* Makes a new carrier of the kernel if the settings have changed. */
@@ -347,9 +349,17 @@ check_image(const Scenario *scenario, NodeId id, GError **error)
     const ScenarioCommand *command = scenario_command_of(scenario, id);
     const char *key, *wait = scenario_waits_for_ready(scenario, id);
     g_autofree char *problem = command_image_check(command, &key);
-    g_autofree char *place = problem ? place_of(scenario, id, key) : NULL;
+    g_autofree char *place = NULL;
 
+    for (char **at = command->images; !problem && at && *at != NULL; at++) {
+        ScenarioCommand other =
+            command_image_replace(command, strchr(*at, '\n') + 1);
+
+        problem = command_image_check(&other, &key);
+        key = "images";
+    }
     if (problem != NULL) {
+        place = place_of(scenario, id, key);
         g_set_error(error, CARRIER_ERROR, 0, "%s: %s", place, problem);
     } else if (wait != NULL && !scenario_command_gets_ready(command)) {
         g_set_error(

@@ -18,6 +18,34 @@ command_image_of(const ScenarioCommand *command)
     return command->image != NULL ? image_get(command->image, NULL) : NULL;
 }
 
+ScenarioCommand
+command_image_replace(const ScenarioCommand *command, const char *image)
+{
+    ScenarioCommand copy = *command;
+
+    if (image != NULL) {
+        copy.image = (char *)image;
+        copy.build = NULL;
+    }
+    return copy;
+}
+
+char **
+command_image_references(char **images)
+{
+    char **copy = g_strdupv(images);
+
+    for (char **at = copy; at != NULL && *at != NULL; at++) {
+        g_auto(GStrv) pair = g_strsplit(*at, "\n", 2);
+        const Image *image = image_get(pair[1], NULL);
+
+        g_free(*at);
+        *at =
+            g_strjoin("\n", pair[0], image ? image->reference : pair[1], NULL);
+    }
+    return copy;
+}
+
 char *
 command_image_check(const ScenarioCommand *command, const char **key)
 {

@@ -21,5 +21,11 @@ const char *command_image_home(const ScenarioCommand *command);
  * volumes. Takes @variables, and returns them with those of the image. */
 char **command_image_add(GPtrArray *settings, const ScenarioCommand *command,
                          char **variables);
+/* Returns a shallow copy of @command, with @image unless that is NULL. */
+ScenarioCommand command_image_replace(const ScenarioCommand *command,
+                                      const char *image);
+/* Returns a copy of ScenarioCommand.images with the digest of each image. The
+ * caller owns it. */
+char **command_image_references(char **images);
 
 #endif

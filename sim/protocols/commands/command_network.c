@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/scenario/scenario_command.h"
@@ -34,9 +35,10 @@ command_network_name(const Scenario *scenario, NodeId id)
 }
 
 char *
-command_network_address(NodeId id)
+command_network_address(NodeId id, unsigned state)
 {
-    return g_strdup_printf("10.0.%u.%u", id >> 8, id & 255);
+    return g_strdup_printf("10.0.%u.%u", mailbox_host_number(id, state) >> 8,
+                           id & 255);
 }
 
 /* Returns @address for interface_parse(). The caller owns the text. */
@@ -77,6 +79,11 @@ add_names(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id,
     if (command != NULL && command->hostname != NULL) {
         g_string_append_printf(all, " %s", command->hostname);
     }
+    if (scenario->containers) {
+        g_autofree char *name = command_network_name(scenario, id);
+
+        g_string_append_printf(all, " %s", name);
+    }
     g_string_replace(all, "#", number, 0);
     names = g_strsplit(g_string_ascii_down(all)->str, " ", -1);
     for (char **name = names; *name != NULL; name++) {
@@ -89,15 +96,20 @@ add_names(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id,
 
 /* Tells the kernel of @self about the fixed addresses and the names of @id. */
 static void
-add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
+add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id,
+         unsigned state)
 {
     const char *own_name = scenario_command_of(scenario, self)->hostname;
     ScenarioAddress first[2] = {
-        [true].bytes = {
-            [10] = 255, 255, 10, 0, (uint8_t)(id >> 8), (uint8_t)id}};
+        [true].bytes = {[10] = 255,
+                        255,
+                        10,
+                        0,
+                        (uint8_t)(mailbox_host_number(id, state) >> 8),
+                        (uint8_t)id}};
     const uint8_t *ip = first[true].bytes + 12;
     g_autofree char *name = command_network_name(scenario, id);
-    g_autofree char *plain = command_network_address(id);
+    g_autofree char *plain = command_network_address(id, state);
     ScenarioAddress address;
 
     for (unsigned i = 0; scenario_addresses_at(scenario, id, i, &address);
@@ -121,7 +133,9 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id)
         kernel_settings_host(settings, "%u.%u.%u.%u %s", ip[0], ip[1], ip[2],
                              ip[3], own_name);
     }
-    kernel_settings_host(settings, "%s %s", plain, name);
+    if (id == self || !scenario->containers) {
+        kernel_settings_host(settings, "%s %s", plain, name);
+    }
 }
 
 static void
@@ -146,7 +160,8 @@ add_ports(GPtrArray *settings, const Scenario *scenario, NodeId id)
 }
 
 void
-command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self)
+command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self,
+                    unsigned state)
 {
     g_autoptr(GString) kernels = g_string_new(NULL);
     g_autoptr(GString) reach = g_string_new(NULL);
@@ -161,7 +176,7 @@ command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self)
     for (NodeId id = 1; id <= command_settings_host_count(scenario); id++) {
         bool has_kernel = scenario_command_of(scenario, id) != NULL;
 
-        add_host(settings, scenario, self, id);
+        add_host(settings, scenario, self, id, id == self ? state : 0);
         if (has_kernel &&
             !scenario_networks_lists(scenario, self, SCENARIO_NETWORKS_NONE)) {
             add_ports(settings, scenario, id);

@@ -6,11 +6,11 @@
 #include "sim/scenario/scenario.h"
 
 /* These return the default host name and the address of host @id. The caller
- * owns the text. */
+ * owns the text. @state is the host's byte of Mailbox.hosts, or 0. */
 char *command_network_name(const Scenario *scenario, NodeId id);
-char *command_network_address(NodeId id);
+char *command_network_address(NodeId id, unsigned state);
 /* Adds the settings for the kernel of @self. */
 void command_network_add(GPtrArray *settings, const Scenario *scenario,
-                         NodeId self);
+                         NodeId self, unsigned state);
 
 #endif

@@ -51,6 +51,8 @@ static const struct {
                                               "`user: root`"},
     [MAILBOX_REFUSAL_CONNECTION] = {"no listener",
                                     "the connection was refused"},
+    [MAILBOX_REFUSAL_HOST] =
+        {"no host", "programs have to repeat a look-up after a failure"},
     [HOST_FILE] = {"not shared", "if the program needs this file of the "
                                  "machine, add it or a copy to the key share"},
 };

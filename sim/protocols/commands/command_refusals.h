@@ -7,7 +7,7 @@
 #include "nodes/effects.h"
 #include "sim/scenario/scenario.h"
 
-#define COMMAND_REFUSALS_SHOWN 16u
+#define COMMAND_REFUSALS_SHOWN 19u
 
 /* A row for the summary. It has no pointers, because it leaves the process. */
 typedef struct CommandRefusal {

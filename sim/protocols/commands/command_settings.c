@@ -42,14 +42,15 @@ with_lines(char **variables, char **lines)
 
 /* Returns the variables that the scenario defines for host @id. */
 static char **
-variables_of(const Scenario *scenario, NodeId id, const char *config)
+variables_of(const Scenario *scenario, NodeId id, const char *config,
+             unsigned state)
 {
     const ScenarioCommand *command = scenario_command_of(scenario, id);
     const Image *image =
         command->like_docker ? command_image_of(command) : NULL;
     char **all;
     g_autofree char *name = command_network_name(scenario, id);
-    g_autofree char *address = command_network_address(id);
+    g_autofree char *address = command_network_address(id, state);
     g_autoptr(GString) lines = g_string_new(NULL);
     g_auto(GStrv) changed = g_strsplit(config, "\n", -1);
     g_auto(GStrv) list = NULL;
@@ -204,11 +205,13 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
 
 char **
 command_settings_new(const Scenario *scenario, NodeId id, const char *text,
-                     const char *config)
+                     const char *config, const char *image, unsigned state)
 {
-    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    const ScenarioCommand own =
+        command_image_replace(scenario_command_of(scenario, id), image);
+    const ScenarioCommand *command = &own;
     const ScenarioGroup *nodes = scenario_node_group(scenario, id);
-    g_auto(GStrv) variables = variables_of(scenario, id, config);
+    g_auto(GStrv) variables = variables_of(scenario, id, config, state);
     g_autofree char *name = node_name(scenario, id);
     g_autofree char *own_name = command_network_name(scenario, id);
     GPtrArray *settings = g_ptr_array_new();
@@ -250,7 +253,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         scenario_command_health(command).command == NULL) {
         kernel_settings_tells_ports(settings);
     }
-    command_network_add(settings, scenario, id);
+    command_network_add(settings, scenario, id, state);
     add_files(settings, command, variables);
     command_mounts_add(settings, scenario, command);
     variables = (command->image != NULL ? command_image_add : add_user)(

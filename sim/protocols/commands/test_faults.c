@@ -7,6 +7,10 @@
 
 /* After an outage, TCP may wait as long again before it retries, up to this. */
 #define BACK_OFF_MAX (120 * SIM_S)
+/* Correct programs keep an address for 30 s, and may wait a minute between two
+ * heartbeats. */
+#define CACHE_TIME     (60 * SIM_S)
+#define HEARTBEAT_TIME (120 * SIM_S)
 
 static void
 clear_fault(void *fault)
@@ -55,14 +59,25 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
             fault_kind_is(kind, FAULT_FOR) ? SIM_NEVER : now,
             g_memdup2(fact->hosts, command_settings_host_count(scenario) + 1),
             scenario->faults_extend,
-            0,
-            0};
+            .lingers = kind == FAULT_DROP_IDLE ? HEARTBEAT_TIME
+                       : kind == FAULT_MOVE ||
+                               (kind == FAULT_UPGRADE && scenario->containers)
+                           ? CACHE_TIME
+                           : 0};
 
         g_assert(fault.hosts != NULL);
-        if (kind == FAULT_STOP) {
+        if (fault_kind_stops(kind)) {
             count_stopping(&fault, scenario);
         }
         g_array_append_val(faults, fault);
+    } else if (fact->kind == FACT_DROP && fact->value != 0) {
+        TestFault late = {
+            fact->value, FAULT_DROP_IDLE, now, now,
+            .hosts =
+                g_new0(uint8_t, command_settings_host_count(scenario) + 1)};
+
+        late.hosts[fact->node] = late.hosts[link_peer(fact->link)] = 1;
+        g_array_append_val(faults, late);
     } else if (fact->kind == FACT_HEAL ||
                (fact->kind == FACT_RELEASE && kind == FAULT_NONE)) {
         for (unsigned i = 0; i < faults->len; i++) {
@@ -90,7 +105,7 @@ time_to_recover(const TestFault *fault, SimTime recovery)
     bool grows =
         recovery == 0 || (fault->extends && recovery != TEST_FAULTS_IN_FORCE);
 
-    return (recovery ?: TEST_FAULTS_RECOVERY) +
+    return (recovery ?: TEST_FAULTS_RECOVERY) + (grows ? fault->lingers : 0) +
            (grows && length > TEST_FAULTS_RECOVERY ? MIN(length, BACK_OFF_MAX)
                                                    : 0);
 }

@@ -17,6 +17,7 @@ typedef struct TestFault {
     SimTime began, ended; /* SIM_NEVER: it is still in force */
     uint8_t *hosts;       /* by id: not 0 if the host was hit */
     bool extends;         /* the scenario has faults.extend_run */
+    SimTime lingers;      /* how much later a correct program may notice it */
     /* For a stop: the containers that have not started again, and when the last
      * one is killed at the latest. */
     unsigned stopping;

@@ -102,9 +102,14 @@ group_of(const Judging *judging, NodeId id)
 static void
 describe(const Judging *judging, const LoggedRequest *request, GString *out)
 {
-    static const char *const ends[] = {
-        "got no answer", "was refused", "lost its connection",
-        "was answered",  "was slow",    "was closed"};
+    static const char *const ends[] = {"got no answer",
+                                       "was refused",
+                                       "lost its connection",
+                                       "failed at the look-up of the name",
+                                       "went to an old address",
+                                       "was answered",
+                                       "was slow",
+                                       "was closed"};
     const NodeGroup *group = group_of(judging, request->peer);
     RequestEnd end =
         request->ended > judging->test->ended ? REQUEST_SILENCE : request->end;
@@ -119,8 +124,10 @@ describe(const Judging *judging, const LoggedRequest *request, GString *out)
     } else {
         g_string_append_printf(out, "n%u", request->peer);
     }
-    g_string_append_printf(out, ":%u at %.3f s ", request->port,
-                           (double)request->began / 1e9);
+    if (request->end != REQUEST_UNRESOLVED) {
+        g_string_append_printf(out, ":%u", request->port);
+    }
+    g_string_append_printf(out, " at %.3f s ", (double)request->began / 1e9);
     if (end == REQUEST_ANSWERED && request->answer[0] != '\0') {
         g_string_append_printf(out, "got %s", request->answer);
     } else {
@@ -413,7 +420,10 @@ uses(const Judging *judging, const LoggedRequest *failed, bool denied)
     for (unsigned i = 0; i < judging->own->len; i++) {
         const LoggedRequest *own = judging->own->pdata[i];
 
-        if (own->port == failed->port &&
+        if ((failed->end == REQUEST_UNRESOLVED
+                 ? group_of(judging, own->peer) ==
+                       group_of(judging, failed->peer)
+                 : own->port == failed->port) &&
             (!denied || (strcmp(own->target, failed->target) == 0 &&
                          strcmp(own->answer, "401") == 0))) {
             return true;

@@ -8,6 +8,7 @@
 
 /* The default of clients[].tests.tolerate. */
 #define TOLERATED                                                              \
+    "ENOTFOUND|EAI_AGAIN|UnknownHost|UnresolvedAddress|gaierror|"              \
     "E(CONN(REFUSED|RESET|ABORTED)|TIMEDOUT|PIPE|HOSTUNREACH|NETUNREACH)|"     \
     "Connect(ion)?(Error|Exception)|(Read|Connect|Socket)Timeout|"             \
     "(^|: )timed out$|: EOF\\b|"                                               \
@@ -15,6 +16,9 @@
     "deadline ?exceeded|connection (was )?(refused|reset|aborted|closed|lost|" \
     "terminated)|closed the connection|broken pipe|no route to host|"          \
     "(network|host) is unreachable|unexpected EOF|socket hang up|"             \
+    "no such host|server misbehaving|name or service not known|"               \
+    "name resolution|name does not resolve|could not (resolve|translate) "     \
+    "host|"                                                                    \
     "fetch failed|service unavailable|bad gateway|gateway time-?out"
 /* The default tolerates no failed assertion, whatever words it quotes. */
 #define ASSERTION                                                              \

@@ -245,6 +245,8 @@ host_files_rename(Scenario *inside, const Scenario *scenario,
 
         if (i % 2 == 1 && command_image_of(command) != NULL) {
             command->image = command_image_of(command)->reference;
+            command->images = command_image_references(command->images);
+            g_ptr_array_add(lists, command->images);
         }
         *list = g_strdupv(*list);
         g_ptr_array_add(lists, *list);

@@ -17,7 +17,7 @@
 
 static const char defaults[] =
     "shared_start: {until: ready}\n"
-    "network: {links: delay 500us 250us}\n"
+    "network: {links: delay 500us 250us, containers: true}\n"
     "expect: {back_within: 5 min}\n"
     "faults: {start: ready, overlap: 2, cut_clients: true}";
 

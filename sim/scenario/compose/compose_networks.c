@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "sim/scenario/compose/compose_keys.h"
+
 /* Appends a copy of @text to the list @key, unless it is there or NULL. */
 static void
 add_word(ComposeService *service, const char *key, const YamlNode *place,
@@ -82,6 +84,11 @@ add_networks(ComposeService *service)
                    g_strcmp0(mode_of(other), "bridge") == 0;
     }
     add_word(service, "networks", service->node, mode_of(service->node));
+    COMPOSE_EACH (network, networks) {
+        compose_keys_refuse(
+            service->compose, "networks", definition_of(service, network->key),
+            compose_tree_printf(service->compose, "networks.%s", network->key));
+    }
     COMPOSE_EACH (network, divided ? networks : NULL) {
         const char *name = network_name(service, network->key);
 

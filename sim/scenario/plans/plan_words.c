@@ -51,6 +51,10 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_CALL_SLOW] = "%n: the thread waits",
     [FAULT_CALL_ERROR] = "%n: the call fails with %r",
     [FAULT_RESET] = "connections between %n and %t are reset",
+    [FAULT_MOVE] = "move of %n to another address",
+    [FAULT_DNS] = "%n: look-ups of names fail",
+    [FAULT_DROP_IDLE] = "%n: connections that are idle for %a are dropped",
+    [FAULT_SEGMENT] = "%n: writes are cut into segments of %a",
     [FAULT_STALL] = "stall of %n in %f (up to %a)",
 };
 

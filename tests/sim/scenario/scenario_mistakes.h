@@ -93,7 +93,8 @@ static const struct {
     {"faults: {nemesis: [partition, earthquake]}\n", NULL,
      "x.yaml:1:31: faults.nemesis.1: found \"earthquake\", expected one of "
      "partition, kill, pause, clock, packet, disk, upkeep, upgrade, "
-     "reset, slow-disk, blackout, loss, stall, isolate, outage, all, or "
+     "reset, slow-disk, blackout, loss, stall, isolate, outage, platform, "
+     "segment, all, or "
      "no-NAME beside all"},
     {"faults: {nemesis: [blackout], budget: quorum}\n", NULL,
      "x.yaml:1:20: faults.nemesis.0: found \"blackout\", expected a package "
@@ -270,7 +271,7 @@ static const struct {
      "clock-step, clock-drift, disk-slow, disk-full, disk-eio, disk-lost-sync, "
      "disk-bit-flip, disk-misdirect, disk-wipe, heal-core, redraw, "
      "stop, config, block, block-send, block-receive, upgrade, reset, "
-     "call-slow, call-error, stall"},
+     "call-slow, call-error, stall, move, dns, drop-idle, segment"},
     {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
      "block, nodes: one}\n",
      NULL,

@@ -28,7 +28,7 @@ while (1) {
 }
 END
 cat >app/functions <<'END'
-ask() { (exec 3<>"/dev/$1" && echo >&3 && head -n 1 <&3) 2>&1; }
+ask() { (exec 3<>"/dev/$1" && echo >&3 && head -n 1 <&3) 2>&1 | sed 's/.*: //'; }
 gives() { got=$(ask "$1"); [[ $got = *$2* ]] || { echo "$1: $got"; exit 1; }; }
 END
 chmod +x app/serve
@@ -41,7 +41,7 @@ project() {
 name: shop
 x-here: &here {image: none, volumes: ["./app:/srv:ro"], x-seedbed: {image: null}}
 services:
-  tests: {<<: *here, command: [bash, -c, '. /srv/functions; . /srv/tests'], $1}
+  tests: {<<: *here, command: [bash, -c, '. /srv/functions; sleep 0.1; . /srv/tests'], $1}
 END
 }
 # The exit code, the timed faults, and options.
@@ -111,3 +111,144 @@ for keys in 'ports: ["1-3:1-2"]' 'ports: ["70000:1"]' 'ports: ["x:1:1"]' \
     run 254 ''
     grep -q 'compose.yaml:4:.*expected' "$folder/stderr" || fail "$keys"
 done
+
+# Names follow starts, ends and moves, also across a power loss.
+project 'dns_search: example.org' <<'END'
+  web: {<<: *here, command: sh -c '/srv/serve "$$NODE_IP $$(hostname -i)" 80 $$NODE_IP', restart: always}
+  db: {<<: *here, command: /srv/serve db 80, networks: {default: {ipv4_address: 172.28.0.5}}}
+  job: {<<: *here, command: "true"}
+  proxy: {<<: *here, command: sh -c 'getent hosts web && /srv/serve proxy 80'}
+networks: {default: {ipam: {config: [{subnet: 172.28.0.0/24}]}}}
+END
+cat >app/tests <<'END'
+trap '[ $? = 0 ] || exit 70' EXIT
+gives tcp/job/80 'not known'; gives tcp/shop-web-1/80 '10.0.0.1 10.0.0.1'
+sleep 1.5; gives tcp/web/80 'not known'; gives tcp/proxy/80 proxy
+sleep 1; gives tcp/web/80 '10.0.16.1 10.0.16.1'; gives udp/n1/80 10.0.16.1
+gives tcp/172.28.0.5/80 db; gives tcp/10.0.0.2/80 db
+gives tcp/10.0.0.1/80 'No route'; gives tcp/web/80 '10.0.16.1 10.0.16.1'
+sleep 1; gives tcp/web/80 'Temporary failure'
+sleep 1; gives tcp/web/80 10.0.16.1
+END
+moves='{at: 1 s, kind: move, nodes: [web, db], for: 1 s},
+    {at: 1.1 s, kind: kill, nodes: proxy, for: 0.1 s},
+    {at: 3 s, kind: crash, nodes: web, for: 1 s}, {at: 6 s, kind: dns, nodes: tests, for: 1 s}'
+run 0 "$moves"
+says 'networks.ipam'
+says 'services.dns_search'
+digest=$(grep digest "$folder/stdout")
+run 0 "$moves" --workers 3 --isolation process
+says "$digest"
+expect 0 "$seedbed" replay run
+
+# The proxy looks up web once, and keeps one connection until that fails.
+cat >app/proxy <<'END'
+#!/usr/bin/perl
+$SIG{PIPE} = "IGNORE";
+socket(S, 2, 1, 0); bind(S, pack("Snx12", 2, 80)); listen(S, 9);
+while (accept(C, S)) {
+    <C>;
+    $ip = gethostbyname("web") if !$ip || $ENV{FRESH};
+    $open ||= $ip && socket(W, 2, 1, 0) && connect(W, pack("Sna4x8", 2, 80, $ip));
+    $open &&= syswrite(W, "\n") && sysread(W, $_, 99) && syswrite(C, $_);
+    close C;
+}
+END
+chmod +x app/proxy
+project '' <<'END'
+  web: {<<: *here, command: /srv/serve web 80, restart: always}
+  proxy: {<<: *here, command: /srv/proxy, environment: [FRESH]}
+END
+# A test that passes, a pause, and a second test.
+tests() {
+    cat >app/tests <<END
+echo 1..2; gives tcp/proxy/80 web; exec 4<>/dev/tcp/web/80; echo ok 1 first
+sleep $1; ($2) >/dev/null 2>&1 && echo ok 2 second || { echo not ok 2 second; exit 1; }
+END
+}
+tests 1.5 'gives tcp/web/80 web'
+for fault in 'dns, nodes: tests' 'kill, nodes: web'; do
+    run 0 "{at: 1 s, kind: $fault, for: 1 s}"
+    says "to web at .* failed at the look-up of the name .fault 1: ${fault%,*}"
+done
+tests 1.5 'ask tcp/web/80; sleep 1; gives tcp/web/80 wrong'
+run 1 '{at: 1 s, kind: dns, nodes: tests, for: 1 s}'
+
+tests 80 'ask tcp/proxy/80; gives tcp/proxy/80 web'
+run 1 '{at: 1 s, kind: move, nodes: web, for: 1 s}'
+says '10.0.0.1:80; n1 has moved'
+run 0 '{at: 1 s, kind: stop, nodes: web, for: 1 s}'
+run 0 '{at: 1 s, kind: move, nodes: web, for: 1 s}' --set nodes.groups.proxy.variables.FRESH=1
+says '2 passed'
+
+idle='{at: 1 s, kind: drop-idle, nodes: web, amount: 0.5 s, for: 2 s}'
+tests 1.5 'echo >&4; read -r <&4'
+run 0 "$idle"
+says 'lost its connection .fault 1: drop-idle'
+says '3.00. s .* its command ended'
+tests 300 'gives tcp/proxy/80 web'
+run 0 "$idle"
+says 'proxy:80 .*fault 1: drop-idle'
+run 0 '{at: 1 s, kind: drop-idle, nodes: web, amount: 5 s, for: 2 s}'
+says '2 passed'
+
+# The sizes of the reads for one write of 14,000 bytes.
+project '' <<'END'
+  web: {<<: *here, command: sh -c '/srv/serve $$(printf %013999d 0) 80'}
+END
+cat >app/tests <<'END'
+for i in $(seq "${COUNT:-1}"); do
+    exec 3<>/dev/tcp/web/80; echo >&3
+    perl -e 'while ($sum < 14000 && ($n = sysread STDIN, $_, 1e5)) { $sum += $n; print " $n" }
+        print $n ? " all\n" : " $!\n"' <&3
+done
+END
+reads() { grep -qE "$1" run/output.txt || fail "reads: $(cat run/output.txt)"; }
+run 0 ''
+reads ' 14000 all'
+run 0 '{at: 0.3 s, kind: reset, nodes: web}' --set 'network.links=delay 1ms rate 300kbit'
+reads ' 1448 1448 Connection reset'
+run 0 '{at: 0 s, kind: segment, nodes: web, amount: 1000 B, for: 9 s}' --set clients.tests.variables.COUNT=30
+reads '000 [0-9]+000 all'
+reads '000 Connection reset'
+
+# Only containers have the new packages in `all`.
+echo true >app/tests
+for containers in true false; do
+    rm -rf run
+    "$seedbed" run compose.yaml --tests tests --out run --set faults.swarm.on=100% \
+        --set network.containers=$containers >/dev/null || :
+    grep -q 'kind: partition' run/scenario.yaml || fail "no faults"
+    grep -qE 'kind: (dns|segment)' run/scenario.yaml && has=true || has=false
+    [ $has = $containers ] || fail "all, with containers: $containers"
+done
+
+# Replicas get a new image one by one. Only a node with a volume keeps files.
+busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 0
+export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
+for version in 1 2; do
+    python3 "$srcdir/tests/sim/linux/make_image.py" oci images "api:$version" '{"Cmd": ["/start"]}' >/dev/null <<END
+c 755 0 bin/busybox $busybox
+l 777 0 bin/sh busybox
+d 755 0 data
+d 755 0 all
+f 755 0 start #!/bin/sh\\nprintf $version >>/data/index.html; printf $version >>/all/log; echo \$(busybox cat /all/log); busybox sleep 2; exec busybox httpd -f -h /data
+END
+done
+project '' <<'END'
+  api: {image: "api:1", init: true, scale: 2, volumes: ["all:/all"], x-seedbed: {images: {new: "api:2"}}}
+  db: {image: "api:1", init: true, volumes: ["data:/data"], x-seedbed: {images: {new: "api:2"}}}
+volumes: {data: , all: }
+END
+cat >app/tests <<'END'
+sleep 3; for i in 1 2 3 4 5 6 7 8; do
+    for host in api-1 api-2 db; do printf '%s,' "$(busybox wget -qO- $host 2>&-)"; done
+    printf ' '; sleep 2
+done | tail -n 1
+END
+run 0 '{at: 4 s, kind: upgrade, nodes: all, program: new, for: 8 s}'
+reads '1,1,1, ,1,1, 2,,1, 2,2,, 2,2,12, ,2,12, 1,,12, 1,1,, '
+reads 112211
+expect 0 "$seedbed" replay run
+run 254 '' --set nodes.groups.db.images.new=./none.tar
+grep -q 'images: .*none.tar' "$folder/stderr" || fail "a missing image"

@@ -215,7 +215,7 @@ static bool
 needs_more(const char *path)
 {
     return g_regex_match_simple(
-        "_file$|\\.(after|after_faults|build|workdir|volumes|init|"
+        "_file$|\\.(after|after_faults|build|workdir|volumes|init|images|"
         "restart_.*|health\\.[^c].*)$|^shared_start.seeds",
         path, 0, 0);
 }
@@ -227,6 +227,7 @@ needs_command(const char *path)
            g_regex_match_simple(
                "\\.(variables|share|copy|texts|versions|"
                "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
+               "networks|ports|hosts|"
                "entrypoint|health.command|tests\\..*)$|^disk.model|^shared_"
                "start",
                path, 0, 0);

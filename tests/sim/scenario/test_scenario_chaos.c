@@ -43,6 +43,9 @@ START_TEST(packages_are_what_they_say)
         const FaultRate *rate = &scenario->rates[i];
         bool is_own = strcmp(nemesis_of(rate->kind), family) == 0 ||
                       strcmp(fault_kind_name(rate->kind), family) == 0 ||
+                      (strcmp(name, "platform") == 0 &&
+                       (rate->kind == FAULT_MOVE || rate->kind == FAULT_DNS ||
+                        rate->kind == FAULT_DROP_IDLE)) ||
                       (nemesis_is_for_bursts(nemesis) &&
                        (rate->kind == FAULT_PARTITION ||
                         fault_kind_is(rate->kind, FAULT_AWAY)));
