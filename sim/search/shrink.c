@@ -401,7 +401,8 @@ shrink_as_result(const Shrink *shrink, const Trial *trial,
     for (unsigned i = 0; i < scenario->client_group_count &&
                          scenario->duration < shrink->duration;
          i++) {
-        if (must_finish(&scenario->clients[i]) && ends_by_failure(&with)) {
+        if (must_finish(&scenario->clients[i]) &&
+            (ends_by_failure(&with) || scenario->ends_with_clients)) {
             scenario->duration = shrink->duration;
         } else if (must_finish(&scenario->clients[i])) {
             scenario->clients[i].background = true;
