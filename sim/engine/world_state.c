@@ -160,6 +160,11 @@ world_state_links(World *world)
     }
     world->lookahead =
         MAX(ways_delay_min(shared->ways), shared->scenario->floor);
+    /* A single service has no link, but its orders need a finite delay. */
+    if (shared->host_count == 1 &&
+        shared->scenario->groups->command.like_docker) {
+        world->lookahead = shared->scenario->floor;
+    }
 }
 
 SimTime

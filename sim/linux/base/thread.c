@@ -319,7 +319,8 @@ ring_alarms(void)
     while ((first = thread_first_alarm()) != NULL) {
         SimTime due = roundup(first->at + tick_phase, TICK) - tick_phase;
 
-        if (due > border_now) {
+        /* An alarm may start a process, and only one can be unborn. */
+        if (due > border_now || unborn != NULL) {
             return due;
         }
         ring(first);

@@ -94,9 +94,8 @@ command_properties_template(CommandChecks *self, NodeId id, const Effect *probe)
         self->hosts[id].released = fields->template.value != 0;
         if (self->hosts[id].in_template && self->hosts[id].running > 0 &&
             id <= checks_scenario(self->checks)->node_count) {
-            omit_host(self, id,
-                      "finally_ commands, because a restart has interrupted a "
-                      "command of");
+            checks_omit(self->checks, "a restart has interrupted a template",
+                        "its finally_ commands may not have run");
         }
         self->hosts[id].running = 0;
     } else if (fields->template.news == MAILBOX_TEMPLATE_SKIPS) {

@@ -58,9 +58,10 @@ commands web/a/parallel_driver_w web/a/finally_w
 echo 'exit 3' >>web/a/finally_w
 run 1
 says 'web:.*a/finally_w: ended with status 3'
+run 1 --set nodes.groups.0.count=1 # a host without links
 run 0 --set "$crash"
 printed '^\[ *[6-9]\..*\+web/a/parallel'
-says 'finally_ commands, because a restart'
+says 'a restart has interrupted a template'
 TESTS='sleep 1' run 0 --tests tests
 says 'have not run to their end: node 1'
 EVENT=other TESTS='sleep 1' run 0 --tests tests
