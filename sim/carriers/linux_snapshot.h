@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot of all Linux machines of this process. sim/linux/supervisor/snapshot.h
- * explains the mechanism.
+/* A snapshot of all Linux machines of this process.
+ * sim/linux/supervisor/snapshot.h explains the mechanism.
  *
  * After linux_snapshot_take(), this process must not step any machine. Each
  * future runs in a fork of it, one at a time, and must kill or free all

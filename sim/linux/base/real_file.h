@@ -2,8 +2,8 @@
 /* The real descriptors of a node, and a way to undo all changes of their files.
  *
  * All memory that real processes share is a memory file. A future of a snapshot
- * (supervisor/snapshot.h) changes these files in place. So every descriptor that
- * stays open across steps must come from here, and every change must be
+ * (supervisor/snapshot.h) changes these files in place. So every descriptor
+ * that stays open across steps must come from here, and every change must be
  * announced. */
 #ifndef SEEDBED_REAL_FILE_H
 #define SEEDBED_REAL_FILE_H
