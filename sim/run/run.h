@@ -231,11 +231,11 @@ typedef struct RunResult {
     Rates rates;       /* of the links, by RatesKind */
     Reached reached;   /* sometimes facts, and buggify sites that fired */
     char unknown[512]; /* why there is no verdict, or "" */
-    char idle[RUN_IDLE_SIZE]; /* what judged nothing, or "" */
+    char idle[RUN_IDLE_SIZE]; /* invariants that judged nothing, or "" */
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
     bool interrupted;         /* see run_interrupt.h */
-    /* The real machine has ended a Linux program, so the run need not repeat. */
+    /* The real machine has ended a program, so the run need not repeat. */
     bool lost_process;
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
