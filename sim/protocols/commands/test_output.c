@@ -22,7 +22,13 @@ typedef enum Framework {
     JEST,
     MOCHA,
     VITEST,
-    NODE
+    NODE,
+    RSPEC,
+    RSPEC_FAILURES,
+    MINITEST,
+    PHPUNIT,
+    PHPUNIT_ERRORS, /* the parts of its report */
+    PHPUNIT_FAILURES
 } Framework;
 
 typedef enum Action {
@@ -42,10 +48,11 @@ typedef enum Action {
     TRACE,    /* the next FIRST replaces the reason */
     FIRST,    /* `text` may be the reason */
     SUMMARY,  /* it counts tests that have `failed`, before or after FAILURE */
-    TOTAL,    /* another framework has run `count` tests */
-    TICK,     /* a test has ended; a failed one has a `name` */
-    DOT,      /* like TICK, but `name` is the letter of the outcome */
-    TIME,     /* the last test has taken so many `ms` */
+    COUNTS, /* like SUMMARY, but `count` includes those that have not passed */
+    TOTAL,  /* another framework has run `count` tests */
+    TICK,   /* a test has ended; a failed one has a `name` */
+    DOT,    /* like TICK, but `name` is the letter of the outcome */
+    TIME,   /* the last test has taken so many `ms` */
     PARALLEL, /* several tests run at a time */
 } Action;
 
@@ -119,7 +126,7 @@ static const struct {
      "^(?<outcome>FAIL|ERROR): (?<name>\\w+ "
      "\\((?=\\S*(?i:test)|__main__)\\w+\\.[\\w.]+\\).*)"},
     {UNITTEST, true, SUMMARY, "^Ran (?<count>[1-9]\\d*) tests? in [\\d.]+s$"},
-    {UNITTEST, false, SUMMARY,
+    {UNITTEST, false, COUNTS,
      "^(OK|FAILED) \\((failures=(?<failed>\\d+)(, )?)?"
      "(errors=(?<errors>\\d+)(, )?)?(skipped=(?<skipped>\\d+))?"},
     {UNITTEST, false, TRACE, "^Traceback \\(most recent call last\\):$"},
@@ -152,17 +159,45 @@ static const struct {
     {MOCHA, false, TITLE, "^(?<indent>  \\d+\\) | {7,})(?<name>\\S.*)"},
     {MOCHA, false, MORE, "^(?<text>\\S.* !== .*)"},
     {MOCHA, false, FIRST, "^ {5,6}(?<text>\\S.*)"},
+    {RSPEC_FAILURES, true, SILENCE, "^Failures:$"},
+    {RSPEC, true, COUNTS,
+     "^(?<count>\\d+) examples?, (?<failed>\\d+) failures?"
+     "(, (?<skipped>\\d+) pending)?"},
+    {RSPEC_FAILURES, false, FAILURE, "^  \\d+(?<outcome>\\)) (?<name>.+)"},
+    {RSPEC_FAILURES, false, SOURCE, "^ +Failure/Error: (?<text>.+)"},
+    {RSPEC_FAILURES, false, MORE, "^ {5,}(?<text>[^ #].*)"},
+    {MINITEST, true, FAILURE,
+     "^(?<name>[A-Z].*#test_.*?)(?<outcome> \\[.*\\]:|:)$"},
+    {MINITEST, true, COUNTS,
+     "^(?<count>\\d+) runs, \\d+ assertions, (?<failed>\\d+) failures, "
+     "(?<errors>\\d+) errors, (?<skipped>\\d+) skips"},
+    {MINITEST, false, MORE, "^  (?<text>Actual: .*)"},
+    {MINITEST, false, FIRST, "^(?<text>\\S.*)"},
+    {PHPUNIT_ERRORS, true, SILENCE, "^There (was|were) \\d+ errors?:$"},
+    {PHPUNIT_FAILURES, true, SILENCE, "^There (was|were) \\d+ failures?:$"},
+    {PHPUNIT, true, SILENCE,
+     "^(There (was|were) \\d+ [\\w ]+|\\d+ tests? triggered .*):$"},
+    {PHPUNIT, true, COUNTS, "^OK \\((?<count>\\d+) tests?, "},
+    {PHPUNIT, true, COUNTS,
+     "^Tests: (?<count>\\d+), Assertions: \\d+(, Errors: (?<errors>\\d+))?"
+     "(, Failures: (?<failed>\\d+))?(.*Skipped: (?<skipped>\\d+))?"},
+    {PHPUNIT_ERRORS, false, FAILURE,
+     "^\\d+\\) (?<name>\\S+(?<outcome>:):[^(]*[^( ])"},
+    {PHPUNIT_FAILURES, false, FAILURE,
+     "^\\d+(?<outcome>\\)) (?<name>\\S+::[^(]*[^( ])"},
+    {PHPUNIT_ERRORS, false, FIRST, "^(?<text>\\S.*)"},
+    {PHPUNIT_FAILURES, false, FIRST, "^(?<text>\\S.*)"},
     {ANY, true, TICK, TICK_LINE},
     {ANY, true, TICK, "^ {2,}\\d+\\) (?<name>.+)"},
     {GO, false, SILENCE, "^FAIL$"},
     {ANY, true, DOT, "^(.* \\.\\.\\. )?(ok|(?<name>[FE])(AIL|RROR))$"},
-    /* Maven and PHPUnit; RSpec, Minitest and ExUnit; .NET; all others. */
+    /* Maven; ExUnit and Jasmine; .NET; all others. */
     {ANY, true, TOTAL,
      "^(\\[\\w+\\] )?Tests( run)?: (?<count>\\d+), (.*Skipped: "
      "(?<skipped>\\d+))?|"
      "^\\[INFO\\] (Tests are skipped|No tests to run)"},
     {ANY, true, TOTAL,
-     "^(?<count>\\d+) (example|run|test|spec)s?, "
+     "^(?<count>\\d+) (test|spec)s?, "
      "(.*\\b(?<skipped>\\d+) (pending|skip|excluded))?"},
     {ANY, true, TOTAL,
      "^\\w+! +- Failed: .* Skipped: +(?<skipped>\\d+), Total: +(?<count>\\d+)|"
@@ -407,8 +442,10 @@ add_failure(TestOutput *output, const char *name, const char *outcome,
     }
     index = add_case(output, name, TEST_FAILED, "", now);
     test_times_claim(output->times, name, index);
+    /* Only the heading of an error has "ERROR" or a bare colon. */
     if (*outcome != '\0') {
-        test_times_claim(output->times, *outcome == 'F' ? "F" : "E", index);
+        test_times_claim(output->times, strchr("E:", *outcome) ? "E" : "F",
+                         index);
     }
     set_text(&output->about, name);
     output->wants_first = true;
@@ -431,15 +468,14 @@ on_title(TestOutput *output, const GMatchInfo *match, SimTime now)
     }
 }
 
-/* unittest first counts all tests, and then those that have not passed. */
 static void
-on_summary(TestOutput *output, const GMatchInfo *match)
+on_summary(TestOutput *output, Action action, const GMatchInfo *match)
 {
     uint64_t failed = number(match, "failed") + number(match, "errors");
     uint64_t *passed = &output->report.unnamed;
 
     *passed += number(match, "count");
-    if (output->framework == UNITTEST) {
+    if (action == COUNTS) {
         *passed -= MIN(*passed, failed + number(match, "skipped"));
     }
     output->nameless += (int64_t)MIN(failed, G_MAXINT);
@@ -530,7 +566,8 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         output->wants_first = action == TRACE;
         break;
     case SUMMARY:
-        on_summary(output, match);
+    case COUNTS:
+        on_summary(output, action, match);
         break;
     case TOTAL:
         output->report.says_none |= count <= number(match, "skipped");
@@ -600,7 +637,9 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
             if (rows[i].of != ANY) {
                 output->framework = rows[i].of;
                 output->report.seen |=
-                    rows[i].of != TAP || rows[i].action == PLAN;
+                    rows[i].of == TAP
+                        ? rows[i].action == PLAN
+                        : rows[i].of < RSPEC || rows[i].action != SILENCE;
             }
             act(output, rows[i].action, match, now);
             is_reason = rows[i].action == REASON;

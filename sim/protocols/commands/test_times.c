@@ -10,7 +10,7 @@
 /* Durations leave out the runner's own work between two tests. */
 #define BETWEEN SIM_MS
 
-#define DOTS ".FEsxXuR"
+#define DOTS ".FEsxXuRSIWDN*"
 
 typedef struct Mark {
     SimTime at, duration;
@@ -65,8 +65,9 @@ test_times_dots(TestTimes *times, const char *line, bool whole, SimTime now)
     size_t count = strspn(dots, DOTS);
     const char *rest = dots + count + strspn(dots + count, " ");
 
-    if (count == 0 || (*rest != '\0' && !g_str_has_suffix(rest, "%]")) ||
-        (*rest != '\0' && *rest != '[')) {
+    if (count == 0 ||
+        (*rest != '\0' && !g_regex_match_simple("^(\\[.*%\\]|\\d+ / .*%\\))$",
+                                                rest, G_REGEX_RAW, 0))) {
         return;
     }
     for (; times->dots < count; times->dots++) {

@@ -223,6 +223,16 @@ echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/<error/<flakyError/; s/
 echo 'sleep 2; sh junit.sh good "a=AssertionError: 50 after EPIPE"' | client 1
 run 0 --set clients.0.tests.tolerate=EPIPE
 
+# RSpec, Minitest and PHPUnit.
+while read -r report; do
+    printf "printf '%s'; exit 1" "$report" | client 1
+    says 'adds.*(got:|Actual:|that) 1' && says '1 passed, 2 failed'
+done <<'END'
+Pending:\n  1) later\nFailures:\n  1) adds\n     Failure/Error: x\n       got: 1\n  2) raises\n4 examples, 2 failures, 1 pending
+T#test_adds [m.rb:2]:\nExpected: 2\n  Actual: 1\nT#test_raises:\ngone\n4 runs, 1 assertions, 1 failures, 1 errors, 1 skips
+There were 2 failures:\n1) T::adds\nFailed asserting that 1\n2) T::b\nThere was 1 risky test:\n1) T::c\nTests: 3, Assertions: 2, Failures: 2, Risky: 1.
+END
+
 # A known failure hides no other assertion, no exit status and no missing test.
 cat >known.yaml <<'END'
 - {kind: "test: t.py::a: `assert status == 200`: assert # == #", reason: old}
