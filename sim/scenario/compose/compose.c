@@ -371,7 +371,9 @@ sets_faults(const char *const *sets, unsigned count)
     bool found = false;
 
     for (unsigned i = 0; i < count; i++) {
-        found |= g_str_has_prefix(sets[i], "faults.nemesis=") ||
+        /* Without faults, the tests wait for the services as they do with them. */
+        found |= (g_str_has_prefix(sets[i], "faults.nemesis=") &&
+                  strcmp(sets[i], "faults.nemesis=null") != 0) ||
                  g_str_has_prefix(sets[i], "faults.random=") ||
                  g_str_has_prefix(sets[i], "faults.timed=");
     }

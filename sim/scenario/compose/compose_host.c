@@ -164,13 +164,39 @@ set(Compose *compose, const YamlNode *map, const char *key, const char *text)
                      compose_tree_scalar(compose, map, text));
 }
 
+/* Some projects ask for "127.0.0.1 postgres" in /etc/hosts. The name of this
+ * machine is left out, so that other machines have the same scenario. */
+static void
+add_local_names(Compose *compose, const YamlNode *hosts)
+{
+    g_autoptr(GRegex) pattern =
+        g_regex_new("(?:^[ \\t]*127\\.0\\.0\\.1|\\G(?!^))[ \\t]+(\\w[\\w.-]*)",
+                    G_REGEX_RAW | G_REGEX_MULTILINE, 0, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autofree char *text = NULL;
+
+    g_regex_match(pattern,
+                  g_file_get_contents("/etc/hosts", &text, NULL, NULL) ? text
+                                                                       : "",
+                  0, &match);
+    for (; g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 1);
+
+        if (!g_str_has_prefix(name, "localhost") &&
+            strcmp(name, g_get_host_name()) != 0) {
+            set(compose, hosts, name, "127.0.0.1");
+        }
+    }
+}
+
 YamlNode *
 compose_host_service(Compose *compose, const YamlNode *command)
 {
     YamlNode *node = compose_tree_yaml(
         compose, command,
         "{command: [], environment: {}, volumes: [{type: bind}], user: node, "
-        "network_mode: host, x-seedbed: {lend: [], mounts: {}}}");
+        "network_mode: host, extra_hosts: {}, "
+        "x-seedbed: {lend: [], mounts: {}}}");
     YamlNode *words = node->items[0], *variables = node->items[1];
     YamlNode *lent = (YamlNode *)compose_tree_get(node, "x-seedbed.lend");
     const char *here = compose_tree_keep(compose, realpath(".", NULL)) ?: "/";
@@ -200,6 +226,7 @@ compose_host_service(Compose *compose, const YamlNode *command)
                                        compose_tree_text(variables, "GOFLAGS")
                                            ?: "")));
     set(compose, variables, "PWD", here);
+    add_local_names(compose, compose_tree_get(node, "extra_hosts"));
     set(compose, node, "working_dir", here);
     set(compose, node->items[2]->items[0], "source", here);
     set(compose, node->items[2]->items[0], "target", here);
