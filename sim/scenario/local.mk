@@ -6,6 +6,7 @@ libsim_a_SOURCES += %D%/compose/compose_mounts.c %D%/compose/compose_mounts.h
 libsim_a_SOURCES += %D%/compose/compose_networks.c %D%/compose/compose_networks.h
 libsim_a_SOURCES += %D%/compose/compose_project.c
 libsim_a_SOURCES += %D%/compose/compose_project.h
+libsim_a_SOURCES += %D%/compose/compose_date.c %D%/compose/compose_date.h
 libsim_a_SOURCES += %D%/compose/compose_host.c %D%/compose/compose_host.h
 libsim_a_SOURCES += %D%/compose/compose_options.c %D%/compose/compose_options.h
 libsim_a_SOURCES += %D%/compose/compose_tests.c %D%/compose/compose_tests.h

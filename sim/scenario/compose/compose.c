@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/scenario/compose/compose_date.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
 #include "sim/scenario/compose/compose_tests.h"
@@ -407,6 +408,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     add_groups(service, tests, scenario);
+    compose_date_choose(compose, scenario);
     compose_tree_put(
         compose, scenario, "without_effect",
         compose_tree_scalar(compose, scenario, compose->without_effect));

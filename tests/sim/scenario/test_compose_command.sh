@@ -51,6 +51,11 @@ echo 'services: {ui: {image: ui, volumes: ["/run/none.sock:/s"]}}' >compose.over
 expect 254 "$seedbed" translate
 grep -q 'add --without ui$' "$folder/stderr" || fail "$(cat "$folder/stderr")"
 expect 0 "$seedbed" translate --without ui
+for day in 260305 490101; do
+    { echo '-----BEGIN CERTIFICATE-----'; printf '0\036\027\015%s174906Z' $day | base64; } >ci/$day.crt
+done
+expect 0 "$seedbed" translate --without ui -- true
+says '^date: "2026-03-06"'
 
 echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
 if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
