@@ -38,9 +38,13 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const char *const names[] = {"compose.yaml", ".env", "other.yaml"};
     g_autofree char *text = g_strndup((const char *)data, size);
     g_auto(GStrv) parts = g_strsplit(text, "\n%%\n", G_N_ELEMENTS(names));
-    char *folder = scratch_new(NULL);
-    g_autofree char *first = g_build_filename(folder, names[0], NULL);
+    g_autofree char *first = NULL;
+    static char *folder;
 
+    /* Paths are interned for ever, so the folder keeps its name. */
+    folder = folder ?: scratch_new(NULL);
+    g_mkdir_with_parents(folder, 0700);
+    first = g_build_filename(folder, names[0], NULL);
     g_log_set_always_fatal(G_LOG_LEVEL_CRITICAL | G_LOG_LEVEL_WARNING);
     for (unsigned i = 0; parts[i] != NULL; i++) {
         g_autofree char *path = g_build_filename(folder, names[i], NULL);
@@ -48,6 +52,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         g_assert_true(g_file_set_contents(path, parts[i], -1, NULL));
     }
     translate(first);
-    scratch_free(folder);
+    scratch_free(g_strdup(folder));
     return 0;
 }

@@ -84,8 +84,8 @@ command_last_words_note(CommandChecks *self, NodeId id)
     }
 }
 
-/* Returns NULL unless @lines say that a sanitizer itself cannot work. The caller
- * owns the text. */
+/* Returns NULL unless @lines say that a sanitizer itself cannot work. The
+ * caller owns the text. */
 static char *
 sanitizer_obstacle(const char *lines)
 {

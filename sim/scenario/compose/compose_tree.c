@@ -13,12 +13,13 @@ compose_tree_fail(Compose *compose, const YamlNode *node, const char *format,
                   ...)
 {
     g_autofree char *place = yaml_tree_place(node, true);
-    g_autofree char *what = NULL;
+    g_autofree char *bytes = NULL, *what = NULL;
     va_list arguments;
 
     va_start(arguments, format);
-    what = g_strdup_vprintf(format, arguments);
+    bytes = g_strdup_vprintf(format, arguments);
     va_end(arguments);
+    what = g_utf8_make_valid(bytes, -1);
     yaml_tree_one_line(what);
     if (compose->error == NULL) {
         compose->error = g_error_new(YAML_TREE_ERROR, 0, "%s%s", place, what);
