@@ -125,6 +125,13 @@ split(Batch *batch, int argc, char **argv, const GOptionEntry *entries)
         bool is_long = word[1] == '-';
         bool has_value = entry != NULL && entry->arg != G_OPTION_ARG_NONE;
 
+        if (at + 1 < argc &&
+            g_regex_match_simple("^(-f|--file)$", word, 0, 0)) {
+            /* The first Compose file is the scenario. */
+            g_ptr_array_add(batch->sweep_words, g_strdup(argv[++at]));
+            g_ptr_array_add(batch->sweep_words, g_strdup(word));
+            break;
+        }
         if (entry == NULL && is_long &&
             !g_regex_match_simple("^--(help|out(=.*)?|)$", word, 0, 0)) {
             g_ptr_array_add(batch->array_options, g_strdup(word));

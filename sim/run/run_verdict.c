@@ -271,10 +271,9 @@ tell_omitted(Checks *checks, RunResult *result)
     const char *end;
 
     if (keys != NULL) {
-        checks_omit(
-            checks,
-            "Compose keys that are not honoured (see `seedbed list compose`)",
-            keys);
+        checks_omit(checks,
+                    "not honoured from Compose (see `seedbed list compose`)",
+                    keys);
     }
     lines = checks_omitted(checks);
     g_utf8_validate_len(

@@ -86,7 +86,7 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
     bool clients =
         scenario->client_group_count > 0 && !scenario->expect.maelstrom;
 
-    if (!scenario->containers &&
+    if (!(scenario->containers && scenario->fault_bursts) &&
         (is(rate->package, "platform") || is(rate->package, "segment"))) {
         return false;
     }

@@ -360,7 +360,13 @@ check_image(const Scenario *scenario, NodeId id, GError **error)
     }
     if (problem != NULL) {
         place = place_of(scenario, id, key);
-        g_set_error(error, CARRIER_ERROR, 0, "%s: %s", place, problem);
+        g_set_error(error, CARRIER_ERROR, 0, "%s: %s%s", place, problem,
+                    command->like_docker && id <= scenario->node_count &&
+                            scenario->group_count > 1 &&
+                            command_image_of(command) == NULL &&
+                            strchr(command->image, ' ') == NULL
+                        ? "; --without leaves out a service that no test needs"
+                        : "");
     } else if (wait != NULL && !scenario_command_gets_ready(command)) {
         g_set_error(
             error, CARRIER_ERROR, 0,

@@ -47,7 +47,9 @@ is_read(const CommandTests *tests, NodeId id)
     const ClientGroup *group =
         scenario_client_group(checks_scenario(tests->checks), id);
 
-    return group != NULL && group->command.log[SCENARIO_LOG_VIOLATION] == NULL;
+    return group != NULL &&
+           (group->command.log[SCENARIO_LOG_VIOLATION] == NULL ||
+            group->command.exec != NULL);
 }
 
 /* Returns true if the run exists for the tests of host @id. */

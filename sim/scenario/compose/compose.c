@@ -293,8 +293,11 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
     }
     if (nodes->items[0]->count == 0) {
         compose_tree_fail(compose, scenario,
-                          "found no service to test, expected one in services "
-                          "or in a profile of COMPOSE_PROFILES");
+                          "found no service %s, expected one in services "
+                          "or in a profile of COMPOSE_PROFILES",
+                          tests != NULL
+                              ? "besides the tests that faults could hit"
+                              : "to test");
     }
     compose_tree_put(
         compose, scenario, "duration",
@@ -381,6 +384,24 @@ sets_faults(const char *const *sets, unsigned count)
     return found;
 }
 
+/* The user may have replaced a service by a step program. */
+static void
+strip_step_programs(Compose *compose, const YamlNode *groups)
+{
+    static const char *const keys[] = {"aliases", "like_docker", "mounts",
+                                       "ports", "networks"};
+
+    COMPOSE_EACH (group, groups) {
+        for (unsigned i = 0;
+             i < G_N_ELEMENTS(keys) && group->kind == YAML_KIND_MAP &&
+             !compose_tree_get(group, "image") &&
+             !compose_tree_get(group, "command");
+             i++) {
+            compose_tree_put(compose, (YamlNode *)group, keys[i], NULL);
+        }
+    }
+}
+
 /* @own is the scenario with the key `compose`, or NULL. */
 static const YamlNode *
 translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
@@ -422,6 +443,8 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
                 ? ""
                 : "stop: 10 s"));
     scenario = overlay(compose, overlay(compose, scenario, extension), own);
+    strip_step_programs(compose, compose_tree_get(scenario, "nodes.groups"));
+    strip_step_programs(compose, compose_tree_get(scenario, "clients"));
     faults = (YamlNode *)compose_tree_get(scenario, "faults");
     if (usual && compose_tree_get(faults, "random") != NULL) {
         compose_tree_put(compose, faults, "random", NULL);

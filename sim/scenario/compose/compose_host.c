@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/scenario/compose/compose_variables.h"
+#include "sim/scenario/scenario_mounts.h"
 
 /* Other variables would make a seed depend on the terminal or the CI job, and
  * put its secrets into run folders. */
@@ -17,7 +18,7 @@
     "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_)\\w*|\\w+_ENV|(\\w+_|PY)?TEST\\w*)$"
 #define OF_STORES                                                              \
     "^(PG[A-Z]+|(DB|DATABASE|POSTGRES|MYSQL|REDIS|MONGO(DB)?)_\\w+)$"
-#define SECRET "TOKEN|SECRET|PASSW|KEY|AUTH|CREDENTIAL|__"
+#define SECRET "TOKEN|SECRET|KEY|AUTH|CREDENTIAL|__"
 #define OF_SESSION                                                             \
     "^(GITHUB|GITLAB|CI|RUNNER|SSH|SEEDBED|DOCKER|BASH)_|DISPLAY|(?i:proxy)"
 #define LOCAL "\\b(localhost|127\\.0\\.0\\.1)\\b"
@@ -37,24 +38,11 @@ static bool
 is_passed(const char *name, const char *value)
 {
     return matches("^[A-Za-z]\\w*$", name) && !matches(OF_SESSION, name) &&
-           g_utf8_validate(value, -1, NULL) &&
+           g_utf8_validate(value, -1, NULL) && !matches(SECRET, name) &&
+           (matches(LOCAL, value) || !matches("://", value)) &&
            (matches(OF_STORES, name) ||
-            (!matches(SECRET, name) &&
+            (!matches("PASSW", name) &&
              (matches(OF_TOOLS, name) || matches(LOCAL, value))));
-}
-
-static bool
-is_within(const char *path, const char *folder)
-{
-    return g_str_has_prefix(path, folder) &&
-           strchr("/", path[strlen(folder)]) != NULL;
-}
-
-static void
-append(Compose *compose, YamlNode *list, const char *text)
-{
-    compose_tree_put(compose, list, NULL,
-                     compose_tree_scalar(compose, list, text));
 }
 
 /* Adds @path and the place that it leads to, unless the tests see them. */
@@ -66,14 +54,15 @@ lend(Compose *compose, YamlNode *lent, const char *here, const char *path)
 
     for (unsigned i = 0; real != NULL && i < 2; i++) {
         const char *one = i == 0 ? real : plain;
-        bool seen = matches(OF_KERNEL, one) || is_within(one, here) ||
+        bool seen = matches(OF_KERNEL, one) ||
+                    scenario_mounts_below(one, here) != NULL ||
                     !g_utf8_validate(one, -1, NULL);
 
         COMPOSE_EACH (other, lent) {
-            seen |= is_within(one, other->text);
+            seen |= scenario_mounts_below(one, other->text) != NULL;
         }
         if (!seen) {
-            append(compose, lent, one);
+            compose_tree_set(compose, lent, NULL, one);
         }
     }
 }
@@ -108,7 +97,7 @@ lend_all(Compose *compose, YamlNode *lent, const char *here,
 
     for (unsigned i = 0; i < G_N_ELEMENTS(usual); i++) {
         if (g_file_test(usual[i], G_FILE_TEST_EXISTS)) {
-            append(compose, lent, usual[i]);
+            compose_tree_set(compose, lent, NULL, usual[i]);
         }
     }
     lend(compose, lent, here, compose_tree_text(variables, "HOME") ?: "");
@@ -157,13 +146,6 @@ find_program(Compose *compose, const char *word, const char *search)
     return NULL;
 }
 
-static void
-set(Compose *compose, const YamlNode *map, const char *key, const char *text)
-{
-    compose_tree_put(compose, (YamlNode *)map, key,
-                     compose_tree_scalar(compose, map, text));
-}
-
 /* Some projects ask for "127.0.0.1 postgres" in /etc/hosts. The name of this
  * machine is left out, so that other machines have the same scenario. */
 static void
@@ -184,7 +166,7 @@ add_local_names(Compose *compose, const YamlNode *hosts)
 
         if (!g_str_has_prefix(name, "localhost") &&
             strcmp(name, g_get_host_name()) != 0) {
-            set(compose, hosts, name, "127.0.0.1");
+            compose_tree_set(compose, hosts, name, "127.0.0.1");
         }
     }
 }
@@ -208,28 +190,29 @@ compose_host_service(Compose *compose, const YamlNode *command)
                       NULL);
     for (char **name = names; *name != NULL; name++) {
         if (is_passed(*name, compose_variables_get(NULL, *name) ?: "")) {
-            set(compose, variables, *name, compose_variables_get(NULL, *name));
+            compose_tree_set(compose, variables, *name,
+                             compose_variables_get(NULL, *name));
         }
     }
     COMPOSE_EACH (word, command) {
         g_auto(GStrv) pair = g_strsplit(word->text, "=", 2);
 
         if (words->count == 0 && matches("^[A-Za-z_]\\w*=", word->text)) {
-            set(compose, variables, pair[0], pair[1]);
+            compose_tree_set(compose, variables, pair[0], pair[1]);
         } else {
-            append(compose, words, word->text);
+            compose_tree_set(compose, words, NULL, word->text);
         }
     }
     /* Go would print the results of a real run from its cache. */
-    set(compose, variables, "GOFLAGS",
-        g_strchomp(compose_tree_printf(compose, "-count=1 %s",
-                                       compose_tree_text(variables, "GOFLAGS")
-                                           ?: "")));
-    set(compose, variables, "PWD", here);
+    compose_tree_set(compose, variables, "GOFLAGS",
+                     g_strchomp(compose_tree_printf(
+                         compose, "-count=1 %s",
+                         compose_tree_text(variables, "GOFLAGS") ?: "")));
+    compose_tree_set(compose, variables, "PWD", here);
     add_local_names(compose, compose_tree_get(node, "extra_hosts"));
-    set(compose, node, "working_dir", here);
-    set(compose, node->items[2]->items[0], "source", here);
-    set(compose, node->items[2]->items[0], "target", here);
+    compose_tree_set(compose, node, "working_dir", here);
+    compose_tree_set(compose, node->items[2]->items[0], "source", here);
+    compose_tree_set(compose, node->items[2]->items[0], "target", here);
     program = words->count > 0
                   ? find_program(compose, words->items[0]->text,
                                  compose_tree_text(variables, "PATH"))
@@ -242,8 +225,9 @@ compose_host_service(Compose *compose, const YamlNode *command)
         lend_all(compose, lent, here, variables, program);
     }
     if (g_file_test(git, G_FILE_TEST_EXISTS)) { /* a bind mount lacks it */
-        append(compose, lent, git);
-        set(compose, compose_tree_get(node, "x-seedbed.mounts"), git, "noexec");
+        compose_tree_set(compose, lent, NULL, git);
+        compose_tree_set(compose, compose_tree_get(node, "x-seedbed.mounts"),
+                         git, "noexec");
     }
     return node;
 }

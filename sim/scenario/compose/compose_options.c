@@ -68,16 +68,19 @@ end_of_options(GPtrArray *words)
     return at;
 }
 
-/* Returns true if @word names a scenario or a folder, and so no program. */
+/* Returns true if @word names a scenario or, with @folder, a folder. */
 static bool
-is_operand(const char *word)
+is_operand(const char *word, bool folder)
 {
     g_autofree char *path = catalogue_find(word);
 
+    if (g_file_test(path, G_FILE_TEST_IS_DIR)) {
+        return folder;
+    }
     return g_regex_match_simple("\\.(ya?ml|json)$", path, G_REGEX_RAW, 0) ||
-           g_file_test(path, g_file_test(path, G_FILE_TEST_IS_EXECUTABLE)
-                                 ? G_FILE_TEST_IS_DIR
-                                 : G_FILE_TEST_EXISTS);
+           (g_file_test(path, G_FILE_TEST_EXISTS) &&
+            !g_str_has_suffix(path, ".sh") &&
+            !g_file_test(path, G_FILE_TEST_IS_EXECUTABLE));
 }
 
 void
@@ -88,7 +91,9 @@ compose_options_take_command(GPtrArray *words)
     char **command = (char **)words->pdata + words->len - count;
     char *set;
 
-    if (count == 0 || (count == 1 && is_operand(*command))) {
+    if (count == 0 ||
+        (count == 1 &&
+         is_operand(*command, strcmp(words->pdata[0], "retest") == 0))) {
         return;
     }
     set = set_list("command", command, count);

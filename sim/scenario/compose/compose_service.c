@@ -502,17 +502,10 @@ compose_service_translate(ComposeService *service)
     add_waits(service);
     if (!service->tests) {
         add_stop(service);
+    }
+    if (!service->tests || get(service, "x-seedbed.exec") != NULL) {
         add_health(service);
         add_restart(service);
-    } else if (get(service, "x-seedbed.exec") != NULL) {
-        ComposeService server = *service;
-
-        server.group = compose_tree_new(compose, node, YAML_KIND_MAP);
-        add_restart(&server);
-        put(service, "restart", compose_tree_get(server.group, "restart"));
-        put(service, "restart_max",
-            compose_tree_get(server.group, "restart_max"));
-        add_health(service);
     }
     add_limits(service);
 }

@@ -12,6 +12,7 @@ typedef struct ComposeService {
     const YamlNode *services; /* all that run */
     const YamlNode *node;     /* this one; its key is its name */
     const char *tests_name;   /* the service that runs the tests, or NULL */
+    bool tests_command;       /* that service was made for a command */
     bool tests;               /* it becomes a group of clients */
     bool awaits_image;        /* for a health check that only an image has */
     YamlNode *group;          /* the result */

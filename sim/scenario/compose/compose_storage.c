@@ -7,6 +7,7 @@
 
 #include "sim/image/image.h"
 #include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/scenario_mounts.h"
 
 #define DEPTH_MAX 8u /* of volumes_from */
@@ -15,13 +16,6 @@ static const char *
 text(const YamlNode *node, const char *key)
 {
     return compose_tree_text(node, key) ?: "";
-}
-
-static void
-set(Compose *compose, YamlNode *mount, const char *key, const char *value)
-{
-    compose_tree_put(compose, mount, key,
-                     compose_tree_scalar(compose, mount, value));
 }
 
 static const char *
@@ -88,10 +82,11 @@ resolve(const ComposeService *service, const YamlNode *node, YamlNode *mount)
             type = "bind";
             source = compose_tree_printf(
                 compose, "%s%s", text(volume, "driver_opts.device"), inner);
-            set(compose, mount, "source", source);
+            compose_tree_set(compose, mount, "source", source);
         } else if (strcmp(text(volume, "driver_opts.type"), "tmpfs") == 0) {
             type = "tmpfs";
-            set(compose, mount, "options",
+            compose_tree_set(
+                compose, mount, "options",
                 compose_tree_printf(compose, "exec,mode=1777,%s", options));
         } else if (compose_tree_get(volume, "driver_opts") != NULL) {
             compose_keys_note(compose, "volumes.driver_opts");
@@ -101,10 +96,11 @@ resolve(const ComposeService *service, const YamlNode *node, YamlNode *mount)
             compose_tree_printf(compose, "%s%s", node->key, mount->key), "/,",
             '+');
     }
-    set(compose, mount, "type", type);
-    set(compose, mount, "storage",
-        strcmp(type, "bind") == 0 ? compose_storage_host_path(compose, source)
-                                  : storage);
+    compose_tree_set(compose, mount, "type", type);
+    compose_tree_set(compose, mount, "storage",
+                     strcmp(type, "bind") == 0
+                         ? compose_storage_host_path(compose, source)
+                         : storage);
 }
 
 /* volumes_from also takes the volumes that only the image declares. If the
@@ -115,10 +111,7 @@ add_image_volumes(const ComposeService *service, const YamlNode *node,
 {
     Compose *compose = service->compose;
     const Image *image =
-        image_get(compose_tree_text(node, "image")
-                      ?: compose_tree_printf(compose, "%s-%s",
-                                             service->project->name, node->key),
-                  NULL);
+        image_get(text(compose_service_image(service, node), ""), NULL);
 
     for (char **at = image ? image->volumes : NULL; at && *at; at++) {
         const char *target = absolute(compose, *at, "/");
@@ -157,7 +150,7 @@ mounts_of(const ComposeService *service, const YamlNode *node, unsigned depth)
                     : NULL;
 
             if (mount != NULL && g_str_has_suffix(item->text, ":ro")) {
-                set(compose, mount, "read_only", "true");
+                compose_tree_set(compose, mount, "read_only", "true");
             }
         }
     }
@@ -191,6 +184,33 @@ overlaps(const YamlNode *inner, const YamlNode *outer, bool together)
            !compose_tree_flag(outer, "read_only", false);
 }
 
+/* Returns true if @mount has the data of a ready-made server, which others only
+ * enclose with the project's folder. On its own disk it can lose power. */
+static bool
+is_enclosed_data(const ComposeService *service, const YamlNode *all,
+                 const YamlNode *mount)
+{
+    const char *storage = text(mount, "storage");
+    unsigned users = 0;
+
+    COMPOSE_EACH (mounts, all) {
+        const YamlNode *node =
+            compose_tree_named(service->services, mounts->key);
+
+        COMPOSE_EACH (other, mounts) {
+            if (scenario_mounts_below(text(other, "storage"), storage)) {
+                users += compose_service_count(service->compose, node) +
+                         (compose_tree_get(node, "build") != NULL);
+            }
+        }
+    }
+    return users == 1 && *storage == '/' && !service->tests &&
+           !compose_tree_flag(mount, "read_only", false) &&
+           g_regex_match_simple(
+               "^/(var/lib|data|bitnami)(/|$)|^/usr/share/\\w+/data$",
+               mount->key, G_REGEX_RAW, 0);
+}
+
 /* @all has the mounts of each service that has replicas. */
 static const char *
 shared_name(const ComposeService *service, const YamlNode *all,
@@ -199,7 +219,7 @@ shared_name(const ComposeService *service, const YamlNode *all,
     const char *storage = text(mount, "storage"), *rest = NULL;
     /* A volume copies a file only when it is written. It has no power loss,
      * which the tests do not get anyway. */
-    bool shared = service->tests && *storage == '/' &&
+    bool shared = service->tests && service->tests_command && *storage == '/' &&
                   !compose_tree_flag(mount, "read_only", false),
          single = compose_service_count(service->compose, service->node) == 1;
     unsigned number = 0, outermost = 0;
@@ -223,6 +243,14 @@ shared_name(const ComposeService *service, const YamlNode *all,
             }
         }
     }
+    if (shared && is_enclosed_data(service, all, mount)) {
+        compose_keys_note(
+            service->compose,
+            compose_tree_printf(service->compose,
+                                "that others see what %s writes to %s",
+                                service->node->key, mount->key));
+        return NULL;
+    }
     return !shared ? NULL
            : *storage != '/'
                ? storage
@@ -244,8 +272,8 @@ compose_storage_mounts(const ComposeService *service)
         }
     }
     for (unsigned i = 0; i < mounts->count; i++) {
-        set(compose, mounts->items[i], "shared",
-            shared_name(service, all, mounts->items[i]));
+        compose_tree_set(compose, mounts->items[i], "shared",
+                         shared_name(service, all, mounts->items[i]));
     }
     return mounts;
 }

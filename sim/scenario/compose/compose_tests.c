@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "sim/scenario/compose/compose_host.h"
+#include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/scenario_keys.h"
 
 /* Returns the service that @name names, or NULL. */
 static const YamlNode *
@@ -26,20 +28,41 @@ find(const ComposeService *service, const YamlNode *name)
     return found;
 }
 
-/* Removes those of the space-separated @keys from @map, which may be NULL. With
- * @others, removes all other keys. */
+/* Removes the space-separated @keys from @map, which may be NULL. */
 static void
-drop(Compose *compose, const YamlNode *map, const char *keys, bool others)
+drop(Compose *compose, const YamlNode *map, const char *keys)
 {
     g_auto(GStrv) names = g_strsplit(keys, " ", -1);
 
+    for (char **name = names;
+         map != NULL && map->kind == YAML_KIND_MAP && *name != NULL; name++) {
+        compose_tree_put(compose, (YamlNode *)map, *name, NULL);
+    }
+}
+
+/* Removes the keys that clients lack from @map, a part of x-seedbed at @path.
+ * With @lost, no other container has them. */
+static void
+keep_for_client(Compose *compose, const YamlNode *map, const char *path,
+                bool lost)
+{
     for (unsigned i = map != NULL && map->kind == YAML_KIND_MAP ? map->count
                                                                 : 0;
          i-- > 0;) {
-        const char *key = map->items[i]->key;
+        const YamlNode *item = map->items[i];
+        const char *key = compose_tree_printf(compose, "%s%s", path, item->key);
+        int match = scenario_keys_match(SCENARIO_CLIENTS, key);
 
-        if (g_strv_contains((const char *const *)names, key) != others) {
-            compose_tree_put(compose, (YamlNode *)map, key, NULL);
+        if (match == 1) {
+            keep_for_client(compose, item,
+                            compose_tree_printf(compose, "%s.", key), lost);
+        } else if (match == 0) {
+            drop(compose, map, item->key);
+            if (lost) {
+                compose_keys_note(
+                    compose,
+                    compose_tree_printf(compose, COMPOSE_EXTENSION ".%s", key));
+            }
         }
     }
 }
@@ -49,7 +72,7 @@ leave_out(Compose *compose, YamlNode *services, const char *name)
 {
     compose_tree_put(compose, services, name, NULL);
     COMPOSE_EACH (node, services) {
-        drop(compose, compose_tree_get(node, "depends_on"), name, false);
+        drop(compose, compose_tree_get(node, "depends_on"), name);
         COMPOSE_EACH (link, compose_tree_get(node, "links")) {
             if (g_str_has_prefix(link->text, name) &&
                 strcspn(link->text, ":") == strlen(name)) {
@@ -77,7 +100,7 @@ serves(const YamlNode *services, const YamlNode *node)
 static void
 set_count(Compose *compose, YamlNode *node, unsigned count)
 {
-    drop(compose, compose_tree_get(node, "deploy"), "replicas", false);
+    drop(compose, compose_tree_get(node, "deploy"), "replicas");
     compose_tree_put(compose, node, "scale",
                      compose_tree_yaml(compose, node, "%u", count));
 }
@@ -85,18 +108,23 @@ set_count(Compose *compose, YamlNode *node, unsigned count)
 /* Returns one more container of @node. If @beside, @node runs too, and keeps
  * its names and ports. */
 static YamlNode *
-container_of(const ComposeService *service, const YamlNode *node, bool beside)
+container_of(const ComposeService *service, const YamlNode *node, bool exec,
+             bool beside)
 {
     Compose *compose = service->compose;
     YamlNode *copy = compose_tree_copy(compose, node, NULL);
+    const YamlNode *own = compose_tree_get(copy, COMPOSE_EXTENSION);
 
     set_count(compose, copy, 1);
-    drop(compose, compose_tree_get(copy, COMPOSE_EXTENSION),
-         "image tests keep variables share copy texts", true);
+    keep_for_client(compose, own, "", !beside);
+    drop(compose, own, exec ? "count" : "count log health restart");
     if (beside) {
-        drop(compose, copy, "ports container_name hostname", false);
+        drop(compose, copy, "ports hostname");
+        compose_tree_set(compose, copy, "container_name",
+                         exec ? node->key : NULL);
         COMPOSE_EACH (network, compose_tree_get(copy, "networks")) {
-            drop(compose, network, "aliases ipv4_address ipv6_address", false);
+            drop(compose, network, "ipv4_address ipv6_address");
+            drop(compose, network, exec ? "" : "aliases");
         }
         compose_tree_put(compose, copy, "image",
                          compose_service_image(service, node));
@@ -119,7 +147,7 @@ add_tests(const ComposeService *service, YamlNode *services,
         running != NULL ? compose_service_count(compose, running) : 0;
     bool beside = exec ? count > 1
                        : count > 0 && command != NULL && serves(services, node);
-    YamlNode *tests = node != NULL ? container_of(service, node, beside)
+    YamlNode *tests = node != NULL ? container_of(service, node, exec, beside)
                                    : compose_host_service(compose, command);
     YamlNode *keys =
         compose_tree_yaml(compose, tests, COMPOSE_EXTENSION ": {%s}",
@@ -194,10 +222,10 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
     if (compose->error != NULL || (way == NULL && command == NULL)) {
         return;
     }
-    service->tests_name =
-        way != NULL && strcmp(way->key, "tests") == 0
-            ? node->key
-            : add_tests(service, services, way, node, command);
+    service->tests_command = way == NULL || strcmp(way->key, "tests") != 0;
+    service->tests_name = service->tests_command
+                              ? add_tests(service, services, way, node, command)
+                              : node->key;
     /* The tests are a copy of the service as the project has it. */
     COMPOSE_EACH (name, compose_tree_get(settings, "without")) {
         if (strcmp(name->text, service->tests_name) != 0) {

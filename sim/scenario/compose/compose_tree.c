@@ -167,6 +167,14 @@ compose_tree_put(Compose *compose, YamlNode *node, const char *key,
     return twin;
 }
 
+void
+compose_tree_set(Compose *compose, const YamlNode *node, const char *key,
+                 const char *text)
+{
+    compose_tree_put(compose, (YamlNode *)node, key,
+                     compose_tree_scalar(compose, node, text));
+}
+
 const YamlNode *
 compose_tree_merge(Compose *compose, const YamlNode *base, const YamlNode *over,
                    bool joins)

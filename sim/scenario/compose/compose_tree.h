@@ -57,6 +57,9 @@ YamlNode *compose_tree_copy(Compose *compose, const YamlNode *node,
  * it. Returns the copy. If @value is NULL, @key is removed. */
 YamlNode *compose_tree_put(Compose *compose, YamlNode *node, const char *key,
                            const YamlNode *value);
+/* The same for a scalar @text, which may be NULL. */
+void compose_tree_set(Compose *compose, const YamlNode *node, const char *key,
+                      const char *text);
 /* Returns @over on top of @base. Maps are merged by key, and lists are joined
  * if @joins. Any other value of @over, or one with a tag, replaces @base. */
 const YamlNode *compose_tree_merge(Compose *compose, const YamlNode *base,

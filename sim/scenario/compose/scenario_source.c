@@ -132,7 +132,8 @@ load(const char *path, const char *const *sets, unsigned set_count,
         if (compose_takes_set(sets[i])) {
             g_set_error(error, YAML_TREE_ERROR, 0,
                         "%s: found a scenario without the key compose, "
-                        "expected a Compose file for --tests or --set compose",
+                        "expected a Compose file for a test command, "
+                        "--tests or --set compose",
                         path);
             g_clear_pointer(&tree, yaml_tree_free);
         }

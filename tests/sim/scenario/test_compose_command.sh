@@ -56,6 +56,13 @@ for day in 260305 490101; do
 done
 expect 0 "$seedbed" translate --without ui -- true
 says '^date: "2026-03-06"'
+echo 'services: {db: {volumes: ["./data:/data", "./up:/up"]}}' >compose.override.yaml
+mkdir true
+expect 0 env DB_TOKEN=hidden DB_URL=pg://a:hidden@example.org "$seedbed" translate -- true
+says '/up"?: "[a-z,]*volume=' && says_not '/data"?: "[a-z,]*volume=|hidden' && says 'what db writes to /data'
+echo 'services: {api: {x-seedbed: {log: {violation: PANIC, leader: x}}}}' >compose.override.yaml
+expect 0 "$seedbed" translate --exec api -- true
+says PANIC && says 'x-seedbed.log.leader'
 
 echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
 if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
@@ -114,7 +121,7 @@ expect 0 "$seedbed" verify $calm --exec api -- sh -c \
 expect 1 env RESTART=always "$seedbed" run $calm --exec api -- false
 # The end of the server is no pass, and tests outlive its restart.
 quit='/srv/ask localhost/7000 quit; sleep 9; grep xx /var/tmp/starts'
-expect 1 "$seedbed" run $calm --exec api -- sh -c "$quit"
+expect 1 env RESTART=on-failure "$seedbed" run $calm --exec api -- sh -c "$quit"
 expect 0 env RESTART=always "$seedbed" run $calm --exec api -- sh -c "$quit"
 
 # Faults meet the tests, also after a snapshot.
