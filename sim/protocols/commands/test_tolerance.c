@@ -16,9 +16,9 @@
 
 /* What a request has to do with the failed tests. */
 typedef struct Owners {
-    const TestCase *excused; /* the one that it has excused, or NULL */
-    bool any;                /* one ran at its time */
-    bool abandoned;          /* one has ended before the answer came */
+    const TestCase *excused;  /* the one that it has excused, or NULL */
+    const TestCase *youngest; /* the last to begin that ran then, or NULL */
+    bool abandoned;           /* one has ended before the answer came */
     bool needed; /* a later test has missed what it was to prepare */
 } Owners;
 
@@ -266,18 +266,24 @@ outlasts(const LoggedRequest *request, const TestCase *test)
 }
 
 /* Takes the last error within the times of @span, which the next test would
- * otherwise seem to share. With @stray, no failed test may have run then. */
+ * otherwise seem to share. With @stray, no failed test may have run then.
+ * Tests that end together ran in parallel, and a shorter one has fewer errors
+ * to choose from. So a first pass leaves those errors to it. */
 static bool
 take_error(const Judging *judging, const TestCase *span, bool stray)
 {
-    for (unsigned i = judging->all->len; i-- > 0;) {
+    for (unsigned turn = 2 * judging->all->len; turn-- > 0;) {
+        unsigned i = turn % judging->all->len;
         const LoggedRequest *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
+        const TestCase *other = owners->youngest;
+        bool yields = turn != i && other != NULL &&
+                      other->ended == span->ended && other->began > span->began;
 
-        if (is_during(request, span) &&
+        if (!yields && is_during(request, span) &&
             (is_unrepaired(request, span) ||
              (stray && outlasts(request, judging->test))) &&
-            !(stray && owners->any) && owners->excused == NULL &&
+            !(stray && owners->youngest != NULL) && owners->excused == NULL &&
             excuse(judging, "", request)) {
             owners->excused = judging->test;
             return true;
@@ -618,7 +624,9 @@ note_owner(Judging *judging, const TestCase *test)
         Owners *owners = &judging->owners[i];
 
         if (is_during(request, test)) {
-            owners->any = true;
+            if (!owners->youngest || test->began > owners->youngest->began) {
+                owners->youngest = test;
+            }
             owners->abandoned |= is_abandoned(request, test);
         }
     }
