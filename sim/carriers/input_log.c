@@ -8,7 +8,8 @@
 
 #define BYTES_MAX ((uint64_t)256 << 20)
 
-/* In the file, Mailbox.points, Mailbox.hosts and the input's bytes follow it. */
+/* In the file, Mailbox.points, Mailbox.hosts and the input's bytes follow
+ * it. */
 typedef struct Entry {
     Input input;
     bool disk_full;

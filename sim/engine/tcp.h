@@ -92,9 +92,9 @@ void tcp_unblock(Cell *cell);
 void tcp_forget_blocked(Cell *cell);
 void tcp_free(Cell *cell);
 
-/* The fault drop-idle with the number @line begins, and ends. Only the world may
- * call these, because they reach both ends. The first returns true if it has
- * found a connection that was silent for @time. */
+/* The fault drop-idle with the number @line begins, and ends. Only the world
+ * may call these, because they reach both ends. The first returns true if it
+ * has found a connection that was silent for @time. */
 bool tcp_idle_drop(Cell *cell, unsigned line, SimTime time);
 void tcp_idle_end_silence(Cell *cell, unsigned line);
 

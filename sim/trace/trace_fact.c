@@ -10,10 +10,15 @@
 #include "sim/engine/tcp.h"
 #include "sim/trace/trace_talk.h"
 
-/* What was sent to a dead node, by ChunkKind; 0: a datagram. */
-static const char *const pieces[] = {
-    "what", [CHUNK_SYN] = "a syn that", [CHUNK_SYN_ACK] = "a syn-ack that",
-    [CHUNK_DATA] = "what", [CHUNK_FIN] = "a fin that"};
+/* A dropped packet, by ChunkKind; 0: a datagram. */
+static const char *const pieces[] = {"what",
+                                     [CHUNK_SYN] = "a syn that",
+                                     [CHUNK_SYN_ACK] = "a syn-ack that",
+                                     [CHUNK_DATA] = "what",
+                                     [CHUNK_FIN] = "a fin that",
+                                     [CHUNK_ACK] = "an ack that",
+                                     [CHUNK_PROBE] = "a probe that",
+                                     [CHUNK_RESET] = "a reset that"};
 
 static const char *const blocks[] = {
     [FACT_BLOCK_NONE] = "unblocked",
@@ -120,7 +125,7 @@ trace_fact_print(TraceLine *line, const Fact *fact)
         break;
     case FACT_DROP:
         g_string_append_printf(out, "drop %s came from ",
-                               pieces[MIN(fact->chunk_kind, CHUNK_FIN)]);
+                               pieces[MIN(fact->chunk_kind, CHUNK_RESET)]);
         trace_line_peer_message(line, link_peer(fact->link), fact->message);
         break;
     case FACT_HELD:

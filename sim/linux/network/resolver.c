@@ -19,8 +19,8 @@
 #define TTL        600u
 #define TTL_MOVING 30u
 
-/* Docker asks other servers before it gives up. The time also lets observers see
- * which test has asked. */
+/* Docker asks other servers before it gives up. The time also lets observers
+ * see which test has asked. */
 #define FAILURE_TIME SIM_MS
 
 typedef struct Reply {
@@ -39,8 +39,8 @@ resolver_restart(void)
     restarted = true;
 }
 
-/* Some servers end if a name is missing at their start. Compose would start them
- * after their dependencies, but a fault starts them at any time. */
+/* Some servers end if a name is missing at their start. Compose would start
+ * them after their dependencies, but a fault starts them at any time. */
 static bool
 is_spared(void)
 {

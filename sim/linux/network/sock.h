@@ -379,8 +379,8 @@ Sock *sock_tcp_admit(Sock *listener, const SockAddress *local,
                      const SockAddress *remote);
 /* Returns the addresses of a connecting socket as its listener sees them. */
 Forwarding sock_tcp_way(const Sock *sock);
-/* Call it after a reset. Returns true if @sock now connects to another host that
- * may have its listener. */
+/* Call it after a reset. Returns true if @sock now connects to another host
+ * that may have its listener. */
 bool sock_tcp_try_next(Sock *sock);
 /* These handle a FIN and a reset. */
 void sock_on_end(Sock *sock);

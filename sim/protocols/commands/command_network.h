@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings that tell a kernel the names, addresses and ports of all hosts. */
+/* The settings that tell a kernel the names, addresses and ports of all
+ * hosts. */
 #ifndef SEEDBED_COMMAND_NETWORK_H
 #define SEEDBED_COMMAND_NETWORK_H
 

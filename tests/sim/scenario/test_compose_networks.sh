@@ -220,7 +220,7 @@ for containers in true false; do
         --set network.containers=$containers >/dev/null || :
     grep -q 'kind: partition' run/scenario.yaml || fail "no faults"
     grep -qE 'kind: (dns|segment)' run/scenario.yaml && has=true || has=false
-    [ $has = $containers ] || fail "all, with containers: $containers"
+    [ "$has" = $containers ] || fail "all, with containers: $containers"
 done
 
 # Replicas get a new image one by one. Only a node with a volume keeps files.
