@@ -228,7 +228,7 @@ plan_read_fault(ScenarioReader *reader, const YamlNode *node, Fault *fault)
                            fault->amount, fault->period);
     fault->line = node->line;
     if (plan_read_stops(fault->kind) && fault->amount == 0) {
-        fault->amount = FAULT_STOP_TIME;
+        fault->amount = reader->stop_time ?: FAULT_STOP_TIME;
     }
     return good;
 }

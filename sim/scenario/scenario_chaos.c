@@ -85,7 +85,8 @@ read_rate(ScenarioReader *reader, const YamlNode *node, FaultRate *rate)
         rate->nodes = g_strdup(usual);
     }
     if (plan_read_stops(rate->kind) && rate->amount_max == 0) {
-        rate->amount_min = rate->amount_max = FAULT_STOP_TIME;
+        rate->amount_min = rate->amount_max =
+            reader->stop_time ?: FAULT_STOP_TIME;
     }
     return true;
 }

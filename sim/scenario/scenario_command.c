@@ -455,6 +455,9 @@ scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
         g_string_assign(reader->path, group->path);
         good = read_group(&keys, scenario, group->program, commands == 0,
                           &group->command);
+        if (group->command.like_docker) {
+            reader->stop_time = SCENARIO_CONTAINER_GRACE;
+        }
         scenario->expect.maelstrom |= group->command.maelstrom != NULL;
         if (good && group->command.text != NULL) {
             good = has_none_of(

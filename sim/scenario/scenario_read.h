@@ -16,6 +16,7 @@ typedef struct ScenarioReader {
     DistributionFiles *files; /* for netem words; NULL: none */
     FaultKind kind;           /* the last one read, for the amounts after it */
     GError **error;
+    int64_t stop_time; /* 0, or what replaces FAULT_STOP_TIME */
 } ScenarioReader;
 
 /* Begins with paths below @path ("" or "clients."). */

@@ -17,6 +17,7 @@
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/setting_readers.h"
+#include "sim/linux/files/volume.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 
@@ -27,7 +28,8 @@ typedef struct Usage {
 } Usage;
 
 static uint64_t limit;
-static int64_t room; /* bytes that are certainly free */
+static uint64_t in_files; /* bytes in tmpfs at the last check */
+static int64_t room;      /* bytes that are certainly free */
 static bool
     doubted; /* the shares have exceeded the limit since the last kill */
 static int first_real_process;
@@ -145,7 +147,7 @@ enforce(void)
             largest = one;
         }
     }
-    sum = MAX(sum, most);
+    sum = MAX(sum, most) + in_files;
     if (largest != NULL && sum > limit) {
         state(largest, true);
         TAILQ_FOREACH (one, &thread_processes, link) {
@@ -156,7 +158,9 @@ enforce(void)
     } else if (largest != NULL && shares > limit && !doubted) {
         state(largest, false);
     }
-    room = (int64_t)limit - (int64_t)MAX(sum, doubted ? 0 : shares);
+    room = largest == NULL
+               ? 0
+               : (int64_t)limit - (int64_t)MAX(sum, doubted ? 0 : shares);
 }
 
 /* Runs in the real process of @here. After a fork, that counts from 0. */
@@ -171,6 +175,8 @@ check(Space *here)
     here->faults_of = here->real_process;
     assert(here->faults >= before);
     room -= (here->faults - before) * (long)BASE_PAGE;
+    room -= (int64_t)(volume_memory.used - MIN(volume_memory.used, in_files));
+    in_files = volume_memory.used;
     while (room < 0) {
         enforce();
     }
@@ -187,6 +193,14 @@ memory_limit_before_call(long number)
         if (thread_is_killed(thread_current->process)) {
             life_end_process(SIGKILL);
         }
+    }
+}
+
+void
+memory_limit_populate(uintptr_t start, size_t size)
+{
+    for (size_t at = 0; at < MIN(size, limit); at += BASE_PAGE) {
+        *(volatile char *)(start + at) = 0;
     }
 }
 

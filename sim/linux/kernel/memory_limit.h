@@ -12,5 +12,7 @@ void memory_limit_start(void);
 void memory_limit_before_call(long number);
 /* Call it before the current space is forked into @copy. */
 void memory_limit_fork(Space *copy);
+/* Lets the pages of a new anonymous mapping count. */
+void memory_limit_populate(uintptr_t start, size_t size);
 
 #endif

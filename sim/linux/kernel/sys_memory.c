@@ -12,6 +12,7 @@
 #include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/store_watch.h"
 
 /* Linux refuses lower addresses, by default. */
@@ -236,6 +237,10 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
     result = real_file_map(start, size, protection, shared,
                            anonymous != NULL ? anonymous->real : real, offset);
     if (result >= 0) {
+        if ((flags & MAP_POPULATE) && (protection & PROT_WRITE) &&
+            file == NULL) {
+            memory_limit_populate(start, size);
+        }
         areas_mark(areas_current(), start, size, true);
         mappings_add(&areas_current()->mappings,
                      (Mapping){start, start + size, protection, shared,

@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The current folder is a bind mount, so a run folder stores it. Toolchains are
+/* The project is a bind mount, so a run folder stores it. Toolchains are
  * too large for that, and are only lent. */
 #include "sim/scenario/compose/compose_host.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/scenario/compose/compose_stale.h"
 #include "sim/scenario/compose/compose_variables.h"
 #include "sim/scenario/scenario_mounts.h"
 
 /* Other variables would make a seed depend on the terminal or the CI job, and
  * put its secrets into run folders. */
 #define OF_TOOLS                                                               \
-    "^(PATH|HOME|LANG|LC_ALL|TZ|CI|CC|CXX|LD_LIBRARY_PATH|CLASSPATH|"          \
-    "\\w+_(HOME|ROOT|OPTS|OPTIONS)|CONDA_PREFIX|NODE_PATH|GO[A-Z0-9]+|"        \
+    "^(PATH|HOME|CI|CC|CXX|LD_LIBRARY_PATH|CLASSPATH|"                         \
+    "\\w+_(HOME|ROOT|OPTS)|CONDA_PREFIX|NODE_(PATH|OPTIONS)|GO[A-Z0-9]+|"      \
     "(CGO_|PYTHON|PYENV_|RUBY|RBENV_|GEM_|BUNDLE_|RUST|CARGO_|ASDF_|PERL|PHP|" \
-    "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_)\\w*|\\w+_ENV|(\\w+_|PY)?TEST\\w*)$"
+    "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_)\\w*|\\w+_ENV|"                       \
+    "(\\w+_|PY)?(TEST|INTEGRATION|E2E)\\w*|(RUN|SKIP|JAVA)_\\w+)$"
 #define OF_STORES                                                              \
     "^(PG[A-Z]+|(DB|DATABASE|POSTGRES|MYSQL|REDIS|MONGO(DB)?)_\\w+)$"
 #define SECRET "TOKEN|SECRET|KEY|AUTH|CREDENTIAL|__"
@@ -93,7 +95,6 @@ lend_all(Compose *compose, YamlNode *lent, const char *here,
                                  "/nix", "/snap"};
     g_autofree char *real = realpath(program, NULL),
                     *folder = g_path_get_dirname(program);
-    g_autofree char *above = g_strdup(here);
 
     for (unsigned i = 0; i < G_N_ELEMENTS(usual); i++) {
         if (g_file_test(usual[i], G_FILE_TEST_EXISTS)) {
@@ -101,13 +102,6 @@ lend_all(Compose *compose, YamlNode *lent, const char *here,
         }
     }
     lend(compose, lent, here, compose_tree_text(variables, "HOME") ?: "");
-    for (char *end; (end = strrchr(above, '/')) != above;) {
-        *end = '\0';
-        if (g_file_test(compose_tree_path(compose, above, ".git"),
-                        G_FILE_TEST_EXISTS)) {
-            lend(compose, lent, here, above);
-        }
-    }
     COMPOSE_EACH (variable, variables) {
         g_auto(GStrv) paths = g_strsplit(variable->text, ":", -1);
 
@@ -171,19 +165,37 @@ add_local_names(Compose *compose, const YamlNode *hosts)
     }
 }
 
+/* Returns the top of the Git repository around @here, or else @here. */
+static const char *
+top_of(Compose *compose, const char *here)
+{
+    char *top = compose_tree_printf(compose, "%s", here);
+
+    for (; scenario_mounts_below(g_get_home_dir(), top) == NULL && *top != '\0';
+         *strrchr(top, '/') = '\0') {
+        if (g_file_test(compose_tree_path(compose, top, ".git"),
+                        G_FILE_TEST_EXISTS)) {
+            return top;
+        }
+    }
+    return here;
+}
+
 YamlNode *
 compose_host_service(Compose *compose, const YamlNode *command)
 {
-    YamlNode *node = compose_tree_yaml(
-        compose, command,
-        "{command: [], environment: {}, volumes: [{type: bind}], user: node, "
-        "network_mode: host, extra_hosts: {}, "
-        "x-seedbed: {lend: [], mounts: {}}}");
+    YamlNode *node =
+        compose_tree_yaml(compose, command,
+                          "{command: [], environment: {LANG: C.UTF-8}, "
+                          "volumes: [{type: bind}], user: node, "
+                          "network_mode: host, extra_hosts: {}, "
+                          "x-seedbed: {lend: [], mounts: {}}}");
     YamlNode *words = node->items[0], *variables = node->items[1];
     YamlNode *lent = (YamlNode *)compose_tree_get(node, "x-seedbed.lend");
     const char *here = compose_tree_keep(compose, realpath(".", NULL)) ?: "/";
     g_auto(GStrv) names = g_listenv();
-    const char *git = compose_tree_path(compose, here, ".git"), *program;
+    const char *top = top_of(compose, here);
+    const char *git = compose_tree_path(compose, top, ".git"), *program;
 
     g_assert(command->count > 0);
     g_qsort_with_data(names, (int)g_strv_length(names), sizeof *names, by_text,
@@ -211,8 +223,8 @@ compose_host_service(Compose *compose, const YamlNode *command)
     compose_tree_set(compose, variables, "PWD", here);
     add_local_names(compose, compose_tree_get(node, "extra_hosts"));
     compose_tree_set(compose, node, "working_dir", here);
-    compose_tree_set(compose, node->items[2]->items[0], "source", here);
-    compose_tree_set(compose, node->items[2]->items[0], "target", here);
+    compose_tree_set(compose, node->items[2]->items[0], "source", top);
+    compose_tree_set(compose, node->items[2]->items[0], "target", top);
     program = words->count > 0
                   ? find_program(compose, words->items[0]->text,
                                  compose_tree_text(variables, "PATH"))
@@ -221,8 +233,16 @@ compose_host_service(Compose *compose, const YamlNode *command)
         compose_tree_expect(
             compose, words->count > 0 ? words->items[0] : command,
             "a program of this machine, or --run SERVICE for one of an image");
+    } else if (strcmp(g_get_home_dir(), here) == 0) {
+        compose_tree_fail(
+            compose, command,
+            "found %s as the current folder, expected that of a project; "
+            "run folders would store all your files",
+            here);
     } else {
-        lend_all(compose, lent, here, variables, program);
+        lend_all(compose, lent, top, variables, program);
+        compose_tree_put(compose, node, "command",
+                         compose_stale_touch(compose, top, words));
     }
     if (g_file_test(git, G_FILE_TEST_EXISTS)) { /* a bind mount lacks it */
         compose_tree_set(compose, lent, NULL, git);

@@ -153,21 +153,43 @@ add_file(ComposeService *service, const char *key, const YamlNode *place,
                      target, value);
 }
 
+/* Returns true for a JUnit file, a run or sweep folder, and with @outer for a
+ * folder that has nothing but such folders. */
+static bool
+is_result(Compose *compose, const char *path, bool outer)
+{
+    static const char *const signs[] = {"results.sqlite", "host_files.txt"};
+    g_autoptr(GDir) entries = outer ? g_dir_open(path, 0, NULL) : NULL;
+    g_autofree char *text = NULL;
+    const char *name = entries != NULL ? g_dir_read_name(entries) : NULL;
+    bool found = name != NULL;
+
+    for (; found && name != NULL; name = g_dir_read_name(entries)) {
+        found =
+            is_result(compose, compose_tree_path(compose, path, name), false);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
+        found |= g_file_test(compose_tree_path(compose, path, signs[i]),
+                             G_FILE_TEST_EXISTS);
+    }
+    return found ||
+           (outer && g_str_has_suffix(path, ".xml") &&
+            g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
+            g_file_get_contents(path, &text, NULL, NULL) &&
+            strstr(text, "?>\n<testsuites>\n<testsuite name=") != NULL);
+}
+
 /* Returns true if @path may change while Seedbed runs in its folder, and no
  * service needs it: Git's folder, known failures, or results of Seedbed. */
 static bool
 is_left_out(Compose *compose, const char *folder, const char *name)
 {
-    static const char *const signs[] = {"results.sqlite", "host_files.txt"};
     const char *path = compose_tree_path(compose, folder, name);
     bool found = g_regex_match_simple("^(\\.git|out|seedbed-known\\.ya?ml)$",
                                       name, G_REGEX_RAW, 0);
     struct stat file, output;
 
-    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
-        found |= g_file_test(compose_tree_path(compose, path, signs[i]),
-                             G_FILE_TEST_EXISTS);
-    }
+    found = found || is_result(compose, path, true);
     for (int fd = 1; fd <= 2 && stat(path, &file) == 0; fd++) {
         found |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
                  output.st_ino == file.st_ino;

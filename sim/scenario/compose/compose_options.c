@@ -106,6 +106,7 @@ compose_options_take(GPtrArray *words)
 {
     g_autoptr(GPtrArray) sets = g_ptr_array_new();
     char *first = NULL;
+    unsigned end;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(options); i++) {
         g_auto(GStrv) values =
@@ -125,8 +126,12 @@ compose_options_take(GPtrArray *words)
             first = compose_project_find(values);
         }
     }
+    end = end_of_options(words);
+    /* The last option may lack its value. */
+    end -= end > 1 && g_regex_match_simple("^-[a-z-]+$", words->pdata[end - 1],
+                                           G_REGEX_RAW, 0);
     for (unsigned i = 0; i < sets->len; i++) {
-        g_ptr_array_insert(words, (int)end_of_options(words), sets->pdata[i]);
+        g_ptr_array_insert(words, (int)(end + i), sets->pdata[i]);
     }
     return first;
 }

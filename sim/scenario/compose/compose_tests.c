@@ -157,6 +157,14 @@ add_tests(const ComposeService *service, YamlNode *services,
     while ((node == NULL || beside) && compose_tree_named(services, name)) {
         name = compose_tree_printf(compose, "own-%s", name);
     }
+    if (command != NULL && strchr(command->items[0]->text, '=') != NULL) {
+        YamlNode *words = compose_tree_yaml(compose, command, "[env]");
+
+        COMPOSE_EACH (word, command) {
+            compose_tree_put(compose, words, NULL, word);
+        }
+        command = words;
+    }
     if (exec) {
         compose_tree_put(compose, keys->items[0], "exec", command);
     } else if (node != NULL && command != NULL) {

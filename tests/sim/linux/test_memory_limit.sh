@@ -26,6 +26,10 @@ for text in 'w15 d15 w15 p2' 'r500 p2' 'w14 f9 p2'; do
 done
 hog 0 'w40 p2' --set $api.memory_limit=null --set "$api.memory=16 MiB"
 
+for text in 'w1; head -c 20M /dev/zero >/dev/shm/big' 'w1; perl -e "syscall 9,0,20<<20,3,0x8022,-1,0"'; do
+    hog 1 "$text"
+    says 'killed at the memory limit'
+done
 for text in w16 'w16 d16'; do
     hog 1 "$text"
     says 'cause +hog was killed at the memory limit'

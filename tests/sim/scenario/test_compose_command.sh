@@ -113,6 +113,21 @@ fi
 echo edited >kept
 expect 0 "$seedbed" replay out/compose/1
 expect 1 "$seedbed" run $calm -- GIVEN=1 check
+expect 0 "$seedbed" verify $calm -- env
+
+# The repository counts, its stale builds show, and Seedbed's results do not count.
+touch -d yesterday a.o && touch a.c
+(
+    cd ci
+    for _ in 1 2; do
+        expect 0 "$seedbed" sweep $calm --seeds 1..1 --resume --out parts/1 --junit j.xml -- test ../a.c -nt ../a.o
+    done
+    echo >../a.c
+    expect 254 "$seedbed" sweep $calm --seeds 1..1 --resume --out parts/1 -- test ../a.c -nt ../a.o
+    rm -r parts j.xml
+)
+expect 0 "$seedbed" run --set 'faults.timed=[{at: 0 s, kind: stop, nodes: api, for: 1 s}]' --run web -- A=1 printenv A
+grep -q 'amount: "10 s"' out/compose/1/plan.yaml || fail "not Docker's grace period"
 
 expect 0 "$seedbed" run $calm --run api -- sh -c \
     'test $WHO = api -a ! -e /var/tmp/starts && /srv/ask api/7000 api && /srv/ask web/7000 web'
