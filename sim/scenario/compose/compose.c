@@ -375,7 +375,7 @@ sets_faults(const char *const *sets, unsigned count)
     bool found = false;
 
     for (unsigned i = 0; i < count; i++) {
-        /* Without faults, the tests wait for the services as they do with them. */
+        /* Without faults, the tests still wait for the services. */
         found |= (g_str_has_prefix(sets[i], "faults.nemesis=") &&
                   strcmp(sets[i], "faults.nemesis=null") != 0) ||
                  g_str_has_prefix(sets[i], "faults.random=") ||

@@ -471,7 +471,12 @@ add_limits(ComposeService *service)
             value_of(compose, memory, SCENARIO_TYPE_SIZE, size));
     }
     if (size > 0 && with_swap != NULL) {
-        size = strcmp(with_swap->text, "-1") == 0 ? 0 : quantity(compose, with_swap, units, factors, expected) ?: size;
+        if (strcmp(with_swap->text, "-1") == 0) {
+            size = 0;
+        } else {
+            size =
+                quantity(compose, with_swap, units, factors, expected) ?: size;
+        }
     }
     if (size > 0) {
         put(service, "memory_limit",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* In a run all files have one date, so make or Cargo would test an old build. */
+/* In a run all files have one date, so make would test an old build. */
 #ifndef SEEDBED_COMPOSE_STALE_H
 #define SEEDBED_COMPOSE_STALE_H
 
