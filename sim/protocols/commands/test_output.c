@@ -223,6 +223,7 @@ struct TestOutput {
     bool open;           /* a run of tests has begun and not ended */
     bool in_reason;      /* the previous line was part of a reason */
     bool bailed_out;
+    bool ticks, tick_failed; /* as Mocha prints them before its summary */
     bool lacks; /* a run of tests has counted failures without a name */
     uint64_t passes, failures; /* with a name, in this run */
     int64_t nameless;          /* failures of SUMMARY, less those of FAILURE */
@@ -488,6 +489,11 @@ on_detail(TestOutput *output, Action action, const GMatchInfo *match,
     g_autofree char *name = group(match, "name");
 
     if (action == TICK) {
+        output->ticks |= *name == '\0';
+        output->tick_failed |=
+            *name != '\0' &&
+            g_regex_match_simple("^ {4,}1\\) ", g_match_info_get_string(match),
+                                 G_REGEX_RAW, 0);
         test_times_mark(output->times, *name != '\0' ? name : NULL, now);
     } else if (action == DOT) {
         test_times_dots(output->times, *name != '\0' ? name : ".", true, now);
@@ -698,7 +704,8 @@ test_output_end(TestOutput *output)
             g_array_remove_index(report->cases, i - 1);
         }
     }
-    if (output->open || output->begun > 0 || output->bailed_out) {
+    if (output->open || output->begun > 0 || output->bailed_out ||
+        (output->ticks && output->tick_failed && !report->seen)) {
         report->cut = g_strdup("the output ends before the last result");
     } else if (output->is_tap && output->planned != output->tap_results) {
         report->cut = g_strdup_printf("TAP has %u results, but a plan for %u",

@@ -323,10 +323,11 @@ by_quoted_error(const Judging *judging)
         bool failed = request_log_failed(request);
         bool lost = failed || request->end == REQUEST_DROPPED;
         bool slow = request->ended - request->began >= SILENCE_MIN;
+        /* A reset can fail a test within the same step. */
+        SimTime until = test->ended + (request->end == REQUEST_DROPPED);
 
         if (request->peer == 0 || !is_free(judging, i) ||
-            (exact ? request->began >= test->ended ||
-                         request->ended <= test->began
+            (exact ? request->began >= until || request->ended <= test->began
                    : request->began > test->latest)) {
             continue;
         }

@@ -223,6 +223,9 @@ echo "<testsuites errors='1'>$bad</testsuites>" | sed 's/<error/<flakyError/; s/
 echo 'sleep 2; sh junit.sh good "a=AssertionError: 50 after EPIPE"' | client 1
 run 0 --set clients.0.tests.tolerate=EPIPE
 
+echo 'echo "    ✔ a"; echo "    1) b"' | client 2
+says 'ends before the last result'
+
 # RSpec, Minitest and PHPUnit.
 while read -r report; do
     printf "printf '%s'; exit 1" "$report" | client 1
