@@ -356,7 +356,9 @@ arguments(const Verify *work, const VerifyCell *cell, const char *out)
     }
     add_each(words, "--set", given->sets);
     add_each(words, "--bug", given->bugs);
-    g_ptr_array_add(words, g_strdup("--"));
+    if (work->scenario[0] == '-') {
+        g_ptr_array_add(words, g_strdup("--"));
+    }
     g_ptr_array_add(words, g_strdup(work->scenario));
     g_ptr_array_add(words, NULL);
     return words;

@@ -174,14 +174,14 @@ command_takes_compose(const char *verb)
 }
 
 /* Turns the options for Compose into --set. Returns the file that stands for a
- * missing scenario, or NULL. The words are never freed. */
+ * missing scenario, or NULL. The words last until the next call. */
 static char *
 take_compose(int *argc, char ***argv)
 {
     static GPtrArray *kept;
     char *file;
 
-    g_assert(kept == NULL);
+    g_clear_pointer(&kept, g_ptr_array_unref);
     kept = arguments_new(*argv);
     file = compose_options_take(kept);
     *argc = (int)kept->len;

@@ -27,6 +27,7 @@ enum {
 
 typedef struct Mysql {
     bool logs_in;           /* the client has sent its first packet */
+    bool asked;             /* the last packet was the server's */
     GBytes *preparing;      /* the SQL that waits for its id, or NULL */
     GHashTable *statements; /* id -> GBytes; NULL before the first packet */
 } Mysql;
@@ -118,7 +119,10 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
         message->complete = mysql->logs_in = true;
     } else if (bytes.data[3] == 0) {
         read_command(mysql, body, message);
+    } else { /* a further step of a login waits for an answer, too */
+        message->complete = mysql->asked;
     }
+    mysql->asked = from_server;
     return HEAD_SIZE + size;
 }
 

@@ -129,7 +129,9 @@ arguments(const SweepOptions *options, const SweepUnit *unit, const char *out)
     for (char **bug = run->bugs; bug != NULL && *bug != NULL; bug++) {
         g_ptr_array_add(words, g_strdup_printf("--bug=%s", *bug));
     }
-    g_ptr_array_add(words, g_strdup("--"));
+    if (run->scenario[0] == '-') {
+        g_ptr_array_add(words, g_strdup("--"));
+    }
     g_ptr_array_add(words, g_strdup(run->scenario));
     g_ptr_array_add(words, NULL);
     return words;

@@ -62,7 +62,8 @@ accepts() {
 
 export SEEDBED_SCENARIOS="$scenarios"
 shared=$(cd "$srcdir" && find sim/cmd nodes/connect -name '*.c' ! -name 'cmd_*' |
-    while read -r file; do tables "$file"; done)
+    while read -r file; do tables "$file"; done
+    sed -nE 's/^    \{"([a-z-]+)", ".*/\1/p' sim/scenario/compose/compose_options.c)
 for verb in $("$seedbed" --help | sed -n 's/^  \([a-z]*\)  .*/\1/p'); do
     [ "$verb" = sbatch ] || accepts "$verb" "$verb"
 done
