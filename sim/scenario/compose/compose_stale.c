@@ -9,11 +9,14 @@
 #include "sim/util/shell_word.h"
 
 #define DEPTH_MAX 16u
+#define CHECKOUT  500000000u /* nanoseconds; its files have any order */
+#define GENERATED "/(target|_?build|obj|dist)/"
 
 typedef struct Search {
     GTree *sources; /* the time of each, by its path */
-    gsize built_at; /* of the newest product, in nanoseconds; 0: none */
+    gsize built_at; /* of the oldest product, in nanoseconds */
     GString *script;
+    size_t skip; /* the length of the top folder */
 } Search;
 
 static bool
@@ -59,7 +62,7 @@ walk(Search *search, const char *folder, unsigned depth)
         } else if (g_strv_contains(sources, ending)) {
             g_tree_insert(search->sources, g_steal_pointer(&path),
                           GSIZE_TO_POINTER(at));
-        } else if (S_ISREG(facts.st_mode) && at > search->built_at &&
+        } else if (S_ISREG(facts.st_mode) && at < search->built_at &&
                    (g_strv_contains(products, ending) ||
                     ((facts.st_mode & S_IXUSR) && is_elf(path)))) {
             search->built_at = at;
@@ -78,7 +81,9 @@ add_if_newer(gpointer path, gpointer at, gpointer data)
 {
     Search *search = data;
 
-    if (search->built_at > 0 && GPOINTER_TO_SIZE(at) > search->built_at) {
+    if (GPOINTER_TO_SIZE(at) > search->built_at + CHECKOUT &&
+        !g_regex_match_simple(GENERATED, (char *)path + search->skip,
+                              G_REGEX_RAW, 0)) {
         shell_word(search->script, path);
     }
     return search->script->len > 100000; /* Linux allows 128 KiB in a word */
@@ -90,7 +95,7 @@ compose_stale_touch(Compose *compose, const char *folder,
 {
     g_autoptr(GTree) sources = g_tree_new_full(by_path, NULL, g_free, NULL);
     g_autoptr(GString) script = g_string_new(NULL);
-    Search search = {sources, 0, script};
+    Search search = {sources, G_MAXSSIZE, script, strlen(folder)};
     YamlNode *words = compose_tree_yaml(compose, command, "[/bin/sh, -c]");
 
     g_assert(folder[0] == '/');

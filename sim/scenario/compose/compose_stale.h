@@ -6,7 +6,7 @@
 #include "sim/scenario/compose/compose_tree.h"
 
 /* Returns the list of words @command. If sources below @folder are newer than
- * all that was built there, the result touches them first. */
+ * a file that was built there, the result touches them first. */
 const YamlNode *compose_stale_touch(Compose *compose, const char *folder,
                                     const YamlNode *command);
 

@@ -116,7 +116,7 @@ expect 1 "$seedbed" run $calm -- GIVEN=1 check
 expect 0 "$seedbed" verify $calm -- env
 
 # The repository counts, its stale builds show, and Seedbed's results do not count.
-touch -d yesterday a.o && touch a.c
+touch -d yesterday a.o && touch a.c b.o
 (
     cd ci
     for _ in 1 2; do
