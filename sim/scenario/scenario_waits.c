@@ -45,6 +45,7 @@ static bool
 start_at(const Scenario *scenario, unsigned index, bool settling,
          ScenarioWait *wait)
 {
+    g_assert(scenario->hosts != NULL);
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
         const NodeGroup *group = &scenario->hosts[i];
         const ScenarioCommand *command =

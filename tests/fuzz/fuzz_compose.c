@@ -46,7 +46,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     g_mkdir_with_parents(folder, 0700);
     first = g_build_filename(folder, names[0], NULL);
     g_log_set_always_fatal(G_LOG_LEVEL_CRITICAL | G_LOG_LEVEL_WARNING);
-    for (unsigned i = 0; parts[i] != NULL; i++) {
+    for (unsigned i = 0; i < G_N_ELEMENTS(names) && parts[i] != NULL; i++) {
         g_autofree char *path = g_build_filename(folder, names[i], NULL);
 
         g_assert_true(g_file_set_contents(path, parts[i], -1, NULL));

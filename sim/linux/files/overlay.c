@@ -213,7 +213,7 @@ lend(const char *path)
     if (inode != NULL) {
         inode->declared = false;
         inode->lent = true;
-        overlay_adopt(inode, NULL);
+        overlay_adopt(inode, &(struct stat){0});
     }
 }
 

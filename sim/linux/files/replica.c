@@ -214,7 +214,7 @@ apply_to_entry(Replica *replica, const Change *change, Inode *inode)
 
     if (change->kind == CHANGE_FIND) {
         insist(place.inode != NULL, place.name);
-        assert(place.inode->number == change->inode);
+        assert(place.inode != NULL && place.inode->number == change->inode);
         return inode ?: remember(place.inode)->inode;
     }
     if (change->kind == CHANGE_UNLINK) {

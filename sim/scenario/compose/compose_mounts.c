@@ -71,7 +71,7 @@ append_size(Compose *compose, GString *options, const YamlNode *place,
         return;
     }
     size = g_ascii_strtod(text, &end);
-    unit = memchr(units, g_ascii_tolower(end[*end == ' ']), strlen(units));
+    unit = strchr(units, g_ascii_tolower(end[*end == ' ']) ?: 'b');
     size *= (double)((uint64_t)1 << (unit ? 10 * (unit - units + 1) : 0));
     g_string_append_printf(
         options, ",size=%s",

@@ -216,6 +216,7 @@ needs_more(const char *path)
 {
     return g_regex_match_simple(
         "_file$|\\.(after|after_faults|build|workdir|volumes|init|images|"
+        "user_groups|(post_start|pre_stop)\\.user|"
         "restart_.*|health\\.[^c].*)$|^shared_start.seeds",
         path, 0, 0);
 }
@@ -227,7 +228,9 @@ needs_command(const char *path)
            g_regex_match_simple(
                "\\.(variables|share|copy|texts|versions|"
                "user|cpus|keep|restart|log\\..*|job|hostname|aliases|addresses|"
-               "networks|ports|hosts|"
+               "networks|ports|hosts|mounts|like_docker|stop_signal|stop_grace|"
+               "(post_start|pre_stop).command|stdin_open|limits|sysctls|"
+               "privileges|memory_limit|exec|lend|"
                "entrypoint|health.command|tests\\..*)$|^disk.model|^shared_"
                "start",
                path, 0, 0);
@@ -315,7 +318,8 @@ START_TEST(every_key_has_an_example_that_parses)
             } else if (strcmp(key, "background") == 0) {
                 with = "{script: sleep(0)}";
             } else {
-                with = needs_command(path) ? "{command: x}" : "{count: 1}";
+                with = needs_command(path) ? "{command: x, exec: y, user: root}"
+                                           : "{count: 1}";
             }
             base = g_strdup_printf("%.*s.0=%s", (int)(item - path), path, with);
             sets[0] = base;

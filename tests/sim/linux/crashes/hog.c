@@ -32,7 +32,7 @@ main(int argc, char **argv)
             break;
         case 'r': /* reads, and writes one page in each MiB */
             for (size_t at = 0; at < size; at += 4096) {
-                heap[at / MIB * MIB] += ((volatile char *)heap)[at];
+                heap[at / MIB * MIB] = ((volatile char *)heap)[at];
             }
             break;
         case 'd': /* discards */
