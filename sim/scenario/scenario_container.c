@@ -42,7 +42,7 @@ without(const char *prefix, const char *name)
 unsigned
 scenario_container_signal(const char *name)
 {
-    for (int number = 1; number <= SIGRTMAX; number++) {
+    for (int number = 1; *name != '\0' && number <= SIGRTMAX; number++) {
         g_autofree char *names =
             number < SIGRTMIN
                 ? g_strdup_printf("%d %s", number,
@@ -126,7 +126,8 @@ scenario_container_check(const ScenarioCommand *command, const char **key)
         *key = "privileges";
         return found(privileges.wrong, "a capability such as NET_ADMIN");
     }
-    if (scenario_container_signal(command->stop_signal ?: "TERM") == 0) {
+    if (command->stop_signal != NULL &&
+        scenario_container_signal(command->stop_signal) == 0) {
         *key = "stop_signal";
         return found(command->stop_signal, "a signal such as SIGQUIT");
     }

@@ -330,7 +330,8 @@ check_user(const Scenario *scenario, NodeId id, const char *user,
            GError **error)
 {
     g_autoptr(GPtrArray) unused = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *name = command_users_add(unused, user, NULL),
+    g_autofree char *name = user != NULL ? command_users_add(unused, user, NULL)
+                                         : g_strdup("node"),
                     *place = NULL;
 
     if (name == NULL) {

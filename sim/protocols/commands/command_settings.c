@@ -91,7 +91,9 @@ static void
 add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
 {
     g_autoptr(GRegex) names =
-        g_regex_new("\\$(?|(\\w+)|\\{(\\w+)\\})", G_REGEX_RAW, 0, NULL);
+        command->texts == NULL
+            ? NULL
+            : g_regex_new("\\$(?|(\\w+)|\\{(\\w+)\\})", G_REGEX_RAW, 0, NULL);
 
     for (char **at = command->copy; at != NULL && *at != NULL; at++) {
         kernel_settings_copy(settings, "%s", *at);
