@@ -11,8 +11,8 @@ include sim/disk/local.mk
 include sim/companion/local.mk
 include sim/linux/local.mk
 include sim/carriers/local.mk
-include sim/engine/local.mk
 include sim/requests/local.mk
+include sim/engine/local.mk
 include sim/history/local.mk
 include sim/anomalies/local.mk
 include sim/linearizability/local.mk
@@ -24,6 +24,9 @@ include sim/protocols/local.mk
 include sim/report/local.mk
 include sim/run/local.mk
 include sim/sweep/local.mk
+include sim/stores/local.mk
+include sim/tries/local.mk
+include sim/findings/local.mk
 include sim/nights/local.mk
 include sim/search/local.mk
 include sim/cmd/local.mk

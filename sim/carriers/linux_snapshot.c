@@ -101,6 +101,22 @@ linux_snapshot_fork(LinuxSnapshot *snapshot, int cpu)
     return true;
 }
 
+bool
+linux_snapshot_resume(LinuxSnapshot *snapshot)
+{
+    bool good;
+
+    for (unsigned i = 0; i < snapshot->count; i++) {
+        Machine *machine = snapshot->saved[i].machine;
+
+        machine->mailbox->snapshots[snapshot->depth].resumes = true;
+        machine->cpu = snapshot->cpu;
+    }
+    good = linux_snapshot_fork(snapshot, snapshot->cpu);
+    g_free(snapshot);
+    return good;
+}
+
 void
 linux_snapshot_enter(const LinuxSnapshot *snapshot)
 {

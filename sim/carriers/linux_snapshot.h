@@ -14,13 +14,15 @@ typedef struct LinuxSnapshot LinuxSnapshot;
 
 /* Call it between two steps. @depth counts the snapshots that this process is
  * a future of, and is below MAILBOX_SNAPSHOTS_MAX. Returns NULL if a real
- * process has died. The result is never freed. */
+ * process has died. */
 LinuxSnapshot *linux_snapshot_take(unsigned depth);
 /* Starts the real processes of a future on the core @cpu (-1: any). Returns
  * false if the snapshot is lost. Then fork, and call linux_snapshot_enter() in
  * the child. */
 bool linux_snapshot_fork(LinuxSnapshot *snapshot, int cpu);
 void linux_snapshot_enter(const LinuxSnapshot *snapshot);
+/* Ends @snapshot, and takes it: this process may step the machines again. Returns false if they are lost. */
+bool linux_snapshot_resume(LinuxSnapshot *snapshot);
 /* Returns false if a parked process has died. Its future may then hang. */
 bool linux_snapshot_is_alive(const LinuxSnapshot *snapshot);
 /* Returns true if a future has done something that cannot be undone. */

@@ -117,9 +117,9 @@ say_moment(const Shared *self, const Visit *visit)
 /* If a node program crashes the child, the run is repeated. The command must
  * not run twice. */
 static void
-on_stop(void *user, World *world, const RunResult *result)
+on_stop(const RunOptions *options, World *world, const RunResult *result)
 {
-    Shared *self = user;
+    Shared *self = options->visit_user;
     const ReplayVisit *given = self->given;
     Visit visit = {world, given->host,
                    MIN(self->until, given->folder->virtual_ns),

@@ -444,6 +444,9 @@ engine_new(const EngineConfig *config, GError **error)
     }
     engine->world = world_new(&engine->shared, config->plan, engine->queue);
     world_judge_orders(engine->world, judge_order, engine);
+    if (config->reads_requests) {
+        world_requests_read(engine->world);
+    }
     if (config->lists_points) {
         world_points_list(engine->world);
     }

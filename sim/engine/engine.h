@@ -30,8 +30,9 @@ typedef struct EngineConfig {
     uint64_t explore;                      /* --explore-order; 0: off */
     const char *node_binary;               /* for processes */
     EngineCommandCarrier *command_carrier; /* NULL: no host has a command */
-    bool traces_calls; /* commands state their system calls */
-    bool lists_points; /* see world_points_text() */
+    bool traces_calls;   /* commands state their system calls */
+    bool lists_points;   /* see world_points_text() */
+    bool reads_requests; /* see world_requests_all() */
     /* Nothing else is running: node processes may use the cores that no worker
      * has. */
     bool alone;

@@ -335,6 +335,9 @@ receive(Cell *cell, const Chunk *chunk)
         }
         return false;
     }
+    if (end->flow->cut_by != 0) {
+        return false;
+    }
     if (end->flow->dropped_by != 0) {
         if (chunk->kind != CHUNK_ACK) {
             tcp_idle_refuse(cell, end, chunk);

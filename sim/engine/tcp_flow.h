@@ -53,6 +53,8 @@ typedef struct Flow {
     unsigned dropped_by;   /* the number of a fault drop-idle, or 0 */
     bool silenced;         /* that fault is in force */
 
+    unsigned cut_by; /* the fault after which no segment arrives, or 0 */
+
     FlowWait wait;
     unsigned tries, unanswered;
     SimTime waits_since, tried_at, heard_at;

@@ -197,6 +197,9 @@ apply(World *world, unsigned index)
         active->mattered = true;
         break;
     default:
+        if (fault_kind_is(fault->kind, FAULT_REQUEST)) {
+            world_requests_apply(world, active);
+        }
         world_state_recompute(world);
         break;
     }
@@ -287,7 +290,7 @@ on_step(World *world)
     world_queue_step(world);
 }
 
-/* Switches a periodic block on or off, or goes on with an upgrade of images. */
+/* Switches a periodic block on or off, or goes on with an upgrade of images or with an outage. */
 static void
 on_cycle(World *world, unsigned index)
 {
@@ -302,6 +305,10 @@ on_cycle(World *world, unsigned index)
         world_say(world, FACT_FAULT, active, text);
     }
     if (!active->in_force || active->queued != NULL) {
+        return;
+    }
+    if (active->fault->kind == FAULT_REQUEST_OUTAGE) {
+        world_requests_apply(world, active);
         return;
     }
     active->blocks = !active->blocks;
@@ -462,8 +469,8 @@ hits_clients(FaultKind kind)
 {
     return kind == FAULT_SLOW || kind == FAULT_DNS || kind == FAULT_DROP_IDLE ||
            kind == FAULT_SEGMENT ||
-           fault_kind_is(kind,
-                         FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS | FAULT_CALL);
+           fault_kind_is(kind, FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS |
+                                   FAULT_CALL | FAULT_REQUEST);
 }
 
 /* A fault of links needs hosts on both sides. Otherwise it cuts nothing. */
@@ -748,6 +755,9 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world_waits_begin(world);
     world_hosts_begin(world);
     world_bursts_begin(world);
+    if (plan_point_has_requests(plan)) {
+        world_requests_read(world);
+    }
     world->calm_at = SIM_NEVER;
     if (shared->scenario->expect.back_within > 0) {
         world->services = g_new0(WorldService, hosts + 1);
@@ -774,6 +784,7 @@ world_free(World *world)
     g_free(world->guide);
     g_clear_pointer(&world->volumes, world_volumes_free);
     g_clear_pointer(&world->points, g_tree_unref);
+    g_clear_pointer(&world->exchanges, exchange_log_free);
     g_free(world->waits);
     g_free(world->waiting);
     g_free(world->setup);

@@ -410,6 +410,11 @@ world_apply_end(World *world, Active *active, Cell *cell)
                                  active->fault->number);
         }
         break;
+    case FAULT_REQUEST_SILENCE:
+        tcp_cut_end_silence(cell, active->fault->number);
+        tcp_cut_end_silence(world->shared->cells[active->exchange->service],
+                            active->fault->number);
+        break;
     case FAULT_CALL_SLOW:
         world_points_tell_call(world, active, false);
         break;

@@ -40,7 +40,8 @@ tell_kernels(World *world)
         for (unsigned i = 0; i < world->plan->count; i++) {
             const Active *active = &world->actives[i];
 
-            if (active->watched != NULL && active->watched[id]) {
+            if (active->watched != NULL && active->watched[id] &&
+                !plan_point_is_request(active->fault)) {
                 g_autofree char *pattern = plan_point_pattern(active->fault);
 
                 g_string_append_printf(text, "%u %s\n", active->fault->number,
@@ -173,6 +174,10 @@ world_points_observe(World *world, const Record *record)
 {
     const size_t after = strlen("after ");
 
+    if (world->exchanges != NULL) {
+        world->read_at = event_at(record->event);
+        exchange_log_observe(world->exchanges, record);
+    }
     if (record->fx == NULL ||
         scenario_command_of(world->shared->scenario,
                             event_cell(record->event)) == NULL) {

@@ -6,6 +6,7 @@
 #ifndef SEEDBED_WORLD_PRIVATE_H
 #define SEEDBED_WORLD_PRIVATE_H
 
+#include "sim/engine/exchange_log.h"
 #include "sim/engine/statements.h"
 #include "sim/engine/waits.h"
 #include "sim/engine/world.h"
@@ -35,7 +36,8 @@ typedef struct Active {
     uint8_t *watched;     /* the hosts at which it waits for a point, or NULL */
     NodeId reached_by;    /* the first host at its point, or 0 */
     SimTime reached_at;
-    const char *hit; /* the function of a stall, interned; or NULL */
+    const Exchange *exchange; /* the request at its point, or NULL */
+    const char *hit;          /* the function of a stall, interned; or NULL */
     NodeId replaces; /* the node for which an upgrade of images waits, or 0 */
     bool started;    /* the node `replaces` has started again */
     uint8_t *queued; /* the nodes whose images are replaced later, or NULL */
@@ -113,6 +115,9 @@ struct World {
     SimTime hosts_at;       /* when the latest EVENT_HOST happens */
     uint64_t hosts_count;   /* orders the events of the kind EVENT_HOST */
     bool has_hosts;         /* world_hosts_observe() has work to do */
+    ExchangeLog *exchanges; /* NULL: requests are not read */
+    SimTime read_at;        /* the time of their latest record */
+    SimTime tests_ended_at; /* 0 until then, and without `exchanges` */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -185,6 +190,11 @@ bool world_points_unwatch(World *world, Active *active);
 void world_points_observe(World *world, const Record *record);
 /* Tells the kernel that the fault of a call begins, or that it ends. */
 void world_points_tell_call(World *world, Active *active, bool begins);
+
+/* In world_requests.c. Carries out a fault with FAULT_REQUEST. */
+void world_requests_apply(World *world, Active *active);
+/* Returns true if the run must go on after its tests, for a fault at a request. */
+bool world_requests_linger(World *world, SimTime now);
 
 /* Returns how long after @at a container may still be stopping. */
 SimTime world_orders_grace(const World *world, SimTime at);

@@ -121,6 +121,9 @@ begin(World *world, SimTime at)
 bool
 world_recovery_awaits(World *world, SimTime now)
 {
+    if (world->exchanges != NULL && world_requests_linger(world, now)) {
+        return true;
+    }
     if (world->services == NULL || !any_away(world)) {
         return false;
     }

@@ -10,7 +10,8 @@
 bool
 world_may_replace_plan(const World *world, SimTime now)
 {
-    return world->order_at == 0 && world->calm_at == SIM_NEVER &&
+    return world->order_at == 0 && world->tests_ended_at == 0 &&
+           world->calm_at == SIM_NEVER &&
            ((world->guide == NULL && !world->bursts.on) ||
             world_plan_time(world, now) <=
                 world->shared->scenario->fault_start);

@@ -93,6 +93,43 @@ world_visit_new(World *world, NodeId host, SimTime at, bool alone)
     return visit;
 }
 
+WorldVisit *
+world_visit_watch(World *world)
+{
+    return g_memdup2(&(WorldVisit){.world = world}, sizeof(WorldVisit));
+}
+
+SimTime
+world_visit_now(const World *world)
+{
+    SimTime now = world->now;
+
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        now = MAX(now, world->shared->cells[id]->now);
+    }
+    return now;
+}
+
+void
+world_visit_hold_clients(World *world, bool held)
+{
+    SimTime now = world_visit_now(world);
+
+    for (NodeId id = world->shared->scenario->node_count + 1;
+         id <= world->shared->host_count; id++) {
+        world->shared->cells[id]->now = now;
+        cell_pause(world->shared->cells[id], held, now);
+    }
+}
+
+void
+world_visit_heal(World *world)
+{
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        world_end_line(world, i, world_visit_now(world) + 1);
+    }
+}
+
 static void
 requeue(WorldVisit *visit)
 {

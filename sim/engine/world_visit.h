@@ -16,6 +16,15 @@ WorldVisit *world_visit_new(World *world, NodeId host, SimTime at, bool alone);
 void world_visit_free(WorldVisit *visit);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(WorldVisit, world_visit_free)
 
+/* Lets the world go on, without a visit of a host. The caller owns the result. */
+WorldVisit *world_visit_watch(World *world);
+/* Returns the time of the latest event. */
+SimTime world_visit_now(const World *world);
+/* Pauses the processes of all clients, or lets them go on. */
+void world_visit_hold_clients(World *world, bool held);
+/* Ends the faults in force. */
+void world_visit_heal(World *world);
+
 /* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. */
 void world_visit_send(WorldVisit *visit, Slice bytes);
 /* Returns the next record of any cell, borrowed until the next call. Returns

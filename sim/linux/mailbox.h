@@ -178,6 +178,7 @@ typedef struct MailboxSnapshot {
     int cpu;        /* for the next future; -1: any */
     int group;      /* of the future's real processes */
     int surprise;   /* the status of one of them that has failed, or 0 */
+    bool resumes;   /* they go on themselves, in place of a future */
     uint32_t round, started, answers; /* futexes among the parked processes */
 } MailboxSnapshot;
 

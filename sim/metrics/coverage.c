@@ -159,6 +159,8 @@ trouble_of(uint32_t kind)
     case FAULT_DNS:
     case FAULT_DROP_IDLE:
     case FAULT_SEGMENT:
+    case FAULT_REQUEST_SILENCE:
+    case FAULT_REQUEST_OUTAGE:
         return TROUBLE_LINK;
     case FAULT_PAUSE:
     case FAULT_CALL_SLOW:

@@ -27,6 +27,9 @@ pass_on(Conversation *conversation, bool from_server)
 {
     ReaderMessage *message = &conversation->messages[from_server];
 
+    if (message->name[0] == '\0') {
+        g_strlcpy(message->name, message->title, sizeof message->name);
+    }
     conversation->function(conversation->data, from_server, message);
     conversation->asked = !from_server;
     memset(message, 0, sizeof *message);
@@ -102,6 +105,12 @@ conversation_feed(Conversation *conversation, bool from_server, Slice bytes)
         message->status = READER_UNKNOWN;
         pass_on(conversation, from_server);
     }
+}
+
+const char *
+conversation_protocol(const Conversation *conversation)
+{
+    return conversation->reader != NULL ? conversation->reader->name : "";
 }
 
 void

@@ -19,6 +19,8 @@ Conversation *conversation_new(ConversationEach function, void *data);
 void conversation_free(Conversation *conversation);
 void conversation_feed(Conversation *conversation, bool from_server,
                        Slice bytes);
+/* Returns Reader.name, or "" if the protocol is unknown. */
+const char *conversation_protocol(const Conversation *conversation);
 /* Call it when the server has closed its half gracefully. */
 void conversation_end(Conversation *conversation);
 /* Returns the message that has begun and is not complete, or NULL. It is

@@ -3,6 +3,5 @@ libsim_a_SOURCES += %D%/conversation.c %D%/conversation.h
 libsim_a_SOURCES += %D%/reader.c %D%/reader.h
 libsim_a_SOURCES += %D%/reader_http.c %D%/reader_mysql.c
 libsim_a_SOURCES += %D%/reader_postgres.c %D%/reader_redis.c
-libsim_a_SOURCES += %D%/request_log.c %D%/request_log.h
 
 EXTRA_DIST += %D%/README.md

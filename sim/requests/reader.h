@@ -9,6 +9,7 @@
 #include "nodes/bytes.h"
 
 #define READER_TITLE_SIZE   120u
+#define READER_NAME_SIZE    240u
 #define READER_CONTENT_SIZE 1024u
 /* The result of Reader.read() for bytes that are not of its protocol. */
 #define READER_STRANGE SIZE_MAX
@@ -22,6 +23,14 @@ typedef enum ReaderStatus {
     READER_UNKNOWN,     /* no reader knows the protocol */
 } ReaderStatus;
 
+/* What is at stake if a request or its answer is lost. */
+typedef enum ReaderRole {
+    READER_COMMITS, /* its effect lasts: COMMIT, a lone write, PUBLISH, POST */
+    READER_WRITES,  /* in a transaction that a later request commits */
+    READER_READS,
+    READER_PREPARES, /* a login, a setting, a ping, BEGIN or ROLLBACK */
+} ReaderRole;
+
 /* A request or an answer. Its texts are printable ASCII, and may be cut. */
 typedef struct ReaderMessage {
     char title[READER_TITLE_SIZE];     /* "POST /orders", "503", "LOADING" */
@@ -34,6 +43,18 @@ typedef struct ReaderMessage {
     ReaderStatus status;  /* of an answer */
     bool ends_with_close; /* the answer has no length */
     bool begun, complete;
+    /* The whole request without its values, such as "GET /orders/#". It is the same in every seed. */
+    char name[READER_NAME_SIZE];
+    ReaderRole role;
+    /* An answer belongs to the oldest open request with the same id. */
+    uint64_t id;
+    /* A request needs no answer. From a server: nobody has asked for this message, and it has a name. */
+    bool one_way;
+    /* Each repetition of the request has an effect of its own that others may consume, as with POST and PUBLISH. */
+    bool publishes;
+    uint64_t once;  /* a hash of the request's idempotency key, or 0 */
+    uint64_t shape; /* like `hash`, without times, tokens and long numbers */
+    bool idle;      /* an answer says that nothing was found or changed */
 } ReaderMessage;
 
 typedef struct Reader {
@@ -45,6 +66,7 @@ typedef struct Reader {
      * Returns its size, or 0 if more bytes are needed, or READER_STRANGE. */
     size_t (*read)(void *state, bool from_server, Slice bytes,
                    ReaderMessage *message);
+    const char *name; /* of the protocol, in lower case */
 } Reader;
 
 extern const Reader reader_http, reader_mysql, reader_postgres, reader_redis;

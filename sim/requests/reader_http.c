@@ -130,4 +130,4 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
                : READER_STRANGE;
 }
 
-const Reader reader_http = {knows, sizeof(Http), NULL, read_part};
+const Reader reader_http = {knows, sizeof(Http), NULL, read_part, "http"};

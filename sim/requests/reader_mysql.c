@@ -135,4 +135,4 @@ clear(void *state)
     g_clear_pointer(&mysql->statements, g_hash_table_unref);
 }
 
-const Reader reader_mysql = {knows, sizeof(Mysql), clear, read_part};
+const Reader reader_mysql = {knows, sizeof(Mysql), clear, read_part, "mysql"};

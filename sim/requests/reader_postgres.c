@@ -153,4 +153,5 @@ clear(void *state)
     g_clear_pointer(&((Postgres *)state)->statements, g_hash_table_unref);
 }
 
-const Reader reader_postgres = {knows, sizeof(Postgres), clear, read_part};
+const Reader reader_postgres = {knows, sizeof(Postgres), clear, read_part,
+                                "postgres"};

@@ -106,4 +106,4 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
     return size;
 }
 
-const Reader reader_redis = {knows, sizeof(Redis), NULL, read_part};
+const Reader reader_redis = {knows, sizeof(Redis), NULL, read_part, "redis"};

@@ -84,6 +84,14 @@ typedef struct RunTail {
     unsigned more;
 } RunTail;
 
+/* For runs that are visited one after another along the same past. These may differ between the runs of a snapshot. Times are those of the run; 0: none. */
+typedef struct RunStops {
+    SimTime base;     /* a snapshot stays here */
+    SimTime snapshot; /* another one moves forward to this time */
+    SimTime end;      /* the run is cut before the events of this time */
+    uint64_t note[6]; /* for the visit */
+} RunStops;
+
 typedef struct RunOptions {
     const char *scenario; /* path */
     char **sets;          /* "key=value", NULL-terminated; may be NULL */
@@ -118,6 +126,7 @@ typedef struct RunOptions {
     bool no_folder;      /* write no files: verify, benchmarks */
     bool coverage;       /* fill in RunResult.states: sweeps */
     bool lists_points;   /* fill in RunResult.points: guided sweeps */
+    bool reads_requests; /* for world_requests_all() in `visit` */
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
     bool alone;          /* no other run at the same time, see EngineConfig */
     RunTail tail; /* set if this repeats a failed run for last_events.txt */
@@ -152,8 +161,10 @@ typedef struct RunOptions {
     Debugger *debugger;             /* runs one node under gdb; or NULL */
     /* NULL, or is called in the run's process when @result is complete. No
      * event after stop_at has then been handled. Needs one worker. */
-    void (*visit)(void *user, World *world, const struct RunResult *result);
-    void *visit_user;
+    void (*visit)(const struct RunOptions *options, World *world,
+                  const struct RunResult *result);
+    void *visit_user; /* must be older than `snapshots` */
+    RunStops stops;
 } RunOptions;
 
 typedef struct RunViolation {

@@ -120,6 +120,7 @@ take_over(Branch *self, RunHere *here)
     SWAP(self->scenario->mutation, next->mutation);
     self->options.seed = self->request.options.seed;
     self->options.event_limit = self->request.options.event_limit;
+    self->options.stops = self->request.options.stops;
     self->resumed_at = here->now;
     if (!engine_replace_plan(here->engine, self->work.plan,
                              self->options.seed)) {
@@ -141,6 +142,7 @@ has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
     unsigned count = run_slot_lines_before(own, plan_time(here));
 
     return next->key == own->key &&
+           (next->options.stops.snapshot ?: SIM_NEVER) >= here->now &&
            (here->shares || next->options.seed == own->options.seed) &&
            (next->mutation == own->mutation ||
             MIN(next->options.mutation_at, own->options.mutation_at) >=
@@ -151,13 +153,17 @@ has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
            memcmp(next->lines, own->lines, count * sizeof own->lines[0]) == 0;
 }
 
-/* A full chain makes room for a later snapshot. */
+/* Returns true if the last snapshot gives way to a later one. */
 static bool
-serves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
+moves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
 {
-    return has_past(self, here, next) &&
-           (self->depth < MAILBOX_SNAPSHOTS_MAX ||
-            next->pause <= plan_time(here) || next->pause == SIM_NEVER);
+    const RunStops *stops = &next->options.stops;
+
+    if (stops->snapshot != 0) {
+        return here->now != stops->base && here->now < stops->snapshot;
+    }
+    return self->depth == MAILBOX_SNAPSHOTS_MAX &&
+           next->pause > plan_time(here) && next->pause != SIM_NEVER;
 }
 
 static Outcome
@@ -228,8 +234,15 @@ keep(Branch *self, RunHere *here, uint64_t bytes)
             answer(slot);
         }
         if (linux_snapshot_is_spoiled(snapshot) || !await_request(slot) ||
-            !serves(self, here, &slot->request)) {
+            !has_past(self, here, &slot->request)) {
             leave(DROPPED);
+        }
+        if (moves(self, here, &slot->request)) {
+            if (!linux_snapshot_resume(snapshot)) {
+                break;
+            }
+            self->depth--;
+            return true;
         }
     }
     leave(FAILED);
@@ -258,25 +271,47 @@ reserve(Branch *self)
     return 0;
 }
 
+/* Runs to the moment of the next snapshot. Returns false if the run has ended. */
+static bool
+advance(const Branch *self, RunHere *here)
+{
+    const RunSlotRequest *request = &self->request;
+    const RunStops *stops = &request->options.stops;
+
+    if (stops->snapshot != 0) {
+        return run_engine_advance(
+            here, here->now < stops->base ? stops->base : stops->snapshot,
+            false);
+    }
+    return (request->options.mutation_at != 0 ? run_engine_advance
+                                              : run_engine_advance_in_plan)(
+        here, request->pause, request->sooner);
+}
+
 static void
 drive(RunBody *work, RunHere *here)
 {
     Branch *self = (Branch *)work;
     uint64_t bytes;
+    bool more;
 
     here->cancelled = &self->slot->cancelled;
-    while ((self->request.options.mutation_at != 0
-                ? run_engine_advance
-                : run_engine_advance_in_plan)(here, self->request.pause,
-                                              self->request.sooner)) {
+    while ((more = advance(self, here))) {
         if (here->now <= MAX(self->resumed_at, 1) ||
             self->depth == MAILBOX_SNAPSHOTS_MAX ||
             !engine_may_replace_plan(here->engine, here->now) ||
-            (bytes = reserve(self)) == 0 || !keep(self, here, bytes)) {
-            (void)run_engine_advance(here, SIM_NEVER, false);
-            return;
+            (bytes = reserve(self)) == 0) {
+            break;
         }
-        take_over(self, here);
+        if (keep(self, here, bytes)) {
+            take_over(self, here);
+        } else if (here->now >= self->options.stops.snapshot) {
+            break;
+        }
+    }
+    if (more) {
+        (void)run_engine_advance(here, self->options.stops.end ?: SIM_NEVER,
+                                 false);
     }
 }
 

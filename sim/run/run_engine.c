@@ -46,6 +46,7 @@ run_engine_body(void *data)
         .traces_calls = options->trace_text || options->trace_binary ||
                         options->print_trace,
         .lists_points = options->lists_points,
+        .reads_requests = options->reads_requests,
         .thread_begin = work->box != NULL ? note_thread : NULL,
         .thread_user = work->box,
         .alone = options->alone,
@@ -139,7 +140,7 @@ visit(const RunBody *work, Engine *engine, int status, GError **error)
         return status;
     }
     if (options->visit != NULL) {
-        options->visit(options->visit_user, engine_leave(engine), work->result);
+        options->visit(options, engine_leave(engine), work->result);
     } else if (work->folder != NULL &&
                !node_files_keep(engine_leave(engine), work->scenario,
                                 work->result->virtual_ns, work->folder,
@@ -174,7 +175,10 @@ run_events(RunBody *work, RunHere *here)
     } else if (work->drive != NULL) {
         work->drive(work, here);
     } else {
-        (void)run_engine_advance(here, end, false);
+        (void)run_engine_advance(here, options->stops.end ?: end, false);
+    }
+    if (options->stops.end != 0) {
+        run_observer_cut(here->observer);
     }
     /* Only sweeps claim many runs. The end is a record, too. */
     if (options->coverage &&

@@ -20,6 +20,7 @@
 #include "nodes/hash.h"
 #include "sim/engine/workers.h"
 #include "sim/run/run_branch.h"
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_text.h"
 #include "sim/scenario/scenario_value.h"
 #include "sim/scenario/shared_start.h"
@@ -98,6 +99,8 @@ key_of(const RunBody *work, RunOptions options)
     text = scenario_text(&rest);
     options.seed = options.event_limit = options.files_since = 0;
     options.mutation_at = 0;
+    options.stops = (RunStops){0};
+    options.reads_requests |= plan_point_has_requests(work->plan);
     return hash_text(
         text,
         hash_text(rest.path, hash_bytes(&options, sizeof options,
@@ -111,7 +114,7 @@ describe(const RunBody *work, RunSlotRequest *request)
 
     g_assert(work->options->pauses == NULL && work->options->files == NULL &&
              work->options->checkpoints == NULL &&
-             work->options->debugger == NULL && work->options->visit == NULL);
+             work->options->debugger == NULL);
     *options = *work->options;
     options->scenario = options->plan = options->out = NULL;
     options->sets = options->plan_after = options->bugs = NULL;
@@ -210,10 +213,9 @@ lock(const RunSnapshots *snapshots, const RunSlot *slot, short type)
     return fcntl(snapshots->locks, F_SETLK, &byte) == 0;
 }
 
-/* Prefers the latest slot with @key, and then the one that has long been
- * unused. Returns NULL if other jobs have all. */
+/* Prefers the latest slot with the key of @request whose snapshot has not moved too far, and then the one that has long been unused. Returns NULL if other jobs have all. */
 static RunSlot *
-take_slot(RunSnapshots *snapshots, uint64_t key)
+take_slot(RunSnapshots *snapshots, const RunSlotRequest *request)
 {
     bool busy[SLOTS_MAX] = {false};
 
@@ -223,8 +225,10 @@ take_slot(RunSnapshots *snapshots, uint64_t key)
 
         for (unsigned i = 0; i < snapshots->count; i++) {
             RunSlot *slot = &snapshots->slots[i];
-            uint64_t rank = slot->request.key == key
-                                ? UINT64_MAX / 2 + slot->used_at
+            bool fits = slot->request.options.stops.snapshot <=
+                        request->options.stops.snapshot;
+            uint64_t rank = slot->request.key == request->key
+                                ? UINT64_MAX / 2 + (fits ? slot->used_at : 0)
                                 : UINT64_MAX / 2 - slot->used_at;
 
             if (!busy[i] && rank > best_rank) {
@@ -298,7 +302,7 @@ run_snapshots_try(const RunBody *work, int *status)
     }
     request = g_new0(RunSlotRequest, 1);
     describe(work, request);
-    slot = take_slot(snapshots, request->key);
+    slot = take_slot(snapshots, request);
     if (slot == NULL) {
         return false;
     }

@@ -256,6 +256,18 @@ fault_kind_example(FaultKind kind)
                             "before: \"write *.wal\", for: \"5 s\"}",
         [FAULT_CALL_ERROR] = "{at: \"5 s\", kind: call-error, nodes: one, "
                              "before: \"sync *.wal\", error: ENOSPC}",
+        [FAULT_REQUEST_RESET] = "{at: \"5 s\", kind: request-reset, nodes: "
+                                "all, before: \"request * INSERT\"}",
+        [FAULT_REQUEST_CLOSE] = "{at: \"5 s\", kind: request-close, nodes: "
+                                "all, after: \"request * COMMIT\"}",
+        [FAULT_REQUEST_503] = "{at: \"5 s\", kind: request-503, nodes: all, "
+                              "before: \"request * POST\"}",
+        [FAULT_REQUEST_SILENCE] =
+            "{at: \"5 s\", kind: request-silence, nodes: all, after: \"request "
+            "* POST\", for: \"5 s\"}",
+        [FAULT_REQUEST_OUTAGE] =
+            "{at: \"5 s\", kind: request-outage, nodes: all, before: \"request "
+            "* SELECT\", for: \"5 s\"}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
         [FAULT_MOVE] = "{at: \"5 s\", kind: move, nodes: one, for: \"2 s\"}",

@@ -57,6 +57,7 @@ enum {
     FAULT_FUNCTION = 1 << 21, /* `function` and `hit` */
     FAULT_CALL = 1 << 24,     /* it hits the system call at its point */
     FAULT_ERRNO = 1 << 25,    /* `error`; its point must be `before` */
+    FAULT_REQUEST = 1 << 26,  /* it hits the request at its point */
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,

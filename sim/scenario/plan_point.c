@@ -12,7 +12,8 @@ typedef enum Object {
     OBJECT_NONE,
     OBJECT_LINE,
     OBJECT_PATH,
-    OBJECT_PORT
+    OBJECT_PORT,
+    OBJECT_REQUEST
 } Object;
 
 /* Sets *@pattern to what follows the action. */
@@ -30,6 +31,7 @@ object_of(const char *point, const char **pattern)
         *pattern += 2;
     }
     return strcmp(action, "print") == 0     ? OBJECT_LINE
+           : strcmp(action, "request") == 0 ? OBJECT_REQUEST
            : g_strv_contains(paths, action) ? OBJECT_PATH
            : g_strv_contains(ports, action) ? OBJECT_PORT
                                             : OBJECT_NONE;
@@ -42,10 +44,16 @@ point_mistake(const Fault *fault)
     const char *pattern;
     Object object = object_of(plan_point(fault), &pattern);
 
+    if (fault_kind_is(fault->kind,
+                      object == OBJECT_REQUEST ? FAULT_CALL : FAULT_REQUEST)) {
+        return object == OBJECT_REQUEST ? "a system call"
+                                        : "request, a service and a statement, "
+                                          "as in \"request db COMMIT\"";
+    }
     if (object == OBJECT_NONE || pattern[0] == '\0') {
         return "print and a text; open, read, write, sync, truncate, rename or "
-               "remove and a path; or connect, accept, send or receive and a "
-               "port";
+               "remove and a path; connect, accept, send or receive and a "
+               "port; or request and a service";
     }
     if (strlen(pattern) > PATTERN_SIZE_MAX || strchr(pattern, '\n') != NULL) {
         return "one line of at most 300 bytes";
@@ -83,7 +91,8 @@ plan_point_check(ScenarioReader *reader, const YamlNode *node,
     } else if (point_mistake(fault) != NULL) {
         return scenario_read_fail(reader, scenario_read_find(node, key), key,
                                   point_mistake(fault));
-    } else if (fault->by != NULL && fault_kind_is(fault->kind, FAULT_CALL)) {
+    } else if (fault->by != NULL &&
+               fault_kind_is(fault->kind, FAULT_CALL | FAULT_REQUEST)) {
         wrong = "found by, expected only nodes for the fault of a call";
     } else if (plan_point_error(fault) == 0) {
         return scenario_read_fail(reader, scenario_read_find(node, "error"),
@@ -107,6 +116,30 @@ plan_point_pattern(const Fault *fault)
         : object == OBJECT_PATH && strchr("/*", pattern[0]) == NULL ? "*/"
                                                                     : "",
         pattern, object == OBJECT_LINE ? "*" : "");
+}
+
+bool
+plan_point_has_requests(const Plan *plan)
+{
+    for (unsigned i = 0; i < plan->count; i++) {
+        if (plan_point_is_request(&plan->faults[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+plan_point_names(const Fault *fault, const char *service, const char *name)
+{
+    const char *start;
+    Object object = object_of(plan_point(fault), &start);
+    g_autofree char *pattern =
+        g_strconcat(start, strchr(start, ' ') != NULL ? "*" : " *", NULL);
+    g_autofree char *text = g_strconcat(service, " ", name, NULL);
+
+    g_assert(object == OBJECT_REQUEST);
+    return g_pattern_match_simple(pattern, text);
 }
 
 int

@@ -20,6 +20,19 @@ plan_point_hits_one(const Fault *fault)
            fault->nodes != NULL;
 }
 
+/* Returns true if the point of @fault is "request SERVICE STATEMENT". */
+static inline bool
+plan_point_is_request(const Fault *fault)
+{
+    return plan_point(fault) != NULL &&
+           g_str_has_prefix(plan_point(fault), "request ");
+}
+
+/* Returns true if a line of @plan has such a point. */
+bool plan_point_has_requests(const Plan *plan);
+/* Returns true if such a point fits the request @name to @service. */
+bool plan_point_names(const Fault *fault, const char *service,
+                      const char *name);
 /* Checks the keys of @fault that concern its point. @node is its line. */
 bool plan_point_check(ScenarioReader *reader, const YamlNode *node,
                       const Fault *fault);

@@ -131,14 +131,14 @@ plan_read_check(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
             missing = keys[i].key;
         }
     }
-    if ((needs & FAULT_CALL) != 0 && random) {
+    if ((needs & (FAULT_CALL | FAULT_REQUEST)) != 0 && random) {
         return scenario_read_refuse(reader, node, false, "",
                                     "found the fault of one call, expected it "
                                     "only in faults.timed");
     }
-    if ((needs & FAULT_CALL) != 0 &&
+    if ((needs & (FAULT_CALL | FAULT_REQUEST)) != 0 &&
         scenario_read_find(node, "before") == NULL &&
-        ((needs & FAULT_ERRNO) != 0 ||
+        ((needs & FAULT_ERRNO) != 0 || kind == FAULT_REQUEST_503 ||
          scenario_read_find(node, "after") == NULL)) {
         missing = "before";
     }

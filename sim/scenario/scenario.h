@@ -118,10 +118,12 @@ typedef struct ScenarioGroup {
     const struct YamlNode *item; /* of nodes.groups, borrowed; or NULL */
     NodeId first;
     unsigned count;
-    bool outside;    /* it does not belong to the cluster */
-    bool never_kill; /* by `all` of faults.nemesis */
-    char *program;   /* "raft-kv", "echo", or the path of a shared object */
-    char *companion; /* path of a shared object (nodes/node_companion.h), or
+    bool outside;        /* it does not belong to the cluster */
+    char *state_command; /* prints the rows of its store, or NULL */
+    char **state_ignore; /* patterns of tables, or NULL */
+    bool never_kill;     /* by `all` of faults.nemesis */
+    char *program;       /* "raft-kv", "echo", or the path of a shared object */
+    char *companion;     /* path of a shared object (nodes/node_companion.h), or
                       * NULL: the program's own, if it has one */
     ScenarioScript script;
     ScenarioCommand command;

@@ -71,3 +71,13 @@ json_read_texts(JsonNode *node, const char *name)
     }
     return g_strv_builder_end(texts);
 }
+
+int64_t
+json_read_number(JsonNode *node, const char *name)
+{
+    JsonNode *member = json_read_member(node, name);
+
+    return member != NULL && JSON_NODE_HOLDS_VALUE(member)
+               ? json_node_get_int(member)
+               : 0;
+}

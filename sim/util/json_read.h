@@ -5,6 +5,7 @@
 #define SEEDBED_JSON_READ_H
 
 #include <json-glib/json-glib.h>
+#include <stdint.h>
 
 /* Returns the root, which the caller owns, or NULL if @text is NULL or no
  * JSON. */
@@ -13,6 +14,8 @@ JsonNode *json_read_parse(const char *text);
 JsonNode *json_read_member(JsonNode *node, const char *name);
 JsonNode *json_read_item(JsonNode *node, unsigned index);
 const char *json_read_text(JsonNode *node, const char *name);
+/* A truth value counts as 0 or 1. */
+int64_t json_read_number(JsonNode *node, const char *name);
 /* Returns the texts in the array @name, or the sorted keys of the object @name.
  * The caller owns the list, which ends with NULL. */
 char **json_read_texts(JsonNode *node, const char *name);

@@ -99,3 +99,10 @@ json_text_member(JsonBuilder *json, const char *name, const char *text)
     json_builder_set_member_name(json, name);
     json_builder_add_string_value(json, valid);
 }
+
+void
+json_text_number(JsonBuilder *json, const char *name, gint64 number)
+{
+    json_builder_add_int_value(json_builder_set_member_name(json, name),
+                               number);
+}

@@ -11,6 +11,7 @@ char *json_text(JsonBuilder *json);
 /* Adds the member @name to an open object. Bytes of @text that are not UTF-8
  * are replaced, and NULL becomes "". */
 void json_text_member(JsonBuilder *json, const char *name, const char *text);
+void json_text_number(JsonBuilder *json, const char *name, gint64 number);
 /* Reads a file with one JSON object. The caller owns the parser, whose root is
  * that object. On an error, returns NULL and sets @error to one line. */
 JsonParser *json_text_load(const char *path, GError **error);

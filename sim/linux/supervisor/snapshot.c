@@ -9,6 +9,7 @@
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/base/real_file.h"
+#include "sim/linux/kernel/trap.h"
 
 static ThreadPrepare *prepare_process;
 
@@ -80,6 +81,11 @@ follow(Space *here)
     for (uint32_t round = 1;; round++) {
         answer(snapshot);
         real_await(&snapshot->round, round);
+        if (snapshot->resumes) {
+            trap_watch();
+            answer(snapshot);
+            return;
+        }
         if (fork_future(snapshot, here)) {
             return;
         }
@@ -140,6 +146,13 @@ lead(Space *here)
 
         real_wake(&snapshot->state, MAILBOX_SNAPSHOT_PARKED);
         real_await(&snapshot->state, MAILBOX_SNAPSHOT_ASKED);
+        if (snapshot->resumes) {
+            announce(&snapshot->round, round);
+            await_answers(snapshot, others);
+            trap_watch();
+            real_wake(&snapshot->state, MAILBOX_SNAPSHOT_RUNS);
+            return;
+        }
         undo = real_file_record();
         snapshot->group = snapshot->surprise = 0;
         if (fork_future(snapshot, here)) {

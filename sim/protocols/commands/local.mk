@@ -25,6 +25,7 @@ libsim_a_SOURCES += %D%/kernel_settings.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
 libsim_a_SOURCES += %D%/sdk_line.c %D%/sdk_line.h
+libsim_a_SOURCES += %D%/request_log.c %D%/request_log.h
 libsim_a_SOURCES += %D%/test_faults.c %D%/test_faults.h
 libsim_a_SOURCES += %D%/test_junit.c %D%/test_junit.h
 libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h

@@ -6,7 +6,7 @@
 
 #include "sim/protocols/commands/test_faults.h"
 #include "sim/protocols/commands/test_report.h"
-#include "sim/requests/request_log.h"
+#include "sim/protocols/commands/request_log.h"
 #include "sim/scenario/scenario.h"
 
 /* Sets `tolerated`, `unclear`, `reason` and `fault` of the failed ones among

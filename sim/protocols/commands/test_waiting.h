@@ -5,7 +5,7 @@
 #ifndef SEEDBED_TEST_WAITING_H
 #define SEEDBED_TEST_WAITING_H
 
-#include "sim/requests/request_log.h"
+#include "sim/protocols/commands/request_log.h"
 
 /* Finds the last request of each series of equal ones that brought no change.
  * The test must have ended soon after it, at @ended; 0 if that time is unknown.

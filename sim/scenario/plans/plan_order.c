@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/plan_point.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/util/one_line.h"
 
@@ -40,6 +41,11 @@ plan_order_read(const Scenario *scenario, Slice text, Fault *fault,
 
         g_set_error_literal(error, YAML_TREE_ERROR, 0,
                             rest != NULL ? rest + 2 : reason->message);
+    } else if (plan_point_is_request(fault)) {
+        g_set_error_literal(
+            &reason, YAML_TREE_ERROR, 0,
+            "found a request as the point, expected it only in faults.timed");
+        g_propagate_error(error, g_error_copy(reason));
     }
     scenario_read_clear(&reader);
     yaml_tree_free(tree);

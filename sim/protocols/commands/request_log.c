@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows the inputs and effects of a kernel; nodes/ports.h has their rules. */
-#include "sim/requests/request_log.h"
+#include "sim/protocols/commands/request_log.h"
 
 #include <string.h>
 

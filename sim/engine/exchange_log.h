@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The requests between all hosts of a run, each with its answer. Messages are
+ * read when they are sent, so a fault can still come before they arrive. */
+#ifndef SEEDBED_EXCHANGE_LOG_H
+#define SEEDBED_EXCHANGE_LOG_H
+
+#include "sim/engine/record.h"
+#include "sim/requests/reader.h"
+#include "sim/scenario/scenario.h"
+
+/* Later exchanges are not read. */
+#define EXCHANGE_LOG_MAX 1000000u
+
+typedef enum ExchangeEnd {
+    EXCHANGE_WAITS,
+    EXCHANGE_ANSWERED,
+    EXCHANGE_BROKEN,  /* its connection has ended first */
+    EXCHANGE_REFUSED, /* no connection was made; there is no request */
+    EXCHANGE_SENT,    /* it needs no answer */
+    EXCHANGE_PUSHED,  /* the service has spoken unasked */
+} ExchangeEnd;
+
+/* Its texts and flags are those of ReaderMessage. */
+typedef struct Exchange {
+    unsigned number;        /* its index in the log */
+    NodeId caller, service; /* the caller has opened the connection */
+    LinkId link;            /* at the caller */
+    /* The latest request that the caller had still to answer, or NULL. */
+    const struct Exchange *parent;
+    /* The latest write of the transaction that this one commits, or NULL. */
+    const struct Exchange *write;
+    SimTime began, ended; /* when request and answer left; or SIM_NEVER */
+    ExchangeEnd end;
+    const char *protocol; /* "" if it is unknown */
+    const char *name, *content, *answer, *answer_content;
+    ReaderRole role;
+    ReaderStatus status;
+    uint64_t id, hash, once, answer_hash, answer_shape;
+    bool publishes, idle;
+    FaultKind fault;   /* the one that has struck here, or FAULT_NONE */
+    bool fault_before; /* it came before the request arrived */
+} Exchange;
+
+typedef enum ExchangeNews {
+    EXCHANGE_CONNECTS, /* only caller, service and link are set */
+    EXCHANGE_ASKS,
+    EXCHANGE_ANSWERS,
+} ExchangeNews;
+
+typedef struct ExchangeLog ExchangeLog;
+typedef void (*ExchangeEach)(void *data, ExchangeNews news, Exchange *exchange);
+
+ExchangeLog *exchange_log_new(unsigned host_count, ExchangeEach function,
+                              void *data);
+void exchange_log_free(ExchangeLog *log);
+/* Takes each record, from the beginning of the run. */
+void exchange_log_observe(ExchangeLog *log, const Record *record);
+/* Returns the Exchange pointers, sorted by `began`. They are borrowed. */
+const GPtrArray *exchange_log_all(const ExchangeLog *log);
+/* Returns the name of the group of host @id, or one such as "n2". Static. */
+const char *exchange_log_host(const Scenario *scenario, NodeId id);
+
+#endif

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lines of the plan whose point is a request. The world reads a message when it
+ * leaves. The fault begins one window later, and no packet is faster. So the
+ * fault comes before the message arrives, and no node has to stop. */
+#include <string.h>
+
+#include "sim/engine/tcp.h"
+#include "sim/engine/world_private.h"
+#include "sim/scenario/plan_point.h"
+
+/* After the tests, a run goes on until such a fault is this long over. */
+#define AFTERMATH (2 * SIM_S)
+
+static bool
+is_same_service(const World *world, NodeId one, NodeId other)
+{
+    const Scenario *scenario = world->shared->scenario;
+
+    return exchange_log_host(scenario, one) ==
+           exchange_log_host(scenario, other);
+}
+
+static bool
+matches(const World *world, const Active *active, ExchangeNews news,
+        const Exchange *exchange)
+{
+    const Fault *fault = active->fault;
+
+    return active->watched != NULL && active->reached_by == 0 &&
+           active->watched[exchange->caller] && plan_point_is_request(fault) &&
+           news == (fault->before != NULL ? EXCHANGE_ASKS : EXCHANGE_ANSWERS) &&
+           (fault->kind != FAULT_REQUEST_503 ||
+            strcmp(exchange->protocol, reader_http.name) == 0) &&
+           plan_point_names(
+               fault,
+               exchange_log_host(world->shared->scenario, exchange->service),
+               exchange->name);
+}
+
+static void
+on_news(void *data, ExchangeNews news, Exchange *exchange)
+{
+    World *world = data;
+    SimTime at = MAX(world->point_at, world->read_at + world_lookahead(world));
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        Active *active = &world->actives[i];
+
+        if (matches(world, active, news, exchange)) {
+            world->point_at = at;
+            active->exchange = exchange;
+            active->reached_by = exchange->caller;
+            active->reached_at = world->read_at;
+            exchange->fault = active->fault->kind;
+            exchange->fault_before = news == EXCHANGE_ASKS;
+            world_strike_line(world, i, at);
+        } else if (news == EXCHANGE_CONNECTS && active->in_force &&
+                   active->fault->kind == FAULT_REQUEST_OUTAGE &&
+                   exchange->caller == active->reached_by &&
+                   is_same_service(world, exchange->service,
+                                   active->exchange->service)) {
+            world_continue_line(world, i, at);
+        }
+    }
+}
+
+void
+world_requests_read(World *world)
+{
+    world->has_points = true;
+    world->exchanges =
+        world->exchanges
+            ?: exchange_log_new(world->shared->host_count, on_news, world);
+}
+
+const GPtrArray *
+world_requests_all(const World *world)
+{
+    g_assert(world->exchanges != NULL);
+    return exchange_log_all(world->exchanges);
+}
+
+void
+world_requests_apply(World *world, Active *active)
+{
+    Cell *caller = world->shared->cells[active->reached_by];
+    const Exchange *exchange = active->exchange;
+
+    g_assert(exchange != NULL && exchange->caller == caller->id);
+    if (active->fault->kind != FAULT_REQUEST_OUTAGE) {
+        active->mattered |= tcp_cut(caller, exchange->link, active->fault);
+        return;
+    }
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        if (is_same_service(world, id, exchange->service)) {
+            active->mattered |= tcp_reset_all(caller, id);
+            (void)tcp_reset_all(world->shared->cells[id], caller->id);
+        }
+    }
+}
+
+bool
+world_requests_linger(World *world, SimTime now)
+{
+    world->tests_ended_at = world->tests_ended_at ?: now;
+    for (unsigned i = 0; world->origin <= now && i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+        SimTime at =
+            MAX(world_line_at(world, active->fault), active->reached_at);
+
+        if (plan_point_is_request(active->fault) &&
+            at <= world->tests_ended_at + WORLD_REQUESTS_LATE &&
+            now < at + active->fault->duration + AFTERMATH) {
+            return true;
+        }
+    }
+    return false;
+}
