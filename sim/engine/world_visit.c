@@ -27,10 +27,17 @@ emit(WorldVisit *visit, Bytes *bytes)
                        .data = bytes});
 }
 
-void
+bool
+world_visit_runs(const World *world, NodeId host)
+{
+    return cell_runs(world->shared->cells[host]);
+}
+
+SimTime
 world_visit_send(WorldVisit *visit, Slice bytes)
 {
     emit(visit, bytes_copy(bytes.data, bytes.size));
+    return visit->now;
 }
 
 const Record *

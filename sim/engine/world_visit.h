@@ -25,8 +25,11 @@ void world_visit_hold_clients(World *world, bool held);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);
 
-/* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. */
-void world_visit_send(WorldVisit *visit, Slice bytes);
+/* Returns true if the program of @host has started and not ended. */
+bool world_visit_runs(const World *world, NodeId host);
+/* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. Returns the
+ * time at which they arrive. */
+SimTime world_visit_send(WorldVisit *visit, Slice bytes);
 /* Returns the next record of any cell, borrowed until the next call. Returns
  * NULL if there is none before @until. */
 const Record *world_visit_next(WorldVisit *visit, SimTime until);

@@ -24,7 +24,7 @@ typedef struct Session {
     int status;
 } Session;
 
-static void
+static SimTime
 send_bytes(Session *self, const void *bytes, size_t size)
 {
     g_autoptr(GByteArray) message = g_byte_array_new();
@@ -37,9 +37,9 @@ send_bytes(Session *self, const void *bytes, size_t size)
     }
     g_byte_array_append(message, (const void *)&head, sizeof head);
     g_byte_array_append(message, bytes, (guint)size);
-    world_visit_send(self->world, slice_of(message->data, message->len));
     self->input_at = self->now;
     self->waits = false;
+    return world_visit_send(self->world, slice_of(message->data, message->len));
 }
 
 /* Waits for standard input only if the command does. */
@@ -129,6 +129,9 @@ visit_run(const Visit *visit, GError **error)
 
     g_assert(visit->terminal ? !visit->alone : visit->limit != SIM_NEVER);
     send_bytes(&self, visit->command, strlen(visit->command) + 1);
+    if (visit->no_input) {
+        send_bytes(&self, "", 0);
+    }
     while (self.status == RUNNING) {
         const Record *record = world_visit_next(
             world,
@@ -144,8 +147,16 @@ visit_run(const Visit *visit, GError **error)
                         (double)visit->limit / 1e9);
             self.status = VISIT_TIMED_OUT;
         }
-        if (self.status == RUNNING && (self.waits || visit->terminal)) {
+        if (self.status == RUNNING && !visit->no_input &&
+            (self.waits || visit->terminal)) {
             pass_input(&self);
+        }
+    }
+    if (visit->no_input) {
+        SimTime sent = send_bytes(&self, "", 0);
+
+        /* The next visit must see no news of this one. */
+        while (world_visit_next(world, sent + 1) != NULL) {
         }
     }
     return self.status;

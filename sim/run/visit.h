@@ -24,6 +24,9 @@ typedef struct Visit {
     /* All else stands still, and standard input is empty. Otherwise the command
      * reads that of this process, and no time passes while it waits for it. */
     bool alone;
+    /* Standard input is empty, and the command's processes are killed at the
+     * end. Only then may the host be visited again. */
+    bool no_input;
     bool terminal; /* standard input is one, and the command gets one */
     FILE *notes;   /* gets a line when a fault ends; may be NULL */
     /* Gets what the command writes to the descriptor @fd, 1 or 2. To end the

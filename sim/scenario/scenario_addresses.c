@@ -81,6 +81,9 @@ item_wanted(const char *key, const char *text)
     if (g_str_has_suffix(key, "networks")) {
         return text[0] != '\0' ? NULL : "the name of a network";
     }
+    if (g_str_has_suffix(key, "ignore")) {
+        return text[0] != '\0' ? NULL : "a pattern for names of tables";
+    }
     if (g_str_has_suffix(key, "ports")) {
         return scenario_networks_parse_ports(text, &(ScenarioPorts){0})
                    ? NULL

@@ -410,6 +410,8 @@ scenario_group_clear(ScenarioGroup *group)
     g_strfreev(group->after.lines);
     g_strfreev(group->after.places);
     g_strfreev(group->program_files);
+    g_free(group->state_command);
+    g_strfreev(group->state_ignore);
     g_free(group->isolation);
     g_free(group->config);
     g_strfreev(group->regions);

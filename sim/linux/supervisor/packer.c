@@ -22,6 +22,7 @@ enum { MODE = 100, SIZE = 124, TYPE = 156 };
 static char path[PATH_MAX]; /* of the current file; "" is the root */
 static Fifo pending;
 static int status;
+static bool lists;
 
 static void
 flush(int fd, Fifo *bytes)
@@ -150,13 +151,12 @@ matches(const char *pattern, const char *name)
 }
 
 static Inode *
-follow(Inode *link)
+follow(Inode *folder, const char *name)
 {
     static Lookup found;
 
-    return lookup_walk(link->parent, link->name, LOOKUP_FOLLOW, &found) == 0
-               ? found.inode
-               : NULL;
+    return lookup_walk(folder, name, LOOKUP_FOLLOW, &found) == 0 ? found.inode
+                                                                 : NULL;
 }
 
 /* Writes what @pattern matches below @inode, or all of @inode if the pattern is
@@ -167,19 +167,23 @@ put_tree(Inode *inode, const char *pattern)
     size_t length = strlen(path);
     bool all = *pattern == '\0', found = all;
 
-    if (all && S_ISREG(inode->mode)) {
+    if (lists) {
+        if (S_ISREG(inode->mode) || S_ISLNK(inode->mode)) {
+            fifo_push(&pending, path, length + 1);
+        }
+    } else if (all && S_ISREG(inode->mode)) {
         put_regular(inode);
     } else if (all && (S_ISDIR(inode->mode) || S_ISLNK(inode->mode))) {
         put_text('L', path + (path[0] == '/'));
         put_text('K', inode->target ?: "");
         put_header(S_ISDIR(inode->mode) ? '5' : '2', inode->mode, 0);
     } else if (!all && S_ISLNK(inode->mode)) {
-        inode = follow(inode);
+        inode = follow(inode->parent, inode->name);
     }
     if (inode == NULL || !S_ISDIR(inode->mode)) {
         return found;
     }
-    if (inode_permits(inode, all ? R_OK | X_OK : X_OK) != 0) {
+    if (!lists && inode_permits(inode, all ? R_OK | X_OK : X_OK) != 0) {
         complain(path, "Cannot open: Permission denied");
         return true;
     }
@@ -207,7 +211,18 @@ packer_run(char *const *patterns)
     if (__builtin_setjmp(thread_current->escape) != 0) {
         border_defeat(MAILBOX_DEFEAT_BUG, 0, "its files cannot be copied");
     }
-    for (; *patterns != NULL; patterns++) {
+    status = 0;
+    path[0] = '\0';
+    fifo_clear(&pending);
+    lists = *patterns != NULL && strcmp(*patterns, "list") == 0;
+    if (lists) {
+        Inode *folder = follow(inode_root, patterns[1]);
+
+        if (folder == NULL || !put_tree(folder, "")) {
+            complain(patterns[1], "Cannot open the folder");
+        }
+    }
+    for (; !lists && *patterns != NULL; patterns++) {
         if (!put_tree(inode_root, strcmp(*patterns, "/") ? *patterns : "")) {
             complain(*patterns, "Cannot stat: No such file or directory");
         }

@@ -7,7 +7,8 @@
 /* Lets the current thread write all that @patterns match to descriptor 1, and a
  * line for each problem to 2. Then ends its process, with status 2 after a
  * problem. The patterns are absolute paths with *, ? and [...], and end with
- * NULL. */
+ * NULL. If they are the word "list" and a folder, it writes only the path of
+ * each file within that folder, and a NUL after each. */
 _Noreturn void packer_run(char *const *patterns);
 
 #endif

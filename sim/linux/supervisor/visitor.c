@@ -182,11 +182,38 @@ begin(const char *text)
     command = base_strdup(text);
     first_id = process->id;
     process->is_visitor = true;
-    node_ended = life_ended;
+    node_ended = node_ended ?: life_ended;
     life_ended = on_ended;
     thread_on_choice = serve;
     thread_new(process, process->id, run_first_thread);
     thread_fork_space(life_new_space(process));
+}
+
+static void
+finish(void)
+{
+    Process *process;
+
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        if (process->is_visitor && process->space != NULL) {
+            thread_signal(process, NULL, SIGKILL, SI_USER, 1, 0);
+        }
+    }
+    for (int fd = 0; fd < 3; fd++) {
+        if (ends[fd] != NULL) {
+            descriptor_unref(ends[fd]);
+            ends[fd] = NULL;
+        }
+    }
+    if (reader != NULL) {
+        descriptor_unref(reader);
+        reader = NULL;
+    }
+    base_free(command);
+    command = NULL;
+    first_id = first_status = -1;
+    typed_all = waits = false;
+    thread_on_choice = NULL;
 }
 
 void
@@ -199,8 +226,15 @@ visitor_input(Slice bytes)
         wait_list_state();
         return;
     }
-    assert(bytes.size >= sizeof visit && !typed_all);
+    assert(bytes.size >= sizeof visit);
     memcpy(&visit, bytes.data, sizeof visit);
+    /* A kernel that has booted during a visit has no command to end. */
+    if (bytes.size == sizeof visit && (typed_all || command == NULL)) {
+        assert(!visit.terminal);
+        finish();
+        return;
+    }
+    assert(!typed_all);
     if (command == NULL) {
         begin((const char *)rest);
         return;

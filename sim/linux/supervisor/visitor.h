@@ -7,7 +7,8 @@
 
 #include "sim/linux/base/thread.h"
 
-/* Handles the @bytes of an input from MAILBOX_CHANNEL_VISIT. */
+/* Handles the @bytes of an input from MAILBOX_CHANNEL_VISIT. A second end of
+ * standard input kills the visitor, and the next input begins another. */
 void visitor_input(Slice bytes);
 
 #endif

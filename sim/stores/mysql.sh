@@ -1,0 +1,34 @@
+# shellcheck shell=sh disable=SC2154  # store_client.c sets the variables
+# SPDX-License-Identifier: Apache-2.0
+# One statement reads all tables. Names and values are joined as bytes, whatever their collation.
+choose mariadb mysql
+first MARIADB_DATABASE MYSQL_DATABASE
+main=$value user=root
+# First as root, then as the application's user; each by the Unix socket, then by TCP.
+if [ "$attempt" -lt 2 ]; then
+    first MARIADB_ROOT_USER MYSQL_ROOT_USER && user=$value
+    first MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD MYSQL_PWD
+else
+    first MARIADB_USER MYSQL_USER && user=$value
+    first MARIADB_PASSWORD MYSQL_PASSWORD
+fi
+[ $((attempt % 2)) = 0 ] || set -- -h 127.0.0.1 ${port:+-P "$port"}
+case $main in *[\'\\]*) main= ;; esac
+own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
+MYSQL_PWD=$value exec "$client" -u "$user" "$@" -BNn --default-character-set=utf8mb4 -e "SELECT 'begin';
+SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1;
+SELECT GROUP_CONCAT('SELECT CONCAT(', name, fields, ')', source, ' WHERE (SELECT COUNT(*)', source, ') <= $most',
+  ' UNION ALL SELECT CONCAT(0x1f,', name, ',0x1f,COUNT(*))', source, ' HAVING COUNT(*) > $most UNION ALL ' SEPARATOR '')
+INTO @tables FROM (
+  SELECT CONCAT('0x', HEX(CONCAT_WS('.', NULLIF(MIN(table_schema), '$main'), MIN(table_name)))) name,
+    CONCAT(' FROM \`', REPLACE(MIN(table_schema), '\`', '\`\`'), '\`.\`', REPLACE(MIN(table_name), '\`', '\`\`'), '\`') source,
+    GROUP_CONCAT(',0x1f', HEX(column_name), '3d,', IF(data_type LIKE '%time%', 'IF(', 'IFNULL(CAST('),
+      '\`', REPLACE(column_name, '\`', '\`\`'), '\`',
+      IF(data_type LIKE '%time%', ' IS NULL,''NULL'',''TIME'')', ' AS BINARY),''NULL'')')
+      ORDER BY ordinal_position SEPARATOR '') fields
+  FROM information_schema.columns WHERE $own
+    AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.tables
+      WHERE $own AND table_type IN ('VIEW', 'SEQUENCE'))
+  GROUP BY HEX(table_schema), HEX(table_name)) t;
+SET @tables = CONCAT(IFNULL(@tables, ''), 'SELECT 1 FROM DUAL WHERE 0');
+PREPARE s FROM @tables; EXECUTE s; SELECT 'end'"

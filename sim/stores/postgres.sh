@@ -1,0 +1,40 @@
+# shellcheck shell=sh disable=SC2154  # store_client.c sets the variables
+# SPDX-License-Identifier: Apache-2.0
+# One psql reads all databases. Debian's /usr/bin/psql would start Perl first.
+choose /usr/lib/postgresql/*/bin/psql psql
+first POSTGRES_USER POSTGRESQL_USERNAME POSTGRESQL_USER POSTGRES_USERNAME PGUSER
+export PGUSER="${value:-postgres}"
+first POSTGRES_PASSWORD POSTGRESQL_PASSWORD PGPASSWORD
+export PGPASSWORD="$value"
+first POSTGRES_DB POSTGRESQL_DATABASE POSTGRES_DATABASE PGDATABASE
+main=${value:-$PGUSER}
+first POSTGRESQL_POSTGRES_PASSWORD POSTGRES_POSTGRES_PASSWORD && PGUSER=postgres PGPASSWORD=$value
+export PGPORT="${port:-${POSTGRESQL_PORT_NUMBER:-$PGPORT}}" PGSSLMODE=allow PGGSSENCMODE=disable \
+    PGCLIENTENCODING=SQL_ASCII LC_ALL=C PGOPTIONS='-c lock_timeout=1s -c row_security=off -c DateStyle=ISO'
+# First the Unix socket, then TCP, then with the name of the system's user.
+[ "$attempt" = 0 ] || export PGHOST=127.0.0.1
+[ "$attempt" != 2 ] || unset PGUSER
+
+# Makes a statement for each table that has a page. Only large ones are counted.
+tables="SELECT format(CASE WHEN pg_relation_size(c.oid) < 200000
+    THEN 'COPY (SELECT %L, %s FROM ONLY %s) TO STDOUT'
+    ELSE 'COPY (SELECT %L, %s FROM ONLY %s WHERE (SELECT count(*) FROM ONLY %3\$s) <= $most) TO STDOUT;
+      COPY (SELECT '''', %1\$L, count(*) FROM ONLY %3\$s HAVING count(*) > $most) TO STDOUT' END,
+  concat_ws('.', nullif(current_database(), :'main'), nullif(nspname, 'public'), relname),
+  coalesce((SELECT string_agg(format(CASE WHEN atttypid IN (1083, 1114, 1184, 1266) -- the types of times
+        THEN 'concat(%L, CASE WHEN %I IS NULL THEN ''NULL'' ELSE ''TIME'' END)'
+        ELSE 'concat(%L, coalesce(%I::text, ''NULL''))' END, attname || '=', attname), ',' ORDER BY attnum)
+    FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped), ''''''), c.oid::regclass)
+FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+WHERE CASE WHEN c.oid >= 16384 AND relkind IN ('r', 'm') AND relpersistence <> 't' THEN pg_relation_size(c.oid) > 0
+  AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype = 'e') END"
+exec "$client" -XqAtw -d postgres -v ON_ERROR_STOP=1 -v main="$main" \
+    -v read="BEGIN ISOLATION LEVEL REPEATABLE READ; $tables \\gexec \\\\ COMMIT;" <<'END'
+\echo begin
+:read
+SELECT coalesce(string_agg('\c postgresql:///' ||
+    regexp_replace(encode(textsend(datname), 'hex'), '..', '%\&', 'g') || ' \\ :read ', ''), '') AS others
+  FROM pg_database WHERE datallowconn AND NOT datistemplate AND datname <> 'postgres' \gset
+:others
+\echo end
+END

@@ -1,0 +1,56 @@
+# shellcheck shell=sh disable=SC2154  # store_client.c sets the variables
+# SPDX-License-Identifier: Apache-2.0
+# One Lua script in the server reads all databases.
+choose valkey-cli redis-cli
+if [ -r "$conf" ]; then
+    while read -r name value || [ -n "$name" ]; do
+        value=${value#[\"\']}
+        case $name in
+        requirepass) requirepass=${requirepass:-${value%[\"\']}} ;;
+        port) port=${port:-$value} ;;
+        esac
+    done <"$conf"
+fi
+first requirepass REDIS_PASSWORD VALKEY_PASSWORD && set -- -a "$value"
+[ "$attempt" = 0 ] || set -- "$@" --tls --insecure ${tls_cert_file:+--cert "$tls_cert_file" --key "$tls_key_file"}
+first port tls_port REDIS_PORT_NUMBER VALKEY_PORT_NUMBER
+exec "$client" -p "${value:-6379}" "$@" --raw EVAL '
+local call, lines, keys, counts, most = redis.call, {"begin"}, {}, {}, tonumber(ARGV[1])
+local sizes = {list = "LLEN", set = "SCARD", hash = "HLEN", zset = "ZCARD", stream = "XLEN"}
+local function text(value)
+  return (value:gsub("%c", function(c) return ("\\x%02x"):format(c:byte()) end))
+end
+local function mask(word) return (word:find("%d") or #word >= 20) and "#" end
+local function read(name, key, kind)
+  local function row(fields) lines[#lines + 1] = name .. "\tkey=" .. text(key) .. "\t" .. fields end
+  local function fields(all, between)
+    local result = {}
+    for i = 1, #all, 2 do result[#result + 1] = text(all[i]) .. between .. text(all[i + 1]) end
+    return result
+  end
+  if kind == "hash" then
+    for _, field in ipairs(fields(call("HGETALL", key), "=")) do row(field) end
+  elseif kind == "zset" then
+    for _, field in ipairs(fields(call("ZRANGE", key, 0, -1, "WITHSCORES"), "\tscore=")) do row("value=" .. field) end
+  elseif kind == "stream" then
+    for _, entry in ipairs(call("XRANGE", key, "-", "+")) do row("id=TIME\t" .. table.concat(fields(entry[2], "="), "\t")) end
+  else
+    for _, value in ipairs(kind == "list" and call("LRANGE", key, 0, -1) or kind == "set" and call("SMEMBERS", key)
+      or {call(kind == "string" and "GET" or kind == "ReJSON-RL" and "JSON.GET" or "DUMP", key)}) do row("value=" .. text(value)) end
+  end
+end
+for db in call("INFO", "keyspace"):gmatch("db(%d+):") do
+  call("SELECT", db)
+  for _, key in ipairs(call("KEYS", "*")) do
+    if call("PTTL", key) == -1 then
+      local kind = call("TYPE", key).ok
+      local name = (db == "0" and "" or db .. ".") .. text(key):gsub("%x+%-%x+%-%x+%-%x+%-%x+", "0"):gsub("%w+", mask)
+      counts[name] = (counts[name] or 0) + (sizes[kind] and call(sizes[kind], key) or 1)
+      keys[#keys + 1] = {name, key, kind}
+    end
+  end
+  for _, key in ipairs(keys) do if counts[key[1]] <= most then read(unpack(key)) end end
+  keys = {}
+end
+for name, count in pairs(counts) do if count > most then lines[#lines + 1] = "\t" .. name .. "\t" .. count end end
+return table.concat(lines, "\n") .. "\nend"' 0 "$most"

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rows of a service count only if all of its visits succeed. */
+#include "sim/stores/stores.h"
+
+#include "sim/engine/exchange_log.h"
+#include "sim/engine/world_visit.h"
+#include "sim/run/run.h"
+#include "sim/run/visit.h"
+#include "sim/scenario/scenario_command.h"
+#include "sim/stores/mongo_archive.h"
+#include "sim/stores/store_client.h"
+#include "sim/stores/store_files.h"
+#include "sim/stores/store_rows.h"
+
+#define LIMIT      (5 * SIM_S)
+#define OUTPUT_MIB 64u
+
+typedef struct Service {
+    World *world;
+    NodeId host;
+    GString *out, *errors; /* of the latest visit */
+    GString *lines;        /* for store_rows_add() */
+    char *problem;         /* the first one, or NULL */
+} Service;
+
+static bool
+on_output(void *user, int fd, Slice bytes, GError **error)
+{
+    Service *self = user;
+    GString *text = fd == 1 ? self->out : self->errors;
+
+    if (text->len > OUTPUT_MIB << 20) {
+        g_set_error(error, RUN_ERROR, 0, "the command prints more than %u MiB",
+                    OUTPUT_MIB);
+        return false;
+    }
+    g_string_append_len(text, (const char *)bytes.data, (gssize)bytes.size);
+    return true;
+}
+
+/* Returns the exit code of @command. */
+static int
+visit(Service *self, const char *command)
+{
+    g_autoptr(GError) error = NULL;
+    int status;
+
+    g_string_truncate(self->out, 0);
+    if (!world_visit_runs(self->world, self->host)) {
+        g_string_assign(self->errors, "the service is down");
+        return VISIT_TIMED_OUT;
+    }
+    g_string_truncate(self->errors, 0);
+    status = visit_run(
+        &(Visit){self->world, self->host, world_visit_now(self->world), LIMIT,
+                 command, .no_input = true, .output = on_output, .user = self},
+        &error);
+    if (error != NULL) {
+        g_string_assign(self->errors, error->message);
+        return VISIT_TIMED_OUT;
+    }
+    if (status != 0 && self->errors->len == 0) {
+        g_string_printf(self->errors, "the command ended with status %d",
+                        status);
+    }
+    return status;
+}
+
+/* Notes the end of @text as the problem, unless there is one already. */
+static void
+fail(Service *self, const GString *text)
+{
+    if (self->problem == NULL) {
+        self->problem =
+            g_utf8_make_valid(text->str + text->len - MIN(text->len, 240), -1);
+        g_strstrip(g_strdelimit(self->problem, "\n\r\t", ' '));
+    }
+}
+
+/* Takes the output of a client's script. Returns false if it is incomplete. */
+static bool
+take_lines(Service *self)
+{
+    const char *text = self->out->str;
+
+    /* MySQL prints NULL for a row that is too long. */
+    if (!g_str_has_prefix(text, "begin\n") ||
+        !g_str_has_suffix(text, "\nend\n") ||
+        strstr(text, "\nNULL\n") != NULL) {
+        return false;
+    }
+    g_string_append_len(self->lines, text + strlen("begin\n"),
+                        (gssize)(strlen(text) - strlen("begin\nend\n")));
+    return true;
+}
+
+static void
+read_database(Service *self, const StoreClient *client, const char *script)
+{
+    g_assert(self->problem == NULL);
+    for (unsigned i = 0; i < client->attempts; i++) {
+        g_autofree char *command = g_strdup_printf("attempt=%u\n%s", i, script);
+        int status = visit(self, command);
+        bool logged_in = client->dumps
+                             ? self->out->len > 0
+                             : g_str_has_prefix(self->out->str, "begin\n");
+
+        if (logged_in) {
+            g_clear_pointer(&self->problem, g_free);
+        }
+        if (status == 0 &&
+            (client->dumps
+                 ? mongo_archive_lines(slice_of(self->out->str, self->out->len),
+                                       self->lines)
+                 : take_lines(self))) {
+            return;
+        }
+        if (status == 0 && logged_in) {
+            g_string_assign(self->out, "the client's output is incomplete");
+        }
+        /* redis-cli prints the server's errors as results. */
+        fail(self, status == 0 ? self->out : self->errors);
+        if (logged_in || status >= VISIT_TIMED_OUT) {
+            return;
+        }
+    }
+}
+
+static void
+read_command(Service *self, const char *command)
+{
+    if (visit(self, command) != 0) {
+        fail(self, self->errors);
+    }
+    for (size_t i = 0; i < self->out->len; i++) {
+        g_string_append_c(self->lines, self->out->str[i] ?: ' ');
+    }
+}
+
+static void
+read_service(Service *self, const Scenario *scenario,
+             const ScenarioGroup *group, GHashTable *volumes)
+{
+    g_auto(GStrv) folders = NULL;
+    bool is_database = false;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(store_clients) && self->problem == NULL;
+         i++) {
+        g_autofree char *script = store_client_script(
+            &store_clients[i], group, world_requests_all(self->world));
+
+        if (script != NULL) {
+            is_database = true;
+            read_database(self, &store_clients[i], script);
+        }
+    }
+    folders = store_files_folders(scenario, &group->command, volumes);
+    for (char **at = folders; !is_database && *at != NULL; at++) {
+        g_autofree char *command = store_files_command(*at);
+
+        if (visit(self, command) != 0) {
+            fail(self, self->errors);
+            return;
+        }
+        store_files_lines(*at, self->out, self->lines);
+    }
+}
+
+JsonNode *
+stores_read(World *world, const Scenario *scenario)
+{
+    g_autoptr(JsonObject) all = json_object_new();
+    JsonObject *tables = json_object_new(), *unread = json_object_new();
+    g_autoptr(GHashTable) volumes =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        const char *name = exchange_log_host(scenario, group->first);
+        g_autoptr(GString) out = g_string_new(NULL),
+                           errors = g_string_new(NULL),
+                           lines = g_string_new(NULL);
+        Service self = {world, group->first, out, errors, lines, NULL};
+
+        if (group->state_ignore != NULL &&
+            g_strv_contains((const char *const *)group->state_ignore, "*")) {
+            continue;
+        }
+        if (group->state_command != NULL && group->command.text == NULL) {
+            self.problem = g_strdup("state.command needs a Linux program");
+        } else if (group->state_command != NULL) {
+            read_command(&self, group->state_command);
+        } else if (group->command.text != NULL && !group->command.job) {
+            read_service(&self, scenario, group, volumes);
+        }
+        if (self.problem != NULL) {
+            json_object_set_string_member(unread, name, self.problem);
+        } else if (lines->len > 0) {
+            store_rows_add(tables, name, lines->str, group->state_ignore,
+                           scenario_command_date(scenario));
+        }
+        g_free(self.problem);
+    }
+    json_object_set_object_member(all, "tables", tables);
+    json_object_set_object_member(all, "unread", unread);
+    return json_node_init_object(json_node_alloc(), all);
+}

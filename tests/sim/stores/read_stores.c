@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Usage: read_stores SCENARIO SECONDS...
+ * Reads the stores at each of these times, in one run. Prints the results, each
+ * line after its time, and the costs on standard error. */
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "sim/engine/world_visit.h"
+#include "sim/run/run.h"
+#include "sim/stores/stores.h"
+#include "sim/util/json_read.h"
+#include "sim/util/process_tree.h"
+
+static int out, costs; /* a run diverts the standard descriptors */
+
+static void
+print(const char *at, JsonNode *state)
+{
+    g_auto(GStrv) tables = json_read_texts(state, "tables");
+    g_auto(GStrv) unread = json_read_texts(state, "unread");
+
+    for (char **name = tables; *name != NULL; name++) {
+        JsonNode *table =
+            json_read_member(json_read_member(state, "tables"), *name);
+        g_auto(GStrv) rows = json_read_texts(table, "rows");
+        int64_t count = json_read_number(table, "count");
+
+        if (count != g_strv_length(rows)) {
+            dprintf(out, "%s %s has %d rows\n", at, *name, (int)count);
+        }
+        for (char **row = rows; *row != NULL; row++) {
+            dprintf(out, "%s %s: %s\n", at, *name, *row);
+        }
+    }
+    for (char **name = unread; *name != NULL; name++) {
+        dprintf(out, "%s %s is unread: %s\n", at, *name,
+                json_read_text(json_read_member(state, "unread"), *name));
+    }
+}
+
+static void
+on_stop(const RunOptions *options, World *world,
+        G_GNUC_UNUSED const RunResult *result)
+{
+    world_visit_hold_clients(world, true);
+    for (char **at = options->visit_user; *at != NULL; at++) {
+        WorldVisit *watch = world_visit_watch(world);
+        g_autoptr(JsonNode) state = NULL;
+        uint64_t cpu_ns, began;
+
+        while (world_visit_next(watch, strtoul(*at, NULL, 10) * SIM_S) !=
+               NULL) {
+        }
+        world_visit_free(watch);
+        began = world_visit_now(world);
+        cpu_ns = process_tree_usage(getpid()).cpu_ns;
+        state = stores_read(world, options->scenario_given);
+        dprintf(costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
+                (double)(process_tree_usage(getpid()).cpu_ns - cpu_ns) / 1e6,
+                (double)(world_visit_now(world) - began) / 1e6);
+        print(*at, state);
+    }
+}
+
+int
+main(int argc, char **argv)
+{
+    static RunResult result;
+    static RunOptions options;
+    g_autoptr(GError) error = NULL;
+
+    g_assert(argc > 2);
+    out = dup(STDOUT_FILENO);
+    costs = dup(STDERR_FILENO);
+    run_options_init(&options);
+    options.scenario = argv[1];
+    options.scenario_given = scenario_load(argv[1], NULL, 0, 1, &error);
+    g_assert_no_error(error);
+    options.no_folder = options.reads_requests = true;
+    options.workers = 1;
+    options.stop_at = strtoul(argv[2], NULL, 10) * SIM_S;
+    options.visit = on_stop;
+    options.visit_user = argv + 2;
+    run_scenario(&options, &result, &error);
+    g_assert_no_error(error);
+    return 0;
+}
