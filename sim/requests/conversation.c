@@ -6,6 +6,12 @@
 
 /* A reader that needs more bytes at once is given up. */
 #define UNREAD_MAX (4u << 20)
+/* Later requests of an unknown protocol are named by their size. */
+#define TURNS_NAMED 8u
+
+/* Types of TLS's records (RFC 8446, 5.1). */
+enum { TLS_CHANGE_CIPHER = 20, TLS_ALERT, TLS_HANDSHAKE, TLS_DATA };
+#define TLS_ALERT_SIZE 24u /* in version 1.3, where it looks like data */
 
 static const Reader *const readers[] = {&reader_http, &reader_redis,
                                         &reader_postgres, &reader_mysql};
@@ -17,21 +23,42 @@ struct Conversation {
     void *state;
     bool begun;
     bool asked; /* the last message was a request */
+    bool tls;
+    unsigned turns; /* the requests that no reader has read */
     /* These two are indexed by from_server. */
     GByteArray *unread[2];
     ReaderMessage messages[2];
 };
+
+/* Overwrites values as in password=x, "password": "x" and PASSWORD 'x'. */
+static void
+hide_passwords(char *text)
+{
+    while ((text = strcasestr(text, "password")) != NULL) {
+        size_t size;
+
+        text += strlen("password");
+        text += *text == '"';
+        text += size = strspn(text, " :=");
+        if (size > 0 && (*text == '"' || *text == '\'')) {
+            memset(text + 1, '*',
+                   (size_t)(strchrnul(text + 1, *text) - text) - 1);
+        } else if (size == 1 && text[-1] == '=' && *text != '$' &&
+                   *text != '?') {
+            memset(text, '*', strcspn(text, "& "));
+        }
+    }
+}
 
 static void
 pass_on(Conversation *conversation, bool from_server)
 {
     ReaderMessage *message = &conversation->messages[from_server];
 
-    if (message->name[0] == '\0') {
-        g_strlcpy(message->name, message->title, sizeof message->name);
-    }
+    g_assert(message->name[0] != '\0' || (from_server && !message->one_way));
+    hide_passwords(message->content);
     conversation->function(conversation->data, from_server, message);
-    conversation->asked = !from_server;
+    conversation->asked = !from_server && !message->one_way;
     memset(message, 0, sizeof *message);
 }
 
@@ -59,20 +86,21 @@ choose_reader(Conversation *conversation, bool from_server, Slice bytes)
     }
 }
 
-/* Returns false if the reader cannot go on. */
+/* Returns false if the reader cannot go on. Then @bytes are what it has left. */
 static bool
-read_known(Conversation *conversation, bool from_server, Slice bytes)
+read_known(Conversation *conversation, bool from_server, Slice *bytes)
 {
     ReaderMessage *message = &conversation->messages[from_server];
     GByteArray *unread = conversation->unread[from_server];
     size_t at = 0, size = 1;
 
-    g_byte_array_append(unread, bytes.data, (guint)bytes.size);
+    g_byte_array_append(unread, bytes->data, (guint)bytes->size);
     for (; at < unread->len && size > 0; at += size) {
         size = conversation->reader->read(
             conversation->state, from_server,
             slice_of(unread->data + at, unread->len - at), message);
         if (size == READER_STRANGE) {
+            *bytes = slice_of(unread->data + at, unread->len - at);
             return false;
         }
         g_assert(size <= unread->len - at);
@@ -80,8 +108,43 @@ read_known(Conversation *conversation, bool from_server, Slice bytes)
             pass_on(conversation, from_server);
         }
     }
-    g_byte_array_remove_range(unread, 0, (guint)at);
+    if (at > 0) {
+        g_byte_array_remove_range(unread, 0, (guint)at);
+    }
     return unread->len <= UNREAD_MAX;
+}
+
+/* Names a request that no reader knows. Returns false if @bytes are none. */
+static bool
+name_unknown(Conversation *conversation, Slice bytes, ReaderMessage *message)
+{
+    size_t limit = 64;
+    int type = bytes.data[0];
+
+    conversation->tls |=
+        type == TLS_HANDSHAKE && bytes.size > 1 && bytes.data[1] == 3;
+    /* The client does not wait after the last two records of a handshake. */
+    for (unsigned i = 0;
+         conversation->tls && type == TLS_CHANGE_CIPHER && i < 2; i++) {
+        (void)reader_take(&bytes, 3);
+        (void)reader_take(&bytes, reader_take_big(&bytes, 2));
+    }
+    while (limit < bytes.size) {
+        limit *= 4;
+    }
+    if (conversation->tls && type == TLS_HANDSHAKE) {
+        reader_name(message, READER_PREPARES, "the TLS handshake");
+    } else if (conversation->tls &&
+               (type == TLS_ALERT || bytes.size == TLS_ALERT_SIZE)) {
+        reader_name(message, READER_PREPARES, "the end of TLS");
+    } else if (bytes.size > 0 && conversation->turns < TURNS_NAMED) {
+        reader_name(message, READER_COMMITS, "message %u",
+                    ++conversation->turns);
+    } else if (bytes.size > 0) {
+        reader_name(message, READER_COMMITS, "a message of up to %zu bytes",
+                    limit);
+    }
+    return bytes.size > 0;
 }
 
 void
@@ -96,11 +159,16 @@ conversation_feed(Conversation *conversation, bool from_server, Slice bytes)
         choose_reader(conversation, from_server, bytes);
     }
     if (conversation->reader != NULL &&
-        !read_known(conversation, from_server, bytes)) {
+        !read_known(conversation, from_server, &bytes)) {
         drop_reader(conversation);
     }
-    if (conversation->reader == NULL && (from_server || !conversation->asked)) {
-        reader_add(message, slice_sub(bytes, 0, READER_CONTENT_SIZE));
+    if (conversation->reader == NULL &&
+        (from_server || (!conversation->asked &&
+                         name_unknown(conversation, bytes, message)))) {
+        /* The bytes are not shown, since they may be a login. */
+        g_snprintf(message->content, sizeof message->content, "%zu bytes",
+                   bytes.size);
+        reader_add_hidden(message, slice_sub(bytes, 0, READER_CONTENT_SIZE));
         message->writes = !from_server;
         message->status = READER_UNKNOWN;
         pass_on(conversation, from_server);

@@ -2,10 +2,10 @@
 /* Fills in messages. */
 #include "sim/requests/reader.h"
 
+#include <inttypes.h>
 #include <string.h>
 
-#define FNV_PRIME     UINT64_C(0x100000001b3)
-#define SQL_READ_SIZE 4096u /* a longer statement may get no target */
+#define FNV_PRIME UINT64_C(0x100000001b3)
 
 void
 reader_append(char *text, size_t size, Slice bytes)
@@ -20,18 +20,226 @@ reader_append(char *text, size_t size, Slice bytes)
     text[used] = '\0';
 }
 
+static uint64_t
+mix(uint64_t hash, uint64_t value)
+{
+    return (hash ^ (value + 1)) * FNV_PRIME;
+}
+
+static void
+extend(ReaderWord *word, uint8_t c)
+{
+    word->hash = mix(word->hash, c);
+    word->size++;
+    word->digits += g_ascii_isdigit(c);
+    word->hex_digits += g_ascii_isxdigit(c);
+    word->changes += (g_ascii_isdigit(c) && g_ascii_isalpha(word->last)) ||
+                     (g_ascii_isalpha(c) && g_ascii_isdigit(word->last)) ||
+                     (g_ascii_isupper(c) && g_ascii_islower(word->last));
+    word->last = c;
+}
+
+/* Returns true if @word looks like a time, a token or a long number. */
+static bool
+varies(const ReaderWord *word)
+{
+    return word->digits >= 6 || word->changes >= (word->digits > 0 ? 3 : 4) ||
+           (word->size >= 6 && word->hex_digits == word->size) ||
+           (word->size >= 20 && word->digits > 0 && word->changes > 0);
+}
+
+static uint64_t
+shape_of(const ReaderMessage *message)
+{
+    return mix(message->shape_before_word,
+               varies(&message->word) ? 1 : message->word.hash);
+}
+
+void
+reader_add_hidden(ReaderMessage *message, Slice bytes)
+{
+    for (size_t i = 0; i < bytes.size; i++) {
+        message->hash = mix(message->hash, bytes.data[i]);
+    }
+    message->begun = true;
+}
+
 void
 reader_add(ReaderMessage *message, Slice bytes)
 {
-    uint64_t hash = message->hash;
-
     g_assert(!message->complete);
     reader_append(message->content, sizeof message->content, bytes);
+    reader_add_hidden(message, bytes);
     for (size_t i = 0; i < bytes.size; i++) {
-        hash = (hash ^ (bytes.data[i] + 1u)) * FNV_PRIME;
+        uint8_t c = bytes.data[i];
+
+        if (g_ascii_isalnum(c) || strchr("-_.+/\\%", c) != NULL ||
+            (c == ':' && g_ascii_isdigit(message->word.last))) {
+            extend(&message->word, c);
+        } else {
+            message->shape_before_word = mix(shape_of(message), c);
+            message->word = (ReaderWord){0};
+        }
     }
-    message->hash = hash;
-    message->begun = true;
+    message->shape = shape_of(message);
+}
+
+void
+reader_add_value(ReaderMessage *message, const char *gap, Slice value)
+{
+    static const char digits[] = "0123456789abcdef";
+    bool text =
+        value.size == 0 ||
+        ((value.size > 8 || value.data[0] >= '\t') &&
+         g_utf8_validate_len((const char *)value.data, value.size, NULL));
+
+    if (!text && value.size <= 8) {
+        reader_add_number(message, gap, (int64_t)reader_take_big(&value, 8));
+        return;
+    }
+    reader_add(message, slice_text(message->content[0] != '\0' ? gap : ""));
+    if (text) {
+        reader_add(message, value);
+        return;
+    }
+    for (size_t i = 0; i < MIN(value.size, 16); i++) {
+        reader_add(message, slice_of(&digits[value.data[i] >> 4], 1));
+        reader_add(message, slice_of(&digits[value.data[i] & 15], 1));
+    }
+    reader_add_hidden(message, value);
+}
+
+void
+reader_add_number(ReaderMessage *message, const char *gap, int64_t number)
+{
+    char text[32];
+
+    g_snprintf(text, sizeof text, "%s%" PRId64,
+               message->content[0] != '\0' ? gap : "", number);
+    reader_add(message, slice_text(text));
+}
+
+void
+reader_add_double(ReaderMessage *message, const char *gap, uint64_t bits)
+{
+    char text[G_ASCII_DTOSTR_BUF_SIZE];
+    double number;
+
+    memcpy(&number, &bits, sizeof number);
+    reader_add_value(
+        message, gap,
+        slice_text(g_ascii_formatd(text, sizeof text, "%.15g", number)));
+}
+
+void
+reader_name(ReaderMessage *message, ReaderRole role, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_vsnprintf(message->name, sizeof message->name, format, arguments);
+    va_end(arguments);
+    message->role = role;
+}
+
+static bool
+is_id(const char *part)
+{
+    ReaderWord word = {0};
+
+    for (const char *at = part; *at != '\0'; at++) {
+        extend(&word, (uint8_t)*at);
+    }
+    if ((part[0] == 'v' && g_ascii_isdigit(part[1]) && word.size <= 4) ||
+        reader_is_among(part, "oauth2 2fa s3 i18n")) {
+        return false;
+    }
+    return word.digits > 0 || varies(&word) || strpbrk(part, "@% ") != NULL;
+}
+
+void
+reader_append_masked(char name[READER_NAME_SIZE], Slice key)
+{
+    char text[READER_CONTENT_SIZE] = "", gap[2] = "";
+
+    reader_append(text, sizeof text, key);
+    for (char *part = text, *end; *part != '\0'; part = end + (*gap != '\0')) {
+        size_t kept = 0, size;
+
+        end = part + strcspn(part, "/:{}|");
+        *gap = *end;
+        *end = '\0';
+        if (is_id(part)) {
+            /* The first words of a key such as "task-12" tell its kind. */
+            while (key.data[0] != '/' && strchr(part, '@') == NULL &&
+                   (size = strspn(part + kept, G_CSET_a_2_z)) >= 3 &&
+                   strspn(part + kept, "abcdef") < size &&
+                   strspn(part + kept + size, "-_.") > 0 &&
+                   part[kept + size + 1] != '\0') {
+                kept += size + 1;
+            }
+            memcpy(part + kept, "#", 2);
+        }
+        g_strlcat(name, part, READER_NAME_SIZE);
+        g_strlcat(name, gap, READER_NAME_SIZE);
+    }
+}
+
+ReaderRole
+reader_role(ReaderTransaction *transaction, ReaderRole role)
+{
+    transaction->wrote &= transaction->open;
+    if (role == READER_COMMITS) {
+        role = transaction->wrote ? READER_COMMITS : READER_PREPARES;
+        transaction->open = false;
+    } else if (role == READER_WRITES) {
+        role = transaction->open ? READER_WRITES : READER_COMMITS;
+    }
+    transaction->wrote =
+        transaction->open && (transaction->wrote || role == READER_WRITES);
+    return role;
+}
+
+Slice
+reader_take(Slice *bytes, size_t size)
+{
+    Slice taken = slice_sub(*bytes, 0, size);
+
+    *bytes = slice_sub(*bytes, size, SIZE_MAX);
+    return taken;
+}
+
+uint64_t
+reader_take_big(Slice *bytes, size_t size)
+{
+    Slice taken = reader_take(bytes, size);
+    uint64_t number = 0;
+
+    for (size_t i = 0; i < taken.size; i++) {
+        number = number << 8 | taken.data[i];
+    }
+    return number;
+}
+
+uint64_t
+reader_take_little(Slice *bytes, size_t size)
+{
+    Slice taken = reader_take(bytes, size);
+    uint64_t number = 0;
+
+    while (taken.size > 0) {
+        number = number << 8 | taken.data[--taken.size];
+    }
+    return number;
+}
+
+const char *
+reader_take_text(Slice *bytes)
+{
+    const char *text = (const char *)bytes->data;
+    size_t size = bytes->size > 0 ? strnlen(text, bytes->size) : 0;
+
+    return reader_take(bytes, size + 1).size > size ? text : "";
 }
 
 bool
@@ -40,7 +248,7 @@ reader_is_among(const char *word, const char *words)
     size_t size = strlen(word);
 
     while (*words != '\0') {
-        size_t own = strcspn(words, " ");
+        size_t own = (size_t)(strchrnul(words, ' ') - words);
 
         if (own == size && g_ascii_strncasecmp(word, words, size) == 0) {
             return true;
@@ -48,29 +256,4 @@ reader_is_among(const char *word, const char *words)
         words += own + (words[own] == ' ');
     }
     return false;
-}
-
-void
-reader_add_sql(ReaderMessage *message, Slice statement)
-{
-    static const char gaps[] = " \"`(),;";
-    char text[SQL_READ_SIZE] = "", *rest = NULL;
-    bool names = false;
-
-    reader_add(message, statement);
-    reader_append(message->title, sizeof message->title, statement);
-    reader_append(text, sizeof text, statement);
-    for (char *word = strtok_r(text, gaps, &rest);
-         word != NULL && message->target[0] == '\0';
-         word = strtok_r(NULL, gaps, &rest)) {
-        message->commits |= reader_is_among(word, "COMMIT");
-        message->writes |= reader_is_among(
-            word, "INSERT UPDATE DELETE REPLACE MERGE TRUNCATE CREATE DROP "
-                  "ALTER COPY CALL");
-        if (reader_is_among(word, "FROM INTO UPDATE TABLE TRUNCATE")) {
-            names = true;
-        } else if (names && !reader_is_among(word, "IF NOT EXISTS ONLY")) {
-            g_strlcpy(message->target, word, sizeof message->target);
-        }
-    }
 }

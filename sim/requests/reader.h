@@ -31,6 +31,18 @@ typedef enum ReaderRole {
     READER_PREPARES, /* a login, a setting, a ping, BEGIN or ROLLBACK */
 } ReaderRole;
 
+/* What a word looks like, as far as it has been read. */
+typedef struct ReaderWord {
+    uint64_t hash;
+    unsigned size, digits, hex_digits;
+    unsigned changes; /* between letters and digits, or to upper case */
+    uint8_t last;
+} ReaderWord;
+
+typedef struct ReaderTransaction {
+    bool open, wrote;
+} ReaderTransaction;
+
 /* A request or an answer. Its texts are printable ASCII, and may be cut. */
 typedef struct ReaderMessage {
     char title[READER_TITLE_SIZE];     /* "POST /orders", "503", "LOADING" */
@@ -55,6 +67,10 @@ typedef struct ReaderMessage {
     uint64_t once;  /* a hash of the request's idempotency key, or 0 */
     uint64_t shape; /* like `hash`, without times, tokens and long numbers */
     bool idle;      /* an answer says that nothing was found or changed */
+    /* The rest is only for the readers. */
+    bool compressed;
+    ReaderWord word; /* the last one of the content */
+    uint64_t shape_before_word;
 } ReaderMessage;
 
 typedef struct Reader {
@@ -69,15 +85,37 @@ typedef struct Reader {
     const char *name; /* of the protocol, in lower case */
 } Reader;
 
-extern const Reader reader_http, reader_mysql, reader_postgres, reader_redis;
+extern const Reader reader_amqp, reader_http, reader_http2, reader_mongodb,
+    reader_mysql, reader_postgres, reader_redis;
 
 /* Appends @bytes to the text in the @size bytes of @text, as far as they fit.
  * Bytes that are not printable become spaces. */
 void reader_append(char *text, size_t size, Slice bytes);
 /* Adds @bytes to the content. The hash does not depend on how they are cut. */
 void reader_add(ReaderMessage *message, Slice bytes);
-/* Adds a statement of SQL to a request. */
-void reader_add_sql(ReaderMessage *message, Slice statement);
+/* Adds @bytes only to the hash. */
+void reader_add_hidden(ReaderMessage *message, Slice bytes);
+/* Adds @gap unless the content is empty, and then a value. A value that is no
+ * text becomes a big-endian number, or hexadecimal digits if it is long. */
+void reader_add_value(ReaderMessage *message, const char *gap, Slice value);
+void reader_add_number(ReaderMessage *message, const char *gap, int64_t number);
+/* Adds the IEEE 754 number with these @bits. */
+void reader_add_double(ReaderMessage *message, const char *gap, uint64_t bits);
+/* Sets the role and the name. */
+void reader_name(ReaderMessage *message, ReaderRole role, const char *format,
+                 ...) G_GNUC_PRINTF(3, 4);
+/* Appends a path or a key to @name, with "#" for each part like an id. */
+void reader_append_masked(char name[READER_NAME_SIZE], Slice key);
+/* Notes a request that would have @role in a transaction that has written.
+ * Returns the role that it has in @transaction. */
+ReaderRole reader_role(ReaderTransaction *transaction, ReaderRole role);
+/* These take @size bytes, a big- or little-endian number, or a text and its NUL
+ * from the start of @bytes. If @bytes are too few, they take all. */
+Slice reader_take(Slice *bytes, size_t size);
+uint64_t reader_take_big(Slice *bytes, size_t size);
+uint64_t reader_take_little(Slice *bytes, size_t size);
+/* The text is borrowed from @bytes. It is "" if the NUL is missing. */
+const char *reader_take_text(Slice *bytes);
 /* Returns true if @word is among the @words, which have a space between. */
 bool reader_is_among(const char *word, const char *words);
 

@@ -1,13 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads HTTP/1 (RFC 9112) with http-parser. Headers are left out, because a
  * retry may have other ones. */
+#include "sim/requests/reader_http.h"
+
 #include <http_parser.h>
 #include <string.h>
 
-#include "sim/requests/reader.h"
+#include "nodes/hash.h"
+
+#define NAME_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_."
+/* The first words of procedures that only read. */
+#define READS                                                                  \
+    "get list read find search query fetch lookup describe count check watch " \
+    "range has is"
+
+typedef struct Header {
+    char name[64], value[256];
+    bool has_value;
+} Header;
 
 typedef struct Http {
     http_parser parsers[2]; /* of requests, and of answers */
+    Header headers[2];      /* the one that each parser is reading */
     ReaderMessage *message; /* the one that is being read */
     bool upgraded;          /* another protocol follows */
 } Http;
@@ -30,18 +44,65 @@ on_url(http_parser *parser, const char *data, size_t size)
 {
     ReaderMessage *message = ((Http *)parser->data)->message;
 
+    if (!message->begun) {
+        reader_add(message, slice_text(http_method_str(parser->method)));
+        reader_add(message, slice_text(" "));
+    }
     reader_append(message->target, sizeof message->target,
                   slice_of(data, size));
     reader_add(message, slice_of(data, size));
     return 0;
 }
 
+void
+reader_http_header(ReaderMessage *message, const char *name, const char *value)
+{
+    if (strcasestr(name, "idempoten") != NULL && value[0] != '\0') {
+        message->once = hash_bytes(value, strlen(value), 0) | 1;
+    } else if (reader_is_among(name, "content-encoding")) {
+        message->compressed = !reader_is_among(value, "identity");
+    }
+}
+
+/* The parser may hand over names and values in pieces. */
+static int
+on_name(http_parser *parser, const char *data, size_t size)
+{
+    Http *http = parser->data;
+    Header *header = &http->headers[parser->type == HTTP_RESPONSE];
+
+    if (header->has_value) {
+        reader_http_header(http->message, header->name, header->value);
+        *header = (Header){0};
+    }
+    reader_append(header->name, sizeof header->name, slice_of(data, size));
+    return 0;
+}
+
+static int
+on_value(http_parser *parser, const char *data, size_t size)
+{
+    Header *header =
+        &((Http *)parser->data)->headers[parser->type == HTTP_RESPONSE];
+
+    header->has_value = true;
+    reader_append(header->value, sizeof header->value, slice_of(data, size));
+    return 0;
+}
+
+void
+reader_http_body(ReaderMessage *message, Slice bytes)
+{
+    if (message->compressed && bytes.size > 0 && message->word.size == 0) {
+        reader_add(message, slice_text("compressed"));
+    }
+    (message->compressed ? reader_add_hidden : reader_add)(message, bytes);
+}
+
 static int
 on_body(http_parser *parser, const char *data, size_t size)
 {
-    ReaderMessage *message = ((Http *)parser->data)->message;
-
-    reader_add(message, slice_of(data, size));
+    reader_http_body(((Http *)parser->data)->message, slice_of(data, size));
     return 0;
 }
 
@@ -55,6 +116,102 @@ status_of(unsigned code)
                                         : READER_OK;
 }
 
+void
+reader_http_request(ReaderMessage *message, const char *method)
+{
+    message->target[strcspn(message->target, "?")] = '\0';
+    message->writes = !reader_is_among(method, "GET HEAD OPTIONS PROPFIND");
+    message->replaces = reader_is_among(method, "PUT");
+    message->publishes = reader_is_among(method, "POST");
+    g_snprintf(message->title, sizeof message->title, "%s %s", method,
+               message->target);
+    reader_name(message, message->writes ? READER_COMMITS : READER_READS, "%s ",
+                method);
+    reader_append_masked(message->name, slice_text(message->target));
+    reader_add(message, slice_text(" "));
+}
+
+void
+reader_http_answer(ReaderMessage *message, unsigned code)
+{
+    message->status = status_of(code);
+    message->idle = message->status == READER_MISSING || code == 304;
+    g_snprintf(message->title, sizeof message->title, "%u", code);
+    reader_add(message, slice_text(message->title));
+    reader_add(message, slice_text(" "));
+    message->content[0] = '\0';
+}
+
+void
+reader_http_call(ReaderMessage *message, const char *procedure)
+{
+    g_autofree char *verb = g_strndup(
+        procedure,
+        procedure[0] != '\0' ? 1 + strspn(procedure + 1, G_CSET_a_2_z) : 0);
+
+    message->writes = message->publishes = !reader_is_among(verb, READS);
+    message->role = message->writes ? READER_COMMITS : READER_READS;
+}
+
+/* Returns the start of the string that follows @key in @json, or "". */
+static const char *
+find_string(const char *json, const char *key)
+{
+    const char *at = strstr(json, key);
+
+    at = at != NULL ? at + strlen(key) + strspn(at + strlen(key), " :") : "";
+    return *at == '"' ? at + 1 : "";
+}
+
+/* Takes the next name from the JSON string at @text. The caller owns it. */
+static char *
+take_name(const char **text)
+{
+    const char *at = *text;
+
+    while (*at != '\0' && *at != '"' && strchr(NAME_LETTERS, *at) == NULL) {
+        at += *at == '('                     ? strcspn(at, ")")
+              : *at == '\\' && at[1] != '\0' ? 2
+                                             : 1;
+    }
+    *text = at + strspn(at, NAME_LETTERS);
+    return g_strndup(at, (size_t)(*text - at));
+}
+
+/* GraphQL and JSON-RPC have one path, and the operation in the body. */
+static void
+name_operation(ReaderMessage *message)
+{
+    bool rpc = strstr(message->content, "\"jsonrpc\"") != NULL;
+    const char *start = find_string(message->content,
+                                    rpc ? "\"method\"" : "\"query\""),
+               *at = start;
+    g_autofree char *first = take_name(&at), *second = take_name(&at);
+    size_t used = strlen(message->name), room = READER_NAME_SIZE - used;
+
+    if (rpc && first[0] != '\0') {
+        g_snprintf(message->name + used, room, " %s", first);
+        reader_http_call(message, first);
+    } else if (start[strspn(start, " \\nt")] == '{') {
+        g_snprintf(message->name + used, room, " query %s", first);
+        reader_http_call(message, "query");
+    } else if (reader_is_among(first, "query mutation") &&
+               start[strcspn(start, "{\"")] == '{') {
+        g_snprintf(message->name + used, room, " %s %s", first, second);
+        reader_http_call(message, first);
+    }
+}
+
+void
+reader_http_end(ReaderMessage *message)
+{
+    if (message->publishes) {
+        name_operation(message);
+    }
+    message->idle |= strcmp(g_strchomp(message->content), "[]") == 0;
+    message->complete = true;
+}
+
 /* Returns 1 if no body follows, whatever the headers say. */
 static int
 on_headers(http_parser *parser)
@@ -63,24 +220,12 @@ on_headers(http_parser *parser)
     ReaderMessage *message = http->message;
     unsigned code = parser->status_code;
 
+    (void)on_name(parser, "", 0);
     if (parser->type == HTTP_REQUEST) {
-        const char *method = http_method_str(parser->method);
-
-        message->target[strcspn(message->target, "?")] = '\0';
-        message->writes = !reader_is_among(method, "GET HEAD OPTIONS");
-        message->replaces = parser->method == HTTP_PUT;
-        g_snprintf(message->title, sizeof message->title, "%s %s", method,
-                   message->target);
-    } else {
-        message->status = status_of(code);
-        g_snprintf(message->title, sizeof message->title, "%u", code);
-    }
-    reader_add(message, slice_text(" "));
-    reader_add(message, slice_text(message->title));
-    reader_add(message, slice_text(" "));
-    if (parser->type == HTTP_REQUEST) {
+        reader_http_request(message, http_method_str(parser->method));
         return 0;
     }
+    reader_http_answer(message, code);
     http->upgraded = code == 101 || http->parsers[0].method == HTTP_CONNECT;
     if (http->upgraded || http->parsers[0].method == HTTP_HEAD || code == 204 ||
         code == 304) {
@@ -96,8 +241,10 @@ on_complete(http_parser *parser)
 {
     Http *http = parser->data;
 
-    http->message->complete = parser->type == HTTP_REQUEST ||
-                              parser->status_code >= 200 || http->upgraded;
+    if (parser->type == HTTP_REQUEST || parser->status_code >= 200 ||
+        http->upgraded) {
+        reader_http_end(http->message);
+    }
     http_parser_pause(parser, 1);
     return 0;
 }
@@ -107,6 +254,8 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
 {
     static const http_parser_settings settings = {
         .on_url = on_url,
+        .on_header_field = on_name,
+        .on_header_value = on_value,
         .on_headers_complete = on_headers,
         .on_body = on_body,
         .on_message_complete = on_complete};

@@ -8,20 +8,48 @@
     "LOADING BUSY READONLY MASTERDOWN CLUSTERDOWN TRYAGAIN NOREPLICAS "        \
     "MISCONF OOM UNBLOCKED"
 #define KEYLESS                                                                \
-    "AUTH CLIENT CLUSTER COMMAND CONFIG ECHO HELLO INFO PING QUIT SELECT"
+    "AUTH CLIENT CLUSTER COMMAND CONFIG ECHO HELLO INFO PING QUIT SELECT "     \
+    "SCRIPT SENTINEL READONLY ROLE TIME MULTI DISCARD UNWATCH"
+#define SUBSCRIBES                                                             \
+    "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE"
+#define PUBLISHES "PUBLISH SPUBLISH XADD LPUSH RPUSH LPUSHX RPUSHX"
+#define SCRIPTS   "EVAL EVALSHA FCALL EVAL_RO EVALSHA_RO FCALL_RO"
+/* These writes answer 0 if they have changed nothing. */
+#define COUNTS                                                                 \
+    "DEL UNLINK HDEL SADD SREM ZREM LREM XDEL XACK SETNX HSETNX EXPIRE "       \
+    "PEXPIRE ZREMRANGEBYSCORE"
 #define BLOCKING                                                               \
     "BLPOP BRPOP BLMOVE BLMPOP BRPOPLPUSH BZPOPMIN BZPOPMAX XREAD XREADGROUP"
 #define READS                                                                  \
     "GET MGET EXISTS TYPE TTL PTTL KEYS SCAN DBSIZE STRLEN HGET HMGET "        \
     "HGETALL HEXISTS HKEYS HVALS HLEN LRANGE LINDEX LLEN SMEMBERS SISMEMBER "  \
     "SCARD ZRANGE ZREVRANGE ZRANGEBYSCORE ZSCORE ZRANK ZCARD ZCOUNT XRANGE "   \
-    "XREVRANGE XLEN XREAD XPENDING"
+    "XREVRANGE XLEN XREAD XPENDING XINFO HSCAN SSCAN ZSCAN GETRANGE GETBIT "   \
+    "BITCOUNT PFCOUNT LPOS SMISMEMBER SRANDMEMBER SINTER SUNION SDIFF "        \
+    "ZMSCORE "                                                                 \
+    "ZREVRANK ZREVRANGEBYSCORE ZRANGEBYLEX EVAL_RO EVALSHA_RO FCALL_RO"
+
+#define LINE_SIZE     16384u
+#define PIPELINE_SIZE 1024u
+
+typedef enum Expected {
+    EXPECTS_ANY,
+    EXPECTS_COUNT,
+    EXPECTS_DATA,
+    EXPECTS_CONFIRMATION
+} Expected;
 
 typedef struct Redis {
     /* The values of the request and of the answer: those that were read, and
      * those that their arrays have announced. */
     uint64_t read[2], announced[2];
-    bool blocks; /* the last request waits for data */
+    char first[2][24]; /* the command, and the first value of the answer */
+    uint64_t key;      /* the index of the request's key among its values */
+    uint64_t asked, answered;
+    uint8_t
+        expected[PIPELINE_SIZE]; /* a ring with an Expected for each request */
+    bool subscribed;
+    ReaderTransaction transaction;
 } Redis;
 
 static bool
@@ -31,21 +59,76 @@ knows(Slice bytes, bool from_server)
            g_ascii_isdigit(bytes.data[1]);
 }
 
-/* The values of a request are its array, the command, the key, and more. */
+static void
+note_command(Redis *redis, const char *command, ReaderMessage *message)
+{
+    bool subscribes = reader_is_among(command, SUBSCRIBES);
+    ReaderRole role = subscribes || reader_is_among(command, KEYLESS " WATCH")
+                          ? READER_PREPARES
+                      : reader_is_among(command, READS)  ? READER_READS
+                      : reader_is_among(command, "EXEC") ? READER_COMMITS
+                                                         : READER_WRITES;
+    g_autofree char *upper = g_ascii_strup(command, -1);
+
+    g_strlcpy(message->title, command, sizeof message->title);
+    reader_name(message, reader_role(&redis->transaction, role), "%s", upper);
+    message->writes = role <= READER_WRITES;
+    message->commits = role == READER_COMMITS;
+    message->replaces = reader_is_among(command, "SET");
+    message->publishes = reader_is_among(command, PUBLISHES);
+    if (reader_is_among(command, "MULTI DISCARD")) {
+        redis->transaction = (ReaderTransaction){.open = upper[0] == 'M'};
+    }
+    redis->subscribed |= subscribes;
+    redis->key = reader_is_among(command, KEYLESS " XREAD XREADGROUP")  ? 0
+                 : reader_is_among(command, SCRIPTS " BLMPOP")          ? 4
+                 : reader_is_among(command, "XGROUP XINFO LMPOP ZMPOP") ? 3
+                                                                        : 2;
+    redis->expected[redis->asked++ % PIPELINE_SIZE] =
+        subscribes                           ? EXPECTS_CONFIRMATION
+        : reader_is_among(command, BLOCKING) ? EXPECTS_DATA
+        : role == READER_READS || reader_is_among(command, COUNTS)
+            ? EXPECTS_COUNT
+            : EXPECTS_ANY;
+}
+
+/* The values of a request are its array, the command, and the arguments. */
 static void
 note_request(Redis *redis, Slice value, ReaderMessage *message)
 {
-    if (redis->read[0] == 1) {
-        reader_append(message->title, sizeof message->title, value);
-        message->writes = !reader_is_among(message->title, READS " " KEYLESS);
-        message->replaces = reader_is_among(message->title, "SET");
-        redis->blocks = reader_is_among(message->title, BLOCKING);
-    } else if (redis->read[0] == 2 &&
-               !reader_is_among(message->title, KEYLESS)) {
-        reader_append(message->target, sizeof message->target, value);
-        reader_append(message->title, sizeof message->title, slice_text(" "));
-        reader_append(message->title, sizeof message->title, value);
+    char *command = redis->first[0], word[READER_TITLE_SIZE] = "";
+    uint64_t index = redis->read[0];
+
+    reader_append(word, sizeof word, value);
+    if (index == 1) {
+        note_command(redis, command, message);
+    } else if (reader_is_among(command, "AUTH HELLO ACL CONFIG MIGRATE")) {
+        reader_add_hidden(message, value);
+        return;
+    } else if (index == redis->key) {
+        g_strlcpy(message->target, word, sizeof message->target);
+        g_snprintf(message->title, sizeof message->title, "%s %s", command,
+                   word);
+        g_strlcat(message->name, " ", sizeof message->name);
+        reader_append_masked(message->name, value);
+    } else if (index == 2 && reader_is_among(command, SCRIPTS)) {
+        /* A script goes by the start of its SHA-1, as in EVALSHA. */
+        g_autofree char *sum =
+            reader_is_among(command, "EVAL EVAL_RO")
+                ? g_compute_checksum_for_data(G_CHECKSUM_SHA1, value.data,
+                                              value.size)
+                : NULL;
+
+        g_snprintf(strchr(message->name, '\0'), 32, " %.*s",
+                   message->name[0] == 'E' ? 7 : 30, sum ?: word);
+        value = slice_sub(value, 0, 80);
+        reader_add_hidden(message, slice_text(sum ?: ""));
+    } else if (index == 3 && strcmp(word, "0") == 0) {
+        redis->key = 0; /* a script without keys */
+    } else if (redis->key == 0 && reader_is_among(word, "STREAMS")) {
+        redis->key = index + 1;
     }
+    reader_add_value(message, " ", value);
 }
 
 static void
@@ -58,11 +141,66 @@ note_error(Slice value, ReaderMessage *message)
                           : READER_REJECTED;
 }
 
+static void
+note_answer(Redis *redis, int type, int64_t count, Slice value,
+            ReaderMessage *message)
+{
+    Expected expected = redis->expected[redis->answered % PIPELINE_SIZE];
+    bool nil = type == '_' || count < 0, array = strchr("*%~>", type) != NULL;
+
+    if (redis->read[1] == 0) {
+        message->one_way = type == '>';
+        message->idle = nil || (array && count == 0) ||
+                        (expected == EXPECTS_COUNT && type == ':' &&
+                         value.size == 1 && value.data[0] == '0');
+        if (type == '-' || type == '!') {
+            note_error(value, message);
+        } else if (nil) {
+            message->status =
+                expected == EXPECTS_DATA ? READER_LATER : READER_MISSING;
+        }
+    } else if (redis->read[1] == 2 && redis->subscribed &&
+               reader_is_among(redis->first[1], "message pmessage smessage")) {
+        message->one_way = true;
+        reader_name(message, READER_COMMITS, "message ");
+        reader_append_masked(message->name, value);
+    }
+    if (!array || count <= 0) {
+        reader_add_value(message, " ",
+                         nil     ? slice_text("(nil)")
+                         : array ? slice_text("(empty)")
+                                 : value);
+    }
+}
+
+static void
+finish(Redis *redis, bool from_server, ReaderMessage *message)
+{
+    message->complete = true;
+    if (from_server && redis->subscribed &&
+        reader_is_among(redis->first[1], SUBSCRIBES)) {
+        /* Each channel is confirmed, and the first one is the answer. */
+        message->one_way = false;
+        if (redis->answered == redis->asked ||
+            redis->expected[redis->answered % PIPELINE_SIZE] !=
+                EXPECTS_CONFIRMATION) {
+            *message = (ReaderMessage){0};
+        }
+    } else if (message->name[0] == '\0' && (!from_server || message->one_way)) {
+        reader_name(message, READER_PREPARES, "a message");
+    }
+    redis->answered += from_server && message->complete && !message->one_way &&
+                       redis->answered < redis->asked;
+    redis->read[from_server] = redis->announced[from_server] = 0;
+    redis->first[from_server][0] = '\0';
+}
+
 static size_t
 read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
 {
     Redis *redis = state;
-    const uint8_t *end = memmem(bytes.data, bytes.size, "\r\n", 2);
+    const uint8_t *end =
+        memmem(bytes.data, MIN(bytes.size, LINE_SIZE), "\r\n", 2);
     int type = bytes.data[0];
     char digits[16] = "";
     gint64 count = 0;
@@ -73,7 +211,7 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
         return READER_STRANGE;
     }
     if (end == NULL) {
-        return 0;
+        return bytes.size < LINE_SIZE ? 0 : READER_STRANGE;
     }
     size = (size_t)(end - bytes.data) + 2;
     value = slice_sub(bytes, 1, size - 3);
@@ -91,17 +229,17 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
     } else if (count > 0) {
         redis->announced[from_server] += (uint64_t)count << (type == '%');
     }
-    if (!from_server) {
-        note_request(redis, value, message);
-    } else if (!message->begun && (type == '-' || type == '!')) {
-        note_error(value, message);
-    } else if (!message->begun && (type == '_' || count < 0)) {
-        message->status = redis->blocks ? READER_LATER : READER_MISSING;
+    if (redis->read[from_server] == 1) {
+        reader_append(redis->first[from_server], sizeof redis->first[0], value);
     }
-    reader_add(message, slice_sub(bytes, 0, size));
+    reader_add_hidden(message, slice_sub(bytes, 0, (size_t)(end - bytes.data)));
+    if (from_server) {
+        note_answer(redis, type, count, value, message);
+    } else if (redis->read[0] > 0) {
+        note_request(redis, value, message);
+    }
     if (redis->read[from_server]++ == redis->announced[from_server]) {
-        redis->read[from_server] = redis->announced[from_server] = 0;
-        message->complete = true;
+        finish(redis, from_server, message);
     }
     return size;
 }
