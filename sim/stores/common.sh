@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The beginning of each client's script. It starts no process.
 
-# Sets `value` to the first of these variables that is set, itself or as NAME_FILE.
+# Sets `value` to the first of these variables that is set, itself or by the path of a file.
 first() {
     for name; do
         eval "value=\$$name file=\$${name}_FILE"

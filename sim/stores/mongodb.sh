@@ -9,4 +9,6 @@ fi
 # The variables have no effect with another entry point.
 [ "$attempt" = 0 ] || set --
 [ "$tlsMode" != requireTLS ] || set -- "$@" --ssl --tlsInsecure --sslPEMKeyFile="$tlsCertificateKeyFile"
-GOMAXPROCS=1 GOGC=400 exec mongodump --host=127.0.0.1 --port="${port:-${MONGODB_PORT_NUMBER:-27017}}" "$@" -j 1 --archive
+# With garbage collection, 100 collections take six times as long.
+export GOMAXPROCS=1 GOGC=off GOMEMLIMIT=4GiB
+exec mongodump --host=127.0.0.1 --port="${port:-${MONGODB_PORT_NUMBER:-27017}}" "$@" -j 1 --archive

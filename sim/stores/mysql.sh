@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154  # store_client.c sets the variables
 # SPDX-License-Identifier: Apache-2.0
-# One statement reads all tables. Names and values are joined as bytes, whatever their collation.
+# One statement counts all tables, and makes a second that reads those with rows.
+# Names and values are joined as bytes, whatever their collation.
 choose mariadb mysql
 first MARIADB_DATABASE MYSQL_DATABASE
 main=$value user=root
@@ -17,8 +18,10 @@ case $main in *[\'\\]*) main= ;; esac
 own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
 MYSQL_PWD=$value exec "$client" -u "$user" "$@" -BNn --default-character-set=utf8mb4 -e "SELECT 'begin';
 SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1;
-SELECT GROUP_CONCAT('SELECT CONCAT(', name, fields, ')', source, ' WHERE (SELECT COUNT(*)', source, ') <= $most',
-  ' UNION ALL SELECT CONCAT(0x1f,', name, ',0x1f,COUNT(*))', source, ' HAVING COUNT(*) > $most UNION ALL ' SEPARATOR '')
+SELECT GROUP_CONCAT(HEX(table_schema), '.', HEX(table_name)) INTO @views
+  FROM information_schema.tables WHERE $own AND table_type IN ('VIEW', 'SEQUENCE');
+SELECT GROUP_CONCAT(' UNION ALL SELECT IF(COUNT(*) > $most, CONCAT(''CONCAT(0x1f,', name, ',0x1f,'', COUNT(*), '')''), 0x',
+  HEX(CONCAT('CONCAT(', name, fields, ')', source)), ')', source, ' HAVING COUNT(*) > 0' SEPARATOR '')
 INTO @tables FROM (
   SELECT CONCAT('0x', HEX(CONCAT_WS('.', NULLIF(MIN(table_schema), '$main'), MIN(table_name)))) name,
     CONCAT(' FROM \`', REPLACE(MIN(table_schema), '\`', '\`\`'), '\`.\`', REPLACE(MIN(table_name), '\`', '\`\`'), '\`') source,
@@ -27,8 +30,10 @@ INTO @tables FROM (
       IF(data_type LIKE '%time%', ' IS NULL,''NULL'',''TIME'')', ' AS BINARY),''NULL'')')
       ORDER BY ordinal_position SEPARATOR '') fields
   FROM information_schema.columns WHERE $own
-    AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.tables
-      WHERE $own AND table_type IN ('VIEW', 'SEQUENCE'))
+    AND NOT FIND_IN_SET(CONCAT(HEX(table_schema), '.', HEX(table_name)), IFNULL(@views, ''))
   GROUP BY HEX(table_schema), HEX(table_name)) t;
-SET @tables = CONCAT(IFNULL(@tables, ''), 'SELECT 1 FROM DUAL WHERE 0');
-PREPARE s FROM @tables; EXECUTE s; SELECT 'end'"
+SET @tables = CONCAT('SELECT GROUP_CONCAT(''SELECT '', s SEPARATOR '' UNION ALL '') INTO @rows
+  FROM (SELECT ''1 FROM DUAL WHERE 0'' s', IFNULL(@tables, ''), ') t');
+PREPARE s FROM @tables; EXECUTE s;
+SET @rows = CONVERT(@rows USING utf8mb4);
+PREPARE s FROM @rows; EXECUTE s; SELECT 'end'"

@@ -69,7 +69,7 @@ asked_port(const StoreClient *client, const ScenarioGroup *group,
         if (exchange->service - group->first < group->count &&
             exchange->end == EXCHANGE_ANSWERED &&
             (strcmp(exchange->protocol, client->protocol) == 0 ||
-             (exchange->status == READER_UNKNOWN &&
+             (exchange->protocol[0] == '\0' &&
               ports_target(exchange->link) == client->port))) {
             return ports_target(exchange->link);
         }

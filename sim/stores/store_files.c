@@ -12,7 +12,7 @@
     "(\\.(log([-.]\\d[^/]*)?|te?mp|pid|lock|swp)|~|-(journal|wal|shm))$"
 
 /* Returns true if one of @files is at @path, above it, or directly in it. Only
- * shared volumes, whose paths begin with @, show the files of a folder above. */
+ * shared volumes, whose paths begin with @, show the files from above. */
 static bool
 has_source(char **files, const char *path)
 {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Times are masked before a field is cut, so its hash does not depend on them. */
+/* Times are masked before a field is cut, so they do not change its hash. */
 #include "sim/stores/store_rows.h"
 
 #define SEPARATORS "\t\x1f"
 #define FIELD_MAX  80                     /* characters */
-#define NEAR_S     (INT64_C(400) * 86400) /* more than the life of most tokens */
+#define NEAR_S     (INT64_C(400) * 86400) /* most tokens expire sooner */
 /* An ISO time, or a number whose first group may be seconds since 1970. */
 #define TIMES                                                                  \
     "\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?"            \

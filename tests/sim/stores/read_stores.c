@@ -55,9 +55,11 @@ on_stop(const RunOptions *options, World *world,
         began = world_visit_now(world);
         cpu_ns = process_tree_usage(getpid()).cpu_ns;
         state = stores_read(world, options->scenario_given);
-        dprintf(costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
-                (double)(process_tree_usage(getpid()).cpu_ns - cpu_ns) / 1e6,
-                (double)(world_visit_now(world) - began) / 1e6);
+        dprintf(
+            costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
+            (double)(int64_t)(process_tree_usage(getpid()).cpu_ns - cpu_ns) /
+                1e6,
+            (double)(world_visit_now(world) - began) / 1e6);
         print(*at, state);
     }
 }

@@ -74,3 +74,5 @@ services:
 END
 expect 0 "$seedbed" translate compose.yaml
 says 'ignore:.*files \*'
+expect 254 "$seedbed" run s.yaml --no-out --set 'nodes.groups.a.state.ignore=[[x]]'
+grep -q 'expected a pattern for names of tables' stderr || fail "$(cat stderr)"
