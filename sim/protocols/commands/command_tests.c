@@ -405,8 +405,9 @@ command_tests_summarise(const CommandTests *tests, GString *out)
     if (tests->passed + tests->failed + tests->tolerated + tests->skipped > 0) {
         g_string_append_printf(
             out,
-            "  tests       %" PRIu64 " passed, %" PRIu64 " failed, %" PRIu64
-            " tolerated, %" PRIu64 " skipped\n",
+            COMMAND_TESTS_LABEL "%" PRIu64 " passed, %" PRIu64
+                                " failed, %" PRIu64 " tolerated, %" PRIu64
+                                " skipped\n",
             tests->passed, tests->failed, tests->tolerated, tests->skipped);
     }
     g_string_append(out, tests->firsts->str);

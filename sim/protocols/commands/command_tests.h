@@ -7,6 +7,9 @@
 
 #include "sim/checks/checks.h"
 
+/* In a summary, before the number of tests that have passed. */
+#define COMMAND_TESTS_LABEL "  tests       "
+
 typedef struct CommandTests CommandTests;
 
 /* Call it after checks_set_scenario(). */

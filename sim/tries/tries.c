@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Hands the tries to workers in batches, and then the run folders. */
+#include "sim/tries/tries.h"
+
+#include <signal.h>
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/sweep_private.h"
+#include "sim/tries/try_judge.h"
+#include "sim/tries/try_rows.h"
+#include "sim/util/json_read.h"
+#include "sim/util/real_clock.h"
+
+#define BATCH_MAX 8u
+#define TICK_MS   100
+
+typedef struct Tries {
+    const SweepOptions *options;
+    Results *results;
+    TriesGoOn go_on;
+    void *user;
+    TryRuns *runs;
+    Pool *pool;
+    JsonObject *memory;
+    TriesProgress progress;
+    uint64_t stop_at; /* no try begins later */
+    /* The next job: tries, or a row with a kind and a detail, and its folder. */
+    const Try *batch[BATCH_MAX];
+    unsigned batch_size;
+    JsonNode *example;
+    bool stopped;
+    GError *error;
+} Tries;
+
+static void
+reply_with(GByteArray *reply, JsonNode *row)
+{
+    g_autofree char *text = json_to_string(row, FALSE);
+
+    g_byte_array_append(reply, (const guint8 *)text, (guint)strlen(text) + 1);
+}
+
+static void
+work_on(void *data, GByteArray *reply)
+{
+    Tries *self = data;
+    JsonNode *example = self->example;
+    g_autoptr(GError) error = NULL;
+
+    signal(SIGINT, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
+    for (unsigned i = 0;
+         i < self->batch_size && (i == 0 || real_clock_now() < self->stop_at);
+         i++) {
+        g_autoptr(JsonNode) row =
+            try_judge_one(self->runs, self->batch[i], self->memory);
+
+        try_judge_remember(self->memory, row);
+        reply_with(reply, row);
+    }
+    if (example != NULL &&
+        !try_runs_keep(self->runs, json_read_text(example, "kind"),
+                       json_read_text(example, "detail"),
+                       json_read_text(example, "out"), &error)) {
+        json_object_set_string_member(json_node_get_object(example), "failure",
+                                      error->message);
+        reply_with(reply, example);
+    }
+}
+
+static void
+take(Tries *self, const PoolAnswer *answer)
+{
+    const char *text = (const char *)answer->reply->data;
+    uint64_t kinds[2] = {0};
+
+    if (!answer->good) {
+        g_set_error(&self->error, SWEEP_ERROR, 0,
+                    "a worker has died (status %d); go on with --resume",
+                    answer->status);
+    }
+    for (size_t at = 0; self->error == NULL && at < answer->reply->len;
+         at += strlen(text + at) + 1) {
+        g_autoptr(JsonNode) row = json_from_string(text + at, NULL);
+
+        if (json_read_member(row, "failure") != NULL) {
+            g_set_error_literal(&self->error, SWEEP_ERROR, 0,
+                                json_read_text(row, "failure"));
+        } else if (try_rows_add(self->results, row, &self->error)) {
+            try_judge_remember(self->memory, row);
+            self->progress.done++;
+        }
+    }
+    (void)results_numbers(
+        self->results,
+        "SELECT sum(bug), sum(NOT bug) FROM (SELECT max(outcome = 'bug') AS "
+        "bug FROM request_tries WHERE kind <> '' GROUP BY kind)",
+        kinds, 2, NULL);
+    self->progress.bugs = (unsigned)kinds[0];
+    self->progress.suspects = (unsigned)kinds[1];
+}
+
+/* Waits until fewer than @count jobs run. Returns false if all must stop. */
+static bool
+await_fewer(Tries *self, unsigned count)
+{
+    PoolAnswer answer;
+
+    for (;;) {
+        self->stopped = self->stopped || self->error != NULL ||
+                        !self->go_on(self->user, &self->progress);
+        if (self->stopped || pool_running(self->pool) < count) {
+            return !self->stopped;
+        }
+        if (pool_wait(self->pool, TICK_MS, &answer)) {
+            take(self, &answer);
+            g_byte_array_unref(answer.reply);
+        }
+    }
+}
+
+/* Returns the tries that are left for this shard. The caller owns the array. The
+ * tries of a request stay together, because they need the same looks. */
+static GPtrArray *
+open_tries(Tries *self)
+{
+    const GArray *all = self->runs->tries;
+    const TryRequest *first = (const void *)self->runs->requests->data;
+    GPtrArray *open = g_ptr_array_new();
+
+    for (unsigned i = 0; i < all->len; i++) {
+        Try *try = &g_array_index(all, Try, i);
+
+        if ((try->request - first) % self->options->shards + 1 ==
+                self->options->shard &&
+            !try_rows_has(self->results, try)) {
+            g_ptr_array_add(open, try);
+        }
+    }
+    return open;
+}
+
+/* Leaves time for the run folders, but at most half of all. */
+static void
+make_tries(Tries *self, uint64_t deadline)
+{
+    g_autoptr(GPtrArray) open = open_tries(self);
+    uint64_t now = real_clock_now(), half = (MAX(deadline, now) - now) / 2;
+    unsigned jobs = pool_jobs(self->pool);
+
+    self->progress.total = open->len;
+    for (unsigned next = 0; next < open->len && await_fewer(self, jobs);) {
+        unsigned turns =
+            (self->progress.bugs + self->progress.suspects + jobs - 1) / jobs;
+        const Try *first = open->pdata[next];
+
+        self->stop_at =
+            deadline - MIN(half, turns * self->runs->baseline.wall_ns);
+        if (real_clock_now() >= self->stop_at) {
+            break;
+        }
+        while (self->batch_size < BATCH_MAX && next < open->len &&
+               ((Try *)open->pdata[next])->moment->before ==
+                   first->moment->before) {
+            self->batch[self->batch_size++] = open->pdata[next++];
+        }
+        pool_start(self->pool, next, work_on, self);
+        self->batch_size = 0;
+    }
+    (void)await_fewer(self, 1);
+}
+
+static bool
+is_known(const Tries *self, JsonNode *example)
+{
+    const KnownFailures *known = self->options->run->known;
+
+    for (unsigned i = 0; known != NULL && i < known->count; i++) {
+        if (known_failures_apply(&known->entries[i],
+                                 self->runs->scenario->name) &&
+            known_failures_match(&known->entries[i],
+                                 json_read_text(example, "kind"),
+                                 json_read_text(example, "message"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Starts the job for @example, unless its folder is there. */
+static void
+make_folder(Tries *self, JsonNode *example, unsigned id)
+{
+    g_autofree char *out = NULL, *path = NULL, *stored = NULL;
+    char slug[SIGNATURE_SLUG_SIZE];
+
+    signature_slug(json_read_text(example, "kind"), slug);
+    out = g_build_filename(self->options->out, TRIES_FOLDER, slug, NULL);
+    path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
+    (void)g_file_get_contents(path, &stored, NULL, NULL);
+    if (g_strcmp0(stored, json_read_text(example, "detail")) != 0 &&
+        !is_known(self, example)) {
+        json_object_set_string_member(json_node_get_object(example), "out",
+                                      out);
+        self->example = example;
+        pool_start(self->pool, id, work_on, self);
+    }
+}
+
+static void
+make_folders(Tries *self)
+{
+    g_autoptr(GPtrArray) examples =
+        g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
+    sqlite3_stmt *rows = results_prepare(
+        self->results,
+        "SELECT json_object('kind', kind, 'detail', detail, 'message',"
+        "  what || ' ' || cause) FROM (SELECT *, row_number() OVER ("
+        "    PARTITION BY kind ORDER BY outcome = 'bug' DESC,"
+        "    detail <> '' DESC, rank DESC, request, fault) AS place"
+        "  FROM request_tries WHERE kind <> '') WHERE place = 1"
+        "  AND (request <> 0 OR fault = 'none-1')"
+        "  ORDER BY outcome = 'bug' DESC, rank DESC",
+        &self->error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW &&
+           examples->len < SWEEP_CAPSULES_MAX) {
+        g_autofree char *text = g_utf8_make_valid(results_column(rows, 0), -1);
+
+        g_ptr_array_add(examples, json_from_string(text, NULL));
+    }
+    (void)results_end(self->results, rows, &self->error);
+    for (unsigned i = 0;
+         i < examples->len && await_fewer(self, pool_jobs(self->pool)); i++) {
+        make_folder(self, examples->pdata[i], i + 1);
+    }
+    (void)await_fewer(self, 1);
+}
+
+int
+tries_run(const SweepWork *work, Results *results, uint64_t deadline,
+          TriesGoOn go_on, void *user, GError **error)
+{
+    g_autoptr(JsonObject) memory = json_object_new();
+    g_auto(GStrv) sets = sweep_job_sets(work->options, 1);
+    Tries self = {work->options, results, go_on, user, .memory = memory};
+    RunOptions run = *work->options->run;
+    Scenario *scenario = scenario_parse(
+        work->scenario_text, work->scenario_size, run.scenario,
+        (const char *const *)sets, g_strv_length(sets), run.seed, error);
+    g_autoptr(TryRuns) runs = NULL;
+    int status = RUN_BAD_ARGUMENTS;
+
+    run.scenario_given = scenario;
+    run.files_since = work->began;
+    if (scenario != NULL) {
+        self.runs = runs =
+            try_runs_new(&run, work->options->jobs, &status, error);
+        scenario_free(scenario);
+    }
+    if (runs == NULL || !try_rows_add_baseline(results, runs, error)) {
+        return status ?: RUN_INTERNAL;
+    }
+    self.pool = pool_new(work->options->jobs);
+    if (try_rows_obstacle(runs)[0] == '\0') {
+        make_tries(&self, deadline);
+    }
+    if (!self.stopped && !work->options->no_capsules) {
+        make_folders(&self);
+    }
+    pool_free(self.pool);
+    if (self.error != NULL) {
+        g_propagate_error(error, self.error);
+    }
+    return self.error != NULL ? RUN_INTERNAL : 0;
+}

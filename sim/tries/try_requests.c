@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Two requests are the same if they have the same request of the tests, caller,
+ * service, statement and occurrence. Polls and the set-up of connections need
+ * only the same statement. */
+#include "sim/tries/try_requests.h"
+
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "sim/protocols/commands/test_wording.h"
+#include "sim/scenario/scenario_command.h"
+
+/* Further turns of a loop are like this one. */
+#define OCCURRENCE_MAX 3u
+#define REGRETS        "(?i)error|exception|fail(ed|ure)|\"(ok|success)\": ?false"
+
+enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
+
+static const TryFault faults[] = {
+    [CLOSED] = {"closed", FAULT_REQUEST_CLOSE, true, 0, "loses the answer to"},
+    [LOST_REQUEST] = {"lost-request", FAULT_REQUEST_RESET, false, 0,
+                      "loses its connection before"},
+    [OUTAGE] = {"outage", FAULT_REQUEST_OUTAGE, false, 10 * SIM_S,
+                "meets an outage at"},
+    [REFUSED] = {"503", FAULT_REQUEST_503, false, 0, "gets a 503 for"},
+    [DEAD] = {"dead-caller", FAULT_KILL, true, 100 * SIM_MS,
+              "is killed and restarted after"},
+    [SILENCE] = {"silence", FAULT_REQUEST_SILENCE, true, 35 * SIM_S,
+                 "waits in vain for the answer to"},
+    [LOST_ANSWER] = {"lost-answer", FAULT_REQUEST_RESET, true, 0,
+                     "gets a reset in place of the answer to"},
+};
+
+typedef struct Listing {
+    const World *world;
+    const Scenario *scenario;
+    SimTime end;
+    GPtrArray *tests;   /* the requests of the tests */
+    GHashTable *counts; /* a hash -> how often it was seen */
+    GHashTable *places; /* TryRequest.key -> its index in `found`, plus 1 */
+    GArray *found;
+} Listing;
+
+bool
+try_requests_is_test(const Exchange *exchange, const Scenario *scenario)
+{
+    return exchange->caller > scenario->node_count &&
+           exchange->end != EXCHANGE_PUSHED &&
+           (exchange->role != READER_PREPARES ||
+            exchange->end == EXCHANGE_REFUSED);
+}
+
+const Exchange *
+try_requests_root(const Exchange *exchange, const Scenario *scenario)
+{
+    do {
+        exchange = exchange->parent;
+    } while (exchange != NULL && exchange->caller <= scenario->node_count);
+    return exchange;
+}
+
+bool
+try_requests_has_failed(const Exchange *exchange)
+{
+    return exchange->end == EXCHANGE_ANSWERED
+               ? exchange->status == READER_UNAVAILABLE ||
+                     strcmp(exchange->answer, "429") == 0
+               : exchange->end != EXCHANGE_SENT &&
+                     exchange->end != EXCHANGE_PUSHED;
+}
+
+TryAnswer
+try_requests_answer(const Exchange *exchange)
+{
+    TryAnswer answer = {
+        .shape = exchange->answer_shape,
+        .trouble = try_requests_has_failed(exchange),
+        .regrets = test_wording_matches(exchange->answer_content, REGRETS)};
+
+    g_strlcpy(answer.status, exchange->answer, sizeof answer.status);
+    return answer;
+}
+
+static uint64_t
+hash_text(const char *text, uint64_t hash)
+{
+    return hash_bytes(text, strlen(text), hash);
+}
+
+static unsigned
+count(Listing *self, uint64_t hash)
+{
+    void *key = GSIZE_TO_POINTER(hash);
+    unsigned times =
+        GPOINTER_TO_UINT(g_hash_table_lookup(self->counts, key)) + 1;
+
+    g_hash_table_insert(self->counts, key, GUINT_TO_POINTER(times));
+    return times;
+}
+
+static TryMoment
+moment_of(const Listing *self, const Exchange *exchange, SimTime at)
+{
+    const Exchange *root = try_requests_root(exchange, self->scenario);
+    const Exchange *asked = NULL, *write = NULL, *cause;
+    TryMoment moment = {at, at + world_lookahead(self->world) + 1,
+                        .after = self->end, .asked = TRY_REQUESTS_NONE};
+
+    for (unsigned i = 0; i < self->tests->len; i++) {
+        const Exchange *one = self->tests->pdata[i];
+
+        if (one->began >= moment.struck) {
+            moment.after = one->began;
+            break;
+        }
+        if (one->ended >= moment.struck && one->end == EXCHANGE_ANSWERED &&
+            (asked == NULL || asked != root)) {
+            asked = one;
+        }
+        write = one->role == READER_COMMITS ? one : write;
+    }
+    cause = exchange->caller > self->scenario->node_count ? exchange : root ?: write ?: exchange;
+    moment.from = MIN(cause->number, exchange->number);
+    moment.before = MIN(
+        MAX(MIN(cause->began, at), world_origin(self->world) + 1), self->end);
+    moment.alone = write == NULL || write->number <= cause->number;
+    moment.answer = try_requests_answer(asked ?: cause);
+    if (asked != NULL) {
+        moment.asked = asked->number;
+    }
+    if (cause != exchange) {
+        g_strlcpy(moment.cause, cause->name, sizeof moment.cause);
+    }
+    return moment;
+}
+
+static void
+add(Listing *self, const Exchange *exchange)
+{
+    const Exchange *root = try_requests_root(exchange, self->scenario);
+    const Exchange *write = exchange->write;
+    bool polls = root == NULL &&
+                 exchange->caller <= self->scenario->node_count &&
+                 (write ?: exchange)->idle;
+    TryRequest request = {
+        .caller = exchange->caller,
+        .service = exchange->service,
+        .role = polls ? READER_PREPARES : exchange->role,
+        .times = 1,
+        .is_http = strcmp(exchange->protocol, reader_http.name) == 0};
+    uint64_t key = hash_text(exchange->name,
+                             hash_text(write ? write->name : "", request.role));
+    unsigned place;
+
+    key = hash_text(exchange_log_host(self->scenario, exchange->caller), key);
+    key = hash_text(exchange_log_host(self->scenario, exchange->service), key);
+    request.is_first = count(self, key) == 1;
+    if (root != NULL && request.role != READER_PREPARES) {
+        unsigned occurrence = count(self, hash_pair(key, root->number));
+
+        key = hash_text(
+            root->name,
+            hash_text(root->answer, key + MIN(occurrence, OCCURRENCE_MAX)));
+    }
+    request.key = key >> 11 | 1; /* JSON's numbers have 53 bits */
+    place = GPOINTER_TO_UINT(
+        g_hash_table_lookup(self->places, GSIZE_TO_POINTER(request.key)));
+    if (place != 0) {
+        g_array_index(self->found, TryRequest, place - 1).times++;
+        return;
+    }
+    g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
+    g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);
+    g_strlcpy(request.write, write ? write->name : "", READER_NAME_SIZE);
+    if (exchange->end != EXCHANGE_PUSHED &&
+        exchange->began > world_origin(self->world)) {
+        request.moments[0] = moment_of(self, exchange, exchange->began);
+    }
+    if (exchange->end != EXCHANGE_SENT) {
+        request.moments[1] = moment_of(self, exchange, exchange->ended);
+    }
+    g_array_append_val(self->found, request);
+    g_hash_table_insert(self->places, GSIZE_TO_POINTER(request.key),
+                        GUINT_TO_POINTER(self->found->len));
+}
+
+/* Returns true if the application runs on the host of its tests. Then no service
+ * passes their requests on, and they use a database or a broker themselves. */
+static bool
+is_own(const Listing *self, const GPtrArray *all)
+{
+    bool uses_store = false, passed_on = false;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *exchange = all->pdata[i];
+        const ScenarioCommand *command =
+            scenario_command_of(self->scenario, exchange->caller);
+
+        if (command != NULL && command->exec != NULL) {
+            return true;
+        }
+        passed_on |= try_requests_root(exchange, self->scenario) != NULL;
+        uses_store |= exchange->caller > self->scenario->node_count &&
+                      exchange->end == EXCHANGE_ANSWERED &&
+                      !g_str_has_prefix(exchange->protocol, "http");
+    }
+    return uses_store && !passed_on;
+}
+
+GArray *
+try_requests_list(const World *world, const Scenario *scenario, SimTime end,
+                  unsigned *early)
+{
+    const GPtrArray *all = world_requests_all(world);
+    g_autoptr(GPtrArray) tests = g_ptr_array_new();
+    g_autoptr(GHashTable) counts = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) places = g_hash_table_new(NULL, NULL);
+    Listing self = {world,
+                    scenario,
+                    end,
+                    tests,
+                    counts,
+                    places,
+                    g_array_new(FALSE, FALSE, sizeof(TryRequest))};
+    bool own = is_own(&self, all);
+    SimTime start = SIM_NEVER;
+
+    *early = 0;
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *exchange = all->pdata[i];
+
+        if (try_requests_is_test(exchange, scenario) &&
+            exchange->end != EXCHANGE_REFUSED) {
+            g_ptr_array_add(tests, exchange);
+            start = MIN(start, exchange->began);
+            *early += exchange->began <= world_origin(world);
+        }
+    }
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *exchange = all->pdata[i];
+
+        if (!try_requests_has_failed(exchange) && exchange->ended >= start &&
+            exchange->ended > world_origin(world) &&
+            exchange->ended <= end + WORLD_REQUESTS_LATE &&
+            exchange->service <= scenario->node_count &&
+            (own || exchange->caller <= scenario->node_count)) {
+            add(&self, exchange);
+        }
+    }
+    return self.found;
+}
+
+/* Returns the round in which @request gets the fault @index, or -1. Commits come
+ * first, because only they can be lost or doubled. Each request has had a turn
+ * before any gets the rarer faults. */
+static int
+round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
+{
+    const ScenarioGroup *group = scenario_node_group(scenario, request->caller);
+    bool commits = request->role == READER_COMMITS;
+    bool prepares = request->role == READER_PREPARES;
+    bool receives = request->moments[0].at == 0;
+    int first = prepares ? 3 : !commits + 2 * !request->is_first;
+    int second = request->is_first ? 4 : 6;
+
+    switch (index) {
+    case CLOSED:
+        return commits || receives ? first : -1;
+    case LOST_REQUEST:
+        return first;
+    case OUTAGE:
+        return prepares ? -1 : second;
+    case REFUSED:
+        return request->is_http ? second : -1;
+    case DEAD:
+        return (commits || receives) && group != NULL && !group->never_kill
+                   ? second + 1
+                   : -1;
+    default:
+        return commits ? second + 1 : -1;
+    }
+}
+
+static int
+by_round(gconstpointer one, gconstpointer other)
+{
+    const Try *a = one, *b = other;
+
+    return (int)a->round - (int)b->round
+               ?: (a->moment->before > b->moment->before) -
+                      (a->moment->before < b->moment->before);
+}
+
+GArray *
+try_requests_order(const GArray *requests, const Scenario *scenario)
+{
+    GArray *tries = g_array_new(FALSE, FALSE, sizeof(Try));
+
+    for (unsigned i = 0; i < requests->len; i++) {
+        const TryRequest *request = &g_array_index(requests, TryRequest, i);
+
+        for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
+            int round = round_of(request, k, scenario);
+            Try try = {request, &faults[k], &request->moments[faults[k].after],
+                       (unsigned)round};
+
+            if (round >= 0 && try.moment->at != 0) {
+                g_array_append_val(tries, try);
+            }
+        }
+    }
+    g_array_sort(tries, by_round); /* it is stable */
+    return tries;
+}

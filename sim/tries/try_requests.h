@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The distinct requests of the run without faults, and the order in which they
+ * get their faults. */
+#ifndef SEEDBED_TRY_REQUESTS_H
+#define SEEDBED_TRY_REQUESTS_H
+
+#include "sim/engine/exchange_log.h"
+#include "sim/engine/world.h"
+
+#define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
+
+/* What a request of the tests has got. */
+typedef struct TryAnswer {
+    char status[READER_TITLE_SIZE];
+    uint64_t shape;
+    bool trouble; /* a 5xx, a reset or nothing */
+    bool regrets; /* its content speaks of an error */
+} TryAnswer;
+
+/* The moment at which a request or its answer leaves. */
+typedef struct TryMoment {
+    SimTime at;     /* 0: there is no such message */
+    SimTime struck; /* a fault there has begun before this time */
+    /* The request of the tests that has led to it, and when that left. */
+    char cause[READER_NAME_SIZE];
+    unsigned from;
+    SimTime before;
+    SimTime after;    /* the tests' next request, or their end */
+    bool alone;       /* they have sent no other write since `before` */
+    unsigned asked;   /* the request for which they wait */
+    TryAnswer answer; /* to that one, or else to `cause` */
+} TryMoment;
+
+/* Plain data, because it comes from the process of the run. */
+typedef struct TryRequest {
+    uint64_t key;
+    NodeId caller, service;
+    char test_request[READER_NAME_SIZE]; /* "" in the background */
+    char statement[READER_NAME_SIZE];
+    char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
+    ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
+    unsigned times;
+    bool is_http;
+    bool is_first;        /* no earlier one has its statement */
+    TryMoment moments[2]; /* of the request, and of its answer */
+} TryRequest;
+
+typedef struct TryFault {
+    const char *name;
+    FaultKind kind;
+    bool after; /* the service has acted */
+    SimTime duration;
+    const char *words; /* between the caller and the request */
+} TryFault;
+
+typedef struct Try {
+    const TryRequest *request;
+    const TryFault *fault;
+    const TryMoment *moment;
+    unsigned round;
+} Try;
+
+/* Returns an array of TryRequest, which the caller owns. The tests have ended at
+ * @end. Sets *@early to the number of their requests before the plan began. */
+GArray *try_requests_list(const World *world, const Scenario *scenario,
+                          SimTime end, unsigned *early);
+/* Returns an array of Try, the most promising first. The caller owns it. It
+ * points into @requests. */
+GArray *try_requests_order(const GArray *requests, const Scenario *scenario);
+/* Returns true if the tests have sent @exchange to get something done. */
+bool try_requests_is_test(const Exchange *exchange, const Scenario *scenario);
+/* Returns the request of the tests during which @exchange was made, or NULL. */
+const Exchange *try_requests_root(const Exchange *exchange,
+                                  const Scenario *scenario);
+bool try_requests_has_failed(const Exchange *exchange);
+TryAnswer try_requests_answer(const Exchange *exchange);
+
+#endif

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The tables `requests` and `request_tries`. */
+#include "sim/tries/try_rows.h"
+
+#include <string.h>
+
+#include "sim/protocols/commands/command_tests.h"
+#include "sim/sweep/database/results_known.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/tries/tries.h"
+#include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
+
+/* Takes @text, which comes from sqlite3_mprintf(). */
+static bool
+execute(Results *results, char *text, GError **error)
+{
+    bool good = results_execute(results, text, error);
+
+    sqlite3_free(text);
+    return good;
+}
+
+bool
+try_rows_add(Results *results, JsonNode *row, GError **error)
+{
+    return execute(
+        results,
+        sqlite3_mprintf(
+            "INSERT OR REPLACE INTO request_tries VALUES (%lld, %Q, %Q, %Q, "
+            "%d, %Q, %Q, %Q, %lld)",
+            (long long)json_read_number(row, "request"),
+            json_read_text(row, "fault"), json_read_text(row, "outcome"),
+            json_read_text(row, "kind"), (int)json_read_number(row, "rank"),
+            json_read_text(row, "what"), json_read_text(row, "cause"),
+            json_read_text(row, "detail"),
+            (long long)json_read_number(row, "cpu_ns")),
+        error);
+}
+
+bool
+try_rows_has(Results *results, const Try *try)
+{
+    char *query =
+        sqlite3_mprintf("SELECT 1 FROM request_tries WHERE request = %lld AND "
+                        "fault = %Q AND outcome <> 'error'",
+                        (long long)try->request->key, try->fault->name);
+    uint64_t found = 0;
+
+    (void)results_numbers(results, query, &found, 1, NULL);
+    sqlite3_free(query);
+    return found != 0;
+}
+
+/* Only the summary counts the tests that have no names. */
+static uint64_t
+passed_of(const RunResult *result)
+{
+    const char *line = strstr(result->summary, COMMAND_TESTS_LABEL);
+
+    return line != NULL
+               ? g_ascii_strtoull(line + strlen(COMMAND_TESTS_LABEL), NULL, 10)
+               : 0;
+}
+
+const char *
+try_rows_obstacle(const TryRuns *runs)
+{
+    const RunResult *baseline = &runs->baseline;
+
+    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        if (strcmp(baseline->violations[i].check, PROPERTIES_TEST) != 0 ||
+            baseline->violation_count >= RUN_VIOLATIONS_MAX ||
+            passed_of(baseline) == 0) {
+            return "the run fails without faults";
+        }
+    }
+    return baseline->verdict == RUN_UNKNOWN ? baseline->unknown : "";
+}
+
+static bool
+add_requests(Results *results, const TryRuns *runs, GError **error)
+{
+    const TryRequest *all = (const void *)runs->requests->data;
+    g_autofree unsigned *faults = g_new0(unsigned, runs->requests->len + 1);
+    bool good = true;
+
+    for (unsigned i = 0; i < runs->tries->len; i++) {
+        faults[g_array_index(runs->tries, Try, i).request - all]++;
+    }
+    for (unsigned i = 0; good && i < runs->requests->len; i++) {
+        good = execute(
+            results,
+            sqlite3_mprintf(
+                "INSERT OR IGNORE INTO requests VALUES (%lld, %lld, %Q, %Q, "
+                "%Q, %Q, %u, %u)",
+                (long long)all[i].key,
+                (long long)(all[i].moments[0].at ?: all[i].moments[1].at),
+                all[i].test_request,
+                exchange_log_host(runs->scenario, all[i].caller),
+                exchange_log_host(runs->scenario, all[i].service),
+                all[i].statement, all[i].times, faults[i]),
+            error);
+    }
+    return good;
+}
+
+static bool
+add_failures(Results *results, const RunResult *baseline, GError **error)
+{
+    g_autoptr(GString) text =
+        g_string_new(results_verdict_text((ResultsVerdict)baseline->verdict));
+    bool good = results_execute(
+        results, "DELETE FROM request_tries WHERE request = 0", error);
+
+    for (unsigned i = 0;
+         good && i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX); i++) {
+        const RunViolation *one = &baseline->violations[i];
+        char kind[SIGNATURE_SIZE];
+
+        signature_of_violation(one, kind);
+        g_string_append_printf(text, "\n%s", kind);
+        good = execute(
+            results,
+            sqlite3_mprintf(
+                "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
+                "200, '%q%s%q', 'when there is no fault at all', '', 0)",
+                i + 1, kind, one->member + strspn(one->member, " "),
+                one->member[0] != '\0' ? " " : "", one->message),
+            error);
+    }
+    return good &&
+           results_set_value(results, RESULTS_WITHOUT_FAULTS, text->str, error);
+}
+
+/* The caller owns the text. */
+static char *
+baseline_text(const TryRuns *runs)
+{
+    JsonBuilder *json = json_builder_begin_object(json_builder_new());
+    JsonNode *state = json_read_member(runs->seen, "state");
+    g_auto(GStrv) tables = json_read_texts(state, "tables");
+    g_auto(GStrv) unread = json_read_texts(state, "unread");
+    bool own = false;
+
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        own |= g_array_index(runs->requests, TryRequest, i).caller >
+               runs->scenario->node_count;
+    }
+    json_text_number(json, "passed", (gint64)passed_of(&runs->baseline));
+    json_text_number(json, "failed", runs->baseline.violation_count);
+    json_text_member(json, "unknown", try_rows_obstacle(runs));
+    json_text_number(json, "own", own);
+    json_text_number(json, "early", json_read_number(runs->seen, "early"));
+    json_text_number(json, "tables", g_strv_length(tables));
+    json_builder_begin_object(json_builder_set_member_name(json, "unread"));
+    for (char **name = unread; *name != NULL; name++) {
+        json_text_member(
+            json, *name,
+            json_read_text(json_read_member(state, "unread"), *name));
+    }
+    for (char **name = runs->restless; *name != NULL; name++) {
+        json_text_member(json, *name, "it changes all the time");
+    }
+    return json_text(json_builder_end_object(json_builder_end_object(json)));
+}
+
+bool
+try_rows_add_baseline(Results *results, const TryRuns *runs, GError **error)
+{
+    g_autofree char *text = baseline_text(runs);
+
+    if (results_begin(results, error) && add_requests(results, runs, error) &&
+        add_failures(results, &runs->baseline, error) &&
+        results_set_value(results, TRIES_BASELINE, text, error) &&
+        results_commit(results, error)) {
+        return true;
+    }
+    results_rollback(results);
+    return false;
+}

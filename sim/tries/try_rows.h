@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the baseline and the tries into a sweep's database. On an error, these
+ * functions return false and set @error. */
+#ifndef SEEDBED_TRY_ROWS_H
+#define SEEDBED_TRY_ROWS_H
+
+#include "sim/sweep/database/results.h"
+#include "sim/tries/try_runs.h"
+
+/* Returns why the baseline allows no tries, or "". Borrowed from @runs. */
+const char *try_rows_obstacle(const TryRuns *runs);
+bool try_rows_add_baseline(Results *results, const TryRuns *runs,
+                           GError **error);
+/* @row comes from try_judge_one(). */
+bool try_rows_add(Results *results, JsonNode *row, GError **error);
+bool try_rows_has(Results *results, const Try *try);
+
+#endif

@@ -1,0 +1,322 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A look is made in the process of its run, which appends it to the cache. Looks
+ * at the run without faults stay there, because many tries need each. */
+#include "sim/tries/try_runs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "nodes/hash.h"
+#include "sim/run/run_snapshots.h"
+#include "sim/scenario/scenario_text.h"
+#include "sim/tries/tries.h"
+#include "sim/util/json_read.h"
+#include "sim/util/whole_file.h"
+
+/* The key of the array of TryRequest. */
+#define REQUESTS_KEY 1u
+
+/* In RunStops.note. */
+typedef struct Order {
+    uint64_t key;
+    TryLook look;
+} Order;
+
+/* In the cache, before the bytes. */
+typedef struct Entry {
+    uint64_t key, size;
+} Entry;
+
+G_STATIC_ASSERT(sizeof(Order) <= sizeof(((RunStops *)NULL)->note));
+
+/* If this fails, the reader misses the entry and says so. */
+static void
+store(const TryRuns *runs, uint64_t key, void *bytes, size_t size)
+{
+    struct iovec parts[] = {{&(Entry){key, size}, sizeof(Entry)},
+                            {bytes, size}};
+
+    (void)!pwritev2(runs->cache, parts, 2, 0, RWF_APPEND);
+}
+
+/* Returns the bytes of @key and a NUL, which the caller owns, or NULL. */
+static char *
+fetch(const TryRuns *runs, uint64_t key, bool stays, size_t *size)
+{
+    Entry entry;
+
+    for (off_t at = 0;
+         pread(runs->cache, &entry, sizeof entry, at) == sizeof entry;
+         at += (off_t)(sizeof entry + entry.size)) {
+        g_autofree char *bytes =
+            entry.key == key ? g_malloc0(entry.size + 1) : NULL;
+        off_t start = at + (off_t)sizeof entry;
+
+        if (bytes != NULL && pread(runs->cache, bytes, entry.size, start) ==
+                                 (ssize_t)entry.size) {
+            if (!stays &&
+                pwrite(runs->cache, &(uint64_t){0}, sizeof entry.key, at) > 0) {
+                (void)fallocate(runs->cache,
+                                FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                                start, (off_t)entry.size);
+            }
+            *size = entry.size;
+            return g_steal_pointer(&bytes);
+        }
+    }
+    return NULL;
+}
+
+static void
+visit(const RunOptions *options, World *world, const RunResult *result)
+{
+    const TryRuns *runs = options->visit_user;
+    g_autoptr(JsonNode) seen = NULL;
+    g_autofree char *text = NULL;
+    Order order;
+
+    memcpy(&order, options->stops.note, sizeof order);
+    if (order.look.depth == TRY_BASELINE && result->verdict == RUN_UNKNOWN) {
+        store(runs, order.key, (char[]){"{}"}, 2);
+        return;
+    }
+    seen = try_look_at(world, runs->scenario, &order.look);
+    if (order.look.depth == TRY_BASELINE) {
+        unsigned early;
+        g_autoptr(GArray) requests = try_requests_list(
+            world, runs->scenario, result->virtual_ns, &early);
+
+        store(runs, REQUESTS_KEY, requests->data,
+              requests->len * sizeof(TryRequest));
+        json_object_set_int_member(json_node_get_object(seen), "early", early);
+    }
+    text = json_to_string(seen, FALSE);
+    store(runs, order.key, text, strlen(text));
+}
+
+static int
+run_plan(TryRuns *runs, RunOptions *options, const char *text, GError **error)
+{
+    Plan *plan = text[0] != '\0'
+                     ? plan_parse(text, strlen(text), "the plan", error)
+                     : plan_new();
+    int status = RUN_INTERNAL;
+
+    if (plan != NULL) {
+        options->plan_given = plan;
+        status = run_scenario(options, &runs->result, error);
+        plan_free(plan);
+    }
+    return status;
+}
+
+static JsonNode *
+look_at(TryRuns *runs, const char *plan, RunStops stops, const TryLook *look,
+        GError **error)
+{
+    RunOptions options = runs->options;
+    Order order = {hash_bytes(plan, strlen(plan),
+                              hash_bytes(look, sizeof *look, stops.end)),
+                   *look};
+    bool stays = plan[0] == '\0';
+    size_t size;
+    g_autofree char *text = stays ? fetch(runs, order.key, true, &size) : NULL;
+    g_autoptr(JsonNode) seen = NULL;
+
+    options.stops = stops;
+    memcpy(options.stops.note, &order, sizeof order);
+    options.no_folder = options.reads_requests = true;
+    options.visit = visit;
+    options.visit_user = runs;
+    if (text == NULL) {
+        if (run_plan(runs, &options, plan, error) >= RUN_BAD_ARGUMENTS) {
+            return NULL;
+        }
+        text = fetch(runs, order.key, stays, &size);
+    }
+    seen = text != NULL ? json_from_string(text, NULL) : NULL;
+    if (seen == NULL || json_read_member(seen, "defeat") != NULL) {
+        g_set_error(error, RUN_ERROR, 0, "the run could not go on: %s",
+                    seen != NULL ? json_read_text(seen, "defeat")
+                                 : runs->result.unknown);
+        return NULL;
+    }
+    return g_steal_pointer(&seen);
+}
+
+char *
+try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration)
+{
+    const TryRequest *request = try->request;
+    g_autofree char *caller = g_strdup_printf(
+        "%c%u", request->caller > runs->scenario->node_count ? 'c' : 'n',
+        request->caller);
+    g_autofree char *point = g_strconcat(
+        "request ", exchange_log_host(runs->scenario, request->service), " ",
+        request->statement, NULL);
+    Fault fault = {1, try->fault->kind,
+                   try->moment->at - runs->baseline.plan_origin, duration,
+                   .nodes = caller};
+
+    g_assert(try->moment->at > runs->baseline.plan_origin);
+    *(try->fault->after ? &fault.after : &fault.before) = point;
+    return plan_text(&(Plan){.faults = &fault, .count = 1, .number_max = 1});
+}
+
+/* Work that the last test has left behind may begin a little later. */
+static SimTime
+until_of(const TryRuns *runs, SimTime at)
+{
+    return at + (at == runs->baseline.virtual_ns ? WORLD_REQUESTS_LATE : 0);
+}
+
+JsonNode *
+try_runs_with(TryRuns *runs, const Try *try, TryDepth depth, SimTime duration,
+              GError **error)
+{
+    const TryMoment *moment = try->moment;
+    g_autofree char *plan = try_runs_plan(runs, try, duration);
+    TryLook look = {depth,
+                    moment->from,
+                    moment->asked,
+                    moment->asked == moment->from &&
+                        try->request->test_request[0] != '\0' &&
+                        try->fault->kind != FAULT_KILL,
+                    duration,
+                    until_of(runs, moment->after)};
+
+    return look_at(runs, plan,
+                   (RunStops){runs->base, moment->before,
+                              .end = depth == TRY_WHOLE ? 0 : moment->struck},
+                   &look, error);
+}
+
+JsonNode *
+try_runs_without(TryRuns *runs, const Try *try, TryDepth depth, SimTime at,
+                 GError **error)
+{
+    TryLook look = {depth, depth != TRY_QUICK ? try->moment->from : 0,
+                    TRY_REQUESTS_NONE, .until = until_of(runs, at)};
+
+    return look_at(runs, "",
+                   (RunStops){runs->base, try->moment->before, .end = at},
+                   &look, error);
+}
+
+bool
+try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
+              const char *out, GError **error)
+{
+    g_autoptr(JsonNode) root =
+        finding[0] ? json_from_string(finding, NULL) : NULL;
+    g_autofree char *path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
+    const char *was = json_read_text(root, "digest");
+    RunOptions options = runs->options;
+    char digest[DIGEST_TEXT_SIZE];
+
+    options.out = out;
+    options.no_folder = false;
+    options.signature = root != NULL ? json_read_text(root, "signature") : kind;
+    if (run_plan(runs, &options, json_read_text(root, "plan"), error) >=
+        RUN_BAD_ARGUMENTS) {
+        return false;
+    }
+    digest_text(runs->result.digest, digest);
+    if (was[0] != '\0' && strcmp(was, digest) != 0) {
+        if (runs->result.changed_file[0] != '\0') {
+            g_set_error(error, RUN_ERROR, 0, RUN_FILE_CHANGED,
+                        runs->result.changed_file);
+        } else {
+            g_set_error(
+                error, RUN_ERROR, 0,
+                "%s: the run did not repeat: found digest %s, expected %s", out,
+                digest, was);
+        }
+        return false;
+    }
+    return root == NULL ||
+           whole_file_write(path, finding, strlen(finding), error);
+}
+
+/* Returns a copy in which each failure of a test counts. */
+static Scenario *
+without_tolerance(const RunOptions *run, GError **error)
+{
+    g_autofree char *text = scenario_text(run->scenario_given);
+    Scenario *scenario =
+        scenario_parse(text, strlen(text), run->scenario_given->path, NULL, 0,
+                       run->seed, error);
+
+    for (unsigned i = 0; scenario && i < scenario->client_group_count; i++) {
+        ScenarioCommand *command = &scenario->clients[i].command;
+
+        if (command->text != NULL && scenario->clients[i].after_faults == 0) {
+            g_free(command->log[SCENARIO_LOG_TOLERATE]);
+            command->log[SCENARIO_LOG_TOLERATE] = g_strdup("none");
+        }
+    }
+    return scenario;
+}
+
+TryRuns *
+try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
+{
+    g_autoptr(TryRuns) runs = g_new0(TryRuns, 1);
+    g_autofree char *requests = NULL;
+    size_t size = 0;
+
+    *status = RUN_INTERNAL;
+    runs->options = *run;
+    runs->options.snapshots = NULL;
+    runs->options.workers = 1;
+    runs->cache = memfd_create("looks", MFD_CLOEXEC);
+    if (runs->cache < 0) {
+        g_set_error(error, RUN_ERROR, 0, "cannot make a file in memory: %s",
+                    g_strerror(errno));
+        return NULL;
+    }
+    runs->options.scenario_given = runs->scenario =
+        without_tolerance(run, error);
+    if (runs->scenario == NULL) {
+        return NULL;
+    }
+    runs->options.snapshots =
+        run_snapshots_new(runs->scenario, &runs->options, jobs, 1);
+    runs->seen =
+        look_at(runs, "", (RunStops){0},
+                &(TryLook){TRY_BASELINE, .asked = TRY_REQUESTS_NONE}, error);
+    if (runs->seen == NULL) {
+        return NULL;
+    }
+    runs->baseline = runs->result;
+    runs->restless = json_read_texts(runs->seen, "restless");
+    requests = fetch(runs, REQUESTS_KEY, false, &size);
+    runs->requests =
+        g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(TryRequest)),
+                            requests, (guint)(size / sizeof(TryRequest)));
+    runs->tries = try_requests_order(runs->requests, runs->scenario);
+    runs->base = SIM_NEVER;
+    for (unsigned i = 0; i < runs->tries->len; i++) {
+        runs->base =
+            MIN(runs->base, g_array_index(runs->tries, Try, i).moment->before);
+    }
+    *status = 0;
+    return g_steal_pointer(&runs);
+}
+
+void
+try_runs_free(TryRuns *runs)
+{
+    run_snapshots_free(runs->options.snapshots);
+    g_clear_pointer(&runs->seen, json_node_unref);
+    g_clear_pointer(&runs->requests, g_array_unref);
+    g_clear_pointer(&runs->tries, g_array_unref);
+    g_strfreev(runs->restless);
+    scenario_free(runs->scenario);
+    close(runs->cache);
+    g_free(runs);
+}
