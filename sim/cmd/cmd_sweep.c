@@ -1,53 +1,44 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed sweep`: runs many seeds and prints a summary. */
+#include "sim/cmd/cmd_sweep.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "nodes/quantity.h"
 #include "sim/cmd/client_warning.h"
-#include "sim/cmd/command.h"
-#include "sim/cmd/sweep_output.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/scratch.h"
 
-#define VERB          "sweep"
 #define SEEDS_DEFAULT 1000u
 #define JOBS_MOST     1024u
 
-/* The options of this verb alone, as they were given. */
-typedef struct Given {
-    CommandOptions shared;
-    char *seeds, *repeat, *duration, *jobs, *fail_fast, *shard;
-    char **vary;
-    char *against;
-    SweepOutput output;
-    gboolean resume, restart, canary, dry_run;
-} Given;
+static const char *verb; /* "sweep" or "test" */
 
-static int begin(Given *given, const char *scenario, const char *command);
-static bool judge(const Given *given, SweepOptions *options, RunOptions *run);
-static bool judge_seeds(const Given *given, SweepOptions *options,
+static bool judge(const SweepGiven *given, SweepOptions *options,
+                  RunOptions *run);
+static bool judge_seeds(const SweepGiven *given, SweepOptions *options,
                         RunOptions *run);
 static bool judge_shard(const char *text, SweepOptions *options);
-static bool judge_numbers(const Given *given, SweepOptions *options);
+static bool judge_numbers(const SweepGiven *given, SweepOptions *options);
 static char *program_path(const char *name);
-static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
-                    GError **error);
-static bool canary(const Given *given, const RunOptions *run);
-static int sweep(const Given *given, const SweepOptions *options);
+static bool take_up(const SweepGiven *given, SweepOptions *options,
+                    RunOptions *run, GError **error);
+static bool canary(const SweepGiven *given, const RunOptions *run);
+static int sweep(const SweepGiven *given, const SweepOptions *options);
 static bool can_guide(const CommandOptions *shared,
                       const SweepOptions *options);
+static bool can_test(const SweepOptions *options, const Scenario *first);
 static Scenario *first_scenario(const SweepOptions *options);
-static void given_clear(Given *given);
 
 int
 cmd_sweep(int argc, char **argv)
 {
-    Given given = {.output.verb = VERB};
+    SweepGiven given = {.output.verb = "sweep"};
     const GOptionEntry own[] = {
         {"seeds", 0, 0, G_OPTION_ARG_STRING, &given.seeds,
          "the first and the last seed (default: 1000 seeds from --seed on)",
@@ -92,17 +83,16 @@ cmd_sweep(int argc, char **argv)
                       "network.links.loss=0,1,5% --vary nodes.count=3,5 "
                       "--repeat 100",
                       entries, &given.shared, 1, 1, operands, &status)) {
-        given.output.json = given.shared.json;
-        given.output.quiet = given.shared.quiet;
-        status = begin(&given, operands[0], command);
+        status = cmd_sweep_run(&given, operands[0],
+                               (SweepOptions){.command = command});
     }
-    given_clear(&given);
+    cmd_sweep_clear(&given);
     return status;
 }
 
 /* Checks all options before the folder is written. */
-static int
-begin(Given *given, const char *scenario, const char *command)
+int
+cmd_sweep_run(SweepGiven *given, const char *scenario, SweepOptions options)
 {
     g_autofree char *path = catalogue_find(scenario);
     const char *name = NULL;
@@ -110,11 +100,13 @@ begin(Given *given, const char *scenario, const char *command)
     g_autofree char *against = NULL;
     g_autofree char *out = NULL;
     g_autoptr(GArray) variants = NULL;
-    SweepOptions options = {.command = command};
     RunOptions run;
     GError *error = NULL;
     int status = RUN_BAD_ARGUMENTS;
 
+    verb = given->output.verb;
+    given->output.json = given->shared.json;
+    given->output.quiet = given->shared.quiet;
     if (!command_run_options(&given->shared, &run) ||
         !judge(given, &options, &run) ||
         !command_read_known(&given->shared, &run, path)) {
@@ -123,7 +115,7 @@ begin(Given *given, const char *scenario, const char *command)
     if (given->against != NULL) {
         against = program_path(given->against);
         if (against == NULL) {
-            command_complain(VERB, "--against: found '%s', expected a program",
+            command_complain(verb, "--against: found '%s', expected a program",
                              given->against);
             return RUN_BAD_ARGUMENTS;
         }
@@ -136,10 +128,10 @@ begin(Given *given, const char *scenario, const char *command)
         options.variant_count = variants->len;
         given->output.scenario = first = first_scenario(&options);
         name = first != NULL ? first->name : NULL;
-        out = given->shared.no_out        ? scratch_new(&error)
-              : given->shared.out != NULL ? g_strdup(given->shared.out)
-              : name != NULL ? g_strdup_printf("out/%s/sweep", name)
-                             : g_strdup("out/unnamed/sweep");
+        out = given->shared.no_out ? scratch_new(&error)
+              : given->shared.out != NULL
+                  ? g_strdup(given->shared.out)
+                  : g_strdup_printf("out/%s/%s", name ?: "unnamed", verb);
     }
     if (out != NULL) {
         options.out = out;
@@ -147,7 +139,7 @@ begin(Given *given, const char *scenario, const char *command)
         options.against = against;
         given->output.inputs[0] = path;
         given->output.inputs[1] = run.plan;
-        if (can_guide(&given->shared, &options) &&
+        if (can_test(&options, first) && can_guide(&given->shared, &options) &&
             sweep_output_check(&given->output, out) &&
             sweep_output_since(&given->output, name) &&
             take_up(given, &options, &run, &error)) {
@@ -161,7 +153,7 @@ begin(Given *given, const char *scenario, const char *command)
     }
     g_clear_pointer(&first, scenario_free);
     if (error != NULL) {
-        command_complain(VERB, "%s", error->message);
+        command_complain(verb, "%s", error->message);
         g_error_free(error);
     }
     return status;
@@ -179,7 +171,7 @@ program_path(const char *name)
 
 /* Takes the seeds from the sweep in the folder if --resume came without any. */
 static bool
-take_up(const Given *given, SweepOptions *options, RunOptions *run,
+take_up(const SweepGiven *given, SweepOptions *options, RunOptions *run,
         GError **error)
 {
     g_autofree char *path = g_build_filename(options->out, RESULTS_FILE, NULL);
@@ -188,7 +180,8 @@ take_up(const Given *given, SweepOptions *options, RunOptions *run,
     Results *results;
     bool good;
 
-    if (!given->resume || given->seeds != NULL || given->repeat != NULL ||
+    if (!given->resume || given->seeds != NULL ||
+        (given->repeat != NULL && options->test == NULL) ||
         given->shared.seed != NULL) {
         return true;
     }
@@ -203,8 +196,8 @@ take_up(const Given *given, SweepOptions *options, RunOptions *run,
     if (first != NULL) {
         command_number(first, 0, UINT64_MAX, &run->seed);
     }
-    if (count != NULL && given->duration == NULL &&
-        !command_number(count, 1, UINT64_MAX, &options->seed_count)) {
+    if (count != NULL && given->duration == NULL && given->repeat == NULL &&
+        !command_number(count, 0, UINT64_MAX, &options->seed_count)) {
         options->seed_count = UINT64_MAX;
     }
     return good;
@@ -213,7 +206,7 @@ take_up(const Given *given, SweepOptions *options, RunOptions *run,
 /* Runs a scenario that must fail. Returns false after one line if it does not:
  * then a sweep without failures would prove nothing. */
 static bool
-canary(const Given *given, const RunOptions *run)
+canary(const SweepGiven *given, const RunOptions *run)
 {
     static RunResult result;
     g_autofree char *path = catalogue_find_shipped(CATALOGUE_CANARY);
@@ -236,7 +229,7 @@ canary(const Given *given, const RunOptions *run)
         }
         return true;
     }
-    command_complain(VERB,
+    command_complain(verb,
                      "--canary: %s with seed %" PRIu64
                      " must be violated, but %s; the sweep was not started, as "
                      "it might miss failures",
@@ -247,14 +240,14 @@ canary(const Given *given, const RunOptions *run)
 }
 
 static bool
-judge(const Given *given, SweepOptions *options, RunOptions *run)
+judge(const SweepGiven *given, SweepOptions *options, RunOptions *run)
 {
     if (given->resume && given->restart) {
-        command_complain(VERB, "--resume and --restart: expected one of them");
+        command_complain(verb, "--resume and --restart: expected one of them");
         return false;
     }
     if (given->resume && given->shared.no_out) {
-        command_complain(VERB, "--no-out: found it beside --resume, which "
+        command_complain(verb, "--no-out: found it beside --resume, which "
                                "needs a folder; expected one or the other");
         return false;
     }
@@ -265,24 +258,26 @@ judge(const Given *given, SweepOptions *options, RunOptions *run)
 }
 
 static bool
-judge_seeds(const Given *given, SweepOptions *options, RunOptions *run)
+judge_seeds(const SweepGiven *given, SweepOptions *options, RunOptions *run)
 {
     const char *dots;
     g_autofree char *low = NULL;
     uint64_t last;
+    unsigned least = options->test == NULL;
 
-    options->seed_count =
-        given->duration != NULL ? UINT64_MAX : (uint64_t)SEEDS_DEFAULT;
+    options->seed_count = given->duration != NULL || options->for_ns != 0
+                              ? UINT64_MAX
+                              : (uint64_t)SEEDS_DEFAULT;
     if (given->repeat != NULL) {
-        if (!command_number(given->repeat, 1, UINT64_MAX,
+        if (!command_number(given->repeat, least, UINT64_MAX,
                             &options->seed_count)) {
             command_complain(
-                VERB, "--repeat: found '%s', expected a number of 1 or more",
-                given->repeat);
+                verb, "--repeat: found '%s', expected a number of %u or more",
+                given->repeat, least);
             return false;
         }
         if (given->seeds != NULL) {
-            command_complain(VERB, "--repeat and --seeds: expected one of "
+            command_complain(verb, "--repeat and --seeds: expected one of "
                                    "them");
             return false;
         }
@@ -291,7 +286,7 @@ judge_seeds(const Given *given, SweepOptions *options, RunOptions *run)
         return true;
     }
     if (given->shared.seed != NULL) {
-        command_complain(VERB, "--seed and --seeds: expected one of them");
+        command_complain(verb, "--seed and --seeds: expected one of them");
         return false;
     }
     dots = strstr(given->seeds, "..");
@@ -299,7 +294,7 @@ judge_seeds(const Given *given, SweepOptions *options, RunOptions *run)
                        : g_strdup("");
     if (!command_seed(low, &run->seed) || !command_seed(dots + 2, &last) ||
         last < run->seed || last - run->seed == UINT64_MAX) {
-        command_complain(VERB,
+        command_complain(verb,
                          "--seeds: found '%s', expected A..B such as 1..1000",
                          given->seeds);
         return false;
@@ -309,13 +304,13 @@ judge_seeds(const Given *given, SweepOptions *options, RunOptions *run)
 }
 
 static bool
-judge_numbers(const Given *given, SweepOptions *options)
+judge_numbers(const SweepGiven *given, SweepOptions *options)
 {
     uint64_t number;
 
     if (given->jobs != NULL) {
         if (!command_number(given->jobs, 1, JOBS_MOST, &number)) {
-            command_complain(VERB, "--jobs: found '%s', expected 1 to %u",
+            command_complain(verb, "--jobs: found '%s', expected 1 to %u",
                              given->jobs, JOBS_MOST);
             return false;
         }
@@ -324,14 +319,14 @@ judge_numbers(const Given *given, SweepOptions *options)
     if (given->fail_fast != NULL &&
         !command_number(given->fail_fast, 1, UINT64_MAX, &options->fail_fast)) {
         command_complain(
-            VERB, "--fail-fast: found '%s', expected a number of 1 or more",
+            verb, "--fail-fast: found '%s', expected a number of 1 or more",
             given->fail_fast);
         return false;
     }
     if (given->duration != NULL &&
         (!quantity_duration(given->duration, &options->for_ns, NULL) ||
          options->for_ns == 0)) {
-        command_complain(VERB,
+        command_complain(verb,
                          "--for: found '%s', expected a time such as 8h or "
                          "\"90 s\"",
                          given->duration);
@@ -349,7 +344,7 @@ judge_shard(const char *text, SweepOptions *options)
     if (g_strv_length(words) != 2 ||
         !command_number(words[1], 1, SWEEP_SHARDS_MAX, &shards) ||
         !command_number(words[0], 1, shards, &shard)) {
-        command_complain(VERB,
+        command_complain(verb,
                          "--shard: found '%s', expected K/N such as 1/4 with K "
                          "from 1 to N",
                          text);
@@ -369,14 +364,14 @@ warn_about_variants(const SweepOptions *options)
     for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
 
-        clients = clients || client_warning_print(VERB, options->run, sets,
+        clients = clients || client_warning_print(verb, options->run, sets,
                                                   options->variants[i].name);
-        files = files || command_warn_files(VERB, options->run, sets);
+        files = files || command_warn_files(verb, options->run, sets);
     }
 }
 
 static int
-sweep(const Given *given, const SweepOptions *judged)
+sweep(const SweepGiven *given, const SweepOptions *judged)
 {
     SweepOptions options = *judged;
     const MutantCounts *mutations = mutant_count(false);
@@ -389,23 +384,24 @@ sweep(const Given *given, const SweepOptions *judged)
         warn_about_variants(&options);
     }
     sweep_progress_init(&view, given->shared.quiet);
+    view.logs = options.test != NULL && !given->shared.quiet;
     options.progress = sweep_progress_show;
     options.user = &view;
     status = sweep_run(&options, &outcome, &error);
     sweep_progress_clear(&view);
     if (outcome.kept[0] != '\0' && !given->shared.quiet) {
-        fprintf(stderr,
-                "seedbed " VERB ": the earlier sweep is of another scenario, "
-                "so it is kept as %s\n",
-                outcome.kept);
+        command_complain(verb,
+                         "the earlier sweep is of another scenario, "
+                         "so it is kept as %s",
+                         outcome.kept);
     }
     if (status == 0 && outcome.done > 0 && !given->shared.quiet) {
-        command_warn_mutation(VERB, mutations);
+        command_warn_mutation(verb, mutations);
     }
     if (status == 0) {
         return sweep_output_write(&given->output, &options, &outcome);
     }
-    command_complain(VERB, "%s", error->message);
+    command_complain(verb, "%s", error->message);
     g_error_free(error);
     return status;
 }
@@ -419,6 +415,19 @@ first_scenario(const SweepOptions *options)
 
     return scenario_load(options->run->scenario, (const char *const *)sets,
                          g_strv_length(sets), options->run->seed, NULL);
+}
+
+static bool
+can_test(const SweepOptions *options, const Scenario *first)
+{
+    if (options->test != NULL && first != NULL && !first->expect.commands) {
+        command_complain(verb,
+                         "%s: found no Linux program, expected a Compose file "
+                         "or the key `command`; use `seedbed sweep`",
+                         options->run->scenario);
+        return false;
+    }
+    return true;
 }
 
 /* One variant with faults to aim is enough. */
@@ -439,8 +448,8 @@ can_guide(const CommandOptions *shared, const SweepOptions *options)
     return command_can_guide(shared, &run, run.scenario);
 }
 
-static void
-given_clear(Given *given)
+void
+cmd_sweep_clear(SweepGiven *given)
 {
     command_options_clear(&given->shared);
     g_free(given->seeds);

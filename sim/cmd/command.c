@@ -169,7 +169,7 @@ command_takes_compose(const char *verb)
 {
     return g_strv_contains((const char *const[]){"run", "verify", "sweep",
                                                  "mutate", "translate",
-                                                 "retest", NULL},
+                                                 "retest", "test", NULL},
                            verb);
 }
 

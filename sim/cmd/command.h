@@ -34,6 +34,7 @@ int cmd_sbatch(int argc, char **argv);
 int cmd_script(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
+int cmd_test(int argc, char **argv);
 int cmd_translate(int argc, char **argv);
 int cmd_trend(int argc, char **argv);
 int cmd_verify(int argc, char **argv);

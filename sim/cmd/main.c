@@ -18,6 +18,8 @@
 #include "sim/util/pinned_file.h"
 
 static const Command commands[] = {
+    {"test", "[SCENARIO]",
+     "run your tests with a fault at each request between services", cmd_test},
     {"run", "SCENARIO", "run once; write a run folder and print a summary",
      cmd_run},
     {"replay", "DIR", "repeat the run of a run folder and compare the two",

@@ -164,7 +164,8 @@ static bool
 is_entry(const OutputGuard *guard, const char *path, const char *own)
 {
     static const char *const of_sweep[] = {SWEEP_SUMMARY_FILE, "failures",
-                                           SWEEP_STORM_FOLDER, NULL};
+                                           SWEEP_STORM_FOLDER,
+                                           SWEEP_FINDINGS_FOLDER, NULL};
     static const char *const of_batch[] = {
         SWEEP_OUTPUT_REPORT, SWEEP_OUTPUT_REPORT "~", SWEEP_SUMMARY_FILE "~",
         SWEEP_OUTPUT_PARTS,  SWEEP_OUTPUT_SCRIPTS,    NULL};

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/cmd/command.h"
+#include "sim/findings/findings.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/arguments.h"
 #include "sim/util/whole_file.h"
@@ -15,7 +16,7 @@ static bool overwrite(const char *path, const char *text, const char *mode,
                       GError **error);
 static bool are_distinct(const SweepOutput *output);
 static bool write_files(const SweepOutput *output, const SweepSummary *summary,
-                        const char *json, GError **error);
+                        const char *json, const char *junit, GError **error);
 
 GOptionEntry *
 sweep_output_entries(SweepOutput *output, const GOptionEntry *own)
@@ -145,19 +146,36 @@ overwrite(const char *path, const char *text, const char *mode, GError **error)
     return true;
 }
 
-int
-sweep_output_write(const SweepOutput *output, const SweepOptions *options,
-                   const SweepOutcome *outcome)
+static int
+write_test(const SweepOutput *output, const char *out,
+           const SweepOutcome *outcome, GError **error)
 {
-    g_autoptr(GError) error = NULL;
+    g_autoptr(Findings) findings = findings_read(out, outcome, error);
+    g_autofree char *json = findings ? findings_json(findings) : NULL;
+    g_autofree char *junit = findings ? findings_junit(findings) : NULL;
+    bool good = findings != NULL &&
+                write_files(output, findings->sweep, json, junit, error);
+
+    if (findings != NULL && output->json) {
+        puts(json);
+    } else if (findings != NULL && !output->quiet) {
+        findings_print(stdout, findings);
+    }
+    return good ? findings->verdict : RUN_INTERNAL;
+}
+
+static int
+write_sweep(const SweepOutput *output, const SweepOptions *options,
+            const SweepOutcome *outcome, GError **error)
+{
     SweepSummary *summary =
-        sweep_summary_new(options, outcome, output->older, &error);
+        sweep_summary_new(options, outcome, output->older, error);
     int status = RUN_INTERNAL;
 
     if (summary != NULL) {
         g_autofree char *json = sweep_summary_json(summary);
 
-        if (write_files(output, summary, json, &error)) {
+        if (write_files(output, summary, json, NULL, error)) {
             status = sweep_summary_status(summary);
         }
         if (output->json) {
@@ -167,6 +185,19 @@ sweep_output_write(const SweepOutput *output, const SweepOptions *options,
         }
     }
     sweep_summary_free(summary);
+    return status;
+}
+
+int
+sweep_output_write(const SweepOutput *output, const SweepOptions *options,
+                   const SweepOutcome *outcome)
+{
+    g_autoptr(GError) error = NULL;
+    int status = options->test != NULL || (outcome->merge != NULL &&
+                                           outcome->merge->whole->is_test)
+                     ? write_test(output, options->out, outcome, &error)
+                     : write_sweep(output, options, outcome, &error);
+
     if (error != NULL) {
         command_complain(output->verb, "%s", error->message);
     }
@@ -175,7 +206,7 @@ sweep_output_write(const SweepOutput *output, const SweepOptions *options,
 
 static bool
 write_files(const SweepOutput *output, const SweepSummary *summary,
-            const char *json, GError **error)
+            const char *json, const char *junit, GError **error)
 {
     g_autofree char *path =
         g_build_filename(summary->options->out, SWEEP_SUMMARY_FILE, NULL);
@@ -186,7 +217,9 @@ write_files(const SweepOutput *output, const SweepSummary *summary,
     return (summary->options->no_capsules ||
             whole_file_write(path, text, strlen(text), error)) &&
            (output->junit == NULL ||
-            sweep_export_junit(summary, output->junit, error)) &&
+            (junit != NULL
+                 ? whole_file_write(output->junit, junit, strlen(junit), error)
+                 : sweep_export_junit(summary, output->junit, error))) &&
            (output->csv == NULL ||
             sweep_export_csv(summary, output->csv, error));
 }

@@ -161,6 +161,40 @@ try_variants(Sweep *sweep, GError **error)
     return 0;
 }
 
+bool
+sweep_goes_on(Sweep *sweep, const char *progress)
+{
+    sweep->progress.test = progress;
+    report(sweep);
+    sweep->progress.test = NULL;
+    look_for_folder(sweep);
+    return interrupts == 0 && sweep->status == 0;
+}
+
+/* Random faults say nothing about tests that do not pass without them. */
+static void
+run_test(Sweep *sweep)
+{
+    const SweepOptions *options = sweep->options;
+    Results *results = sweep->folder.results;
+    g_autofree char *shard =
+        g_strdup_printf(RESULTS_TEST_SHARD, options->shard, options->shards);
+    g_autofree char *verdict = NULL;
+    GError *error = NULL;
+    int status = options->test(sweep, &sweep->work, results,
+                               sweep->began + options->for_ns, &error);
+
+    if (status != 0 ||
+        !results_known_match_tries(results, options->run->known, &error) ||
+        !results_value(results, RESULTS_WITHOUT_FAULTS, &verdict, &error) ||
+        (interrupts == 0 &&
+         !results_set_value(results, shard, "yes", &error))) {
+        sweep_fail(sweep, status ?: RUN_INTERNAL, error);
+    }
+    sweep->closing = g_strcmp0(verdict, "pass") != 0;
+    sweep->test_ns = real_clock_now() - sweep->began;
+}
+
 static void
 run_all(Sweep *sweep)
 {
@@ -171,6 +205,9 @@ run_all(Sweep *sweep)
     interrupts = 0;
     sigaction(SIGINT, &action, &interrupt);
     sigaction(SIGTERM, &action, &terminate);
+    if (sweep->options->test != NULL) {
+        run_test(sweep);
+    }
     sweep->pool = pool_new(sweep->options->jobs);
     sweep->outcome->jobs = pool_jobs(sweep->pool);
     hold_tries(sweep);
@@ -435,7 +472,8 @@ report(Sweep *sweep)
     progress->left = -1;
     if (progress->done > 0 && progress->total != UINT64_MAX) {
         progress->left = (double)(progress->total - behind) *
-                         progress->seconds / (double)progress->done;
+                         (progress->seconds - (double)sweep->test_ns / 1e9) /
+                         (double)progress->done;
     }
     if (for_ns != 0) {
         double left = (double)for_ns / 1e9 - progress->seconds;
@@ -466,7 +504,7 @@ is_complete(Sweep *sweep, bool *complete, GError **error)
         return false;
     }
     *complete =
-        options->seed_count != UINT64_MAX &&
+        options->test == NULL && options->seed_count != UINT64_MAX &&
         rows - tries.runs >= options->seed_count * options->variant_count;
     return true;
 }

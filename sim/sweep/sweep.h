@@ -14,11 +14,15 @@
 
 /* In a sweep's folder: the run folder of the first seed that cost too much. */
 #define SWEEP_STORM_FOLDER "storm"
+/* In a test's folder: the run folders of the tries' findings. */
+#define SWEEP_FINDINGS_FOLDER "findings"
 
 #define SWEEP_SUMMARY_FILE "summary.json"
 #define SWEEP_SHARDS_MAX   1000000u
 
 typedef struct Merge Merge; /* see merge.h */
+typedef struct Sweep Sweep;
+typedef struct SweepWork SweepWork; /* see sweep_job.h */
 
 /* One way of running every seed. */
 typedef struct SweepVariant {
@@ -32,9 +36,10 @@ typedef struct SweepProgress {
     uint64_t there; /* rows that the database already had */
     uint64_t total; /* runs to do in all; UINT64_MAX: no end */
     uint64_t failures;
-    unsigned groups; /* kinds of failures seen */
-    double seconds;  /* since the start */
-    double left;     /* until the end, estimated; < 0: not known */
+    unsigned groups;  /* kinds of failures seen */
+    double seconds;   /* since the start */
+    double left;      /* until the end, estimated; < 0: not known */
+    const char *test; /* the progress of SweepOptions.test; NULL after it */
 } SweepProgress;
 
 typedef struct SweepOptions {
@@ -55,6 +60,9 @@ typedef struct SweepOptions {
     /* Called now and then, and once at the end. May be NULL. */
     void (*progress)(void *user, const SweepProgress *progress);
     void *user;
+    /* Does the tries of `seedbed test` before the seeds, until @deadline, a real_clock_now(). Returns like sweep_run(). NULL for a plain sweep. */
+    int (*test)(Sweep *sweep, const SweepWork *work, Results *results,
+                uint64_t deadline, GError **error);
 } SweepOptions;
 
 typedef struct SweepOutcome {
@@ -74,6 +82,9 @@ typedef struct SweepOutcome {
  * line. */
 int sweep_run(const SweepOptions *options, SweepOutcome *outcome,
               GError **error);
+
+/* Shows the @progress of SweepOptions.test. Returns false if that must stop. */
+bool sweep_goes_on(Sweep *sweep, const char *progress);
 
 /* Looks for the mistakes that sweep_run() reports before its first run, and
  * writes nothing. With `resume`, compares the options with those in the folder.

@@ -47,7 +47,7 @@ static int set_aside(const char *folder, char **aside, GError **error);
 static void let_go(SweepFolder *folder, const SweepWork *work, char *aside);
 static bool is_other(const char *folder, const SweepWork *work);
 static void put_back(SweepFolder *folder, char *aside);
-static bool worked_in(const char *folder);
+static bool worked_in(const char *folder, const char *name);
 static GArray *definitions(const SweepWork *work);
 static void clear_definition(void *definition);
 static char *variants_text(const SweepOptions *options);
@@ -83,6 +83,26 @@ sweep_folder_enter(SweepFolder *folder, const SweepWork *work, GError **error)
         results_owner_free(g_steal_pointer(&folder->owner));
     }
     return status;
+}
+
+/* A test and a plain sweep neither continue nor replace each other. */
+static bool
+has_same_verb(Results *results, const SweepOptions *options, GError **error)
+{
+    g_autoptr(GHashTable) values = results_values(results, error);
+    const char *seed =
+        values ? g_hash_table_lookup(values, RESULTS_TEST_SEED) : NULL;
+    bool of_test = seed != NULL && seed[0] != '\0';
+
+    if (values != NULL && g_hash_table_size(values) > 0 &&
+        of_test != (options->test != NULL)) {
+        g_set_error(error, FOLDER_ERROR, 0,
+                    "%s: found the folder of `seedbed %s`, expected --out DIR "
+                    "for another folder, or --restart to replace it",
+                    options->out, of_test ? "test" : "sweep");
+        return false;
+    }
+    return values != NULL;
 }
 
 /* Takes the lock of the folder and opens its database. */
@@ -121,7 +141,8 @@ enter(SweepFolder *folder, const SweepWork *work, GError **error)
         /* A database that will be replaced need not be readable. */
         if (live || aside != NULL || !options->restart) {
             folder->results = results_open(path, true, error);
-            if (folder->results == NULL) {
+            if (folder->results == NULL ||
+                !has_same_verb(folder->results, options, error)) {
                 return RUN_BAD_ARGUMENTS;
             }
             if (live || options->resume || aside != NULL ||
@@ -206,7 +227,8 @@ sweep_folder_fits(const SweepWork *work, GError **error)
         return true;
     }
     results = results_open(path, false, error);
-    good = results != NULL && compare(results, work, false, &defined, error);
+    good = results != NULL && has_same_verb(results, work->options, error) &&
+           compare(results, work, false, &defined, error);
     results_close(results);
     return good;
 }
@@ -292,7 +314,8 @@ let_go(SweepFolder *folder, const SweepWork *work, char *aside)
 {
     bool other = aside != NULL && is_other(aside, work);
 
-    if (other || (aside != NULL && worked_in(aside))) {
+    if (other || (aside != NULL && (worked_in(aside, "failures") ||
+                                    worked_in(aside, SWEEP_FINDINGS_FOLDER)))) {
         g_autofree char *plain = g_strdup(aside);
         g_autofree char *kept = NULL;
 
@@ -349,11 +372,11 @@ put_back(SweepFolder *folder, char *aside)
     }
 }
 
-/* Returns true if a run folder in it has files that no run writes. */
+/* Returns true if a run folder below @name has files that no run writes. */
 static bool
-worked_in(const char *folder)
+worked_in(const char *folder, const char *name)
 {
-    g_autofree char *failures = g_build_filename(folder, "failures", NULL);
+    g_autofree char *failures = g_build_filename(folder, name, NULL);
     g_autoptr(GDir) kinds = g_dir_open(failures, 0, NULL);
     const char *kind, *file;
     bool found = false;
@@ -411,6 +434,8 @@ definitions(const SweepWork *work)
         {"workers", "--workers", g_strdup_printf("%u", run->workers)},
         {"variants", "--vary", variants_text(options)},
         {"against", "--against", g_strdup(work->against_build)},
+        {RESULTS_TEST_SEED, options->test ? "--seed" : NULL,
+         options->test ? g_strdup_printf("%" PRIu64, run->seed) : g_strdup("")},
         {RESULTS_WITHOUT_FAULTS, NULL, g_strdup("")},
         {"commit", NULL, g_strdup(stamp_commit())},
         {"scenario_path", NULL, g_strdup(run->scenario)},

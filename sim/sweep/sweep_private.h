@@ -11,8 +11,6 @@
 /* The most kinds of failures that get a capsule. Nobody would read more. */
 #define SWEEP_CAPSULES_MAX 100u
 
-typedef struct Sweep Sweep;
-
 /* A kind of failure that needs a capsule, and the run for it. */
 typedef struct SweepKind {
     char *signature;
@@ -35,7 +33,7 @@ struct Sweep {
     GArray *capsules;     /* of SweepKind: to be made */
     GHashTable *kinds;    /* signature -> itself */
     double run_ns;        /* the mean CPU time of a run; 0: not known */
-    uint64_t began;
+    uint64_t began, test_ns; /* test_ns: spent in SweepOptions.test */
     SweepProgress progress;
     SweepOutcome *outcome;
     bool begins_without_faults; /* the first job is that run */

@@ -8,6 +8,7 @@
 #include "sim/util/terminal.h"
 
 #define REDRAW_SECONDS 0.2
+#define LOG_SECONDS    60.0
 #define BAR_WIDTH      24u
 
 static GString *draw_bar(const SweepProgress *progress);
@@ -21,12 +22,26 @@ sweep_progress_show(void *user, const SweepProgress *progress)
     g_autoptr(GString) text = NULL;
     g_autoptr(GString) bar = NULL;
 
-    if (view->width == 0 || progress->seconds - view->last < REDRAW_SECONDS) {
+    if ((view->width == 0 && !view->logs) ||
+        progress->seconds - view->last <
+            (view->width > 0 ? REDRAW_SECONDS : LOG_SECONDS)) {
         return;
     }
     view->last = progress->seconds;
+    text = progress->test ? g_string_new(progress->test) : numbers(progress);
+    if (view->logs && progress->test == NULL) {
+        g_string_prepend(text, "random faults: ");
+    }
+    if (progress->left >= 0) {
+        g_string_append(text, "  ");
+        print_time(text, progress->left);
+        g_string_append(text, " left");
+    }
+    if (view->width == 0) {
+        fprintf(stderr, "%s\n", text->str);
+        return;
+    }
     view->drawn = true;
-    text = numbers(progress);
     bar = draw_bar(progress);
     /* In a narrow terminal there is only room for the numbers. */
     terminal_redraw("%s%s", text->len + bar->len < view->width ? bar->str : "",
@@ -42,7 +57,7 @@ draw_bar(const SweepProgress *progress)
                       ? (double)behind * BAR_WIDTH / (double)progress->total
                       : BAR_WIDTH;
 
-    if (progress->total != UINT64_MAX) {
+    if (progress->total != UINT64_MAX && progress->test == NULL) {
         g_string_append_c(bar, '[');
         for (unsigned i = 0; i < BAR_WIDTH; i++) {
             g_string_append_c(bar, i < (unsigned)full ? '#' : '.');
@@ -73,11 +88,6 @@ numbers(const SweepProgress *progress)
     if (progress->groups > 0) {
         g_string_append_printf(text, " in %u kind%s", progress->groups,
                                progress->groups == 1 ? "" : "s");
-    }
-    if (progress->left >= 0) {
-        g_string_append(text, "  ");
-        print_time(text, progress->left);
-        g_string_append(text, " left");
     }
     return text;
 }

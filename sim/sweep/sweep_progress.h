@@ -9,6 +9,7 @@ typedef struct SweepProgressView {
     unsigned width; /* of the terminal; 0: show nothing */
     double last;    /* time of the last update, in seconds since the start */
     bool drawn;     /* a bar is on the terminal */
+    bool logs;      /* without a terminal, prints a line each minute */
 } SweepProgressView;
 
 void sweep_progress_init(SweepProgressView *view, bool quiet);

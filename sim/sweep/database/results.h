@@ -24,6 +24,16 @@
 /* In the table `sweep`: the verdict of the run without faults, and then a line
  * for each kind of failure in it. Only sweeps of Compose files have it. */
 #define RESULTS_WITHOUT_FAULTS "without_faults"
+/* In the table `sweep`: the seed of a test's tries; "" for a plain sweep. */
+#define RESULTS_TEST_SEED "test_seed"
+/* The table `sweep` has this name for each shard that has ended its tries. */
+#define RESULTS_TEST_SHARD "test_shard %u/%u"
+/* SQL for the example of each kind in request_tries, with a column `tries`. */
+#define RESULTS_EXAMPLES                                                       \
+    "(SELECT * FROM (SELECT *, count(*) OVER (PARTITION BY kind) AS tries,"    \
+    "  row_number() OVER (PARTITION BY kind ORDER BY outcome = 'bug' DESC,"    \
+    "    detail <> '' DESC, rank DESC, request, fault) AS place"               \
+    "  FROM request_tries WHERE kind <> '') WHERE place = 1)"
 
 typedef enum ResultsVerdict {
     RESULTS_PASS = RUN_PASS,

@@ -46,7 +46,9 @@ results_known_define(Results *results, const KnownFailures *known,
                         "failures; use --out DIR for another folder",
                         results->path);
         }
-        good = !live && results_execute(results, outdate, error);
+        good = !live && results_execute(results, outdate, error) &&
+               (!results_has_table(results, "known_tries") ||
+                results_execute(results, "DELETE FROM known_tries", error));
     }
     good = good &&
            results_set_value(results, RESULTS_KNOWN_HASH, hash, error) &&
@@ -86,6 +88,37 @@ results_known_add(Results *results, const ResultsRow *row,
     return good;
 }
 
+/* The SQL function accepts(entry, kind, message). A try stores no log. */
+static void
+accepts(sqlite3_context *context, int count, sqlite3_value **values)
+{
+    const KnownFailures *known = sqlite3_user_data(context);
+    unsigned at = (unsigned)sqlite3_value_int(values[0]) - 1;
+
+    g_assert(count == 3 && known != NULL && at < known->count);
+    sqlite3_result_int(
+        context,
+        known->entries[at].log->len + known->entries[at].unless->len == 0 &&
+            known_failures_match(&known->entries[at],
+                                 (const char *)sqlite3_value_text(values[1]),
+                                 (const char *)sqlite3_value_text(values[2])));
+}
+
+bool
+results_known_match_tries(Results *results, const KnownFailures *known,
+                          GError **error)
+{
+    sqlite3_create_function(results->database, "accepts", 3,
+                            SQLITE_UTF8 | SQLITE_DIRECTONLY, (void *)known,
+                            accepts, NULL, NULL);
+    return results_execute(
+        results,
+        "INSERT OR IGNORE INTO known_tries SELECT request, fault, entry"
+        "  FROM request_tries, known_entries"
+        "  WHERE kind <> '' AND accepts(entry, kind, what || ' ' || cause)",
+        error);
+}
+
 static void
 clear_known(void *known)
 {
@@ -105,7 +138,7 @@ results_known_read(Results *results, GError **error)
     }
     list = results_prepare(
         results,
-        "SELECT name, reason, count(seed), min(seed) FROM known_entries"
+        "SELECT name, reason, count(seed), min(seed), entry FROM known_entries"
         "  LEFT JOIN known_failures USING(entry)"
         "  GROUP BY entry ORDER BY count(seed) DESC, entry",
         error);
@@ -113,7 +146,8 @@ results_known_read(Results *results, GError **error)
         ResultsKnown one = {g_strchomp(g_strdup(results_column(list, 0))),
                             g_strchomp(g_strdup(results_column(list, 1))),
                             (uint64_t)sqlite3_column_int64(list, 2),
-                            (uint64_t)sqlite3_column_int64(list, 3)};
+                            (uint64_t)sqlite3_column_int64(list, 3),
+                            (uint64_t)sqlite3_column_int64(list, 4)};
 
         g_array_append_val(all, one);
     }

@@ -14,7 +14,7 @@
 
 typedef struct ResultsKnown {
     char *name, *reason;
-    uint64_t runs, first_seed;
+    uint64_t runs, first_seed, entry;
 } ResultsKnown;
 
 /* Stores the entries of @known, which may be NULL, for @scenario. If they have
@@ -26,6 +26,9 @@ bool results_known_define(Results *results, const KnownFailures *known,
 bool results_known_add(Results *results, const ResultsRow *row,
                        const KnownFailures *known, const uint8_t *matches,
                        GError **error);
+/* Notes the stored entries that match each try of a test. */
+bool results_known_match_tries(Results *results, const KnownFailures *known,
+                               GError **error);
 /* Returns the entries, the most frequent one first. The caller owns the array
  * (of ResultsKnown). */
 GArray *results_known_read(Results *results, GError **error);

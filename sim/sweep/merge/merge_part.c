@@ -84,6 +84,7 @@ read_values(MergePart *part, Results *results, GError **error)
     if (part->values == NULL) {
         return false;
     }
+    part->is_test = merge_part_value(part, RESULTS_TEST_SEED)[0] != '\0';
     against = merge_part_value(part, "against");
     part->build =
         g_strconcat(merge_part_value(part, "build"), ", files ",

@@ -21,6 +21,8 @@ typedef struct MergePart {
     char *build;
     uint64_t runs, violated, wall_ns, cpu_ns;
     bool finished;
+    bool is_test;      /* `seedbed test` has made it */
+    uint64_t requests; /* a hash of a test's requests; 0: it has none */
     /* The command without the options for seeds, shard and output. */
     GPtrArray *words;
     char *duration;                 /* the value of --for, or NULL */

@@ -323,6 +323,41 @@ sweep_export_no_verdict(const char *reason)
     return text;
 }
 
+char *
+sweep_export_cases(const SweepSummary *summary, const GArray *cases)
+{
+    static const char *const tags[] = {NULL, "failure", "skipped", "error"};
+    const SweepCase *all = (const void *)cases->data;
+    uint64_t counts[RESULTS_VERDICT_COUNT] = {0};
+    g_autofree char *suite = escaped(summary->scenario);
+    char *xml = NULL;
+    size_t size;
+    FILE *memory = open_memstream(&xml, &size);
+
+    g_assert(memory != NULL);
+    for (unsigned i = 0; i < cases->len; i++) {
+        counts[all[i].verdict]++;
+    }
+    write_head(memory, suite, counts, (double)summary->outcome.wall_ns / 1e9);
+    for (unsigned i = 0; i < cases->len; i++) {
+        g_autofree char *name = escaped(all[i].name),
+                        *text = escaped(all[i].text);
+        g_autofree char *message = escaped(all[i].message);
+        const char *tag = tags[all[i].verdict];
+
+        fprintf(memory, "<testcase classname=\"%s.%s\" name=\"%s\">\n", suite,
+                all[i].group, name);
+        if (tag != NULL) {
+            fprintf(memory, "<%s message=\"%s\">%s</%s>\n", tag, message, text,
+                    tag);
+        }
+        fputs("</testcase>\n", memory);
+    }
+    fputs(TAIL, memory);
+    fclose(memory);
+    return xml;
+}
+
 /* Counts the runs that did not pass, by verdict. */
 static bool
 count_kinds(Results *results, uint64_t counts[RESULTS_VERDICT_COUNT],

@@ -11,6 +11,13 @@
  * of a kind, because CI servers keep every case for ever. */
 #define SWEEP_EXPORT_CASES_MAX 10000u
 
+typedef struct SweepCase {
+    ResultsVerdict verdict;
+    const char *group, *name, *message, *text;
+} SweepCase;
+
+/* Returns JUnit XML with @cases (of SweepCase) in place of the runs. The caller owns the text. */
+char *sweep_export_cases(const SweepSummary *summary, const GArray *cases);
 /* Writes the results to @path as one <testsuites>: each run is a <testcase>,
  * with a <failure> (violated), <error> (the simulator failed) or <skipped>
  * (unknown). The file is complete or missing. On an error, returns false and

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the tables of a test, and decides its verdict. */
+#include "sim/findings/findings.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+#include "sim/tries/tries.h"
+#include "sim/util/json_read.h"
+
+const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT] = {
+    "bug", "suspect", "survived", "admitted", "missed", "error"};
+
+/* Takes @text, and returns it. */
+static const char *
+keep(Findings *findings, char *text)
+{
+    g_ptr_array_add(findings->texts, text);
+    return text;
+}
+
+#define TEXT(at)   keep(findings, g_strdup(results_column(row, at)))
+#define NUMBER(at) ((uint64_t)sqlite3_column_int64(row, at))
+
+static void
+add_finding(Findings *findings, Finding one)
+{
+    const char *folder, *path;
+    char slug[SIGNATURE_SLUG_SIZE];
+
+    signature_slug(one.kind, slug);
+    folder =
+        keep(findings, g_build_filename(one.random ? "failures" : TRIES_FOLDER,
+                                        slug, NULL));
+    path =
+        keep(findings, g_build_filename(findings->part->folder, folder, NULL));
+    if (g_file_test(path, G_FILE_TEST_IS_DIR)) {
+        one.folder = folder;
+        one.path = path;
+    }
+    if (one.known == NULL) {
+        one.fails = one.level == FINDINGS_BUG || findings->strict;
+        findings->bugs += one.level == FINDINGS_BUG;
+        findings->suspects += one.level == FINDINGS_SUSPECT;
+    }
+    g_array_append_val(findings->all, one);
+}
+
+static void
+take_kind(Findings *findings, sqlite3_stmt *row)
+{
+    Finding one = {NUMBER(0) ? FINDINGS_BUG : FINDINGS_SUSPECT,
+                   TEXT(1),
+                   TEXT(2),
+                   TEXT(3),
+                   .rank = sqlite3_column_int64(row, 4),
+                   .tries = NUMBER(5),
+                   .seed = findings->part->run.seed,
+                   .detail = json_read_parse(results_column(row, 6))};
+
+    for (unsigned i = 0; i < findings->sweep->known->len; i++) {
+        const ResultsKnown *known =
+            &g_array_index(findings->sweep->known, ResultsKnown, i);
+
+        one.known = known->entry == NUMBER(7) ? known : one.known;
+    }
+    add_finding(findings, one);
+}
+
+static void
+take_entry(Findings *findings, sqlite3_stmt *row)
+{
+    for (unsigned i = 0; i < findings->sweep->known->len; i++) {
+        ResultsKnown *known =
+            &g_array_index(findings->sweep->known, ResultsKnown, i);
+
+        known->runs += known->entry == NUMBER(0);
+    }
+}
+
+static void
+take_request(Findings *findings, sqlite3_stmt *row)
+{
+    FindingsRequest one = {NUMBER(0), TEXT(1),   TEXT(2),
+                           TEXT(3),   TEXT(4),   NUMBER(5),
+                           NUMBER(6), NUMBER(7), NUMBER(8) > 0};
+
+    findings->reached += one.struck > 0;
+    findings->struck += one.struck;
+    findings->tries += one.tries;
+    findings->left += one.planned - MIN(one.tries, one.planned);
+    g_array_append_val(findings->requests, one);
+}
+
+static void
+take_outcome(Findings *findings, sqlite3_stmt *row)
+{
+    unsigned at = 0;
+
+    while (at < FINDINGS_ERROR &&
+           !g_str_equal(results_column(row, 0), findings_outcomes[at])) {
+        at++;
+    }
+    findings->outcomes[at] += NUMBER(2);
+    if (at == FINDINGS_ERROR && findings->error == NULL) {
+        findings->error = TEXT(1);
+    }
+}
+
+static const struct {
+    void (*take)(Findings *findings, sqlite3_stmt *row);
+    const char *text;
+} queries[] = {
+    {take_kind,
+     "SELECT outcome = 'bug', kind, what, cause, rank, tries, detail,"
+     "  min(entry) FROM " RESULTS_EXAMPLES
+     "  LEFT JOIN known_tries USING(request, fault)"
+     "  GROUP BY kind ORDER BY rank DESC, request, fault"},
+    {take_entry, "SELECT entry FROM known_tries"},
+    {take_request,
+     "SELECT request, test_request, caller, service, statement, faults,"
+     "  count(fault), sum(outcome NOT IN ('missed', 'error')), sum(kind <> '')"
+     "  FROM requests LEFT JOIN request_tries USING(request)"
+     "  GROUP BY request ORDER BY request"},
+    {take_outcome, "SELECT outcome, what, count(*) FROM request_tries"
+                   "  WHERE request > 0 GROUP BY 1, 2 ORDER BY 3 DESC, 2"}};
+
+static bool
+read_tries(Findings *findings, GError **error)
+{
+    Results *results = merge_part_open(findings->part, error);
+    bool good = results != NULL && results_execute(results, "BEGIN", error);
+
+    for (unsigned i = 0; good && i < G_N_ELEMENTS(queries); i++) {
+        sqlite3_stmt *row = results_prepare(results, queries[i].text, error);
+
+        while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
+            queries[i].take(findings, row);
+        }
+        good = results_end(results, row, error);
+    }
+    results_close(results);
+    return good;
+}
+
+/* If the application is in the tests' process, an error that it admits cannot
+ * be told from a wrong result. */
+static void
+add_random(Findings *findings, const ResultsGroup *group)
+{
+    bool unsure = json_read_number(findings->baseline, "own") &&
+                  (signature_alike(group->signature, PROPERTIES_TEST, true) ||
+                   signature_alike(group->signature, "client-exit", true));
+    uint64_t seed = group->fastest_seed;
+    char *cause =
+        g_strdup_printf("when random faults strike, seed %" PRIu64, seed);
+
+    add_finding(findings, (Finding){unsure ? FINDINGS_SUSPECT : FINDINGS_BUG,
+                                    group->signature, group->message,
+                                    keep(findings, cause), .random = true,
+                                    .tries = group->count, .seed = seed});
+}
+
+static gint
+by_level(gconstpointer left, gconstpointer right)
+{
+    const Finding *one = left, *other = right;
+
+    return (one->known != NULL) - (other->known != NULL)
+               ?: (int)one->level - (int)other->level;
+}
+
+static const char *
+why_unknown(const Findings *findings)
+{
+    const MergePart *part = findings->part;
+    const GArray *unknowns = findings->sweep->unknowns;
+    const char *impossible = json_read_text(findings->baseline, "unknown");
+
+    if (g_str_equal(merge_part_value(part, "merge_command"),
+                    part->options.command) &&
+        !g_str_equal(merge_part_value(part, "finished"), "yes")) {
+        return "the merge is incomplete; finish all shards, and merge them";
+    }
+    if (strstr(part->build, MERGE_PART_BUILDS) != NULL) {
+        return "the parts come from different builds; run them with one";
+    }
+    if (findings->interrupted) {
+        return "the test was interrupted; continue it with --resume";
+    }
+    if (2 * findings->outcomes[FINDINGS_ERROR] > findings->tries) {
+        return "most tries could not be judged; remove the cause of the errors";
+    }
+    for (unsigned i = 0; i < unknowns->len; i++) {
+        if (g_str_equal(g_array_index(unknowns, ResultsUnknown, i).message,
+                        RESULTS_KNOWN_OUTDATED)) {
+            return "the known failures have changed; --resume with a longer "
+                   "--for judges the failed seeds again";
+        }
+    }
+    return findings->struck > 0    ? NULL
+           : impossible[0] != '\0' ? impossible
+           : findings->tries > 0   ? "no fault struck its request; `seedbed "
+                                     "verify` shows whether runs repeat"
+           : findings->baseline != NULL && findings->left == 0
+               ? "no request between services was seen; check that the tests "
+                 "use the services"
+           : part->own_shards > 1
+               ? "this shard tried no fault; use fewer shards, or a longer "
+                 "--for"
+               : "the time was over before the first try; use a longer --for";
+}
+
+bool
+findings_are_in(const char *folder)
+{
+    MergePart *part = merge_part_new(folder, false, NULL);
+    bool found = part != NULL && part->is_test;
+
+    merge_part_free(part);
+    return found;
+}
+
+Findings *
+findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
+{
+    g_autoptr(Findings) findings = g_new0(Findings, 1);
+    MergePart *part = findings->part = merge_part_new(folder, false, error);
+
+    findings->all = g_array_new(FALSE, FALSE, sizeof(Finding));
+    findings->requests = g_array_new(FALSE, FALSE, sizeof(FindingsRequest));
+    findings->texts = g_ptr_array_new_with_free_func(g_free);
+    if (part == NULL) {
+        return NULL;
+    }
+    findings->baseline =
+        json_read_parse(merge_part_value(part, TRIES_BASELINE));
+    findings->strict = g_ptr_array_find_with_equal_func(part->words, "--strict",
+                                                        g_str_equal, NULL);
+    findings->interrupted = outcome ? outcome->interrupted : !part->finished;
+    findings->sweep = sweep_summary_new(
+        &part->options, outcome ?: &(SweepOutcome){0}, NULL, error);
+    if (findings->sweep == NULL || !read_tries(findings, error)) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
+        add_random(findings,
+                   &g_array_index(findings->sweep->groups, ResultsGroup, i));
+    }
+    g_array_sort(findings->all, by_level); /* it is stable */
+    findings->unknown = why_unknown(findings);
+    findings->verdict =
+        findings->bugs > 0 || (findings->strict && findings->suspects > 0)
+            ? RUN_VIOLATED
+        : findings->unknown != NULL ? RUN_UNKNOWN
+                                    : RUN_PASS;
+    return g_steal_pointer(&findings);
+}
+
+void
+findings_free(Findings *findings)
+{
+    if (findings == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        g_clear_pointer(&g_array_index(findings->all, Finding, i).detail,
+                        json_node_unref);
+    }
+    g_array_unref(findings->all);
+    g_array_unref(findings->requests);
+    g_ptr_array_unref(findings->texts);
+    g_clear_pointer(&findings->baseline, json_node_unref);
+    sweep_summary_free(findings->sweep);
+    merge_part_free(findings->part);
+    g_free(findings);
+}

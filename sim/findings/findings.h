@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The result of `seedbed test`. It is read only from the folder, so it is the
+ * same after a merge or on another machine. */
+#ifndef SEEDBED_FINDINGS_H
+#define SEEDBED_FINDINGS_H
+
+#include "sim/sweep/merge/merge.h"
+#include "sim/sweep/summary/sweep_summary.h"
+
+typedef enum FindingsOutcome {
+    FINDINGS_BUG,
+    FINDINGS_SUSPECT,
+    FINDINGS_SURVIVED,
+    FINDINGS_ADMITTED,
+    FINDINGS_MISSED,
+    FINDINGS_ERROR,
+    FINDINGS_OUTCOME_COUNT,
+} FindingsOutcome;
+
+/* The words of the table request_tries: "bug" and so on. */
+extern const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT];
+
+/* All tries, or all random seeds, that have one kind. */
+typedef struct Finding {
+    FindingsOutcome level; /* FINDINGS_BUG or FINDINGS_SUSPECT */
+    const char *kind, *what, *cause;
+    int64_t rank;
+    bool random; /* found by random seeds, which `tries` then counts */
+    bool fails;  /* the finding makes the verdict "violated" */
+    uint64_t tries, seed;
+    const char *folder; /* "findings/SLUG" or "failures/SLUG"; NULL: missing */
+    const char *path;   /* `folder` behind the test's folder, or NULL */
+    JsonNode *detail;   /* as in finding.json, or NULL */
+    const ResultsKnown *known; /* the entry that accepts it, or NULL */
+} Finding;
+
+typedef struct FindingsRequest {
+    uint64_t number;
+    const char *test_request, *caller, *service, *statement;
+    uint64_t planned, tries, struck; /* faults */
+    bool has_finding;
+} FindingsRequest;
+
+typedef struct Findings {
+    /* Of Finding: bugs, suspects, and then the known ones, each by rank. */
+    GArray *all;
+    unsigned bugs, suspects; /* kinds that are not known */
+    GArray *requests;        /* of FindingsRequest */
+    uint64_t reached;        /* requests at which a fault struck */
+    uint64_t tries, struck, left, outcomes[FINDINGS_OUTCOME_COUNT];
+    const char *error;  /* the most frequent reason of errors, or NULL */
+    JsonNode *baseline; /* TRIES_BASELINE, or NULL */
+    bool strict, interrupted;
+    int verdict;         /* RUN_PASS, RUN_VIOLATED or RUN_UNKNOWN */
+    const char *unknown; /* why the test cannot pass, and what to do; or NULL */
+    MergePart *part;     /* the folder and its options */
+    SweepSummary *sweep; /* the random seeds; its `known` counts tries, too */
+    GPtrArray *texts;    /* owns all texts */
+} Findings;
+
+/* Returns true if `seedbed test` has made the database in @folder. */
+bool findings_are_in(const char *folder);
+/* Reads @folder. @outcome is of the test or merge that has just ended there, or
+ * NULL. On an error, returns NULL and sets @error. */
+Findings *findings_read(const char *folder, const SweepOutcome *outcome,
+                        GError **error);
+/* NULL is allowed. */
+void findings_free(Findings *findings);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Findings, findings_free)
+
+void findings_print(FILE *stream, const Findings *findings);
+/* These return texts that the caller owns: the lines of the summary about
+ * @finding, the object for summary.json, and JUnit's XML. */
+char *findings_describe(const Finding *finding);
+char *findings_json(const Findings *findings);
+char *findings_junit(const Findings *findings);
+
+#endif

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the result of a test as JSON and as JUnit's XML. */
+#include "sim/findings/findings.h"
+#include "sim/sweep/summary/sweep_junit_csv.h"
+#include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
+
+#define NAMED(name) json_builder_set_member_name(json, name)
+
+static void
+add_copy(JsonBuilder *json, const char *name, JsonNode *node)
+{
+    if (node != NULL) {
+        json_builder_add_value(NAMED(name), json_node_copy(node));
+    }
+}
+
+static void
+add_finding(JsonBuilder *json, const Finding *one)
+{
+    g_autofree char *entry = known_failures_entry(one->kind, one->seed);
+
+    json_builder_begin_object(json);
+    json_text_member(json, "level", findings_outcomes[one->level]);
+    json_text_member(json, "kind", one->kind);
+    json_text_member(json, "what", one->what);
+    json_text_member(json, "cause", one->cause);
+    json_text_number(json, "rank", one->rank);
+    json_text_number(json, "tries", (gint64)one->tries);
+    json_builder_add_boolean_value(NAMED("random"), one->random);
+    json_text_member(json, "folder", one->path);
+    json_text_member(json, "known", one->known ? one->known->name : NULL);
+    json_text_member(json, "entry", entry);
+    add_copy(json, "request", json_read_member(one->detail, "request"));
+    add_copy(json, "tests", json_read_member(one->detail, "tests"));
+    json_builder_end_object(json);
+}
+
+char *
+findings_json(const Findings *findings)
+{
+    g_autofree char *text = sweep_summary_json(findings->sweep);
+    g_autoptr(JsonNode) sweep = json_read_parse(text);
+    static const char *const shared[] = {
+        "scenario", "first_seed",  "verdicts", "without_faults",
+        "known",    "interrupted", "wall_ns",  "cpu_ns",
+        "out",      "build",       "command",  "merge"};
+    JsonBuilder *json = json_builder_begin_object(json_builder_new());
+
+    json_text_member(json, "verdict",
+                     results_verdict_text((ResultsVerdict)findings->verdict));
+    json_text_member(json, "unknown", findings->unknown);
+    json_builder_add_boolean_value(NAMED("strict"), findings->strict);
+    json_text_number(json, "bugs", findings->bugs);
+    json_text_number(json, "suspects", findings->suspects);
+    json_text_number(json, "requests", findings->requests->len);
+    json_text_number(json, "tries", (gint64)findings->tries);
+    json_text_number(json, "tries_left", (gint64)findings->left);
+    json_text_member(json, "error", findings->error);
+    add_copy(json, "baseline", findings->baseline);
+    json_builder_begin_object(NAMED("outcomes"));
+    for (unsigned i = 0; i < FINDINGS_OUTCOME_COUNT; i++) {
+        json_text_number(json, findings_outcomes[i],
+                         (gint64)findings->outcomes[i]);
+    }
+    json_builder_end_object(json);
+    json_builder_begin_array(NAMED("findings"));
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        add_finding(json, &g_array_index(findings->all, Finding, i));
+    }
+    json_builder_end_array(json);
+    json_builder_begin_array(NAMED("untried"));
+    for (unsigned i = 0; i < findings->requests->len; i++) {
+        const FindingsRequest *one =
+            &g_array_index(findings->requests, FindingsRequest, i);
+
+        if (one->struck == 0) {
+            json_builder_begin_object(json);
+            json_text_member(json, "test_request", one->test_request);
+            json_text_member(json, "caller", one->caller);
+            json_text_member(json, "service", one->service);
+            json_text_member(json, "statement", one->statement);
+            json_builder_end_object(json);
+        }
+    }
+    json_builder_end_array(json);
+    for (unsigned i = 0; i < G_N_ELEMENTS(shared); i++) {
+        add_copy(json, shared[i], json_read_member(sweep, shared[i]));
+    }
+    return json_text(json_builder_end_object(json));
+}
+
+/* Adds a case for each request of the tests that has no finding. */
+static void
+add_requests(GArray *cases, const GArray *requests)
+{
+    const FindingsRequest *all = (const void *)requests->data;
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (unsigned i = 0; i < requests->len; i++) {
+        const char *name = all[i].test_request;
+        SweepCase one = {RESULTS_UNKNOWN, "requests",
+                         name[0] != '\0' ? name : "other requests",
+                         "no fault struck", ""};
+        bool wanted = g_hash_table_add(seen, (char *)name);
+
+        for (unsigned k = i; wanted && k < requests->len; k++) {
+            if (g_str_equal(all[k].test_request, name)) {
+                wanted = !all[k].has_finding;
+                one.verdict = all[k].struck > 0 ? RESULTS_PASS : one.verdict;
+            }
+        }
+        g_array_append_vals(cases, &one, wanted);
+    }
+}
+
+char *
+findings_junit(const Findings *findings)
+{
+    g_autoptr(GArray) cases = g_array_new(FALSE, FALSE, sizeof(SweepCase));
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    SweepCase whole = {RESULTS_ERROR, "test", "whole test", findings->unknown,
+                       findings->unknown};
+
+    g_array_append_vals(cases, &whole, findings->unknown != NULL);
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        const Finding *one = &g_array_index(findings->all, Finding, i);
+        SweepCase own = {one->fails ? RESULTS_VIOLATED : RESULTS_UNKNOWN,
+                         one->known ? "known" : findings_outcomes[one->level],
+                         one->kind, one->known ? one->known->reason : one->what,
+                         findings_describe(one)};
+
+        g_ptr_array_add(texts, (char *)own.text);
+        g_array_append_val(cases, own);
+    }
+    add_requests(cases, findings->requests);
+    return sweep_export_cases(findings->sweep, cases);
+}

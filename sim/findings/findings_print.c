@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Prints the summary of a test. summary.json has all that it leaves out. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/findings/findings.h"
+#include "sim/report/report.h"
+#include "sim/util/json_read.h"
+#include "sim/util/shell_word.h"
+
+#define SUSPECTS_SHOWN 10u
+#define GROUPS_SHOWN   4u
+
+/* The arguments for "%" PRIu64 " word%s". */
+#define COUNT(number) (uint64_t)(number), (number) == 1 ? "" : "s"
+
+/* Adds one line. The texts of programs must not control the terminal. */
+static void G_GNUC_PRINTF(3, 4)
+    line(GString *out, const char *head, const char *format, ...)
+{
+    g_autofree char *text = NULL, *valid = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    for (char *at = text; *at != '\0'; at++) {
+        *at = (char)(g_ascii_iscntrl(*at) ? ' ' : *at);
+    }
+    valid = g_utf8_make_valid(text, -1);
+    g_string_append_printf(out, "%-8s %s\n", head, valid);
+}
+
+char *
+findings_describe(const Finding *finding)
+{
+    static const char *const units[2][2] = {{"tries", "try"},
+                                            {"seeds", "seed"}};
+    JsonNode *test =
+        json_read_item(json_read_member(finding->detail, "tests"), 0);
+    GString *out = g_string_new(NULL);
+
+    line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.300s",
+         finding->what);
+    line(out, "", "%.200s", finding->cause);
+    if (test != NULL) {
+        line(out, "", "%s: %.200s", json_read_text(test, "name"),
+             json_read_text(test, "message"));
+    }
+    line(out, "", "%" PRIu64 " %s; %s", finding->tries,
+         units[finding->random][finding->tries == 1],
+         finding->path ?: "no folder");
+    return g_string_free(out, FALSE);
+}
+
+/* Groups the requests by their callers and services. */
+static void
+put_untried(GString *out, const Findings *findings)
+{
+    const FindingsRequest *all = (const void *)findings->requests->data;
+    unsigned count = findings->requests->len, groups = 0;
+    uint64_t rest = count - findings->reached;
+    g_autofree bool *told = g_new0(bool, count);
+
+    if (rest + findings->left > 0) {
+        line(out, "left",
+             "%" PRIu64 " planned fault%s%s; %" PRIu64
+             " request%s got no fault",
+             COUNT(findings->left),
+             findings->part->own_shards > 1 ? ", with those of other shards"
+                                            : "",
+             COUNT(rest));
+    }
+    for (unsigned i = 0; i < count && groups < GROUPS_SHOWN; i++) {
+        unsigned alike = 0;
+
+        if (told[i] || all[i].struck > 0) {
+            continue;
+        }
+        for (unsigned k = i; k < count; k++) {
+            if (all[k].struck == 0 &&
+                g_str_equal(all[k].caller, all[i].caller) &&
+                g_str_equal(all[k].service, all[i].service)) {
+                told[k] = true;
+                alike++;
+            }
+        }
+        line(out, "", "%u from %s to %s%s %.60s", alike, all[i].caller,
+             all[i].service, alike > 1 ? ", such as" : ":", all[i].statement);
+        rest -= alike;
+        groups++;
+    }
+    if (rest > 0) {
+        line(out, "", "%" PRIu64 " more in " SWEEP_SUMMARY_FILE, rest);
+    }
+}
+
+static void
+put_notes(GString *out, const Findings *findings)
+{
+    g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
+    const SweepSummary *sweep = findings->sweep;
+    const uint64_t *seeds = sweep->counts;
+
+    for (char **name = unread; *name != NULL; name++) {
+        line(out, "not read", "the state of %s: %s", *name,
+             json_read_text(json_read_member(findings->baseline, "unread"),
+                            *name));
+    }
+    if (findings->error != NULL) {
+        line(out, "errors", "in %" PRIu64 " of %" PRIu64 " tries, such as: %s",
+             findings->outcomes[FINDINGS_ERROR], findings->tries,
+             findings->error);
+    }
+    if (sweep_summary_runs(sweep) == 0) {
+        line(out, "random", "no seed was run");
+    } else {
+        line(out, "random",
+             "%" PRIu64 " seed%s passed, %" PRIu64 " failed, %" PRIu64
+             " without a verdict",
+             COUNT(seeds[RESULTS_PASS]), seeds[RESULTS_VIOLATED],
+             seeds[RESULTS_UNKNOWN] + seeds[RESULTS_ERROR]);
+    }
+    for (unsigned i = 0; i < sweep->known->len; i++) {
+        const ResultsKnown *one = &g_array_index(sweep->known, ResultsKnown, i);
+
+        line(out, "known", "%s <- %s", one->name,
+             one->runs > 0 ? one->reason
+                           : "did not occur; if it is fixed, remove its entry");
+    }
+}
+
+static void
+put_command(GString *out, const char *verb, const char *folder)
+{
+    if (folder != NULL) {
+        g_autofree char *command = shell_word_command(verb, folder);
+
+        line(out, verb, "%s", command);
+    }
+}
+
+static void
+put_next(GString *out, const Findings *findings)
+{
+    const MergePart *part = findings->part;
+    g_autofree char *page = g_build_filename(part->folder, REPORT_FILE, NULL);
+    g_autofree char *file = known_failures_path(part->run.scenario);
+    g_autoptr(GString) entries = g_string_new(NULL);
+    const char *first = NULL, *random = NULL;
+
+    for (unsigned i = 0; i < findings->bugs + findings->suspects; i++) {
+        const Finding *one = &g_array_index(findings->all, Finding, i);
+        g_autofree char *entry = known_failures_entry(one->kind, one->seed);
+
+        first = first ?: one->path;
+        random = random ?: one->random ? one->path : NULL;
+        g_string_append(entries, one->fails && entry != NULL ? entry : "");
+    }
+    line(out, "page", "%s", page);
+    put_command(out, "replay", first);
+    put_command(out, "shrink", random);
+    put_command(out, "retest", first != NULL ? part->folder : NULL);
+    if (findings->interrupted ||
+        (findings->left > 0 && part->own_shards == 1)) {
+        g_string_append_printf(out, "continue %s --resume\n",
+                               part->options.command);
+    }
+    if (findings->bugs + findings->suspects > 0) {
+        g_string_append_printf(
+            out, "\n# To accept a finding, add its entry to %s%s\n%s",
+            part->known ?: file,
+            findings->suspects > 0 && !findings->strict
+                ? "; " SWEEP_SUMMARY_FILE " has those of suspects."
+                : ":",
+            entries->str);
+    }
+}
+
+void
+findings_print(FILE *stream, const Findings *findings)
+{
+    static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
+    int64_t passed = json_read_number(findings->baseline, "passed");
+    unsigned suspects = MIN(findings->suspects, SUSPECTS_SHOWN);
+    g_autoptr(GString) out = g_string_new(NULL);
+
+    g_assert(findings->bugs + findings->suspects <= findings->all->len);
+    g_string_printf(out, "%s  %s: %" PRIu64 " bug%s, %" PRIu64 " suspect%s. ",
+                    words[findings->verdict], findings->sweep->scenario,
+                    COUNT(findings->bugs), COUNT(findings->suspects));
+    if (passed > 0) {
+        g_string_append_printf(
+            out, "%" PRIu64 " test%s passed without faults. ", COUNT(passed));
+    }
+    g_string_append_printf(out,
+                           "Tried %" PRIu64 " fault%s at %" PRIu64
+                           " of %" PRIu64 " request%s.\n\n",
+                           COUNT(findings->struck), findings->reached,
+                           COUNT(findings->requests->len));
+    for (unsigned i = 0; i < findings->bugs + suspects; i++) {
+        g_autofree char *text =
+            findings_describe(&g_array_index(findings->all, Finding, i));
+
+        g_string_append_printf(out, "%s\n", text);
+    }
+    if (findings->suspects > suspects) {
+        line(out, "more", "%" PRIu64 " suspect%s on the page",
+             COUNT(findings->suspects - suspects));
+    }
+    if (findings->unknown != NULL) {
+        line(out, "unknown", "%s", findings->unknown);
+    }
+    put_untried(out, findings);
+    put_notes(out, findings);
+    fputs(out->str, stream);
+    if (findings->sweep->outcome.merge != NULL) {
+        merge_print(stream, findings->sweep->outcome.merge);
+    }
+    put_next(g_string_truncate(out, 0), findings);
+    fputs(out->str, stream);
+}
