@@ -112,7 +112,8 @@ on_answer(Connection *connection, const ReaderMessage *message)
     GList *at = connection->waiting.head;
     Exchange *exchange;
 
-    while (at != NULL && ((Exchange *)at->data)->id != message->id) {
+    while (at != NULL && message->status != READER_UNKNOWN &&
+           ((Exchange *)at->data)->id != message->id) {
         at = at->next;
     }
     if (message->one_way) {
@@ -120,6 +121,10 @@ on_answer(Connection *connection, const ReaderMessage *message)
     } else if (at != NULL) {
         exchange = at->data;
         g_queue_delete_link(&connection->waiting, at);
+        if (message->cancels) {
+            finish(log, exchange, EXCHANGE_BROKEN);
+            return;
+        }
         finish(log, exchange, EXCHANGE_ANSWERED);
     } else {
         return;
@@ -136,7 +141,7 @@ on_answer(Connection *connection, const ReaderMessage *message)
 static void
 on_message(void *data, bool from_server, const ReaderMessage *message)
 {
-    (from_server ? on_answer : on_request)(data, message);
+    (from_server || message->cancels ? on_answer : on_request)(data, message);
 }
 
 static void

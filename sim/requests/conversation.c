@@ -13,8 +13,9 @@
 enum { TLS_CHANGE_CIPHER = 20, TLS_ALERT, TLS_HANDSHAKE, TLS_DATA };
 #define TLS_ALERT_SIZE 24u /* in version 1.3, where it looks like data */
 
-static const Reader *const readers[] = {&reader_http, &reader_redis,
-                                        &reader_postgres, &reader_mysql};
+static const Reader *const readers[] = {
+    &reader_http2, &reader_http,    &reader_redis, &reader_postgres,
+    &reader_mysql, &reader_mongodb, &reader_amqp};
 
 struct Conversation {
     ConversationEach function;
@@ -86,16 +87,17 @@ choose_reader(Conversation *conversation, bool from_server, Slice bytes)
     }
 }
 
-/* Returns false if the reader cannot go on. Then @bytes are what it has left. */
+/* Returns false if the reader cannot go on. Then @bytes are what it has
+ * left. */
 static bool
 read_known(Conversation *conversation, bool from_server, Slice *bytes)
 {
     ReaderMessage *message = &conversation->messages[from_server];
     GByteArray *unread = conversation->unread[from_server];
-    size_t at = 0, size = 1;
+    size_t at = 0, size;
 
     g_byte_array_append(unread, bytes->data, (guint)bytes->size);
-    for (; at < unread->len && size > 0; at += size) {
+    for (; at < unread->len; at += size) {
         size = conversation->reader->read(
             conversation->state, from_server,
             slice_of(unread->data + at, unread->len - at), message);
@@ -106,6 +108,8 @@ read_known(Conversation *conversation, bool from_server, Slice *bytes)
         g_assert(size <= unread->len - at);
         if (message->complete) {
             pass_on(conversation, from_server);
+        } else if (size == 0) {
+            break;
         }
     }
     if (at > 0) {

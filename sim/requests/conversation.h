@@ -10,8 +10,8 @@
 
 typedef struct Conversation Conversation;
 
-/* Gets each complete message, which is borrowed. Answers come in the order of
- * their requests, but a server may also speak unasked. */
+/* Gets each complete message, which is borrowed. A server may also send
+ * answers that belong to no request, such as a greeting. */
 typedef void (*ConversationEach)(void *data, bool from_server,
                                  const ReaderMessage *message);
 

@@ -55,18 +55,22 @@ typedef struct ReaderMessage {
     ReaderStatus status;  /* of an answer */
     bool ends_with_close; /* the answer has no length */
     bool begun, complete;
-    /* The whole request without its values, such as "GET /orders/#". It is the same in every seed. */
+    /* The whole request without its values, such as "GET /orders/#". It is
+     * the same in every seed. */
     char name[READER_NAME_SIZE];
     ReaderRole role;
     /* An answer belongs to the oldest open request with the same id. */
     uint64_t id;
-    /* A request needs no answer. From a server: nobody has asked for this message, and it has a name. */
+    /* A request needs no answer. From a server: nobody has asked for this
+     * message, and it has a name. */
     bool one_way;
-    /* Each repetition of the request has an effect of its own that others may consume, as with POST and PUBLISH. */
+    /* Each repetition of the request has an effect of its own that others
+     * may consume, as with POST and PUBLISH. */
     bool publishes;
     uint64_t once;  /* a hash of the request's idempotency key, or 0 */
     uint64_t shape; /* like `hash`, without times, tokens and long numbers */
     bool idle;      /* an answer says that nothing was found or changed */
+    bool cancels;   /* no request: the client gives up the one with this id */
     /* The rest is only for the readers. */
     bool compressed;
     ReaderWord word; /* the last one of the content */
@@ -79,7 +83,8 @@ typedef struct Reader {
     size_t state_size;          /* the state of a connection begins as zeros */
     void (*clear)(void *state); /* may be NULL */
     /* Reads a part of @message from the start of @bytes, which are not empty.
-     * Returns its size, or 0 if more bytes are needed, or READER_STRANGE. */
+     * Returns its size, or 0 if more bytes are needed, or READER_STRANGE.
+     * After 0 with a complete message, it gets the same bytes again. */
     size_t (*read)(void *state, bool from_server, Slice bytes,
                    ReaderMessage *message);
     const char *name; /* of the protocol, in lower case */

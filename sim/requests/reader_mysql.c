@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the protocol of MySQL and MariaDB. Each step of a login is a request. */
+/* Reads the protocol of MySQL and MariaDB. Each step of a login is a
+ * request. */
 #include <string.h>
 
 #include "sim/requests/sql_statement.h"

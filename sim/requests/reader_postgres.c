@@ -186,6 +186,10 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
         return bytes.data[0] == 'N' ? 1 : READER_STRANGE; /* no encryption */
     }
     if (!postgres->started) {
+        if (bytes.size < MAX(8, number_at(bytes, 0))) {
+            return 0;
+        }
+        bytes.size = number_at(bytes, 0);
         if (!knows(bytes, false)) {
             return READER_STRANGE;
         }

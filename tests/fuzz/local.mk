@@ -4,6 +4,7 @@ FUZZERS =
 FUZZERS += %D%/fuzz_broker
 FUZZERS += %D%/fuzz_compose
 FUZZERS += %D%/fuzz_control
+FUZZERS += %D%/fuzz_conversation
 FUZZERS += %D%/fuzz_frame
 FUZZERS += %D%/fuzz_history
 FUZZERS += %D%/fuzz_image

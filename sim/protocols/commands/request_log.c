@@ -23,6 +23,13 @@
 /* The key for the look-ups of a host. */
 #define LOOKUP_OF(host) GSIZE_TO_POINTER((size_t)(host) << 17)
 
+/* A request without an answer. */
+typedef struct Waiting {
+    LoggedRequest *request;
+    uint64_t id;
+    char *content; /* owned; NULL until the request is complete */
+} Waiting;
+
 typedef struct Connection {
     LinkId link; /* the key in RequestLog.connections */
     RequestLog *log;
@@ -31,8 +38,8 @@ typedef struct Connection {
     SimTime heard; /* the server's last bytes */
     bool up;
     bool closed;           /* by the server */
-    GQueue waiting;        /* requests without an answer, the oldest first */
-    GQueue contents;       /* of those that are complete; owned */
+    GQueue waiting;        /* of Waiting, the oldest first */
+    GList *one_way;        /* the one of them that any bytes answer, or NULL */
     LoggedRequest *latest; /* the last one that has ended, or NULL */
     const LoggedRequest *write; /* the last one since a commit, or NULL */
 } Connection;
@@ -142,14 +149,25 @@ repair(RequestLog *log, const LoggedRequest *retry, void *key)
     g_hash_table_remove(log->unrepaired, key);
 }
 
-/* Ends the oldest request of @connection that waits. */
 static void
-finish(Connection *connection, RequestEnd end)
+free_waiting(void *data)
+{
+    g_free(((Waiting *)data)->content);
+    g_free(data);
+}
+
+/* Ends the request @at a link of Connection.waiting. */
+static void
+finish(Connection *connection, GList *at, RequestEnd end)
 {
     RequestLog *log = connection->log;
-    LoggedRequest *request = g_queue_pop_head(&connection->waiting);
+    LoggedRequest *request = ((Waiting *)at->data)->request;
 
-    g_assert(request != NULL && request->ended == SIM_NEVER);
+    g_assert(request->ended == SIM_NEVER);
+    connection->one_way =
+        connection->one_way != at ? connection->one_way : NULL;
+    free_waiting(at->data);
+    g_queue_delete_link(&connection->waiting, at);
     request->end = end;
     request->ended = log->now;
     connection->latest = request;
@@ -175,13 +193,14 @@ has_just_connected(const Connection *connection)
 }
 
 /* Returns the request that is being sent, which may be a new one. */
-static LoggedRequest *
+static Waiting *
 current(Connection *connection)
 {
     LoggedRequest *request = connection->latest;
+    Waiting *waiting = g_queue_peek_tail(&connection->waiting);
 
-    if (connection->waiting.length > connection->contents.length) {
-        return g_queue_peek_tail(&connection->waiting);
+    if (waiting != NULL && waiting->content == NULL) {
+        return waiting;
     }
     if (has_just_connected(connection)) {
         request->end = REQUEST_SILENCE;
@@ -190,18 +209,41 @@ current(Connection *connection)
         request = add(connection->log, connection->link, REQUEST_SILENCE);
         request->opened = connection->opened;
     }
-    g_queue_push_tail(&connection->waiting, request);
-    return request;
+    waiting = g_new0(Waiting, 1);
+    waiting->request = request;
+    g_queue_push_tail(&connection->waiting, waiting);
+    return waiting;
+}
+
+/* Returns the link of the request that @message ends, or NULL. */
+static GList *
+find_waiting(const Connection *connection, const ReaderMessage *message)
+{
+    GList *at = message->one_way ? NULL : connection->waiting.head;
+
+    while (at != NULL && message->status != READER_UNKNOWN &&
+           ((Waiting *)at->data)->id != message->id) {
+        at = at->next;
+    }
+    return at;
 }
 
 static void
 on_answer(Connection *connection, const ReaderMessage *message)
 {
     RequestLog *log = connection->log;
-    LoggedRequest *request = g_queue_peek_head(&connection->waiting);
-    g_autofree char *asked = g_queue_pop_head(&connection->contents);
+    GList *at = find_waiting(connection, message);
+    LoggedRequest *request;
+    Waiting *waiting;
 
-    if (request == NULL && message->status != READER_UNAVAILABLE) {
+    if (message->cancels &&
+        (at == NULL || message->status == READER_UNAVAILABLE)) {
+        if (at != NULL) {
+            finish(connection, at, REQUEST_SILENCE);
+        }
+        return;
+    }
+    if (at == NULL && message->status != READER_UNAVAILABLE) {
         g_assert(connection->latest != NULL);
         connection->latest->answer_hash =
             hash_pair(connection->latest->answer_hash, message->hash);
@@ -210,16 +252,17 @@ on_answer(Connection *connection, const ReaderMessage *message)
         }
         return;
     }
-    request = request ?: current(connection);
+    waiting = at != NULL ? at->data : current(connection);
+    request = waiting->request;
     request->status = message->status;
     request->answer = g_string_chunk_insert_const(log->texts, message->title);
     request->answer_hash = message->hash;
     request->known = look_up_words(log, request->target, false);
     if (message->status == READER_OK || message->status == READER_LATER) {
-        (void)look_up_words(log, asked ?: "", true);
+        (void)look_up_words(log, waiting->content ?: "", true);
         (void)look_up_words(log, message->content, true);
     }
-    finish(connection, REQUEST_ANSWERED);
+    finish(connection, at ?: connection->waiting.tail, REQUEST_ANSWERED);
 }
 
 static void
@@ -229,12 +272,19 @@ on_message(void *data, bool from_server, const ReaderMessage *message)
     GHashTable *stored = connection->log->stored;
     GStringChunk *texts = connection->log->texts;
     LoggedRequest *request;
+    Waiting *waiting;
 
-    if (from_server) {
+    if (from_server || message->cancels) {
         on_answer(connection, message);
         return;
     }
-    request = current(connection);
+    if (message->one_way && connection->one_way != NULL) {
+        return;
+    }
+    waiting = current(connection);
+    waiting->id = message->id;
+    waiting->content = g_strdup(message->content);
+    request = waiting->request;
     request->title = g_string_chunk_insert_const(texts, message->title);
     request->target = g_string_chunk_insert_const(texts, message->target);
     request->hash = message->hash;
@@ -254,7 +304,11 @@ on_message(void *data, bool from_server, const ReaderMessage *message)
                         : message->writes ? request
                                           : connection->write;
     request->status = message->status;
-    g_queue_push_tail(&connection->contents, g_strdup(message->content));
+    /* Nothing tells whether such a request has had its effect. */
+    if (message->one_way) {
+        request->status = READER_UNKNOWN;
+        connection->one_way = connection->waiting.tail;
+    }
 }
 
 static void
@@ -263,8 +317,7 @@ free_connection(void *data)
     Connection *connection = data;
 
     conversation_free(connection->conversation);
-    g_queue_clear(&connection->waiting);
-    g_queue_clear_full(&connection->contents, g_free);
+    g_queue_clear_full(&connection->waiting, free_waiting);
     g_free(connection);
 }
 
@@ -276,15 +329,15 @@ hang_up(Connection *connection, RequestEnd end)
     RequestLog *log = connection->log;
 
     while (connection->waiting.length > 0) {
-        const LoggedRequest *request = g_queue_peek_head(&connection->waiting);
+        GList *at = connection->waiting.head;
+        const LoggedRequest *request = ((Waiting *)at->data)->request;
         bool farewell =
             (end == REQUEST_SILENCE && log->now - request->began < MOMENT) ||
             (connection->closed && request->status == READER_UNKNOWN &&
              log->now - connection->heard < MOMENT);
 
-        finish(connection, farewell ? REQUEST_CONNECTED : end);
+        finish(connection, at, farewell ? REQUEST_CONNECTED : end);
     }
-    g_queue_clear_full(&connection->contents, g_free);
 }
 
 static void
@@ -294,7 +347,7 @@ on_link(Connection *connection, LinkState state)
 
     if (state == LINK_UP) {
         if (!connection->up && connection->waiting.length > 0) {
-            finish(connection, REQUEST_CONNECTED);
+            finish(connection, connection->waiting.head, REQUEST_CONNECTED);
         }
         connection->up = true;
         return;
@@ -357,6 +410,9 @@ on_bytes(RequestLog *log, LinkId link, bool from_server, Slice bytes)
 
     if (connection != NULL) {
         connection->heard = from_server ? log->now : connection->heard;
+        if (from_server && connection->one_way != NULL) {
+            finish(connection, connection->one_way, REQUEST_ANSWERED);
+        }
         conversation_feed(connection->conversation, from_server, bytes);
         if (!from_server &&
             conversation_partial(connection->conversation, false) != NULL) {

@@ -21,6 +21,18 @@ def ask(request, timeout=1):
         return int(peer.recv(99).split()[1])
 
 
+def streams(*paths, cancel=False):
+    """Gets the paths at once, with HTTP/2. May give up the first one."""
+    frames = [bytes([0, 0, len(path) + 3, 1, 5, 0, 0, 0, 2 * i + 1, 0x82, 4, len(path)]) + path.encode()
+              for i, path in enumerate(paths)]
+    with socket.create_connection((b"10.0.0.1", 8000)) as peer:
+        peer.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + b"".join(frames))
+        time.sleep(0.2)
+        if cancel:
+            peer.sendall(bytes.fromhex("000004030000000001 00000008"))
+            time.sleep(0.2)
+
+
 def retry(request):
     while True:
         try:

@@ -6,7 +6,11 @@ listener = socket.create_server(("", 8000))
 paths = set()
 while True:
     with listener.accept()[0] as peer:
-        method, path, *_ = peer.recv(999).decode().split() + ["", ""]
+        method, path, *_ = peer.recv(999).decode(errors="replace").split() + ["", ""]
+        if method == "PRI":  # HTTP/2: SETTINGS, and the status 200 only for stream 3
+            peer.sendall(bytes.fromhex("000000040000000000 000001010500000003 88"))
+            peer.recv(99)
+            continue
         if method == "PUT":
             paths.add(path)
         status = path[8:11] if path.startswith("/status/") else 200 if path in paths else 404

@@ -2,8 +2,10 @@
 /* The readers of protocols: whole, byte by byte, and with damaged bytes. */
 #include <check.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/requests/conversation.h"
+#include "sim/requests/sql_statement.h"
 
 #define ASK(text)                                                              \
     {                                                                          \
@@ -76,11 +78,12 @@ typedef struct Heard {
     uint64_t hashes;
 } Heard;
 
+static const char *const statuses[] = {"ok",       "later",       "missing",
+                                       "rejected", "unavailable", "unknown"};
+
 static void
 hear(void *data, bool from_server, const ReaderMessage *message)
 {
-    static const char *const statuses[] = {
-        "ok", "later", "missing", "rejected", "unavailable", "unknown"};
     Heard *heard = data;
 
     g_string_append_printf(heard->text, "%s %s;",
@@ -135,6 +138,165 @@ START_TEST(test_talks)
 }
 END_TEST
 
+static const char *const roles[] = {"commits", "writes", "reads", "prepares"};
+
+static void
+transcribe(void *data, bool from_server, const ReaderMessage *message)
+{
+    Heard *heard = data;
+    bool answers = from_server && !message->one_way;
+    g_autofree char *line = g_strdup_printf(
+        "%c %x %s%s%s%s%s | %s | %.100s", from_server ? '<' : '>',
+        (unsigned)message->id,
+        message->cancels ? "cancels"
+        : answers        ? statuses[message->status]
+                         : roles[message->role],
+        message->one_way ? " one-way" : "",
+        message->publishes ? " publishes" : "",
+        message->once != 0 ? " once" : "", message->idle ? " idle" : "",
+        answers ? message->title : message->name, message->content);
+
+    g_string_append_printf(heard->text, "%s\n", g_strchomp(line));
+    heard->hashes += message->hash ^ message->shape;
+}
+
+/* fuzz_conversation.c describes the format of a recording. */
+static void
+replay(Slice bytes, GRand *cuts, Heard *heard)
+{
+    Conversation *conversation = conversation_new(transcribe, heard);
+
+    *heard = (Heard){g_string_truncate(heard->text, 0), 0};
+    while (bytes.size > 0) {
+        uint64_t head = reader_take_big(&bytes, 2);
+        Slice piece = reader_take(&bytes, head & 0x7fff);
+
+        while (piece.size > 0) {
+            bool cut =
+                cuts != NULL && *conversation_protocol(conversation) != '\0';
+
+            conversation_feed(
+                conversation, head > 0x7fff,
+                reader_take(&piece, cut ? 1 + g_rand_int(cuts) % 9 : SIZE_MAX));
+        }
+    }
+    conversation_free(conversation);
+}
+
+/* All but "http" are the bytes of real clients and servers. */
+static const char *const recordings[] = {
+    "amqp",  "grpc",       "http",     "http2", "mariadb",         "mongodb",
+    "mysql", "mysql-text", "postgres", "redis", "redis-subscribe", "tls"};
+
+static char *
+read_source(const char *folder, const char *name, size_t *size)
+{
+    g_autofree char *path = g_build_filename(g_getenv("srcdir") ?: "..",
+                                             "tests", folder, name, NULL);
+    char *bytes = NULL;
+
+    ck_assert_msg(g_file_get_contents(path, &bytes, size, NULL), "no %s", path);
+    return bytes;
+}
+
+START_TEST(test_recordings)
+{
+    size_t size;
+    g_autofree char *want =
+        read_source("sim/requests", "transcripts.txt", NULL);
+    g_autofree char *bytes =
+        read_source("fuzz/seeds/fuzz_conversation", recordings[_i], &size);
+    g_autoptr(GString) text = g_string_new(NULL), again = g_string_new(NULL);
+    g_autoptr(GRand) random = g_rand_new_with_seed(1);
+    g_autofree char *section = NULL;
+    Heard whole = {text, 0}, cut = {again, 0};
+
+    replay(slice_of(bytes, size), NULL, &whole);
+    section = g_strdup_printf("# %s\n%s#\n", recordings[_i], text->str);
+    if (strstr(want, section) == NULL) {
+        g_printerr("%s", section);
+        ck_abort_msg("%s differs from transcripts.txt", recordings[_i]);
+    }
+    for (unsigned i = 0; i < 20; i++) {
+        replay(slice_of(bytes, size), random, &cut);
+        ck_assert_str_eq(again->str, text->str);
+        ck_assert_uint_eq(cut.hashes, whole.hashes);
+    }
+    for (unsigned i = 0; i < 200; i++) {
+        g_autofree uint8_t *damaged = g_memdup2(bytes, size);
+        size_t at = g_rand_int(random) % size;
+
+        damaged[at] = (uint8_t)g_rand_int(random);
+        replay(slice_of(damaged, size), NULL, &cut);
+        ck_assert(g_str_is_ascii(again->str));
+    }
+}
+END_TEST
+
+#define JOIN " JOIN other ON other.first = some.second"
+static const char *const statements[][2] = {
+    {"/* a; */ SELECT  \"a\"\n FROM t WHERE b IN ( 1,-2.5e-3, 'it''s;' ) -- x",
+     "reads SELECT a FROM t WHERE b IN (?)"},
+    {"INSERT INTO t VALUES (E'\\'', now()), ($x$;$x$::text, now()), (NULL, "
+     "now())",
+     "commits INSERT INTO t VALUES (?, now())"},
+    {"BEGIN; UPDATE t SET a = a-1 WHERE b IS NULL",
+     "writes UPDATE t SET a = a-? WHERE b IS NULL"},
+    {"BEGIN; DELETE FROM t; ROLLBACK TO s; COMMIT",
+     "commits DELETE FROM t; COMMIT"},
+    {"ROLLBACK TO SAVEPOINT \"abc\"", "prepares ROLLBACK TO SAVEPOINT #"},
+    {"DROP TABLE tmp_7", "commits DROP TABLE tmp_#"},
+    {"WITH a AS (SELECT b FROM t FOR UPDATE) TABLE a",
+     "reads WITH a AS (SELECT b FROM t FOR UPDATE) TABLE a"},
+    {"SELECT oid FROM \"pg_catalog\".pg_type",
+     "prepares SELECT oid FROM pg_catalog.pg_type"},
+    {"SELECT nextval('s')", "reads SELECT nextval(?)"},
+    {"SELECT the_first_column, the_second_column, the_third_column, more FROM "
+     "some" JOIN JOIN JOIN JOIN JOIN " WHERE a = $1",
+     "reads SELECT the_first_column, the_second_column, the_third_column, ... "
+     "FROM some" JOIN " JOIN other ON other ... WHERE a = ?"},
+    {"", "prepares an empty statement"},
+};
+
+START_TEST(test_statements)
+{
+    ReaderMessage message = {0};
+    g_autofree char *got = NULL;
+
+    sql_statement_add_all(slice_text(statements[_i][0]), false,
+                          &(ReaderTransaction){0}, &message);
+    got = g_strdup_printf("%s %s", roles[message.role], message.name);
+    ck_assert_str_eq(got, statements[_i][1]);
+}
+END_TEST
+
+static const struct {
+    const char *one, *other;
+    bool same;
+} shapes[] = {
+    {"\"at\":\"2030-01-01T10:00:00Z\"", "\"at\":\"2030-01-01T10:00:07.25Z\"",
+     true},
+    {"at 09:59:59 or 1700000000", "at 10:00:03 or 1700000004.5", true},
+    {"0b1c7e1a-52f3-4a8e-9d55-0c2f6d1e7a90",
+     "ffe0a1b2-0000-4c3d-8e4f-123456789abc", true},
+    {"token=aB3x/Qz9+kLm2Pw7==", "token=Zk8dR1uYt5NnEe0q==", true},
+    {"{\"count\":12}", "{\"count\":13}", false},
+    {"open", "closed", false},
+    {"[]", "[{}]", false},
+    {"\"\"", "\"2030-01-01\"", false},
+};
+
+START_TEST(test_shapes)
+{
+    ReaderMessage one = {0}, other = {0};
+
+    reader_add(&one, slice_text(shapes[_i].one));
+    reader_add(&other, slice_text(shapes[_i].other));
+    ck_assert_uint_ne(one.hash, other.hash);
+    ck_assert_int_eq(one.shape == other.shape, shapes[_i].same);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -144,6 +306,9 @@ main(void)
     int failed;
 
     tcase_add_loop_test(readers, test_talks, 0, G_N_ELEMENTS(talks));
+    tcase_add_loop_test(readers, test_recordings, 0, G_N_ELEMENTS(recordings));
+    tcase_add_loop_test(readers, test_statements, 0, G_N_ELEMENTS(statements));
+    tcase_add_loop_test(readers, test_shapes, 0, G_N_ELEMENTS(shapes));
     suite_add_tcase(suite, readers);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);

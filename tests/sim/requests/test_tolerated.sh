@@ -75,6 +75,12 @@ echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 0' | judged toler
 echo 'at(2.5); assert retry("PUT /status/409") == 200' | judged tolerated $pause
 echo 'at(2.5); retry("PUT /status/409"); assert ask("GET /old") == 0' | judged failed $pause
 
+# Answers may come in any order, and a client may give up one request.
+for cancel in False True; do
+    echo "at(5); streams('/a', '/b', cancel=$cancel); assert False" | judged tolerated
+    says 'GET /a to store:8000 at 5.* got no answer'
+done
+
 # A test that catches errors still finds a lost write.
 echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 200' | judged failed
 says 'a confirmed write is missing: GET /old'
