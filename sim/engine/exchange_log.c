@@ -93,7 +93,7 @@ on_request(Connection *connection, const ReaderMessage *message)
     Exchange *exchange = add(connection, message,
                              message->one_way ? EXCHANGE_SENT : EXCHANGE_WAITS);
 
-    if (message->commits) {
+    if (message->commits && message->role == READER_COMMITS) {
         exchange->write = g_steal_pointer(&connection->write);
     } else if (message->role == READER_WRITES) {
         connection->write = exchange;
