@@ -34,7 +34,7 @@ function kind(value, otherwise) {
         gsub(/\|/, " ", value)
         return "words" OFS value
     }
-    if (value ~ /^SCENARIO/) return "scenario" OFS "scenarios"
+    if (value ~ /^\[?SCENARIO/) return "scenario" OFS "scenarios"
     if (value ~ /^path\.to\.key=/) return "key" OFS "keys"
     if (value ~ /FILE|PROGRAM/) return "file" OFS
     if (value ~ /DIR|FOLDER|SWEEP/) return "folder" OFS

@@ -62,9 +62,14 @@ merge(SweepOutput *output, const char *into, char *const *folders,
         merged = merge_new(into, folders, leave_out, &error);
         status = RUN_BAD_ARGUMENTS;
     }
-    if (merged != NULL &&
-        sweep_output_since(
-            output, merge_part_value(merged->parts->pdata[0], "scenario"))) {
+    if (merged != NULL && output->since != NULL &&
+        ((MergePart *)merged->parts->pdata[0])->is_test) {
+        command_complain(VERB,
+                         "--since: found parts of a test, expected sweeps");
+    } else if (merged != NULL &&
+               sweep_output_since(
+                   output,
+                   merge_part_value(merged->parts->pdata[0], "scenario"))) {
         status = merge_run(merged, into, &error);
     }
     if (status != 0) {

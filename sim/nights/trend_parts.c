@@ -68,7 +68,10 @@ trend_hide_merged(Results *results, const GPtrArray *parts, unsigned at,
 static bool
 may_contain(const MergePart *whole, const MergePart *part)
 {
-    return trend_is_merge(whole) && merge_part_fits(part, whole, NULL) &&
+    return trend_is_merge(whole) &&
+           (!part->is_test ||
+            g_str_equal(merge_part_value(whole, "finished"), "yes")) &&
+           merge_part_fits(part, whole, NULL) &&
            merge_part_has_build(whole, part);
 }
 

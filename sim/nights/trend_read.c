@@ -6,6 +6,7 @@
 
 #include "nodes/declared/catalog.h"
 #include "nodes/platform/platform.h"
+#include "sim/findings/findings.h"
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
 #include "sim/scenario/catalogue.h"
@@ -63,6 +64,7 @@ trend_read_night(Trend *trend, unsigned at)
     TrendNight *night = trend->nights->pdata[at];
     g_autoptr(GPtrArray) parts =
         g_ptr_array_new_with_free_func(merge_part_free);
+    bool has_test = false;
 
     for (unsigned i = 0; i < night->sweeps->len; i++) {
         g_autoptr(GError) error = NULL;
@@ -71,6 +73,7 @@ trend_read_night(Trend *trend, unsigned at)
 
         if (part != NULL) {
             g_ptr_array_add(parts, part);
+            has_test |= part->is_test;
         } else {
             trend_trouble(night, NULL, "%s", error->message);
         }
@@ -83,7 +86,8 @@ trend_read_night(Trend *trend, unsigned at)
     note_missing(trend, at);
     note_differences(trend, at);
     note_repeated(trend, at);
-    if (trend_work(trend, at).runs == 0 && night->troubles->len == 0) {
+    if (!has_test && trend_work(trend, at).runs == 0 &&
+        night->troubles->len == 0) {
         trend_trouble(night, NULL, "no sweep has run a seed");
     }
     if (night->unreported && at + 1 < trend->nights->len) {
@@ -103,6 +107,30 @@ name_of(const MergePart *part)
 
     return strcmp(name, usual) == 0 ? g_strdup(name)
                                     : g_strdup_printf("%s (%s)", name, file);
+}
+
+/* Tries are not drawn, so their findings have no rate to follow. */
+static bool
+read_test(const Reading *reading, GError **error)
+{
+    g_autoptr(Findings) test =
+        findings_read(reading->part->folder, NULL, error);
+    const char *name = reading->scenario->name;
+
+    for (unsigned i = 0; test != NULL && i < test->all->len; i++) {
+        const Finding *one = &g_array_index(test->all, Finding, i);
+
+        if (one->fails && !one->random) {
+            trend_trouble(reading->night,
+                          one->path ? shell_word_replay_anywhere(one->path)
+                                    : NULL,
+                          "%s: %s %s", name, one->what, one->cause);
+        }
+    }
+    if (test != NULL && test->unknown != NULL) {
+        trend_trouble(reading->night, NULL, "%s: %s", name, test->unknown);
+    }
+    return test != NULL;
 }
 
 static void
@@ -131,7 +159,7 @@ read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
                read_work(&reading, &error) && read_states(&reading, &error) &&
                read_conditions(&reading, &error) &&
                read_operations(&reading, &error) &&
-               read_troubles(&reading, &error);
+               (part->is_test ? read_test : read_troubles)(&reading, &error);
     }
     if (!good) {
         trend_trouble(reading.night, NULL, "%s", error->message);

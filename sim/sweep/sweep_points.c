@@ -37,7 +37,7 @@ allows(const Scenario *scenario, const FaultRate *rate, FaultKind kind,
     return rate->kind == (kind == FAULT_CALL_SLOW    ? FAULT_PAUSE
                           : kind == FAULT_CALL_ERROR ? FAULT_DISK_EIO
                                                      : kind) &&
-           (plan_draw_aimed_max(scenario, rate) > 0 || kind == FAULT_RESET) &&
+           plan_draw_aimed_max(scenario, rate) > 0 &&
            !fault_kind_is(kind, FAULT_DESTROYS) &&
            (kind != FAULT_CALL_ERROR || (stores && rate->file == NULL)) &&
            (!fault_kind_is(kind, FAULT_CALL) ||

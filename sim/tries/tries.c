@@ -177,7 +177,8 @@ is_known(const Tries *self, JsonNode *example)
     const KnownFailures *known = self->options->run->known;
 
     for (unsigned i = 0; known != NULL && i < known->count; i++) {
-        if (known_failures_apply(&known->entries[i],
+        if (known->entries[i].log->len + known->entries[i].unless->len == 0 &&
+            known_failures_apply(&known->entries[i],
                                  self->runs->scenario->name) &&
             known_failures_match(&known->entries[i],
                                  json_read_text(example, "kind"),

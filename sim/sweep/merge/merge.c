@@ -117,6 +117,7 @@ check_parts(Merge *merge, bool leave_out, GError **error)
 
         if (merge_part_fits(part, model, &reason)) {
             add_once(merge->builds, part->build);
+            model = model->requests == 0 && part->requests != 0 ? part : model;
             i++;
         } else if (leave_out && !part->is_target) {
             g_ptr_array_add(merge->left_out,

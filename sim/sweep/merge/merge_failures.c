@@ -42,6 +42,66 @@ copy_storm(const Merge *merge, const char *into, GError **error)
     return true;
 }
 
+/* Returns "@below/SLUG", which the caller owns, and sets *@done to @kind.
+ * Returns NULL if that kind is done, or if @part has no intact folder of it. */
+static char *
+usable_folder(Merge *merge, const MergePart *part, const char *below,
+              const char *kind, char **done)
+{
+    g_autofree char *from = NULL;
+    const char *broken;
+    char slug[SIGNATURE_SLUG_SIZE];
+
+    signature_slug(kind, slug);
+    from = g_build_filename(part->folder, below, slug, NULL);
+    if (g_strcmp0(kind, *done) == 0 || !g_file_test(from, G_FILE_TEST_IS_DIR)) {
+        return NULL;
+    }
+    broken = broken_file(from);
+    if (broken != NULL) {
+        g_ptr_array_add(merge->damaged,
+                        g_strdup_printf("%s (%s)", from, broken));
+        return NULL;
+    }
+    g_free(*done);
+    *done = g_strdup(kind);
+    return g_build_filename(below, slug, NULL);
+}
+
+static bool
+copy_folder(const MergePart *part, const char *name, const char *into,
+            GError **error)
+{
+    g_autofree char *from = g_build_filename(part->folder, name, NULL);
+    g_autofree char *to = g_build_filename(into, name, NULL);
+
+    return part->is_target || replace_folder(from, to, error);
+}
+
+/* Prefers the folder of the try that is the example of the whole. The target is
+ * the last part, unless the user has named it. */
+static bool
+copy_findings(Merge *merge, Results *all, const char *into, GError **error)
+{
+    sqlite3_stmt *rows = results_prepare(
+        all,
+        "SELECT kind, part FROM examples LEFT JOIN " RESULTS_EXAMPLES
+        "  USING(kind, request, fault) ORDER BY kind, tries IS NULL, part DESC",
+        error);
+    g_autofree char *done = NULL;
+    bool good = rows != NULL;
+
+    while (good && sqlite3_step(rows) == SQLITE_ROW) {
+        const MergePart *part =
+            merge->parts->pdata[sqlite3_column_int(rows, 1)];
+        g_autofree char *name = usable_folder(
+            merge, part, SWEEP_FINDINGS_FOLDER, results_column(rows, 0), &done);
+
+        good = name == NULL || copy_folder(part, name, into, error);
+    }
+    return results_end(all, rows, good ? error : NULL) && good;
+}
+
 /* If the target already has the best run, its folder stays as it is. */
 bool
 merge_failures(Merge *merge, Results *all, const char *into, GError **error)
@@ -65,32 +125,18 @@ merge_failures(Merge *merge, Results *all, const char *into, GError **error)
         const char *signature = results_column(run_folders, 0);
         const MergePart *part =
             merge->parts->pdata[sqlite3_column_int(run_folders, 3)];
-        g_autofree char *from = NULL, *to = NULL;
-        const char *broken;
-        char slug[SIGNATURE_SLUG_SIZE];
+        g_autofree char *name =
+            usable_folder(merge, part, "failures", signature, &done);
 
-        signature_slug(signature, slug);
-        from = g_build_filename(part->folder, "failures", slug, NULL);
-        to = g_build_filename(into, "failures", slug, NULL);
-        if (g_strcmp0(signature, done) == 0 ||
-            !g_file_test(from, G_FILE_TEST_IS_DIR)) {
-            continue;
-        }
-        broken = broken_file(from);
-        if (broken != NULL) {
-            g_ptr_array_add(merge->damaged,
-                            g_strdup_printf("%s (%s)", from, broken));
-            continue;
-        }
-        g_free(done);
-        done = g_strdup(signature);
         good =
-            (part->is_target || replace_folder(from, to, error)) &&
-            results_set_capsule(
-                all, signature, (unsigned)sqlite3_column_int64(run_folders, 1),
-                (uint64_t)sqlite3_column_int64(run_folders, 2), error);
+            name == NULL ||
+            (copy_folder(part, name, into, error) &&
+             results_set_capsule(
+                 all, signature, (unsigned)sqlite3_column_int64(run_folders, 1),
+                 (uint64_t)sqlite3_column_int64(run_folders, 2), error));
     }
     return results_end(all, run_folders, good ? error : NULL) && good &&
+           copy_findings(merge, all, into, error) &&
            copy_storm(merge, into, error);
 }
 

@@ -24,6 +24,23 @@ static bool read_command(MergePart *part, GError **error);
 static void read_run_options(MergePart *part, char **command);
 static uint64_t number(const char *text, uint64_t otherwise);
 
+static bool
+read_requests(MergePart *part, Results *results, GError **error)
+{
+    sqlite3_stmt *rows = results_prepare(
+        results,
+        "SELECT request || test_request || caller || service || statement"
+        "  FROM requests ORDER BY request",
+        error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        const char *name = results_column(rows, 0);
+
+        part->requests = hash_bytes(name, strlen(name), part->requests);
+    }
+    return results_end(results, rows, error);
+}
+
 MergePart *
 merge_part_new(const char *folder, bool check, GError **error)
 {
@@ -35,7 +52,8 @@ merge_part_new(const char *folder, bool check, GError **error)
     results = merge_part_open(part, error);
     good = results != NULL && (!check || is_sound(results, error)) &&
            read_values(part, results, error) && read_command(part, error) &&
-           read_counts(part, results, error);
+           read_counts(part, results, error) &&
+           (!part->is_test || read_requests(part, results, error));
     results_close(results);
     if (!good) {
         merge_part_free(g_steal_pointer(&part));
@@ -134,8 +152,8 @@ read_command(MergePart *part, GError **error)
     static const struct {
         const char *name;
         char letter;
-    } dropped[] = {{"seeds", 0}, {"seed", 's'}, {"repeat", 0}, {"out", 'o'},
-                   {"junit", 0}, {"csv", 0},    {"since", 0},  {"jobs", 'j'}};
+    } dropped[] = {{"seeds", 0}, {"seed", 's'}, {"out", 'o'}, {"junit", 0},
+                   {"csv", 0},   {"since", 0},  {"jobs", 'j'}};
     const char *command = merge_part_value(part, "command");
     g_auto(GStrv) words = NULL;
     g_autofree char *shard = NULL;
@@ -152,6 +170,10 @@ read_command(MergePart *part, GError **error)
     for (unsigned i = 0; i < G_N_ELEMENTS(dropped); i++) {
         g_free(arguments_take(part->words, dropped[i].name, dropped[i].letter));
     }
+    /* A test has no seeds that it must run: --repeat is only a bound. */
+    if (!part->is_test) {
+        g_free(arguments_take(part->words, "repeat", 0));
+    }
     arguments_take_flag(part->words, "--json");
     arguments_take_flag(part->words, "--quiet");
     arguments_take_flag(part->words, "-q");
@@ -167,7 +189,10 @@ read_command(MergePart *part, GError **error)
     part->options = (SweepOptions){
         .run = &part->run,
         .out = part->folder,
-        .seed_count = number(merge_part_value(part, "seed_count"), UINT64_MAX),
+        .seed_count =
+            part->is_test
+                ? UINT64_MAX
+                : number(merge_part_value(part, "seed_count"), UINT64_MAX),
         .shard = 1,
         .shards = (unsigned)MIN(
             number(slash != NULL ? slash + 1 : merge_part_value(part, "shards"),
@@ -236,6 +261,7 @@ static const struct {
     const char *name, *words;
 } settings[] = {{"scenario", "scenario"},
                 {"scenario_hash", "scenario file, by its hash"},
+                {RESULTS_TEST_SEED, "--seed of `seedbed test`"},
                 {"sets", "--set"},
                 {"bugs", "--bug"},
                 {"plan_hash", "--plan, by its hash"},
@@ -259,6 +285,13 @@ merge_part_hash(const MergePart *part)
 bool
 merge_part_fits(const MergePart *part, const MergePart *other, GError **error)
 {
+    if (part->is_test != other->is_test) {
+        g_set_error(
+            error, RESULTS_ERROR_DOMAIN, 0,
+            "%s and %s: found a test and a sweep, expected folders of one verb",
+            other->folder, part->folder);
+        return false;
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(settings); i++) {
         const char *found = merge_part_value(part, settings[i].name);
         const char *expected = merge_part_value(other, settings[i].name);
@@ -274,6 +307,14 @@ merge_part_fits(const MergePart *part, const MergePart *other, GError **error)
                                      other->values);
             return false;
         }
+    }
+    if (part->requests && other->requests &&
+        part->requests != other->requests) {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                    "%s: found other requests than in %s, expected the same "
+                    "programs and files in all shards",
+                    part->folder, other->folder);
+        return false;
     }
     return true;
 }

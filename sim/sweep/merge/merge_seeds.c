@@ -153,7 +153,7 @@ add_timed_shards(GArray *timed_shards, const MergePart *part)
     g_auto(GStrv) stored =
         g_strsplit(merge_part_value(part, "timed_seeds"), " ", 0);
 
-    if (part->runs == 0) {
+    if (part->runs == 0 || part->is_test) {
         return;
     }
     for (char **text = stored; *text != NULL; text++) {
@@ -310,6 +310,19 @@ find_endless_shards(Merge *merge, const GArray *timed_shards)
     }
 }
 
+/* A shard of a test may have no seeds, so it leaves a mark. */
+static bool
+has_tried(const Merge *merge, unsigned shard, unsigned shards)
+{
+    g_autofree char *mark = g_strdup_printf(RESULTS_TEST_SHARD, shard, shards);
+    bool found = false;
+
+    for (unsigned i = 0; !found && i < merge->parts->len; i++) {
+        found = merge_part_value(merge->parts->pdata[i], mark)[0] != '\0';
+    }
+    return found;
+}
+
 /* A timed part that begins at a later seed is no substitute for a shard, so its
  * runs are not counted. */
 static bool
@@ -339,7 +352,9 @@ find_shards(Merge *merge, const MergePart *sharded, Results *all,
         }
     }
     for (unsigned shard = 1; merge->shards > 1 && shard <= count; shard++) {
-        if (!present[shard - 1]) {
+        if (sharded->is_test ? !has_tried(merge, shard, merge->shards) &&
+                                   !has_tried(merge, 1, 1)
+                             : !present[shard - 1]) {
             g_array_append_val(merge->missing_shards, shard);
         }
     }

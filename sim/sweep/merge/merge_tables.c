@@ -30,6 +30,9 @@ static const Table tables[] = {
     {"known_entries", "DO NOTHING"},
     {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},
+    {"requests", "DO NOTHING"},
+    {"request_tries", "DO NOTHING"},
+    {"known_tries", "DO NOTHING"},
     {"points", "(point) DO UPDATE SET tries = max(tries, excluded.tries)"},
     {"states", "(state) DO UPDATE"
                "  SET again = again OR excluded.again OR seed <> excluded.seed"
@@ -84,12 +87,19 @@ static const Table bounds[] = {
 
 /* If a run is in several parts, any verdict replaces an error, and a violation
  * replaces other verdicts. `seen` lists the runs of each part, and
- * `run_folders` the run that each part has kept for each kind of failure. */
+ * `run_folders` the run that each part has kept for each kind of failure. `examples` has the same for the findings of a test. */
 static const char helpers[] =
     "CREATE TEMP TABLE seen(part, variant, seed, digest,"
     "  PRIMARY KEY(variant, seed, part)) WITHOUT ROWID;"
     "CREATE INDEX seen_part ON seen(part);"
     "CREATE TEMP TABLE run_folders(part, signature, variant, seed);"
+    "CREATE TEMP TABLE examples(part, kind, request, fault);"
+    "CREATE TEMP TRIGGER better_try BEFORE INSERT ON request_tries BEGIN"
+    "  DELETE FROM request_tries WHERE request = new.request"
+    "  AND fault = new.fault AND (outcome = 'error' OR"
+    "    (new.outcome = 'bug', new.kind <> '', new.detail <> '')"
+    "    > (outcome = 'bug', kind <> '', detail <> ''));"
+    "END;"
     "CREATE TEMP TRIGGER better BEFORE INSERT ON runs BEGIN"
     "  DELETE FROM runs WHERE variant = new.variant AND seed = new.seed"
     "  AND (verdict = 'error'"
@@ -271,11 +281,17 @@ copy_part(const Merge *merge, unsigned at, Results *all, GError **error)
     Results *from = merge_part_open(part, error);
     g_autofree char *offer =
         g_strdup_printf("INSERT INTO run_folders VALUES (%u, ?, ?, ?)", at);
-    bool good = from != NULL && results_execute(from, "BEGIN", error) &&
-                copy_rows(from, "SELECT signature, variant, seed FROM capsules",
-                          all, offer, error) &&
-                copy_tables(from, all, tables, error) &&
-                (!part->adds_sums || copy_tables(from, all, sums, error));
+    g_autofree char *example =
+        g_strdup_printf("INSERT INTO examples VALUES (%u, ?, ?, ?)", at);
+    bool good =
+        from != NULL && results_execute(from, "BEGIN", error) &&
+        (!part->is_test ||
+         copy_rows(from, "SELECT kind, request, fault FROM " RESULTS_EXAMPLES,
+                   all, example, error)) &&
+        copy_rows(from, "SELECT signature, variant, seed FROM capsules", all,
+                  offer, error) &&
+        copy_tables(from, all, tables, error) &&
+        (!part->adds_sums || copy_tables(from, all, sums, error));
 
     results_close(from);
     return good;
