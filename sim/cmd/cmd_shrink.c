@@ -10,10 +10,12 @@
 
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
+#include "sim/nights/subfolders.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
 #include "sim/trace/story.h"
+#include "sim/tries/tries.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"
@@ -22,6 +24,7 @@
 
 static volatile int stop;
 
+static int tell_finding(const char *folder, bool json, bool quiet);
 static bool same_place(const char *one, const char *other);
 static void on_interrupt(int signal);
 static void show(void *user, const ShrinkProgress *progress);
@@ -97,6 +100,9 @@ cmd_shrink(int argc, char **argv)
                          out);
         return RUN_BAD_ARGUMENTS;
     }
+    if (subfolders_has(operands[0], TRIES_FINDING_FILE)) {
+        return tell_finding(operands[0], json, quiet);
+    }
     options.folder = operands[0];
     options.program = program;
     options.out = out;
@@ -127,6 +133,27 @@ cmd_shrink(int argc, char **argv)
     }
     shrink_result_clear(&result);
     return status;
+}
+
+/* A finding of `seedbed test` is its own result. */
+static int
+tell_finding(const char *folder, bool json, bool quiet)
+{
+    static const char words[] = "has one fault, and needs no shrinking";
+
+    if (json) {
+        JsonBuilder *object = json_builder_begin_object(json_builder_new());
+        g_autofree char *text = NULL;
+
+        json_text_member(object, "folder", folder);
+        json_text_member(object, "out", folder);
+        json_text_member(object, "message", words);
+        text = json_text(json_builder_end_object(object));
+        puts(text);
+    } else if (!quiet) {
+        printf("%s %s\n", folder, words);
+    }
+    return SHRINK_DONE;
 }
 
 static bool
@@ -259,10 +286,18 @@ print_plan(const ShrinkResult *result)
         /* The words "one node" do not say which group is hit. */
         g_autofree char *hit =
             story_fault(result->run.story, plan->faults[i].number);
+        const char *tie =
+            result->ties != NULL
+                ? g_hash_table_lookup(result->ties,
+                                      GUINT_TO_POINTER(plan->faults[i].number))
+                : NULL;
 
         if (plan->faults[i].kind != FAULT_HEAL_CORE) {
             printf("  %s%s%s\n", words, hit ? "\n    in this run: " : "",
                    hit ?: "");
+        }
+        if (tie != NULL) {
+            printf("    tied to its place: %s\n", tie);
         }
     }
     plan_free(plan);

@@ -43,6 +43,7 @@ libsim_a_SOURCES += %D%/world_apply.c
 libsim_a_SOURCES += %D%/world_bursts.c %D%/world_recovery.c
 libsim_a_SOURCES += %D%/world_core.c %D%/world_guide.c %D%/world_orders.c
 libsim_a_SOURCES += %D%/world_hosts.c
+libsim_a_SOURCES += %D%/world_places.c %D%/world_places.h
 libsim_a_SOURCES += %D%/world_points.c
 libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c

@@ -799,5 +799,6 @@ world_free(World *world)
     g_free(world->roles);
     g_array_free(world->facts, TRUE);
     g_ptr_array_free(world->texts, TRUE);
+    g_clear_pointer(&world->places, g_array_unref);
     g_free(world);
 }

@@ -8,6 +8,7 @@
 
 #include "nodes/hash.h"
 #include "sim/engine/resolve.h"
+#include "sim/engine/world_places.h"
 #include "sim/engine/world_private.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/plan_point.h"
@@ -152,6 +153,11 @@ list_point(World *world, const Record *record, const char *action, Slice text)
     WorldPoint *point;
     char *name;
 
+    if (world->points != NULL && world->exchanges != NULL &&
+        now > world->origin && (name = general_name(action, text)) != NULL) {
+        world_places_note(world, now, id, name);
+        g_free(name);
+    }
     if (world->points == NULL || id > scenario->node_count ||
         now <= MAX(world->origin, world->point_at) || world->core != NULL ||
         at < scenario->fault_start || at >= scenario->fault_stop ||

@@ -91,6 +91,7 @@ struct World {
     SimTime point_at;      /* when the fault of the last point begins, or 0 */
     bool has_points;       /* a line has waited for one, or they are listed */
     GTree *points;         /* name -> WorldPoint; NULL unless they are listed */
+    GArray *places;        /* of WorldPlace; NULL before the first */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
     char *error;           /* see world_error() */

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/retest.c %D%/retest.h
 libsim_a_SOURCES += %D%/retest_find.c
+libsim_a_SOURCES += %D%/retest_finding.c
 libsim_a_SOURCES += %D%/retest_print.c
 libsim_a_SOURCES += %D%/retest_today.c
 libsim_a_SOURCES += %D%/subfolders.c %D%/subfolders.h
+libsim_a_SOURCES += %D%/ties.c %D%/ties.h
+libsim_a_SOURCES += %D%/ties_text.c
 libsim_a_SOURCES += %D%/trend.c %D%/trend.h
 libsim_a_SOURCES += %D%/trend_alerts.c
 libsim_a_SOURCES += %D%/trend_differences.c

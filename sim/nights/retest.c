@@ -5,10 +5,12 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/nights/ties.h"
 #include "sim/nights/work_signs.h"
 #include "sim/run/run_expect.h"
 #include "sim/scenario/compose/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pool.h"
 
@@ -17,6 +19,13 @@
  * machine. An event costs more if the nodes are processes. */
 #define EVENTS_MOST  5000000u
 #define PROCESS_COST 20u
+/* Tied faults need less luck. Their seeds may cost so many system calls. */
+#define CALLS_MOST       500000u
+#define TIED_SEEDS_LEAST 3u
+/* These have a random effect, even at the right place. */
+#define CHANCE_KINDS                                                           \
+    (1ull << FAULT_CRASH | 1ull << FAULT_LINK | 1ull << FAULT_SEGMENT |        \
+     1ull << FAULT_STALL)
 
 typedef struct Job {
     const RetestPlan *plan;
@@ -34,21 +43,36 @@ typedef struct Attempt {
     GPtrArray *unreached; /* criteria about points that no run has reached */
     bool halted_before;
     uint64_t halted; /* runs in which a node halted without a cause */
+    /* The rest is for Linux programs. A set of kinds has a bit for each. */
+    uint64_t needed, mattered; /* kinds of faults, in the old run and now */
+    TiesRunner *runner;        /* has today's code; or NULL */
+    Ties ties;
+    unsigned tied, loose; /* faults that follow a place, and the clock */
+    const Tie *gone;      /* a place that a seed lacks, or NULL */
+    uint64_t struck;      /* as in RetestResult */
 } Attempt;
+
+G_STATIC_ASSERT(FAULT_KIND_COUNT <= 64);
 
 static void take(Pool *pool, GArray *plans);
 static void try_plan(void *job, GByteArray *reply);
 static bool wants_more(const Attempt *attempt, const RetestOptions *options);
 static void run_once(const RunOptions *run, SweepReply *reply);
 static void run_twice(RunOptions *run, SweepReply *reply);
-static void judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt);
+static void tie(const RunFolder *folder, const RunOptions *run,
+                Attempt *attempt);
+static bool follow(const RetestPlan *plan, uint64_t seed, Attempt *attempt);
+static bool judge(const RetestPlan *plan, RunOptions *run, bool nearby,
+                  Attempt *attempt);
+static void doubt_ties(Attempt *attempt);
+static char *out_of(const Job *job);
 static void drop_limited(GPtrArray *signs, const char *criterion);
 static void note_work(const ResultsRow *row, Attempt *attempt);
 static const uint64_t *metric_of(const ResultsRow *row, const char *name);
 static bool may_halt(const ResultsRow *row);
 static void doubt(const RunFolder *folder, Attempt *attempt);
 static void tell_missing(const char *sign, RetestResult *result);
-static void keep(const Job *job, RunOptions *run, RetestResult *result);
+static void keep(const Job *job, RunOptions *run, Attempt *attempt);
 
 void
 retest_run(GArray *plans, const RetestOptions *options)
@@ -131,7 +155,47 @@ old_points(const RunFolder *folder)
     return texts;
 }
 
-/* Runs in a worker. Stops at the first seed that fails as before. */
+/* Stops at the first seed that fails as before. The plan's own seed first gets
+ * the faults at their old times, which needs no ties. */
+static void
+try_seeds(const Job *job, RunOptions *run, Attempt *attempt)
+{
+    const RetestPlan *plan = job->plan;
+    RetestResult *result = &attempt->result;
+
+    for (; wants_more(attempt, job->options); run->seed++) {
+        bool own = result->runs++ == 0;
+        uint64_t passed = result->passed, violated = result->violated;
+
+        run->plan = retest_plan_path(plan, run->seed);
+        if (own || run->plan == NULL || !follow(plan, run->seed, attempt)) {
+            (void)judge(plan, run, false, attempt);
+        }
+        if (own && plan->commands && !plan->unsteady &&
+            result->outcome != RETEST_FAILS &&
+            result->outcome != RETEST_ERROR) {
+            tie(plan->folder, run, attempt);
+            (void)follow(plan, run->seed, attempt);
+        }
+        /* These count seeds, not runs. */
+        result->passed = MIN(result->passed, passed + 1);
+        result->violated = MIN(result->violated, violated + 1);
+    }
+    if (result->outcome == RETEST_PASSES) {
+        doubt(plan->folder, attempt);
+    }
+    if (result->outcome == RETEST_PASSES) {
+        doubt_ties(attempt);
+    }
+    /* One run cannot show that two of them differ. */
+    if (job->options->out != NULL &&
+        ((result->outcome == RETEST_FAILS && !plan->unsteady) ||
+         result->outcome == RETEST_DIFFERS)) {
+        keep(job, run, attempt);
+    }
+}
+
+/* Runs in a worker. */
 static void
 try_plan(void *data, GByteArray *reply)
 {
@@ -150,19 +214,14 @@ try_plan(void *data, GByteArray *reply)
     run.sets = job->plan->sets;
     run.bugs = job->options->bugs;
     run.keep_going = false;
-    for (; wants_more(&attempt, job->options); run.seed++) {
-        run.plan = retest_plan_path(job->plan, run.seed);
-        judge(job->plan, &run, &attempt);
+    if (job->plan->finding != NULL) {
+        g_autofree char *out = out_of(job);
+
+        retest_finding(job->plan, run, out, result);
+    } else {
+        try_seeds(job, &run, &attempt);
     }
-    if (result->outcome == RETEST_PASSES) {
-        doubt(folder, &attempt);
-    }
-    /* One run cannot show that two of them differ. */
-    if (job->options->out != NULL &&
-        ((result->outcome == RETEST_FAILS && !job->plan->unsteady) ||
-         result->outcome == RETEST_DIFFERS)) {
-        keep(job, &run, result);
-    }
+    g_clear_pointer(&attempt.runner, ties_runner_free);
     g_ptr_array_unref(attempt.missing);
     g_ptr_array_unref(attempt.unreached);
     g_byte_array_append(reply, (const guint8 *)result, sizeof(*result));
@@ -178,6 +237,13 @@ wants_more(const Attempt *attempt, const RetestOptions *options)
     }
     if (options->seeds != 0) {
         return result->runs < options->seeds;
+    }
+    if (attempt->tied > 0 && attempt->loose == 0) {
+        return result->runs <
+               CLAMP(CALLS_MOST / (attempt->runner->result.calls + 1),
+                     attempt->needed & CHANCE_KINDS ? RETEST_SEEDS_LEAST
+                                                    : TIED_SEEDS_LEAST,
+                     RETEST_SEEDS_LEAST);
     }
     /* A rare other failure does not end the search for the old one. */
     return result->runs < RETEST_SEEDS_LEAST ||
@@ -244,15 +310,87 @@ run_twice(RunOptions *run, SweepReply *reply)
     g_free(work.scenario_text);
 }
 
-/* Any failure counts. A run without a verdict counts only for the plan's own
- * seed, because a scenario that was shrunk may be too short for others. */
+/* Gets the ties of @folder, and notes the kinds of faults that have to
+ * matter. */
 static void
-judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt)
+tie(const RunFolder *folder, const RunOptions *run, Attempt *attempt)
+{
+    g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
+    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
+    JsonNode *counts = json_read_member(
+        parser ? json_parser_get_root(parser) : NULL, "faults");
+    const Plan *plan;
+    Ties *ties = &attempt->ties;
+    bool known;
+
+    if ((attempt->runner = ties_runner_new(run)) == NULL) {
+        return;
+    }
+    plan = attempt->runner->plan;
+    known = plan->count > 0 &&
+            (ties_load(folder, plan, ties) || ties_find(folder, ties));
+    for (unsigned i = 0; i < (known ? ties->count : plan->count); i++) {
+        const Fault *fault =
+            known ? ties_line(plan, ties->items[i].number) : &plan->faults[i];
+        bool tied = known && ties->items[i].place.host != 0;
+
+        if (fault->ordered == NULL && fault->kind != FAULT_HEAL_CORE &&
+            fault->kind != FAULT_REDRAW) {
+            JsonNode *count =
+                json_read_member(counts, fault_kind_name(fault->kind));
+
+            attempt->needed |=
+                (uint64_t)(json_read_number(count, "mattered") > 0)
+                << fault->kind;
+            attempt->tied += tied;
+            attempt->loose += !tied && fault->at + fault->duration > 0;
+        }
+    }
+}
+
+/* Runs @seed with the faults at their places, and the plan's own seed also with
+ * their neighbours. Returns false if there are no such places. */
+static bool
+follow(const RetestPlan *plan, uint64_t seed, Attempt *attempt)
+{
+    TiesRunner *runner = attempt->runner;
+    bool own = seed == plan->folder->seed;
+    g_autoptr(GPtrArray) plans = NULL;
+    const Tie *gone = NULL;
+
+    if (attempt->tied == 0) {
+        return false;
+    }
+    runner->run.seed = seed;
+    plans = ties_follow(&attempt->ties, runner, own, &gone);
+    attempt->gone = attempt->gone ?: gone;
+    for (unsigned i = 0;
+         i < plans->len && attempt->result.outcome != RETEST_FAILS; i++) {
+        RunOptions run = runner->run;
+
+        run.plan_given = plans->pdata[i];
+        if (judge(plan, &run, i > 0, attempt) &&
+            ties_struck(&attempt->ties, runner)) {
+            attempt->struck += i == 0 || attempt->struck > 0;
+        }
+    }
+    return plans->len > 0;
+}
+
+/* Any failure counts. A run without a verdict counts only for the plan's own
+ * seed, because a scenario that was shrunk may be too short for others. A fault
+ * at a place @nearby may meet other bugs, so there only the old failure counts.
+ * Returns true if the run has passed although its faults mattered. */
+static bool
+judge(const RetestPlan *plan, RunOptions *run, bool nearby, Attempt *attempt)
 {
     g_autofree SweepReply *reply = g_new0(SweepReply, 1);
     const ResultsRow *row = &reply->row;
     RetestResult *result = &attempt->result;
-    bool own = result->runs++ == 0, broken;
+    g_autofree char *text =
+        run->plan_given != NULL ? plan_text(run->plan_given) : NULL;
+    bool own = result->runs == 1, broken, survived;
+    uint64_t mattered = 0;
 
     if (plan->unsteady) {
         run_twice(run, reply);
@@ -266,18 +404,23 @@ judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt)
     for (unsigned kind = 0; kind < FAULT_KIND_COUNT; kind++) {
         attempt->drawn += row->faults[kind].drawn;
         attempt->applied += row->faults[kind].applied;
+        mattered |= (uint64_t)(row->faults[kind].mattered > 0) << kind;
     }
+    attempt->mattered |= mattered;
+    survived = !broken && row->verdict == RESULTS_PASS &&
+               (attempt->needed & ~mattered) == 0;
     note_work(row, attempt);
     result->passed += !broken && row->verdict == RESULTS_PASS;
-    result->violated += !broken && row->verdict == RESULTS_VIOLATED;
+    result->violated += !broken && !nearby && row->verdict == RESULTS_VIOLATED;
     if (plan->unsteady
             ? row->recheck == RESULTS_RECHECK_DIFFERS
             : signature_alike(row->signature, plan->folder->signature, false) ||
                   signature_was(plan->folder->signature, row->signature,
                                 row->violation.message)) {
         result->outcome = RETEST_FAILS;
-    } else if (result->outcome == RETEST_DIFFERS) {
-        return;
+        result->violated += nearby;
+    } else if (result->outcome == RETEST_DIFFERS || nearby) {
+        return survived;
     } else if (broken) {
         result->outcome = RETEST_ERROR;
     } else if (row->verdict == RESULTS_VIOLATED) {
@@ -286,12 +429,15 @@ judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt)
         result->outcome =
             row->verdict == RESULTS_PASS ? RETEST_PASSES : RETEST_UNKNOWN;
     } else {
-        return;
+        return survived;
     }
+    g_strlcpy(result->plan, text ?: "", sizeof(result->plan));
+    result->duration = text != NULL ? run->scenario_given->duration : 0;
     result->seed = run->seed;
     g_strlcpy(result->signature, row->signature, sizeof(result->signature));
     g_strlcpy(result->message, broken ? reply->error : row->violation.message,
               sizeof(result->message));
+    return survived;
 }
 
 static void
@@ -380,7 +526,8 @@ doubt(const RunFolder *folder, Attempt *attempt)
             result->message,
             "it passes, but each run ended before the first fault of the plan",
             sizeof(result->message));
-    } else if (attempt->unreached->len > 0) {
+    } else if (attempt->unreached->len > 0 &&
+               (attempt->struck == 0 || attempt->loose > 0)) {
         g_snprintf(result->message, sizeof(result->message),
                    "it passes, but no run came to %s; if the program no longer "
                    "has that point, sweep again and delete the folder",
@@ -396,6 +543,35 @@ doubt(const RunFolder *folder, Attempt *attempt)
         return;
     }
     result->outcome = RETEST_UNKNOWN;
+}
+
+/* A pass shows a fix only if the faults have struck where they did before. */
+static void
+doubt_ties(Attempt *attempt)
+{
+    RetestResult *result = &attempt->result;
+    uint64_t idle = attempt->needed & ~attempt->mattered;
+    g_autofree char *place = NULL, *text = NULL;
+
+    result->outcome = RETEST_UNKNOWN;
+    if (attempt->struck == 0 && attempt->gone != NULL) {
+        place = ties_words(attempt->gone, attempt->runner->scenario);
+        text = g_strdup_printf("it passes, but the place of its fault is gone: "
+                               "%s; sweep again, and delete the folder",
+                               place);
+    } else if (idle != 0 || (attempt->struck == 0 && attempt->tied > 0)) {
+        text = g_strdup("it passes, but a fault of the old run no longer has "
+                        "an effect; sweep again, and delete the folder");
+    } else {
+        result->outcome = RETEST_PASSES;
+        result->struck = attempt->loose == 0 ? attempt->struck : 0;
+        text = g_strdup(
+            attempt->loose == 0
+                ? ""
+                : "not all faults could be tied to a request or a system call, "
+                  "so they may have missed the bug; sweep again");
+    }
+    g_strlcpy(result->message, text, sizeof(result->message));
 }
 
 static void
@@ -416,25 +592,45 @@ tell_missing(const char *sign, RetestResult *result)
                sign, way_out);
 }
 
-/* Repeats the run that failed, and writes its folder. If that is not possible,
- * the failure is reported without a folder. */
-static void
-keep(const Job *job, RunOptions *run, RetestResult *result)
+/* Returns the path for the run folder of a failure, or NULL if none is wanted.
+ * The caller owns it. */
+static char *
+out_of(const Job *job)
 {
-    static RunResult again;
     char slug[SIGNATURE_SLUG_SIZE];
     g_autofree char *name = NULL;
-    g_autofree char *path = NULL;
-    g_autoptr(GError) error = NULL;
 
     signature_slug(job->plan->folder->signature, slug);
     name = g_strdup_printf("%u-%s", job->number, slug);
-    path = g_build_filename(job->options->out, name, NULL);
+    return job->options->out != NULL
+               ? g_build_filename(job->options->out, name, NULL)
+               : NULL;
+}
+
+/* Repeats the run that failed, and writes its folder. If that is not possible,
+ * the failure is reported without a folder. */
+static void
+keep(const Job *job, RunOptions *run, Attempt *attempt)
+{
+    static RunResult again;
+    RetestResult *result = &attempt->result;
+    g_autofree char *path = out_of(job);
+    g_autoptr(GError) error = NULL;
+    Plan *tied = NULL;
+
+    if (result->plan[0] != '\0') {
+        run->plan_given = tied =
+            plan_parse(result->plan, strlen(result->plan), "plan", NULL);
+        run->scenario_given = attempt->runner->scenario;
+        attempt->runner->scenario->duration = result->duration;
+    }
     run->seed = result->seed;
     run->plan = retest_plan_path(job->plan, run->seed);
     run->no_folder = false;
     run->out = path;
     if (run_scenario(run, &again, &error) == RUN_VIOLATED) {
-        g_strlcpy(result->run_folder, name, sizeof(result->run_folder));
+        g_strlcpy(result->run_folder, strrchr(path, '/') + 1,
+                  sizeof(result->run_folder));
     }
+    g_clear_pointer(&tied, plan_free);
 }

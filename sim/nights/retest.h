@@ -5,6 +5,7 @@
 #ifndef SEEDBED_RETEST_H
 #define SEEDBED_RETEST_H
 
+#include <json-glib/json-glib.h>
 #include <stdio.h>
 
 #include "sim/run/run_folder.h"
@@ -44,6 +45,11 @@ typedef struct RetestResult {
     char message[512];
     char signature[SIGNATURE_SIZE];            /* of that run */
     char run_folder[SIGNATURE_SLUG_SIZE + 16]; /* its name in `out`, or "" */
+    uint64_t struck; /* runs in which the faults met their places in vain */
+    bool suspect;    /* it passes only because its finding is a suspect */
+    /* If the run that decided has followed ties: its plan and duration. */
+    char plan[16384];
+    SimTime duration;
 } RetestResult;
 
 typedef struct RetestPlan {
@@ -56,8 +62,11 @@ typedef struct RetestPlan {
     char *program; /* that its nodes run; NULL: the same built-in one */
     char *gone;    /* a declared file whose stored copy has to do; or NULL */
     RetestResult result;
-    bool old_script; /* its scripts are the copies in its folder */
-    bool guided;     /* its faults were aimed */
+    bool old_script;     /* its scripts are the copies in its folder */
+    bool guided;         /* its faults were aimed */
+    bool commands;       /* it has Linux programs */
+    bool named;          /* its folder is the operand of the retest */
+    JsonParser *finding; /* of a folder of `seedbed test`; otherwise NULL */
 } RetestPlan;
 
 /* Returns the file with the faults for @seed, or NULL if they are drawn. Aimed
@@ -85,6 +94,10 @@ bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                        const Scenario *today, GError **error);
 /* Runs @plans, and fills in their results. */
 void retest_run(GArray *plans, const RetestOptions *options);
+/* Judges @plan, which is a finding. If it is still there and @out is not NULL,
+ * writes its run folder there. */
+void retest_finding(const RetestPlan *plan, RunOptions run, const char *out,
+                    RetestResult *result);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */
 const char *retest_outcome_name(RetestOutcome outcome);
 /* Returns the exit code: 1 if a plan fails, else 254 if one cannot be run, else

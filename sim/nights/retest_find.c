@@ -7,6 +7,9 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/tries/tries.h"
+#include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
 
 /* The names of run folders, as signature_slug() makes them. A retest puts a
  * number before them, and copies may have a suffix. In folders of older
@@ -26,7 +29,14 @@ static Scenario *load(const RetestPlan *plan, GError **error);
 GArray *
 retest_find(const char *path)
 {
-    return find_all(path, false);
+    GArray *plans = find_all(path, false);
+
+    if (plans->len > 0) {
+        RetestPlan *first = &g_array_index(plans, RetestPlan, 0);
+
+        first->named = strcmp(first->path, path) == 0;
+    }
+    return plans;
 }
 
 static GArray *
@@ -83,6 +93,14 @@ add_plan(GArray *plans, const char *path)
                       : "this link leads nowhere, so plans may be missing; "
                         "restore its target, or delete the link",
                   sizeof(plan.result.message));
+    } else if (subfolders_has(path, TRIES_FINDING_FILE)) {
+        g_autofree char *file =
+            g_build_filename(path, TRIES_FINDING_FILE, NULL);
+
+        plan.finding = json_text_load(file, NULL) ?: json_parser_new();
+        g_free(plan.folder->signature);
+        plan.folder->signature = g_strdup(
+            json_read_text(json_parser_get_root(plan.finding), "kind"));
     } else if (is_unsteady(plan.folder)) {
         plan.unsteady = true;
         g_free(plan.folder->signature);
@@ -113,6 +131,7 @@ clear_plan(void *data)
     g_free(plan->path);
     g_free(plan->program);
     g_free(plan->gone);
+    g_clear_object(&plan->finding);
     g_strfreev(plan->sets);
     run_folder_free(plan->folder);
 }
@@ -212,6 +231,7 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     if (scenario != NULL) {
         plan->old_script = options->today == NULL && old != NULL &&
                            has_old_script(old, scenario);
+        plan->commands = scenario->expect.commands;
         plan->guided = scenario->guided;
         chosen = note_program(plan, old, scenario);
         stored_code_pin(scenario, plan->folder->isolation);

@@ -15,7 +15,7 @@
     json_builder_set_member_name(json, name);                                  \
     json_builder_add_##kind##_value(json, value)
 
-static const char *const outcome_words[] = {"", "fails as before",
+static const char *const outcome_words[] = {"passes", "fails as before",
                                             "fails in another way",
                                             "has no verdict", "cannot be run"};
 
@@ -77,13 +77,25 @@ retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
     unsigned counts[RETEST_OUTCOMES] = {0};
     g_autofree char *verdict = g_ascii_strup(verdict_of(plans), -1);
     uint64_t seeds = options->seeds != 0 ? options->seeds : RETEST_SEEDS_MOST;
+    unsigned findings = 0, suspects = 0;
 
     count(plans, counts);
-    fprintf(stream,
-            "%s  %u old plan%s, up to %" PRIu64 " seed%s each: %u passed, %u "
-            "violated, %u unknown, %u error%s\n",
-            verdict, plans->len, plans->len == 1 ? "" : "s", seeds,
-            seeds == 1 ? "" : "s", counts[RETEST_PASSES],
+    for (unsigned i = 0; i < plans->len; i++) {
+        findings += g_array_index(plans, RetestPlan, i).finding != NULL;
+        suspects += g_array_index(plans, RetestPlan, i).result.suspect;
+    }
+    fprintf(stream, "%s  %u old %s%s", verdict, plans->len,
+            findings == plans->len ? "finding" : "plan",
+            plans->len == 1 ? "" : "s");
+    if (findings < plans->len) {
+        fprintf(stream, ", up to %" PRIu64 " seed%s each", seeds,
+                seeds == 1 ? "" : "s");
+    }
+    fprintf(stream, ": %u passed, ", counts[RETEST_PASSES] - suspects);
+    if (suspects > 0) {
+        fprintf(stream, "%u still suspect, ", suspects);
+    }
+    fprintf(stream, "%u violated, %u unknown, %u error%s\n",
             counts[RETEST_FAILS] + counts[RETEST_DIFFERS],
             counts[RETEST_UNKNOWN], counts[RETEST_ERROR],
             counts[RETEST_ERROR] == 1 ? "" : "s");
@@ -139,7 +151,7 @@ print_proof(FILE *stream, const GArray *plans)
         const RetestResult *result =
             &g_array_index(plans, RetestPlan, i).result;
 
-        if (result->outcome == RETEST_PASSES) {
+        if (result->outcome == RETEST_PASSES && result->passed > 0) {
             runs = MIN(runs, result->passed);
         }
     }
@@ -156,14 +168,20 @@ print_proof(FILE *stream, const GArray *plans)
 static void
 print_plan(FILE *stream, const RetestPlan *plan, const RetestOptions *options)
 {
-    if (plan->result.outcome != RETEST_PASSES) {
+    const RetestResult *result = &plan->result;
+
+    if (result->struck > 0) {
+        fprintf(stream,
+                "\n  %s is fixed: the fault struck %" PRIu64 " time%s\n",
+                plan->path, result->struck, result->struck == 1 ? "" : "s");
+    } else if (result->outcome != RETEST_PASSES || result->message[0] != '\0') {
         g_autofree char *text = describe(plan, options);
 
         fprintf(stream, "\n  %s %s", plan->path, text);
     }
 }
 
-/* Returns lines about a plan that did not pass. The caller owns the text. */
+/* Returns lines about a plan that is not fixed. The caller owns the text. */
 static char *
 describe(const RetestPlan *plan, const RetestOptions *options)
 {
@@ -171,6 +189,11 @@ describe(const RetestPlan *plan, const RetestOptions *options)
     GString *text = g_string_new(outcome_words[result->outcome]);
     g_autofree char *command = NULL;
 
+    if (result->suspect) {
+        g_string_assign(text, "is still suspect");
+    } else if (result->outcome == RETEST_FAILS && plan->commands) {
+        g_string_prepend(text, "still ");
+    }
     g_string_append_printf(text, "\n    %s\n", result->message);
     if (result->outcome == RETEST_DIFFERS) {
         g_string_append_printf(
@@ -182,6 +205,11 @@ describe(const RetestPlan *plan, const RetestOptions *options)
             g_build_filename(options->out, result->run_folder, NULL);
 
         command = shell_word_replay(path);
+    } else if (plan->commands && !plan->unsteady) {
+        /* The command would list every file, and the plan. */
+        command = g_strdup(result->violated > 0 && options->out == NULL
+                               ? "add --out DIR to get the folder of this run"
+                               : NULL);
     } else if (result->runs > 0) {
         command = run_command(plan, options);
     }
@@ -215,10 +243,24 @@ run_command(const RetestPlan *plan, const RetestOptions *options)
     const SweepOptions sweep = {
         .run = &run, .variants = &only, .variant_count = 1};
 
+    if (plan->finding != NULL) {
+        return shell_word_command("retest", plan->path);
+    }
     run_folder_options(plan->folder, &run);
     run.plan = retest_plan_path(plan, unit.seed);
     run.sets = plan->sets;
     run.bugs = options->bugs;
+    if (plan->result.plan[0] != '\0') {
+        GString *text = g_string_new("printf %s");
+        g_autofree char *command = NULL;
+
+        run.plan = "/dev/stdin";
+        command = sweep_job_command(&sweep, &unit, "run");
+        shell_word(text, plan->result.plan);
+        g_string_append_printf(text, " | %s --set duration=%" PRIu64 "ns",
+                               command, plan->result.duration);
+        return g_string_free(text, FALSE);
+    }
     return sweep_job_command(
         &sweep, &unit,
         plan->unsteady && plan->result.outcome != RETEST_DIFFERS ? "verify"
@@ -272,6 +314,8 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         MEMBER("old_digest", string, digest);
         MEMBER("runs", int, (gint64)result->runs);
         MEMBER("violated", int, (gint64)result->violated);
+        MEMBER("struck", int, (gint64)result->struck);
+        MEMBER("suspect", boolean, result->suspect);
         MEMBER("seed", string, seed);
         json_text_member(json, "run", command);
         MEMBER("run_folder", string, result->run_folder);

@@ -3,11 +3,13 @@
  * --program-of names. Groups are matched by name, because shrink removes
  * some. */
 #include <string.h>
+#include <sys/stat.h>
 
 #include "nodes/scripts/bundle.h"
 #include "sim/nights/retest.h"
 #include "sim/image/image.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/scenario/compose/compose_mounts.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 
@@ -179,30 +181,111 @@ retest_today_sets(GStrvBuilder *sets, const Scenario *old,
     return true;
 }
 
-static void
-add_originals(RetestPlan *plan, const char *path, const char *key, char **old)
+static int
+by_text(gconstpointer one, gconstpointer other)
 {
-    g_auto(GStrv) files = g_strdupv(old);
+    return strcmp(*(char *const *)one, *(char *const *)other);
+}
+
+/* Returns true if @command puts something at @target or below it. */
+static bool
+is_taken(const ScenarioCommand *command, const char *target)
+{
+    char **const lists[] = {command->share, command->copy, command->texts,
+                            command->mounts, command->volumes};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(lists); i++) {
+        for (char **at = lists[i]; at != NULL && *at != NULL; at++) {
+            if (g_str_has_prefix(*at, target) &&
+                strchr("/\n", (*at)[strlen(target)]) != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Compose mounts the project's folder entry by entry, in a volume. If @source
+ * was mounted at @target like that, adds its new entries to @files and returns
+ * true. Single files in a volume look alike, but then many older ones are
+ * missing. */
+static bool
+add_entries(GPtrArray *files, const RetestPlan *plan,
+            const ScenarioCommand *command, const char *target,
+            const char *source)
+{
+    g_autoptr(GDir) entries = g_dir_open(source, 0, NULL);
+    g_autoptr(GPtrArray) added = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *run = g_canonicalize_filename(plan->path, NULL);
+    struct stat then, file;
+    int balance = 0;
+
+    if (entries == NULL || stat(plan->folder->plan_path, &then) != 0 ||
+        (target[0] != '@' &&
+         (command->volumes == NULL ||
+          !g_strv_contains((const char *const *)command->volumes, target)))) {
+        return false;
+    }
+    for (const char *name; (name = g_dir_read_name(entries)) != NULL;) {
+        g_autofree char *inner = g_build_filename(target, name, NULL);
+        g_autofree char *path = g_build_filename(source, name, NULL);
+
+        if (is_taken(command, inner)) {
+            balance++;
+        } else if (!compose_mounts_leaves_out(source, name) &&
+                   stat(path, &file) == 0 &&
+                   !(g_str_has_prefix(run, path) && run[strlen(path)] == '/')) {
+            balance -= file.st_ctime < then.st_mtime ||
+                       (file.st_ctime == then.st_mtime &&
+                        file.st_ctim.tv_nsec < then.st_mtim.tv_nsec);
+            g_ptr_array_add(added, g_strconcat(inner, "\n", path, NULL));
+        }
+    }
+    if (balance > 0) {
+        g_ptr_array_sort(added, by_text);
+        g_ptr_array_extend_and_steal(files, g_steal_pointer(&added));
+    }
+    return balance > 0;
+}
+
+static void
+add_originals(RetestPlan *plan, const char *path, const char *key,
+              const ScenarioCommand *command)
+{
+    char **old = strcmp(key, "share") == 0 ? command->share : command->copy;
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    /* For each pair of folders, the result of add_entries(). */
+    g_autoptr(GHashTable) whole =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     unsigned count = g_strv_length(plan->sets);
     bool replaced = false;
 
-    for (char **at = files; at != NULL && *at != NULL; at++) {
+    for (char **at = old; at != NULL && *at != NULL; at++) {
         g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
         g_autofree char *original = host_files_original(file[1]);
+        g_autofree char *target = g_path_get_dirname(file[0]);
+        g_autofree char *source = g_path_get_dirname(original ?: "");
+        g_autofree char *pair = g_strconcat(target, "\n", source, NULL);
 
+        if (original != NULL && !g_hash_table_contains(whole, pair)) {
+            g_hash_table_insert(whole, g_strdup(pair),
+                                GINT_TO_POINTER(add_entries(
+                                    files, plan, command, target, source)));
+        }
+        replaced |= original != NULL;
         if (original != NULL && g_file_test(original, G_FILE_TEST_EXISTS)) {
-            g_free(*at);
-            *at = g_strconcat(file[0], "\n", original, NULL);
-            replaced = true;
-        } else if (plan->gone == NULL) {
-            plan->gone = g_steal_pointer(&original);
+            g_ptr_array_add(files, g_strconcat(file[0], "\n", original, NULL));
+        } else if (g_hash_table_lookup(whole, pair) == NULL) {
+            g_ptr_array_add(files, g_strdup(*at));
+            plan->gone = plan->gone ?: g_steal_pointer(&original);
         }
     }
     if (replaced) {
         GString *set = g_string_new(path);
 
+        g_ptr_array_add(files, NULL);
         g_string_append_printf(set, "%s=", key);
-        scenario_command_append_files(set, files);
+        scenario_command_append_files(set, (char **)files->pdata);
         plan->sets = g_renew(char *, plan->sets, count + 2);
         plan->sets[count] = g_string_free(set, FALSE);
         plan->sets[count + 1] = NULL;
@@ -232,15 +315,15 @@ retest_today_files(RetestPlan *plan, const Scenario *scenario)
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
 
-        add_originals(plan, group->path, "share", group->command.share);
-        add_originals(plan, group->path, "copy", group->command.copy);
+        add_originals(plan, group->path, "share", &group->command);
+        add_originals(plan, group->path, "copy", &group->command);
         add_image_name(plan, group->path, group->command.image);
     }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         g_autofree char *path = g_strdup_printf("clients.%u.", i);
 
-        add_originals(plan, path, "share", scenario->clients[i].command.share);
-        add_originals(plan, path, "copy", scenario->clients[i].command.copy);
+        add_originals(plan, path, "share", &scenario->clients[i].command);
+        add_originals(plan, path, "copy", &scenario->clients[i].command);
         add_image_name(plan, path, scenario->clients[i].command.image);
     }
 }

@@ -20,6 +20,7 @@ libsim_a_SOURCES += %D%/shrink_private.h
 libsim_a_SOURCES += %D%/shrink_removal.c %D%/shrink_removal.h
 libsim_a_SOURCES += %D%/shrink_search.c
 libsim_a_SOURCES += %D%/shrink_seeds.c
+libsim_a_SOURCES += %D%/shrink_ties.c
 libsim_a_SOURCES += %D%/trials.c %D%/trials.h
 
 # They deal with the real machine.

@@ -485,6 +485,7 @@ confirm(Shrink *shrink, GError **error)
     pool_free(pool);
     if (status == SHRINK_DONE && !shrink->options->no_folder) {
         shrink_baseline(shrink);
+        shrink_ties(shrink);
     }
     result->runs++;
     result->seed = shrink->best->seed;
@@ -621,5 +622,6 @@ void
 shrink_result_clear(ShrinkResult *result)
 {
     g_clear_pointer(&result->plan, g_free);
+    g_clear_pointer(&result->ties, g_hash_table_unref);
     g_clear_pointer(&result->groups, g_array_unref);
 }

@@ -55,11 +55,12 @@ typedef struct ShrinkResult {
     GArray *groups; /* of ShrinkGroup; freed like `plan` */
     uint64_t seed_before, seed;
     uint64_t runs, wall_ns, cpu_ns;
-    bool complete;   /* false: stopped before all was tried */
-    bool too_costly; /* attempts were left out because of their cost */
-    bool continued;  /* from the earlier result in the same folder */
-    RunResult run;   /* the smallest run, with the original's isolation */
-    char *plan;      /* its plan; free it with shrink_result_clear() */
+    bool complete;    /* false: stopped before all was tried */
+    bool too_costly;  /* attempts were left out because of their cost */
+    bool continued;   /* from the earlier result in the same folder */
+    RunResult run;    /* the smallest run, with the original's isolation */
+    char *plan;       /* its plan; free it with shrink_result_clear() */
+    GHashTable *ties; /* ties_words() by the number of a line; or NULL */
 } ShrinkResult;
 
 /* SHRINK_DIFFERENT: the run of the folder does not fail as before. */

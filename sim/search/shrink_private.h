@@ -77,5 +77,7 @@ int shrink_try(Shrink *shrink, void *offer, unsigned count, TrialsMake make);
  * or nodes. Return true if one does. */
 bool shrink_seeds_shorter(Shrink *shrink);
 bool shrink_seeds_fewer(Shrink *shrink);
+/* Ties the faults in the folder of the result (ties.h). */
+void shrink_ties(Shrink *shrink);
 
 #endif

@@ -156,21 +156,24 @@ add_file(ComposeService *service, const char *key, const YamlNode *place,
 /* Returns true for a JUnit file, a run or sweep folder, and with @outer for a
  * folder that has nothing but such folders. */
 static bool
-is_result(Compose *compose, const char *path, bool outer)
+is_result(const char *path, bool outer)
 {
-    static const char *const signs[] = {"results.sqlite", "host_files.txt"};
+    static const char *const signs[] = {"results.sqlite", "host_files.txt",
+                                        "retest.json"};
     g_autoptr(GDir) entries = outer ? g_dir_open(path, 0, NULL) : NULL;
     g_autofree char *text = NULL;
     const char *name = entries != NULL ? g_dir_read_name(entries) : NULL;
     bool found = name != NULL;
 
     for (; found && name != NULL; name = g_dir_read_name(entries)) {
-        found =
-            is_result(compose, compose_tree_path(compose, path, name), false);
+        g_autofree char *inner = g_build_filename(path, name, NULL);
+
+        found = is_result(inner, false);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
-        found |= g_file_test(compose_tree_path(compose, path, signs[i]),
-                             G_FILE_TEST_EXISTS);
+        g_autofree char *sign = g_build_filename(path, signs[i], NULL);
+
+        found |= g_file_test(sign, G_FILE_TEST_EXISTS);
     }
     return found ||
            (outer && g_str_has_suffix(path, ".xml") &&
@@ -179,17 +182,15 @@ is_result(Compose *compose, const char *path, bool outer)
             strstr(text, "?>\n<testsuites>\n<testsuite name=") != NULL);
 }
 
-/* Returns true if @path may change while Seedbed runs in its folder, and no
- * service needs it: Git's folder, known failures, or results of Seedbed. */
-static bool
-is_left_out(Compose *compose, const char *folder, const char *name)
+bool
+compose_mounts_leaves_out(const char *folder, const char *name)
 {
-    const char *path = compose_tree_path(compose, folder, name);
+    g_autofree char *path = g_build_filename(folder, name, NULL);
     bool found = g_regex_match_simple("^(\\.git|out|seedbed-known\\.ya?ml)$",
                                       name, G_REGEX_RAW, 0);
     struct stat file, output;
 
-    found = found || is_result(compose, path, true);
+    found = found || is_result(path, true);
     for (int fd = 1; fd <= 2 && stat(path, &file) == 0; fd++) {
         found |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
                  output.st_ino == file.st_ino;
@@ -236,7 +237,7 @@ add_tree(ComposeService *service, const YamlNode *mounts, const YamlNode *mount,
     for (const GSList *at = names; at != NULL; at = at->next) {
         const char *inner = target_of(compose, at->data, target);
 
-        if (!is_left_out(compose, whole, at->data) &&
+        if (!compose_mounts_leaves_out(whole, at->data) &&
             compose_tree_named(mounts, inner) == NULL) {
             add_tree(service, mounts, mount, inner,
                      compose_tree_path(compose, source, at->data));

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each occasion of a run at which a fault could have had its point: before and
+ * after requests and system calls, and after printed lines. */
+#ifndef SEEDBED_WORLD_PLACES_H
+#define SEEDBED_WORLD_PLACES_H
+
+#include "sim/engine/world.h"
+
+#define WORLD_PLACES_MAX   500000u
+#define WORLD_PLACES_LINES 24u
+
+typedef struct WorldPlace {
+    SimTime at;        /* a time of the plan; of a system call, its end */
+    NodeId host, peer; /* `peer` gets the request; otherwise it is 0 */
+    bool before;
+    /* Tells the requests that do work from equal ones that only poll. */
+    uint8_t variant;
+    char point[168];
+} WorldPlace;
+
+/* A line of the plan that had a target, and was no order. */
+typedef struct WorldStrike {
+    unsigned number;
+    SimTime at;
+    NodeId reached_by; /* 0 without a point */
+    NodeId only;       /* its single target, or 0 */
+    uint64_t targets;  /* has bit id % 64 for each */
+} WorldStrike;
+
+/* Plain data. */
+typedef struct WorldPlaces {
+    unsigned strike_count; /* also of those that do not fit */
+    WorldStrike strikes[WORLD_PLACES_LINES];
+    unsigned count;
+    WorldPlace items[WORLD_PLACES_MAX]; /* the first ones, by time */
+} WorldPlaces;
+
+/* Notes that @host has passed @point at @at, a time of the run. */
+void world_places_note(World *world, SimTime at, NodeId host,
+                       const char *point);
+/* Call it once, after a run that lists points and reads requests. */
+void world_places_take(World *world, WorldPlaces *places);
+
+#endif
