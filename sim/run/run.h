@@ -88,7 +88,8 @@ typedef struct RunTail {
 typedef struct RunStops {
     SimTime base;     /* a snapshot stays here */
     SimTime snapshot; /* another one moves forward to this time */
-    SimTime end;      /* the run is cut before the events of this time */
+    SimTime close; /* a third one, which lasts while `snapshot` is the same */
+    SimTime end;   /* the run is cut before the events of this time */
     uint64_t note[6]; /* for the visit */
 } RunStops;
 

@@ -134,6 +134,17 @@ plan_time(const RunHere *here)
     return world_plan_time(engine_world(here->engine), here->now);
 }
 
+/* Returns true if a snapshot at @now, taken for @own, is of use for @next. */
+static bool
+is_before_stops(SimTime now, const RunStops *own, const RunStops *next)
+{
+    g_assert(next->base <= next->snapshot && next->snapshot <= next->close);
+    if (own->snapshot != 0 && now > own->snapshot) {
+        return own->snapshot == next->snapshot && now <= next->close;
+    }
+    return next->snapshot == 0 || now <= next->snapshot;
+}
+
 /* Returns true if the run of @next has the past of the paused one. */
 static bool
 has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
@@ -142,7 +153,8 @@ has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
     unsigned count = run_slot_lines_before(own, plan_time(here));
 
     return next->key == own->key &&
-           (next->options.stops.snapshot ?: SIM_NEVER) >= here->now &&
+           is_before_stops(here->now, &own->options.stops,
+                           &next->options.stops) &&
            (here->shares || next->options.seed == own->options.seed) &&
            (next->mutation == own->mutation ||
             MIN(next->options.mutation_at, own->options.mutation_at) >=
@@ -160,7 +172,8 @@ moves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
     const RunStops *stops = &next->options.stops;
 
     if (stops->snapshot != 0) {
-        return here->now != stops->base && here->now < stops->snapshot;
+        return here->now != stops->base && here->now != stops->snapshot &&
+               here->now < stops->close;
     }
     return self->depth == MAILBOX_SNAPSHOTS_MAX &&
            next->pause > plan_time(here) && next->pause != SIM_NEVER;
@@ -279,9 +292,12 @@ advance(const Branch *self, RunHere *here)
     const RunStops *stops = &request->options.stops;
 
     if (stops->snapshot != 0) {
-        return run_engine_advance(
-            here, here->now < stops->base ? stops->base : stops->snapshot,
-            false);
+        return run_engine_advance(here,
+                                  here->now < stops->base ? stops->base
+                                  : here->now < stops->snapshot
+                                      ? stops->snapshot
+                                      : stops->close,
+                                  false);
     }
     return (request->options.mutation_at != 0 ? run_engine_advance
                                               : run_engine_advance_in_plan)(
@@ -305,7 +321,7 @@ drive(RunBody *work, RunHere *here)
         }
         if (keep(self, here, bytes)) {
             take_over(self, here);
-        } else if (here->now >= self->options.stops.snapshot) {
+        } else if (here->now >= self->options.stops.close) {
             break;
         }
     }

@@ -26,7 +26,8 @@ tables="SELECT format(CASE WHEN pg_relation_size(c.oid) < 200000
         ELSE 'concat(%L, coalesce(%I::text, ''NULL''))' END, attname || '=', attname), ',' ORDER BY attnum)
     FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped), ''''''), c.oid::regclass)
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-WHERE CASE WHEN c.oid >= 16384 AND relkind IN ('r', 'm') AND relpersistence <> 't' THEN pg_relation_size(c.oid) > 0
+WHERE CASE WHEN c.oid >= 12000 AND nspname NOT IN ('pg_catalog', 'information_schema')
+  AND relkind IN ('r', 'm') AND relpersistence <> 't' THEN pg_relation_size(c.oid) > 0
   AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype = 'e') END"
 exec "$client" -XqAtw -d postgres -v ON_ERROR_STOP=1 -v main="$main" \
     -v read="BEGIN ISOLATION LEVEL REPEATABLE READ; $tables \\gexec \\\\ COMMIT;" <<'END'

@@ -40,13 +40,14 @@ forget_looks(Trial *self)
     g_clear_pointer(&self->symptom.tables, json_node_unref);
 }
 
-/* Returns an outcome, or NULL if there is a symptom. */
+/* Returns an outcome, or NULL if there is a symptom. The state before must be exact only if it is a right result. */
 static const char *
 look(Trial *self, TryDepth depth)
 {
     const TryMoment *moment = self->try->moment;
-    g_autoptr(JsonNode) before = try_runs_without(self->runs, self->try, depth,
-                                                  moment->before, &self->error);
+    g_autoptr(JsonNode) before = try_runs_without(
+        self->runs, self->try, self->symptom.admitted ? depth : TRY_QUICK,
+        moment->before, &self->error);
 
     forget_looks(self);
     if (before == NULL ||
@@ -118,30 +119,44 @@ is_proved(const Trial *self, JsonNode *whole)
             !says.status);
 }
 
+/* Returns the outcome that the same symptom had before, or NULL. */
 static const char *
-judge_service(Trial *self, JsonObject *memory)
+recall(Trial *self, JsonObject *memory)
 {
-    const char *outcome = look(self, TRY_QUICK) ?: look(self, TRY_PATIENT);
     const TrySymptom *symptom = &self->symptom;
-    g_autoptr(JsonNode) whole = NULL;
+    JsonNode *answer = json_read_member(self->with, "answer");
+    const char *outcome;
 
-    if (outcome != NULL) {
-        return outcome;
-    }
-    self->duration = (SimTime)json_read_number(self->with, "lasted");
     g_snprintf(
-        self->memo, sizeof self->memo, "%s\n%d %u %d %s %" PRIx64,
+        self->memo, sizeof self->memo, "%s\n%d %u %d %s %" PRId64,
         symptom->kind, symptom->rank, symptom->proof, self->duration > 0,
         symptom->proof == TRY_PROOF_FAILURE ? "" : self->try->moment->cause,
-        symptom->proof != TRY_PROOF_SILENT
-            ? 0
-            : (uint64_t)json_read_number(json_read_member(self->with, "answer"),
-                                         "shape"));
+        symptom->proof == TRY_PROOF_SILENT ? json_read_number(answer, "shape")
+                                           : 0);
     outcome =
         json_object_get_string_member_with_default(memory, self->memo, NULL);
     self->remembered = outcome != NULL;
-    if (outcome != NULL || symptom->proof == TRY_PROOF_NONE) {
-        return outcome ?: "suspect";
+    return outcome;
+}
+
+static const char *
+judge_service(Trial *self, JsonObject *memory)
+{
+    const TrySymptom *symptom = &self->symptom;
+    g_autoptr(JsonNode) whole = NULL;
+
+    for (TryDepth depth = TRY_QUICK; depth <= TRY_PATIENT; depth++) {
+        const char *outcome;
+
+        self->memo[0] = '\0';
+        outcome = look(self, depth) ?: recall(self, memory);
+        if (outcome != NULL) {
+            return outcome;
+        }
+    }
+    self->duration = (SimTime)json_read_number(self->with, "lasted");
+    if (symptom->proof == TRY_PROOF_NONE) {
+        return "suspect";
     }
     whole = run_on(self);
     return whole == NULL            ? "error"

@@ -32,7 +32,7 @@ typedef struct Watch {
     JsonObject *exits; /* a service -> how it has ended */
     SimTime now;
     unsigned later_at, later_count; /* the next exchange; those of the tests */
-    bool tests_ended;
+    bool tests_ended, handled;
 } Watch;
 
 static const char *
@@ -144,9 +144,32 @@ is_back(const Watch *self)
     return struck == NULL;
 }
 
+/* Returns true if later answers can only show whether the caller is back: it has reported the fault, or has repeated a request that never arrived. */
+static bool
+is_handled(const Watch *self)
+{
+    const Exchange *struck = self->struck;
+
+    if (struck == NULL || (self->asked != NULL && !has_worked(self->asked))) {
+        return struck != NULL;
+    }
+    for (unsigned i = struck->number;
+         struck->fault_before && i < self->all->len; i++) {
+        const Exchange *one = self->all->pdata[i];
+
+        if (has_worked(one) && one->hash == struck->hash) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 has_seen_enough(Watch *self)
 {
+    if (self->handled && is_back(self)) {
+        return true;
+    }
     for (; self->later_at < self->all->len; self->later_at++) {
         const Exchange *one = self->all->pdata[self->later_at];
 
@@ -250,6 +273,7 @@ add_later(Watch *self)
 {
     unsigned first = self->later_at = self->all->len;
 
+    self->handled = is_handled(self);
     world_visit_hold_clients(self->world, false);
     watch(self, world_visit_now(self->world) + 2 * time_to_settle(self),
           has_seen_enough);

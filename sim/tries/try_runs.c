@@ -174,6 +174,16 @@ until_of(const TryRuns *runs, SimTime at)
     return at + (at == runs->baseline.virtual_ns ? WORLD_REQUESTS_LATE : 0);
 }
 
+static RunStops
+stops_of(const TryRuns *runs, const Try *try, SimTime end)
+{
+    SimTime before = try->moment->before;
+    SimTime close = MIN(try->request->moments[0].at ?: try->moment->at,
+                        MIN(end ?: SIM_NEVER, runs->baseline.virtual_ns));
+
+    return (RunStops){runs->base, before, MAX(before, close), .end = end};
+}
+
 JsonNode *
 try_runs_with(TryRuns *runs, const Try *try, TryDepth depth, SimTime duration,
               GError **error)
@@ -190,8 +200,7 @@ try_runs_with(TryRuns *runs, const Try *try, TryDepth depth, SimTime duration,
                     until_of(runs, moment->after)};
 
     return look_at(runs, plan,
-                   (RunStops){runs->base, moment->before,
-                              .end = depth == TRY_WHOLE ? 0 : moment->struck},
+                   stops_of(runs, try, depth == TRY_WHOLE ? 0 : moment->struck),
                    &look, error);
 }
 
@@ -202,9 +211,7 @@ try_runs_without(TryRuns *runs, const Try *try, TryDepth depth, SimTime at,
     TryLook look = {depth, depth != TRY_QUICK ? try->moment->from : 0,
                     TRY_REQUESTS_NONE, .until = until_of(runs, at)};
 
-    return look_at(runs, "",
-                   (RunStops){runs->base, try->moment->before, .end = at},
-                   &look, error);
+    return look_at(runs, "", stops_of(runs, try, at), &look, error);
 }
 
 bool

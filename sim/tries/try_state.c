@@ -325,8 +325,8 @@ try_state_compare(const TryStates *states, bool failed)
         found.rank = 60 - (int)MAX(json_read_number(done, "doubt"),
                                    json_read_number(undone, "doubt"));
         g_snprintf(found.words, sizeof found.words,
-                   done == undone ? "%s has changed in part"
-                                  : "%s has changed, but not %s",
+                   done == undone ? "leaves only a part of its changes in %s"
+                                  : "takes effect in %s, but not in %s",
                    json_read_text(done, "table"),
                    json_read_text(undone, "table"));
     }
