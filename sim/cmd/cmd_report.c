@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `seedbed report`: writes an HTML page about a run or a sweep. */
+/* `seedbed report`: writes an HTML page about a run, a sweep or a test. */
 #include <stdio.h>
 
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
+#include "sim/findings/page/findings_page.h"
 #include "sim/report/report.h"
 #include "sim/run/run_folder.h"
 #include "sim/sweep/database/results.h"
@@ -68,8 +69,18 @@ static int
 report_sweep(const char *folder, char **metrics, const char *page)
 {
     g_autoptr(GError) error = NULL;
+    g_autoptr(Findings) findings = NULL;
 
-    if (sweep_report_write(folder, metrics, page, &error)) {
+    if (!findings_are_in(folder)) {
+        (void)sweep_report_write(folder, metrics, page, &error);
+    } else if (metrics != NULL) {
+        command_complain(VERB, "--metric: found a test in %s, expected a sweep",
+                         folder);
+        return RUN_BAD_ARGUMENTS;
+    } else if ((findings = findings_read(folder, NULL, &error)) != NULL) {
+        (void)findings_page_write_to(page, findings, &error);
+    }
+    if (error == NULL) {
         return 0;
     }
     command_complain(VERB, "%s", error->message);
@@ -87,10 +98,11 @@ report_run(const char *path)
     g_autoptr(RunFolder) folder = run_folder_load(path, NULL, NULL);
     g_autoptr(GPtrArray) warnings = warnings_about(folder);
     g_autofree char *replay = shell_word_replay_anywhere(path);
+    g_autofree char *finding = findings_page_of_run(path);
     g_autoptr(GError) error = NULL;
 
     if (report_write_warned(path, replay, (const char *const *)warnings->pdata,
-                            &error)) {
+                            finding, &error)) {
         return 0;
     }
     command_complain(VERB, "%s", error->message);

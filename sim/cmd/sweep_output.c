@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/cmd/command.h"
-#include "sim/findings/findings.h"
+#include "sim/findings/page/findings_page.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/arguments.h"
 #include "sim/util/whole_file.h"
@@ -154,7 +154,8 @@ write_test(const SweepOutput *output, const char *out,
     g_autofree char *json = findings ? findings_json(findings) : NULL;
     g_autofree char *junit = findings ? findings_junit(findings) : NULL;
     bool good = findings != NULL &&
-                write_files(output, findings->sweep, json, junit, error);
+                write_files(output, findings->sweep, json, junit, error) &&
+                findings_page_write(out, findings, error);
 
     if (findings != NULL && output->json) {
         puts(json);

@@ -28,7 +28,7 @@
 /* A larger picture is not put into the page. */
 #define PICTURE_MAX ((size_t)8 * 1024 * 1024)
 
-static void put_head(GString *out, const ReportData *data);
+static void put_head(GString *out, const ReportData *data, const char *first);
 static void put_explanation(GString *out, const ReportData *data);
 static void put_refusals(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data,
@@ -60,12 +60,13 @@ bool
 report_write(const char *folder, const char *replay, GError **error)
 {
     return report_write_warned(folder, replay, (const char *const[]){NULL},
-                               error);
+                               NULL, error);
 }
 
 bool
 report_write_warned(const char *folder, const char *replay,
-                    const char *const *warnings, GError **error)
+                    const char *const *warnings, const char *first,
+                    GError **error)
 {
     g_autofree char *path = g_build_filename(folder, REPORT_FILE, NULL);
     g_autofree char *missing = NULL;
@@ -99,7 +100,7 @@ report_write_warned(const char *folder, const char *replay,
     }
     out = g_string_new(NULL);
     log = report_log_load(folder, data);
-    put_head(out, data);
+    put_head(out, data, first ?: "");
     put_failures(out, data, log);
     if (data->crash != NULL) {
         g_string_append(out, "<pre class=\"death\">");
@@ -153,7 +154,7 @@ draw_missing(const char *folder, char **missing, GError **error)
 }
 
 static void
-put_head(GString *out, const ReportData *data)
+put_head(GString *out, const ReportData *data, const char *first)
 {
     const char *verdict = report_json_text(data->run, "verdict", "");
     bool pass = strcmp(verdict, "pass") == 0;
@@ -178,8 +179,8 @@ put_head(GString *out, const ReportData *data)
                          "id=\"arrow\" viewBox=\"0 0 8 8\" refX=\"7\" "
                          "refY=\"4\" markerWidth=\"7\" markerHeight=\"7\" "
                          "orient=\"auto\"><path d=\"M0 0.8L8 4L0 7.2z\" "
-                         "fill=\"context-stroke\"/></marker></defs></svg>\n"
-                         "<header><p class=\"kicker\">");
+                         "fill=\"context-stroke\"/></marker></defs></svg>\n");
+    g_string_append_printf(out, "%s<header><p class=\"kicker\">", first);
     html_text(out, data->title);
     g_string_append(out, "</p>\n<h1>");
     put_headline(out, data);
@@ -646,6 +647,20 @@ is_picture(const ReportData *data, const char *name)
         }
     }
     return false;
+}
+
+void
+report_begin_static(GString *out, const char *title)
+{
+    g_string_append(
+        out, "<!doctype html>\n<html lang=\"en\">\n<head>\n"
+             "<meta charset=\"utf-8\">\n<meta name=\"viewport\" "
+             "content=\"width=device-width, initial-scale=1\">\n"
+             "<meta http-equiv=\"Content-Security-Policy\" content=\""
+             "default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n"
+             "<title>");
+    html_text(out, title);
+    g_string_append(out, "</title>\n<style>" REPORT_ASSETS_STYLE "</style>\n");
 }
 
 void

@@ -28,9 +28,12 @@ GQuark report_error_quark(void);
  * returns false and one line in @error. */
 bool report_write(const char *folder, const char *replay, GError **error);
 /* Does the same, and shows the sentences @warnings below the command. The list
- * ends with NULL. */
+ * ends with NULL. The page begins with the HTML @first, which may be NULL. */
 bool report_write_warned(const char *folder, const char *replay,
-                         const char *const *warnings, GError **error);
+                         const char *const *warnings, const char *first,
+                         GError **error);
+/* Begins a page without scripts, and leaves its head open. */
+void report_begin_static(GString *out, const char *title);
 /* Appends the SVG file @name of @folder to a page, as an image that cannot
  * affect the page. Leaves out a file that is unreadable or huge. */
 void report_picture(GString *out, const char *folder, const char *name);

@@ -55,7 +55,6 @@ libsim_a_SOURCES += %D%/report/sweep_report_tables.c
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
 
-%D%/report/sweep_report.$(OBJEXT): sim/report/report_assets.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/database/results

@@ -238,6 +238,7 @@ add_exchange(const Watch *self, const Exchange *one)
                      one->fault != FAULT_NONE ? fault_kind_name(one->fault)
                                               : "");
     json_text_number(json, "fault_before", one->fault_before);
+    json_text_number(json, "once", (uint32_t)one->once);
     json_builder_end_object(json);
 }
 

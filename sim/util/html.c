@@ -41,6 +41,19 @@ html_printf(GString *out, const char *format, ...)
 }
 
 void
+html_markup(GString *out, const char *format, ...)
+{
+    g_autofree char *text = NULL, *valid = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_markup_vprintf_escaped(format, arguments);
+    va_end(arguments);
+    valid = g_utf8_make_valid(text, -1);
+    g_string_append(out, valid);
+}
+
+void
 html_time(GString *out, uint64_t ns, bool exact)
 {
     if (exact) {

@@ -14,6 +14,9 @@ void html_text(GString *out, const char *text);
 void html_text_size(GString *out, const char *text, size_t size);
 /* Appends the formatted text, escaped as a whole. */
 void html_printf(GString *out, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* Appends @format, which is markup, with its arguments escaped. GLib does not
+ * support "*" as a width or precision here. */
+void html_markup(GString *out, const char *format, ...) G_GNUC_PRINTF(2, 3);
 /* Appends "5.234 s". With @exact, it has all nine decimals. */
 void html_time(GString *out, uint64_t ns, bool exact);
 /* Appends "12,345". */

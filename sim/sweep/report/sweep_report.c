@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "sim/report/report.h"
-#include "sim/report/report_assets.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/report/sweep_report_private.h"
@@ -112,17 +111,10 @@ put_head(const SweepReport *report)
     unsigned variants = summary->options->variant_count;
     uint64_t runs = sweep_summary_runs(summary);
     GString *out = report->out;
+    g_autofree char *name = g_strconcat("Sweep of ", summary->scenario, NULL);
 
-    g_string_append(
-        out, "<!doctype html>\n<html lang=\"en\">\n<head>\n"
-             "<meta charset=\"utf-8\">\n<meta name=\"viewport\" "
-             "content=\"width=device-width, initial-scale=1\">\n"
-             "<meta http-equiv=\"Content-Security-Policy\" content=\""
-             "default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n"
-             "<title>");
-    html_printf(out, "Sweep of %s", summary->scenario);
-    g_string_append(out, "</title>\n<style>" REPORT_ASSETS_STYLE "</style>\n"
-                         "</head>\n<body class=\"sweep\">\n"
+    report_begin_static(out, name);
+    g_string_append(out, "</head>\n<body class=\"sweep\">\n"
                          "<header><p class=\"kicker\">");
     html_printf(out, "Seedbed, sweep of %s, begun %s", summary->scenario,
                 merge_part_value(report->part, "begun"));

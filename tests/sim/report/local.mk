@@ -2,10 +2,12 @@
 UNIT_TESTS += %D%/test_report_event
 SHELL_TESTS += %D%/test_charts.sh
 SHELL_TESTS += %D%/test_explanation.sh
+SHELL_TESTS += %D%/test_findings_browser.sh
 SHELL_TESTS += %D%/test_plot.sh
 SHELL_TESTS += %D%/test_report.sh
 SHELL_TESTS += %D%/test_report_browser.sh
 SHELL_TESTS += %D%/test_report_log.sh
 SHELL_TESTS += %D%/test_report_script.sh
 SHELL_TESTS += %D%/test_task_pictures.sh
+EXTRA_DIST += %D%/browse_findings.js %D%/make_findings.js
 EXTRA_DIST += %D%/browse_report.js %D%/till.yaml

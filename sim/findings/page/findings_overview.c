@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each request of the tests has a table of its own. Long ones are closed. */
+#include "sim/findings/page/findings_overview.h"
+
+#include "sim/sweep/database/results_private.h"
+#include "sim/util/html.h"
+
+#define OPEN_ROWS 150
+
+static const char *const faults[][2] = {
+    {"lost-request",
+     "The connection is reset before the service gets the request."},
+    {"lost-answer",
+     "The service acts, but the caller gets a reset instead of the answer."},
+    {"closed", "The service acts, but the connection is closed gracefully "
+               "before the answer."},
+    {"outage", "For a while, the caller's connections to the service are "
+               "reset, and new ones are refused."},
+    {"503", "The service does not get the request, and the caller gets the "
+            "status 503."},
+    {"silence",
+     "The service acts, but the caller hears nothing for a long time."},
+    {"dead-caller",
+     "The service acts; then the caller is killed and started again."}};
+
+static const char *const signs[FINDINGS_OUTCOME_COUNT][2] = {
+    {"✗", "The number leads to the finding."},
+    {"?", "It may be a bug; the number leads to the finding."},
+    {"✓", "The fault did no harm."},
+    {"○", "The test got an error, and the state is sound."},
+    {"–", "The fault did not strike."},
+    {"!", "Seedbed could not judge the try; point at the sign to see why."}};
+
+const char *
+findings_overview_fault(const char *fault)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++) {
+        if (g_str_equal(fault, faults[i][0])) {
+            return faults[i][1];
+        }
+    }
+    return "";
+}
+
+static void
+put_legend(GString *out, const Findings *findings)
+{
+    g_string_append(out,
+                    "<section id=\"overview\"><h2>Requests and faults</h2><div "
+                    "class=\"halves\"><dl class=\"facts\">");
+    for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++) {
+        html_markup(out, "<dt>%s<dd>%s", faults[i][0], faults[i][1]);
+    }
+    g_string_append(out, "</dl><dl class=\"facts\">");
+    for (unsigned i = 0; i < FINDINGS_OUTCOME_COUNT; i++) {
+        html_markup(out, "<dt>%s %s (%u)<dd>%s", signs[i][0],
+                    findings_outcomes[i], (unsigned)findings->outcomes[i],
+                    signs[i][1]);
+    }
+    g_string_append(out,
+                    "<dt>· not tried<dd>The fault was not planned for this "
+                    "request, or there was no time for it.</dl></div>\n");
+}
+
+static void
+put_cell(GString *out, const Findings *findings, sqlite3_stmt *try)
+{
+    unsigned at = 0;
+
+    while (at < FINDINGS_ERROR &&
+           !g_str_equal(results_column(try, 0), findings_outcomes[at])) {
+        at++;
+    }
+    html_markup(out, "<td class=\"%s\" title=\"%s\">", findings_outcomes[at],
+                results_column(try, *results_column(try, 2) != '\0' ? 2 : 0));
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        const Finding *one = &g_array_index(findings->all, Finding, i);
+
+        if (!one->random && g_str_equal(one->kind, results_column(try, 1))) {
+            html_markup(out, "<a href=\"#f%u\">%s%u</a>", i + 1, signs[at][0],
+                        i + 1);
+            return;
+        }
+    }
+    g_string_append(out, signs[at][0]);
+}
+
+static void
+put_group(GString *out, const Findings *findings, const char *name,
+          sqlite3_stmt *try)
+{
+    g_autoptr(GString) rows = g_string_new(NULL);
+    unsigned count = 0, found = 0, untried = 0;
+
+    for (unsigned i = 0; i < findings->requests->len; i++) {
+        const FindingsRequest *one =
+            &g_array_index(findings->requests, FindingsRequest, i);
+
+        if (!g_str_equal(one->test_request, name)) {
+            continue;
+        }
+        count++;
+        found += one->has_finding;
+        untried += one->struck == 0;
+        html_markup(rows,
+                    "\n<tr><td><p tabindex=\"-1\">%s → %s <code>%s</code></p>",
+                    one->caller, one->service, one->statement);
+        for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
+            sqlite3_bind_int64(try, 1, (int64_t)one->number);
+            sqlite3_bind_text(try, 2, faults[k][0], -1, SQLITE_STATIC);
+            if (sqlite3_step(try) == SQLITE_ROW) {
+                put_cell(rows, findings, try);
+            } else {
+                g_string_append(rows, "<td title=\"not tried\">·");
+            }
+            sqlite3_reset(try);
+        }
+    }
+    html_markup(
+        out,
+        "<details%s><summary>%s <span class=\"note\">%u request%s, %u with "
+        "findings, %u not tried</span></summary><table><tr><th>request",
+        findings->requests->len <= OPEN_ROWS ? " open" : "",
+        *name != '\0' ? name : "Outside the tests' requests", count,
+        count == 1 ? "" : "s", found, untried);
+    for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
+        html_markup(out, "<th title=\"%s\">%s", faults[k][1], faults[k][0]);
+    }
+    g_string_append_printf(out, "%s</table></details>\n", rows->str);
+}
+
+bool
+findings_overview(GString *out, const Findings *findings, Results *results,
+                  GError **error)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    sqlite3_stmt *try =
+        results_prepare(results,
+                        "SELECT outcome, kind, what FROM request_tries WHERE "
+                        "request = ? AND fault = ?",
+                        error);
+
+    put_legend(out, findings);
+    for (unsigned i = 0; try != NULL && i < findings->requests->len; i++) {
+        const char *name =
+            g_array_index(findings->requests, FindingsRequest, i).test_request;
+
+        if (g_hash_table_add(seen, (char *)name)) {
+            put_group(out, findings, name, try);
+        }
+    }
+    g_string_append(out, "</section>\n");
+    return results_end(results, try, error);
+}

@@ -1,0 +1,319 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the verdict, the list of findings, and each finding in full. */
+#include "sim/findings/page/findings_page.h"
+
+#include "sim/findings/page/findings_overview.h"
+#include "sim/findings/page/sequence.h"
+#include "sim/report/report.h"
+#include "sim/report/report_assets.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/tries/tries.h"
+#include "sim/util/html.h"
+#include "sim/util/shell_word.h"
+#include "sim/util/whole_file.h"
+
+#define FOLDED_ROWS 5000u /* of all diagrams on a page */
+#define STYLE       "<style>" REPORT_ASSETS_FINDINGS "</style>\n"
+/* The arguments for "%u word%s". */
+#define COUNT(number) (unsigned)(number), (number) == 1 ? "" : "s"
+
+static JsonNode *
+item(JsonNode *object, const char *name, unsigned index)
+{
+    return json_read_item(json_read_member(object, name), index);
+}
+
+static void
+put_rows(GString *out, JsonNode *table, bool with)
+{
+    g_auto(GStrv) rows =
+        json_read_texts(table, with ? "with_rows" : "without_rows");
+    g_auto(GStrv) others =
+        json_read_texts(table, with ? "without_rows" : "with_rows");
+
+    html_markup(
+        out,
+        "<div><p class=\"note\">%s the fault: %u → <b>%u row%s</b></p><pre>%s",
+        with ? "With" : "Without", (unsigned)json_read_number(table, "before"),
+        COUNT(json_read_number(table, with ? "with" : "without")),
+        rows[0] == NULL ? "no change" : "");
+    for (char **row = rows; *row != NULL; row++) {
+        html_markup(out,
+                    g_strv_contains((const char **)others, *row)
+                        ? "%s\n"
+                        : "<mark>%s</mark>\n",
+                    *row);
+    }
+    g_string_append(out, "</pre></div>");
+}
+
+static void
+put_lines(GString *out, JsonNode *side, double fault_ns)
+{
+    JsonNode *line;
+
+    html_markup(
+        out, "<details open><summary>Output after the fault</summary><pre>%s",
+        item(side, "lines", 0) ? "" : "nothing");
+    for (unsigned i = 0; (line = item(side, "lines", i)) != NULL; i++) {
+        html_markup(out, "<span>%+.3f s %s</span> %s\n",
+                    ((double)json_read_number(line, "at_ns") - fault_ns) / 1e9,
+                    json_read_text(line, "host"), json_read_text(line, "text"));
+    }
+    g_string_append(out, "</pre></details>\n");
+}
+
+/* Shows the first of the tests' later requests that gets another answer. */
+static void
+put_later(GString *out, JsonNode *without, JsonNode *with)
+{
+    for (unsigned i = 0; item(with, "later", i) != NULL; i++) {
+        JsonNode *pair[] = {item(without, "later", i), item(with, "later", i)};
+        const char *name = json_read_text(pair[1], "name");
+
+        if (!sequence_is(pair[0], "name", name)) {
+            return;
+        }
+        if (sequence_differ(pair[0], pair[1], "status") ||
+            sequence_differ(pair[0], pair[1], "content")) {
+            html_markup(out,
+                        "<details class=\"later\" open><summary>Later, %s gets "
+                        "another answer</summary><div class=\"halves\">",
+                        name);
+            for (unsigned k = 0; k < 2; k++) {
+                html_markup(out, "<pre><span>%s the fault:</span> ",
+                            k ? "With" : "Without");
+                sequence_words(out, pair[k], pair[!k], "status");
+                sequence_words(out, pair[k], pair[!k], "content");
+                g_string_append(out, "</pre>");
+            }
+            g_string_append(out, "</div></details>\n");
+            return;
+        }
+    }
+}
+
+static void
+put_detail(GString *out, JsonNode *detail, unsigned folded_max)
+{
+    const char *fault = json_read_text(detail, "fault");
+    JsonNode *with = json_read_member(detail, "with"), *one;
+
+    html_markup(out,
+                "<p class=\"note\">The fault <b>%s</b>: %s Click a cut text to "
+                "see all of it.</p>\n",
+                fault, findings_overview_fault(fault));
+    sequence_draw(out, detail, folded_max);
+    put_later(out, json_read_member(detail, "without"), with);
+    for (unsigned i = 0; (one = item(detail, "tables", i)) != NULL; i++) {
+        html_markup(out,
+                    "<details class=\"rows\"%s><summary>%s: %s</summary><div "
+                    "class=\"halves\">",
+                    sequence_is(one, "verdict", "done") ? "" : " open",
+                    json_read_text(one, "table"),
+                    sequence_is(one, "verdict", "done")
+                        ? "changed as without the fault"
+                    : sequence_is(one, "verdict", "undone") ? "not changed"
+                    : sequence_is(one, "verdict", "other")
+                        ? "changed in another way"
+                        : json_read_text(one, "verdict"));
+        put_rows(out, one, false);
+        put_rows(out, one, true);
+        g_string_append(out, "</div></details>\n");
+    }
+    for (unsigned i = 0; (one = item(detail, "tests", i)) != NULL; i++) {
+        html_markup(out,
+                    "<details%s><summary>Test failed: "
+                    "%s</summary><pre>%s</pre></details>\n",
+                    i == 0 ? " open" : "", json_read_text(one, "name"),
+                    json_read_text(one, "message"));
+    }
+    put_lines(out, with, (double)json_read_number(detail, "at_ns"));
+}
+
+static void
+put_badge(GString *out, const Finding *one)
+{
+    html_markup(out, "<span class=\"verdict %s\">%s</span>",
+                one->known != NULL ? "known" : findings_outcomes[one->level],
+                one->known != NULL           ? "KNOWN"
+                : one->level == FINDINGS_BUG ? "BUG"
+                                             : "SUSPECT");
+}
+
+/* Leaves the section open. The finding is one of @count; @number may be 0. */
+static void
+begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
+{
+    html_markup(out, "<section class=\"finding long\" id=\"f%u\"><h2>%.0u ",
+                number, number);
+    put_badge(out, one);
+    html_markup(out, "%s</h2><p>%s</p>\n", one->what, one->cause);
+    if (one->known != NULL) {
+        html_markup(out, "<p>Accepted: %s</p>\n", one->known->reason);
+    }
+    if (json_read_member(one->detail, "with") != NULL) {
+        put_detail(out, one->detail, FOLDED_ROWS / count);
+    }
+}
+
+static void
+end_finding(GString *out, const Finding *one)
+{
+    static const char *const verbs[] = {"replay", "retest"};
+
+    for (unsigned i = 0; one->path != NULL && i < G_N_ELEMENTS(verbs); i++) {
+        g_autofree char *command = shell_word_command(verbs[i], one->path);
+
+        html_markup(out, "<div class=\"command\"><code>%s</code></div>\n",
+                    command);
+    }
+    html_markup(out,
+                "<p class=\"note\">Kind: <code>%s</code>%s</p></section>\n",
+                one->kind, one->path != NULL ? "" : ". It has no run folder.");
+}
+
+static bool
+put_places(GString *out, const Finding *one, Results *results, GError **error)
+{
+    sqlite3_stmt *row = results_prepare(
+        results,
+        "SELECT test_request, caller, service, statement, group_concat(fault, "
+        "', ') FROM request_tries JOIN requests USING(request) WHERE kind = ? "
+        "GROUP BY request ORDER BY request",
+        error);
+
+    html_markup(out,
+                "<details class=\"places\"><summary>All %u tries of this "
+                "kind</summary><ul>",
+                (unsigned)one->tries);
+    sqlite3_bind_text(row, 1, one->kind, -1, SQLITE_STATIC);
+    while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
+        html_markup(out, "<li><b>%s</b> %s → %s <code>%s</code> (%s)\n",
+                    results_column(row, 0), results_column(row, 1),
+                    results_column(row, 2), results_column(row, 3),
+                    results_column(row, 4));
+    }
+    g_string_append(out, "</ul></details>\n");
+    return results_end(results, row, error);
+}
+
+static void
+put_head(GString *out, const Findings *findings)
+{
+    static const char *const badges[][2] = {{"pass", "✓ PASS"},
+                                            {"violated", "✗ VIOLATED"},
+                                            {"unknown", "? UNKNOWN"}};
+    g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
+    g_autofree char *title =
+        g_strdup_printf("%s: %u bug%s, %u suspect%s", findings->sweep->scenario,
+                        COUNT(findings->bugs), COUNT(findings->suspects));
+
+    g_assert((unsigned)findings->verdict < G_N_ELEMENTS(badges));
+    report_begin_static(out, title);
+    g_string_append(out, STYLE "</head>\n<body>\n");
+    html_markup(out,
+                "<header><p class=\"kicker\">%s</p><h1>%s</h1>\n<p><span "
+                "class=\"verdict %s\">%s</span>",
+                findings->part->options.command, title,
+                badges[findings->verdict][0], badges[findings->verdict][1]);
+    if (json_read_number(findings->baseline, "passed") > 0) {
+        html_markup(out, "%u test%s passed without faults. ",
+                    COUNT(json_read_number(findings->baseline, "passed")));
+    }
+    html_markup(
+        out,
+        "Tried <a href=\"#overview\">%u fault%s at %u of %u request%s</a>, and "
+        "%u seed%s with random faults. %u planned fault%s left.</p></header>\n",
+        COUNT(findings->struck), (unsigned)findings->reached,
+        COUNT(findings->requests->len),
+        COUNT(sweep_summary_runs(findings->sweep)), COUNT(findings->left));
+    if (findings->unknown != NULL) {
+        html_markup(out, "<p class=\"warning\">Unknown: %s</p>\n",
+                    findings->unknown);
+    }
+    if (findings->error != NULL) {
+        html_markup(out, "<p class=\"warning\">%u fault%s not judged: %s</p>\n",
+                    COUNT(findings->outcomes[FINDINGS_ERROR]), findings->error);
+    }
+    for (char **name = unread; *name != NULL; name++) {
+        html_markup(
+            out, "<p class=\"warning\">The state of %s was not read: %s</p>\n",
+            *name,
+            json_read_text(json_read_member(findings->baseline, "unread"),
+                           *name));
+    }
+}
+
+bool
+findings_page_write_to(const char *path, const Findings *findings,
+                       GError **error)
+{
+    const Finding *all = (const void *)findings->all->data;
+    Results *results = merge_part_open(findings->part, error);
+    g_autoptr(GString) out = g_string_new(NULL);
+    bool good = results != NULL;
+
+    put_head(out, findings);
+    g_string_append(out, "<ol id=\"findings\">");
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        g_string_append(out, "<li>");
+        put_badge(out, &all[i]);
+        html_markup(
+            out,
+            "<a href=\"#f%u\">%s</a><p class=\"note\">%s; seen %u time%s</p>\n",
+            i + 1, all[i].what, all[i].cause, COUNT(all[i].tries));
+    }
+    g_string_append(out, "</ol>\n");
+    for (unsigned i = 0; good && i < findings->all->len; i++) {
+        begin_finding(out, &all[i], i + 1, findings->all->len);
+        good = all[i].random || all[i].tries < 2 ||
+               put_places(out, &all[i], results, error);
+        if (all[i].detail == NULL && all[i].folder != NULL) {
+            html_markup(out,
+                        "<p><a href=\"%s/" REPORT_FILE
+                        "\">The page about this run</a></p>\n",
+                        all[i].folder);
+        }
+        end_finding(out, &all[i]);
+    }
+    good = good && findings_overview(out, findings, results, error);
+    results_close(results);
+    g_string_append(out, "</body>\n</html>\n");
+    return good && whole_file_write(path, out->str, out->len, error);
+}
+
+bool
+findings_page_write(const char *folder, const Findings *findings,
+                    GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, REPORT_FILE, NULL);
+
+    return findings_page_write_to(path, findings, error);
+}
+
+char *
+findings_page_of_run(const char *folder)
+{
+    g_autofree char *path = g_build_filename(folder, TRIES_FINDING_FILE, NULL);
+    g_autofree char *text = NULL;
+    g_autoptr(JsonNode) detail = g_file_get_contents(path, &text, NULL, NULL)
+                                     ? json_read_parse(text)
+                                     : NULL;
+    Finding one = {sequence_is(detail, "level", "bug") ? FINDINGS_BUG
+                                                       : FINDINGS_SUSPECT,
+                   json_read_text(detail, "kind"),
+                   json_read_text(detail, "what"),
+                   json_read_text(detail, "cause"),
+                   .path = folder,
+                   .detail = detail};
+    GString *out;
+
+    if (one.what[0] == '\0') {
+        return NULL;
+    }
+    out = g_string_new(STYLE);
+    begin_finding(out, &one, 0, 1);
+    end_finding(out, &one);
+    return g_string_free(out, FALSE);
+}
