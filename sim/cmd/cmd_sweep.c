@@ -385,6 +385,7 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     }
     sweep_progress_init(&view, given->shared.quiet);
     view.logs = options.test != NULL && !given->shared.quiet;
+    view.last = view.logs ? -1 : 0; /* a test shows its first line at once */
     options.progress = sweep_progress_show;
     options.user = &view;
     status = sweep_run(&options, &outcome, &error);

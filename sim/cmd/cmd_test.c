@@ -22,6 +22,7 @@ static int
 try_requests(Sweep *sweep, const SweepWork *work, Results *results,
              uint64_t deadline, GError **error)
 {
+    (void)go_on(sweep, &(TriesProgress){0});
     return tries_run(work, results, deadline, go_on, sweep, error);
 }
 

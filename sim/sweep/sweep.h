@@ -60,7 +60,8 @@ typedef struct SweepOptions {
     /* Called now and then, and once at the end. May be NULL. */
     void (*progress)(void *user, const SweepProgress *progress);
     void *user;
-    /* Does the tries of `seedbed test` before the seeds, until @deadline, a real_clock_now(). Returns like sweep_run(). NULL for a plain sweep. */
+    /* Does the tries of `seedbed test` before the seeds, until @deadline, a
+     * real_clock_now(). Returns like sweep_run(). NULL for a plain sweep. */
     int (*test)(Sweep *sweep, const SweepWork *work, Results *results,
                 uint64_t deadline, GError **error);
 } SweepOptions;

@@ -87,7 +87,8 @@ static const Table bounds[] = {
 
 /* If a run is in several parts, any verdict replaces an error, and a violation
  * replaces other verdicts. `seen` lists the runs of each part, and
- * `run_folders` the run that each part has kept for each kind of failure. `examples` has the same for the findings of a test. */
+ * `run_folders` the run that each part has kept for each kind of failure.
+ * `examples` has the same for the findings of a test. */
 static const char helpers[] =
     "CREATE TEMP TABLE seen(part, variant, seed, digest,"
     "  PRIMARY KEY(variant, seed, part)) WITHOUT ROWID;"

@@ -16,7 +16,8 @@ typedef struct SweepCase {
     const char *group, *name, *message, *text;
 } SweepCase;
 
-/* Returns JUnit XML with @cases (of SweepCase) in place of the runs. The caller owns the text. */
+/* Returns JUnit XML with @cases (of SweepCase) in place of the runs. The caller
+ * owns the text. */
 char *sweep_export_cases(const SweepSummary *summary, const GArray *cases);
 /* Writes the results to @path as one <testsuites>: each run is a <testcase>,
  * with a <failure> (violated), <error> (the simulator failed) or <skipped>
