@@ -93,6 +93,7 @@ include tests/sim/protocols/local.mk
 include tests/sim/report/local.mk
 include tests/sim/run/local.mk
 include tests/sim/stores/local.mk
+include tests/sim/tries/local.mk
 include tests/sim/scenario/local.mk
 include tests/sim/search/local.mk
 include tests/sim/sweep/local.mk

@@ -298,6 +298,21 @@ add_later(Watch *self)
     }
 }
 
+/* Returns true if a service has committed something for the tests' request. */
+static bool
+has_committed(const Watch *self)
+{
+    for (unsigned i = self->asked->number; i < self->all->len; i++) {
+        const Exchange *one = self->all->pdata[i];
+
+        if (one->role == READER_COMMITS && !one->fault_before &&
+            try_requests_root(one, self->scenario) == self->asked) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 settle(Watch *self)
 {
@@ -319,6 +334,7 @@ settle(Watch *self)
     if (self->asked != NULL) {
         add_answer(json_builder_set_member_name(self->json, "answer"),
                    self->asked);
+        json_text_number(self->json, "committed", has_committed(self));
     }
     add_exchanges(self, look->depth == TRY_PATIENT ? EXCHANGES_MAX : 0);
     put(self->json, "state", try_state_read(self->world, self->scenario));

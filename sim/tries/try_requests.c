@@ -113,7 +113,7 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
             moment.after = one->began;
             break;
         }
-        if (one->ended >= moment.struck && one->end == EXCHANGE_ANSWERED &&
+        if (one->ended + 1 >= moment.struck && one->end == EXCHANGE_ANSWERED &&
             (asked == NULL || asked != root)) {
             asked = one;
         }

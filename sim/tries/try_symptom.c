@@ -133,7 +133,7 @@ by_answer(Case *self)
 }
 
 /* An effect in the background that comes twice may also come late. So a test that
- * then fails proves nothing. */
+ * then fails proves nothing. After a lost answer, a half-done request is harder to avoid. */
 static void
 by_state(Case *self, const TryDifference *difference)
 {
@@ -144,8 +144,10 @@ by_state(Case *self, const TryDifference *difference)
         !self->found.admitted && (self->try->request->test_request[0] != '\0' ||
                                   strcmp(difference->verdict, "lost") == 0);
 
-    if ((half && !(moment->alone && waited)) ||
-        !offer(self, difference->rank,
+    if ((half && !(moment->alone && waited &&
+                   json_read_number(self->with, "committed"))) ||
+        !offer(self,
+               difference->rank - (half && self->try->fault->after ? 10 : 0),
                provable ? TRY_PROOF_SILENT : TRY_PROOF_NONE)) {
         return;
     }

@@ -98,6 +98,11 @@ benches += %D%/bench_scale
 %C%_bench_scale_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scale_LDADD = $(LIBS_SIM)
 
+benches += %D%/bench_tries
+%C%_bench_tries_SOURCES = %D%/tries.c $(bench_common)
+%C%_bench_tries_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_tries_LDADD = $(LIBS_SIM)
+
 benches += %D%/bench_shop
 %C%_bench_shop_SOURCES = %D%/shop.c $(bench_common)
 %C%_bench_shop_CFLAGS = $(BENCH_CFLAGS)

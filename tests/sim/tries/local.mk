@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: Apache-2.0
+SHELL_TESTS += %D%/test_tries.sh
+EXTRA_DIST += %D%/services.py

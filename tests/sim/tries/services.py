@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A store, an API with one mistake in each route unless FIXED is set, and their tests."""
+import os
+import socket
+import sys
+import threading
+import time
+
+FIXED = os.environ.get("FIXED") == "1"
+broken = []
+
+
+def ask(host, line, head=""):
+    with socket.create_connection((host, 80)) as peer:
+        peer.sendall(f"{line} HTTP/1.1\r\n{head}\r\n".encode())
+        answer = peer.recv(999).decode()
+    if not answer or answer[9] == "5":
+        raise OSError("no service")
+    return int(answer[9:12]), answer.partition("\r\n\r\n")[2]
+
+
+def serve(handle):
+    listener, kept = socket.create_server(("", 80)), []
+    while True:
+        peer = listener.accept()[0]
+        try:
+            words = peer.recv(999).decode().split()
+            try:
+                status, body = handle(*words[1].split("/")[1:])
+            except OSError:
+                status, body = 503, ""
+            if status is None:
+                kept.append(peer)
+                continue
+            peer.sendall(f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        except (OSError, IndexError):
+            pass
+        peer.close()
+
+
+def store(verb, *tables):
+    with open("rows", "a+") as file:
+        file.seek(0)
+        count = file.read().count(tables[0] + "\t")
+        if verb == "add" or (verb == "set" and count == 0):
+            file.writelines(f"{table}\t{os.urandom(4).hex()}\n" for table in tables)
+    return 200, str(count)
+
+
+def insist(line, pause, head=""):
+    while True:
+        try:
+            return ask("store", line, head)
+        except OSError:
+            time.sleep(pause)
+
+
+def ship():
+    time.sleep(0.1)
+    if FIXED:
+        insist("PUT /set/ship", 5)
+    else:
+        ask("store", "PUT /set/ship")
+
+
+def api(route, table=None):
+    if broken:
+        raise OSError("no pool")
+    if route == "count":
+        return ask("store", f"GET /count/{table}")
+    if route == "twice":
+        insist("PUT /set/twice" if FIXED else "PUT /add/twice", 0.2)
+    elif route == "pay":
+        insist("POST /count/pay", 0.2, "Idempotency-Key: 1\r\n" * FIXED)
+    elif route == "half":
+        for tables in ["left/right"] if FIXED else ["left", "right"]:
+            ask("store", f"PUT /set/{tables}")
+    elif route in ("ship", "last"):
+        threading.Thread(target=ship).start()
+    else:
+        try:
+            ask("store", f"PUT /set/{route}")
+        except OSError:
+            if FIXED:
+                raise
+            if route == "exit":
+                os._exit(3)
+            if route == "stuck":
+                broken.append(route)
+                raise
+            return {"login": 401, "token": 401, "hang": None}.get(route, 200), "" if route == "empty" else "fine"
+    return 200, "fine"
+
+
+def check(route):
+    if route == "own":  # the application itself speaks an unknown protocol
+        with socket.create_connection(("store", 80)) as peer:
+            peer.sendall(b"x /count/own")
+            assert peer.recv(99), "wrong count"
+        return
+    assert ask("api", f"POST /{route}") == (200, "fine"), "wrong answer"
+    if route in ("swallow", "ship"):
+        time.sleep(0.3)
+        assert ask("api", f"GET /count/{route}") == (200, "1"), "wrong count"
+
+
+def tests(routes):
+    time.sleep(float(os.environ.get("DELAY", 1)))
+    print(f"1..{len(routes)}")
+    for number, route in enumerate(routes, 1):
+        try:
+            check(route)
+            print(f"ok {number} - {route}", flush=True)
+        except (AssertionError, OSError) as error:
+            print(f"not ok {number} - {route}\n# {error}", flush=True)
+
+
+if sys.argv[1] == "tests":
+    tests(os.environ["ROUTES"].split())
+else:
+    serve({"store": store, "api": api}[sys.argv[1]])

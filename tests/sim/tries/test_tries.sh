@@ -1,0 +1,88 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `seedbed test` finds each kind of mistake at its level, and nothing once it is fixed.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+[ -x /usr/bin/python3 ] || exit 77
+cp "$srcdir/tests/sim/tries/services.py" .
+
+cat >s.yaml <<'END'
+duration: 10 min
+end_when: [clients]
+nodes:
+  share: [services.py]
+  variables: {FIXED: 0}
+  groups:
+    - {name: store, count: 1, command: touch rows; exec python3 -S services.py store, state: {command: cat rows}}
+    - {name: api, count: 1, command: exec python3 -S services.py api, never_kill: true}
+clients: [{command: python3 -S services.py tests, share: [services.py], variables: {ROUTES: half}}]
+END
+
+# exit code, routes, options: the findings are exactly those on standard input.
+finds() {
+    sort >wanted
+    code=$1 routes=$2 && shift 2
+    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --out out \
+        --set "clients.0.variables.ROUTES=$routes" "$@"
+    python3 - <<'END' | sort | diff wanted - || fail "wrong findings for $routes $*"
+import sqlite3
+for row in sqlite3.connect("out/results.sqlite").execute(
+        "SELECT min(outcome), kind FROM request_tries WHERE outcome NOT IN ('survived', 'admitted') GROUP BY kind"):
+    print(*row)
+END
+}
+
+all='stuck login token twice pay half swallow ship hang exit'
+finds 1 "$all" <<'END'
+bug no-recovery: api, if store fails
+bug wrong-status: api answers 401, if store fails
+suspect doubled: store twice
+suspect doubled: store POST /count/pay
+suspect half-done: POST /half
+bug lost: store swallow
+bug lost: store ship
+suspect no-answer: api, if store fails
+bug exit: api, if store fails
+END
+says 'POST /twice answers 200, but store twice gains 2 rows instead of 1'
+says 'when api loses the answer to: store PUT /add/twice'
+for finding in out/findings/lost-* out/findings/exit-*; do
+    expect 1 "$seedbed" replay "$finding"
+done
+# The fixed `ship` fails its test, too, but only because that waits too briefly.
+finds 0 "$all" --set nodes.variables.FIXED=1 </dev/null
+
+# Without the rows, answers still show mistakes. Snapshots change nothing.
+SEEDBED_SNAPSHOT_MEMORY=0 finds 1 'swallow empty' --set nodes.groups.0.state.command=true <<'END'
+bug wrong-later: POST /swallow
+bug wrong-content: POST /empty
+END
+
+# The run waits for work that the last test has left behind.
+finds 0 'exit last' --set 'nodes.groups.1.restart=100 ms' <<'END'
+suspect restart: api, if store fails
+suspect lost: store ship
+END
+grep -q request-reset out/findings/lost-*/story.txt || grep -q request-503 out/findings/lost-*/story.txt ||
+    fail "the fault is not in the run of its folder"
+
+echo 'suspect hidden-error: own' | finds 0 own
+
+# A scenario names a request. The service has acted only if the fault comes after it.
+point() {
+    run "$1" --set clients.0.tests.tolerate=none --set 'nodes.groups.0.keep=[rows]' \
+        --set "faults.timed=[{at: 0 s, nodes: api, $2: request store PUT /*/right}]"
+}
+for fault in request-reset request-close 'request-silence, for: 1 s' 'request-outage, for: 1 s' 'kill, for: 1 s'; do
+    point 1 "kind: $fault, after"
+    grep -rq right run/kept || fail "$fault after a request has lost the request"
+done
+for fault in request-reset request-close request-503 'request-silence, for: 1 s' 'request-outage, for: 1 s'; do
+    point 1 "kind: $fault, before"
+    grep -rq left run/kept || fail "$fault has come too soon"
+    ! grep -rq right run/kept || fail "the service has acted despite $fault"
+done
+point 254 'kind: request-503, after'
+point 254 'kind: call-error, before'
+expect 0 "$seedbed" verify s.yaml --set clients.0.variables.ROUTES=twice \
+    --set 'faults.timed=[{at: 0 s, kind: request-outage, for: 1 s, nodes: api, after: request store}]'
