@@ -141,12 +141,12 @@ open_tries(Tries *self)
     return open;
 }
 
-/* Leaves time for the run folders, but at most half of all. */
+/* Leaves time for the run folders. */
 static void
 make_tries(Tries *self, uint64_t deadline)
 {
     g_autoptr(GPtrArray) open = open_tries(self);
-    uint64_t now = real_clock_now(), half = (MAX(deadline, now) - now) / 2;
+
     unsigned jobs = pool_jobs(self->pool);
 
     self->progress.total = open->len;
@@ -156,7 +156,7 @@ make_tries(Tries *self, uint64_t deadline)
         const Try *first = open->pdata[next];
 
         self->stop_at =
-            deadline - MIN(half, turns * self->runs->baseline.wall_ns);
+            deadline - MIN(deadline, turns * self->runs->baseline.wall_ns);
         if (real_clock_now() >= self->stop_at) {
             break;
         }
