@@ -21,7 +21,8 @@ LinuxSnapshot *linux_snapshot_take(unsigned depth);
  * the child. */
 bool linux_snapshot_fork(LinuxSnapshot *snapshot, int cpu);
 void linux_snapshot_enter(const LinuxSnapshot *snapshot);
-/* Ends @snapshot, and takes it: this process may step the machines again. Returns false if they are lost. */
+/* Ends @snapshot, and takes it: this process may step the machines again.
+ * Returns false if they are lost. */
 bool linux_snapshot_resume(LinuxSnapshot *snapshot);
 /* Returns false if a parked process has died. Its future may then hang. */
 bool linux_snapshot_is_alive(const LinuxSnapshot *snapshot);

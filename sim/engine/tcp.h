@@ -97,7 +97,8 @@ void tcp_free(Cell *cell);
  * has found a connection that was silent for @time. */
 bool tcp_idle_drop(Cell *cell, unsigned line, SimTime time);
 void tcp_idle_end_silence(Cell *cell, unsigned line);
-/* Likewise for a @fault with FAULT_REQUEST. The first returns false if the connection is gone. */
+/* Likewise for a @fault with FAULT_REQUEST. The first returns false if the
+ * connection is gone. */
 bool tcp_cut(Cell *caller, LinkId link, const Fault *fault);
 void tcp_cut_end_silence(Cell *cell, unsigned line);
 

@@ -290,7 +290,8 @@ on_step(World *world)
     world_queue_step(world);
 }
 
-/* Switches a periodic block on or off, or goes on with an upgrade of images or with an outage. */
+/* Switches a periodic block on or off, or goes on with an upgrade of images or
+ * with an outage. */
 static void
 on_cycle(World *world, unsigned index)
 {

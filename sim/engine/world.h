@@ -54,7 +54,8 @@ void world_points_text(const World *world, char *text, size_t size);
 
 /* A fault can wait for a request that comes this long after the tests. */
 #define WORLD_REQUESTS_LATE (3 * SIM_S)
-/* Lets the world read all requests, as it does if one is a point of the plan. Call it before the start. It does not change the run. */
+/* Lets the world read all requests, as it does if one is a point of the plan.
+ * Call it before the start. It does not change the run. */
 void world_requests_read(World *world);
 /* Returns them as exchange_log_all() does. */
 const GPtrArray *world_requests_all(const World *world);

@@ -194,7 +194,8 @@ void world_points_tell_call(World *world, Active *active, bool begins);
 
 /* In world_requests.c. Carries out a fault with FAULT_REQUEST. */
 void world_requests_apply(World *world, Active *active);
-/* Returns true if the run must go on after its tests, for a fault at a request. */
+/* Returns true if the run must go on after its tests, for a fault at a
+ * request. */
 bool world_requests_linger(World *world, SimTime now);
 
 /* Returns how long after @at a container may still be stopping. */

@@ -16,7 +16,8 @@ WorldVisit *world_visit_new(World *world, NodeId host, SimTime at, bool alone);
 void world_visit_free(WorldVisit *visit);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(WorldVisit, world_visit_free)
 
-/* Lets the world go on, without a visit of a host. The caller owns the result. */
+/* Lets the world go on, without a visit of a host. The caller owns the
+ * result. */
 WorldVisit *world_visit_watch(World *world);
 /* Returns the time of the latest event. */
 SimTime world_visit_now(const World *world);

@@ -30,9 +30,9 @@ add_finding(Findings *findings, Finding one)
     char slug[SIGNATURE_SLUG_SIZE];
 
     signature_slug(one.kind, slug);
-    folder =
-        keep(findings, g_build_filename(one.random ? "failures" : TRIES_FOLDER,
-                                        slug, NULL));
+    folder = keep(findings, g_build_filename(one.random ? "failures"
+                                                        : SWEEP_FINDINGS_FOLDER,
+                                             slug, NULL));
     path =
         keep(findings, g_build_filename(findings->part->folder, folder, NULL));
     if (g_file_test(path, G_FILE_TEST_IS_DIR)) {

@@ -84,7 +84,9 @@ typedef struct RunTail {
     unsigned more;
 } RunTail;
 
-/* For runs that are visited one after another along the same past. These may differ between the runs of a snapshot. Times are those of the run; 0: none. */
+/* For runs that are visited one after another along the same past. These may
+ * differ between the runs of a snapshot. Times are those of the run; 0:
+ * none. */
 typedef struct RunStops {
     SimTime base;     /* a snapshot stays here */
     SimTime snapshot; /* another one moves forward to this time */

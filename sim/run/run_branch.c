@@ -284,7 +284,8 @@ reserve(Branch *self)
     return 0;
 }
 
-/* Runs to the moment of the next snapshot. Returns false if the run has ended. */
+/* Runs to the moment of the next snapshot. Returns false if the run has
+ * ended. */
 static bool
 advance(const Branch *self, RunHere *here)
 {

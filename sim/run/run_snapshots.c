@@ -213,7 +213,9 @@ lock(const RunSnapshots *snapshots, const RunSlot *slot, short type)
     return fcntl(snapshots->locks, F_SETLK, &byte) == 0;
 }
 
-/* Prefers the latest slot with the key of @request whose snapshot has not moved too far, and then the one that has long been unused. Returns NULL if other jobs have all. */
+/* Prefers the latest slot with the key of @request whose snapshot has not moved
+ * too far, and then the one that has long been unused. Returns NULL if other
+ * jobs have all. */
 static RunSlot *
 take_slot(RunSnapshots *snapshots, const RunSlotRequest *request)
 {

@@ -25,7 +25,8 @@ typedef struct Tries {
     JsonObject *memory;
     TriesProgress progress;
     uint64_t stop_at; /* no try begins later */
-    /* The next job: tries, or a row with a kind and a detail, and its folder. */
+    /* The next job: tries, or a row with a kind and a detail, and its
+     * folder. */
     const Try *batch[BATCH_MAX];
     unsigned batch_size;
     JsonNode *example;
@@ -120,8 +121,8 @@ await_fewer(Tries *self, unsigned count)
     }
 }
 
-/* Returns the tries that are left for this shard. The caller owns the array. The
- * tries of a request stay together, because they need the same looks. */
+/* Returns the tries that are left for this shard. The caller owns the array.
+ * The tries of a request stay together, because they need the same looks. */
 static GPtrArray *
 open_tries(Tries *self)
 {
@@ -197,7 +198,8 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
     char slug[SIGNATURE_SLUG_SIZE];
 
     signature_slug(json_read_text(example, "kind"), slug);
-    out = g_build_filename(self->options->out, TRIES_FOLDER, slug, NULL);
+    out =
+        g_build_filename(self->options->out, SWEEP_FINDINGS_FOLDER, slug, NULL);
     path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
     (void)g_file_get_contents(path, &stored, NULL, NULL);
     if (g_strcmp0(stored, json_read_text(example, "detail")) != 0 &&
@@ -217,11 +219,8 @@ make_folders(Tries *self)
     sqlite3_stmt *rows = results_prepare(
         self->results,
         "SELECT json_object('kind', kind, 'detail', detail, 'message',"
-        "  what || ' ' || cause) FROM (SELECT *, row_number() OVER ("
-        "    PARTITION BY kind ORDER BY outcome = 'bug' DESC,"
-        "    detail <> '' DESC, rank DESC, request, fault) AS place"
-        "  FROM request_tries WHERE kind <> '') WHERE place = 1"
-        "  AND (request <> 0 OR fault = 'none-1')"
+        "  what || ' ' || cause) FROM " RESULTS_EXAMPLES
+        "  WHERE request <> 0 OR fault = 'none-1'"
         "  ORDER BY outcome = 'bug' DESC, rank DESC",
         &self->error);
 

@@ -8,9 +8,7 @@
 
 #include "sim/sweep/sweep_job.h"
 
-/* In the sweep's folder: a run folder for each kind, by its signature_slug(). */
-#define TRIES_FOLDER "findings"
-/* In such a run folder. */
+/* In each run folder below SWEEP_FINDINGS_FOLDER. */
 #define TRIES_FINDING_FILE "finding.json"
 /* In the table `sweep`: an object about the run without faults. */
 #define TRIES_BASELINE "test_baseline"
@@ -36,8 +34,8 @@ typedef struct TriesAgain {
 } TriesAgain;
 
 /* Looks for @finding, the content of a TRIES_FINDING_FILE, in the code of
- * @run->scenario_given. If it is still there and @out is not NULL, makes its run
- * folder there. Returns like tries_run(). */
+ * @run->scenario_given. If it is still there and @out is not NULL, makes its
+ * run folder there. Returns like tries_run(). */
 int tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                 TriesAgain *again, GError **error);
 

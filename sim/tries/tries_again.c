@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the place of an old finding by its names, because its time may have moved.
- * A fix may also change the statement, or move the mistake to the next one. So
- * the caller's other requests for the same request of the tests get faults, too. */
+/* Finds the place of an old finding by its names, because its time may have
+ * moved. A fix may also change the statement, or move the mistake to the next
+ * one. So the caller's other requests for the same request of the tests get
+ * faults, too. */
 #include <string.h>
 
 #include "sim/tries/tries.h"
@@ -77,7 +78,8 @@ blindness(const TryRuns *runs, JsonNode *finding)
     return try_rows_obstacle(runs);
 }
 
-/* At the very place, other tables or another status are still the same mistake. */
+/* At the very place, other tables or another status are still the same
+ * mistake. */
 static bool
 is_same(JsonNode *finding, JsonNode *row, Nearness nearness)
 {

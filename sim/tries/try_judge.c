@@ -40,7 +40,8 @@ forget_looks(Trial *self)
     g_clear_pointer(&self->symptom.tables, json_node_unref);
 }
 
-/* Returns an outcome, or NULL if there is a symptom. The state before must be exact only if it is a right result. */
+/* Returns an outcome, or NULL if there is a symptom. The state before must be
+ * exact only if it is a right result. */
 static const char *
 look(Trial *self, TryDepth depth)
 {
@@ -165,8 +166,8 @@ judge_service(Trial *self, JsonObject *memory)
                                     : "survived";
 }
 
-/* With the application in the tests' process, only their messages show whether it
- * has admitted its trouble. */
+/* With the application in the tests' process, only their messages show whether
+ * it has admitted its trouble. */
 static const char *
 judge_own(Trial *self)
 {

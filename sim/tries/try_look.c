@@ -13,8 +13,8 @@
 
 #define MOMENT      SIM_S
 #define ANSWER_TIME (120 * SIM_S)
-/* How many later requests of the tests are watched: in a quick look, in a patient
- * one, and there while the caller has not reached the service again. */
+/* How many later requests of the tests are watched: in a quick look, in a
+ * patient one, and there while the caller has not reached the service again. */
 #define LATER_QUICK   2u
 #define LATER_PATIENT 5u
 #define LATER_MAX     20u
@@ -144,7 +144,8 @@ is_back(const Watch *self)
     return struck == NULL;
 }
 
-/* Returns true if later answers can only show whether the caller is back: it has reported the fault, or has repeated a request that never arrived. */
+/* Returns true if later answers can only show whether the caller is back: it
+ * has reported the fault, or has repeated a request that never arrived. */
 static bool
 is_handled(const Watch *self)
 {

@@ -8,8 +8,8 @@
 #include "sim/tries/try_requests.h"
 
 typedef enum TryDepth {
-    /* The tests are held while the system settles for a moment. Then the state is
-     * read, and the tests send a few more requests. */
+    /* The tests are held while the system settles for a moment. Then the state
+     * is read, and the tests send a few more requests. */
     TRY_QUICK,
     TRY_PATIENT, /* likewise with time to recover, and all that a page needs */
     TRY_WHOLE, /* the tests have run to their end, and the world stays still */

@@ -119,7 +119,10 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
         }
         write = one->role == READER_COMMITS ? one : write;
     }
-    cause = exchange->caller > self->scenario->node_count ? exchange : root ?: write ?: exchange;
+    cause = root != NULL ? root : write;
+    if (cause == NULL || exchange->caller > self->scenario->node_count) {
+        cause = exchange;
+    }
     moment.from = MIN(cause->number, exchange->number);
     moment.before = MIN(
         MAX(MIN(cause->began, at), world_origin(self->world) + 1), self->end);
@@ -184,8 +187,9 @@ add(Listing *self, const Exchange *exchange)
                         GUINT_TO_POINTER(self->found->len));
 }
 
-/* Returns true if the application runs on the host of its tests. Then no service
- * passes their requests on, and they use a database or a broker themselves. */
+/* Returns true if the application runs on the host of its tests. Then no
+ * service passes their requests on, and they use a database or a broker
+ * themselves. */
 static bool
 is_own(const Listing *self, const GPtrArray *all)
 {
@@ -250,9 +254,9 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
     return self.found;
 }
 
-/* Returns the round in which @request gets the fault @index, or -1. Commits come
- * first, because only they can be lost or doubled. Each request has had a turn
- * before any gets the rarer faults. */
+/* Returns the round in which @request gets the fault @index, or -1. Commits
+ * come first, because only they can be lost or doubled. Each request has had a
+ * turn before any gets the rarer faults. */
 static int
 round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
 {

@@ -60,8 +60,9 @@ typedef struct Try {
     unsigned round;
 } Try;
 
-/* Returns an array of TryRequest, which the caller owns. The tests have ended at
- * @end. Sets *@early to the number of their requests before the plan began. */
+/* Returns an array of TryRequest, which the caller owns. The tests have ended
+ * at @end. Sets *@early to the number of their requests before the plan
+ * began. */
 GArray *try_requests_list(const World *world, const Scenario *scenario,
                           SimTime end, unsigned *early);
 /* Returns an array of Try, the most promising first. The caller owns it. It

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A look is made in the process of its run, which appends it to the cache. Looks
- * at the run without faults stay there, because many tries need each. */
+/* A look is made in the process of its run, which appends it to the cache.
+ * Looks at the run without faults stay there, because many tries need each. */
 #include "sim/tries/try_runs.h"
 
 #include <errno.h>

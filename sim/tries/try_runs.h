@@ -20,16 +20,16 @@ typedef struct TryRuns {
     RunResult result; /* of the latest run */
 } TryRuns;
 
-/* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL on
- * an error, and then sets *@status to an exit code. */
+/* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL
+ * on an error, and then sets *@status to an exit code. */
 TryRuns *try_runs_new(const RunOptions *run, unsigned jobs, int *status,
                       GError **error);
 void try_runs_free(TryRuns *runs);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TryRuns, try_runs_free)
 
-/* These return a look that the caller owns, or NULL. The first is at the run with
- * the fault, which lasts for @duration. The second is at the run without it, with
- * the tests held from @at on. */
+/* These return a look that the caller owns, or NULL. The first is at the run
+ * with the fault, which lasts for @duration. The second is at the run without
+ * it, with the tests held from @at on. */
 JsonNode *try_runs_with(TryRuns *runs, const Try *try, TryDepth depth,
                         SimTime duration, GError **error);
 JsonNode *try_runs_without(TryRuns *runs, const Try *try, TryDepth depth,
@@ -37,7 +37,8 @@ JsonNode *try_runs_without(TryRuns *runs, const Try *try, TryDepth depth,
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
 /* Makes the run folder @out, from the beginning. @finding is the text of a
- * finding, or "" for the failure of the baseline that has the signature @kind. */
+ * finding, or "" for the failure of the baseline that has the signature
+ * @kind. */
 bool try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
                    const char *out, GError **error);
 

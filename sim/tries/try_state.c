@@ -154,8 +154,8 @@ try_state_differs(JsonNode *one, JsonNode *other, const char *table)
     return change.size != 0;
 }
 
-/* Returns NULL if the table is of no interest. An application may note a failure
- * in a table that it does not touch otherwise. */
+/* Returns NULL if the table is of no interest. An application may note a
+ * failure in a table that it does not touch otherwise. */
 static const char *
 verdict_of(const Change *wanted, const Change *got, bool failed)
 {
@@ -175,7 +175,8 @@ verdict_of(const Change *wanted, const Change *got, bool failed)
 }
 
 /* Returns 0 to 40: how unlikely it is that anybody minds the difference. Queues
- * may deliver twice, and a POST that gets the same answer twice may only read. */
+ * may deliver twice, and a POST that gets the same answer twice may only
+ * read. */
 static int
 doubt_of(const char *name, JsonNode *table, const Change *wanted,
          const Change *got)
@@ -289,8 +290,8 @@ put_words(TryDifference *found, JsonNode *table)
                ABS(got) == 1 ? "" : "s", shrinks ? -wanted : wanted);
 }
 
-/* Takes the tables with @verdict as the difference, if they rank higher. The more
- * doubtful ones among them would only split one cause into several. */
+/* Takes the tables with @verdict as the difference, if they rank higher. The
+ * more doubtful ones among them would only split one cause into several. */
 static void
 offer(TryDifference *found, const char *verdict, int rank)
 {

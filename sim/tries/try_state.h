@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of a system, and how that of a try differs from the states before and
- * after the same request without the fault. */
+/* The state of a system, and how that of a try differs from the states before
+ * and after the same request without the fault. */
 #ifndef SEEDBED_TRY_STATE_H
 #define SEEDBED_TRY_STATE_H
 

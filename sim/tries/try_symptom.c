@@ -8,8 +8,8 @@
 #include "sim/tries/try_state.h"
 #include "sim/util/json_read.h"
 
-/* So many errors in a row show that a service does not recover. After an outage,
- * each stale connection of a pool may cause one. */
+/* So many errors in a row show that a service does not recover. After an
+ * outage, each stale connection of a pool may cause one. */
 #define ERRORS_MIN        3u
 #define ERRORS_MIN_OUTAGE 12u
 
@@ -132,8 +132,9 @@ by_answer(Case *self)
     return true;
 }
 
-/* An effect in the background that comes twice may also come late. So a test that
- * then fails proves nothing. After a lost answer, a half-done request is harder to avoid. */
+/* An effect in the background that comes twice may also come late. So a test
+ * that then fails proves nothing. After a lost answer, a half-done request is
+ * harder to avoid. */
 static void
 by_state(Case *self, const TryDifference *difference)
 {

@@ -16,28 +16,33 @@ npm install --silent --ignore-scripts
 # exit code, seeds: runs the job's line. The number of seeds replaces its time
 # limit, so that the result does not depend on the machine.
 job() {
-    line=$(sed -n "s/^ *- run: \(seedbed sweep .*\)--for 10m/\1--repeat $2/p" "$srcdir/docs/compose.md")
+    line=$(sed -n "s/^ *- run: \(seedbed test .*\)--for 10m/\1--for 5h --repeat $2/p" "$srcdir/docs/compose.md")
     rm -rf out
     expect "$1" env PATH="$build:$PATH" GITHUB_SHA=0123456789abcdef0123456789abcdef01234567 sh -c "$line"
     cat "$folder/stdout"
-    grep -q '<testcase .*test_each_order_is_charged_once' out/junit.xml || fail "out/junit.xml lacks the tests"
+    grep -q '<testcase .*/orders' out/junit.xml || fail "out/junit.xml lacks the requests"
 }
 
-job 1 40
-says '^  test: .*test_each_order_is_charged_once'
-says '^  test: .*test_each_paid_order_is_shipped'
-sed -n '/^# To accept a kind/,$p' "$folder/stdout" >"$folder/entries"
+# Tests that do not look for the bugs make them the first two suspects.
+expect 0 "$seedbed" test --for 5h --repeat 0 --run tests -- python3 -m pytest smoke_test.py
+[ "$(grep -m 2 ^SUSPECT "$folder/stdout" | grep -c '/charges arrives 2 times\|shipments arrives 0 times')" = 2 ] ||
+    fail "plain tests do not show both bugs"
+
+job 1 0
+says '^BUG .*/charges arrives 2 times'
+says '^BUG .*shipments arrives 0 times'
+sed -n '/^# To accept a/,$p' "$folder/stdout" >"$folder/entries"
 [ "$(grep -c '^- kind:' "$folder/entries")" = 2 ] || fail "two bugs are not two kinds"
 
 # A failure needs no Compose file.
 mv compose.yaml "$folder"
-for failure in out/compose/sweep/failures/*; do
+for failure in out/compose/test/findings/doubled-* out/compose/test/findings/lost-*; do
     expect 1 "$seedbed" replay "$failure"
 done
 mv "$folder/compose.yaml" .
 
 cp "$folder/entries" seedbed-known.yaml
-job 0 40
+job 0 0
 
 rm seedbed-known.yaml
 cat fix-*.patch | patch -p1

@@ -52,7 +52,8 @@ void sequence_clear(Sequence *sequence);
 bool sequence_is(JsonNode *object, const char *name, const char *value);
 /* Returns true if the texts @name differ in more than times and long ids. */
 bool sequence_differ(JsonNode *one, JsonNode *other, const char *name);
-/* Appends the text @name of @one, and marks the words that @other lacks. @other may be NULL. */
+/* Appends the text @name of @one, and marks the words that @other lacks. @other
+ * may be NULL. */
 void sequence_words(GString *out, JsonNode *one, JsonNode *other,
                     const char *name);
 /* Appends the diagram of @finding. Its folds hold up to @folded_max rows. */

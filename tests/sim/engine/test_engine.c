@@ -129,7 +129,9 @@ draw_plan(uint64_t seed)
                           ? (char *)"delay 500us 100us loss 5%"
                           : NULL;
         fault.file = (needs & FAULT_FILE) != 0 ? (char *)"" : NULL;
-        fault.before = (needs & FAULT_CALL) != 0 ? (char *)"sync *" : NULL;
+        fault.before = (needs & FAULT_CALL) != 0      ? (char *)"sync *"
+                       : (needs & FAULT_REQUEST) != 0 ? (char *)"request *"
+                                                      : NULL;
         fault.program = kind == FAULT_UPGRADE ? (char *)"raft-kv" : NULL;
         fault.period = (needs & FAULT_PERIOD) != 0 ? 20 * SIM_MS : 0;
         fault.amount = (needs & FAULT_AMOUNT) != 0

@@ -131,7 +131,9 @@ START_TEST(round_trip_is_exact)
             if ((needs & FAULT_FILE) != 0 && stream_below(&stream, 2) == 0) {
                 fault.file = (char *)"a \"b\" \\ \t\302\205 \xe2\x82\xac";
             }
-            fault.before = (needs & FAULT_CALL) != 0 ? (char *)"sync *" : NULL;
+            fault.before = (needs & FAULT_CALL) != 0      ? (char *)"sync *"
+                           : (needs & FAULT_REQUEST) != 0 ? (char *)"request *"
+                                                          : NULL;
             if ((needs & FAULT_SETTINGS) != 0) {
                 fault.config = (char *)"a=1..2 s\nb-c=\"d\" = e\n";
             }
