@@ -2,6 +2,8 @@
 /* Writes the verdict, the list of findings, and each finding in full. */
 #include "sim/findings/page/findings_page.h"
 
+#include <string.h>
+
 #include "sim/findings/page/findings_overview.h"
 #include "sim/findings/page/sequence.h"
 #include "sim/report/report.h"
@@ -23,6 +25,26 @@ item(JsonNode *object, const char *name, unsigned index)
     return json_read_item(json_read_member(object, name), index);
 }
 
+/* Marks the columns of @row that its twin among the @others lacks. The twin is
+ * an equal row, or else one with the same first column. */
+static void
+put_columns(GString *out, const char *row, char **others)
+{
+    g_auto(GStrv) columns = g_strsplit(row, ", ", 0), twin = NULL;
+    const char *like = g_strv_contains((const char **)others, row) ? row : "";
+
+    for (; *like == '\0' && *others != NULL; others++) {
+        like = strncmp(*others, row, strcspn(row, ",") + 1) ? "" : *others;
+    }
+    twin = g_strsplit(like, ", ", 0);
+    for (char **at = columns; *at != NULL; at++) {
+        bool same = g_strv_contains((const char **)twin, *at);
+
+        html_markup(out, same ? "%s%s" : "<mark>%s</mark>%s", *at,
+                    at[1] != NULL ? ", " : "\n");
+    }
+}
+
 static void
 put_rows(GString *out, JsonNode *table, bool with)
 {
@@ -38,11 +60,7 @@ put_rows(GString *out, JsonNode *table, bool with)
         COUNT(json_read_number(table, with ? "with" : "without")),
         rows[0] == NULL ? "no change" : "");
     for (char **row = rows; *row != NULL; row++) {
-        html_markup(out,
-                    g_strv_contains((const char **)others, *row)
-                        ? "%s\n"
-                        : "<mark>%s</mark>\n",
-                    *row);
+        put_columns(out, *row, others);
     }
     g_string_append(out, "</pre></div>");
 }
@@ -71,7 +89,8 @@ put_later(GString *out, JsonNode *without, JsonNode *with)
         JsonNode *pair[] = {item(without, "later", i), item(with, "later", i)};
         const char *name = json_read_text(pair[1], "name");
 
-        if (!sequence_is(pair[0], "name", name)) {
+        if (!sequence_is(pair[0], "name", name) ||
+            sequence_is(pair[0], "status", "")) {
             return;
         }
         if (sequence_differ(pair[0], pair[1], "status") ||
@@ -81,8 +100,9 @@ put_later(GString *out, JsonNode *without, JsonNode *with)
                         "another answer</summary><div class=\"halves\">",
                         name);
             for (unsigned k = 0; k < 2; k++) {
-                html_markup(out, "<pre><span>%s the fault:</span> ",
-                            k ? "With" : "Without");
+                html_markup(out, "<pre><span>%s the fault:</span> %s",
+                            k ? "With" : "Without",
+                            sequence_is(pair[k], "status", "") ? "none" : "");
                 sequence_words(out, pair[k], pair[!k], "status");
                 sequence_words(out, pair[k], pair[!k], "content");
                 g_string_append(out, "</pre>");
@@ -99,10 +119,11 @@ put_detail(GString *out, JsonNode *detail, unsigned folded_max)
     const char *fault = json_read_text(detail, "fault");
     JsonNode *with = json_read_member(detail, "with"), *one;
 
-    html_markup(out,
-                "<p class=\"note\">The fault <b>%s</b>: %s Click a cut text to "
-                "see all of it.</p>\n",
-                fault, findings_overview_fault(fault));
+    html_markup(
+        out,
+        "<p class=\"note\">The fault <b>%s</b>: %s<br>Click a fold or a cut "
+        "text to open it. Routine means logins, set-up and idle polling.</p>\n",
+        fault, findings_overview_fault(fault));
     sequence_draw(out, detail, folded_max);
     put_later(out, json_read_member(detail, "without"), with);
     for (unsigned i = 0; (one = item(detail, "tables", i)) != NULL; i++) {

@@ -101,14 +101,13 @@ put_fold(GString *out, const SequenceRow *rows, unsigned count, unsigned most)
     for (unsigned i = 0; i < count; i++) {
         counts[rows[i].mark]++;
     }
-    g_string_append(out, "<details><summary>");
+    html_markup(out, "<details><summary class=\"%s\">",
+                counts[SEQUENCE_ROUTINE] == count ? "routine" : "");
     for (unsigned mark = SEQUENCE_MARKS; mark-- > 0;) {
         if (counts[mark] > 0) {
             html_markup(out,
                         mark >= SEQUENCE_MISSING ? "%s<b>%u %s</b>" : "%s%u %s",
-                        comma, counts[mark],
-                        mark == SEQUENCE_ROUTINE ? "of set-up or polling"
-                                                 : marks[mark]);
+                        comma, counts[mark], marks[mark]);
             comma = ", ";
         }
     }

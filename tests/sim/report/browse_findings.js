@@ -13,11 +13,11 @@ browse(process.argv[2] + "/test/report.html", async () => {
   assert.deepEqual(await all("h1"), ["s: 1 bug, 99 suspects"]);
   assert.deepEqual(await all("img, script"), []);
   assert.deepEqual((await all("#f1 .sequence > * > :is(i, summary)")).filter(Boolean), [
-    "99 equal", "fault", "refused", "19 refused, 3 of set-up or polling", "repeated", "moved",
-    "1 moved, 9 of set-up or polling", "missing", "different"]);
+    "99 equal", "fault", "refused", "19 refused, 3 routine", "repeated", "moved",
+    "1 moved, 9 routine", "missing", "different"]);
   assert.match((await all("#f1 .is-fault > :last-child .lost.left"))[0], /^Answer lost/);
   assert.deepEqual(await all("#f1 .outer .answer"), ["The test gets 201 id 4", "The test gets 201 id 5"]);
-  assert.deepEqual(await all("#f1 mark"), ["4", "5", "4", "5", "+ id=5 " + odd]);
+  assert.deepEqual(await all("#f1 mark"), ["4", "5", "4", "5", "b=1", "b=2", "+ id=5 " + odd]);
   assert.match((await all("#f1 .later"))[0], /^Later, GET \/labels/);
   assert.match((await all("#f1 .is-fault"))[0], /idempotency key with hash abcdef/);
   assert.deepEqual(await all("#f1 .places code"), ["SELECT 1 " + odd, "SELECT 101 " + odd]);

@@ -23,7 +23,7 @@ const detail = JSON.stringify({
              many(3, () => ask("the login", "prepares")), insert(), job, update("10:00:02"), ask("GET a", "reads"),
              many(9, n => ask(`POLL ${n}`, "reads", {caller: "worker", background: 1, idle: 1}))),
   tables: [{table: odd, verdict: "doubled", before: 3, without: 4, with: 5,
-            without_rows: ["+ id=4"], with_rows: ["+ id=4", "+ id=5 " + odd]}]});
+            without_rows: ["+ id=4, a=1, b=1"], with_rows: ["+ id=4, a=1, b=2", "+ id=5 " + odd]}]});
 const add = (table, ...values) => console.log(`INSERT INTO ${table} VALUES ('${values.join("','")}');`);
 
 console.log("BEGIN;");

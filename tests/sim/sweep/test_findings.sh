@@ -166,6 +166,11 @@ says '^unknown .*incomplete'
 says 'shard 1/2 is missing'
 expect 1 "$seedbed" merge nights/1 parts/1
 says_not '^unknown|no folder|missing'
+for text in 'Request lost:</b> POST /note' '<i>repeated' '&lt;no&gt; note' 'Later, GET /notes'; do
+    for page in out/s/test/report.html nights/1/report.html; do
+        grep -q "$text" $page || fail "$page lacks $text"
+    done
+done
 tries nights/1 | cmp - whole
 rm -r parts
 expect 1 sh -c "$(sed -n 's/^replay  *//p' stdout)"
