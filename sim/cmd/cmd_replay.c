@@ -18,7 +18,10 @@
 #include "sim/run/run_folder.h"
 #include "sim/scenario/selector.h"
 #include "sim/util/build_id.h"
+#include "sim/tries/tries.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
+#include "sim/util/one_line.h"
 #include "sim/util/shell_word.h"
 
 typedef struct ReplayOptions {
@@ -405,6 +408,29 @@ parse_until(const char *text, SimTime *until)
     return quantity_duration(bare ? seconds : text, until, NULL);
 }
 
+/* The run of a suspect breaks no check, so its verdict alone would mislead. */
+static void
+say_finding(const Replay *replay)
+{
+    g_autofree char *path =
+        g_build_filename(replay->folder->path, TRIES_FINDING_FILE, NULL);
+    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
+    JsonNode *root = parser != NULL ? json_parser_get_root(parser) : NULL;
+    g_autofree char *text = g_strdup_printf(
+        "%s: %s %s", json_read_text(root, "level"),
+        json_read_text(root, "what"), json_read_text(root, "cause"));
+    g_autofree char *line = one_line(text);
+
+    if (root != NULL) {
+        fprintf(replay->out, "this is the run of a %s\n", line);
+    }
+    if (replay->folder->cut_at != 0) {
+        fputs("it ends after that request; `seedbed retest` compares the state "
+              "again\n",
+              replay->out);
+    }
+}
+
 static void
 say_begin(const Replay *replay)
 {
@@ -420,6 +446,7 @@ say_begin(const Replay *replay)
         fprintf(replay->out, "its commit is %s; this one is %s\n",
                 folder->commit, stamp_commit());
     }
+    say_finding(replay);
     say_changes(replay);
     fflush(replay->out);
 }

@@ -160,7 +160,7 @@ run_events(RunBody *work, RunHere *here)
                       : SIM_NEVER;
 
     if (pauses == NULL && work->drive == NULL && !here->shares &&
-        options->visit == NULL) {
+        options->visit == NULL && options->stops.end == 0) {
         engine_run(here->engine, see, here);
         return;
     }
@@ -175,7 +175,8 @@ run_events(RunBody *work, RunHere *here)
     } else if (work->drive != NULL) {
         work->drive(work, here);
     } else {
-        (void)run_engine_advance(here, options->stops.end ?: end, false);
+        (void)run_engine_advance(here, MIN(options->stops.end ?: end, end),
+                                 false);
     }
     if (options->stops.end != 0) {
         run_observer_cut(here->observer);

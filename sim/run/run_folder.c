@@ -363,6 +363,7 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
     folder->keep_going = is_true(object, "keep_going");
     folder->unsteady = is_true(object, "unsteady");
     folder->interrupted = is_true(object, "interrupted");
+    (void)count_member(object, "cut_ns", &folder->cut_at);
     text_member(object, "changed_file", &changed);
     folder->changed_file = g_strdup(changed);
     if (folder->verdict == RUN_UNKNOWN &&
@@ -564,6 +565,7 @@ void
 run_folder_replay_options(const RunFolder *folder, RunOptions *options)
 {
     run_folder_options(folder, options);
+    options->stops.end = folder->cut_at;
     options->interrupt_at = folder->interrupted ? folder->events + 1 : 0;
 }
 

@@ -18,6 +18,7 @@ typedef struct RunFolder {
     bool keep_going;
     bool unsteady; /* as in RunOptions; false in folders of older builds */
     bool interrupted;
+    SimTime cut_at;       /* RunStops.end */
     char *changed_file;   /* as in RunResult; NULL: none */
     KnownFailures *known; /* as the run had them; or NULL */
     char **bugs;          /* NULL-terminated */

@@ -67,6 +67,9 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->unknown[0] != '\0') {
         MEMBER("unknown", string, result->unknown);
     }
+    if (options->stops.end != 0) {
+        MEMBER("cut_ns", int, (gint64)options->stops.end);
+    }
     if (result->interrupted) {
         MEMBER("interrupted", boolean, true);
     }

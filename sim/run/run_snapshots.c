@@ -124,6 +124,7 @@ describe(const RunBody *work, RunSlotRequest *request)
     options->wants_folder = NULL;
     options->user = NULL;
     options->no_fork = false;
+    options->no_folder = true;
     request->key = key_of(work, *options);
     request->mutation = hash_text(work->scenario->mutation ?: "", 0);
     request->swarm_asked = work->scenario->swarm_asked;
@@ -298,7 +299,8 @@ run_snapshots_try(const RunBody *work, int *status)
     uint64_t cpu_ns;
     bool good;
 
-    if (snapshots == NULL || work->folder != NULL ||
+    if (snapshots == NULL ||
+        (work->folder != NULL && work->options->stops.snapshot == 0) ||
         !suits(work->scenario, work->options)) {
         return false;
     }

@@ -24,6 +24,7 @@ typedef struct Tries {
     Pool *pool;
     JsonObject *memory;
     TriesProgress progress;
+    uint64_t deadline;
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
      * folder. */
@@ -63,7 +64,10 @@ work_on(void *data, GByteArray *reply)
     if (example != NULL &&
         !try_runs_keep(self->runs, json_read_text(example, "kind"),
                        json_read_text(example, "detail"),
-                       json_read_text(example, "out"), &error)) {
+                       json_read_text(example, "out"),
+                       real_clock_now() + self->runs->baseline.wall_ns * 2 >
+                           self->deadline,
+                       &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
         reply_with(reply, example);
@@ -142,9 +146,10 @@ open_tries(Tries *self)
     return open;
 }
 
-/* Leaves time for the run folders. */
+/* Leaves time for the run folders: a run for each bug, and one for all
+ * suspects. */
 static void
-make_tries(Tries *self, uint64_t deadline)
+make_tries(Tries *self)
 {
     g_autoptr(GPtrArray) open = open_tries(self);
 
@@ -152,12 +157,13 @@ make_tries(Tries *self, uint64_t deadline)
 
     self->progress.total = open->len;
     for (unsigned next = 0; next < open->len && await_fewer(self, jobs);) {
-        unsigned turns =
-            (self->progress.bugs + self->progress.suspects + jobs - 1) / jobs;
+        unsigned turns = (self->progress.bugs + jobs - 1) / jobs +
+                         (self->progress.suspects > 0);
         const Try *first = open->pdata[next];
 
         self->stop_at =
-            deadline - MIN(deadline, turns * self->runs->baseline.wall_ns);
+            self->deadline -
+            MIN(self->deadline, turns * self->runs->baseline.wall_ns);
         if (real_clock_now() >= self->stop_at) {
             break;
         }
@@ -220,12 +226,12 @@ make_folders(Tries *self)
         self->results,
         "SELECT json_object('kind', kind, 'detail', detail, 'message',"
         "  what || ' ' || cause) FROM " RESULTS_EXAMPLES
-        "  WHERE request <> 0 OR fault = 'none-1'"
-        "  ORDER BY outcome = 'bug' DESC, rank DESC",
+        "  AS example WHERE request <> 0 OR fault = 'none-1'"
+        "  ORDER BY outcome = 'bug' DESC, (SELECT at_ns FROM requests"
+        "    WHERE requests.request = example.request)",
         &self->error);
 
-    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW &&
-           examples->len < SWEEP_CAPSULES_MAX) {
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
         g_autofree char *text = g_utf8_make_valid(results_column(rows, 0), -1);
 
         g_ptr_array_add(examples, json_from_string(text, NULL));
@@ -244,7 +250,8 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
 {
     g_autoptr(JsonObject) memory = json_object_new();
     g_auto(GStrv) sets = sweep_job_sets(work->options, 1);
-    Tries self = {work->options, results, go_on, user, .memory = memory};
+    Tries self = {work->options, results,          go_on,
+                  user,          .memory = memory, .deadline = deadline};
     RunOptions run = *work->options->run;
     Scenario *scenario = scenario_parse(
         work->scenario_text, work->scenario_size, run.scenario,
@@ -264,7 +271,7 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
     }
     self.pool = pool_new(work->options->jobs);
     if (try_rows_obstacle(runs)[0] == '\0') {
-        make_tries(&self, deadline);
+        make_tries(&self);
     }
     if (!self.stopped && !work->options->no_capsules) {
         make_folders(&self);

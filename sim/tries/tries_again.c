@@ -132,7 +132,7 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                 return out == NULL ||
                                try_runs_keep(runs, "",
                                              json_read_text(row, "detail"), out,
-                                             error)
+                                             false, error)
                            ? 0
                            : RUN_INTERNAL;
             }

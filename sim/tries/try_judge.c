@@ -281,6 +281,10 @@ detail_of(Trial *self, const char *level)
     json_text_member(json, "fault", self->try->fault->name);
     json_text_number(json, "at_ns", (gint64)self->try->moment->at);
     json_text_member(json, "plan", plan);
+    if (strcmp(level, "suspect") == 0 && self->without != NULL) {
+        json_text_number(json, "cut_ns",
+                         json_read_number(self->with, "calm_ns"));
+    }
     json_builder_begin_object(json_builder_set_member_name(json, "request"));
     json_text_member(json, "test_request", request->test_request);
     json_text_member(json, "caller",

@@ -31,6 +31,7 @@ typedef struct Watch {
     unsigned line_count;
     JsonObject *exits; /* a service -> how it has ended */
     SimTime now;
+    SimTime calm_at; /* the fault has had its first consequences */
     unsigned later_at, later_count; /* the next exchange; those of the tests */
     bool tests_ended, handled;
 } Watch;
@@ -79,6 +80,7 @@ on_probe(Watch *self, NodeId id, const Effect *probe)
 
         commands_companion_ending(text, fields->exit.status);
         add_line(self, id, slice_text(text->str));
+        self->calm_at = MAX(self->calm_at, self->now);
         json_object_set_string_member(
             self->exits, name_of(self, id),
             fields->exit.end == MAILBOX_END_STAYS ? "stays" : "again");
@@ -328,6 +330,9 @@ settle(Watch *self)
         world_visit_heal(self->world);
     }
     json_text_number(self->json, "lasted", (gint64)lasted);
+    self->calm_at =
+        MAX(self->now, began + lasted) +
+        (self->asked != NULL && self->asked->number == look->from ? 0 : MOMENT);
     watch(self,
           MAX(MAX(self->now, began + lasted), look->until) +
               time_to_settle(self),
@@ -339,6 +344,8 @@ settle(Watch *self)
     }
     add_exchanges(self, look->depth == TRY_PATIENT ? EXCHANGES_MAX : 0);
     put(self->json, "state", try_state_read(self->world, self->scenario));
+    json_text_number(self->json, "calm_ns",
+                     (gint64)(self->calm_at + world_lookahead(self->world)));
     add_later(self);
 }
 

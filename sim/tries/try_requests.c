@@ -12,7 +12,8 @@
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
-#define REGRETS        "(?i)error|exception|fail(ed|ure)|\"(ok|success)\": ?false"
+
+#define REGRETS "(?i)error|exception|fail(ed|ure)|\"(ok|success)\": ?false"
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 

@@ -80,6 +80,9 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     Order order;
 
     memcpy(&order, options->stops.note, sizeof order);
+    if (order.key == 0) {
+        return; /* the run is for a folder */
+    }
     if (order.look.depth == TRY_BASELINE && result->verdict == RUN_UNKNOWN) {
         store(runs, order.key, (char[]){"{}"}, 2);
         return;
@@ -129,9 +132,7 @@ look_at(TryRuns *runs, const char *plan, RunStops stops, const TryLook *look,
 
     options.stops = stops;
     memcpy(options.stops.note, &order, sizeof order);
-    options.no_folder = options.reads_requests = true;
-    options.visit = visit;
-    options.visit_user = runs;
+    options.no_folder = true;
     if (text == NULL) {
         if (run_plan(runs, &options, plan, error) >= RUN_BAD_ARGUMENTS) {
             return NULL;
@@ -216,24 +217,35 @@ try_runs_without(TryRuns *runs, const Try *try, TryDepth depth, SimTime at,
 
 bool
 try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
-              const char *out, GError **error)
+              const char *out, bool hurries, GError **error)
 {
     g_autoptr(JsonNode) root =
         finding[0] ? json_from_string(finding, NULL) : NULL;
     g_autofree char *path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
+    g_autofree char *checkpoints = g_build_filename(out, "digest.ckpt", NULL);
     const char *was = json_read_text(root, "digest");
     RunOptions options = runs->options;
     char digest[DIGEST_TEXT_SIZE];
 
     options.out = out;
     options.no_folder = false;
-    options.signature = root != NULL ? json_read_text(root, "signature") : kind;
+    options.stops.end = (SimTime)json_read_number(root, "cut_ns");
+    if (hurries && options.stops.end != 0) {
+        options.stops.base = runs->base;
+        options.stops.snapshot = options.stops.close =
+            MAX(runs->base, MIN((SimTime)json_read_number(root, "at_ns"),
+                                runs->baseline.virtual_ns));
+    } else {
+        options.visit = NULL;
+        options.signature =
+            root != NULL ? json_read_text(root, "signature") : kind;
+    }
     if (run_plan(runs, &options, json_read_text(root, "plan"), error) >=
         RUN_BAD_ARGUMENTS) {
         return false;
     }
     digest_text(runs->result.digest, digest);
-    if (was[0] != '\0' && strcmp(was, digest) != 0) {
+    if (was[0] != '\0' && options.stops.end == 0 && strcmp(was, digest) != 0) {
         if (runs->result.changed_file[0] != '\0') {
             g_set_error(error, RUN_ERROR, 0, RUN_FILE_CHANGED,
                         runs->result.changed_file);
@@ -243,6 +255,10 @@ try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
                 "%s: the run did not repeat: found digest %s, expected %s", out,
                 digest, was);
         }
+        return false;
+    }
+    if (!g_file_test(checkpoints, G_FILE_TEST_EXISTS) &&
+        !whole_file_write(checkpoints, "", 0, error)) {
         return false;
     }
     return root == NULL ||
@@ -280,6 +296,9 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
     runs->options = *run;
     runs->options.snapshots = NULL;
     runs->options.workers = 1;
+    runs->options.reads_requests = true;
+    runs->options.visit = visit;
+    runs->options.visit_user = runs;
     runs->cache = memfd_create("looks", MFD_CLOEXEC);
     if (runs->cache < 0) {
         g_set_error(error, RUN_ERROR, 0, "cannot make a file in memory: %s",

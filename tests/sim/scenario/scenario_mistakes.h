@@ -271,7 +271,8 @@ static const struct {
      "clock-step, clock-drift, disk-slow, disk-full, disk-eio, disk-lost-sync, "
      "disk-bit-flip, disk-misdirect, disk-wipe, heal-core, redraw, "
      "stop, config, block, block-send, block-receive, upgrade, reset, "
-     "call-slow, call-error, stall, move, dns, drop-idle, segment, request-reset, "
+     "call-slow, call-error, stall, move, dns, drop-idle, segment, "
+     "request-reset, "
      "request-close, request-503, request-silence, request-outage"},
     {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
      "block, nodes: one}\n",
