@@ -95,8 +95,9 @@ clock_when(const Clock *clock, SimTime mono)
 void
 clock_set_drift(Clock *clock, SimTime true_at, int64_t drift_ppb)
 {
-    g_assert(drift_ppb >= -CLOCK_DRIFT_PPB_MAX &&
-             drift_ppb <= CLOCK_DRIFT_PPB_MAX);
+    g_assert(
+        (drift_ppb >= -CLOCK_DRIFT_PPB_MAX || drift_ppb == CLOCK_DRIFT_HELD) &&
+        drift_ppb <= CLOCK_DRIFT_PPB_MAX);
 
     Wide billionths = clock_billionths(clock, true_at);
 

@@ -16,6 +16,9 @@
 /* An oscillator between half and one and a half times the true rate. */
 #define CLOCK_DRIFT_PPB_MAX ((int64_t)500000000)
 
+/* The one exception: a clock that all but stands still. */
+#define CLOCK_DRIFT_HELD ((int64_t)-999900000)
+
 /* The time that an exact wall clock shows at true time 0. It is large, so that
  * a clock can be set back. */
 #define CLOCK_EPOCH (SIM_S * 1000000)

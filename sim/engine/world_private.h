@@ -104,7 +104,8 @@ struct World {
     /* NULL without `setup`. */
     struct TemplateRounds *rounds;
     bool all_ready;
-    SimTime origin; /* see world_origin() */
+    bool holds_clients; /* see world_visit_hold_clients() */
+    SimTime origin;     /* see world_origin() */
     WorldBursts bursts;
     WorldService *services; /* by host; NULL without expect.back_within */
     SimTime end;            /* when the run ends; it may still move */

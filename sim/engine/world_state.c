@@ -64,6 +64,9 @@ recompute_node(World *world, Cell *cell)
     cell->service_time = service;
     cell->slow_time = service - usual;
     drift = CLAMP(drift, -CLOCK_DRIFT_PPB_MAX, CLOCK_DRIFT_PPB_MAX);
+    if (world->holds_clients && cell->is_client) {
+        drift = CLOCK_DRIFT_HELD;
+    }
     cell->fault_drift = drift - world->drift_ppb[cell->id];
     if (drift != cell->clock.drift_ppb) {
         clock_set_drift(&cell->clock, world->now, drift);

@@ -127,6 +127,9 @@ world_visit_hold_clients(World *world, bool held)
         world->shared->cells[id]->now = now;
         cell_pause(world->shared->cells[id], held, now);
     }
+    world->now = now;
+    world->holds_clients = held;
+    world_state_recompute(world);
 }
 
 void

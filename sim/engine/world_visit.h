@@ -21,7 +21,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(WorldVisit, world_visit_free)
 WorldVisit *world_visit_watch(World *world);
 /* Returns the time of the latest event. */
 SimTime world_visit_now(const World *world);
-/* Pauses the processes of all clients, or lets them go on. */
+/* Pauses the processes and clocks of all clients, or lets them go on. */
 void world_visit_hold_clients(World *world, bool held);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);

@@ -34,10 +34,15 @@ allows(const Scenario *scenario, const FaultRate *rate, FaultKind kind,
     bool stores = g_str_has_prefix(point->name, "write ") ||
                   g_str_has_prefix(point->name, "sync ");
 
+    /* `seedbed test` resets connections at their requests. */
+    bool talks = g_str_has_prefix(point->name, "send ") ||
+                 g_str_has_prefix(point->name, "receive ");
+
     return rate->kind == (kind == FAULT_CALL_SLOW    ? FAULT_PAUSE
                           : kind == FAULT_CALL_ERROR ? FAULT_DISK_EIO
                                                      : kind) &&
-           plan_draw_aimed_max(scenario, rate) > 0 &&
+           (plan_draw_aimed_max(scenario, rate) > 0 ||
+            (kind == FAULT_RESET && !talks)) &&
            !fault_kind_is(kind, FAULT_DESTROYS) &&
            (kind != FAULT_CALL_ERROR || (stores && rate->file == NULL)) &&
            (!fault_kind_is(kind, FAULT_CALL) ||

@@ -31,6 +31,7 @@ typedef struct Tries {
     const Try *batch[BATCH_MAX];
     unsigned batch_size;
     JsonNode *example;
+    bool thorough; /* tries that have found nothing are made again */
     bool stopped;
     GError *error;
 } Tries;
@@ -55,8 +56,8 @@ work_on(void *data, GByteArray *reply)
     for (unsigned i = 0;
          i < self->batch_size && (i == 0 || real_clock_now() < self->stop_at);
          i++) {
-        g_autoptr(JsonNode) row =
-            try_judge_one(self->runs, self->batch[i], self->memory);
+        g_autoptr(JsonNode) row = try_judge_one(self->runs, self->batch[i],
+                                                self->thorough, self->memory);
 
         try_judge_remember(self->memory, row);
         reply_with(reply, row);
@@ -92,7 +93,8 @@ take(Tries *self, const PoolAnswer *answer)
         if (json_read_member(row, "failure") != NULL) {
             g_set_error_literal(&self->error, SWEEP_ERROR, 0,
                                 json_read_text(row, "failure"));
-        } else if (try_rows_add(self->results, row, &self->error)) {
+        } else if ((self->thorough && json_read_member(row, "kind") == NULL) ||
+                   try_rows_add(self->results, row, &self->error)) {
             try_judge_remember(self->memory, row);
             self->progress.done++;
         }
@@ -139,7 +141,12 @@ open_tries(Tries *self)
 
         if ((try->request - first) % self->options->shards + 1 ==
                 self->options->shard &&
-            !try_rows_has(self->results, try)) {
+            (self->thorough
+                 ? try->round < TRY_REQUESTS_FIRST_ROUNDS &&
+                       try->request->caller <=
+                           self->runs->scenario->node_count &&
+                       try_rows_has(self->results, try, "kind = ''")
+                 : !try_rows_has(self->results, try, "outcome <> 'error'"))) {
             g_ptr_array_add(open, try);
         }
     }
@@ -149,21 +156,20 @@ open_tries(Tries *self)
 /* Leaves time for the run folders: a run for each bug, and one for all
  * suspects. */
 static void
-make_tries(Tries *self)
+make_tries(Tries *self, uint64_t deadline)
 {
     g_autoptr(GPtrArray) open = open_tries(self);
 
     unsigned jobs = pool_jobs(self->pool);
 
-    self->progress.total = open->len;
+    self->progress.total += open->len;
     for (unsigned next = 0; next < open->len && await_fewer(self, jobs);) {
         unsigned turns = (self->progress.bugs + jobs - 1) / jobs +
                          (self->progress.suspects > 0);
         const Try *first = open->pdata[next];
 
         self->stop_at =
-            self->deadline -
-            MIN(self->deadline, turns * self->runs->baseline.wall_ns);
+            deadline - MIN(deadline, turns * self->runs->baseline.wall_ns);
         if (real_clock_now() >= self->stop_at) {
             break;
         }
@@ -271,7 +277,12 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
     }
     self.pool = pool_new(work->options->jobs);
     if (try_rows_obstacle(runs)[0] == '\0') {
-        make_tries(&self);
+        make_tries(&self, deadline);
+        /* The other half of the spare time is for random faults. */
+        self.thorough = self.progress.done == self.progress.total;
+        if (self.thorough) {
+            make_tries(&self, real_clock_now() / 2 + deadline / 2);
+        }
     }
     if (!self.stopped && !work->options->no_capsules) {
         make_folders(&self);

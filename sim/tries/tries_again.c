@@ -46,8 +46,10 @@ nearness_of(const TryRuns *runs, const Try *try, JsonNode *finding)
                : fault ? SAME_STATEMENT
                        : ELSEWHERE;
     }
-    return inside && fault && request->role != READER_PREPARES ? NEIGHBOUR
-                                                               : ELSEWHERE;
+    return inside && (fault || request->role == READER_COMMITS) &&
+                   request->role != READER_PREPARES
+               ? NEIGHBOUR
+               : ELSEWHERE;
 }
 
 /* Returns why the finding could not be seen even if it were there, or "". */
@@ -78,14 +80,20 @@ blindness(const TryRuns *runs, JsonNode *finding)
     return try_rows_obstacle(runs);
 }
 
-/* At the very place, other tables or another status are still the same
- * mistake. */
+/* At the very place, other tables or another status are still the same mistake.
+ * Nearby, so is another difference in the same tables, as when a retry doubles
+ * what was lost. */
 static bool
 is_same(JsonNode *finding, JsonNode *row, Nearness nearness)
 {
     const char *kind = json_read_text(finding, "kind");
 
     return has(row, "kind", kind) ||
+           (nearness != SAME_STATEMENT &&
+            json_read_item(json_read_member(finding, "tables"), 0) != NULL &&
+            strstr(kind, ", if ") == NULL &&
+            g_strcmp0(strchr(json_read_text(row, "kind"), ':'),
+                      strchr(kind, ':')) == 0) ||
            (nearness == SAME_TRY && (has(row, "outcome", "bug") ||
                                      strncmp(json_read_text(row, "kind"), kind,
                                              strcspn(kind, ":") + 1) == 0));
@@ -115,13 +123,16 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                 continue;
             }
             count++;
-            row = try_judge_one(runs, try, memory);
+            row = try_judge_one(runs, try, nearness == SAME_TRY, memory);
             if (has(row, "outcome", "error")) {
                 g_strlcpy(again->unknown, json_read_text(row, "what"),
                           sizeof again->unknown);
             } else if (!has(row, "outcome", "missed")) {
                 again->struck++;
-                is_there |= nearness != SAME_STATEMENT;
+                is_there |= nearness != SAME_STATEMENT &&
+                            (json_read_number(row, "back") ||
+                             !g_str_has_prefix(json_read_text(finding, "kind"),
+                                               "no-recovery"));
             }
             if (json_read_text(row, "kind")[0] != '\0' &&
                 is_same(finding, row, nearness)) {
@@ -140,7 +151,8 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
     }
     if (!is_there && again->unknown[0] == '\0') {
         g_strlcpy(again->unknown,
-                  "the place is gone: the tests no longer lead to that request",
+                  "the place is gone: the tests no longer lead to that "
+                  "request, or end too soon after it",
                   sizeof again->unknown);
     }
     return 0;

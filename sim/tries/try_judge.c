@@ -40,14 +40,42 @@ forget_looks(Trial *self)
     g_clear_pointer(&self->symptom.tables, json_node_unref);
 }
 
-/* Returns an outcome, or NULL if there is a symptom. The state before must be
- * exact only if it is a right result. */
+/* Returns true and sets the error if a look lacks a store that the baseline
+ * has. */
+static bool
+is_blind(Trial *self, JsonNode *before)
+{
+    JsonNode *looks[] = {self->with, self->without, before};
+    JsonNode *usual =
+        json_read_member(json_read_member(self->runs->seen, "state"), "unread");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(looks); i++) {
+        JsonNode *state = json_read_member(looks[i], "state");
+        g_auto(GStrv) names = json_read_texts(state, "unread");
+
+        for (char **name = names; *name != NULL; name++) {
+            if (json_read_member(usual, *name) == NULL) {
+                g_set_error(
+                    &self->error, RUN_ERROR, 0,
+                    "the state of %s could not be read: %s", *name,
+                    json_read_text(json_read_member(state, "unread"), *name));
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Returns an outcome, or NULL if there is a symptom or a doubt. The state
+ * before must be exact only if it is a right result. */
 static const char *
 look(Trial *self, TryDepth depth)
 {
     const TryMoment *moment = self->try->moment;
     g_autoptr(JsonNode) before = try_runs_without(
-        self->runs, self->try, self->symptom.admitted ? depth : TRY_QUICK,
+        self->runs, self->try,
+        self->symptom.admitted || depth == TRY_THOROUGH ? TRY_PATIENT
+                                                        : TRY_QUICK,
         moment->before, &self->error);
 
     forget_looks(self);
@@ -63,6 +91,13 @@ look(Trial *self, TryDepth depth)
     }
     self->symptom = try_symptom_find(self->runs, self->try, depth, before,
                                      self->without, self->with);
+    if (self->symptom.kind[0] == '\0' && is_blind(self, before)) {
+        if (depth != TRY_QUICK) {
+            return "error";
+        }
+        g_clear_error(&self->error);
+        return NULL;
+    }
     return self->symptom.kind[0] != '\0' ? NULL
            : self->symptom.admitted      ? "admitted"
                                          : "survived";
@@ -128,12 +163,14 @@ recall(Trial *self, JsonObject *memory)
     JsonNode *answer = json_read_member(self->with, "answer");
     const char *outcome;
 
-    g_snprintf(
-        self->memo, sizeof self->memo, "%s\n%d %u %d %s %" PRId64,
-        symptom->kind, symptom->rank, symptom->proof, self->duration > 0,
-        symptom->proof == TRY_PROOF_FAILURE ? "" : self->try->moment->cause,
-        symptom->proof == TRY_PROOF_SILENT ? json_read_number(answer, "shape")
-                                           : 0);
+    g_snprintf(self->memo, sizeof self->memo, "%s\n%d %u %d %s %" PRId64,
+               symptom->kind, symptom->rank, symptom->proof, self->duration > 0,
+               symptom->proof == TRY_PROOF_FAILURE ? ""
+               : symptom->rank == 0 ? self->try->request->statement
+                                    : self->try->moment->cause,
+               symptom->proof == TRY_PROOF_SILENT
+                   ? json_read_number(answer, "shape")
+                   : 0);
     outcome =
         json_object_get_string_member_with_default(memory, self->memo, NULL);
     self->remembered = outcome != NULL;
@@ -141,12 +178,13 @@ recall(Trial *self, JsonObject *memory)
 }
 
 static const char *
-judge_service(Trial *self, JsonObject *memory)
+judge_service(Trial *self, bool thorough, JsonObject *memory)
 {
     const TrySymptom *symptom = &self->symptom;
     g_autoptr(JsonNode) whole = NULL;
 
-    for (TryDepth depth = TRY_QUICK; depth <= TRY_PATIENT; depth++) {
+    for (TryDepth depth = thorough ? TRY_THOROUGH : TRY_QUICK;
+         depth <= (thorough ? TRY_THOROUGH : TRY_PATIENT); depth++) {
         const char *outcome;
 
         self->memo[0] = '\0';
@@ -309,18 +347,19 @@ detail_of(Trial *self, const char *level)
 }
 
 JsonNode *
-try_judge_one(TryRuns *runs, const Try *try, JsonObject *memory)
+try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
 {
     g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
     Trial self = {runs, try, .duration = try->fault->duration};
     uint64_t cpu_ns = real_clock_used();
     const char *outcome = try->request->caller > runs->scenario->node_count
                               ? judge_own(&self)
-                              : judge_service(&self, memory);
+                              : judge_service(&self, thorough, memory);
 
     json_text_number(json, "request", (gint64)try->request->key);
     json_text_member(json, "fault", try->fault->name);
     json_text_member(json, "outcome", outcome);
+    json_text_number(json, "back", json_read_number(self.with, "back"));
     if (self.error != NULL) {
         json_text_member(json, "what", self.error->message);
     } else {

@@ -10,8 +10,9 @@
 
 /* Returns an object with the columns of `request_tries`, which the caller owns.
  * A symptom that is in @memory gets the same outcome again, without a
- * detail. */
-JsonNode *try_judge_one(TryRuns *runs, const Try *try, JsonObject *memory);
+ * detail. If it is @thorough, one look of that depth replaces the first two. */
+JsonNode *try_judge_one(TryRuns *runs, const Try *try, bool thorough,
+                        JsonObject *memory);
 /* Adds such a @row to @memory. */
 void try_judge_remember(JsonObject *memory, JsonNode *row);
 

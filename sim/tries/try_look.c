@@ -85,7 +85,7 @@ on_probe(Watch *self, NodeId id, const Effect *probe)
             self->exits, name_of(self, id),
             fields->exit.end == MAILBOX_END_STAYS ? "stays" : "again");
     } else if (probe->probe.id == PROBE_PRINTED &&
-               self->look->depth == TRY_PATIENT &&
+               self->look->depth != TRY_QUICK &&
                self->line_count++ < LINES_MAX) {
         add_line(self, id, record_payload(probe));
     }
@@ -183,6 +183,8 @@ has_seen_enough(Watch *self)
             break;
         }
         if (++self->later_count >= (self->look->depth == TRY_QUICK ? LATER_QUICK
+                                    : self->look->depth == TRY_THOROUGH
+                                        ? EXCHANGES_MAX
                                     : is_back(self) ? LATER_PATIENT
                                                     : LATER_MAX)) {
             return true;
@@ -342,7 +344,7 @@ settle(Watch *self)
                    self->asked);
         json_text_number(self->json, "committed", has_committed(self));
     }
-    add_exchanges(self, look->depth == TRY_PATIENT ? EXCHANGES_MAX : 0);
+    add_exchanges(self, look->depth != TRY_QUICK ? EXCHANGES_MAX : 0);
     put(self->json, "state", try_state_read(self->world, self->scenario));
     json_text_number(self->json, "calm_ns",
                      (gint64)(self->calm_at + world_lookahead(self->world)));

@@ -11,7 +11,8 @@ typedef enum TryDepth {
     /* The tests are held while the system settles for a moment. Then the state
      * is read, and the tests send a few more requests. */
     TRY_QUICK,
-    TRY_PATIENT, /* likewise with time to recover, and all that a page needs */
+    TRY_PATIENT,  /* likewise with time to recover, and all that a page needs */
+    TRY_THOROUGH, /* likewise, and the tests send all their requests */
     TRY_WHOLE, /* the tests have run to their end, and the world stays still */
     TRY_BASELINE, /* likewise, to find the tables that change by themselves */
 } TryDepth;

@@ -13,7 +13,11 @@
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
 
-#define REGRETS "(?i)error|exception|fail(ed|ure)|\"(ok|success)\": ?false"
+/* A member such as "error": null speaks of no error. */
+#define REGRETS                                                                \
+    "(?i)\"\\w+\": ?(null|0|\"\"|\\[]|{})(*SKIP)(*FAIL)|\"(ok|success)\": "    \
+    "?false|\"\\w+\": "                                                        \
+    "?false(*SKIP)(*FAIL)|error|exception|fail(ed|ure)|unavailable|try again"
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
@@ -266,7 +270,7 @@ round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
     bool prepares = request->role == READER_PREPARES;
     bool receives = request->moments[0].at == 0;
     int first = prepares ? 3 : !commits + 2 * !request->is_first;
-    int second = request->is_first ? 4 : 6;
+    int second = TRY_REQUESTS_FIRST_ROUNDS + 2 * !request->is_first;
 
     switch (index) {
     case CLOSED:

@@ -7,7 +7,9 @@
 #include "sim/engine/exchange_log.h"
 #include "sim/engine/world.h"
 
-#define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
+/* After so many rounds, each request has had its likeliest faults. */
+#define TRY_REQUESTS_FIRST_ROUNDS 4
+#define TRY_REQUESTS_NONE         UINT_MAX /* in place of an Exchange.number */
 
 /* What a request of the tests has got. */
 typedef struct TryAnswer {

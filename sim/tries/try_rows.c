@@ -39,12 +39,12 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
 }
 
 bool
-try_rows_has(Results *results, const Try *try)
+try_rows_has(Results *results, const Try *try, const char *condition)
 {
-    char *query =
-        sqlite3_mprintf("SELECT 1 FROM request_tries WHERE request = %lld AND "
-                        "fault = %Q AND outcome <> 'error'",
-                        (long long)try->request->key, try->fault->name);
+    char *query = sqlite3_mprintf(
+        "SELECT 1 FROM request_tries WHERE request = %lld AND "
+        "fault = %Q AND %s",
+        (long long)try->request->key, try->fault->name, condition);
     uint64_t found = 0;
 
     (void)results_numbers(results, query, &found, 1, NULL);

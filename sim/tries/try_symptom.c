@@ -50,7 +50,7 @@ by_exit(Case *self)
 
         if (!json_read_member(json_read_member(self->without, "exits"),
                               *name) &&
-            offer(self, stays ? 100 : 65,
+            offer(self, stays ? 100 : 59,
                   stays ? TRY_PROOF_FAILURE : TRY_PROOF_NONE)) {
             SAY(self, kind, "%s: %s, if %s fails", stays ? "exit" : "restart",
                 *name, killed ? self->caller : self->service);
@@ -77,11 +77,17 @@ by_no_return(Case *self, TryDepth depth)
         return;
     }
     for (; (one = json_read_item(later, count)) != NULL; count++) {
-        errors += (unsigned)json_read_number(one, "trouble");
+        JsonNode *usual =
+            json_read_item(json_read_member(self->without, "later"), count);
+
+        errors += json_read_number(one, "trouble") &&
+                  !json_read_number(usual, "trouble");
     }
-    if (errors >= needed
-            ? offer(self, 95, TRY_PROOF_FAILURE)
-            : errors == 0 && !self->found.admitted &&
+    if (errors >= needed ? offer(self, 95, TRY_PROOF_FAILURE)
+        : errors > 0
+            ? errors == count && needed == ERRORS_MIN &&
+                  offer(self, 55, TRY_PROOF_NONE)
+            : !self->found.admitted &&
                   self->try->request->test_request[0] == '\0' &&
                   json_read_item(json_read_member(self->without, "later"),
                                  count) == NULL &&

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A store, an API with one mistake in each route unless FIXED is set, and their tests."""
 import os
+import signal
 import socket
 import sys
 import threading
 import time
 
 FIXED = os.environ.get("FIXED") == "1"
+FINE = '{"error":null}'
 broken = []
 
 
@@ -85,11 +87,16 @@ def api(route, table=None):
                 raise
             if route == "exit":
                 os._exit(3)
+            if route == "late":
+                threading.Timer(9, os._exit, [3]).start()
+                raise
+            if route == "regret":
+                return 200, '{"error":"no store"}'
             if route == "stuck":
                 broken.append(route)
                 raise
-            return {"login": 401, "token": 401, "hang": None}.get(route, 200), "" if route == "empty" else "fine"
-    return 200, "fine"
+            return {"login": 401, "token": 401, "hang": None}.get(route, 200), "" if route == "empty" else FINE
+    return 200, FINE
 
 
 def check(route):
@@ -98,17 +105,23 @@ def check(route):
             peer.sendall(b"x /count/own")
             assert peer.recv(99), "wrong count"
         return
-    assert ask("api", f"POST /{route}") == (200, "fine"), "wrong answer"
+    assert ask("api", f"POST /{route}") == (200, FINE), "wrong answer"
     if route in ("swallow", "ship"):
         time.sleep(0.3)
         assert ask("api", f"GET /count/{route}") == (200, "1"), "wrong count"
 
 
+def time_out(*_):
+    raise OSError("timed out")
+
+
 def tests(routes):
+    signal.signal(signal.SIGALRM, time_out)
     time.sleep(float(os.environ.get("DELAY", 1)))
     print(f"1..{len(routes)}")
     for number, route in enumerate(routes, 1):
         try:
+            signal.alarm(5)
             check(route)
             print(f"ok {number} - {route}", flush=True)
         except (AssertionError, OSError) as error:

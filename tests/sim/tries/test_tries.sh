@@ -66,6 +66,12 @@ END
 grep -q request-reset out/findings/lost-*/story.txt || grep -q request-503 out/findings/lost-*/story.txt ||
     fail "the fault is not in the run of its folder"
 
+# An error in the body is admitted. One later error proves little. A crash may come late.
+finds 1 'regret stuck late' <<'END'
+suspect no-recovery: api, if store fails
+bug exit: api, if store fails
+END
+
 echo 'suspect hidden-error: own' | finds 0 own
 
 # A scenario names a request. The service has acted only if the fault comes after it.
