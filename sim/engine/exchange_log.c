@@ -8,6 +8,8 @@
 #include "sim/requests/conversation.h"
 
 #define CONTENT_SIZE 400u
+/* Work may go on for this long after its request has been answered. */
+#define SEQUEL SIM_S
 
 typedef struct Connection {
     LinkId link; /* the key in Host.connections */
@@ -17,6 +19,7 @@ typedef struct Connection {
     bool up;
     GQueue waiting; /* of Exchange, the oldest first */
     const Exchange *write;
+    const Exchange *answered; /* the latest one, or NULL */
 } Connection;
 
 typedef struct Host {
@@ -30,6 +33,7 @@ struct ExchangeLog {
     GPtrArray *all;
     GStringChunk *texts;
     SimTime now;
+    const Exchange *trigger; /* its answer is the input of this step; or NULL */
     unsigned host_count;
     Host hosts[];
 };
@@ -43,31 +47,46 @@ keep(ExchangeLog *log, const char *text)
     return g_string_chunk_insert_const(log->texts, cut);
 }
 
+/* A request that leaves in the step in which an answer arrives goes on with the
+ * same work. Otherwise the latest open request is the best guess. */
+static const Exchange *
+parent_of(ExchangeLog *log, NodeId caller)
+{
+    const Exchange *parent =
+        log->trigger != NULL && log->trigger->caller == caller
+            ? log->trigger->parent
+            : NULL;
+
+    return parent != NULL && log->now - MIN(parent->ended, log->now) < SEQUEL
+               ? parent
+               : g_queue_peek_tail(&log->hosts[caller].serving);
+}
+
 static Exchange *
 add(Connection *connection, const ReaderMessage *message, ExchangeEnd end)
 {
     ExchangeLog *log = connection->log;
     Exchange *exchange = g_new(Exchange, 1);
 
-    *exchange = (Exchange){
-        .number = log->all->len,
-        .caller = connection->caller,
-        .service = link_peer(connection->link),
-        .link = connection->link,
-        .parent = g_queue_peek_tail(&log->hosts[connection->caller].serving),
-        .began = log->now,
-        .ended = end == EXCHANGE_WAITS ? SIM_NEVER : log->now,
-        .end = end,
-        .protocol = conversation_protocol(connection->conversation),
-        .name = keep(log, message->name),
-        .content = keep(log, message->content),
-        .answer = "",
-        .answer_content = "",
-        .role = message->role,
-        .id = message->id,
-        .hash = message->hash,
-        .once = message->once,
-        .publishes = message->publishes};
+    *exchange =
+        (Exchange){.number = log->all->len,
+                   .caller = connection->caller,
+                   .service = link_peer(connection->link),
+                   .link = connection->link,
+                   .parent = parent_of(log, connection->caller),
+                   .began = log->now,
+                   .ended = end == EXCHANGE_WAITS ? SIM_NEVER : log->now,
+                   .end = end,
+                   .protocol = conversation_protocol(connection->conversation),
+                   .name = keep(log, message->name),
+                   .content = keep(log, message->content),
+                   .answer = "",
+                   .answer_content = "",
+                   .role = message->role,
+                   .id = message->id,
+                   .hash = message->hash,
+                   .once = message->once,
+                   .publishes = message->publishes};
     g_ptr_array_add(log->all, exchange);
     return exchange;
 }
@@ -129,6 +148,7 @@ on_answer(Connection *connection, const ReaderMessage *message)
     } else {
         return;
     }
+    connection->answered = exchange;
     exchange->answer = keep(log, message->title);
     exchange->answer_content = keep(log, message->content);
     exchange->answer_hash = message->hash;
@@ -254,6 +274,12 @@ exchange_log_observe(ExchangeLog *log, const Record *record)
     }
     g_assert(id >= 1 && id <= log->host_count);
     log->now = event_at(record->event);
+    connection = input->kind == INPUT_MESSAGE
+                     ? find(log, id, input->message.link)
+                     : NULL;
+    log->trigger = connection != NULL && id == connection->caller
+                       ? connection->answered
+                       : NULL;
     if (input->kind == INPUT_START) {
         g_hash_table_remove_all(log->hosts[id].connections);
     } else if (input->kind == INPUT_LINK &&

@@ -25,7 +25,8 @@ typedef struct Exchange {
     unsigned number;        /* its index in the log */
     NodeId caller, service; /* the caller has opened the connection */
     LinkId link;            /* at the caller */
-    /* The latest request that the caller had still to answer, or NULL. */
+    /* The request to the caller that has probably led to it, or NULL. That one
+     * may have its answer already. */
     const struct Exchange *parent;
     /* The latest write of the transaction that this one commits, or NULL. */
     const struct Exchange *write;

@@ -107,6 +107,11 @@ put_notes(GString *out, const Findings *findings)
              json_read_text(json_read_member(findings->baseline, "unread"),
                             *name));
     }
+    if (json_read_number(findings->baseline, "own")) {
+        line(out, "note",
+             "the application runs with the tests, so its answers and its "
+             "state were not compared; tests from another container find more");
+    }
     if (findings->error != NULL) {
         line(out, "errors", "in %" PRIu64 " of %" PRIu64 " tries, such as: %s",
              findings->outcomes[FINDINGS_ERROR], findings->tries,

@@ -37,6 +37,21 @@ object_of(const char *point, const char **pattern)
                                             : OBJECT_NONE;
 }
 
+/* Returns false if no host of @scenario can be the service of a request. */
+static bool
+has_service(const Scenario *scenario, const Fault *fault)
+{
+    const char *start;
+    Object object = object_of(plan_point(fault), &start);
+    g_autofree char *name = g_strndup(start, strcspn(start, " "));
+
+    return object != OBJECT_REQUEST || scenario == NULL ||
+           scenario->hosts == NULL ||
+           g_regex_match_simple("[*?]|^[nc][0-9]+$", name, G_REGEX_RAW, 0) ||
+           node_group_named(scenario->hosts, scenario->host_group_count,
+                            name) != NULL;
+}
+
 /* Returns what is expected in place of the point of @fault, or NULL. */
 static const char *
 point_mistake(const Fault *fault)
@@ -94,6 +109,10 @@ plan_point_check(ScenarioReader *reader, const YamlNode *node,
     } else if (fault->by != NULL &&
                fault_kind_is(fault->kind, FAULT_CALL | FAULT_REQUEST)) {
         wrong = "found by, expected only nodes for the fault of a call";
+    } else if (!has_service(reader->scenario, fault)) {
+        return scenario_read_fail(
+            reader, scenario_read_find(node, key), key,
+            "the name of a service or group after request");
     } else if (plan_point_error(fault) == 0) {
         return scenario_read_fail(reader, scenario_read_find(node, "error"),
                                   "error", "a name such as EIO or ENOSPC");

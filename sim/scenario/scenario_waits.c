@@ -266,6 +266,24 @@ complete_bursts(Scenario *scenario)
     }
 }
 
+/* The timed faults themselves are read later. */
+static bool
+waits_for_request(const YamlNode *root)
+{
+    const YamlNode *timed = scenario_read_find(root, "faults.timed");
+
+    for (unsigned i = 0; timed != NULL && i < timed->count; i++) {
+        const YamlNode *point =
+            scenario_read_find(timed->items[i], "before")
+                ?: scenario_read_find(timed->items[i], "after");
+
+        if (point != NULL && g_str_has_prefix(point->text ?: "", "request ")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 judge_after_faults(ScenarioReader *reader, const YamlNode *root,
                    const Scenario *scenario)
@@ -340,6 +358,13 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
                                           marks, scenario->hosts[i].name)) {
             return false;
         }
+    }
+    /* No request may come before the fault that waits for it. */
+    for (unsigned i = 0; scenario->faults_wait && waits_for_request(root) &&
+                         i < scenario->client_group_count;
+         i++) {
+        scenario->clients[i].after_ready |=
+            scenario->clients[i].command.exec == NULL;
     }
     if (scenario->fault_bursts || scenario_waits_for_all(scenario)) {
         complete_bursts(scenario);

@@ -35,6 +35,14 @@ row_text(const GRegex *times, const char *fields, SimTime date)
     for (char *rest = masked; rest != NULL;) {
         const char *field = strsep(&rest, SEPARATORS), *at = field;
 
+        /* Nobody minds whether the first use of something was noted. */
+        if (g_str_has_prefix(field, "last") &&
+            (g_str_has_suffix(field, "=NULL") ||
+             g_str_has_suffix(field, "=TIME"))) {
+            continue;
+        }
+
+        g_string_append(row, row->len > 0 ? ", " : "");
         for (unsigned i = 0; *at != '\0' && i < FIELD_MAX; i++) {
             gunichar letter = g_utf8_get_char_validated(at, -1);
 
@@ -51,7 +59,6 @@ row_text(const GRegex *times, const char *fields, SimTime date)
 
             g_string_append_printf(row, "...#%.8s", hash);
         }
-        g_string_append(row, rest != NULL ? ", " : "");
     }
     return g_string_free(row, FALSE);
 }

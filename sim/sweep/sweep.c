@@ -180,6 +180,7 @@ run_test(Sweep *sweep)
     g_autofree char *shard =
         g_strdup_printf(RESULTS_TEST_SHARD, options->shard, options->shards);
     g_autofree char *verdict = NULL;
+    uint64_t unfinished = 0;
     GError *error = NULL;
     int status = options->test(sweep, &sweep->work, results,
                                sweep->began + options->for_ns, &error);
@@ -191,7 +192,13 @@ run_test(Sweep *sweep)
          !results_set_value(results, shard, "yes", &error))) {
         sweep_fail(sweep, status ?: RUN_INTERNAL, error);
     }
-    sweep->closing = g_strcmp0(verdict, "pass") != 0;
+    /* The time that was left for folders is not spare. */
+    (void)results_numbers(results,
+                          "SELECT (SELECT sum(faults) FROM requests) > "
+                          "count(*) FROM request_tries",
+                          &unfinished, 1, NULL);
+    sweep->closing =
+        g_strcmp0(verdict, "pass") != 0 || (unfinished && options->shards == 1);
     sweep->test_ns = real_clock_now() - sweep->began;
 }
 

@@ -80,6 +80,21 @@ blindness(const TryRuns *runs, JsonNode *finding)
     return try_rows_obstacle(runs);
 }
 
+/* Returns true if both kinds are about lost or doubled rows of one table. */
+static bool
+shares_table(const char *one, const char *other)
+{
+    g_auto(GStrv) a = g_regex_split_simple("[:,] ", one, 0, 0);
+    g_auto(GStrv) b = g_regex_split_simple("[:,] ", other, 0, 0);
+    bool shares = false;
+
+    for (unsigned i = 1; i < g_strv_length(a); i++) {
+        shares |= g_strv_contains((const char *const *)b, a[i]);
+    }
+    return shares && reader_is_among(a[0], "lost doubled") &&
+           reader_is_among(b[0], "lost doubled");
+}
+
 /* At the very place, other tables or another status are still the same mistake.
  * Nearby, so is another difference in the same tables, as when a retry doubles
  * what was lost. */
@@ -90,10 +105,7 @@ is_same(JsonNode *finding, JsonNode *row, Nearness nearness)
 
     return has(row, "kind", kind) ||
            (nearness != SAME_STATEMENT &&
-            json_read_item(json_read_member(finding, "tables"), 0) != NULL &&
-            strstr(kind, ", if ") == NULL &&
-            g_strcmp0(strchr(json_read_text(row, "kind"), ':'),
-                      strchr(kind, ':')) == 0) ||
+            shares_table(kind, json_read_text(row, "kind"))) ||
            (nearness == SAME_TRY && (has(row, "outcome", "bug") ||
                                      strncmp(json_read_text(row, "kind"), kind,
                                              strcspn(kind, ":") + 1) == 0));
@@ -106,7 +118,7 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
     g_autoptr(JsonObject) memory = json_object_new();
     int status;
     g_autoptr(TryRuns) runs = try_runs_new(run, 1, &status, error);
-    bool is_there = false;
+    bool is_there = false, renamed = true;
 
     *again = (TriesAgain){0};
     if (runs == NULL || g_strlcpy(again->unknown, blindness(runs, finding),
@@ -123,6 +135,7 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                 continue;
             }
             count++;
+            renamed &= nearness != SAME_TRY;
             row = try_judge_one(runs, try, nearness == SAME_TRY, memory);
             if (has(row, "outcome", "error")) {
                 g_strlcpy(again->unknown, json_read_text(row, "what"),
@@ -135,7 +148,9 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                                                "no-recovery"));
             }
             if (json_read_text(row, "kind")[0] != '\0' &&
-                is_same(finding, row, nearness)) {
+                is_same(finding, row,
+                        nearness == NEIGHBOUR && renamed ? SAME_TRY
+                                                         : nearness)) {
                 again->unknown[0] = '\0';
                 g_snprintf(again->still, sizeof again->still, "%s %s",
                            json_read_text(row, "what"),

@@ -12,7 +12,8 @@
 #include "sim/util/json_text.h"
 #include "sim/util/real_clock.h"
 
-/* A test may run out of time because of an answer that takes this long. */
+/* A test may run out of time because of an answer that comes this much
+ * later. */
 #define SLOW (500 * SIM_MS)
 /* The application has passed the error of its driver on to the test. */
 #define PASSED_ON                                                              \
@@ -145,8 +146,10 @@ is_proved(const Trial *self, JsonNode *whole)
     }
     first = self->failures->pdata[0];
     says = test_wording_read(first->message);
-    if (says.gave_up &&
-        (SimTime)json_read_number(self->with, "waited") > SLOW) {
+    /* The delay may fail the test, while the lost row is of no interest. */
+    if ((says.gave_up || g_str_has_prefix(self->symptom.kind, "lost")) &&
+        (SimTime)json_read_number(self->with, "waited") >
+            self->try->moment->wait + SLOW) {
         return false;
     }
     return json_read_number(whole, "troubles") <=
@@ -219,8 +222,9 @@ judge_own(Trial *self)
         const RunViolation *one = self->failures->pdata[i];
         TestWording says = test_wording_read(one->message);
 
-        if (strcmp(one->check, PROPERTIES_TEST) != 0 || says.connection ||
-            says.wrapped || says.status || says.gave_up ||
+        if ((strcmp(one->check, PROPERTIES_TEST) != 0 &&
+             !test_wording_matches(one->message, "(?i)assert")) ||
+            says.connection || says.wrapped || says.status || says.gave_up ||
             test_wording_matches(one->message, PASSED_ON)) {
             return "admitted";
         }
@@ -234,7 +238,9 @@ judge_own(Trial *self)
     g_snprintf(self->symptom.kind, sizeof self->symptom.kind,
                "hidden-error: %s", first->name);
     g_snprintf(self->symptom.what, sizeof self->symptom.what,
-               "%s fails, and not with the error that it met", first->name);
+               "%s fails, and not with the error that it met",
+               strcmp(first->check, PROPERTIES_TEST) == 0 ? first->name
+                                                          : "the test command");
     return "suspect";
 }
 

@@ -318,6 +318,21 @@ has_committed(const Watch *self)
     return false;
 }
 
+/* Returns true if a request has failed for which the tests waited at @at. */
+static bool
+has_any_failed(const Watch *self, SimTime at)
+{
+    for (unsigned i = 0; i < self->all->len; i++) {
+        const Exchange *one = self->all->pdata[i];
+
+        if (try_requests_is_test(one, self->scenario) && one->ended >= at &&
+            one->end != EXCHANGE_WAITS && try_requests_has_failed(one)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 settle(Watch *self)
 {
@@ -343,6 +358,8 @@ settle(Watch *self)
         add_answer(json_builder_set_member_name(self->json, "answer"),
                    self->asked);
         json_text_number(self->json, "committed", has_committed(self));
+        json_text_number(self->json, "others_failed",
+                         has_any_failed(self, began));
     }
     add_exchanges(self, look->depth != TRY_QUICK ? EXCHANGES_MAX : 0);
     put(self->json, "state", try_state_read(self->world, self->scenario));

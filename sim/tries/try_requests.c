@@ -12,12 +12,16 @@
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
+/* With fewer different requests of the tests, nothing counts as routine. */
+#define ROUTES_MIN 8u
 
 /* A member such as "error": null speaks of no error. */
-#define REGRETS                                                                \
-    "(?i)\"\\w+\": ?(null|0|\"\"|\\[]|{})(*SKIP)(*FAIL)|\"(ok|success)\": "    \
-    "?false|\"\\w+\": "                                                        \
-    "?false(*SKIP)(*FAIL)|error|exception|fail(ed|ure)|unavailable|try again"
+#define NO_EMPTY "(?i)\"\\w+\": ?(null|false|0|\"\"|\\[]|{})(*SKIP)(*FAIL)|"
+
+static const char *const regrets[] = {
+    "\"(ok|success)\": ?false", NO_EMPTY "\"errors?\":",
+    NO_EMPTY "error",           NO_EMPTY "exception",
+    NO_EMPTY "fail(ed|ure)",    NO_EMPTY "unavailable|try again"};
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
@@ -77,11 +81,14 @@ try_requests_has_failed(const Exchange *exchange)
 TryAnswer
 try_requests_answer(const Exchange *exchange)
 {
-    TryAnswer answer = {
-        .shape = exchange->answer_shape,
-        .trouble = try_requests_has_failed(exchange),
-        .regrets = test_wording_matches(exchange->answer_content, REGRETS)};
+    TryAnswer answer = {.shape = exchange->answer_shape,
+                        .trouble = try_requests_has_failed(exchange)};
 
+    for (unsigned i = 0; i < G_N_ELEMENTS(regrets); i++) {
+        answer.regrets |=
+            (unsigned)test_wording_matches(exchange->answer_content, regrets[i])
+            << i;
+    }
     g_strlcpy(answer.status, exchange->answer, sizeof answer.status);
     return answer;
 }
@@ -135,6 +142,7 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
     moment.answer = try_requests_answer(asked ?: cause);
     if (asked != NULL) {
         moment.asked = asked->number;
+        moment.wait = asked->ended - at;
     }
     if (cause != exchange) {
         g_strlcpy(moment.cause, cause->name, sizeof moment.cause);
@@ -257,6 +265,30 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
         }
     }
     return self.found;
+}
+
+char *
+try_requests_routine(const GArray *requests)
+{
+    g_autoptr(GHashTable) counts = g_hash_table_new(NULL, NULL);
+    const TryRequest *all = (const void *)requests->data;
+    Listing self = {.counts = counts};
+    GString *text = g_string_new(NULL);
+    unsigned routes = 0;
+
+    for (unsigned i = 0; i < requests->len; i++) {
+        routes += count(&self, hash_text(all[i].test_request, 0)) == 1;
+    }
+    for (unsigned i = 0; routes >= ROUTES_MIN && i < requests->len; i++) {
+        uint64_t hash = hash_text(all[i].statement, 1);
+
+        if (all[i].role <= READER_WRITES &&
+            count(&self, hash_text(all[i].test_request, hash)) == 1 &&
+            count(&self, hash) == routes * 2 / 3) {
+            g_string_append_printf(text, "%s ", all[i].statement);
+        }
+    }
+    return g_string_free(text, FALSE);
 }
 
 /* Returns the round in which @request gets the fault @index, or -1. Commits

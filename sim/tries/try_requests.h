@@ -15,8 +15,8 @@
 typedef struct TryAnswer {
     char status[READER_TITLE_SIZE];
     uint64_t shape;
-    bool trouble; /* a 5xx, a reset or nothing */
-    bool regrets; /* its content speaks of an error */
+    bool trouble;     /* a 5xx, a reset or nothing */
+    unsigned regrets; /* a bit for each way in which it speaks of an error */
 } TryAnswer;
 
 /* The moment at which a request or its answer leaves. */
@@ -30,6 +30,7 @@ typedef struct TryMoment {
     SimTime after;    /* the tests' next request, or their end */
     bool alone;       /* they have sent no other write since `before` */
     unsigned asked;   /* the request for which they wait */
+    SimTime wait;     /* from `at` to its answer */
     TryAnswer answer; /* to that one, or else to `cause` */
 } TryMoment;
 
@@ -70,9 +71,12 @@ GArray *try_requests_list(const World *world, const Scenario *scenario,
 /* Returns an array of Try, the most promising first. The caller owns it. It
  * points into @requests. */
 GArray *try_requests_order(const GArray *requests, const Scenario *scenario);
+/* Returns the writes that two thirds of the tests' requests cause, such as a
+ * note of the login. The caller owns the text. */
+char *try_requests_routine(const GArray *requests);
 /* Returns true if the tests have sent @exchange to get something done. */
 bool try_requests_is_test(const Exchange *exchange, const Scenario *scenario);
-/* Returns the request of the tests during which @exchange was made, or NULL. */
+/* Returns the request of the tests that has led to @exchange, or NULL. */
 const Exchange *try_requests_root(const Exchange *exchange,
                                   const Scenario *scenario);
 bool try_requests_has_failed(const Exchange *exchange);

@@ -325,6 +325,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
         g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(TryRequest)),
                             requests, (guint)(size / sizeof(TryRequest)));
     runs->tries = try_requests_order(runs->requests, runs->scenario);
+    runs->routine = try_requests_routine(runs->requests);
     runs->base = SIM_NEVER;
     for (unsigned i = 0; i < runs->tries->len; i++) {
         runs->base =
@@ -342,6 +343,7 @@ try_runs_free(TryRuns *runs)
     g_clear_pointer(&runs->requests, g_array_unref);
     g_clear_pointer(&runs->tries, g_array_unref);
     g_strfreev(runs->restless);
+    g_free(runs->routine);
     scenario_free(runs->scenario);
     close(runs->cache);
     g_free(runs);

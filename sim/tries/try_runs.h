@@ -12,12 +12,12 @@ typedef struct TryRuns {
     Scenario *scenario;
     int cache; /* a file in memory with the looks of all processes */
     RunResult baseline;
-    JsonNode *seen; /* the look at the baseline */
-    char **restless;
-    GArray *requests; /* of TryRequest */
-    GArray *tries;    /* of Try */
-    SimTime base;     /* the earliest TryMoment.before */
-    RunResult result; /* of the latest run */
+    JsonNode *seen;            /* the look at the baseline */
+    char **restless, *routine; /* as in TryStates */
+    GArray *requests;          /* of TryRequest */
+    GArray *tries;             /* of Try */
+    SimTime base;              /* the earliest TryMoment.before */
+    RunResult result;          /* of the latest run */
 } TryRuns;
 
 /* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL

@@ -13,10 +13,12 @@
 #include "sim/util/json_text.h"
 
 #define ROWS_SHOWN   20u
+#define DOUBT_MAX    40
 #define MESSAGES_MAX 2000u /* of a table; further ones are only counted */
 /* Applications often write such tables on a best-effort basis. */
 #define INCIDENTAL                                                             \
-    "(?i)(?<![a-z])(log|audit|histor(y|ie)|feed|action|activit(y|ie)|notice|"  \
+    "(?i)(?<![a-z])(log|login|event|audit|histor(y|ie)|feed|action|activit(y|" \
+    "ie)|notice|"                                                              \
     "notification|cache|session|metric|stat|statistic|trace|span|analytic)s?(" \
     "?![a-z])"
 
@@ -174,18 +176,22 @@ verdict_of(const Change *wanted, const Change *got, bool failed)
                : "other";
 }
 
-/* Returns 0 to 40: how unlikely it is that anybody minds the difference. Queues
- * may deliver twice, and a POST that gets the same answer twice may only
+/* Returns 0 to DOUBT_MAX: how unlikely it is that anybody minds the difference.
+ * Queues may deliver twice, and a POST that gets the same answer twice may only
  * read. */
 static int
-doubt_of(const char *name, JsonNode *table, const Change *wanted,
-         const Change *got)
+doubt_of(const TryStates *states, const char *name, JsonNode *table,
+         const Change *wanted, const Change *got)
 {
-    if (g_regex_match_simple(INCIDENTAL, name, 0, 0)) {
-        return 40;
+    const char *last = strrchr(name, '.') ?: strrchr(name, ' ');
+
+    if (g_regex_match_simple(INCIDENTAL, name, 0, 0) ||
+        (last != NULL && reader_is_among(last + 1, states->routine))) {
+        return DOUBT_MAX;
     }
     if (json_read_number(table, "messages") && got->gain > wanted->gain) {
-        return got->repeats || !json_read_number(table, "posts") ? 40 : 0;
+        return got->repeats || !json_read_number(table, "posts") ? DOUBT_MAX
+                                                                 : 0;
     }
     return wanted->gain == 0 && got->gain == 0 ? 15 : 0;
 }
@@ -209,7 +215,7 @@ add_table(JsonArray *details, const TryStates *states, const char *name,
         json_object_set_int_member(
             one, "messages", json_read_number(without ?: with, "messages"));
         json_object_set_int_member(one, "doubt",
-                                   doubt_of(name, with, &wanted, &got));
+                                   doubt_of(states, name, with, &wanted, &got));
         json_object_set_int_member(one, "before",
                                    json_read_number(before, "count"));
         json_object_set_int_member(one, "without",
@@ -330,6 +336,15 @@ try_state_compare(const TryStates *states, bool failed)
                                   : "takes effect in %s, but not in %s",
                    json_read_text(done, "table"),
                    json_read_text(undone, "table"));
+        /* Such a table is one cause, whatever the request. */
+        if (found.rank == 60 - DOUBT_MAX) {
+            g_strlcpy(found.tables,
+                      json_read_text(
+                          json_read_number(done, "doubt") == DOUBT_MAX ? done
+                                                                       : undone,
+                          "table"),
+                      sizeof found.tables);
+        }
     }
     offer(&found, "doubled", 85);
     if (!failed) {

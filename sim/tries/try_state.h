@@ -10,7 +10,8 @@
 
 typedef struct TryStates {
     JsonNode *before, *without, *with;
-    char **restless; /* tables that change by themselves */
+    char **restless;     /* tables that change by themselves */
+    const char *routine; /* from try_requests_routine() */
 } TryStates;
 
 typedef struct TryDifference {

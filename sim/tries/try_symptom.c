@@ -66,6 +66,9 @@ by_no_return(Case *self, TryDepth depth)
     g_autofree char *pair =
         g_strconcat(self->caller, " calls ", self->service, NULL);
     JsonNode *later = json_read_member(self->with, "later"), *one;
+    bool retries = self->found.admitted &&
+                   strcmp(json_read_text(json_read_item(later, 0), "name"),
+                          self->asked) == 0;
     unsigned errors = 0, count = 0;
     unsigned needed = depth == TRY_QUICK ? 1
                       : self->try->fault->kind == FAULT_REQUEST_OUTAGE
@@ -73,7 +76,7 @@ by_no_return(Case *self, TryDepth depth)
                           : ERRORS_MIN;
 
     if (json_read_number(self->with, "back") ||
-        !json_read_number(self->without, pair)) {
+        !(retries || json_read_number(self->without, pair))) {
         return;
     }
     for (; (one = json_read_item(later, count)) != NULL; count++) {
@@ -147,9 +150,9 @@ by_state(Case *self, const TryDifference *difference)
     const TryMoment *moment = self->try->moment;
     bool half = strcmp(difference->verdict, "half-done") == 0;
     bool waited = moment->asked == moment->from;
-    bool provable =
-        !self->found.admitted && (self->try->request->test_request[0] != '\0' ||
-                                  strcmp(difference->verdict, "lost") == 0);
+    bool provable = !self->found.admitted &&
+                    ((waited && self->try->request->test_request[0] != '\0') ||
+                     strcmp(difference->verdict, "lost") == 0);
 
     if ((half && !(moment->alone && waited &&
                    json_read_number(self->with, "committed"))) ||
@@ -159,7 +162,7 @@ by_state(Case *self, const TryDifference *difference)
         return;
     }
     SAY(self, kind, "%s: %s", difference->verdict,
-        half ? moment->cause : difference->tables);
+        difference->tables[0] != '\0' ? difference->tables : moment->cause);
     if (!waited) {
         SAY(self, what, "after %s, %s",
             moment->cause[0] != '\0' ? moment->cause : "the start",
@@ -207,10 +210,12 @@ is_admitted(const Case *self)
     const TryAnswer *wanted = &self->try->moment->answer;
 
     return json_read_number(self->answer, "trouble") ||
+           json_read_number(self->with, "others_failed") ||
            (json_read_number(self->answer, "unread") &&
             (uint64_t)json_read_number(self->answer, "shape") !=
                 wanted->shape >> 1) ||
-           (json_read_number(self->answer, "regrets") && !wanted->regrets &&
+           (((unsigned)json_read_number(self->answer, "regrets") &
+             ~wanted->regrets) != 0 &&
             strcmp(self->status, wanted->status) == 0);
 }
 
@@ -228,9 +233,9 @@ try_symptom_find(const TryRuns *runs, const Try *try, TryDepth depth,
                  exchange_log_host(runs->scenario, try->request->service),
                  json_read_text(answer, "name"),
                  .status = json_read_text(answer, "status")};
-    TryStates states = {json_read_member(before, "state"),
-                        json_read_member(without, "state"),
-                        json_read_member(with, "state"), runs->restless};
+    TryStates states = {
+        json_read_member(before, "state"), json_read_member(without, "state"),
+        json_read_member(with, "state"), runs->restless, runs->routine};
     TryDifference difference;
 
     g_assert(states.before != NULL && states.without != NULL &&

@@ -186,7 +186,12 @@ has_tried() {
 wait_until has_tried stopped
 kill -KILL $!
 wait $! || true
+# The check of the scenario has a handler, too, so wait until the folder is entered.
+owned_by() {
+    [ -n "$(sqlite3 -readonly stopped/results.sqlite "SELECT 1 FROM owners WHERE process = $1" 2>/dev/null)" ]
+}
 "$seedbed" test s.yaml -j1 --out stopped --resume >stdout &
+wait_until owned_by $!
 wait_until handles_interrupt $!
 kill -INT $!
 wait $! && fail "a test passes after an interrupt"

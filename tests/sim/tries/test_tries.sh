@@ -49,6 +49,11 @@ says 'when api loses the answer to: store PUT /add/twice'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
 done
+# To drop the retry is no fix, because the row is then lost.
+sed -i 's/route == "twice"/route == "never"/' services.py
+expect 1 "$seedbed" retest --jobs 1 "$(dirname "$(grep -l 'doubled: store twice' out/findings/*/finding.json)")"
+says 'store twice gains 0 rows'
+cp "$srcdir/tests/sim/tries/services.py" .
 # The fixed `ship` fails its test, too, but only because that waits too briefly.
 finds 0 "$all" --set nodes.variables.FIXED=1 </dev/null
 
@@ -89,6 +94,7 @@ for fault in request-reset request-close request-503 'request-silence, for: 1 s'
     ! grep -rq right run/kept || fail "the service has acted despite $fault"
 done
 point 254 'kind: request-503, after'
+run 254 --set 'faults.timed=[{at: 0 s, kind: request-reset, nodes: api, after: request stoore}]'
 point 254 'kind: call-error, before'
 expect 0 "$seedbed" verify s.yaml --set clients.0.variables.ROUTES=twice \
     --set 'faults.timed=[{at: 0 s, kind: request-outage, for: 1 s, nodes: api, after: request store}]'
