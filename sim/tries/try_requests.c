@@ -166,11 +166,12 @@ add(Listing *self, const Exchange *exchange)
         .is_http = strcmp(exchange->protocol, reader_http.name) == 0};
     uint64_t key = hash_text(exchange->name,
                              hash_text(write ? write->name : "", request.role));
+    uint64_t statement;
     unsigned place;
 
     key = hash_text(exchange_log_host(self->scenario, exchange->caller), key);
     key = hash_text(exchange_log_host(self->scenario, exchange->service), key);
-    request.is_first = count(self, key) == 1;
+    statement = key;
     if (root != NULL && request.role != READER_PREPARES) {
         unsigned occurrence = count(self, hash_pair(key, root->number));
 
@@ -185,6 +186,8 @@ add(Listing *self, const Exchange *exchange)
         g_array_index(self->found, TryRequest, place - 1).times++;
         return;
     }
+    request.forerunners = count(self, statement) - 1;
+    request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
     g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);
     g_strlcpy(request.write, write ? write->name : "", READER_NAME_SIZE);
@@ -292,8 +295,8 @@ try_requests_routine(const GArray *requests)
 }
 
 /* Returns the round in which @request gets the fault @index, or -1. Commits
- * come first, because only they can be lost or doubled. Each request has had a
- * turn before any gets the rarer faults. */
+ * come first, because only they can be lost or doubled. Each statement has had
+ * a turn before any gets the rarer faults. */
 static int
 round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
 {
@@ -301,8 +304,8 @@ round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
     bool commits = request->role == READER_COMMITS;
     bool prepares = request->role == READER_PREPARES;
     bool receives = request->moments[0].at == 0;
-    int first = prepares ? 3 : !commits + 2 * !request->is_first;
-    int second = TRY_REQUESTS_FIRST_ROUNDS + 2 * !request->is_first;
+    int first = prepares ? 3 : !commits + 2 * (request->forerunners > 0);
+    int second = TRY_REQUESTS_FIRST_ROUNDS + 2 * (request->forerunners > 0);
 
     switch (index) {
     case CLOSED:
@@ -346,6 +349,10 @@ try_requests_order(const GArray *requests, const Scenario *scenario)
                        (unsigned)round};
 
             if (round >= 0 && try.moment->at != 0) {
+                /* A statement that many routes share can wait. */
+                try.round += request->forerunners >= OCCURRENCE_MAX
+                                 ? 2 * TRY_REQUESTS_FIRST_ROUNDS
+                                 : 0;
                 g_array_append_val(tries, try);
             }
         }

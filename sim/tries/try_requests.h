@@ -7,7 +7,7 @@
 #include "sim/engine/exchange_log.h"
 #include "sim/engine/world.h"
 
-/* After so many rounds, each request has had its likeliest faults. */
+/* After so many rounds, each statement has had its likeliest faults. */
 #define TRY_REQUESTS_FIRST_ROUNDS 4
 #define TRY_REQUESTS_NONE         UINT_MAX /* in place of an Exchange.number */
 
@@ -43,9 +43,9 @@ typedef struct TryRequest {
     char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
     ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
     unsigned times;
-    bool is_http;
-    bool is_first;        /* no earlier one has its statement */
-    TryMoment moments[2]; /* of the request, and of its answer */
+    bool is_http, is_unknown; /* its protocol */
+    unsigned forerunners;     /* earlier ones with its statement */
+    TryMoment moments[2];     /* of the request, and of its answer */
 } TryRequest;
 
 typedef struct TryFault {

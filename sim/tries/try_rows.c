@@ -134,6 +134,28 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
            results_set_value(results, RESULTS_WITHOUT_FAULTS, text->str, error);
 }
 
+/* Nothing shows what such a service has lost, as with a mail server. */
+static void
+add_unknown_services(JsonBuilder *json, const TryRuns *runs, char **tables)
+{
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+        const char *name = exchange_log_host(runs->scenario, one->service);
+        bool seen =
+            !one->is_unknown ||
+            scenario_node_group(runs->scenario, one->service)->state_command !=
+                NULL;
+
+        for (char **at = tables; !seen && *at != NULL; at++) {
+            seen = g_str_has_prefix(*at, name) && (*at)[strlen(name)] == ' ';
+        }
+        if (!seen) {
+            json_text_member(
+                json, name, "its protocol is unknown; give it a state.command");
+        }
+    }
+}
+
 /* The caller owns the text. */
 static char *
 baseline_text(const TryRuns *runs)
@@ -155,6 +177,7 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "early", json_read_number(runs->seen, "early"));
     json_text_number(json, "tables", g_strv_length(tables));
     json_builder_begin_object(json_builder_set_member_name(json, "unread"));
+    add_unknown_services(json, runs, tables);
     for (char **name = unread; *name != NULL; name++) {
         json_text_member(
             json, *name,

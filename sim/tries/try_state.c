@@ -333,7 +333,9 @@ try_state_compare(const TryStates *states, bool failed)
                                    json_read_number(undone, "doubt"));
         g_snprintf(found.words, sizeof found.words,
                    done == undone ? "leaves only a part of its changes in %s"
-                                  : "takes effect in %s, but not in %s",
+                   : strcmp(json_read_text(undone, "verdict"), "other") == 0
+                       ? "takes effect in %s, but not fully in %s"
+                       : "takes effect in %s, but not in %s",
                    json_read_text(done, "table"),
                    json_read_text(undone, "table"));
         /* Such a table is one cause, whatever the request. */

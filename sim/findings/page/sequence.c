@@ -224,7 +224,8 @@ mark_of(GArray *rows, const SequenceRow *row)
                    : SEQUENCE_EQUAL;
     }
     for (SequenceRow *at = ROW(rows, 0); at < ROW(rows, rows->len); at++) {
-        if (at->mark == SEQUENCE_MISSING && at->without->key == step->key) {
+        if (at->mark == SEQUENCE_MISSING && at->without != NULL &&
+            at->without->key == step->key) {
             return at->mark = SEQUENCE_MOVED;
         }
         seen |= at != row && at->with != NULL && at->with->key == step->key &&

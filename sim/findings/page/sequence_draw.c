@@ -79,6 +79,7 @@ put_row(GString *out, const SequenceRow *row)
 {
     bool compare = row->mark == SEQUENCE_DIFFERENT;
 
+    g_assert(compare ? row->with && row->without : row->with || row->without);
     html_markup(out, "<div class=\"pair is-%s%s\"><div>", marks[row->mark],
                 (row->with ?: row->without)->outer ? " outer" : "");
     if (row->without != NULL) {

@@ -78,6 +78,7 @@ bug exit: api, if store fails
 END
 
 echo 'suspect hidden-error: own' | finds 0 own
+says '^note .*runs with the tests'
 
 # A scenario names a request. The service has acted only if the fault comes after it.
 point() {
