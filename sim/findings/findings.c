@@ -144,14 +144,13 @@ read_tries(Findings *findings, GError **error)
     return good;
 }
 
-/* If the application is in the tests' process, an error that it admits cannot
- * be told from a wrong result. */
+/* Under several faults, a test may fail because an earlier one met an error. No
+ * run without the fault tells the two apart. */
 static void
 add_random(Findings *findings, const ResultsGroup *group)
 {
-    bool unsure = json_read_number(findings->baseline, "own") &&
-                  (signature_alike(group->signature, PROPERTIES_TEST, true) ||
-                   signature_alike(group->signature, "client-exit", true));
+    bool unsure = signature_alike(group->signature, PROPERTIES_TEST, true) ||
+                  signature_alike(group->signature, "client-exit", true);
     uint64_t seed = group->fastest_seed;
     char *cause =
         g_strdup_printf("when random faults strike, seed %" PRIu64, seed);

@@ -41,7 +41,9 @@ nearness_of(const TryRuns *runs, const Try *try, JsonNode *finding)
              exchange_log_host(runs->scenario, request->service))) {
         return ELSEWHERE;
     }
-    if (has(old, "statement", request->statement)) {
+    /* Only its write tells one COMMIT from another. */
+    if (has(old, "statement", request->statement) &&
+        g_str_has_suffix(json_read_text(finding, "cause"), request->write)) {
         return inside  ? (fault ? SAME_TRY : SAME_PLACE)
                : fault ? SAME_STATEMENT
                        : ELSEWHERE;

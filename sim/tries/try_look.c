@@ -52,8 +52,13 @@ static void
 add_line(Watch *self, NodeId id, Slice text)
 {
     char line[400];
+    g_autoptr(GRegex) colours =
+        g_regex_new("\\x1b\\[[\\d;]*m", G_REGEX_RAW, 0, NULL);
+    g_autofree char *own = g_strdup_printf("%.*s", (int)text.size, text.data);
+    g_autofree char *plain =
+        g_regex_replace_literal(colours, own, -1, 0, "", 0, NULL);
 
-    commands_companion_copy(line, sizeof line, text);
+    commands_companion_copy(line, sizeof line, slice_text(plain));
     json_builder_begin_object(self->lines);
     json_text_number(self->lines, "at_ns", (gint64)self->now);
     json_text_member(self->lines, "host", name_of(self, id));

@@ -27,7 +27,7 @@ static const char *const signs[FINDINGS_OUTCOME_COUNT][2] = {
     {"✗", "The number leads to the finding."},
     {"?", "It may be a bug; the number leads to the finding."},
     {"✓", "The fault did no harm."},
-    {"○", "The test got an error, and the state is sound."},
+    {"○", "The test got an error, and the state that was read is sound."},
     {"–", "The fault did not strike."},
     {"!", "Seedbed could not judge the try; point at the sign to see why."}};
 

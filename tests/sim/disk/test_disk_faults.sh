@@ -53,7 +53,7 @@ while read -r line; do
     more=
     effect='1 1 1'
     case $kind in
-    call-*) continue ;; # test_points.sh has them
+    call-* | request-*) continue ;; # test_points.sh and test_tries.sh have them
     clock-step | stall | dns | drop-idle | segment) # Raft never looks at the wall clock, and is no Linux program
         effect='1 1 0'
         ;;

@@ -60,8 +60,8 @@ has ignored/story.txt 'fault 1003: kill'
 has ignored/plan.yaml 'n: 1001, .*ignored: true'
 has ignored/output.txt 'obeyed 9'
 
-# Every kind, in all isolations.
-"$seedbed" list faults | sed -n 's/.*{at: "5 s", \(kind: .*\)/10 1 {\1/p' |
+# Every kind that can be ordered, in all isolations.
+"$seedbed" list faults | sed -n '/kind: request-/d; s/.*{at: "5 s", \(kind: .*\)/10 1 {\1/p' |
     scenario 'faults: {beyond_budget: true}' 'expect: {safety: false}'
 [ "$(wc -l <orders)" -ge 29 ] || fail "no examples: $(cat orders)"
 expect 0 "$seedbed" verify s.yaml

@@ -118,10 +118,10 @@ changed 2 "$harmless UPDATE request_tries SET outcome = 'missed'"
 junit 0 1 3
 changed 2 "$harmless UPDATE request_tries SET outcome = 'error', what = 'odd' WHERE rowid > 1"
 says '^errors .*odd'
-random="$harmless UPDATE runs SET verdict = 'violated', signature = 'test: t' WHERE seed = 2;"
+random="$harmless UPDATE runs SET verdict = 'violated', signature = 'panic: t' WHERE seed = 2;"
 changed 1 "$random"
 says 'when random faults strike, seed 2'
-changed 0 "$random UPDATE sweep SET value = json_set(value, '$.own', 1) WHERE name = 'test_baseline'"
+changed 0 "$random UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says '^SUSPECT'
 changed 0 "$harmless UPDATE requests SET statement = 'other'"
 expect 254 "$seedbed" merge mixed copy out/s/test
