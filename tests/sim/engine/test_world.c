@@ -117,8 +117,8 @@ line_of(unsigned index)
 START_TEST(every_kind_is_in_this_test)
 {
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
-        /* test_points.sh has the faults of calls. */
-        bool found = fault_kind_is((FaultKind)kind, FAULT_CALL);
+        /* test_points.sh and test_tries.sh have those that need a point. */
+        bool found = fault_kind_is((FaultKind)kind, FAULT_CALL | FAULT_REQUEST);
 
         for (unsigned i = 0; i < G_N_ELEMENTS(kinds); i++) {
             found = found || kinds[i].kind == (FaultKind)kind;
