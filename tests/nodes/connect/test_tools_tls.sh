@@ -101,5 +101,7 @@ done
 try_tools kv cluster script
 start_cluster platform
 try_tools call
-start_cluster broker 'config.routing = queue'
+# A busy machine may change the leader between pub and sub.
+start_cluster broker 'config.routing = queue
+config.durable = yes'
 try_tools pub sub
