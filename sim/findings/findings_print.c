@@ -101,6 +101,7 @@ put_notes(GString *out, const Findings *findings)
     g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
     const SweepSummary *sweep = findings->sweep;
     const uint64_t *seeds = sweep->counts;
+    int64_t early = json_read_number(findings->baseline, "early");
 
     for (char **name = unread; *name != NULL; name++) {
         line(out, "not read", "the state of %s: %s", *name,
@@ -111,6 +112,12 @@ put_notes(GString *out, const Findings *findings)
         line(out, "note",
              "the application runs with the tests, so its answers and its "
              "state were not compared; tests from another container find more");
+    }
+    if (early > 0) {
+        line(out, "early",
+             "%" PRIu64 " request%s of the tests came before all services were "
+             "ready, and got no fault",
+             COUNT(early));
     }
     if (findings->error != NULL) {
         line(out, "errors", "in %" PRIu64 " of %" PRIu64 " tries, such as: %s",

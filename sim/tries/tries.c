@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/tries/try_judge.h"
@@ -184,24 +185,6 @@ make_tries(Tries *self, uint64_t deadline)
     (void)await_fewer(self, 1);
 }
 
-static bool
-is_known(const Tries *self, JsonNode *example)
-{
-    const KnownFailures *known = self->options->run->known;
-
-    for (unsigned i = 0; known != NULL && i < known->count; i++) {
-        if (known->entries[i].log->len + known->entries[i].unless->len == 0 &&
-            known_failures_apply(&known->entries[i],
-                                 self->runs->scenario->name) &&
-            known_failures_match(&known->entries[i],
-                                 json_read_text(example, "kind"),
-                                 json_read_text(example, "message"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Starts the job for @example, unless its folder is there. */
 static void
 make_folder(Tries *self, JsonNode *example, unsigned id)
@@ -214,8 +197,7 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
         g_build_filename(self->options->out, SWEEP_FINDINGS_FOLDER, slug, NULL);
     path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
     (void)g_file_get_contents(path, &stored, NULL, NULL);
-    if (g_strcmp0(stored, json_read_text(example, "detail")) != 0 &&
-        !is_known(self, example)) {
+    if (g_strcmp0(stored, json_read_text(example, "detail")) != 0) {
         json_object_set_string_member(json_node_get_object(example), "out",
                                       out);
         self->example = example;
@@ -230,9 +212,10 @@ make_folders(Tries *self)
         g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
     sqlite3_stmt *rows = results_prepare(
         self->results,
-        "SELECT json_object('kind', kind, 'detail', detail, 'message',"
-        "  what || ' ' || cause) FROM " RESULTS_EXAMPLES
-        "  AS example WHERE request <> 0 OR fault = 'none-1'"
+        "SELECT json_object('kind', kind, 'detail', detail)"
+        "  FROM " RESULTS_EXAMPLES " AS example"
+        "  WHERE (request <> 0 OR fault = 'none-1') AND (request, fault)"
+        "    NOT IN (SELECT request, fault FROM known_tries)"
         "  ORDER BY outcome = 'bug' DESC, (SELECT at_ns FROM requests"
         "    WHERE requests.request = example.request)",
         &self->error);
@@ -284,7 +267,8 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
             make_tries(&self, real_clock_now() / 2 + deadline / 2);
         }
     }
-    if (!self.stopped && !work->options->no_capsules) {
+    if (!self.stopped && !work->options->no_capsules &&
+        results_known_match_tries(results, run.known, &self.error)) {
         make_folders(&self);
     }
     pool_free(self.pool);

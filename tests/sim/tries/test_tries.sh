@@ -90,6 +90,12 @@ END
 echo 'suspect hidden-error: own' | finds 0 own
 says '^note .*runs with the tests'
 
+# Requests that come before faults may begin are named, and prove nothing.
+finds 2 half --set faults.start=ready --set 'nodes.groups.1.log.ready=late' \
+    --set 'nodes.groups.1.command=python3 -S services.py api & sleep 2; echo late; wait' \
+    --set 'clients.0.command=python3 -S services.py tests; sleep 3' </dev/null
+says '^early  *1 request of the tests'
+
 # A scenario names a request. The service has acted only if the fault comes after it.
 point() {
     run "$1" --set clients.0.tests.tolerate=none --set 'nodes.groups.0.keep=[rows]' \
