@@ -30,13 +30,18 @@ typedef struct Source {
 static ImageReader *
 open_reader(const char *path, bool raw, GError **error)
 {
-    g_autoptr(ImageReader) reader = image_layer_reader(raw);
+    g_autoptr(ImageReader) reader = NULL;
 
+    if (!image_archive_load(error)) {
+        return NULL;
+    }
+    reader = image_layer_reader(raw);
     if (!g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
         g_set_error(error, IMAGE_ERROR, 0, "the file %s is missing", path);
-    } else if (archive_read_open_filename(reader, path, BLOCK) != ARCHIVE_OK) {
+    } else if (IMAGE_ARCHIVE(read_open_filename)(reader, path, BLOCK) !=
+               ARCHIVE_OK) {
         g_set_error(error, IMAGE_ERROR, 0, "cannot read %s: %s", path,
-                    archive_error_string(reader));
+                    IMAGE_ARCHIVE(error_string)(reader));
     } else {
         return g_steal_pointer(&reader);
     }
@@ -47,15 +52,15 @@ open_reader(const char *path, bool raw, GError **error)
 static char *
 next_entry(ImageReader *reader, struct archive_entry **entry, GError **error)
 {
-    int status = archive_read_next_header(reader, entry);
+    int status = IMAGE_ARCHIVE(read_next_header)(reader, entry);
 
     if (status == ARCHIVE_OK || status == ARCHIVE_WARN) {
-        return g_canonicalize_filename(archive_entry_pathname(*entry) ?: "",
-                                       "/");
+        return g_canonicalize_filename(
+            IMAGE_ARCHIVE(entry_pathname)(*entry) ?: "", "/");
     }
     if (status != ARCHIVE_EOF) {
         g_set_error(error, IMAGE_ERROR, 0, "the archive is damaged: %s",
-                    archive_error_string(reader) ?: "it ends too early");
+                    IMAGE_ARCHIVE(error_string)(reader) ?: "it ends too early");
     }
     return NULL;
 }
@@ -65,9 +70,9 @@ static char *
 text_of_entry(ImageReader *reader, struct archive_entry *entry,
               const char *path)
 {
-    int64_t size = archive_entry_size(entry);
-    const char *hard = archive_entry_hardlink(entry);
-    const char *link = hard ?: archive_entry_symlink(entry);
+    int64_t size = IMAGE_ARCHIVE(entry_size)(entry);
+    const char *hard = IMAGE_ARCHIVE(entry_hardlink)(entry);
+    const char *link = hard ?: IMAGE_ARCHIVE(entry_symlink)(entry);
     g_autofree char *text = NULL;
 
     if (link != NULL) {
@@ -80,7 +85,7 @@ text_of_entry(ImageReader *reader, struct archive_entry *entry,
         return NULL;
     }
     text = g_malloc0((size_t)size + 1);
-    return archive_read_data(reader, text, (size_t)size) == size &&
+    return IMAGE_ARCHIVE(read_data)(reader, text, (size_t)size) == size &&
                    strlen(text) == (size_t)size &&
                    strchr("{[", text[strspn(text, " \t\r\n")]) != NULL
                ? g_steal_pointer(&text)
@@ -361,7 +366,7 @@ image_source_unpack(const char *path, const ImageManifest *manifest,
         if ((reader = open_reader(blob, true, error)) == NULL) {
             return false;
         }
-        archive_read_next_header(reader, &(struct archive_entry *){0});
+        IMAGE_ARCHIVE(read_next_header)(reader, &(struct archive_entry *){0});
         if (!image_layer_unpack(folders[i], reader, error)) {
             return false;
         }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/image.c %D%/image.h
+libsim_a_SOURCES += %D%/image_archive.c %D%/image_archive.h
 libsim_a_SOURCES += %D%/image_cache.c %D%/image_cache.h
 libsim_a_SOURCES += %D%/image_engine.c %D%/image_engine.h
 libsim_a_SOURCES += %D%/image_index.h

@@ -287,6 +287,15 @@ refused 'cannot read' --set nodes.image=./s.yaml
 refused 'found no image in it' --set nodes.image=./bin
 [ -z "$(find "$cache" -name '*.partial')" ] || fail "a refused image has left files"
 
+# Only a new image needs libarchive.
+mkdir broken
+: >broken/libarchive.so.13
+(
+    export LD_LIBRARY_PATH="$folder/broken"
+    refused 'without libarchive' --set nodes.image=bad.tar
+    expect 0 "$seedbed" --version
+)
+
 touch -c -d tomorrow "$cache"/layers/*/0
 run 2
 says 'the cache of images is damaged'
