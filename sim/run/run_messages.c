@@ -20,7 +20,9 @@ typedef struct Message {
     SimTime at;
     uint64_t id;
     NodeId from, to;
-    char *words;
+    LinkId link;
+    size_t size;  /* 0: it opens the connection */
+    Bytes *start; /* enough for first_words(); NULL: the place is empty */
     const char *trouble; /* static: why it did not arrive at once; or NULL */
 } Message;
 
@@ -65,33 +67,32 @@ add(RunMessages *messages, const Fact *fact, SimTime at)
 {
     Message *message = &messages->ring[messages->count % RING];
     bool lost = fact->fate.drop != FATE_NOT_DROPPED;
-    gpointer key = GSIZE_TO_POINTER(
-        hash_bytes(fact->bytes.data, fact->bytes.size,
-                   hash_bytes(&fact->link, sizeof(fact->link), fact->node)));
+    gpointer key =
+        !lost && g_hash_table_size(messages->lost) == 0
+            ? NULL
+            : GSIZE_TO_POINTER(hash_bytes(
+                  fact->bytes.data, fact->bytes.size,
+                  hash_bytes(&fact->link, sizeof(fact->link), fact->node)));
     bool again = lost ? !g_hash_table_add(messages->lost, key)
                       : g_hash_table_remove(messages->lost, key);
-    GString *words;
+    Slice start = first_words_part(fact->bytes);
 
     /* A reader would take TCP's repetitions for those of the program. */
     if (lost && again) {
         return;
     }
-    words = g_string_new(NULL);
-    if (fact->value == CHUNK_SYN) {
-        g_string_printf(words, "connects to port %u", ports_target(fact->link));
-    } else if (!first_words(words, fact->bytes,
-                            (fact->link & LINK_ACCEPTED) != 0)) {
-        g_string_printf(words, "%zu bytes", fact->bytes.size);
-    }
     settle(messages, message,
            messages->count < messages->keep_until + RING &&
                messages->kept < MOST);
     messages->count++;
-    *message = (Message){.at = at,
-                         .id = fact->message,
-                         .from = fact->node,
-                         .to = link_peer(fact->link),
-                         .words = g_string_free(words, FALSE)};
+    *message =
+        (Message){.at = at,
+                  .id = fact->message,
+                  .from = fact->node,
+                  .to = link_peer(fact->link),
+                  .link = fact->link,
+                  .size = fact->value == CHUNK_SYN ? 0 : fact->bytes.size,
+                  .start = bytes_copy(start.data, start.size)};
     message->trouble = lost    ? "lost in the network"
                        : again ? "TCP sends it again"
                        : messages->paused[message->to]
@@ -103,11 +104,12 @@ add(RunMessages *messages, const Fact *fact, SimTime at)
 static void
 settle(RunMessages *messages, Message *message, bool keep)
 {
-    g_autofree char *words = g_steal_pointer(&message->words);
+    Bytes *start = g_steal_pointer(&message->start);
     TraceLine *line = &messages->line;
 
-    if (words == NULL || !keep) {
-        messages->left_out += words != NULL;
+    if (start == NULL || !keep) {
+        messages->left_out += start != NULL;
+        bytes_unref(start);
         return;
     }
     if (messages->left_out > 0) {
@@ -121,7 +123,15 @@ settle(RunMessages *messages, Message *message, bool keep)
     if (message->trouble != NULL) {
         g_string_append_printf(line->out, "(%s) ", message->trouble);
     }
-    g_string_append_printf(line->out, "%s\n", words);
+    if (message->size == 0) {
+        g_string_append_printf(line->out, "connects to port %u",
+                               ports_target(message->link));
+    } else if (!first_words(line->out, slice_bytes(start),
+                            (message->link & LINK_ACCEPTED) != 0)) {
+        g_string_append_printf(line->out, "%zu bytes", message->size);
+    }
+    g_string_append_c(line->out, '\n');
+    bytes_unref(start);
     messages->kept++;
 }
 

@@ -22,11 +22,31 @@ static Slice take(Slice *bytes, size_t size);
 static Slice take_until(Slice *bytes, const char *end, size_t end_size);
 static uint32_t take_number(Slice *bytes, size_t size);
 
+Slice
+first_words_part(Slice bytes)
+{
+    Slice start = slice_sub(bytes, 0, PART_MAX + 4), rest = start;
+    size_t method = 0;
+
+    if (start.size == bytes.size) {
+        return bytes;
+    }
+    while (method < PART_MAX && g_ascii_isupper(bytes.data[method])) {
+        method++;
+    }
+    return method >= 3 || memchr("$=*%~>+-:_,#(", bytes.data[0], 13) != NULL ||
+                   (g_ascii_isalnum(bytes.data[0]) && bytes.data[1] == 0) ||
+                   take_number(&rest, 4) == bytes.size
+               ? bytes
+               : start;
+}
+
 bool
 first_words(GString *out, Slice bytes, bool to_opener)
 {
     g_autoptr(GString) words = g_string_new(NULL);
 
+    bytes = first_words_part(bytes);
     if (bytes.size == 0 ||
         !(read_http(words, bytes) || read_redis(words, bytes) ||
           read_postgres(words, bytes, to_opener) ||

@@ -13,5 +13,7 @@
  * shown as it is. Returns false and appends nothing for all other bytes.
  * @to_opener is true if the server sent them. */
 bool first_words(GString *out, Slice bytes, bool to_opener);
+/* Returns the start of @bytes that has the same first words as all of them. */
+Slice first_words_part(Slice bytes);
 
 #endif

@@ -35,7 +35,7 @@ recent_records_add(RecentRecords *recent, const Record *record)
     uint32_t size;
 
     g_byte_array_set_size(recent->open, begin + (unsigned)sizeof(size));
-    trace_record_encode(recent->open, record, true);
+    trace_record_encode_brief(recent->open, record);
     size = recent->open->len - begin - (unsigned)sizeof(size);
     memcpy(recent->open->data + begin, &size, sizeof(size));
     recent->last_at = event_at(record->event);
@@ -100,7 +100,7 @@ recent_records_each(RecentRecords *recent, SimTime from,
 
             memcpy(&size, bytes + next, sizeof(size));
             next += sizeof(size);
-            record = trace_record_decode(buffer, bytes + next, size);
+            record = trace_record_decode_brief(buffer, bytes + next, size);
             g_assert(record != NULL);
             next += size;
             more = event_at(record->event) < from || see(user, record);

@@ -18,7 +18,7 @@ void recent_records_add(RecentRecords *recent, const Record *record);
 /* Returns true if no record from the time @at on has been forgotten. */
 bool recent_records_reach(const RecentRecords *recent, SimTime at);
 /* Calls @see for the kept records from the time @from on, in order, until it
- * returns false. They have what trace_record.h encodes. */
+ * returns false. They have the brief form of trace_record.h. */
 void recent_records_each(RecentRecords *recent, SimTime from,
                          bool (*see)(void *user, const Record *record),
                          void *user);

@@ -6,14 +6,17 @@
 
 #include <string.h>
 
+#include "nodes/ports.h"
 #include "nodes/probes.h"
 #include "sim/linux/mailbox.h"
+#include "sim/trace/first_words.h"
 
 typedef struct Coder {
     GByteArray *out;         /* for encoding; NULL: decoding */
+    unsigned used;           /* bytes of `out`; the rest is room */
     const uint8_t *at, *end; /* for decoding */
     Effects *arena;          /* for decoding */
-    bool probes;
+    bool probes, brief;
     bool bad;
 } Coder;
 
@@ -41,6 +44,8 @@ static void code_u32(Coder *coder, uint32_t *value);
 static void code_int(Coder *coder, int *value);
 static void code_bool(Coder *coder, bool *value);
 static void code_slice(Coder *coder, Slice *slice);
+static void code_payload(Coder *coder, Slice *slice, bool of_file,
+                         Channel channel);
 static void code_slices(Coder *coder, Slice **slices, uint32_t *count);
 static void code_text(Coder *coder, const char **text);
 static void code_count(Coder *coder, uint32_t *count);
@@ -53,10 +58,28 @@ static void code_count(Coder *coder, uint32_t *count);
         (field) = code_value;                                                  \
     } while (0)
 
-void
-trace_record_encode(GByteArray *out, const Record *record, bool probes)
+/* Returns room for @size more bytes. */
+static inline uint8_t *
+room(Coder *coder, size_t size)
 {
-    Coder coder = {.out = out, .probes = probes};
+    if (size > coder->out->len - coder->used) {
+        g_byte_array_set_size(coder->out, coder->used + (guint)size + 512);
+    }
+    return coder->out->data + coder->used;
+}
+
+static void
+put(Coder *coder, const void *bytes, size_t size)
+{
+    memcpy(room(coder, size), bytes, size);
+    coder->used += (unsigned)size;
+}
+
+static void
+encode(GByteArray *out, const Record *record, bool probes, bool brief)
+{
+    Coder coder = {
+        .out = out, .used = out->len, .probes = probes, .brief = brief};
     Record copy = *record;
     Event event = *record->event;
     Input input = {.kind = INPUT_STOP};
@@ -70,17 +93,30 @@ trace_record_encode(GByteArray *out, const Record *record, bool probes)
     }
     code_record(&coder, &copy, &event, &input, &fx);
     g_assert(!coder.bad);
+    g_byte_array_set_size(out, coder.used);
 }
 
-const Record *
-trace_record_decode(TraceRecordBuffer *buffer, const uint8_t *bytes,
-                    size_t size)
+void
+trace_record_encode(GByteArray *out, const Record *record, bool probes)
+{
+    encode(out, record, probes, false);
+}
+
+void
+trace_record_encode_brief(GByteArray *out, const Record *record)
+{
+    encode(out, record, true, true);
+}
+
+static const Record *
+decode(TraceRecordBuffer *buffer, const uint8_t *bytes, size_t size, bool brief)
 {
     Coder coder = {
         .at = bytes,
         .end = bytes + size,
         .arena = &buffer->arena,
         .probes = true,
+        .brief = brief,
     };
 
     effects_reset(&buffer->arena);
@@ -91,6 +127,20 @@ trace_record_decode(TraceRecordBuffer *buffer, const uint8_t *bytes,
     code_record(&coder, &buffer->record, &buffer->event, &buffer->input,
                 &buffer->fx);
     return coder.bad || coder.at != coder.end ? NULL : &buffer->record;
+}
+
+const Record *
+trace_record_decode(TraceRecordBuffer *buffer, const uint8_t *bytes,
+                    size_t size)
+{
+    return decode(buffer, bytes, size, false);
+}
+
+const Record *
+trace_record_decode_brief(TraceRecordBuffer *buffer, const uint8_t *bytes,
+                          size_t size)
+{
+    return decode(buffer, bytes, size, true);
 }
 
 static void
@@ -148,7 +198,8 @@ code_input(Coder *coder, Input *input)
     case INPUT_MESSAGE:
         code_u64(coder, &input->message.link);
         code_u32(coder, &input->message.channel);
-        code_slice(coder, &input->message.bytes);
+        code_payload(coder, &input->message.bytes, false,
+                     input->message.channel);
         break;
     case INPUT_TIMER:
         code_u64(coder, &input->timer.id);
@@ -160,7 +211,7 @@ code_input(Coder *coder, Input *input)
     case INPUT_READ:
         code_u64(coder, &input->read.token);
         code_int(coder, &input->read.error);
-        code_slice(coder, &input->read.bytes);
+        code_payload(coder, &input->read.bytes, true, 0);
         break;
     case INPUT_LINK:
         code_u64(coder, &input->link.link);
@@ -230,6 +281,11 @@ code_files(Coder *coder, Input *input)
 static bool
 is_kept(const Coder *coder, const Effect *effect)
 {
+    /* A text trace shows the facts of these. */
+    if (coder->brief && effect->after == 0 &&
+        (effect->kind == EFFECT_SEND || effect->kind == EFFECT_WRITE)) {
+        return false;
+    }
     return coder->probes || effect->kind != EFFECT_PROBE ||
            effect->probe.id == MAILBOX_PROBE_CALLS;
 }
@@ -408,7 +464,8 @@ code_fact(Coder *coder, Fact *fact)
         code_u64(coder, &fact->link);
         code_u32(coder, &fact->channel);
         code_u64(coder, &fact->message);
-        code_slice(coder, &fact->bytes);
+        code_payload(coder, &fact->bytes, fact->kind == FACT_WRITE,
+                     fact->channel);
     }
     if ((groups & 2) != 0) {
         Slice *files = (Slice *)(uintptr_t)fact->files;
@@ -460,7 +517,7 @@ static void
 code_u64(Coder *coder, uint64_t *value)
 {
     if (coder->out != NULL) {
-        uint8_t bytes[10];
+        uint8_t *bytes = room(coder, 10);
         unsigned count = 0;
         uint64_t rest = *value;
 
@@ -469,7 +526,7 @@ code_u64(Coder *coder, uint64_t *value)
                 (uint8_t)((rest & 0x7f) | (rest > 0x7f ? 0x80u : 0u));
             rest >>= 7;
         } while (rest != 0);
-        g_byte_array_append(coder->out, bytes, count);
+        coder->used += count;
         return;
     }
     *value = 0;
@@ -533,7 +590,7 @@ code_slice(Coder *coder, Slice *slice)
     code_u64(coder, &size);
     if (coder->out != NULL) {
         if (size > 0) {
-            g_byte_array_append(coder->out, slice->data, (guint)size);
+            put(coder, slice->data, size);
         }
         return;
     }
@@ -543,6 +600,25 @@ code_slice(Coder *coder, Slice *slice)
     }
     *slice = slice_of(coder->at, (size_t)size);
     coder->at += size;
+}
+
+static void
+code_payload(Coder *coder, Slice *slice, bool of_file, Channel channel)
+{
+    uint64_t size = slice->size;
+
+    if (!coder->brief || !(of_file || channel == CHANNEL_TCP)) {
+        code_slice(coder, slice);
+        return;
+    }
+    *slice = of_file ? slice_text("") : first_words_part(*slice);
+    code_u64(coder, &size);
+    code_slice(coder, slice);
+    if (coder->out == NULL && size > slice->size) {
+        void *whole = memset(effects_alloc(coder->arena, size), 0, size);
+
+        *slice = slice_of(memcpy(whole, slice->data, slice->size), size);
+    }
 }
 
 static void
@@ -577,8 +653,7 @@ code_text(Coder *coder, const char **text)
     code_u64(coder, &size);
     if (coder->out != NULL) {
         if (size > 1) {
-            g_byte_array_append(coder->out, (const guint8 *)*text,
-                                (guint)(size - 1));
+            put(coder, *text, size - 1);
         }
         return;
     }

@@ -29,4 +29,10 @@ void trace_record_buffer_free(TraceRecordBuffer *buffer);
 const Record *trace_record_decode(TraceRecordBuffer *buffer,
                                   const uint8_t *bytes, size_t size);
 
+/* The same for the brief form, which has probes, and is enough for a text
+ * trace. Bytes of files and of TCP that no text shows come back as zeros. */
+void trace_record_encode_brief(GByteArray *out, const Record *record);
+const Record *trace_record_decode_brief(TraceRecordBuffer *buffer,
+                                        const uint8_t *bytes, size_t size);
+
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "nodes/ports.h"
 #include "sim/trace/recent_records.h"
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_binary.h"
@@ -107,6 +108,38 @@ START_TEST(test_recent)
     recent_records_each(recent, next, see_next, &next);
     ck_assert_uint_eq(next, 99991);
     recent_records_free(recent);
+}
+END_TEST
+
+START_TEST(test_brief)
+{
+    g_autofree char *bulk = g_strnfill(16000, 'x');
+    g_autofree char *http =
+        g_strdup_printf("PUT /a HTTP/1.1\r\nA: %.3000s\r\n\r\nbody", bulk);
+    const LinkId link = ports_stream(2, 80, 999);
+    const Fact facts[] = {
+        {FACT_WRITE, .node = 1, .file = "a", .bytes = slice_text(bulk)},
+        {FACT_SEND, .node = 1, .link = link, .channel = CHANNEL_TCP,
+         .bytes = slice_text(bulk)},
+        {FACT_SEND, .node = 1, .link = link, .channel = CHANNEL_TCP,
+         .bytes = slice_text(http)}};
+    const Record record = {
+        .event = &(Event){0}, .facts = facts, .fact_count = 3};
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    g_autoptr(GString) want = g_string_new(NULL), got = g_string_new(NULL);
+    TraceRecordBuffer *buffer = trace_record_buffer_new();
+    TraceText *text = trace_text_new(&(TraceAbout){.node_count = 2});
+
+    trace_record_encode_brief(bytes, &record);
+    ck_assert_uint_lt(bytes->len, 3500);
+    trace_text_record(text, want, &record);
+    trace_text_record(
+        text, got, trace_record_decode_brief(buffer, bytes->data, bytes->len));
+    ck_assert_str_eq(got->str, want->str);
+    ck_assert_ptr_nonnull(strstr(got->str, "PUT /a body"));
+    ck_assert_ptr_nonnull(strstr(got->str, "xxx..."));
+    trace_text_free(text);
+    trace_record_buffer_free(buffer);
 }
 END_TEST
 
@@ -382,6 +415,7 @@ main(void)
     tcase_add_test(tcase, test_same_text);
     tcase_add_loop_test(tcase, test_odd, INPUT_START, INPUT_LOCAL + 1);
     tcase_add_test(tcase, test_recent);
+    tcase_add_test(tcase, test_brief);
     tcase_add_test(tcase, test_digest);
     tcase_add_test(tcase, test_damage);
     tcase_add_test(tcase, test_whole_or_absent);
