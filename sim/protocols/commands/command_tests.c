@@ -203,13 +203,15 @@ static void
 note_meeting(CommandTests *tests, NodeId id)
 {
     const Scenario *scenario = checks_scenario(tests->checks);
-    const GPtrArray *all = request_log_all(tests->clients[id].requests);
+    const GPtrArray *all;
     SimTime now = checks_now(tests->checks);
 
-    if (!is_awaited(tests, id) ||
+    /* A scenario with times of its own may test what a fault has left. */
+    if (!scenario->faults_wait || !is_awaited(tests, id) ||
         scenario_client_group(scenario, id)->after_faults > 0) {
         return;
     }
+    all = request_log_all(tests->clients[id].requests);
     for (unsigned i = 0; i < all->len; i++) {
         const LoggedRequest *request = all->pdata[i];
 
@@ -217,15 +219,12 @@ note_meeting(CommandTests *tests, NodeId id)
         tests->last_request =
             MAX(tests->last_request, MIN(request->ended, now));
     }
-    /* A scenario with times of its own may test what a fault has left. */
-    if (scenario->faults_wait) {
-        tell_sweep(tests, PROPERTIES_MET,
-                   tests->tolerated > 0 ||
-                       (tests->last_request > 0 &&
-                        test_faults_near(tests->faults, tests->first_request,
-                                         tests->last_request,
-                                         TEST_FAULTS_IN_FORCE, 0) != NULL));
-    }
+    tell_sweep(tests, PROPERTIES_MET,
+               tests->tolerated > 0 ||
+                   (tests->last_request > 0 &&
+                    test_faults_near(tests->faults, tests->first_request,
+                                     tests->last_request, TEST_FAULTS_IN_FORCE,
+                                     0) != NULL));
 }
 
 /* A runner whose set-up fails reports no test. If the last request of the

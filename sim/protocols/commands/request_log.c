@@ -23,6 +23,29 @@
 /* The key for the look-ups of a host. */
 #define LOOKUP_OF(host) GSIZE_TO_POINTER((size_t)(host) << 17)
 
+/* Steps wait unread until they take so many bytes, or until a piece is so large
+ * that keeping it costs more than reading it. */
+#define BACKLOG_MAX (16u << 20)
+#define PIECE_MAX   (8u << 10)
+
+typedef enum NoteKind {
+    NOTE_STEP,
+    NOTE_BYTES,
+    NOTE_LINK,
+    NOTE_LOOKUP,
+    NOTE_OPEN,
+    NOTE_CLOSE,
+} NoteKind;
+
+/* A part of a step. In RequestLog.backlog, its bytes follow it. */
+typedef struct Note {
+    uint64_t value; /* a link, or the time of a step */
+    uint32_t size;
+    uint16_t kind;
+    uint16_t
+        detail; /* 1 for the server's bytes; a LinkState; a MailboxLookup */
+} Note;
+
 /* A request without an answer. */
 typedef struct Waiting {
     LoggedRequest *request;
@@ -51,7 +74,9 @@ struct RequestLog {
     GHashTable *words;      /* hashes of the words of all successes */
     GHashTable *stored;     /* a target in `texts` -> LoggedRequest.stored */
     GStringChunk *texts;
+    GByteArray *backlog;
     SimTime now;
+    bool full; /* it had REQUEST_LOG_MAX requests before this step */
 };
 
 static LoggedRequest *
@@ -427,14 +452,12 @@ on_bytes(RequestLog *log, LinkId link, bool from_server, Slice bytes)
 }
 
 static void
-on_lookup(RequestLog *log, const MailboxFields *fields)
+on_lookup(RequestLog *log, LinkId link, MailboxLookup result)
 {
-    LinkId link = ports_stream((NodeId)fields->lookup.host,
-                               (uint16_t)fields->lookup.port, 0);
-    bool stale = fields->lookup.result == MAILBOX_LOOKUP_STALE;
+    bool stale = result == MAILBOX_LOOKUP_STALE;
     LoggedRequest *request;
 
-    if (fields->lookup.result == MAILBOX_LOOKUP_FOUND) {
+    if (result == MAILBOX_LOOKUP_FOUND) {
         repair(log, &(LoggedRequest){0}, LOOKUP_OF(link_peer(link)));
         return;
     }
@@ -446,27 +469,81 @@ on_lookup(RequestLog *log, const MailboxFields *fields)
 }
 
 static void
+read_note(RequestLog *log, Note note, const uint8_t *bytes)
+{
+    if (note.kind == NOTE_STEP) {
+        g_assert(note.value >= log->now);
+        log->now = note.value;
+        log->full = log->all->len >= REQUEST_LOG_MAX;
+    }
+    if (log->full) {
+        add_unknown(log);
+    } else if (note.kind == NOTE_BYTES) {
+        on_bytes(log, note.value, note.detail, slice_of(bytes, note.size));
+    } else if (note.kind == NOTE_LOOKUP) {
+        on_lookup(log, note.value, note.detail);
+    } else if (note.kind == NOTE_OPEN) {
+        on_open(log, note.value);
+    } else if (note.kind == NOTE_LINK && find(log, note.value) != NULL) {
+        on_link(find(log, note.value), note.detail);
+    } else if (note.kind == NOTE_CLOSE && find(log, note.value) != NULL) {
+        on_close(find(log, note.value));
+    }
+}
+
+static void
+catch_up(RequestLog *log)
+{
+    Note note;
+
+    for (size_t at = 0; at < log->backlog->len; at += sizeof note + note.size) {
+        memcpy(&note, log->backlog->data + at, sizeof note);
+        read_note(log, note, log->backlog->data + at + sizeof note);
+    }
+    g_byte_array_set_size(log->backlog, 0);
+}
+
+static void
+add_note(RequestLog *log, NoteKind kind, uint64_t value, uint64_t detail,
+         Slice bytes)
+{
+    Note note = {value, (uint32_t)bytes.size, (uint16_t)kind, (uint16_t)detail};
+
+    if (bytes.size > PIECE_MAX || log->backlog->len > BACKLOG_MAX) {
+        catch_up(log);
+        read_note(log, note, bytes.data);
+    } else {
+        g_byte_array_append(log->backlog, (const uint8_t *)&note, sizeof note);
+        g_byte_array_append(log->backlog, bytes.data, note.size);
+    }
+}
+
+static void
 on_effect(RequestLog *log, const Effect *effect)
 {
     Slice payload = record_payload(effect);
     PortsOpening opening;
 
     if (effect->kind == EFFECT_SEND) {
-        on_bytes(log, effect->send.link, false, payload);
+        add_note(log, NOTE_BYTES, effect->send.link, false, payload);
     } else if (effect->kind == EFFECT_PROBE &&
                effect->probe.id == MAILBOX_PROBE_LOOKUP) {
-        on_lookup(log, mailbox_fields(effect));
+        const MailboxFields *fields = mailbox_fields(effect);
+
+        add_note(log, NOTE_LOOKUP,
+                 ports_stream((NodeId)fields->lookup.host,
+                              (uint16_t)fields->lookup.port, 0),
+                 fields->lookup.result, (Slice){0});
     } else if (effect->kind == EFFECT_OPEN &&
                (effect->stream.link & LINK_ACCEPTED) == 0) {
-        on_open(log, effect->stream.link);
+        add_note(log, NOTE_OPEN, effect->stream.link, 0, (Slice){0});
     } else if (effect->kind == EFFECT_LOCAL &&
                effect->local.to == CHANNEL_TCP &&
                payload.size == sizeof opening) {
         memcpy(&opening, payload.data, sizeof opening);
-        on_open(log, opening.link);
-    } else if (effect->kind == EFFECT_CLOSE &&
-               find(log, effect->stream.link) != NULL) {
-        on_close(find(log, effect->stream.link));
+        add_note(log, NOTE_OPEN, opening.link, 0, (Slice){0});
+    } else if (effect->kind == EFFECT_CLOSE) {
+        add_note(log, NOTE_CLOSE, effect->stream.link, 0, (Slice){0});
     }
 }
 
@@ -475,17 +552,14 @@ request_log_observe(RequestLog *log, const Record *record)
 {
     const Input *input = record->input;
 
-    g_assert(input != NULL && event_at(record->event) >= log->now);
-    log->now = event_at(record->event);
-    if (log->all->len >= REQUEST_LOG_MAX) {
-        add_unknown(log);
-        return;
-    }
+    g_assert(input != NULL);
+    add_note(log, NOTE_STEP, event_at(record->event), 0, (Slice){0});
     if (input->kind == INPUT_MESSAGE) {
-        on_bytes(log, input->message.link, true, input->message.bytes);
-    } else if (input->kind == INPUT_LINK &&
-               find(log, input->link.link) != NULL) {
-        on_link(find(log, input->link.link), input->link.state);
+        add_note(log, NOTE_BYTES, input->message.link, true,
+                 input->message.bytes);
+    } else if (input->kind == INPUT_LINK) {
+        add_note(log, NOTE_LINK, input->link.link, input->link.state,
+                 (Slice){0});
     }
     for (unsigned i = 0; i < record->fx->count; i++) {
         on_effect(log, &record->fx->items[i]);
@@ -493,8 +567,9 @@ request_log_observe(RequestLog *log, const Record *record)
 }
 
 const GPtrArray *
-request_log_all(const RequestLog *log)
+request_log_all(RequestLog *log)
 {
+    catch_up(log);
     return log->all;
 }
 
@@ -511,6 +586,7 @@ request_log_new(void)
                          NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref),
                      .words = g_hash_table_new(NULL, NULL),
                      .stored = g_hash_table_new(NULL, NULL),
+                     .backlog = g_byte_array_new(),
                      .texts = g_string_chunk_new(4096)};
     return log;
 }
@@ -523,6 +599,7 @@ request_log_free(RequestLog *log)
     g_hash_table_unref(log->words);
     g_hash_table_unref(log->stored);
     g_string_chunk_free(log->texts);
+    g_byte_array_unref(log->backlog);
     g_ptr_array_unref(log->all);
     g_free(log);
 }

@@ -46,8 +46,9 @@ RequestLog *request_log_new(void);
 void request_log_free(RequestLog *log);
 /* Takes each step of the host. */
 void request_log_observe(RequestLog *log, const Record *record);
-/* Returns the LoggedRequest pointers, sorted by `began`. They are borrowed. */
-const GPtrArray *request_log_all(const RequestLog *log);
+/* Returns the LoggedRequest pointers, sorted by `began`. They are borrowed.
+ * Most bytes are only read now, so call it only if the requests matter. */
+const GPtrArray *request_log_all(RequestLog *log);
 
 /* Returns true if @request has ended with an error, or has not ended. */
 static inline bool

@@ -661,12 +661,11 @@ judge_test(Judging *judging, TestCase *test, const GPtrArray *unworded)
     }
 }
 
-void
-test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
-                     const RequestLog *log, const GArray *faults)
+static void
+judge_all(GArray *cases, const Scenario *scenario, NodeId id,
+          const GPtrArray *all, const GArray *faults)
 {
     const ClientGroup *group = scenario_client_group(scenario, id);
-    const GPtrArray *all = request_log_all(log);
     g_autofree Owners *owners = g_new0(Owners, all->len + 1);
     g_autoptr(GPtrArray) failed = g_ptr_array_new();
     g_autoptr(GPtrArray) unworded = g_ptr_array_new();
@@ -677,7 +676,7 @@ test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
         TestCase *test = &g_array_index(cases, TestCase, i);
 
         g_assert(test->began <= test->ended && test->earliest <= test->latest);
-        if (test->outcome == TEST_FAILED && faults->len > 0) {
+        if (test->outcome == TEST_FAILED) {
             g_ptr_array_add(failed, test);
             note_owner(&judging, test);
             if (!test_wording_read(test->message ?: "").connection) {
@@ -697,6 +696,18 @@ test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
     for (unsigned i = 0; i < failed->len; i++) {
         if (failed->pdata[i] != NULL) {
             judge_test(&judging, failed->pdata[i], unworded);
+        }
+    }
+}
+
+void
+test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
+                     RequestLog *log, const GArray *faults)
+{
+    for (unsigned i = 0; i < cases->len && faults->len > 0; i++) {
+        if (g_array_index(cases, TestCase, i).outcome == TEST_FAILED) {
+            judge_all(cases, scenario, id, request_log_all(log), faults);
+            return;
         }
     }
 }

@@ -12,6 +12,6 @@
 /* Sets `tolerated`, `unclear`, `reason` and `fault` of the failed ones among
  * the @cases of client @id. */
 void test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
-                          const RequestLog *log, const GArray *faults);
+                          RequestLog *log, const GArray *faults);
 
 #endif
