@@ -21,6 +21,7 @@
 #include "sim/carriers/debugger.h"
 #include "sim/carriers/function_table.h"
 #include "sim/carriers/scan_cache.h"
+#include "sim/disk/disk_chunk.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -402,6 +403,7 @@ static void
 look(Machine *self, uint32_t request, const char *core_folder)
 {
     MailboxView *view = &self->mailbox->view;
+    const MailboxLoan *loan = &self->mailbox->loan;
     pid_t pid = view->real_process ?: self->group;
 
     if (request == MAILBOX_REQUEST_PLACE) {
@@ -415,6 +417,13 @@ look(Machine *self, uint32_t request, const char *core_folder)
         function_table_answer(self->mailbox->entries.real_process
                                   ?: self->group,
                               &self->mailbox->entries);
+    } else if (request == MAILBOX_REQUEST_LEND) {
+        g_autofree char *path = g_strdup_printf(
+            "/proc/%d/fd/%d", loan->real_process, loan->descriptor);
+
+        disk_chunk_offer(path, loan->real_inode, loan->offset, loan->number);
+    } else if (request == MAILBOX_REQUEST_RECALL) {
+        disk_chunk_recall(loan->real_inode, loan->offset);
     }
 }
 
@@ -481,6 +490,7 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
 
     g_assert(count >= 1 && self->group != 0);
     effects_reset(fx);
+    disk_chunk_drop_offers();
     self->mailbox->disk_full = carrier->disk_full;
     self->mailbox->lists_points = carrier->lists_points;
     g_strlcpy(self->mailbox->points, carrier->points ?: "",

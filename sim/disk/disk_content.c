@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where the bytes of a file are in memory. They are in one array, until a Linux
  * program writes far behind them. From then on, the bytes behind the array are
- * in blocks, and the holes between the blocks take no memory. */
+ * in blocks, and the holes between the blocks take no memory. The array of
+ * a Linux program's file is cut into chunks, and a rest that is shorter. */
 #include "sim/disk/disk_private.h"
 
 #include <string.h>
 
+#include "sim/disk/disk_chunk.h"
 #include "sim/disk/disk_names.h"
 
+#define CHUNK DISK_NAMES_CHUNK
 #define BLOCK ((uint64_t)64 << 10)
 /* The key of a block is its offset. */
 #define KEY(offset) GSIZE_TO_POINTER((offset) / BLOCK * BLOCK)
@@ -19,17 +22,64 @@ compare(const void *a, const void *b, G_GNUC_UNUSED void *data)
     return ((uintptr_t)a > (uintptr_t)b) - ((uintptr_t)a < (uintptr_t)b);
 }
 
+/* Returns the offset of DiskFile.data. */
+static uint64_t
+rest_start(const DiskFile *file)
+{
+    return file->chunks != NULL ? file->chunks->len * CHUNK : 0;
+}
+
+/* Adds @size bytes to the array, or zeros if @bytes is NULL. */
+static void
+append(DiskFile *file, const uint8_t *bytes, uint64_t size)
+{
+    uint64_t most =
+        file->path != NULL && file->capacity <= CHUNK ? CHUNK : UINT64_MAX;
+
+    for (uint64_t done = 0, count; done < size; done += count) {
+        uint64_t used = file->dense - rest_start(file);
+
+        count = MIN(size - done, most - used);
+        if (used + count > file->capacity) {
+            file->capacity =
+                MAX(used + count, CLAMP(file->capacity * 8, 4096, most));
+            file->data = g_realloc(file->data, file->capacity);
+        }
+        if (bytes != NULL) {
+            memcpy(file->data + used, bytes + done, count);
+        } else {
+            memset(file->data + used, 0, count);
+        }
+        file->dense += count;
+        if (used + count == most) {
+            file->chunks =
+                file->chunks ?: g_ptr_array_new_with_free_func(disk_chunk_free);
+            g_ptr_array_add(
+                file->chunks,
+                disk_chunk_new(file->name, rest_start(file), file->data));
+            g_clear_pointer(&file->data, g_free);
+            file->capacity = 0;
+        }
+    }
+}
+
 uint8_t *
-disk_content_find(const DiskFile *file, uint64_t offset, uint64_t *size)
+disk_content_find(const DiskFile *file, uint64_t offset, uint64_t *size,
+                  bool changes)
 {
     uint8_t *block;
 
     if (offset >= file->filled) {
         return NULL;
     }
+    if (offset < rest_start(file)) {
+        *size = MIN(*size, CHUNK - offset % CHUNK);
+        return disk_chunk_bytes(file->chunks->pdata[offset / CHUNK], changes) +
+               offset % CHUNK;
+    }
     if (offset < file->dense) {
         *size = MIN(*size, file->dense - offset);
-        return file->data + offset;
+        return file->data + (offset - rest_start(file));
     }
     *size = MIN(*size, MIN(BLOCK - offset % BLOCK, file->filled - offset));
     block = g_tree_lookup(file->blocks, KEY(offset));
@@ -48,20 +98,17 @@ disk_content_write(DiskFile *file, uint64_t offset, Slice bytes)
         offset >= file->dense + DISK_NAMES_HOLE_MIN) {
         file->blocks = g_tree_new_full(compare, NULL, NULL, g_free);
     }
-    if (file->blocks == NULL && end > file->dense) {
-        if (end > file->capacity) {
-            file->capacity = MAX(end, MAX(4096, file->capacity * 8));
-            file->data = g_realloc(file->data, file->capacity);
-        }
-        if (offset > file->dense) {
-            memset(file->data + file->dense, 0, offset - file->dense);
-        }
-        file->dense = end;
-    }
     file->filled = MAX(file->filled, end);
+    if (file->blocks == NULL && end > file->dense) {
+        if (offset > file->dense) {
+            append(file, NULL, offset - file->dense);
+        }
+        end = file->dense;
+        append(file, bytes.data + (end - offset), bytes.size - (end - offset));
+    }
     for (uint64_t at = offset; at < end;) {
         uint64_t size = end - at;
-        uint8_t *to = disk_content_find(file, at, &size);
+        uint8_t *to = disk_content_find(file, at, &size, true);
 
         if (to == NULL) {
             g_tree_insert(file->blocks, KEY(at), g_malloc0(BLOCK));
@@ -76,6 +123,14 @@ void
 disk_content_resize(DiskFile *file, uint64_t size)
 {
     file->size = size;
+    if (size < rest_start(file)) {
+        file->capacity = size % CHUNK;
+        g_free(file->data);
+        file->data = g_memdup2(
+            disk_chunk_bytes(file->chunks->pdata[size / CHUNK], false),
+            file->capacity);
+        g_ptr_array_set_size(file->chunks, (int)(size / CHUNK));
+    }
     file->dense = MIN(file->dense, size);
     while (file->blocks != NULL) {
         GTreeNode *last = g_tree_node_last(file->blocks);

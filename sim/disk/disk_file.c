@@ -89,7 +89,7 @@ disk_file_read(const DiskFile *file, uint64_t offset, uint64_t size,
 
     while (size > 0) {
         uint64_t count = size;
-        const uint8_t *kept = disk_content_find(file, offset, &count);
+        const uint8_t *kept = disk_content_find(file, offset, &count, false);
 
         if (kept != NULL) {
             memcpy(out, kept, count);
@@ -228,7 +228,8 @@ visit(const DiskFile *file, unsigned index, uint64_t offset, uint8_t *bytes,
     }
     for (uint64_t done = 0, count; done < size; done += count) {
         count = size - done;
-        kept = disk_content_find(file, offset + done, &count);
+        kept =
+            disk_content_find(file, offset + done, &count, how != VISIT_READ);
         met += kept != NULL ? visit_bytes(kept, bytes + done, count, how) : 0;
     }
     return met;
@@ -332,7 +333,7 @@ undo_one(DiskFile *file, const DiskChange *change)
         uint8_t *kept;
 
         count = change->size - done;
-        kept = disk_content_find(file, change->offset + done, &count);
+        kept = disk_content_find(file, change->offset + done, &count, true);
         if (kept != NULL) {
             memset(kept, 0, count);
         }
@@ -410,7 +411,7 @@ put(DiskFile *file, uint64_t offset, const Slice *parts, unsigned part_count,
 void
 disk_file_trim(DiskFile *file)
 {
-    if (!file->trimmed) {
+    if (!file->trimmed && file->chunks == NULL) {
         file->trimmed = true;
         file->capacity = file->dense;
         file->data = g_realloc(file->data, file->capacity);
@@ -505,6 +506,7 @@ disk_file_unref(DiskFile *file)
         return;
     }
     g_clear_pointer(&file->blocks, g_tree_unref);
+    g_clear_pointer(&file->chunks, g_ptr_array_unref);
     g_free(file->data);
     g_free(file->changes);
     g_free(file->undo);

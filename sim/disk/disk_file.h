@@ -63,11 +63,12 @@ typedef struct DiskFile {
     uint64_t claimed_seq; /* a sync lied about changes up to here */
     uint64_t size;        /* bytes, as the node sees it */
     uint64_t filled;      /* from here on, the file is zero */
-    uint64_t dense;       /* bytes in data[] */
+    uint64_t dense;       /* bytes in @chunks, and then in data[] */
     GTree *blocks;        /* the bytes from @dense to @filled; NULL: none */
     uint64_t reserved;    /* see DISK_NAMES_RESERVED */
     uint64_t capacity;
     bool trimmed;
+    GPtrArray *chunks; /* of DiskChunk; only with a path; NULL: none */
     uint8_t *data;
     DiskChange *changes; /* [head, count): not durable yet, by seq */
     unsigned head, count, change_capacity;

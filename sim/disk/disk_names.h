@@ -43,6 +43,9 @@
 #define DISK_NAMES_HOLES    "holes"
 #define DISK_NAMES_HOLE_MIN ((uint64_t)1 << 20)
 
+/* The disk shares memory with the kernel in pieces of this size. */
+#define DISK_NAMES_CHUNK ((uint64_t)512 << 10)
+
 typedef struct DiskNamesHole {
     uint64_t start, end;
     uint64_t reserved; /* the last DISK_NAMES_RESERVED of the file */

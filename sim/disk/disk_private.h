@@ -110,9 +110,10 @@ disk_use(Disk *disk, uint64_t bytes)
 }
 
 /* Returns where the bytes of @file from @offset on are stored, or NULL for a
- * hole. Lowers *@size to the number of bytes for which the answer holds. */
+ * hole. Lowers *@size to the number of bytes for which the answer holds. Only
+ * write to them with @changes. */
 uint8_t *disk_content_find(const DiskFile *file, uint64_t offset,
-                           uint64_t *size);
+                           uint64_t *size, bool changes);
 /* Stores @bytes. The caller sets the size of the file. */
 void disk_content_write(DiskFile *file, uint64_t offset, Slice bytes);
 void disk_content_resize(DiskFile *file, uint64_t size);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/disk.c %D%/disk.h
 libsim_a_SOURCES += %D%/disk_directory.c
+libsim_a_SOURCES += %D%/disk_chunk.c %D%/disk_chunk.h
 libsim_a_SOURCES += %D%/disk_content.c
 libsim_a_SOURCES += %D%/disk_corruption.c
 libsim_a_SOURCES += %D%/disk_file.c %D%/disk_file.h

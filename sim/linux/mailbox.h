@@ -95,7 +95,16 @@ typedef enum MailboxRequest {
     MAILBOX_REQUEST_CORE,    /* write a core file of the MailboxView */
     MAILBOX_REQUEST_SCAN,    /* fill in the result of the MailboxScan */
     MAILBOX_REQUEST_ENTRIES, /* fill in the result of the MailboxEntries */
+    MAILBOX_REQUEST_LEND,    /* offer the MailboxLoan to the disk */
+    MAILBOX_REQUEST_RECALL,  /* its bytes are about to change */
 } MailboxRequest;
+
+/* DISK_NAMES_CHUNK bytes of a memory file (sim/disk/disk_chunk.h). */
+typedef struct MailboxLoan {
+    int real_process, descriptor;
+    uint64_t real_inode, offset;
+    uint64_t number; /* of the file on the disk */
+} MailboxLoan;
 
 typedef struct MailboxThread {
     int id;
@@ -232,6 +241,7 @@ typedef struct Mailbox {
     MailboxView view;
     MailboxScan scan;
     MailboxEntries entries;
+    MailboxLoan loan;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
      * occur several times. See settings.def. */
     char settings[MAILBOX_SETTINGS_SIZE];

@@ -4,6 +4,7 @@ seedbed_linux_SOURCES += %D%/border.c %D%/border.h
 seedbed_linux_SOURCES += %D%/calls.def %D%/calls.h
 seedbed_linux_SOURCES += %D%/credentials.c %D%/credentials.h
 seedbed_linux_SOURCES += %D%/descriptor.c %D%/descriptor.h
+seedbed_linux_SOURCES += %D%/extents.c %D%/extents.h
 seedbed_linux_SOURCES += %D%/fifo.c %D%/fifo.h
 seedbed_linux_SOURCES += %D%/real.c %D%/real.h
 seedbed_linux_SOURCES += %D%/real_file.c %D%/real_file.h

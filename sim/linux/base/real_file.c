@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A file is copied before its first change. The table of files is in the heap,
- * so undoing a recording brings back the table of the enclosing one. */
+/* A page is saved before its first change. Shared memory changes without
+ * notice, so all of it is saved once, and compared after each future. The table
+ * of files is in the heap, and so is put back with it. */
 #include "sim/linux/base/real_file.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/disk/disk_names.h"
 #include "sim/linux/base/border.h"
+#include "sim/linux/base/extents.h"
 #include "sim/linux/base/real.h"
+
+#define CHUNK DISK_NAMES_CHUNK
 
 typedef struct RealFile {
     bool open;      /* for the kernel */
@@ -17,7 +23,9 @@ typedef struct RealFile {
     bool shared;    /* was mapped so; it can change without a call */
     bool privately; /* was mapped so */
     bool copied;    /* in this recording */
-    int copy;
+    int copy;       /* has the old size, and the pages in `saved` */
+    uint64_t old_size;
+    Extents saved, lent;
 } RealFile;
 
 /* Not zero at first, because only initialised variables keep their values when
@@ -85,55 +93,131 @@ real_file_close(int fd)
     find(fd)->open = false;
     if (!files[fd].held) {
         REAL(close, fd);
+        base_free(files[fd].lent.edges);
     }
 }
 
-/* Makes @to equal to @from, in place and with the same holes. */
-static void
-copy(int from, int to)
+static long
+size_of(int fd)
 {
-    long size = real_need(REAL(lseek, from, 0, SEEK_END)), bytes;
+    return real_need(REAL(lseek, fd, 0, SEEK_END));
+}
 
-    real_need(REAL(ftruncate, to, size));
-    if (size == 0) {
+static void
+restore_page(uint64_t *page, const uint64_t *saved)
+{
+    for (size_t i = 0; i < BASE_PAGE / sizeof *page; i++) {
+        if (page[i] != saved[i]) {
+            memcpy(page, saved, BASE_PAGE);
+            return;
+        }
+    }
+}
+
+/* Makes @to equal to @from in the pages from @first to @last, with the same
+ * holes. If it @restores, most pages are equal already. */
+static void
+copy(int from, int to, long first, long last, bool restores)
+{
+    long size = last - first, source, target = 0;
+
+    if (size <= 0) {
         return;
     }
-    bytes = real_need(REAL(mmap, NULL, size, PROT_READ, MAP_SHARED, from, 0));
-    for (long at = 0; at < size;) {
-        long start = REAL(lseek, from, at, SEEK_DATA);
-        long end = start < 0 ? size : REAL(lseek, from, start, SEEK_HOLE);
+    source =
+        real_need(REAL(mmap, NULL, size, PROT_READ, MAP_SHARED, from, first));
+    if (restores) {
+        target = real_need(REAL(mmap, NULL, size, PROT_READ | PROT_WRITE,
+                                MAP_SHARED, to, first));
+    }
+    for (long at = first; at < last;) {
+        long start = REAL(lseek, from, at, SEEK_DATA), end;
 
-        start = start < 0 ? (long)base_page_up((uintptr_t)size) : start;
-        if (start > at) {
+        start = (long)MIN((uintptr_t)start, base_page_up((uintptr_t)last));
+        /* The search for a hole may go through the whole file. */
+        end = start < last && size > (long)CHUNK
+                  ? REAL(lseek, from, start, SEEK_HOLE)
+                  : start + (long)BASE_PAGE;
+        end = MIN(end, last);
+        if (restores && start > at) {
             real_need(REAL(fallocate, to,
                            FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at,
                            start - at));
         }
-        for (at = start; at < end;) {
-            at += real_need(REAL(pwrite64, to, bytes + at, end - at, at));
+        for (at = start; restores && at < end; at += (long)BASE_PAGE) {
+            restore_page((void *)(target + at - first),
+                         (void *)(source + at - first));
+        }
+        while (at < end) {
+            at += real_need(
+                REAL(pwrite64, to, source + at - first, end - at, at));
         }
     }
-    REAL(munmap, bytes, size);
+    REAL(munmap, source, size);
+    if (restores) {
+        REAL(munmap, target, size);
+    }
 }
 
-static int
-copy_of(int fd)
+/* Saves the pages of a range that are not saved, or @restores the saved ones. */
+static void
+copy_pages(int fd, uint64_t start, uint64_t end, bool restores)
 {
-    int result = (int)real_need(memory_file(0));
+    const RealFile *file = &files[fd];
 
-    copy(fd, result);
-    return result;
+    end = MIN(base_page_up(end), file->old_size);
+    start -= start % BASE_PAGE;
+    while ((start = extents_next(&file->saved, start, restores)) < end) {
+        uint64_t next = MIN(extents_next(&file->saved, start, !restores), end);
+
+        copy(restores ? file->copy : fd, restores ? fd : file->copy,
+             (long)start, (long)next, restores);
+        start = next;
+    }
+}
+
+static void
+tell_disk(MailboxRequest request, int fd, uint64_t offset, uint64_t number)
+{
+    struct stat facts = {0};
+
+    assert(offset % CHUNK == 0);
+    real_need(REAL(newfstatat, fd, "", &facts, AT_EMPTY_PATH));
+    BORDER_MAILBOX->loan =
+        (MailboxLoan){(int)REAL(getpid, 0), fd, facts.st_ino, offset, number};
+    border_request(request);
+    extents_set(&files[fd].lent, offset, offset + CHUNK,
+                request == MAILBOX_REQUEST_LEND);
+}
+
+/* A held file is undone as soon as its kernel ends, when the disk still needs
+ * the bytes. */
+void
+real_file_lend(int fd, uint64_t offset, uint64_t number)
+{
+    if (!find(fd)->held && !files[fd].shared) {
+        tell_disk(MAILBOX_REQUEST_LEND, fd, offset, number);
+    }
 }
 
 int
-real_file_changing(int fd)
+real_file_changing(int fd, uint64_t start, uint64_t end)
 {
     RealFile *file = find(fd);
+    uint64_t at;
 
     assert(!file->of_host);
+    while ((at = extents_next(&file->lent, start, true)) < end) {
+        tell_disk(MAILBOX_REQUEST_RECALL, fd, at - at % CHUNK, 0);
+    }
     if (file->held && !file->copied) {
-        file->copy = copy_of(fd);
+        file->old_size = (uint64_t)size_of(fd);
+        file->copy = (int)real_need(memory_file(file->old_size));
         file->copied = true;
+    }
+    if (file->held && start < MIN(end, file->old_size)) {
+        copy_pages(fd, start, end, false);
+        extents_set(&file->saved, start, end, true);
     }
     return fd;
 }
@@ -144,11 +228,10 @@ real_file_resize(int fd, uint64_t size)
     const RealFile *file = find(fd);
 
     /* Linux then drops even the private pages of parked processes. */
-    if (file->held && file->privately &&
-        (long)size < REAL(lseek, fd, 0, SEEK_END)) {
+    if (file->held && file->privately && (long)size < size_of(fd)) {
         BORDER_MAILBOX->snapshots_spoiled = true;
     }
-    return REAL(ftruncate, real_file_changing(fd), size);
+    return REAL(ftruncate, real_file_changing(fd, size, EXTENTS_END), size);
 }
 
 void
@@ -157,7 +240,7 @@ real_file_mapping(int fd, bool shared)
     RealFile *file = find(fd);
 
     if (shared && !file->of_host) {
-        real_file_changing(fd);
+        real_file_changing(fd, 0, EXTENTS_END);
         file->shared = true;
     }
     file->privately |= !shared;
@@ -194,39 +277,60 @@ real_file_map(uintptr_t start, size_t size, int protection, bool shared, int fd,
 RealFileUndo
 real_file_record(void)
 {
-    RealFileUndo undo;
+    RealFileUndo undo = {.outer = files};
 
-    for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
-        undo.copies[i] = copy_of(own[i]);
-    }
+    files = base_alloc(file_count * sizeof *files);
     for (size_t fd = 0; fd < file_count; fd++) {
+        files[fd] = undo.outer[fd];
         files[fd].held |= files[fd].open;
         files[fd].copied = false;
+        files[fd].saved = (Extents){0};
         if (files[fd].open && files[fd].shared) {
-            real_file_changing((int)fd);
+            real_file_changing((int)fd, 0, EXTENTS_END);
         }
+    }
+    for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
+        undo.copies[i] = (int)real_need(memory_file((uint64_t)size_of(own[i])));
+        copy(own[i], undo.copies[i], 0, size_of(own[i]), false);
     }
     return undo;
 }
 
-static void
-put_back(int saved, int fd)
-{
-    copy(saved, fd);
-    REAL(close, saved);
-}
-
 void
-real_file_undo(RealFileUndo undo)
+real_file_reset(RealFileUndo undo)
 {
     for (size_t fd = 0; fd < file_count; fd++) {
         if (files[fd].copied) {
-            put_back(files[fd].copy, (int)fd);
+            real_need(REAL(ftruncate, fd, files[fd].old_size));
+            copy_pages((int)fd, 0, EXTENTS_END, true);
+            if (!undo.outer[fd].shared) {
+                REAL(close, files[fd].copy);
+            }
         } else if (files[fd].open && !files[fd].held) {
             REAL(close, fd);
         }
     }
     for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
-        put_back(undo.copies[i], own[i]);
+        long size = size_of(undo.copies[i]);
+
+        real_need(REAL(ftruncate, own[i], size));
+        copy(undo.copies[i], own[i], 0, size, true);
     }
+}
+
+void
+real_file_undo(RealFileUndo undo)
+{
+    real_file_reset(undo);
+    for (size_t fd = 0; fd < file_count; fd++) {
+        if (files[fd].copied) {
+            REAL(close, files[fd].copy);
+            base_free(files[fd].saved.edges);
+        }
+    }
+    for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
+        REAL(close, undo.copies[i]);
+    }
+    base_free(files);
+    files = undo.outer;
 }

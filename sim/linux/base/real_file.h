@@ -17,9 +17,9 @@ typedef enum RealFileOwn {
     REAL_FILE_OWN_COUNT
 } RealFileOwn;
 
-/* Descriptors of copies of the kernel's own files. */
 typedef struct RealFileUndo {
-    int copies[REAL_FILE_OWN_COUNT];
+    int copies[REAL_FILE_OWN_COUNT]; /* of the kernel's own files */
+    struct RealFile *outer;          /* the table of the enclosing recording */
 } RealFileUndo;
 
 /* These return the descriptor of a new memory file, or a negative errno value.
@@ -29,8 +29,11 @@ long real_file_new_own(RealFileOwn which, uint64_t size);
 /* Notes that the kernel has opened @fd, a file of the host. */
 void real_file_adopt(int fd);
 void real_file_close(int fd);
-/* Call it before the bytes of @fd change. Returns @fd. */
-int real_file_changing(int fd);
+/* Call it before the bytes of @fd from @start to @end change. Returns @fd. */
+int real_file_changing(int fd, uint64_t start, uint64_t end);
+/* Lets the disk's file @number share DISK_NAMES_CHUNK bytes at @offset, until
+ * they change. Call it in the step that gives the disk the last of them. */
+void real_file_lend(int fd, uint64_t offset, uint64_t number);
 /* Returns 0 or a negative errno value. */
 long real_file_resize(int fd, uint64_t size);
 /* As mmap() at the fixed address @start. If @fd is negative, the memory is
@@ -44,7 +47,9 @@ void real_file_mapping(int fd, bool shared);
  * ends the process if the machine has no memory or descriptor left. */
 RealFileUndo real_file_record(void);
 /* Puts all files and descriptors back, and so also the kernel's variables and
- * heap. No other real process may run. */
+ * heap. The recording goes on. No other real process may run. */
+void real_file_reset(RealFileUndo undo);
+/* As real_file_reset(), and ends the recording. */
 void real_file_undo(RealFileUndo undo);
 
 #endif

@@ -122,9 +122,9 @@ content_descriptor(Inode *inode)
 }
 
 static int
-changing(Inode *inode)
+changing(Inode *inode, uint64_t offset, uint64_t size)
 {
-    return real_file_changing(content_descriptor(inode));
+    return real_file_changing(content_descriptor(inode), offset, offset + size);
 }
 
 void
@@ -174,7 +174,7 @@ content_evict(Inode *inode, uint64_t start, uint64_t end)
 static void
 punch(Inode *inode, uint64_t offset, uint64_t size)
 {
-    checked(REAL(fallocate, changing(inode),
+    checked(REAL(fallocate, changing(inode, offset, size),
                  FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
 }
 
@@ -199,8 +199,8 @@ content_fetch(Inode *inode)
 
         /* Another thread may have done it, or have emptied the file. */
         if (error == 0 && inode->absent && inode->fetches == fetches) {
-            checked(
-                REAL(pwrite64, changing(inode), bytes.memory, bytes.size, at));
+            checked(REAL(pwrite64, changing(inode, at, bytes.size),
+                         bytes.memory, bytes.size, at));
             inode->loaded = at + bytes.size;
             inode->fetches++;
             if (bytes.size < size) {
@@ -371,6 +371,21 @@ content_touch(Inode *inode)
     }
 }
 
+/* Lends each chunk that an append from @start to @end completes. */
+static void
+lend(Inode *inode, uint64_t start, uint64_t end)
+{
+    uint64_t at = start - start % DISK_NAMES_CHUNK;
+
+    if (!inode->stored ||
+        extents_next(&inode->written, 0, false) != base_page_up(start)) {
+        return;
+    }
+    for (; at + DISK_NAMES_CHUNK <= end; at += DISK_NAMES_CHUNK) {
+        real_file_lend(inode->real, at, inode->number);
+    }
+}
+
 static long
 write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
            UserBytes *from, uint64_t offset)
@@ -390,11 +405,12 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
     if (end <= offset) {
         return no_space(inode);
     }
-    changing(inode);
+    changing(inode, offset, end - offset);
     count = transfer(SYS_pwrite64, inode, from, end - offset, offset);
     if (count > 0) {
         end = offset + (uint64_t)count;
         inode->size = MAX(inode->size, end);
+        lend(inode, offset, end);
         set_written(inode, offset, end, true);
         store(inode, offset, end);
         content_touch(inode);

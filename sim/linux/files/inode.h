@@ -7,7 +7,7 @@
 
 #include "sim/linux/base/descriptor.h"
 #include "sim/linux/base/fifo.h"
-#include "sim/linux/files/extents.h"
+#include "sim/linux/base/extents.h"
 #include "sim/linux/files/volume.h"
 
 typedef struct InodeEntry {

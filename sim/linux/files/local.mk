@@ -2,8 +2,6 @@
 seedbed_linux_SOURCES += \
 	%D%/content.c \
 	%D%/content.h \
-	%D%/extents.c \
-	%D%/extents.h \
 	%D%/filesystem.c \
 	%D%/filesystem.h \
 	%D%/folder_log.c \

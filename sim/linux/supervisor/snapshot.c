@@ -133,6 +133,7 @@ lead(Space *here)
 {
     Mailbox *mailbox = BORDER_MAILBOX;
     MailboxSnapshot *snapshot;
+    RealFileUndo undo = {0};
     uint32_t others;
 
     assert(mailbox->snapshot_order <= MAILBOX_SNAPSHOTS_MAX);
@@ -142,18 +143,21 @@ lead(Space *here)
     mailbox->snapshot_order = 0;
     mailbox->turn = MAILBOX_TURN_CARRIER;
     for (uint32_t round = 1;; round++) {
-        RealFileUndo undo;
-
         real_wake(&snapshot->state, MAILBOX_SNAPSHOT_PARKED);
         real_await(&snapshot->state, MAILBOX_SNAPSHOT_ASKED);
         if (snapshot->resumes) {
+            if (round > 1) {
+                real_file_undo(undo);
+            }
             announce(&snapshot->round, round);
             await_answers(snapshot, others);
             trap_watch();
             real_wake(&snapshot->state, MAILBOX_SNAPSHOT_RUNS);
             return;
         }
-        undo = real_file_record();
+        if (round == 1) {
+            undo = real_file_record();
+        }
         snapshot->group = snapshot->surprise = 0;
         if (fork_future(snapshot, here)) {
             return;
@@ -164,7 +168,7 @@ lead(Space *here)
         real_wake(&snapshot->state, MAILBOX_SNAPSHOT_RUNS);
         reap_future(snapshot);
         await_answers(snapshot, others);
-        real_file_undo(undo);
+        real_file_reset(undo);
     }
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A sorted array of the offsets at which membership changes. */
-#include "sim/linux/files/extents.h"
+#include "sim/linux/base/extents.h"
 
 /* Returns the number of edges below @offset. */
 static size_t
