@@ -54,8 +54,12 @@ enum {
  * appear at this port plus the channel. */
 #define PORTS_CHANNELS 46000u
 
-#define PORTS_MSS              1448u
-#define PORTS_BURST            16384u /* the most bytes that travel together */
+#define PORTS_MSS   1448u
+#define PORTS_BURST 16384u /* bytes that travel together */
+/* Between kernels, bursts are larger once the congestion window holds two of
+ * them, as with segmentation offload. */
+#define PORTS_BULK_BURST       65536u
+#define PORTS_BULK_WINDOW      (2 * PORTS_BULK_BURST)
 #define PORTS_FIRST_WINDOW     14480u /* ten segments (RFC 6928) */
 #define PORTS_WINDOWS_BUFFERED 5u     /* congestion windows in a send buffer */
 #define PORTS_LINEAR_SYNS      4u     /* tcp_syn_linear_timeouts */

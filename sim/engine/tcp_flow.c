@@ -136,6 +136,10 @@ segment_size(const Cell *cell, const StreamEnd *end)
          config->mtu_drop)) {
         return segment;
     }
+    if (end->flow->is_linux && (config == NULL || config->rate == 0) &&
+        end->flow->status.congestion_window >= PORTS_BULK_WINDOW) {
+        return PORTS_BULK_BURST;
+    }
     if (config == NULL || config->rate == 0 || config->rate >= SLOW_RATE ||
         !ports_is_tcp(end->link)) {
         return PORTS_BURST;

@@ -399,11 +399,16 @@ network_on_neighbour(Ip ip, NodeId host)
 void
 network_send(Sock *sock, const uint8_t *bytes, size_t size, bool urgent)
 {
+    size_t burst = sock->status.congestion_window >= PORTS_BULK_WINDOW &&
+                           network_has_kernel(link_peer(sock->link))
+                       ? PORTS_BULK_BURST
+                       : PORTS_BURST;
+
     assert(sock->link != 0 && size > 0 &&
            size < BORDER_CALL_BYTES_MAX + PORTS_MSS);
     urgent = urgent && network_has_kernel(link_peer(sock->link));
     while (size > 0) {
-        size_t part = MIN(size - (urgent && size > 1), PORTS_BURST);
+        size_t part = MIN(size - (urgent && size > 1), burst);
         Effect *effect = border_effect(EFFECT_SEND, bytes, part);
 
         effect->send.link = sock->link;
