@@ -172,8 +172,10 @@ read_entries(const char *folder, ImageReader *tar, const Pipe *pipe,
             (guint32)IMAGE_ARCHIVE(entry_gid)(entry), (guint64)size,
             (gint64)IMAGE_ARCHIVE(entry_mtime)(entry));
     }
-    return status == ARCHIVE_EOF ? NULL
-                                 : IMAGE_ARCHIVE(error_string)(tar) ?: "it is damaged";
+    if (status == ARCHIVE_EOF) {
+        return NULL;
+    }
+    return IMAGE_ARCHIVE(error_string)(tar) ?: "it is damaged";
 }
 
 static bool

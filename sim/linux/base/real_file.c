@@ -28,11 +28,18 @@ typedef struct RealFile {
     Extents saved, lent;
 } RealFile;
 
+typedef struct RealFileRecording {
+    int copies[REAL_FILE_OWN_COUNT]; /* of the kernel's own files */
+    RealFileUndo enclosing;
+    RealFile *outer; /* the table of the enclosing recording */
+} RealFileRecording;
+
 /* Not zero at first, because only initialised variables keep their values when
  * they become shared. */
 static int own[REAL_FILE_OWN_COUNT] = {-1, -1};
 static RealFile *files; /* by descriptor */
 static size_t file_count;
+static RealFileUndo innermost;
 
 static long
 memory_file(uint64_t size)
@@ -159,7 +166,7 @@ copy(int from, int to, long first, long last, bool restores)
     }
 }
 
-/* Saves the pages of a range that are not saved, or @restores the saved ones. */
+/* Saves the unsaved pages of a range, or @restores the saved ones. */
 static void
 copy_pages(int fd, uint64_t start, uint64_t end, bool restores)
 {
@@ -277,11 +284,13 @@ real_file_map(uintptr_t start, size_t size, int protection, bool shared, int fd,
 RealFileUndo
 real_file_record(void)
 {
-    RealFileUndo undo = {.outer = files};
+    RealFileUndo undo = base_new(RealFileRecording);
 
+    *undo = (RealFileRecording){.enclosing = innermost, .outer = files};
+    innermost = undo;
     files = base_alloc(file_count * sizeof *files);
     for (size_t fd = 0; fd < file_count; fd++) {
-        files[fd] = undo.outer[fd];
+        files[fd] = undo->outer[fd];
         files[fd].held |= files[fd].open;
         files[fd].copied = false;
         files[fd].saved = (Extents){0};
@@ -290,8 +299,11 @@ real_file_record(void)
         }
     }
     for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
-        undo.copies[i] = (int)real_need(memory_file((uint64_t)size_of(own[i])));
-        copy(own[i], undo.copies[i], 0, size_of(own[i]), false);
+        undo->copies[i] =
+            (int)real_need(memory_file((uint64_t)size_of(own[i])));
+    }
+    for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
+        copy(own[i], undo->copies[i], 0, size_of(own[i]), false);
     }
     return undo;
 }
@@ -299,11 +311,15 @@ real_file_record(void)
 void
 real_file_reset(RealFileUndo undo)
 {
+    while (innermost != undo) {
+        assert(innermost != NULL);
+        real_file_undo(innermost);
+    }
     for (size_t fd = 0; fd < file_count; fd++) {
         if (files[fd].copied) {
             real_need(REAL(ftruncate, fd, files[fd].old_size));
             copy_pages((int)fd, 0, EXTENTS_END, true);
-            if (!undo.outer[fd].shared) {
+            if (!undo->outer[fd].shared) {
                 REAL(close, files[fd].copy);
             }
         } else if (files[fd].open && !files[fd].held) {
@@ -311,10 +327,10 @@ real_file_reset(RealFileUndo undo)
         }
     }
     for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
-        long size = size_of(undo.copies[i]);
+        long size = size_of(undo->copies[i]);
 
         real_need(REAL(ftruncate, own[i], size));
-        copy(undo.copies[i], own[i], 0, size, true);
+        copy(undo->copies[i], own[i], 0, size, true);
     }
 }
 
@@ -329,8 +345,10 @@ real_file_undo(RealFileUndo undo)
         }
     }
     for (RealFileOwn i = 0; i < REAL_FILE_OWN_COUNT; i++) {
-        REAL(close, undo.copies[i]);
+        REAL(close, undo->copies[i]);
     }
     base_free(files);
-    files = undo.outer;
+    files = undo->outer;
+    innermost = undo->enclosing;
+    base_free(undo);
 }

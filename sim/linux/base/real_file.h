@@ -17,10 +17,7 @@ typedef enum RealFileOwn {
     REAL_FILE_OWN_COUNT
 } RealFileOwn;
 
-typedef struct RealFileUndo {
-    int copies[REAL_FILE_OWN_COUNT]; /* of the kernel's own files */
-    struct RealFile *outer;          /* the table of the enclosing recording */
-} RealFileUndo;
+typedef struct RealFileRecording *RealFileUndo;
 
 /* These return the descriptor of a new memory file, or a negative errno value.
  * real_file_new_own() needs no heap. */
@@ -47,7 +44,8 @@ void real_file_mapping(int fd, bool shared);
  * ends the process if the machine has no memory or descriptor left. */
 RealFileUndo real_file_record(void);
 /* Puts all files and descriptors back, and so also the kernel's variables and
- * heap. The recording goes on. No other real process may run. */
+ * heap. The recording goes on, and those inside it end.
+ * No other real process may run. */
 void real_file_reset(RealFileUndo undo);
 /* As real_file_reset(), and ends the recording. */
 void real_file_undo(RealFileUndo undo);

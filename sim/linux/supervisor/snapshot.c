@@ -133,7 +133,7 @@ lead(Space *here)
 {
     Mailbox *mailbox = BORDER_MAILBOX;
     MailboxSnapshot *snapshot;
-    RealFileUndo undo = {0};
+    RealFileUndo undo = NULL;
     uint32_t others;
 
     assert(mailbox->snapshot_order <= MAILBOX_SNAPSHOTS_MAX);
@@ -146,7 +146,7 @@ lead(Space *here)
         real_wake(&snapshot->state, MAILBOX_SNAPSHOT_PARKED);
         real_await(&snapshot->state, MAILBOX_SNAPSHOT_ASKED);
         if (snapshot->resumes) {
-            if (round > 1) {
+            if (undo != NULL) {
                 real_file_undo(undo);
             }
             announce(&snapshot->round, round);
@@ -155,9 +155,7 @@ lead(Space *here)
             real_wake(&snapshot->state, MAILBOX_SNAPSHOT_RUNS);
             return;
         }
-        if (round == 1) {
-            undo = real_file_record();
-        }
+        undo = undo ?: real_file_record();
         snapshot->group = snapshot->surprise = 0;
         if (fork_future(snapshot, here)) {
             return;
