@@ -9,7 +9,6 @@
 #include "sim/run/run_folder.h"
 #include "sim/sweep/database/results.h"
 #include "sim/sweep/report/sweep_report.h"
-#include "sim/util/scratch.h"
 #include "sim/util/shell_word.h"
 
 #define VERB "report"
@@ -92,44 +91,6 @@ report_sweep(const char *folder, char **metrics, const char *page)
                : RUN_BAD_ARGUMENTS;
 }
 
-/* A folder that was made from a snapshot gets its logs from a new run. */
-static bool
-add_logs(const RunFolder *folder, GError **error)
-{
-    static RunResult result;
-    g_autofree char *roles = g_build_filename(folder->path, "roles.csv", NULL);
-    g_autoptr(GDir) files = NULL;
-    RunOptions options;
-    char *out;
-
-    if (folder->cut_at == 0 || g_file_test(roles, G_FILE_TEST_EXISTS)) {
-        return true;
-    }
-    run_folder_replay_options(folder, &options);
-    options.out = out = g_build_filename(folder->path, "logs.partial", NULL);
-    options.no_folder = false;
-    if (run_scenario(&options, &result, error) < RUN_BAD_ARGUMENTS) {
-        if (run_folder_is_same(folder, &result, SIM_NEVER)) {
-            files = g_dir_open(out, 0, error);
-        } else {
-            g_set_error(error, RUN_ERROR, 0,
-                        "%s: it has no logs, and its run does not repeat; see "
-                        "`seedbed replay`",
-                        folder->path);
-        }
-    }
-    for (const char *name; files != NULL && (name = g_dir_read_name(files));) {
-        g_autofree char *from = g_build_filename(out, name, NULL);
-        g_autofree char *to = g_build_filename(folder->path, name, NULL);
-
-        if (!g_file_test(to, G_FILE_TEST_EXISTS)) {
-            (void)rename(from, to); /* the page names a file that is missing */
-        }
-    }
-    scratch_free(out);
-    return files != NULL;
-}
-
 static int
 report_run(const char *path)
 {
@@ -140,8 +101,7 @@ report_run(const char *path)
     g_autofree char *finding = findings_page_of_run(path);
     g_autoptr(GError) error = NULL;
 
-    if ((folder == NULL || add_logs(folder, &error)) &&
-        report_write_warned(path, replay, (const char *const *)warnings->pdata,
+    if (report_write_warned(path, replay, (const char *const *)warnings->pdata,
                             finding, &error)) {
         return 0;
     }

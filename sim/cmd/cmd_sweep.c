@@ -383,9 +383,7 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     if (!given->shared.quiet) {
         warn_about_variants(&options);
     }
-    sweep_progress_init(&view, given->shared.quiet);
-    view.logs = options.test != NULL && !given->shared.quiet;
-    view.last = view.logs ? -1 : 0; /* a test shows its first line at once */
+    sweep_progress_init(&view, given->shared.quiet, options.test != NULL);
     options.progress = sweep_progress_show;
     options.user = &view;
     status = sweep_run(&options, &outcome, &error);

@@ -14,6 +14,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
 #include "sim/engine/window.h"
+#include "sim/engine/world_bursts.h"
 #include "sim/engine/world_visit.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
@@ -151,6 +152,7 @@ engine_end_shared_start(Engine *engine)
         engine->shared_rates = rates;
         world_end_shared_start(engine->world);
     }
+    world_bursts_release(engine->world);
 }
 
 bool

@@ -9,6 +9,7 @@
 #include "sim/engine/resolve.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/shared_start.h"
 #include "sim/util/streams.h"
 
 /* Larger than the numbers of all lines, which have 32 bits. */
@@ -755,6 +756,8 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world_count_configured(world);
     world_waits_begin(world);
     world_hosts_begin(world);
+    world->shares = shared_start_awaits_clients(shared->scenario) &&
+                    shared_start_is_shared(shared->scenario, shared->own_seed);
     world_bursts_begin(world);
     if (plan_point_has_requests(plan)) {
         world_requests_read(world);

@@ -58,7 +58,7 @@ world_observe(World *world, Record *record)
     if (RARE(world->has_hosts)) {
         world_hosts_observe(world, record);
     }
-    if (RARE(world->bursts.on)) {
+    if (RARE(world->watches_clients)) {
         world_bursts_observe(world, record);
     }
     if (RARE(world->guide != NULL)) {

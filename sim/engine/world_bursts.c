@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* faults.bursts: draws the random faults while the run goes on, because only
  * then is it known when the clients use the network. They become ordinary
- * lines of the plan. This file has no other effect on the run, so the stored
+ * lines of the plan. Drawing has no other effect on the run, so the stored
  * plan repeats it. */
-#include "sim/engine/world_private.h"
+#include "sim/engine/world_bursts.h"
 
 #include "sim/engine/tcp.h"
+#include "sim/engine/world_private.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/util/streams.h"
 
@@ -18,6 +19,8 @@
 #define RESTART_ONE_IN 4u          /* bursts */
 #define BURST_FAULTS   6u          /* at most */
 #define NUMBERS_BEFORE 100u /* so that a further timed line renumbers none */
+
+enum { KNOCKS = 1, TALKS = 2 }; /* the traffic of clients */
 
 static SimTime
 between(WorldBursts *self, SimTime low, SimTime high)
@@ -142,26 +145,14 @@ add_burst(World *world, SimTime at)
                               : SIM_NEVER;
 }
 
-void
-world_bursts_observe(World *world, const Record *record)
+static void
+see_traffic(World *world, SimTime now, unsigned traffic)
 {
     const Scenario *scenario = world->shared->scenario;
     WorldBursts *self = &world->bursts;
-    SimTime now = event_at(record->event);
-    bool knocks = false, talks = false;
+    bool talks = (traffic & TALKS) != 0;
 
-    for (unsigned i = 0; i < record->fact_count; i++) {
-        const Fact *fact = &record->facts[i];
-        bool by_client = fact->node > scenario->node_count;
-
-        if (fact->kind == FACT_SEND &&
-            (by_client || link_peer(fact->link) > scenario->node_count)) {
-            knocks |= fact->value == CHUNK_SYN;
-            talks |= fact->value == 0 || fact->value == CHUNK_DATA ||
-                     fact->value == CHUNK_SYN_ACK;
-        }
-    }
-    if (!(knocks || talks) || now < world->origin ||
+    if (!self->on || traffic == 0 || now < world->origin ||
         now - world->origin < scenario->fault_start ||
         world->calm_at != SIM_NEVER || world_setup_holds(world) ||
         world->plan->number_max + BURST_FAULTS + 1 > self->number_limit) {
@@ -183,6 +174,48 @@ world_bursts_observe(World *world, const Record *record)
 }
 
 void
+world_bursts_observe(World *world, const Record *record)
+{
+    NodeId nodes = world->shared->scenario->node_count;
+    unsigned traffic = 0;
+
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if (fact->kind == FACT_SEND &&
+            (fact->node > nodes || link_peer(fact->link) > nodes)) {
+            bool talks = fact->value == 0 || fact->value == CHUNK_DATA ||
+                         fact->value == CHUNK_SYN_ACK;
+
+            traffic |= talks ? TALKS : fact->value == CHUNK_SYN ? KNOCKS : 0u;
+        }
+        world->stirred |= traffic != 0 || (fact->kind == FACT_FAULT &&
+                                           fact->fault_kind != FAULT_NONE &&
+                                           fact->fault_kind != FAULT_REDRAW);
+    }
+    if (!world->shares) {
+        see_traffic(world, event_at(record->event), traffic);
+    } else if (world->all_ready) {
+        world->held_traffic |= traffic;
+        world->held_at = event_at(record->event);
+    }
+}
+
+bool
+world_bursts_are_due(const World *world)
+{
+    return world->all_ready && world->stirred;
+}
+
+void
+world_bursts_release(World *world)
+{
+    g_assert(!world->shares || world_bursts_are_due(world));
+    world->shares = false;
+    see_traffic(world, world->held_at, world->held_traffic);
+}
+
+void
 world_bursts_begin(World *world)
 {
     const Plan *plan = world->given;
@@ -193,6 +226,7 @@ world_bursts_begin(World *world)
             plan->aimed_max > 0 && plan_draw_in_bursts(world->shared->scenario),
         .number_limit = plan->number_max + plan->aimed_max,
         .stream = streams_make(world->shared->own_seed, "fault.bursts", 0, 0)};
+    world->watches_clients = self->on || world->shares;
     self->repeats = stream_below(&self->stream, 2) == 0;
     self->due = draw_delay(self);
 }

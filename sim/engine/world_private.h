@@ -107,6 +107,11 @@ struct World {
     bool holds_clients; /* see world_visit_hold_clients() */
     SimTime origin;     /* see world_origin() */
     WorldBursts bursts;
+    bool watches_clients; /* for `bursts` or `shares` */
+    bool shares;          /* a shared start waits for the clients */
+    bool stirred;         /* a client has sent a packet, or a fault has begun */
+    unsigned held_traffic;  /* of the record that ends this shared start */
+    SimTime held_at;        /* the time of `held_traffic` */
     WorldService *services; /* by host; NULL without expect.back_within */
     SimTime end;            /* when the run ends; it may still move */
     bool over;              /* the run has reached `end` */

@@ -6,13 +6,14 @@
 #include "sim/engine/cell_private.h"
 
 /* The number of an order depends on the whole plan. So do the choices of a
- * guide and the bursts, which begin at faults.start. */
+ * guide and the bursts, which begin at faults.start. Bursts also wait for the
+ * end of a shared start. */
 bool
 world_may_replace_plan(const World *world, SimTime now)
 {
     return world->order_at == 0 && world->tests_ended_at == 0 &&
            world->calm_at == SIM_NEVER &&
-           ((world->guide == NULL && !world->bursts.on) ||
+           ((world->guide == NULL && (!world->bursts.on || world->shares)) ||
             world_plan_time(world, now) <=
                 world->shared->scenario->fault_start);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "nodes/tables/json_tokens.h"
+#include "sim/util/whole_file.h"
 
 #define FLUSH_SIZE 65536u
 
@@ -138,7 +139,7 @@ print_number(GString *out, uint64_t number)
 History *
 history_new(const char *path, GError **error)
 {
-    FILE *file = fopen(path, "we");
+    FILE *file = whole_file_open(path);
     History *history;
 
     if (file == NULL) {

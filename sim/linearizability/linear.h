@@ -114,6 +114,8 @@ bool linear_full(const Linear *linear);
 bool linear_stale(const Linear *linear);
 /* Says that the history goes on, but no more of its events will be added. */
 void linear_cut(Linear *linear);
+/* Sets LinearOptions.brief from now on. */
+void linear_be_brief(Linear *linear);
 /* Call it after the last event. */
 LinearVerdict linear_finish(Linear *linear);
 /* Returns the limit that was reached for the first unknown key. */

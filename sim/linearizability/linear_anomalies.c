@@ -39,6 +39,12 @@ linear_anomalies_finish(Linear *linear)
 }
 
 void
+linear_be_brief(Linear *linear)
+{
+    linear->options.brief = true;
+}
+
+void
 linear_cut(Linear *linear)
 {
     linear->cut = true;

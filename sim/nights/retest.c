@@ -328,7 +328,7 @@ tie(const RunFolder *folder, const RunOptions *run, Attempt *attempt)
     }
     plan = attempt->runner->plan;
     known = plan->count > 0 &&
-            (ties_load(folder, plan, ties) || ties_find(folder, ties));
+            (ties_load(folder, plan, ties) || ties_find(folder, NULL, ties));
     for (unsigned i = 0; i < (known ? ties->count : plan->count); i++) {
         const Fault *fault =
             known ? ties_line(plan, ties->items[i].number) : &plan->faults[i];

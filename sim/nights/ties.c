@@ -29,17 +29,35 @@ list_places(const RunOptions *run, World *world,
     world_places_take(world, run->visit_user);
 }
 
+void
+ties_prepare(RunOptions *run)
+{
+    run->lists_points = run->reads_requests = true;
+    run->visit_user = mmap(NULL, sizeof(WorldPlaces), PROT_READ | PROT_WRITE,
+                           MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    g_assert(run->visit_user != MAP_FAILED);
+}
+
+void
+ties_unprepare(RunOptions *run)
+{
+    if (run->visit_user != NULL) {
+        munmap(g_steal_pointer(&run->visit_user), sizeof(WorldPlaces));
+    }
+}
+
 TiesRunner *
 ties_runner_new(const RunOptions *run)
 {
     g_autoptr(TiesRunner) runner = g_new0(TiesRunner, 1);
 
-    runner->places = mmap(NULL, sizeof(WorldPlaces), PROT_READ | PROT_WRITE,
-                          MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-    g_assert(runner->places != MAP_FAILED);
-    runner->scenario = scenario_load(
-        run->scenario, (const char *const *)run->sets,
-        run->sets != NULL ? g_strv_length(run->sets) : 0, run->seed, NULL);
+    runner->borrows = run->visit_user != NULL;
+    runner->scenario =
+        runner->borrows
+            ? (Scenario *)run->scenario_given
+            : scenario_load(run->scenario, (const char *const *)run->sets,
+                            run->sets != NULL ? g_strv_length(run->sets) : 0,
+                            run->seed, NULL);
     if (runner->scenario == NULL || !runner->scenario->expect.commands ||
         (runner->plan = plan_load(run->plan, runner->scenario, NULL)) == NULL) {
         return NULL;
@@ -49,21 +67,25 @@ ties_runner_new(const RunOptions *run)
     runner->run.scenario_given = runner->scenario;
     runner->run.workers = 1;
     runner->run.keep_going = false;
-    runner->run.lists_points = runner->run.reads_requests = true;
     runner->run.visit = list_places;
-    runner->run.visit_user = runner->places;
-    runner->run.snapshots =
-        run_snapshots_new(runner->scenario, &runner->run, 1, 1);
+    if (!runner->borrows) {
+        ties_prepare(&runner->run);
+        runner->run.snapshots =
+            run_snapshots_new(runner->scenario, &runner->run, 1, 1);
+    }
+    runner->places = runner->run.visit_user;
     return g_steal_pointer(&runner);
 }
 
 void
 ties_runner_free(TiesRunner *runner)
 {
-    run_snapshots_free(runner->run.snapshots);
-    munmap(runner->places, sizeof(WorldPlaces));
     g_clear_pointer(&runner->plan, plan_free);
-    scenario_free(runner->scenario);
+    if (!runner->borrows) {
+        run_snapshots_free(runner->run.snapshots);
+        ties_unprepare(&runner->run);
+        scenario_free(runner->scenario);
+    }
     g_free(runner);
 }
 
@@ -348,7 +370,7 @@ by_time(gconstpointer one, gconstpointer other)
 }
 
 bool
-ties_find(const RunFolder *folder, Ties *ties)
+ties_find(const RunFolder *folder, const RunOptions *prepared, Ties *ties)
 {
     g_autoptr(GArray) strikes = g_array_new(FALSE, FALSE, sizeof(WorldStrike));
     g_autoptr(TiesRunner) runner = NULL;
@@ -356,6 +378,10 @@ ties_find(const RunFolder *folder, Ties *ties)
 
     *ties = (Ties){.runs = 1};
     run_folder_options(folder, &run);
+    if (prepared != NULL) {
+        run = *prepared;
+        run.plan = folder->plan_path;
+    }
     runner = ties_runner_new(&run);
     if (runner == NULL ||
         !fails(runner, plan_load(run.plan, runner->scenario, NULL)) ||

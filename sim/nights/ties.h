@@ -32,7 +32,12 @@ typedef struct TiesRunner {
     Plan *plan;          /* of the folder */
     WorldPlaces *places; /* of the latest run */
     RunResult result;
+    bool borrows; /* `run` was prepared by the caller */
 } TiesRunner;
+
+/* Lets ties_find() use the snapshots that are made for @run afterwards. */
+void ties_prepare(RunOptions *run);
+void ties_unprepare(RunOptions *run);
 
 /* Returns NULL if scenario or plan of @run cannot be loaded, or if there is no
  * Linux program. Borrows what @run points to. */
@@ -41,8 +46,9 @@ void ties_runner_free(TiesRunner *runner);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TiesRunner, ties_runner_free)
 
 /* Runs the stored programs of @folder a few times for each fault. Returns false
- * if they do not fail as before, or if there are too many faults. */
-bool ties_find(const RunFolder *folder, Ties *ties);
+ * if they do not fail as before, or if there are too many faults. @prepared is NULL, or
+ * has the folder's seed and scenario, and lends its snapshots. */
+bool ties_find(const RunFolder *folder, const RunOptions *prepared, Ties *ties);
 /* Returns plans for the runner's code and seed; the caller owns them. The first
  * has each fault at its place. With @neighbours, the others have one fault at a
  * place nearby. If a place is gone, there are none, and *@gone is its tie. If a

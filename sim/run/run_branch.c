@@ -23,7 +23,9 @@
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/run_engine.h"
+#include "sim/run/run_observer.h"
 #include "sim/util/process_tree.h"
+#include "sim/util/whole_file.h"
 
 #define TICK_MS 1000
 
@@ -51,6 +53,8 @@ typedef struct Branch {
     Scenario *scenario;
     unsigned depth; /* the number of snapshots in its past */
     SimTime resumed_at;
+    /* Observers borrow this. It is WHOLE_FILE_LATER up to the last snapshot. */
+    char folder[PATH_MAX];
 } Branch;
 
 G_GNUC_NORETURN static void
@@ -121,6 +125,8 @@ take_over(Branch *self, RunHere *here)
     self->options.seed = self->request.options.seed;
     self->options.event_limit = self->request.options.event_limit;
     self->options.stops = self->request.options.stops;
+    self->options.visit = self->request.options.visit;
+    self->options.visit_user = self->request.options.visit_user;
     self->resumed_at = here->now;
     if (!engine_replace_plan(here->engine, self->work.plan,
                              self->options.seed)) {
@@ -155,7 +161,8 @@ has_past(const Branch *self, const RunHere *here, const RunSlotRequest *next)
     return next->key == own->key &&
            is_before_stops(here->now, &own->options.stops,
                            &next->options.stops) &&
-           (here->shares || next->options.seed == own->options.seed) &&
+           (here->shares || (next->options.seed == own->options.seed &&
+                             !next->aimed_max == !own->aimed_max)) &&
            (next->mutation == own->mutation ||
             MIN(next->options.mutation_at, own->options.mutation_at) >=
                 here->now) &&
@@ -284,8 +291,8 @@ reserve(Branch *self)
     return 0;
 }
 
-/* Runs to the moment of the next snapshot. Returns false if the run has
- * ended. */
+/* Runs to the moment of the next snapshot. Stays if there is none.
+ * Returns false if the run has ended. */
 static bool
 advance(const Branch *self, RunHere *here)
 {
@@ -300,32 +307,53 @@ advance(const Branch *self, RunHere *here)
                                       : stops->close,
                                   false);
     }
+    if (request->pause == SIM_NEVER &&
+        world_origin(engine_world(here->engine)) != SIM_NEVER &&
+        (!here->shares || run_engine_ends_sharing(here))) {
+        return true;
+    }
     return (request->options.mutation_at != 0 ? run_engine_advance
                                               : run_engine_advance_in_plan)(
-        here, request->pause, request->sooner);
+        here, request->pause,
+        request->sooner ||
+            (here->awaits_clients && !run_engine_ends_sharing(here)));
+}
+
+/* No snapshot follows, so the run is that of the present request for good. */
+static void
+settle(Branch *self, RunHere *here)
+{
+    whole_file_settle(strcpy(self->folder, self->request.folder));
+    if (self->folder[0] == '\0') {
+        self->work.folder = NULL;
+        run_observer_drop_folder(here->observer);
+    }
+    if (self->request.signature[0] != '\0') {
+        self->options.signature = self->request.signature;
+    }
 }
 
 static void
 drive(RunBody *work, RunHere *here)
 {
     Branch *self = (Branch *)work;
+    SimTime kept_at = 1;
     uint64_t bytes;
     bool more;
 
     here->cancelled = &self->slot->cancelled;
     while ((more = advance(self, here))) {
-        if (here->now <= MAX(self->resumed_at, 1) ||
-            self->depth == MAILBOX_SNAPSHOTS_MAX ||
+        if (here->now <= kept_at || self->depth == MAILBOX_SNAPSHOTS_MAX ||
             !engine_may_replace_plan(here->engine, here->now) ||
             (bytes = reserve(self)) == 0) {
             break;
         }
+        kept_at = here->now;
         if (keep(self, here, bytes)) {
             take_over(self, here);
-        } else if (here->now >= self->options.stops.close) {
-            break;
         }
     }
+    settle(self, here);
     if (more) {
         (void)run_engine_advance(here, self->options.stops.end ?: SIM_NEVER,
                                  false);
@@ -349,6 +377,7 @@ start_run(void *data)
     self->work.error = error;
     self->work.plan_after = slot->plan_after;
     self->work.drive = drive;
+    self->work.folder = strcpy(self->folder, WHOLE_FILE_LATER);
     if (!external_companion_use(self->scenario, NULL) ||
         !criteria_read(&self->scenario->expect, NULL)) {
         leave(FAILED);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "sim/carriers/mutant.h"
+#include "sim/engine/world_bursts.h"
 #include "sim/protocols/commands/command_carrier.h"
 #include "sim/run/node_files.h"
 #include "sim/run/run_observer.h"
@@ -71,9 +72,11 @@ run_engine_body(void *data)
         if (observer != NULL) {
             TraceAbout about = run_observer_about(observer);
             RunHere here = {
-                engine, observer,
+                engine,
+                observer,
                 run_watch_new(options, &about, &work->result->printed),
                 .shared_until = work->scenario->shared_until,
+                .awaits_clients = shared_start_awaits_clients(work->scenario),
                 .shares =
                     shared_start_is_shared(work->scenario, options->seed)};
 
@@ -206,10 +209,21 @@ shares_until(const RunHere *here)
     if (here->shared_until != SHARED_START_READY) {
         return here->shared_until;
     }
+    if (here->awaits_clients) {
+        return world_bursts_are_due(engine_world(here->engine))
+                   ? here->now
+                   : MAX(here->now, engine_next_at(here->engine)) + 1;
+    }
     return here->now % READY_TICK == 0 &&
                    world_all_ready(engine_world(here->engine))
                ? here->now
                : next_tick(here);
+}
+
+bool
+run_engine_ends_sharing(const RunHere *here)
+{
+    return here->shares && shares_until(here) == here->now;
 }
 
 bool

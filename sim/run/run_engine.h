@@ -24,6 +24,7 @@ struct RunHere {
     uint64_t shared_records; /* the number of records when it ended */
     /* If not NULL, the run ends as soon as this is not 0. */
     const volatile uint32_t *cancelled;
+    bool awaits_clients; /* see shared_start_awaits_clients() */
 };
 
 /* The input and output of the forked child. */
@@ -58,6 +59,8 @@ bool run_engine_advance(RunHere *here, SimTime until, bool sooner);
 /* Does the same for a time of the plan (world_plan_time()). If the origin of
  * the plan is not known yet, it stops there. */
 bool run_engine_advance_in_plan(RunHere *here, SimTime until, bool sooner);
+/* Returns true if the shared start ends before the next event. */
+bool run_engine_ends_sharing(const RunHere *here);
 /* Runs from a pause to the end. */
 int run_engine_rest(RunBody *work);
 

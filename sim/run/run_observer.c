@@ -431,6 +431,23 @@ run_observer_never_differed(RunObserver *observer)
 }
 
 void
+run_observer_drop_folder(RunObserver *observer)
+{
+    TraceAbout about = run_observer_about(observer);
+
+    observer->folder = NULL;
+    observer->output = NULL;
+    observer->clocks = NULL;
+    observer->messages = NULL;
+    observer->last_words.host = 0;
+    observer->files = run_files_new(observer->options, observer->scenario,
+                                    &about, NULL, NULL);
+    if (observer->linear != NULL) {
+        linear_be_brief(observer->linear);
+    }
+}
+
+void
 run_observer_cut(RunObserver *observer)
 {
     observer->cut = true;

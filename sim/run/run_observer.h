@@ -25,6 +25,9 @@ const Checks *run_observer_checks(const RunObserver *observer);
 /* The run stops here before its end. So what is judged at the end is left
  * out. */
 void run_observer_cut(RunObserver *observer);
+/* The run will get no folder after all. Only for a process that ends with its
+ * run, because some memory is not freed. */
+void run_observer_drop_folder(RunObserver *observer);
 /* Notes that the run has ended within its shared start. */
 void run_observer_never_differed(RunObserver *observer);
 /* Judges what can only be judged at the end, fills in @result, completes the

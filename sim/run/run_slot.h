@@ -4,7 +4,7 @@
 #ifndef SEEDBED_RUN_SLOT_H
 #define SEEDBED_RUN_SLOT_H
 
-#include "sim/run/run.h"
+#include "sim/run/signature.h"
 
 #define RUN_SLOT_LINES 256u
 
@@ -32,8 +32,10 @@ typedef struct RunSlotRequest {
     RunSlotLine lines[RUN_SLOT_LINES];
     unsigned line_count;
     SimTime pause; /* take a snapshot then; SIM_NEVER: none */
-    bool sooner;   /* take it at the end of a shared start, if that is first */
+    bool sooner;   /* take one only at the end of a shared start */
     int cpu;
+    char folder[PATH_MAX];          /* RunBody.folder, or "" */
+    char signature[SIGNATURE_SIZE]; /* RunOptions.signature, or "" */
 } RunSlotRequest;
 
 typedef struct RunSlot {

@@ -20,6 +20,7 @@
 #include "nodes/hash.h"
 #include "sim/engine/workers.h"
 #include "sim/run/run_branch.h"
+#include "sim/run/run_files.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_text.h"
 #include "sim/scenario/scenario_value.h"
@@ -86,8 +87,10 @@ static uint64_t
 key_of(const RunBody *work, RunOptions options)
 {
     Scenario rest = *work->scenario;
-    const uint64_t facts[] = {shared_start_seed(&rest, options.seed),
-                              rest.mutation != NULL, work->plan->aimed_max > 0};
+    const uint64_t facts[] = {
+        shared_start_seed(&rest, options.seed), rest.mutation != NULL,
+        work->plan->aimed_max > 0 &&
+            (rest.guided || !shared_start_awaits_clients(&rest))};
     g_autofree char *text = NULL;
 
     if (rest.groups == &work->scenario->plain) {
@@ -100,6 +103,8 @@ key_of(const RunBody *work, RunOptions options)
     options.seed = options.event_limit = options.files_since = 0;
     options.mutation_at = 0;
     options.stops = (RunStops){0};
+    options.visit = NULL;
+    options.visit_user = NULL;
     options.reads_requests |= plan_point_has_requests(work->plan);
     return hash_text(
         text,
@@ -116,7 +121,10 @@ describe(const RunBody *work, RunSlotRequest *request)
              work->options->checkpoints == NULL &&
              work->options->debugger == NULL);
     *options = *work->options;
-    options->scenario = options->plan = options->out = NULL;
+    g_strlcpy(request->folder, work->folder ?: "", sizeof request->folder);
+    g_strlcpy(request->signature, options->signature ?: "", SIGNATURE_SIZE);
+    options->scenario = options->plan = options->out = options->signature =
+        NULL;
     options->sets = options->plan_after = options->bugs = NULL;
     options->scenario_given = NULL;
     options->plan_given = NULL;
@@ -300,7 +308,7 @@ run_snapshots_try(const RunBody *work, int *status)
     bool good;
 
     if (snapshots == NULL ||
-        (work->folder != NULL && work->options->stops.snapshot == 0) ||
+        (work->folder != NULL && run_files_asked(work->options)) ||
         !suits(work->scenario, work->options)) {
         return false;
     }
@@ -316,7 +324,8 @@ run_snapshots_try(const RunBody *work, int *status)
     slot->cpu_ns = cpu_ns;
     lock(snapshots, slot, F_UNLCK);
     *status = (int)work->result->verdict;
-    return good;
+    return good && (*status != RUN_VIOLATED || work->folder == NULL ||
+                    run_files_have_tail(work->folder));
 }
 
 static size_t

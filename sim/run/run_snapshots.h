@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Snapshots of runs with Linux programs, for verbs that make many similar runs.
  *
- * If RunOptions.snapshots is set, a run without a folder continues from the
- * latest snapshot that has its past. Its result is that of a run from the
- * beginning. If anything goes wrong with a snapshot, it is such a run. With
- * RunStops.snapshot, a run with a folder does so, too. That folder replays, but
- * lacks the logs and tables that a run writes as it goes.
+ * If RunOptions.snapshots is set, a run without a trace or capture continues
+ * from the latest snapshot that has its past. Its result and its folder are
+ * those of a run from the beginning. If anything goes wrong with a snapshot, it
+ * is such a run.
  *
  * Two runs have the same past up to a moment if they differ only in faults that
  * begin later, in a mutation that takes effect later, or in seeds that share

@@ -47,7 +47,10 @@ doubt_alike(RunObserver *observer)
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         thousandths += span / (scenario->rates[i].mean_between / 1000);
     }
-    if (thousandths >= 1000) {
+    /* The sweep itself notices if no fault has met such tests. */
+    if (thousandths >= 1000 ||
+        (shared_start_awaits_clients(scenario) && origin <= observer->now &&
+         scenario->rate_count + scenario->timed->count > 0)) {
         return;
     }
     checks_doubt(
@@ -58,6 +61,9 @@ doubt_alike(RunObserver *observer)
         : origin > observer->now
             ? "the run ended before faults could begin, so many seeds are "
               "alike; let the tests wait for all services, and then use them"
+        : shared_start_awaits_clients(scenario)
+            ? "the tests have used no service, so many seeds are alike; if "
+              "that is intended, set shared_start.until to ready"
             : "nothing happened once all services were ready, so many seeds "
               "are alike; add faults, or tests that use the services");
 }

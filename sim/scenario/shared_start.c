@@ -29,6 +29,14 @@ shared_start_seed(const Scenario *scenario, uint64_t seed)
                : seed;
 }
 
+bool
+shared_start_awaits_clients(const Scenario *scenario)
+{
+    return g_strcmp0(scenario->shared_start, "connect") == 0 &&
+           scenario->client_group_count > 0 &&
+           !scenario_command_has_antithesis(scenario);
+}
+
 static bool
 states_ready(const Scenario *scenario)
 {
@@ -52,7 +60,7 @@ set_until(Scenario *scenario)
     if (!scenario->expect.commands) {
         return "it only with Linux programs; others start at no cost";
     }
-    if (strcmp(text, "ready") == 0 ||
+    if (strcmp(text, "ready") == 0 || strcmp(text, "connect") == 0 ||
         (strcmp(text, "faults") == 0 && scenario->faults_wait)) {
         scenario->shared_until = SHARED_START_READY;
         return states_ready(scenario)
@@ -68,7 +76,7 @@ set_until(Scenario *scenario)
     }
     if (!scenario_value_parse(SCENARIO_TYPE_DURATION, text, &time) ||
         time <= 0) {
-        return "ready, faults, or a time above 0 such as 2 s";
+        return "ready, connect, faults, or a time above 0 such as 2 s";
     }
     scenario->shared_until = (SimTime)time;
     return NULL;

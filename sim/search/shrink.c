@@ -6,6 +6,7 @@
  * change may give the run another course, so each one is tested. */
 #include <string.h>
 
+#include "sim/nights/ties.h"
 #include "sim/search/clock_lines.h"
 #include "sim/search/shrink_baseline.h"
 #include "sim/search/shrink_expect.h"
@@ -74,6 +75,7 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
         result->complete = !trials_over(shrink->trials);
     }
     trials_end(&shrink->config);
+    ties_unprepare(&shrink->config.run);
     if (status != SHRINK_DONE) {
         shrink_result_clear(result);
     }
@@ -113,6 +115,9 @@ load(Shrink *shrink, GError **error)
                              options->loosely);
     }
     config->jobs = options->jobs;
+    if (shrink->best->scenario->shared_until != 0) {
+        ties_prepare(&config->run); /* a further start would cost more */
+    }
     trials_inline(config, shrink->best, shrink->folder);
     config->loosely = options->loosely;
     config->stop = options->stop;
@@ -334,7 +339,7 @@ cut(Shrink *shrink, bool exactly)
     }
     if (exactly) {
         scenario->duration = MIN(scenario->duration, end);
-    } else if (scenario->duration / 4 > end) {
+    } else if (scenario->duration / 4 > end && !scenario->ends_with_clients) {
         scenario->duration = 2 * end;
     }
     for (unsigned i = 0; i < scenario->timed->count; i++) {

@@ -55,6 +55,9 @@ run_without_faults(void *data, GByteArray *reply)
     }
     shrink_keep_lines(scenario, keep);
     run_folder_options(shrink->folder, &run);
+    if (shrink->config.run.snapshots != NULL) {
+        run = shrink->config.run;
+    }
     run.seed = shrink->best->seed;
     run.scenario_given = scenario;
     run.plan_given = scenario->timed;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the attempts of a step, as far as they are worth their cost. They are
- * counted as one job would run them, and no clock is read. So the result
- * depends neither on the jobs nor on the machine. */
+ * counted as one job would run them. So the result depends on the jobs and the
+ * machine only if the runs cost more than was estimated. */
 #include "sim/search/shrink_private.h"
 
-/* The estimated CPU time of all attempts that are counted. */
+/* The CPU time of all attempts that are counted. */
 #define BUDGET_NS (60 * SIM_S)
 /* Fewer attempts seldom improve a run that has only a few faults. */
 #define ATTEMPTS_MIN 30u
@@ -27,6 +27,7 @@ shrink_budget_begin(Shrink *shrink)
     g_assert(shrink->attempts == NULL && shrink->answer.cost_ns > 0);
     shrink->attempts =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    shrink->cpu_max_ns = trials_cpu_ns(shrink->trials) + BUDGET_NS;
     shrink->attempts_max = (unsigned)(BUDGET_NS / shrink->answer.cost_ns);
     if (shrink->attempts_max < ATTEMPTS_MIN &&
         plan_fault_count(shrink->best->scenario->timed) <= SHRINK_FEW_FAULTS) {
@@ -93,7 +94,8 @@ make_counted(void *user, unsigned index)
     scenario = scenario_text(trial->scenario);
     text = g_strdup_printf("%" G_GUINT64_FORMAT " %s", trial->seed, scenario);
     if (!g_hash_table_contains(attempts->shrink->attempts, text)) {
-        if (attempts->left == 0) {
+        if (attempts->left == 0 || trials_cpu_ns(attempts->shrink->trials) >=
+                                       attempts->shrink->cpu_max_ns) {
             attempts->refused = index;
             return NULL;
         }

@@ -39,6 +39,7 @@ typedef struct Shrink {
     uint64_t seeds_events; /* spent on other seeds so far, roughly */
     GHashTable *attempts;  /* texts of those that count; NULL: no limit */
     unsigned attempts_max;
+    uint64_t cpu_max_ns;   /* the trials_cpu_ns() at which attempts end */
     GHashTable *outcomes;  /* of runs without faults, by their text */
     ShrinkOutcome outcome; /* of the original without faults */
     ShrinkProgress progress;

@@ -11,9 +11,13 @@ find(void *data, GByteArray *reply)
     const Shrink *shrink = data;
     g_autoptr(RunFolder) folder =
         run_folder_read(shrink->result->run.out, NULL);
+    RunOptions run = shrink->config.run;
     Ties ties;
 
-    if (folder != NULL && ties_find(folder, &ties)) {
+    run.seed = shrink->best->seed;
+    run.scenario_given = shrink->best->scenario;
+    if (folder != NULL &&
+        ties_find(folder, run.visit_user != NULL ? &run : NULL, &ties)) {
         ties_save(folder, &ties);
         g_byte_array_append(reply, (const guint8 *)&ties, sizeof ties);
     }

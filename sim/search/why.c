@@ -167,6 +167,7 @@ reproduce(Odds *odds, GError **error)
     if (odds->options->limit_ns == 0 && odds->options->futures == 0 &&
         own.answer.cost_ns > 0) {
         odds->runs_max = MAX(BUDGET_NS / own.answer.cost_ns, BUDGET_RUNS_MIN);
+        odds->cpu_max_ns = BUDGET_NS;
     }
     return 0;
 }

@@ -23,6 +23,9 @@
 /* On a budget, a fault that seems to make no difference gets one future for so
  * many of another fault. */
 #define IDLE_PACE 4u
+/* The chance below which a small budget need not be used up: the boundary of
+ * Haybittle and Peto for trials that are looked at while they run. */
+#define CLEAR_CHANCE 0.001
 /* If so many futures fail without a fault, another one may take its place. */
 #define STILL_FAILING 0.9
 
@@ -255,8 +258,28 @@ add_cut(Odds *odds, unsigned base, unsigned last)
     return odds->bases->len - 1;
 }
 
-/* Each fault is tested once, at the end. To stop as soon as a difference is
- * significant would find some by chance. */
+/* Returns true if all futures fail with each fault and none without it, and if
+ * they are so many that more would not change the answer. */
+static bool
+is_clear(const Odds *odds, const GArray *suspects)
+{
+    bool clear = true;
+
+    for (unsigned i = 0; clear && i < suspects->len; i++) {
+        const Suspect *suspect = &g_array_index(suspects, Suspect, i);
+        OddsShare with = share_with(odds, suspect),
+                  without = suspect->without.share;
+
+        clear = with.alike == with.futures && without.alike == 0 &&
+                statistics_fewer(0, without.futures, with.alike, with.futures) *
+                        odds->result->faults->len <
+                    CLEAR_CHANCE;
+    }
+    return clear;
+}
+
+/* Unless the answer is clear, each fault is tested once, at the end. To stop as
+ * soon as a difference is significant would find some by chance. */
 static bool
 find_needs(Odds *odds, GArray *suspects, GError **error)
 {
@@ -265,6 +288,7 @@ find_needs(Odds *odds, GArray *suspects, GError **error)
     unsigned last = IDLE_PACE * odds->future_count;
     double spent = failure_odds_spent(odds);
     double part = spent + BUDGET_PART * (1 - spent);
+    bool small = odds->runs_max != 0 && odds->runs_max < odds->future_count;
 
     for (unsigned round = 0; good && failure_odds_limited(odds) &&
                              suspects->len > 0 && round < last;) {
@@ -272,7 +296,12 @@ find_needs(Odds *odds, GArray *suspects, GError **error)
             odds->result->out_of_time = true;
             break;
         }
-        round += round / 4 + 1;
+        if (small && is_clear(odds, suspects)) {
+            odds->runs_max -= (uint64_t)((part - failure_odds_spent(odds)) *
+                                         (double)odds->runs_max);
+            break;
+        }
+        round += small ? 1 : round / 4 + 1;
         good = measure_round(odds, suspects, round, error);
     }
     judge_all(odds, suspects);

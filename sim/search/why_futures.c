@@ -4,6 +4,8 @@
 
 /* One of this many futures is repeated from the start. */
 #define CHECK_EVERY 100u
+/* Fewer runs cannot show that even a single fault is needed. */
+#define RUNS_MIN 12u
 
 static void count_future(Odds *odds, const ForkedRun *run, OddsPoint *point);
 static bool check(Odds *odds, const ForkedRun *list, unsigned count,
@@ -191,6 +193,15 @@ failure_odds_limited(const Odds *odds)
     return odds->forks.limit_ns != 0 || odds->runs_max != 0;
 }
 
+/* Returns how many runs the budget pays for, at their real cost so far. */
+static uint64_t
+runs_max(const Odds *odds)
+{
+    uint64_t each = odds->forks.cpu_ns / MAX(odds->forks.runs, 1) + 1;
+
+    return MIN(odds->runs_max, MAX(odds->cpu_max_ns / each, RUNS_MIN));
+}
+
 double
 failure_odds_spent(const Odds *odds)
 {
@@ -199,7 +210,7 @@ failure_odds_spent(const Odds *odds)
     if (forks->limit_ns != 0) {
         return (double)pool_age_ns(forks->pool) / (double)forks->limit_ns;
     }
-    return odds->runs_max != 0 ? (double)forks->runs / (double)odds->runs_max
+    return odds->runs_max != 0 ? (double)forks->runs / (double)runs_max(odds)
                                : 0;
 }
 
@@ -210,8 +221,8 @@ failure_odds_left(const Odds *odds)
 
     if (odds->runs_max != 0) {
         /* A check may come on top. */
-        return (unsigned)(odds->runs_max -
-                          MIN(odds->forks.runs, odds->runs_max));
+        return (unsigned)(runs_max(odds) -
+                          MIN(odds->forks.runs, runs_max(odds)));
     }
     return spent == 0 ? UINT_MAX
                       : (unsigned)CLAMP(runs / spent - runs, 0, UINT_MAX);

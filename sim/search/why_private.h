@@ -19,6 +19,7 @@ typedef struct Odds {
     ForkedRuns forks;
     unsigned future_count; /* wanted from each point */
     uint64_t runs_max;     /* the budget without a time limit; 0: none */
+    uint64_t cpu_max_ns;   /* lowers `runs_max` if runs cost more */
     OddsProgress progress;
 } Odds;
 

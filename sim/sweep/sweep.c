@@ -21,7 +21,8 @@
 #include "sim/util/real_clock.h"
 
 /* How long to wait for results before checking the time limit. */
-#define TICK_MS 100
+#define TICK_MS    100
+#define SHORT_RUNS 32u /* see sweep_is_short() */
 
 static volatile sig_atomic_t interrupts;
 
@@ -164,6 +165,7 @@ try_variants(Sweep *sweep, GError **error)
 bool
 sweep_goes_on(Sweep *sweep, const char *progress)
 {
+    sweep->first_ns = sweep->first_ns ?: real_clock_now() - sweep->began;
     sweep->progress.test = progress;
     report(sweep);
     sweep->progress.test = NULL;
@@ -203,6 +205,20 @@ run_test(Sweep *sweep)
 }
 
 static void
+note_time(Sweep *sweep, const PoolAnswer *answer)
+{
+    const SweepJob *job =
+        g_hash_table_lookup(sweep->running, GSIZE_TO_POINTER(answer->id));
+
+    if (sweep->first_ns == 0) {
+        sweep->first_ns = answer->wall_ns;
+    } else {
+        sweep->later_ns += answer->wall_ns;
+        sweep->later_count += job->count;
+    }
+}
+
+static void
 run_all(Sweep *sweep)
 {
     struct sigaction action = {.sa_handler = on_interrupt};
@@ -229,8 +245,11 @@ run_all(Sweep *sweep)
         if (pool_running(sweep->pool) == 0 && sweep->next == sweep->total) {
             g_usleep(TICK_MS * 1000); /* others still run what we want */
         } else if (pool_wait(sweep->pool, TICK_MS, &answer)) {
-            /* Gives the worker its next batch before writing the results. */
-            fill_pool(sweep);
+            note_time(sweep, &answer);
+            /* Gives the worker its next batch before writing the results, unless they decide whether that batch has a check. */
+            if (sweep->work.snapshots == NULL) {
+                fill_pool(sweep);
+            }
             sweep_take(sweep, &answer);
             g_byte_array_unref(answer.reply);
         }
@@ -320,6 +339,44 @@ on_interrupt(int number)
     interrupts++;
 }
 
+/* Returns true if one more seed and the capsules would end more than a tenth
+ * after --for. Either may need a run from the beginning. */
+static bool
+lacks_time(const Sweep *sweep)
+{
+    uint64_t limit = sweep->options->for_ns;
+    uint64_t age = real_clock_now() - sweep->began;
+    uint64_t each = sweep->later_count > 0
+                        ? sweep->later_ns / sweep->later_count
+                        : sweep->first_ns;
+    unsigned jobs = pool_jobs(sweep->pool);
+    unsigned capsules = sweep->options->no_capsules
+                            ? 0
+                            : MIN(sweep->progress.groups, SWEEP_CAPSULES_MAX);
+    uint64_t rest = each * (1 + (capsules + jobs - 1) / jobs) +
+                    (sweep->replayed ? 0 : sweep->first_ns);
+
+    return age >= limit || rest > limit - age + limit / 10;
+}
+
+bool
+sweep_is_short(const Sweep *sweep)
+{
+    return sweep->work.snapshots != NULL && sweep->total <= SHORT_RUNS &&
+           sweep->options->for_ns == 0 && !sweep->options->no_capsules;
+}
+
+/* A short sweep waits for a failure, whose capsule is the better check. Of its last two seeds, one may have a start of its own. */
+static bool
+wants_check(const Sweep *sweep)
+{
+    return !sweep->checked &&
+           (!sweep->checking || sweep->next == sweep->total) &&
+           (!sweep_is_short(sweep) ||
+            ((sweep->progress.groups == 0 || sweep->failed_whole) &&
+             sweep->next + 1 >= sweep->total));
+}
+
 /* Returns true if no more seeds may begin. A seed follows the run without
  * faults even if that has used up the time. */
 static bool
@@ -329,7 +386,7 @@ is_over(const Sweep *sweep)
            sweep->outcome->fail_fast ||
            (sweep->options->for_ns != 0 &&
             !(sweep->begins_without_faults && sweep->job_count == 1) &&
-            real_clock_now() - sweep->began >= sweep->options->for_ns);
+            lacks_time(sweep));
 }
 
 static bool
@@ -370,6 +427,8 @@ next_job(Sweep *sweep)
         job->units[job->count++] = (SweepUnit){1, sweep->options->run->seed};
     } else if (!is_over(sweep)) {
         sweep_claim(sweep, job);
+        job->checks = job->count > 0 && wants_check(sweep);
+        sweep->checking |= job->checks;
     }
     if (job->count == 0) {
         sweep_job_free(job);
@@ -391,6 +450,8 @@ capsule_job(Sweep *sweep, SweepJob *job)
             : g_build_filename(sweep->options->out, "failures", slug, NULL);
     job->signature = g_steal_pointer(&kind->signature);
     job->units[job->count++] = kind->unit;
+    job->checks = !sweep->replayed && job->signature[0] != '\0';
+    sweep->replayed |= job->checks;
     g_array_remove_index(sweep->capsules, 0);
 }
 

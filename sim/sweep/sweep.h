@@ -40,6 +40,7 @@ typedef struct SweepProgress {
     double seconds;   /* since the start */
     double left;      /* until the end, estimated; < 0: not known */
     const char *test; /* the progress of SweepOptions.test; NULL after it */
+    const char *news; /* a line about a new kind of failure, or NULL */
 } SweepProgress;
 
 typedef struct SweepOptions {

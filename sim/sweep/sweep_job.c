@@ -76,6 +76,15 @@ static bool by_process(const SweepWork *work, uint64_t seed);
 static uint64_t hash_files(const Scenario *scenario, EngineIsolation isolation,
                            uint64_t hash);
 
+/* SweepJob.checks stands in for a first seed that has used a snapshot. */
+static bool
+is_sample(const SweepJob *job, unsigned at, const SweepReply *reply)
+{
+    uint64_t first = job->work->options->run->seed, seed = job->units[at].seed;
+
+    return sweep_rechecks(first, seed) && !(reply->resumed && seed == first);
+}
+
 void
 sweep_job(void *data, GByteArray *bytes)
 {
@@ -84,7 +93,7 @@ sweep_job(void *data, GByteArray *bytes)
     struct rlimit no_core = {0, 0};
     g_autoptr(GByteArray) tail = g_byte_array_new();
     SweepReply *replies;
-    unsigned first_resumed = 0; /* of the sweep, counted from 1 */
+    unsigned first_resumed = 0; /* counted from 1 */
 
     g_byte_array_set_size(bytes, (guint)size);
     replies = (SweepReply *)(void *)memset(bytes->data, 0, size);
@@ -95,8 +104,7 @@ sweep_job(void *data, GByteArray *bytes)
     setrlimit(RLIMIT_CORE, &no_core);
     for (unsigned i = 0; i < job->count; i++) {
         run_one(job, i, &replies[i], tail);
-        if (replies[i].resumed && first_resumed == 0 &&
-            !job->work->has_resumed) {
+        if (replies[i].resumed && first_resumed == 0 && job->checks) {
             first_resumed = i + 1;
         }
     }
@@ -105,8 +113,7 @@ sweep_job(void *data, GByteArray *bytes)
         if (replies[i - 1].status < RUN_BAD_ARGUMENTS &&
             job->work->options->variants[job->units[i - 1].variant - 1].build ==
                 'A' &&
-            (i == first_resumed || sweep_rechecks(job->work->options->run->seed,
-                                                  job->units[i - 1].seed))) {
+            (i == first_resumed || is_sample(job, i - 1, &replies[i - 1]))) {
             run_again(job, i - 1, &replies[i - 1]);
         }
     }
@@ -165,6 +172,8 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
                       options.workers <= 1;
     if (options.no_folder) {
         no_files(&options);
+    }
+    if (options.no_folder || !(job->checks || options.unsteady)) {
         options.snapshots = work->snapshots;
         options.lists_points = work->tries_points;
     }

@@ -20,7 +20,6 @@ typedef struct SweepWork {
     uint64_t began;          /* real_clock_date() */
     RunSnapshots *snapshots; /* for shared starts and tries; or NULL */
     bool tries_points;       /* see results_points.h */
-    bool has_resumed;        /* a run has continued from one */
 } SweepWork;
 
 typedef struct SweepUnit {
@@ -40,6 +39,9 @@ typedef struct SweepJob {
     char *signature;     /* of the failure in the capsule; "": a storm */
     bool repeats;        /* its results replace outdated rows */
     bool without_faults; /* units[0] runs with an empty plan */
+    /* Checks the snapshots: the capsule runs from the beginning, or else the
+     * first run that continues from one is repeated so. */
+    bool checks;
 } SweepJob;
 
 /* The result of a run of the batch. A reply is an array of them, and then

@@ -34,6 +34,11 @@ struct Sweep {
     GHashTable *kinds;    /* signature -> itself */
     double run_ns;        /* the mean CPU time of a run; 0: not known */
     uint64_t began, test_ns; /* test_ns: spent in SweepOptions.test */
+    uint64_t first_ns; /* the real time of the first run, with its start */
+    uint64_t later_ns, later_count; /* sums of the later runs */
+    bool checking, checked; /* a batch with SweepJob.checks runs; has checked */
+    bool failed_whole;      /* a run has failed that used no snapshot */
+    bool replayed;          /* a capsule has had SweepJob.checks */
     SweepProgress progress;
     SweepOutcome *outcome;
     bool begins_without_faults; /* the first job is that run */
@@ -49,6 +54,9 @@ void sweep_claim(Sweep *sweep, SweepJob *job);
 /* Stores a new try in the database, and sets @unit to it. Its variant is 0 if
  * none is possible now. */
 bool sweep_choose_try(Sweep *sweep, SweepUnit *unit, GError **error);
+/* Returns true if the sweep has snapshots and few seeds. Its capsules then wait
+ * for the end, so that each is made once. */
+bool sweep_is_short(const Sweep *sweep);
 /* Writes the results in @answer. */
 void sweep_take(Sweep *sweep, const PoolAnswer *answer);
 /* Takes @error and stops the sweep with it, unless it is already stopping. */

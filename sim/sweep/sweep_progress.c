@@ -22,14 +22,16 @@ sweep_progress_show(void *user, const SweepProgress *progress)
     g_autoptr(GString) text = NULL;
     g_autoptr(GString) bar = NULL;
 
-    if ((view->width == 0 && !view->logs) ||
-        progress->seconds - view->last <
-            (view->width > 0 ? REDRAW_SECONDS : LOG_SECONDS)) {
+    if (progress->news != NULL && !view->quiet && view->width == 0) {
+        fprintf(stderr, "%s\n", progress->news);
+    }
+    if (view->quiet || progress->seconds - view->last <
+                           (view->width > 0 ? REDRAW_SECONDS : LOG_SECONDS)) {
         return;
     }
     view->last = progress->seconds;
     text = progress->test ? g_string_new(progress->test) : numbers(progress);
-    if (view->logs && progress->test == NULL) {
+    if (view->of_test && progress->test == NULL) {
         g_string_prepend(text, "random faults: ");
     }
     if (progress->left >= 0) {
@@ -72,6 +74,8 @@ numbers(const SweepProgress *progress)
 {
     GString *text = g_string_new(NULL);
     uint64_t behind = progress->done + progress->there;
+    double rate =
+        progress->seconds > 0 ? (double)progress->done / progress->seconds : 0;
 
     if (progress->total != UINT64_MAX) {
         g_string_append_printf(text, "%" PRIu64 "/%" PRIu64, behind,
@@ -80,10 +84,8 @@ numbers(const SweepProgress *progress)
         g_string_append_printf(text, "%" PRIu64 " run%s", behind,
                                behind == 1 ? "" : "s");
     }
-    g_string_append_printf(text, "  %.1f/s  %" PRIu64 " failed",
-                           progress->seconds > 0
-                               ? (double)progress->done / progress->seconds
-                               : 0.0,
+    g_string_append_printf(text, "  %.1f/%s  %" PRIu64 " failed",
+                           rate < 1 ? rate * 60 : rate, rate < 1 ? "min" : "s",
                            progress->failures);
     if (progress->groups > 0) {
         g_string_append_printf(text, " in %u kind%s", progress->groups,
@@ -118,8 +120,11 @@ sweep_progress_clear(SweepProgressView *view)
 }
 
 void
-sweep_progress_init(SweepProgressView *view, bool quiet)
+sweep_progress_init(SweepProgressView *view, bool quiet, bool of_test)
 {
-    *view =
-        (SweepProgressView){.width = quiet ? 0 : terminal_width(STDERR_FILENO)};
+    /* A test shows its first line at once. */
+    *view = (SweepProgressView){.width = terminal_width(STDERR_FILENO),
+                                .last = of_test ? -1 : 0,
+                                .quiet = quiet,
+                                .of_test = of_test};
 }

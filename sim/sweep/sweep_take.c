@@ -7,6 +7,7 @@
 
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
+#include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/pinned_file.h"
 
@@ -69,6 +70,7 @@ sweep_take(Sweep *sweep, const PoolAnswer *answer)
             take_capsule(sweep, job, &dead);
         }
     }
+    sweep->checking &= !job->checks;
     g_hash_table_remove(sweep->running, key);
 }
 
@@ -134,8 +136,9 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
                                    &error));
         sweep->progress.done++;
         sweep->outcome->resumed += replies[i].resumed;
-        sweep->work.has_resumed |= replies[i].resumed;
+        sweep->checked |= job->checks && replies[i].resumed;
         if (row->verdict == RESULTS_VIOLATED || row->verdict == RESULTS_ERROR) {
+            sweep->failed_whole |= !replies[i].resumed;
             note_failure(sweep, row);
         }
     }
@@ -176,7 +179,18 @@ note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
     }
     g_hash_table_add(sweep->kinds, g_strdup(signature));
     sweep->progress.groups++;
-    if (!options->no_capsules && sweep->progress.groups <= SWEEP_CAPSULES_MAX) {
+    if (options->progress != NULL) {
+        const ResultsTry *try = results_try(row->seed);
+        g_autofree char *news = g_strdup_printf(
+            "new failure in %sseed %" PRIu64 ": %s", try ? "a try of " : "",
+            try ? try->seed : row->seed, signature);
+        SweepProgress progress = sweep->progress;
+
+        progress.news = news;
+        options->progress(options->user, &progress);
+    }
+    if (!options->no_capsules && !sweep_is_short(sweep) &&
+        sweep->progress.groups <= SWEEP_CAPSULES_MAX) {
         kind.signature = g_strdup(signature);
         g_array_append_val(sweep->capsules, kind);
     }
@@ -195,6 +209,31 @@ error_row(ResultsRow *row, const SweepUnit *unit, const char *text)
     row->verdict = RESULTS_ERROR;
     g_strlcpy(row->violation.message, lines[0] != NULL ? lines[0] : "",
               sizeof(row->violation.message));
+}
+
+/* Returns true if the capsule's run is that of the seed's row. With snapshots,
+ * this needs the digest, and one from the beginning counts as a recheck. */
+static bool
+is_repeated(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
+{
+    char digest[DIGEST_TEXT_SIZE];
+    g_autofree char *query = NULL;
+    uint64_t same = 1;
+
+    if (strcmp(reply->row.signature, job->signature) != 0) {
+        return false;
+    }
+    if (sweep->work.snapshots != NULL && !reply->resumed) {
+        digest_text(reply->row.digest, digest);
+        query = g_strdup_printf(
+            "UPDATE runs SET recheck = coalesce(recheck, 'same') WHERE variant "
+            "= %u AND seed = %" PRId64 " AND digest = '%s' RETURNING 1",
+            job->units[0].variant, (int64_t)job->units[0].seed, digest);
+        if (!results_numbers(sweep->folder.results, query, &same, 1, NULL)) {
+            return true; /* the caller's next statement reports the error */
+        }
+    }
+    return same != 0;
 }
 
 static void
@@ -216,8 +255,7 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
         sweep_fail(sweep, RUN_INTERNAL, error);
     } else if (job->signature[0] == '\0') {
         return; /* the database does not list the folder of a storm */
-    } else if (strcmp(reply->row.signature, job->signature) != 0 &&
-               !reply->lost_process &&
+    } else if (!is_repeated(sweep, job, reply) && !reply->lost_process &&
                !g_str_has_prefix(job->signature, "determinism:")) {
         take_odd_capsule(sweep, job, reply);
     } else if (!results_set_capsule(sweep->folder.results, job->signature,
@@ -243,7 +281,10 @@ take_odd_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     g_snprintf(row->violation.message, sizeof(row->violation.message),
                "run again for its capsule, the seed came to '%.200s', not "
                "'%.200s'",
-               reply->row.signature[0] != '\0' ? reply->row.signature : "pass",
+               strcmp(reply->row.signature, job->signature) == 0
+                   ? "another digest"
+               : reply->row.signature[0] != '\0' ? reply->row.signature
+                                                 : "pass",
                job->signature);
     signature_of_violation(&row->violation, row->signature);
     if (reply->changed_file[0] != '\0') {

@@ -25,7 +25,6 @@ typedef struct Tries {
     Pool *pool;
     JsonObject *memory;
     TriesProgress progress;
-    uint64_t deadline;
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
      * folder. */
@@ -33,6 +32,7 @@ typedef struct Tries {
     unsigned batch_size;
     JsonNode *example;
     bool thorough; /* tries that have found nothing are made again */
+    bool replayed; /* a bug has been run from the beginning */
     bool stopped;
     GError *error;
 } Tries;
@@ -67,9 +67,7 @@ work_on(void *data, GByteArray *reply)
         !try_runs_keep(self->runs, json_read_text(example, "kind"),
                        json_read_text(example, "detail"),
                        json_read_text(example, "out"),
-                       real_clock_now() + self->runs->baseline.wall_ns * 2 >
-                           self->deadline,
-                       &error)) {
+                       self->replayed || self->progress.bugs == 0, &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
         reply_with(reply, example);
@@ -202,6 +200,7 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
                                       out);
         self->example = example;
         pool_start(self->pool, id, work_on, self);
+        self->replayed = true;
     }
 }
 
@@ -239,8 +238,7 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
 {
     g_autoptr(JsonObject) memory = json_object_new();
     g_auto(GStrv) sets = sweep_job_sets(work->options, 1);
-    Tries self = {work->options, results,          go_on,
-                  user,          .memory = memory, .deadline = deadline};
+    Tries self = {work->options, results, go_on, user, .memory = memory};
     RunOptions run = *work->options->run;
     Scenario *scenario = scenario_parse(
         work->scenario_text, work->scenario_size, run.scenario,

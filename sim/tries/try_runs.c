@@ -80,9 +80,6 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     Order order;
 
     memcpy(&order, options->stops.note, sizeof order);
-    if (order.key == 0) {
-        return; /* the run is for a folder */
-    }
     if (order.look.depth == TRY_BASELINE && result->verdict == RUN_UNKNOWN) {
         store(runs, order.key, (char[]){"{}"}, 2);
         return;
@@ -222,7 +219,6 @@ try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
     g_autoptr(JsonNode) root =
         finding[0] ? json_from_string(finding, NULL) : NULL;
     g_autofree char *path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
-    g_autofree char *checkpoints = g_build_filename(out, "digest.ckpt", NULL);
     const char *was = json_read_text(root, "digest");
     RunOptions options = runs->options;
     char digest[DIGEST_TEXT_SIZE];
@@ -230,15 +226,18 @@ try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
     options.out = out;
     options.no_folder = false;
     options.stops.end = (SimTime)json_read_number(root, "cut_ns");
-    if (hurries && options.stops.end != 0) {
-        options.stops.base = runs->base;
+    options.visit = NULL;
+    options.signature = root != NULL ? json_read_text(root, "signature") : kind;
+    if (hurries && root != NULL && runs->base != SIM_NEVER) {
+        options.stops.base = options.stops.snapshot = options.stops.close =
+            runs->base;
+    } else {
+        options.snapshots = NULL;
+    }
+    if (options.snapshots != NULL && options.stops.end != 0) {
         options.stops.snapshot = options.stops.close =
             MAX(runs->base, MIN((SimTime)json_read_number(root, "at_ns"),
                                 runs->baseline.virtual_ns));
-    } else {
-        options.visit = NULL;
-        options.signature =
-            root != NULL ? json_read_text(root, "signature") : kind;
     }
     if (run_plan(runs, &options, json_read_text(root, "plan"), error) >=
         RUN_BAD_ARGUMENTS) {
@@ -255,10 +254,6 @@ try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
                 "%s: the run did not repeat: found digest %s, expected %s", out,
                 digest, was);
         }
-        return false;
-    }
-    if (!g_file_test(checkpoints, G_FILE_TEST_EXISTS) &&
-        !whole_file_write(checkpoints, "", 0, error)) {
         return false;
     }
     return root == NULL ||

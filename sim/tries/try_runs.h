@@ -36,7 +36,7 @@ JsonNode *try_runs_without(TryRuns *runs, const Try *try, TryDepth depth,
                            SimTime at, GError **error);
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
-/* Makes the run folder @out. If it @hurries, a suspect's comes from a snapshot.
+/* Makes the run folder @out. If it @hurries, the run uses a snapshot.
  * @finding is the text of a finding, or "" for the failure of the baseline that
  * has the signature @kind. */
 bool try_runs_keep(TryRuns *runs, const char *kind, const char *finding,

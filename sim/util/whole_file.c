@@ -16,8 +16,61 @@ struct WholeFile {
     FILE *stream;
 };
 
+/* A file in WHOLE_FILE_LATER. */
+typedef struct Later {
+    char *name;
+    GString *bytes;
+} Later;
+
+static const char *settled;
+
 static char *behind_links(const char *path);
 static bool is_special(const char *path);
+
+static ssize_t
+write_later(void *cookie, const char *bytes, size_t size)
+{
+    if (settled == NULL || settled[0] != '\0') {
+        g_string_append_len(((Later *)cookie)->bytes, bytes, (gssize)size);
+    }
+    return (ssize_t)size;
+}
+
+static int
+close_later(void *cookie)
+{
+    g_autofree Later *later = cookie;
+    g_autofree char *name = later->name;
+    g_autofree char *path = g_build_filename(settled ?: "", name, NULL);
+    g_autoptr(GString) bytes = later->bytes;
+
+    return settled == NULL || settled[0] == '\0' ||
+                   g_file_set_contents(path, bytes->str, (gssize)bytes->len,
+                                       NULL)
+               ? 0
+               : EOF;
+}
+
+void
+whole_file_settle(const char *folder)
+{
+    settled = folder;
+}
+
+FILE *
+whole_file_open(const char *path)
+{
+    Later *later;
+
+    if (!g_str_has_prefix(path, WHOLE_FILE_LATER)) {
+        return fopen(path, "wbe");
+    }
+    later = g_new(Later, 1);
+    *later = (Later){g_path_get_basename(path), g_string_new(NULL)};
+    return fopencookie(
+        later, "w",
+        (cookie_io_functions_t){.write = write_later, .close = close_later});
+}
 
 bool
 whole_file_write(const char *path, const void *data, size_t size,
@@ -72,12 +125,11 @@ whole_file_new(const char *path, GError **error)
     WholeFile *file = g_new0(WholeFile, 1);
 
     file->path = behind_links(path);
-    if (!is_special(file->path)) {
+    if (!is_special(file->path) && !g_str_has_prefix(path, WHOLE_FILE_LATER)) {
         file->partial =
             g_strdup_printf("%s" PARTIAL, file->path, (long)getpid());
     }
-    file->stream =
-        fopen(file->partial != NULL ? file->partial : file->path, "wbe");
+    file->stream = whole_file_open(file->partial ?: file->path);
     if (file->stream == NULL) {
         int reason = errno;
 

@@ -28,6 +28,14 @@ bool whole_file_finish(WholeFile *file, GError **error);
 /* Removes the incomplete file. The path does not change. NULL is allowed. */
 void whole_file_free(WholeFile *file);
 
+/* Files in this folder stay in memory, so each fork of a process has its own
+ * copy. When they are closed, they go to the folder of whole_file_settle(). */
+#define WHOLE_FILE_LATER "/dev/null/later"
+/* Borrows @folder. If it is "", those files are discarded from now on. */
+void whole_file_settle(const char *folder);
+/* Like fopen() for writing, but also in WHOLE_FILE_LATER. */
+FILE *whole_file_open(const char *path);
+
 /* Removes the incomplete files of @process, which has died, from @folder. */
 void whole_file_bury(const char *folder, pid_t process);
 

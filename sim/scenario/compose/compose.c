@@ -17,7 +17,7 @@
 #define WITHOUT_TESTS_S 60u
 
 static const char defaults[] =
-    "shared_start: {until: ready}\n"
+    "shared_start: {until: connect}\n"
     "network: {links: delay 500us 250us, containers: true}\n"
     "expect: {back_within: 5 min}\n"
     "faults: {start: ready, overlap: 2, cut_clients: true}";
@@ -384,6 +384,32 @@ sets_faults(const char *const *sets, unsigned count)
     return found;
 }
 
+/* Without faults, seeds differ only in their random numbers. So the tests then
+ * get their own from the beginning. */
+static void
+share_start(Compose *compose, YamlNode *scenario, const char *const *sets,
+            unsigned count)
+{
+    YamlNode *start = (YamlNode *)compose_tree_get(scenario, "shared_start");
+    static const char *const keys[] = {"faults.nemesis", "faults.random",
+                                       "faults.timed"};
+    bool late = false;
+
+    for (unsigned k = 0; k < G_N_ELEMENTS(keys); k++) {
+        const YamlNode *list = compose_tree_get(scenario, keys[k]);
+        bool stays = list != NULL && list->count > 0;
+
+        for (unsigned i = 0; i < count; i++) {
+            stays &= !g_str_has_prefix(sets[i], keys[k]);
+        }
+        late |= stays && compose_tree_get(scenario, "clients") != NULL;
+    }
+    if (!late && g_strcmp0(compose_tree_text(start, "until"), "connect") == 0) {
+        compose_tree_put(compose, start, "until",
+                         compose_tree_yaml(compose, start, "ready"));
+    }
+}
+
 /* The user may have replaced a service by a step program. */
 static void
 strip_step_programs(Compose *compose, const YamlNode *groups)
@@ -405,7 +431,7 @@ strip_step_programs(Compose *compose, const YamlNode *groups)
 /* @own is the scenario with the key `compose`, or NULL. */
 static const YamlNode *
 translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
-          const YamlNode *own, bool faults_set)
+          const YamlNode *own, const char *const *sets, unsigned set_count)
 {
     const ComposeProject project = compose_project_read(
         compose, files, compose_tree_get(settings, "env_files"));
@@ -413,8 +439,8 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose_tree_get(project.root, COMPOSE_EXTENSION);
     ComposeService service = {.compose = compose, .project = &project};
     const YamlNode *tests;
-    bool usual =
-        !faults_set && !has_own_faults(extension) && !has_own_faults(own);
+    bool usual = !sets_faults(sets, set_count) && !has_own_faults(extension) &&
+                 !has_own_faults(own);
     YamlNode *scenario, *faults;
 
     settings = merge_settings(
@@ -450,6 +476,10 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         compose_tree_put(compose, faults, "random", NULL);
     } else if (usual && compose_tree_get(faults, "nemesis") != NULL) {
         compose_tree_put(compose, faults, "nemesis", NULL);
+    }
+    if (!compose_tree_get(extension, "shared_start.until") &&
+        !compose_tree_get(own, "shared_start.until")) {
+        share_start(compose, scenario, sets, set_count);
     }
     if (compose_tree_get(settings, "after_faults") != NULL) {
         add_second_run(compose, scenario,
@@ -501,9 +531,9 @@ compose_translate(const YamlTree *tree, const char *path,
         files = own_files(&compose, files->items[0]);
     }
     if (compose.error == NULL) {
-        scenario = translate(
-            &compose, compose_tree_merge(&compose, files, more, true), settings,
-            key ? root : NULL, sets_faults(sets, set_count));
+        scenario =
+            translate(&compose, compose_tree_merge(&compose, files, more, true),
+                      settings, key ? root : NULL, sets, set_count);
     }
     if (compose.error == NULL) {
         result = yaml_tree_of(scenario);

@@ -662,16 +662,18 @@ print_speed(FILE *stream, const SweepSummary *summary)
 {
     const SweepOutcome *outcome = &summary->outcome;
     double seconds = (double)outcome->wall_ns / 1e9;
+    double rate = seconds > 0 ? (double)outcome->done / seconds : 0;
+    double each = outcome->done > 0
+                      ? (double)outcome->cpu_ns / 1e9 / (double)outcome->done
+                      : 0;
 
     fprintf(stream,
             "  this sweep  %" PRIu64 " run%s in %.1f s with %u job%s: %.1f "
-            "per second, %.2f ms of CPU each\n",
+            "per %s, %.2f %s of CPU each\n",
             outcome->done, outcome->done == 1 ? "" : "s", seconds,
             outcome->jobs, outcome->jobs == 1 ? "" : "s",
-            seconds > 0 ? (double)outcome->done / seconds : 0.0,
-            outcome->done > 0
-                ? (double)outcome->cpu_ns / 1e6 / (double)outcome->done
-                : 0.0);
+            rate < 1 ? rate * 60 : rate, rate < 1 ? "minute" : "second",
+            each < 1 ? each * 1e3 : each, each < 1 ? "ms" : "s");
     if (outcome->there > 0) {
         fprintf(stream, "  reused      %" PRIu64 " run%s in the folder\n",
                 outcome->there,

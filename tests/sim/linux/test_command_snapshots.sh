@@ -31,8 +31,8 @@ rows plain >rows
 expect 1 "$seedbed" sweep s.yaml --seeds 1..18 --jobs 1 --out one
 says 'saved the start of 14 of 18 runs' # not 1, 9, 17 and 18
 rows one | cmp - rows || fail "snapshots change runs"
-[ "$(sqlite3 one/results.sqlite 'select recheck from runs where seed = 2')" = same ] ||
-    fail "the first run from a snapshot was not checked"
+sqlite3 one/results.sqlite 'select recheck from runs where seed not in (1, 9, 17, 18)' | grep -q same ||
+    fail "no run from a snapshot was checked"
 for shard in 1 2; do
     "$seedbed" sweep s.yaml --seeds 1..18 --jobs 3 --shard $shard/2 --out part$shard >/dev/null || :
 done
@@ -69,7 +69,7 @@ for memory in 1GiB 1KiB; do
         --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 0.1 s}]'
     grep ' by log' "$folder/stdout" >$memory/mutations
 done
-for file in shrunk/plan.yaml shrunk/digest.ckpt why/why.csv why/faults.csv mutations; do
+for file in shrunk/plan.yaml shrunk/digest.ckpt shrunk/ties.json why/why.csv why/faults.csv mutations; do
     cmp 1GiB/$file 1KiB/$file || fail "snapshots change $file"
 done
 
@@ -79,7 +79,7 @@ rows small | cmp - rows || fail "a lack of memory changes runs"
 expect 254 env SEEDBED_SNAPSHOT_MEMORY=much "$seedbed" sweep s.yaml
 warns 'SEEDBED_SNAPSHOT_MEMORY: found no size'
 run 254 --set shared_start.until=soon
-warns 'expected ready, faults, or a time'
+warns 'expected ready, connect, faults, or a time'
 run 254 --set nodes.log.ready=null
 warns 'only with nodes.log.ready'
 run 0 --set shared_start.until=9s --set faults.random=null

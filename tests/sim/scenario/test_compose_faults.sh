@@ -68,6 +68,42 @@ says ' 7\.00. s  all nodes are ready'
 [ "$(seeds 'at < 15')" -eq 0 ] || fail "faults before the traffic"
 [ "$(seeds 'at < 15.03')" -ge 3 ] || fail "a quick suite meets few faults"
 
+# Seeds share the start of the tests, whose first packet can still meet a burst.
+rows() { "$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" "SELECT $2 FROM runs ORDER BY seed"; }
+expect 0 "$seedbed" sweep compose.yaml --seeds 1..12 --jobs 1 --out shared
+says 'saved the start of 12 of 12'
+says 'run twice +1 '
+seed=0
+for digest in $(rows shared digest); do
+    seed=$((seed + 1))
+    grep -q "$digest" "runs/$seed/run.json" || fail "a snapshot changes seed $seed"
+done
+dice='od -An -N4 -tu4 /dev/urandom'
+set -- --set faults.nemesis=null --set shared_start.until=connect
+cat >app/tests <<END
+$dice; $send 2 0.1; $dice
+echo 1..1
+[ \$((\$($dice) % 2)) = 1 ] && echo not ok 1 - odd || echo not ok 1 - even
+END
+project "exec $serve 80" 'sh /srv/app/tests' 'x-seedbed: {image: null, keep: [/srv/app/send]}'
+expect 1 "$seedbed" sweep compose.yaml --seeds 1..8 --jobs 1 --out kinds "$@"
+says 'run twice +1 '
+[ "$(grep -c '^new failure in seed' stderr)" = 2 ] || fail "$(cat stdout stderr)"
+[ "$(grep -hoE ' [0-9]{5,}$' kinds/failures/*/output.txt | sort -u | wc -l)" = 3 ] ||
+    fail "seeds do not branch at the first packet"
+# One of these folders comes from a snapshot.
+for failure in kinds/failures/*; do
+    seed=$(sed -n 's/^ *"seed" *: *"*\([0-9]*\).*/\1/p' "$failure/run.json")
+    expect 1 "$seedbed" run compose.yaml --seed "$seed" --out whole "$@"
+    diff -r -x run.json -x report.html whole "$failure" || fail "a snapshot changes a folder"
+done
+project "exec $serve 80" 'sleep 1'
+expect 2 "$seedbed" sweep compose.yaml --seeds 1..2 --jobs 1 --no-out "$@"
+says 'the tests have used no service'
+expect 0 "$seedbed" sweep compose.yaml --seeds 1..2 --jobs 1 --no-out --set faults.nemesis=null
+expect 2 "$seedbed" sweep compose.yaml --seeds 1..2 --jobs 1 --no-out
+says '2 passed'
+
 # A suite of five minutes meets bursts with calm between, and some outages.
 project "exec $serve 80" "$send 150 2"
 draw 20

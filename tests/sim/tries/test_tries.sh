@@ -49,16 +49,15 @@ says 'when api loses the answer to: store PUT /add/twice'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
 done
-# Without time, a suspect's folder comes from a snapshot, and gets its logs later.
+# A missing folder is made even without time.
 half=$(echo out/findings/half-done-*)
 rm -r "$half"
 expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set "clients.0.variables.ROUTES=$all"
-[ ! -e "$half/story.txt" ] || fail "the folder was made from the beginning"
 expect 0 "$seedbed" replay "$half"
 says 'run of a suspect: POST /half'
 says '^the same'
-expect 0 "$seedbed" report "$half"
 grep -q 'fault 1: request' "$half/story.txt" || fail "the story lacks the fault"
+expect 0 "$seedbed" report "$half"
 # To drop the retry is no fix, because the row is then lost.
 sed -i 's/route == "twice"/route == "never"/' services.py
 expect 1 "$seedbed" retest --jobs 1 "$(dirname "$(grep -l 'doubled: store twice' out/findings/*/finding.json)")"
