@@ -25,6 +25,7 @@ typedef struct Tries {
     Pool *pool;
     JsonObject *memory;
     TriesProgress progress;
+    uint64_t deadline;
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
      * folder. */
@@ -50,24 +51,30 @@ work_on(void *data, GByteArray *reply)
 {
     Tries *self = data;
     JsonNode *example = self->example;
+    uint64_t run_ns = self->runs->baseline.wall_ns, folder_ns = 0;
     g_autoptr(GError) error = NULL;
 
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
     for (unsigned i = 0;
-         i < self->batch_size && (i == 0 || real_clock_now() < self->stop_at);
+         i < self->batch_size &&
+         (i == 0 || real_clock_now() + folder_ns < self->stop_at);
          i++) {
         g_autoptr(JsonNode) row = try_judge_one(self->runs, self->batch[i],
                                                 self->thorough, self->memory);
 
         try_judge_remember(self->memory, row);
         reply_with(reply, row);
+        folder_ns = json_read_member(row, "kind") != NULL ? run_ns : folder_ns;
     }
     if (example != NULL &&
         !try_runs_keep(self->runs, json_read_text(example, "kind"),
                        json_read_text(example, "detail"),
                        json_read_text(example, "out"),
-                       self->replayed || self->progress.bugs == 0, &error)) {
+                       self->replayed || self->progress.bugs == 0 ||
+                           real_clock_now() + run_ns >
+                               self->deadline + self->options->for_ns / 10,
+                       &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
         reply_with(reply, example);
@@ -238,7 +245,8 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
 {
     g_autoptr(JsonObject) memory = json_object_new();
     g_auto(GStrv) sets = sweep_job_sets(work->options, 1);
-    Tries self = {work->options, results, go_on, user, .memory = memory};
+    Tries self = {work->options, results,          go_on,
+                  user,          .memory = memory, .deadline = deadline};
     RunOptions run = *work->options->run;
     Scenario *scenario = scenario_parse(
         work->scenario_text, work->scenario_size, run.scenario,
