@@ -109,7 +109,8 @@ struct World {
     WorldBursts bursts;
     bool watches_clients; /* for `bursts` or `shares` */
     bool shares;          /* a shared start waits for the clients */
-    bool stirred;         /* a client has sent a packet, or a fault has begun */
+    bool stirred;         /* see shared_start_awaits_clients() */
+    bool drew_early; /* the last step of that start has used the own seed */
     unsigned held_traffic;  /* of the record that ends this shared start */
     SimTime held_at;        /* the time of `held_traffic` */
     WorldService *services; /* by host; NULL without expect.back_within */

@@ -13,6 +13,7 @@ world_may_replace_plan(const World *world, SimTime now)
 {
     return world->order_at == 0 && world->tests_ended_at == 0 &&
            world->calm_at == SIM_NEVER &&
+           !(world->shares && world->drew_early) &&
            ((world->guide == NULL && (!world->bursts.on || world->shares)) ||
             world_plan_time(world, now) <=
                 world->shared->scenario->fault_start);

@@ -49,6 +49,8 @@ world_setup_observe(World *world, const Record *record)
             const MailboxFields *fields = mailbox_fields(effect);
 
             changed = true;
+            world->stirred |=
+                fields->template.news != MAILBOX_TEMPLATE_PREPARED;
             setup->complete |= fields->template.news == MAILBOX_TEMPLATE_SETUP;
             if (fields->template.news == MAILBOX_TEMPLATE_WAITS) {
                 *stage = WAITS;
@@ -77,6 +79,11 @@ world_setup_observe(World *world, const Record *record)
             world->shared->scenario->groups->command.like_docker &&
             memchr(setup->stages, WAITS, sizeof setup->stages) != NULL) {
             setup->draw = dice_u64(&record->input->dice, 1);
+            world->drew_early = world->shares && world->all_ready;
+            if (world->drew_early) {
+                setup->draw =
+                    streams_key(world->shared->own_seed, "template", 0, 0);
+            }
         }
         draw = setup->draw ?: draw;
         answer(world, record, WAITS, PREPARES,

@@ -46,8 +46,8 @@ void ties_runner_free(TiesRunner *runner);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TiesRunner, ties_runner_free)
 
 /* Runs the stored programs of @folder a few times for each fault. Returns false
- * if they do not fail as before, or if there are too many faults. @prepared is NULL, or
- * has the folder's seed and scenario, and lends its snapshots. */
+ * if they do not fail as before, or if there are too many faults. @prepared is
+ * NULL, or has the folder's seed and scenario, and lends its snapshots. */
 bool ties_find(const RunFolder *folder, const RunOptions *prepared, Ties *ties);
 /* Returns plans for the runner's code and seed; the caller owns them. The first
  * has each fault at its place. With @neighbours, the others have one fault at a

@@ -33,8 +33,7 @@ bool
 shared_start_awaits_clients(const Scenario *scenario)
 {
     return g_strcmp0(scenario->shared_start, "connect") == 0 &&
-           scenario->client_group_count > 0 &&
-           !scenario_command_has_antithesis(scenario);
+           scenario->client_group_count > 0;
 }
 
 static bool

@@ -8,7 +8,7 @@
 /* The value of Scenario.shared_until for the moment when nodes are ready. */
 #define SHARED_START_READY SIM_NEVER
 /* Returns true if the start lasts beyond SHARED_START_READY, until a client has
- * sent a packet or a fault has begun. Test templates draw their commands earlier, so it does not with those. */
+ * sent a packet, a fault has begun, or a host has shown test templates. */
 bool shared_start_awaits_clients(const Scenario *scenario);
 
 /* Returns the seed from which the run with @seed draws its start. Without the

@@ -246,7 +246,8 @@ run_all(Sweep *sweep)
             g_usleep(TICK_MS * 1000); /* others still run what we want */
         } else if (pool_wait(sweep->pool, TICK_MS, &answer)) {
             note_time(sweep, &answer);
-            /* Gives the worker its next batch before writing the results, unless they decide whether that batch has a check. */
+            /* Gives the worker its next batch before writing the results,
+             * unless they decide whether that batch has a check. */
             if (sweep->work.snapshots == NULL) {
                 fill_pool(sweep);
             }
@@ -366,7 +367,8 @@ sweep_is_short(const Sweep *sweep)
            sweep->options->for_ns == 0 && !sweep->options->no_capsules;
 }
 
-/* A short sweep waits for a failure, whose capsule is the better check. Of its last two seeds, one may have a start of its own. */
+/* A short sweep waits for a failure, whose capsule is the better check. Of its
+ * last two seeds, one may have a start of its own. */
 static bool
 wants_check(const Sweep *sweep)
 {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shows the progress of a sweep on standard error: as a bar on a terminal, else as a line each minute. */
+/* Shows the progress of a sweep on standard error: as a bar on a terminal, else
+ * as a line each minute. */
 #ifndef SEEDBED_SWEEP_PROGRESS_H
 #define SEEDBED_SWEEP_PROGRESS_H
 

@@ -189,7 +189,7 @@ note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
         progress.news = news;
         options->progress(options->user, &progress);
     }
-    if (!options->no_capsules && !sweep_is_short(sweep) &&
+    if (!options->no_capsules && (sweep->closing || !sweep_is_short(sweep)) &&
         sweep->progress.groups <= SWEEP_CAPSULES_MAX) {
         kind.signature = g_strdup(signature);
         g_array_append_val(sweep->capsules, kind);
@@ -289,6 +289,8 @@ take_odd_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     signature_of_violation(&row->violation, row->signature);
     if (reply->changed_file[0] != '\0') {
         sweep_job_blame_file(row, reply->changed_file);
+    } else {
+        row->recheck = RESULTS_RECHECK_DIFFERS;
     }
     replace_row(sweep, row);
     g_free(row);

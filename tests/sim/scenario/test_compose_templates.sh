@@ -76,6 +76,17 @@ commands tests/a/singleton_driver_t tests/b/singleton_driver_t
 expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..10 --jobs 1 --no-out
 says_not 'never held'
 
+# Seeds choose their own template, even in the first step of tests whose start is shared.
+late() {
+    expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..10 --jobs 1 --no-out \
+        --set shared_start.until=connect --set clients.0.start=1s
+    says 'saved the start of 10 of 10'
+    says_not 'never held'
+}
+late
+# shellcheck disable=SC2016  # for the shell of the tests
+EVENT=other TESTS='echo "{\"antithesis_setup\": {\"status\": \"complete\"}}" >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl; sleep 9999' late
+
 # With only first_, the tests' own command is the workload.
 commands tests/a/first_t
 TESTS='sleep 40' run 0 --tests tests
