@@ -124,6 +124,13 @@ benches += %D%/bench_sweep
 %C%_bench_sweep_CFLAGS = $(BENCH_CFLAGS) $(SQLITE_CFLAGS)
 %C%_bench_sweep_LDADD = $(LIBS_SIM)
 
+bench_overhead = $(srcdir)/%D%/overhead/compare.py
+EXTRA_DIST += %D%/overhead/compare.py %D%/overhead/jobs.ini %D%/overhead/web.js
+EXTRA_DIST += %D%/overhead/Idle.java %D%/overhead/Work.java
+.PHONY: bench-overhead
+bench-overhead: seedbed$(EXEEXT)
+	@$(bench_overhead) $(CASES)
+
 EXTRA_PROGRAMS += $(benches)
 CLEANFILES += $(benches)
 
@@ -155,7 +162,8 @@ bench-instructions update-instructions: seedbed$(EXEEXT)
 bench:
 	@test -f trained || test -z "$(TRAIN_CFLAGS)" || $(MAKE) trained
 	@$(MAKE) $(AM_MAKEFLAGS) all $(benches)
-	@code=0; for program in $(benches); do ./$$program || code=1; done; exit $$code
+	@code=0; for program in $(benches); do ./$$program || code=1; done; \
+	$(bench_overhead) && exit $$code
 
 # Shows that every benchmark still works. They are linked quickly, and removed
 # afterwards, so that nobody measures with them.
@@ -166,6 +174,6 @@ bench-tiny: all
 	  SEEDBED_BENCH_TINY=1 ./$$program || { \
 	    echo "make bench-tiny: $$program has failed" >&2; status=1; }; \
 	  rm -f $$program; \
-	done; exit $$status
+	done; SEEDBED_BENCH_TINY=1 $(bench_overhead) && exit $$status
 
 EXTRA_DIST += %D%/README.md
