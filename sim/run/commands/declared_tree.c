@@ -256,6 +256,15 @@ declared_tree_hash(DeclaredTree *tree)
     return hash;
 }
 
+uint64_t
+declared_tree_file_id(const char *path)
+{
+    g_autoptr(DeclaredTree) tree = declared_tree_new(path);
+
+    hash_items(tree);
+    return item_at(tree, 0)->hashes.id;
+}
+
 static bool
 is_executable(const struct stat *status)
 {

@@ -20,6 +20,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(DeclaredTree, declared_tree_free)
 uint64_t declared_tree_size(const DeclaredTree *tree);
 /* Returns a hash of the names and contents. A copy has the same hash. */
 uint64_t declared_tree_hash(DeclaredTree *tree);
+/* Returns build_id_file(), from the cache if the file is large. */
+uint64_t declared_tree_file_id(const char *path);
 /* Watches all files with pinned_file.h. */
 void declared_tree_watch(const DeclaredTree *tree);
 /* Makes a copy with the path @name in the new run folder @folder. Its files are

@@ -66,7 +66,7 @@ used_hash(const char *path)
          folder != NULL && (name = g_dir_read_name(folder));) {
         sum += hash_bytes(name, strlen(name), 0);
     }
-    return is_listed(path) ? sum : build_id_file(path);
+    return is_listed(path) ? sum : declared_tree_file_id(path);
 }
 
 /* Returns the host's paths of all items of share and copy, each once. They are
