@@ -191,6 +191,15 @@ machine_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     return start_kernel(self, error);
 }
 
+/* Waits while @snapshot has @state. */
+static void
+await_snapshot(MailboxSnapshot *snapshot, MailboxSnapshotState state)
+{
+    while (__atomic_load_n(&snapshot->state, __ATOMIC_ACQUIRE) == state) {
+        syscall(SYS_futex, &snapshot->state, FUTEX_WAIT, state, NULL);
+    }
+}
+
 static void
 machine_kill(Carrier *carrier)
 {
@@ -200,11 +209,8 @@ machine_kill(Carrier *carrier)
         kill(-self->group, SIGKILL);
         while (waitpid(-self->group, NULL, 0) > 0 || errno == EINTR) {
         }
-        while (self->origin != NULL &&
-               __atomic_load_n(&self->origin->state, __ATOMIC_ACQUIRE) ==
-                   MAILBOX_SNAPSHOT_RUNS) {
-            syscall(SYS_futex, &self->origin->state, FUTEX_WAIT,
-                    MAILBOX_SNAPSHOT_RUNS, NULL);
+        if (self->origin != NULL) {
+            await_snapshot(self->origin, MAILBOX_SNAPSHOT_RUNS);
         }
         self->origin = NULL;
         self->group = 0;
@@ -389,13 +395,33 @@ take_turns(Machine *self, int *status)
             cluster_linux_reap(self, status));
 }
 
-/* Starts a new kernel, and returns the number of inputs that it needs. Returns
- * 0 and keeps the old one if they are lost. */
+/* Replaces the node's future with a new one of the same snapshot. Like
+ * machine_kill(), it relies on the snapshot's owner to notice its loss. */
+static void
+fork_again(Machine *self)
+{
+    MailboxSnapshot *origin = self->origin;
+
+    machine_kill(&self->carrier);
+    cluster_linux_wake(&origin->state, MAILBOX_SNAPSHOT_ASKED);
+    await_snapshot(origin, MAILBOX_SNAPSHOT_ASKED);
+    self->origin = origin;
+    self->group = origin->group;
+}
+
+/* Goes back to the node's latest snapshot or to its boot, and returns the
+ * number of inputs that it needs. Returns 0 and keeps the old kernel if they
+ * are lost. */
 static uint64_t
 rewind_kernel(Machine *self)
 {
-    uint64_t count = input_log_rewind(self->inputs);
+    bool forks = self->origin != NULL && !self->mailbox->snapshots_spoiled;
+    uint64_t count = input_log_rewind(self->inputs, forks);
 
+    if (count > 0 && forks) {
+        fork_again(self);
+        return count;
+    }
     return count > 0 && !start_kernel(self, NULL) ? 0 : count;
 }
 

@@ -4,8 +4,9 @@
  * Text sections also hold data. So a site is proven only if the flow of control
  * reaches it from the start of a function. The starts come from the unwind
  * table, which stripped programs keep, or else from the entry point and direct
- * calls, as in Go.
- * Other sites that look like code are left for the kernel to watch. */
+ * calls, as in Go. A site also counts as proven in the company that it keeps in
+ * real code. Other sites that look like code are left for the kernel to
+ * watch. */
 #include "sim/carriers/code_scan.h"
 
 #include <Zydis/Zydis.h>
@@ -17,6 +18,7 @@
 #define RUN_UP 128u
 /* So many ordinary instructions in a row are taken for code. */
 #define ROW  24u
+#define NEAR 12u /* bytes */
 #define CALL 0xe8
 
 typedef struct Range {
@@ -66,7 +68,7 @@ decode(const Scan *scan, size_t at)
 
     if (op.kind != OPCODE_OTHER) {
         out.end = at + op.size;
-        out.site = op.disarmed || (scan->generated && op.kind == OPCODE_SAVE)
+        out.site = op.disarmed || !opcode_matters(op.kind, scan->generated)
                        ? SIZE_MAX
                        : at + op.prefix_size;
         return out;
@@ -151,53 +153,61 @@ follow(Scan *scan, size_t entry, const Range *function)
     }
 }
 
-/* Returns the instruction that most likely has the byte @at. */
+/* Returns the instruction that most likely has the byte @at. It is odd if one
+ * of the few before it is. */
 static Instruction
 guess(const Scan *scan, size_t at)
 {
     Instruction one = {.end = at - MIN(at, RUN_UP)};
+    bool odd = false;
 
     while (one.end <= at) {
         size_t start = one.end;
 
         one = decode(scan, start);
         one.end = one.odd ? start + 1 : one.end;
+        odd |= one.odd && start + NEAR > at;
     }
+    one.odd = odd;
     return one;
 }
 
+/* Tables often resemble the kinds behind OPCODE_RDPID. */
 static bool
-looks_like_site(const Scan *scan, size_t at)
+looks_like_site(const Scan *scan, size_t at, OpcodeKind kind)
 {
     Instruction one = {.end = at};
-    uint8_t bytes[OPCODE_ROOM];
 
-    /* The tables between generated functions often resemble the other kinds. */
-    if (scan->generated &&
-        opcode_decode(fetch(scan->text, at, bytes, sizeof bytes)).kind >
-            OPCODE_RDPID) {
+    if (scan->generated && kind > OPCODE_RDPID) {
         return false;
     }
     for (unsigned i = 0; i < ROW && !one.odd && !one.stops && !one.calls; i++) {
         one = decode(scan, one.end);
     }
-    return !one.odd && guess(scan, at).site == at;
-}
-
-/* Java's logarithms have an estimate far from any known entry. Vector code
- * follows it, which data hardly ever resembles. */
-static bool
-is_generated_estimate(const Scan *scan, size_t at)
-{
-    Instruction one = {.end = at};
-    uint8_t bytes[OPCODE_ROOM];
-    Opcode op = opcode_decode(fetch(scan->text, at, bytes, sizeof bytes));
-    unsigned vectors = 0;
-
-    if (!scan->generated || op.kind != OPCODE_ESTIMATE) {
+    if (one.odd) {
         return false;
     }
-    for (unsigned i = 0; i < ROW && !one.odd; i++) {
+    one = guess(scan, at);
+    return one.site == at && !(one.odd && kind > OPCODE_RDPID);
+}
+
+/* Vector code follows an estimate. Before cpuid and xgetbv, compilers clear eax
+ * or ecx, or save rbx. Data hardly ever resembles either. */
+static bool
+has_usual_company(const Scan *scan, size_t at, OpcodeKind kind)
+{
+    Instruction one = {.end = at};
+    unsigned vectors = 0;
+    uint8_t before[3];
+
+    fetch(scan->text, at - sizeof before, before, sizeof before);
+    if (kind == OPCODE_CPUID || kind == OPCODE_XGETBV) {
+        return ((before[1] == 0x31 &&
+                 (before[2] == 0xc0 || before[2] == 0xc9)) ||
+                ((before[0] & ~5) == 0x48 && before[1] == 0x87)) &&
+               looks_like_site(scan, at, kind) && !guess(scan, at).odd;
+    }
+    for (unsigned i = 0; kind == OPCODE_ESTIMATE && i < ROW && !one.odd; i++) {
         one = decode(scan, one.end);
         vectors += one.vector;
     }
@@ -277,22 +287,28 @@ scan_text(Scan *scan, const GArray *functions, size_t entry)
 
     scan->reached = g_malloc0(scan->text.size / 8 + 1);
     for (size_t at = 0; at < scan->text.size; at++) {
+        size_t left = scan->text.size - at;
         const Range *function;
+        OpcodeKind kind;
 
-        if (opcode_swapped[scan->text.data[at]] == 0 ||
-            !opcode_is_candidate(fetch(scan->text, at, bytes, sizeof bytes),
+        at += opcode_find(scan->text.data + at, left - MIN(left, OPCODE_ROOM),
+                          scan->generated);
+        if (!opcode_is_candidate(fetch(scan->text, at, bytes, sizeof bytes),
                                  scan->generated)) {
             continue;
         }
+        kind = opcode_decode(bytes).kind;
         if (functions == NULL) {
             follow(scan, entry, NULL);
-            if (!is_reached(scan, at) && is_generated_estimate(scan, at)) {
-                add_site(scan, at, true);
-            }
         } else if ((function = find(functions, at)) != NULL) {
             follow(scan, function->start, function);
         }
-        if (!is_reached(scan, at) && looks_like_site(scan, at)) {
+        if (is_reached(scan, at)) {
+            continue;
+        }
+        if (has_usual_company(scan, at, kind)) {
+            add_site(scan, at, true);
+        } else if (looks_like_site(scan, at, kind)) {
             g_array_append_vals(open, &(Range){at - MIN(at, RUN_UP), at + 1},
                                 1);
         }

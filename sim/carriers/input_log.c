@@ -22,6 +22,8 @@ typedef struct Entry {
 struct InputLog {
     FILE *file; /* NULL: inputs are missing */
     uint64_t count, bytes;
+    uint64_t snapshot_count, snapshot_bytes;
+    bool is_rewound; /* no input has been read since */
     char buffer[1 << 16];
 };
 
@@ -79,13 +81,24 @@ input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
     return log->bytes <= BYTES_MAX;
 }
 
-uint64_t
-input_log_rewind(InputLog *log)
+void
+input_log_note_snapshot(InputLog *log)
 {
-    if (log->file != NULL && fseek(log->file, 0, SEEK_SET) != 0) {
+    log->snapshot_count = log->count;
+    log->snapshot_bytes = log->bytes;
+}
+
+uint64_t
+input_log_rewind(InputLog *log, bool to_snapshot)
+{
+    long at = to_snapshot ? (long)log->snapshot_bytes : 0;
+    uint64_t skipped = to_snapshot ? log->snapshot_count : 0;
+
+    log->is_rewound = true;
+    if (log->file != NULL && fseek(log->file, at, SEEK_SET) != 0) {
         g_clear_pointer(&log->file, fclose);
     }
-    return log->file != NULL ? log->count : 0;
+    return log->file != NULL ? log->count - skipped : 0;
 }
 
 /* A stream needs a seek between reading and writing. */
@@ -96,9 +109,10 @@ input_log_read(InputLog *log, Mailbox *mailbox)
 
     g_assert(log->file != NULL);
     if (fread(&entry, sizeof entry, 1, log->file) != 1 ||
-        entry.before != outcome(mailbox)) {
+        (!log->is_rewound && entry.before != outcome(mailbox))) {
         return false;
     }
+    log->is_rewound = false;
     mailbox->input = entry.input;
     mailbox->disk_full = entry.disk_full;
     mailbox->points[entry.points_size] = '\0';

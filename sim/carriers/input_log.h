@@ -16,9 +16,12 @@ void input_log_free(InputLog *log);
  * the log is beyond its limit. An error of the file shows only at a rewind, so
  * that it cannot change a run in silence. */
 bool input_log_add(InputLog *log, const Mailbox *mailbox, size_t size);
-/* Lets input_log_read() begin with the first input. Returns the number of
- * inputs, or 0 if they could not all be kept. */
-uint64_t input_log_rewind(InputLog *log);
+/* Notes that a snapshot has had all inputs so far. */
+void input_log_note_snapshot(InputLog *log);
+/* Lets input_log_read() begin with the first input, or with the first one after
+ * that snapshot. Returns the number of inputs from there on, or 0 if they could
+ * not all be kept. */
+uint64_t input_log_rewind(InputLog *log, bool to_snapshot);
 /* Puts the next input into @mailbox. Returns false after an error, or if the
  * step whose effects are in @mailbox has made other calls than the first time.
  * Read all inputs before you add one. */

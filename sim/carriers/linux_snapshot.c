@@ -127,6 +127,7 @@ linux_snapshot_enter(const LinuxSnapshot *snapshot)
         if (machine->group != 0) {
             machine->origin = &machine->mailbox->snapshots[snapshot->depth];
             machine->group = machine->origin->group;
+            input_log_note_snapshot(machine->inputs);
         }
     }
 }

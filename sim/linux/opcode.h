@@ -9,6 +9,7 @@
 #define SEEDBED_OPCODE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* The size of a buffer for opcode_decode(). */
@@ -151,9 +152,18 @@ opcode_decode(const uint8_t bytes[OPCODE_ROOM])
     return op;
 }
 
+/* Returns true if @kind is disarmed. In @generated code, fxsave stays, because
+ * Java saves its registers with it on hot paths. So do the kinds that compilers
+ * do not use, because the tables between functions often resemble them. */
+static inline bool
+opcode_matters(OpcodeKind kind, bool generated)
+{
+    return kind != OPCODE_OTHER &&
+           (!generated || kind <= OPCODE_RDPID || kind == OPCODE_ESTIMATE);
+}
+
 /* Returns true if the first of @bytes may have to be disarmed. It may also be
- * data, or a part of another instruction. In @generated code, fxsave stays:
- * Java saves its registers with it on hot paths. */
+ * data, or a part of another instruction. */
 static inline bool
 opcode_is_candidate(const uint8_t bytes[OPCODE_ROOM], bool generated)
 {
@@ -162,7 +172,32 @@ opcode_is_candidate(const uint8_t bytes[OPCODE_ROOM], bool generated)
             ? opcode_decode(bytes).kind
             : OPCODE_OTHER;
 
-    return kind != OPCODE_OTHER && !(generated && kind == OPCODE_SAVE);
+    return opcode_matters(kind, generated);
+}
+
+/* Returns the offset of the first candidate among @size bytes, or @size.
+ * OPCODE_ROOM further bytes must follow them. */
+static inline size_t
+opcode_find(const uint8_t *bytes, size_t size, bool generated)
+{
+    /* A bit for each first byte, and the bytes that may follow it. */
+    enum { ESCAPE = 1, X87 = 2, VEX2 = 4, VEX3 = 8, VEX = VEX2 | VEX3 };
+    static const uint8_t firsts[256] = {
+        [0x0f] = ESCAPE, [0xd9] = X87, [0xc5] = VEX2, [0xc4] = VEX3};
+    static const uint8_t codes[256] = {
+        [0x00] = ESCAPE,       [0x01] = ESCAPE,       [0x03] = ESCAPE,
+        [0x52] = ESCAPE | VEX, [0x53] = ESCAPE | VEX, [0xa2] = ESCAPE,
+        [0xae] = ESCAPE,       [0xc7] = ESCAPE,       [0xf0 ... 0xff] = X87};
+
+    for (size_t at = 0; at < size; at++) {
+        unsigned first = firsts[bytes[at]];
+
+        if ((first & codes[bytes[at + 1 + first / VEX2]]) != 0 &&
+            opcode_is_candidate(bytes + at, generated)) {
+            return at;
+        }
+    }
+    return size;
 }
 
 #endif

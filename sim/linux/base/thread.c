@@ -55,13 +55,22 @@ switch_stack(__attribute__((unused)) void **save,
             "pop %r15; pop %r14; pop %r13; pop %r12; pop %rbx; pop %rbp; ret");
 }
 
-/* Java's compilers run before all other threads. A loop in its interpreter
- * counts for them, so it gets a yield point only when it is compiled. */
+/* Compilers run before all other threads. Otherwise a computation that makes no
+ * call would stay in its interpreter. Those of Java have names. */
 static bool
 is_urgent(const Thread *thread)
 {
-    return thread->name[0] == 'C' &&
-           strcmp(thread->name + 2, " CompilerThre") == 0;
+    return thread->helps || (thread->name[0] == 'C' &&
+                             strcmp(thread->name + 2, " CompilerThre") == 0);
+}
+
+/* In JavaScript engines, the first thread wakes the compilers, and these do no
+ * I/O. Threads that do keep their random order. */
+static bool
+wakes_helper(const Thread *waker, const Thread *thread)
+{
+    return thread->process->generates_code && !thread->moved_data &&
+           waker != NULL && waker->id == thread->process->id;
 }
 
 bool
@@ -252,6 +261,7 @@ suspend(void)
 void
 thread_yield(void)
 {
+    thread_current->helps = false;
     yielder = thread_current->process->is_visitor ||
                       thread_is_real_time(thread_current)
                   ? NULL
@@ -346,6 +356,8 @@ void
 thread_wake_one(Thread *thread, ThreadWoken why)
 {
     assert(thread->waits_for != NULL);
+    thread->helps = why == THREAD_WOKEN && wakes_helper(thread_current, thread);
+    thread->moved_data = false;
     dequeue(thread);
     add_ready(thread);
     thread->woken = why;

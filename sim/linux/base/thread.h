@@ -98,7 +98,8 @@ typedef struct Process {
     SimTime started_at, used;
     SimTime children_used; /* by the children that it has waited for */
     long waits;            /* voluntary context switches */
-    SimTime busy_until;    /* its threads are preempted after each slice */
+    bool generates_code;
+    SimTime busy_until; /* its threads are preempted after each slice */
 
     char *program;                    /* the path of the executable */
     char last_name[THREAD_NAME_SIZE]; /* of its first thread, after its end */
@@ -148,6 +149,14 @@ typedef struct FutexKey {
     uintptr_t offset;
 } FutexKey;
 
+/* See kernel/burst.h. */
+typedef struct ThreadBurst {
+    SimTime ends_at;
+    SimTime price;        /* of a call */
+    unsigned calls, work; /* since the last sample */
+    unsigned sampled;     /* slices in that sample */
+} ThreadBurst;
+
 typedef struct Thread {
     int id;
     Process *process;
@@ -164,6 +173,9 @@ typedef struct Thread {
     long waits;           /* voluntary context switches */
     Scheduling scheduling;
     uint64_t polled; /* grows with calls that neither wait nor move data */
+    ThreadBurst burst;
+    bool moved_data; /* since it was last woken */
+    bool helps;      /* see wakes_helper() in thread.c */
     uint64_t slices; /* of computation, since its last call or fault */
     bool spins;      /* as last stated by MAILBOX_PROBE_SPIN */
 

@@ -2,6 +2,8 @@
 /* A sorted array of ranges. Neighbours merge, so it stays short. */
 #include "sim/linux/kernel/areas.h"
 
+void (*areas_on_code_change)(uintptr_t start, size_t size);
+
 /* Adds a copy of @model behind @previous, or first if that is NULL. */
 static AreasAttachment *
 add_attachment(Areas *areas, AreasAttachment *previous,
@@ -123,11 +125,29 @@ areas_free(Areas *areas, Process *process)
     base_free(areas);
 }
 
+/* Returns the index of the first range that ends behind @address. */
+static size_t
+search(const Areas *areas, uintptr_t address)
+{
+    size_t low = 0;
+
+    for (size_t high = areas->count; low < high;) {
+        size_t middle = (low + high) / 2;
+
+        if (areas->mapped[middle].end > address) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
 void
 areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
 {
     uintptr_t end = start + size;
-    size_t first = 0, last, count = 0;
+    size_t first = search(areas, MAX(start, 1) - 1), last, count = 0;
     Area whole = {start, end};
     Area pieces[2];
 
@@ -135,9 +155,6 @@ areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
     detach(areas, start, end, thread_current->process);
     for (AreasSet set = 0; set < AREAS_SETS; set++) {
         areas_change_set(areas, set, start, size, false);
-    }
-    while (first < areas->count && areas->mapped[first].end < start) {
-        first++;
     }
     for (last = first; last < areas->count && areas->mapped[last].start <= end;
          last++) {
@@ -164,25 +181,34 @@ areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
 bool
 areas_are_mapped(const Areas *areas, uintptr_t start, size_t size)
 {
-    for (size_t i = 0; i < areas->count; i++) {
-        if (areas->mapped[i].start <= start &&
-            start + size <= areas->mapped[i].end) {
-            return true;
-        }
-    }
-    return size == 0;
+    size_t at = search(areas, start);
+
+    return size == 0 ||
+           (at < areas->count && areas->mapped[at].start <= start &&
+            start + size <= areas->mapped[at].end);
 }
 
 bool
 areas_are_free(const Areas *areas, uintptr_t start, size_t size)
 {
-    for (size_t i = 0; i < areas->count; i++) {
-        if (areas->mapped[i].start < start + size &&
-            start < areas->mapped[i].end) {
-            return false;
-        }
+    size_t at = search(areas, start);
+
+    return start < BASE_KERNEL && size <= BASE_KERNEL - start &&
+           (at == areas->count || areas->mapped[at].start >= start + size);
+}
+
+void
+areas_change_code(uintptr_t start, size_t size)
+{
+    if (areas_current()->has_copies) {
+        areas_on_code_change(start, size);
     }
-    return start < BASE_KERNEL && size <= BASE_KERNEL - start;
+}
+
+bool
+areas_has(AreasSet set, uintptr_t address)
+{
+    return areas_meet_set(areas_current(), set, address, 1);
 }
 
 void
@@ -190,7 +216,8 @@ areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
                  bool member)
 {
     if (set == AREAS_EXECUTABLE && areas_meet_set(areas, set, start, size)) {
-        areas->has_copies = false;
+        assert(areas == areas_current());
+        areas_change_code(start, size);
     }
     if (member || areas_meet_set(areas, set, start, size)) {
         areas->sets[set] = areas->sets[set] ?: areas_copy(NULL);

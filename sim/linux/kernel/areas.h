@@ -57,7 +57,8 @@ typedef struct AreasAttachment {
 /* Sets of mapped pages. A new mapping is in none of them. */
 typedef enum AreasSet {
     AREAS_WATCHED,  /* the program takes them for executable (code_watch.h) */
-    AREAS_WRITABLE, /* watched, and the program also takes them for writable */
+    AREAS_OPEN,     /* watched, and not scanned since they could change */
+    AREAS_DOUBTFUL, /* watched, and the last scan has left a site */
     AREAS_SHARED,
     AREAS_EXECUTABLE, /* for the program, whether or not they are watched */
     AREAS_LOCKED,     /* by mlock() */
@@ -87,12 +88,11 @@ typedef struct Areas {
     Area *mapped;                             /* in order; no two touch */
     LIST_HEAD(, AreasAttachment) attachments; /* the latest is first */
     struct Areas *sets[AREAS_SETS];           /* NULL: empty */
-    uint16_t watch_costs[1024]; /* by the low bits of the page number */
     unsigned unprotected; /* ranges that store_watch.c has made writable */
     uint64_t flushes;     /* mapped_file_flushes when it last did so */
-    bool has_copies;   /* of counted_code.h; cleared if stable code changes */
-    bool locks_future; /* after mlockall() with MCL_FUTURE */
-    int barriers;      /* registered commands of sys_membarrier() */
+    bool has_copies;      /* of counted_code.h */
+    bool locks_future;    /* after mlockall() with MCL_FUTURE */
+    int barriers;         /* registered commands of sys_membarrier() */
 } Areas;
 
 static inline Areas *
@@ -123,6 +123,12 @@ void areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
 /* Returns true if any page of the range is in @set. */
 bool areas_meet_set(const Areas *areas, AreasSet set, uintptr_t start,
                     size_t size);
+/* Returns true if @address of the current process is in @set. */
+bool areas_has(AreasSet set, uintptr_t address);
+/* Call it when code of the current process may change or vanish. If the process
+ * has copies, it calls areas_on_code_change(). */
+void areas_change_code(uintptr_t start, size_t size);
+extern void (*areas_on_code_change)(uintptr_t start, size_t size);
 /* Returns the number of mapped bytes outside a range. @areas may be NULL. */
 size_t areas_size_outside(const Areas *areas, uintptr_t start, size_t size);
 /* Returns the highest free place for @size bytes, or 0. */

@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
-#include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/code_pages.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/stall.h"
 
@@ -45,16 +45,11 @@ static const uintptr_t stub_pages[] = {0x1fe000, 0x555555000000,
 static void
 store(uintptr_t address, const void *bytes, size_t size)
 {
-    uintptr_t start = address & ~(BASE_PAGE - 1);
-    size_t length = address + size - start;
-
-    if (REAL(mprotect, start, length, PROT_READ | PROT_WRITE) != 0) {
+    if (!code_pages_patch(address, (void *)address, bytes, size)) {
         border_defeat(
             MAILBOX_DEFEAT_LIMIT, 0,
             "the machine refuses more mappings; raise vm.max_map_count");
     }
-    memcpy((void *)address, bytes, size);
-    REAL(mprotect, start, length, PROT_READ | PROT_EXEC);
 }
 
 static void
@@ -70,11 +65,8 @@ store_jump(uintptr_t address, size_t size, uintptr_t target)
 static bool
 has_code(uintptr_t address, const char *bytes, size_t size)
 {
-    char found[8];
-
-    assert(size <= sizeof found);
-    return user_try_copy(found, (void *)address, size) &&
-           memcmp(found, bytes, size) == 0 && code_watch_is_stable(address) &&
+    return code_pages_have(address, bytes, size) &&
+           code_watch_is_stable(address) &&
            code_watch_is_stable(address + size - 1);
 }
 
@@ -145,7 +137,8 @@ map_stubs(uintptr_t from, void (*entry)(void))
         stub[1] = (uint8_t)i;
         memcpy(stub + 7, &distance, sizeof distance);
     }
-    store((uintptr_t)page + AREAS_CALL_SITES * STUB_SIZE, &entry, sizeof entry);
+    memcpy(page + AREAS_CALL_SITES * STUB_SIZE, &entry, sizeof entry);
+    real_need(REAL(mprotect, page, BASE_PAGE, PROT_READ | PROT_EXEC));
     return (uintptr_t)page;
 }
 

@@ -1,31 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The carrier scans an ELF file when it is mapped. Other code is watched: its
- * page is not really executable, and is scanned when a thread jumps to it. Then
- * the page is executable, but no longer writable, until the next store.
+ * page is open, and is scanned when a thread jumps to it. Then the page is
+ * sealed until the next store (code_pages.h).
  *
- * If a scan cannot tell whether a site is code or data, the page stays watched,
- * and threads pass through it in single steps. So data is never changed. */
+ * A page stays barred if a scan cannot tell whether a site is code or data, or
+ * if it changes all the time. Threads then get through it in a copy of the
+ * code, or in single steps. Both see each instruction before it runs. So no
+ * site is missed, and data is never changed. */
 #include "sim/linux/kernel/code_watch.h"
 
 #include <sys/mman.h>
 
-#include "sim/linux/base/real.h"
-#include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/code_pages.h"
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/instruction.h"
+#include "sim/linux/kernel/store_watch.h"
 #include "sim/linux/opcode.h"
 
 #define FETCH_FAULT 0x10 /* in REG_ERR */
 #define PUSHF       0x9c
-/* The watch of a page ends at this cost. A single step costs 1. */
-#define COST_MAX  40000u
-#define SCAN_COST 8u
+#define SCANS_MAX   64u /* of a page, between two ticks of the watchdog */
 
 static MailboxScan *const scan = &BORDER_MAILBOX->scan;
 static bool allows_x87;
+static uint8_t scans[509]; /* by the number of the page */
 static struct {
-    uintptr_t pages[2]; /* in which the thread takes single steps; 0: none */
-    bool active;        /* code_watch_resume() has set the trap flag */
+    uintptr_t pages[2]; /* that are executable for one instruction; 0: none */
+    bool active;        /* code_watch_step() has set the trap flag */
     bool foreign;       /* the trap flag was already set */
     bool pushes_flags;
 } step;
@@ -37,83 +38,55 @@ page_of(uintptr_t address)
 }
 
 static bool
-is_in(AreasSet set, uintptr_t address)
+is_generated(uintptr_t address)
 {
-    return areas_meet_set(areas_current(), set, address, 1);
+    const Mapping *one = mappings_find(&areas_current()->mappings, address);
+
+    assert(one != NULL);
+    return one->inode == NULL || one->shared || (one->protection & PROT_WRITE);
 }
 
-static uint16_t *
-cost_of(uintptr_t address)
-{
-    return &areas_current()
-                ->watch_costs[address / BASE_PAGE %
-                              COUNT_OF(areas_current()->watch_costs)];
-}
-
-/* Gives watched pages their protection. @executes is PROT_EXEC or 0. */
-static void
-reset(uintptr_t start, size_t size, int executes)
-{
-    if (REAL(mprotect, start, size,
-             PROT_READ | executes |
-                 (is_in(AREAS_WRITABLE, start) ? PROT_WRITE : 0)) != 0) {
-        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the machine refuses to change the protection of code");
-    }
-}
-
-/* @byte is behind the prefixes of an instruction, and is writable. */
-static void
-disarm(uint8_t *byte)
-{
-    uint8_t old;
-
-    if (user_try_copy(&old, byte, 1) && opcode_swapped[old] != 0 &&
-        !(old == 0xd9 && allows_x87)) {
-        *byte = opcode_swapped[old];
-    }
-}
-
-/* Disarms the proven sites of a range, which begins at @offset of the scanned
- * bytes. Returns true if it has made the range writable for that. */
+/* The range begins at @offset of the scanned bytes. */
 static bool
 scan_and_disarm(int real, uintptr_t start, size_t size, size_t offset)
 {
-    bool writable = false;
-
     scan->real_process = thread_current->process->space->real_process;
     scan->descriptor = real;
     border_request(MAILBOX_REQUEST_SCAN);
-    for (unsigned i = 0; i < scan->site_count; i++) {
-        size_t at = scan->sites[i].offset - offset;
+    return code_pages_disarm(start, size, offset, scan, allows_x87);
+}
 
-        if (at < size && scan->sites[i].proven) {
-            writable = writable ||
-                       REAL(mprotect, start, size, PROT_READ | PROT_WRITE) == 0;
-            disarm((uint8_t *)start + at);
-        }
-    }
-    return writable;
+static void
+watch(uintptr_t start, size_t size, bool watched)
+{
+    areas_change_set(areas_current(), AREAS_WATCHED, start, size, watched);
+    areas_change_set(areas_current(), AREAS_OPEN, start, size, watched);
+    areas_change_set(areas_current(), AREAS_DOUBTFUL, start, size, false);
 }
 
 void
 code_watch_protect(uintptr_t start, size_t size, int protection)
 {
+    Areas *areas = areas_current();
+    const AreasAttachment *one = areas_attachment(areas, start, start + size);
     bool watched = (protection & PROT_EXEC) != 0;
 
     if (size == 0) {
         return;
     }
-    areas_change_set(areas_current(), AREAS_EXECUTABLE, start, size, watched);
-    if (watched && areas_meet_set(areas_current(), AREAS_SHARED, start, size)) {
+    areas_change_set(areas, AREAS_EXECUTABLE, start, size, watched);
+    if (watched && areas_meet_set(areas, AREAS_SHARED, start, size) &&
+        (one == NULL || store_watch_covers(one))) {
         cpu_model_leak(CPU_MODEL_LEAK_SHARED);
         watched = false;
     }
-    areas_change_set(areas_current(), AREAS_WATCHED, start, size, watched);
-    areas_change_set(areas_current(), AREAS_WRITABLE, start, size,
-                     watched && (protection & PROT_WRITE));
+    watch(start, size, watched);
     if (watched) {
-        reset(start, size, 0);
+        thread_current->process->generates_code |= is_generated(start);
+        code_pages_protect(start, size, 0);
+    }
+    if (one != NULL && one->inode != NULL && (protection & PROT_WRITE)) {
+        code_pages_open(start, size);
     }
 }
 
@@ -121,14 +94,9 @@ void
 code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
                int real, off_t offset)
 {
-    bool scans = real >= 0 && !shared &&
-                 (protection & (PROT_EXEC | PROT_WRITE)) == PROT_EXEC;
-
     areas_change_set(areas_current(), AREAS_SHARED, start, size, shared);
-    if (scans && scan_and_disarm(real, start, size, (size_t)offset)) {
-        reset(start, size, PROT_EXEC);
-    }
-    if (!scans || scan->failed) {
+    if (real < 0 || shared || protection != (PROT_READ | PROT_EXEC) ||
+        !scan_and_disarm(real, start, size, (size_t)offset) || scan->failed) {
         code_watch_protect(start, size, protection);
         return;
     }
@@ -140,7 +108,7 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
 
         if (at < size && !scan->sites[i].proven) {
             code_watch_protect(page_of(start + at), BASE_PAGE, protection);
-        } else if (at < size) {
+        } else if (at < size && !areas_has(AREAS_WATCHED, start + at)) {
             areas_change_set(areas_current(), AREAS_WATCHED,
                              page_of(start + at), BASE_PAGE, true);
         }
@@ -150,12 +118,13 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
 void
 code_watch_discard(uintptr_t start, size_t size)
 {
-    if (!areas_meet_set(areas_current(), AREAS_WATCHED, start, size)) {
+    if (!areas_meet_set(areas_current(), AREAS_EXECUTABLE, start, size)) {
         return;
     }
+    areas_change_code(start, size);
     for (uintptr_t page = start; page < start + size; page += BASE_PAGE) {
-        if (!is_in(AREAS_WRITABLE, page) && is_in(AREAS_WATCHED, page)) {
-            reset(page, BASE_PAGE, 0);
+        if (areas_has(AREAS_WATCHED, page) && !areas_has(AREAS_OPEN, page)) {
+            code_pages_open(page, BASE_PAGE);
         }
     }
 }
@@ -164,17 +133,17 @@ code_watch_discard(uintptr_t start, size_t size)
 unsigned
 code_watch_before_move(uintptr_t start, size_t size)
 {
+    const Mapping *one = mappings_find(&areas_current()->mappings, start);
     unsigned sets = 0;
 
+    if (one != NULL && start + size <= one->end &&
+        (one->shared ||
+         areas_meet_set(areas_current(), AREAS_WATCHED, start, size))) {
+        code_watch_protect(start, size, one->protection);
+    }
     for (AreasSet set = 0; set < AREAS_SETS; set++) {
         sets |= (unsigned)areas_meet_set(areas_current(), set, start, size)
                 << set;
-    }
-    if ((sets >> AREAS_WATCHED & 1) &&
-        REAL(mprotect, start, size,
-             PROT_READ | (is_in(AREAS_WRITABLE, start) ? PROT_WRITE : 0)) ==
-            0) {
-        areas_change_set(areas_current(), AREAS_WATCHED, start, size, true);
     }
     return sets;
 }
@@ -187,76 +156,76 @@ code_watch_after_move(uintptr_t start, size_t size, unsigned sets)
     }
 }
 
-/* Scans a page that a thread enters at @entry. Returns true if all its sites
- * are disarmed. */
+/* Returns true if no other process has mapped the bytes of @shared. */
 static bool
-clear_page(uintptr_t page, uintptr_t entry)
+is_own(const AreasAttachment *shared)
+{
+    const AreasAttachment *view;
+    unsigned count = 0;
+
+    LIST_FOREACH (view, &areas_current()->attachments, link) {
+        count += view->inode == shared->inode;
+    }
+    return shared->inode != NULL && count == shared->inode->mappings;
+}
+
+/* Copies @page into the mailbox. Returns true if it may have a site. */
+static bool
+offer_page(uintptr_t page)
 {
     uint8_t *copy = scan->memory + MAILBOX_SCAN_MARGIN;
-    bool clear = true;
 
     memset(scan->memory, 0, sizeof scan->memory);
-    user_try_copy(scan->memory, (void *)(page - MAILBOX_SCAN_MARGIN),
-                  MAILBOX_SCAN_MARGIN);
-    user_try_copy(copy, (void *)page, BASE_PAGE);
-    user_try_copy(copy + BASE_PAGE, (void *)(page + BASE_PAGE),
-                  MAILBOX_SCAN_MARGIN);
-    scan->generated = is_in(AREAS_WRITABLE, page);
-    for (size_t at = 0; !opcode_is_candidate(copy + at, scan->generated);
-         at++) {
-        if (at == BASE_PAGE - 1) {
-            return true;
-        }
+    if (code_watch_is_code(page - 1)) {
+        user_try_copy(scan->memory, (void *)(page - MAILBOX_SCAN_MARGIN),
+                      MAILBOX_SCAN_MARGIN);
     }
+    user_try_copy(copy, (void *)page, BASE_PAGE + MAILBOX_SCAN_MARGIN);
+    scan->generated = is_generated(page);
+    scan->site_count = 0;
+    return opcode_find(copy, BASE_PAGE, scan->generated) < BASE_PAGE;
+}
+
+/* Scans and seals a page that a thread enters at @entry. */
+static void
+scan_page(uintptr_t page, uintptr_t entry)
+{
+    const AreasAttachment *shared =
+        areas_attachment(areas_current(), page, page + 1);
+    bool doubtful = false;
+
     scan->entry = entry - page + MAILBOX_SCAN_MARGIN;
-    scan_and_disarm(-1, page, BASE_PAGE, MAILBOX_SCAN_MARGIN);
+    if ((shared != NULL && !is_own(shared)) ||
+        (offer_page(page) &&
+         !scan_and_disarm(-1, page, BASE_PAGE, MAILBOX_SCAN_MARGIN))) {
+        uintptr_t start = shared != NULL ? shared->start : page;
+        size_t size = shared != NULL ? shared->end - start : BASE_PAGE;
+
+        cpu_model_leak(CPU_MODEL_LEAK_SHARED);
+        watch(start, size, false);
+        code_pages_protect(start, size, 0);
+        return;
+    }
     for (unsigned i = 0; i < scan->site_count; i++) {
-        clear &= scan->sites[i].proven ||
-                 scan->sites[i].offset - MAILBOX_SCAN_MARGIN >= BASE_PAGE;
+        doubtful |= !scan->sites[i].proven &&
+                    scan->sites[i].offset - MAILBOX_SCAN_MARGIN < BASE_PAGE;
     }
-    return clear;
+    code_pages_seal(page, doubtful);
 }
 
-/* Returns true if the instruction at @address may have a byte in @page. */
-static bool
-touches(uintptr_t address, uintptr_t page)
+bool
+code_watch_seal(uintptr_t address, uintptr_t entry)
 {
-    return page_of(address) == page || page_of(address + 14) == page;
-}
+    uint8_t *count = &scans[address / BASE_PAGE % COUNT_OF(scans)];
 
-/* Ends the single steps in all pages that @address does not need. */
-static void
-leave_pages(uintptr_t address)
-{
-    for (uintptr_t *page = step.pages; page < step.pages + 2; page++) {
-        if (*page != 0 &&
-            (!touches(address, *page) || *cost_of(*page) >= COST_MAX)) {
-            reset(*page, BASE_PAGE, 0);
-            *page = 0;
+    if (areas_has(AREAS_OPEN, address)) {
+        if (*count == SCANS_MAX) {
+            return false;
         }
+        ++*count;
+        scan_page(page_of(address), entry);
     }
-}
-
-/* Lets the instruction at @address run in @page, and store to it if @stores. */
-static void
-enter_page(uintptr_t page, uintptr_t address, bool stores)
-{
-    bool clear = !stores && clear_page(page, address);
-
-    leave_pages(address);
-    if (clear && !is_in(AREAS_WRITABLE, page)) {
-        reset(page, BASE_PAGE, PROT_EXEC);
-    } else if (*cost_of(page) >= COST_MAX) {
-        cpu_model_leak(CPU_MODEL_LEAK_UNWATCHED);
-        reset(page, BASE_PAGE, PROT_EXEC);
-    } else {
-        *cost_of(page) += SCAN_COST;
-        if (!clear ||
-            REAL(mprotect, page, BASE_PAGE, PROT_READ | PROT_EXEC) != 0) {
-            step.pages[page / BASE_PAGE % 2] = page;
-            reset(page, BASE_PAGE, PROT_EXEC);
-        }
-    }
+    return code_watch_is_code(address) && !areas_has(AREAS_SHARED, address);
 }
 
 bool
@@ -266,11 +235,29 @@ code_watch_allow_store(const siginfo_t *info)
 
     if (info->si_signo != SIGSEGV || info->si_code != SEGV_ACCERR ||
         thread_current == NULL || thread_current->process->space == NULL ||
-        !is_in(AREAS_WRITABLE, page)) {
+        (code_pages_protection(page) & PROT_WRITE) == 0 ||
+        !(areas_has(AREAS_WATCHED, page) || areas_has(AREAS_SHARED, page))) {
         return false;
     }
-    reset(page, BASE_PAGE, 0);
+    code_pages_open(page, BASE_PAGE);
     return true;
+}
+
+void
+code_watch_step(const siginfo_t *info, mcontext_t *machine)
+{
+    uintptr_t page = page_of((uintptr_t)info->si_addr);
+    uint8_t bytes[OPCODE_ROOM] = {0};
+
+    step.pages[page / BASE_PAGE % 2] = page;
+    code_pages_protect(page, BASE_PAGE, PROT_EXEC);
+    if (!step.active) {
+        user_try_copy(bytes, (void *)machine->gregs[REG_RIP], sizeof bytes);
+        step.active = true;
+        step.foreign = (machine->gregs[REG_EFL] & TRAP_FLAG) != 0;
+        step.pushes_flags = bytes[opcode_decode(bytes).prefix_size] == PUSHF;
+        machine->gregs[REG_EFL] |= TRAP_FLAG;
+    }
 }
 
 /* Hides the trap flag. Returns true if only the watch has asked for @info. */
@@ -280,8 +267,10 @@ end_step(const siginfo_t *info, greg_t *general)
     bool done = info->si_signo == SIGTRAP && info->si_code == TRAP_TRACE;
 
     step.active = false;
-    if (done) {
-        (*cost_of(step.pages[0] ?: step.pages[1]))++;
+    for (uintptr_t *page = step.pages; page < step.pages + 2; *page++ = 0) {
+        if (*page != 0) {
+            code_pages_protect(*page, BASE_PAGE, 0);
+        }
     }
     if (step.foreign) {
         return false;
@@ -295,73 +284,59 @@ end_step(const siginfo_t *info, greg_t *general)
     return done;
 }
 
-bool
+/* The instruction at @address has a byte in the watched @page. */
+static WatchSignal
+enter_page(uintptr_t page, uintptr_t address)
+{
+    uint8_t bytes[2 * OPCODE_ROOM] = {0};
+
+    user_try_copy(bytes, (void *)address, INSTRUCTION_SIZE_MAX);
+    if (code_watch_will_disarm(address, bytes)) {
+        scan_page(page, address);
+    } else {
+        code_watch_seal(page, address);
+    }
+    return areas_has(AREAS_OPEN, page) || areas_has(AREAS_DOUBTFUL, page)
+               ? WATCH_BARRED
+               : WATCH_GO_ON;
+}
+
+WatchSignal
 code_watch_signal(const siginfo_t *info, mcontext_t *machine)
 {
     uintptr_t address = (uintptr_t)machine->gregs[REG_RIP];
     uintptr_t page = page_of((uintptr_t)info->si_addr);
-    bool stores = (machine->gregs[REG_ERR] & FETCH_FAULT) == 0;
+    bool fetches = (machine->gregs[REG_ERR] & FETCH_FAULT) != 0;
 
-    if (step.active && end_step(info, machine->gregs)) {
-        return true;
+    if (info->si_signo == SIGPROF) {
+        memset(scans, 0, sizeof scans);
+    } else if (!fetches && code_watch_allow_store(info)) {
+        if (page_of(address) == page ||
+            page_of(address + INSTRUCTION_SIZE_MAX - 1) == page) {
+            code_watch_step(info, machine);
+        }
+        return WATCH_GO_ON;
+    } else if (fetches && info->si_signo == SIGSEGV &&
+               info->si_code == SEGV_ACCERR && areas_has(AREAS_WATCHED, page)) {
+        return enter_page(page, address);
     }
-    if (info->si_signo != SIGSEGV || info->si_code != SEGV_ACCERR ||
-        !is_in(stores ? AREAS_WRITABLE : AREAS_WATCHED, page)) {
-        return false;
-    }
-    if (touches(address, page)) {
-        enter_page(page, address, stores);
-    } else {
-        reset(page, BASE_PAGE, 0);
-    }
-    return true;
-}
-
-void
-code_watch_resume(mcontext_t *machine)
-{
-    uintptr_t address = (uintptr_t)machine->gregs[REG_RIP], page;
-    uint8_t bytes[OPCODE_ROOM] = {0};
-    Opcode op;
-
-    leave_pages(address);
-    if ((step.pages[0] | step.pages[1]) == 0) {
-        return;
-    }
-    user_try_copy(bytes, (void *)address, sizeof bytes);
-    op = opcode_decode(bytes);
-    page = page_of(address + op.prefix_size);
-    if (op.kind != OPCODE_OTHER && !op.disarmed &&
-        step.pages[page / BASE_PAGE % 2] == page) {
-        REAL(mprotect, page, BASE_PAGE, PROT_READ | PROT_WRITE);
-        disarm((uint8_t *)address + op.prefix_size);
-        reset(page, BASE_PAGE, PROT_EXEC);
-    }
-    step.active = true;
-    step.foreign = (machine->gregs[REG_EFL] & TRAP_FLAG) != 0;
-    step.pushes_flags = bytes[op.prefix_size] == PUSHF;
-    machine->gregs[REG_EFL] |= TRAP_FLAG;
-}
-
-void
-code_watch_rest(void)
-{
-    assert(!step.active);
-    leave_pages(0);
+    return step.active && end_step(info, machine->gregs) ? WATCH_GO_ON
+                                                         : WATCH_FOREIGN;
 }
 
 bool
 code_watch_is_code(uintptr_t address)
 {
     return address - BASE_KERNEL < MAILBOX_ADDRESS - BASE_KERNEL ||
-           is_in(AREAS_EXECUTABLE, address);
+           areas_has(AREAS_EXECUTABLE, address);
 }
 
 bool
 code_watch_is_stable(uintptr_t address)
 {
-    return code_watch_is_code(address) && !is_in(AREAS_WATCHED, address) &&
-           !is_in(AREAS_SHARED, address);
+    return areas_has(AREAS_EXECUTABLE, address) && !is_generated(address) &&
+           !areas_has(AREAS_OPEN, address) &&
+           !areas_has(AREAS_DOUBTFUL, address);
 }
 
 bool
@@ -369,25 +344,16 @@ code_watch_will_disarm(uintptr_t address, const uint8_t *bytes)
 {
     Opcode op = opcode_decode(bytes);
 
-    return op.kind != OPCODE_OTHER && is_in(AREAS_WATCHED, address) &&
-           !(op.kind == OPCODE_X87 && allows_x87) &&
-           opcode_is_candidate(bytes + op.prefix_size,
-                               is_in(AREAS_WRITABLE, address));
+    address += op.prefix_size;
+    return op.kind != OPCODE_OTHER && !(op.kind == OPCODE_X87 && allows_x87) &&
+           (areas_has(AREAS_OPEN, address) ||
+            areas_has(AREAS_DOUBTFUL, address)) &&
+           opcode_is_candidate(bytes + op.prefix_size, is_generated(address));
 }
 
 void
 code_watch_allow_x87(uintptr_t address)
 {
     allows_x87 = true;
-    code_watch_store(address, 0xd9);
-}
-
-void
-code_watch_store(uintptr_t address, uint8_t byte)
-{
-    areas_current()->has_copies = false;
-    REAL(mprotect, page_of(address), BASE_PAGE, PROT_READ | PROT_WRITE);
-    user_try_copy((void *)address, &byte, 1);
-    reset(page_of(address), BASE_PAGE,
-          is_in(AREAS_WATCHED, address) ? 0 : PROT_EXEC);
+    code_pages_patch(address, &opcode_swapped[0xd9], "\xd9", 1);
 }

@@ -17,21 +17,28 @@ void code_watch_discard(uintptr_t start, size_t size);
 unsigned code_watch_before_move(uintptr_t start, size_t size);
 void code_watch_after_move(uintptr_t start, size_t size, unsigned sets);
 
-/* Sees each real signal of a program first. Returns true if the watch has
- * caused it. One of the next two functions must follow. */
-bool code_watch_signal(const siginfo_t *info, mcontext_t *machine);
-/* The thread goes on at once. */
-void code_watch_resume(mcontext_t *machine);
-/* The thread enters the kernel. */
-void code_watch_rest(void);
+typedef enum WatchSignal {
+    WATCH_FOREIGN, /* the watch has not caused the signal */
+    WATCH_GO_ON,
+    WATCH_BARRED, /* the thread needs a copy of its code, or a single step */
+} WatchSignal;
+
+/* Sees each real signal of a program first. */
+WatchSignal code_watch_signal(const siginfo_t *info, mcontext_t *machine);
+/* After WATCH_BARRED, lets the thread execute one instruction. */
+void code_watch_step(const siginfo_t *info, mcontext_t *machine);
 /* Returns true if the watch has made a store of the kernel fail, which can now
  * be repeated. */
 bool code_watch_allow_store(const siginfo_t *info);
 
 /* Returns true if the program may execute @address. */
 bool code_watch_is_code(uintptr_t address);
-/* Returns true if @address has code that no store can change. */
+/* Returns true if @address has code of a file that no store can change, and is
+ * not barred. */
 bool code_watch_is_stable(uintptr_t address);
+/* Scans the page of @address if need be, for the instruction at @entry. Returns
+ * true if areas_change_code() will announce its next change. */
+bool code_watch_seal(uintptr_t address, uintptr_t entry);
 /* Returns true if a jump to the instruction at @address would disarm it. @bytes
  * has a copy of it, in twice OPCODE_ROOM. */
 bool code_watch_will_disarm(uintptr_t address, const uint8_t *bytes);
@@ -39,7 +46,5 @@ bool code_watch_will_disarm(uintptr_t address, const uint8_t *bytes);
 /* Restores the disarmed byte at @address, and leaves all further instructions
  * of the kind OPCODE_X87 to the real CPU. */
 void code_watch_allow_x87(uintptr_t address);
-/* Changes a byte of private code. */
-void code_watch_store(uintptr_t address, uint8_t byte);
 
 #endif

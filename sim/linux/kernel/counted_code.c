@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Code is copied in blocks, when it is first reached. Each jump, call and
- * return becomes an exit, which subtracts the block's work. An exit with a
- * fixed target in stable code is linked to that block at its first use. Any
- * other exit saves rax, rcx and rdx, puts its target into rax, and finds the
- * block in a hash table. Unless its code is stable, that block first compares a
- * checksum of its original, so programs may change their code.
+ * return becomes an exit, which may subtract the block's work. An exit with a
+ * fixed target is linked to the gate of that block at its first use. Any other
+ * exit saves rax, rcx and rdx, puts its target into rax, and finds the block in
+ * a hash table.
+ *
+ * A gate is a nop. It becomes a breakpoint when the original may change, and
+ * later a nop again or a link to a newer copy. If changes are not announced,
+ * the block compares a checksum of its original each time.
  *
  * No added instruction changes a flag or uses the stack, and calls push the
  * original addresses. */
@@ -19,10 +22,20 @@
 #include "sim/linux/kernel/instruction.h"
 
 #define JUMP_WORK    4u
-#define SLOW_WORK    24u
+#define CALL_WORK    12u /* also of an indirect jump */
+#define SLOW_WORK    64u
+#define FREE_WORK    16u /* a return or a jump forward drops less than this */
+#define LOCK_GRAIN   256
 #define BUCKETS      65536u
-#define BLOCK_LENGTH 16u   /* instructions */
-#define BLOCK_ROOM   4096u /* bytes of its copy, at most */
+#define PAGE_BUCKETS 4096u
+#define BLOCK_LENGTH 32u   /* instructions */
+#define BLOCK_ROOM   8192u /* bytes of its copy, at most */
+#define STALE_MAX    16384u
+#define STALE        BASE_COPIES
+#define IN_RAX       ((uintptr_t)1 << 63) /* no jump has this target */
+#define LINK_SIZE    5u
+#define OPEN_GATE    "\x0f\x1f\x44\0\0"
+#define CLOSED_GATE  "\xcc\0\0\0\0"
 #define EXIT_SAVES   (1u << RAX | 1u << RCX | 1u << RDX)
 
 /* Adds the bytes of the string @text, and then @size bytes of @number. */
@@ -33,26 +46,40 @@ enum { RAX, RCX, RDX, RBP = 5 };
 
 /* Stands before the check of each block. */
 typedef struct Header {
-    uintptr_t original;
-    uint32_t other; /* the offset of the next check in its bucket */
-    uint32_t body;  /* the offset behind its check */
+    uintptr_t original;        /* or STALE */
+    uint32_t size, sum;        /* of the original */
+    uint32_t other, neighbour; /* the next checks in its two buckets */
+    uint32_t gate;
+    bool compares;
 } __attribute__((packed)) Header;
 
 /* The copy of an instruction, a link, or the check at the start of a block. */
 typedef struct Site {
-    uintptr_t original; /* 0: a check */
+    uintptr_t original; /* or IN_RAX, for a check */
     uint32_t offset;    /* in Copies.code */
     unsigned saves;     /* a bit for each register that is in Copies.saved */
 } Site;
+
+/* The arguments of emit_link(). */
+typedef struct Exit {
+    uintptr_t target;
+    unsigned work;
+    uint32_t jump;
+} Exit;
 
 /* Each real process has its own. */
 typedef struct Copies {
     int64_t work_left;
     greg_t saved[8];
-    uint32_t size, site_count;
+    /* By work_left / LOCK_GRAIN, in 16 bits: a locked instruction came
+     * there. */
+    bool locks[1 << 16];
+    _Alignas(4096) uint32_t size;
+    uint32_t site_count, stale_count;
     /* Offsets in `code`, by the low bits of an address. At offset 0 is a
      * breakpoint. If work_left is negative, exits look into `no_blocks`. */
     uint32_t no_blocks[BUCKETS], blocks[BUCKETS];
+    uint32_t pages[PAGE_BUCKETS];
     Site sites[4 << 20];
     _Alignas(4096) uint8_t code[128 << 20];
 } Copies;
@@ -98,13 +125,6 @@ emit_constant(unsigned target_register, uint64_t value)
     EMIT("", value, 8);
 }
 
-static void
-emit_push(uint64_t value)
-{
-    emit_constant(RCX, value);
-    emit("\x51", 1); /* push %rcx */
-}
-
 /* Begins the copy of the instruction at @original. */
 static void
 emit_site(uintptr_t original, unsigned saves)
@@ -119,65 +139,157 @@ static void
 emit_lookup(unsigned work)
 {
     emit_constant(RDX, BASE_COPIES);
-    EMIT("\x48\x8b\x0a"  /* mov (%rdx), %rcx */
-         "\x48\x8d\x89", /* lea -work(%rcx), %rcx */
-         -work, 4);
-    EMIT("\x48\x89\x0a"     /* mov %rcx, (%rdx) */
-         "\x48\x63\x4a\x04" /* movslq 4(%rdx), %rcx */
-         "\x66\x89\xc1"     /* mov %ax, %cx */
-         "\x8b\x8c\x8a",    /* mov blocks(%rdx,%rcx,4), %ecx */
+    if (work == 0) {
+        emit("\x0f\xb7\xc8", 3); /* movzwl %ax, %ecx */
+    } else {
+        EMIT("\x48\x8b\x0a"  /* mov (%rdx), %rcx */
+             "\x48\x8d\x89", /* lea -work(%rcx), %rcx */
+             -work, 4);
+        EMIT("\x48\x89\x0a"  /* mov %rcx, (%rdx) */
+             "\x48\x0f\xc9"  /* bswap %rcx */
+             "\x48\x63\xc9"  /* movslq %ecx, %rcx */
+             "\x66\x89\xc1", /* mov %ax, %cx */
+             0, 0);
+    }
+    EMIT("\x8b\x8c\x8a", /* mov blocks(%rdx,%rcx,4), %ecx */
          offsetof(Copies, blocks), 4);
     EMIT("\x48\x8d\x8c\x0a", /* lea code(%rdx,%rcx), %rcx */
          offsetof(Copies, code), 4);
     emit("\xff\xe1", 2); /* jmp *%rcx */
 }
 
-/* Adds an exit to the stable code at @target. */
-static void
-emit_link(uintptr_t target, unsigned work)
+static Header *
+header_of(uint32_t check)
 {
-    emit_site(target, 1u << RCX);
-    emit("\x48\x8b\x0d", 3); /* mov work_left, %rcx */
-    emit_relative(&copies->work_left);
-    EMIT("\x48\x8d\x89", -work, 4); /* lea -work(%rcx), %rcx */
-    emit("\x48\x89\x0d", 3);        /* mov %rcx, work_left */
-    emit_relative(&copies->work_left);
-    emit("\x48\x0f\xc9"      /* bswap %rcx */
-         "\x67\xe3\x01\xcc", /* jecxz over; int3 */
-         7);
-    emit_moves(1u << RCX, true);
-    EMIT("\xcc", 0, 4); /* becomes a jump */
+    return (Header *)&copies->code[check] - 1;
 }
 
-/* Adds the start of the block from @start to @end. If rax or the checksum
- * differ, it jumps to the next block in its bucket. */
+/* Returns the newest copy of the block at @address, or NULL. */
+static Header *
+find_block(uintptr_t address)
+{
+    uint32_t at = copies->blocks[address % BUCKETS];
+
+    while (at != 0 && header_of(at)->original != address) {
+        at = header_of(at)->other;
+    }
+    return at != 0 ? header_of(at) : NULL;
+}
+
+/* Lets the four bytes before the offset @end refer to the offset @target. */
 static void
-emit_check(uintptr_t start, uintptr_t end)
+aim(uint32_t end, uint32_t target)
+{
+    __builtin_memcpy(&copies->code[end - 4], &(uint32_t){target - end}, 4);
+}
+
+/* At the offset @at is a breakpoint, and then the end of a conditional jump to
+ * it, or 0. Both get a direct way to @block. */
+static void
+link_to(uint32_t at, const Header *block)
+{
+    uint32_t jump;
+
+    assert(copies->code[at] == 0xcc);
+    __builtin_memcpy(&jump, &copies->code[at + 1], sizeof jump);
+    if (jump != 0) {
+        aim(jump, block->gate);
+    }
+    copies->code[at] = 0xe9;
+    aim(at + LINK_SIZE, block->gate);
+}
+
+/* Adds an exit to @target. @jump is the end of a conditional jump that is to
+ * come here, or 0. */
+static void
+emit_link(uintptr_t target, unsigned work, uint32_t jump)
+{
+    const Header *block = find_block(target);
+
+    if (jump != 0) {
+        aim(jump, copies->size);
+    }
+    if (work > 0) {
+        emit_site(target, 1u << RCX);
+        emit("\x48\x8b\x0d", 3); /* mov work_left, %rcx */
+        emit_relative(&copies->work_left);
+        EMIT("\x48\x8d\x89", -work, 4); /* lea -work(%rcx), %rcx */
+        emit("\x48\x89\x0d", 3);        /* mov %rcx, work_left */
+        emit_relative(&copies->work_left);
+        emit("\x48\x0f\xc9"      /* bswap %rcx */
+             "\x67\xe3\x01\xcc", /* jecxz over; int3 */
+             7);
+        emit_moves(1u << RCX, true);
+    }
+    emit_site(target, 0);
+    EMIT("\xcc", work > 0 ? 0 : jump, 4);
+    if (block != NULL) {
+        link_to(copies->size - LINK_SIZE, block);
+    }
+}
+
+/* Returns a checksum of the aligned words that have the original of @block. */
+static uint32_t
+sum_of(const Header *block)
+{
+    uint64_t words[2 * BLOCK_LENGTH + 2], sum = 0;
+    size_t count = (block->original % 8 + block->size + 7) / 8;
+
+    assert(count <= COUNT_OF(words));
+    if (!user_try_copy(words, (void *)(block->original / 8 * 8), 8 * count)) {
+        return ~block->sum;
+    }
+    for (size_t i = 0; i < count; i++) {
+        __asm__("crc32q %1, %0" : "+r"(sum) : "m"(words[i]));
+    }
+    return (uint32_t)sum;
+}
+
+static void
+emit_comparison(const Header *block)
+{
+    uintptr_t start = block->original;
+
+    emit_site(start, 1u << RAX | 1u << RCX);
+    emit_constant(RAX, start);
+    EMIT("\xb9", 0, 4); /* mov $0, %ecx */
+    for (uintptr_t at = start / 8 * 8; at < start + block->size; at += 8) {
+        EMIT("\xf2\x48\x0f\x38\xf1\x88", at - start,
+             4); /* crc32q n(%rax), %rcx */
+    }
+    EMIT("\x8d\x89", -block->sum, 4); /* lea -sum(%rcx), %ecx */
+    emit("\xe3\x01\xcc", 3);          /* jrcxz over; int3 */
+    emit_moves(1u << RAX | 1u << RCX, true);
+}
+
+/* Adds the start of the block from @start to @end. Its check jumps to the next
+ * block in the bucket if rax differs. */
+static Header *
+emit_start(uintptr_t start, uintptr_t end, bool compares)
 {
     Header *header = (Header *)&copies->code[copies->size];
     uint32_t *bucket = &copies->blocks[start % BUCKETS];
-    uint64_t sum = 0;
+    uint32_t *page = &copies->pages[start / BASE_PAGE % PAGE_BUCKETS];
 
-    emit(&(Header){start, *bucket, 0}, sizeof *header);
-    *bucket = copies->size;
-    emit_site(0, 0);
-    if (code_watch_is_stable(start)) {
-        emit_constant(RCX, -start);
-    } else {
-        EMIT("\xb9", 0, 4); /* mov $0, %ecx */
-        for (uintptr_t at = start & ~(uintptr_t)7; at < end; at += 8) {
-            __asm__("crc32q %1, %0" : "+r"(sum) : "m"(*(const uint64_t *)at));
-            EMIT("\xf2\x48\x0f\x38\xf1\x88", at - start, 4); /* of n(%rax) */
-        }
-        emit_constant(RDX, -(sum + start));
-        emit("\x48\x8d\x0c\x0a", 4); /* lea (%rdx,%rcx), %rcx */
-    }
+    emit(&(Header){start, (uint32_t)(end - start), 0, *bucket, *page, 0,
+                   compares},
+         sizeof *header);
+    *bucket = *page = copies->size;
+    emit_site(IN_RAX, 0);
+    emit_constant(RCX, -start);
     emit("\x48\x8d\x0c\x08" /* lea (%rax,%rcx), %rcx */
          "\xe3\x05\xe9",    /* jrcxz over; jmp other */
          7);
     emit_relative(&copies->code[header->other]);
     emit_moves(EXIT_SAVES, true);
-    header->body = copies->size;
+    header->sum = sum_of(header);
+    header->gate = copies->size;
+    emit_site(start, 0);
+    emit(OPEN_GATE, LINK_SIZE);
+    if (compares) {
+        emit_comparison(header);
+    }
+    return header;
 }
 
 static bool
@@ -216,56 +328,77 @@ emit_operand(const Instruction *one, uintptr_t next)
     emit(one->bytes + one->modrm_at + 1, one->size - one->modrm_at - 1);
 }
 
+/* Returns what the jump @one at @address subtracts after @work. Each loop has a
+ * jump that is indirect or leads back. The work of the vDSO would depend on the
+ * kernel's compiler. */
+static unsigned
+exit_work(const Instruction *one, uintptr_t address, unsigned work)
+{
+    bool may_loop = one->code == 0xff || one->immediate < 0;
+
+    if (address >= BASE_KERNEL || (!may_loop && work < FREE_WORK)) {
+        return 0;
+    }
+    return work + (one->code == 0xff || is_call(one) ? CALL_WORK : JUMP_WORK);
+}
+
 static void
 copy_jump(const Instruction *one, uintptr_t address, unsigned work)
 {
     uintptr_t next = address + one->size;
-    uintptr_t target = next + (uintptr_t)one->immediate;
+    bool is_fixed = one->code != 0xff && (one->code | 1) != 0xc3;
+    uint32_t push = 0;
 
-    /* The work of the vDSO would depend on the kernel's compiler. */
-    work = address < BASE_KERNEL ? work : 0;
-    if (one->code != 0xff && (one->code | 1) != 0xc3 &&
-        code_watch_is_stable(target)) {
-        if (is_call(one)) {
-            emit_site(address, 1u << RCX);
-            emit_push(next);
-            emit_moves(1u << RCX, true);
-        }
-        emit_link(target, work);
-        return;
-    }
-    emit_site(address, EXIT_SAVES);
+    emit_site(address, is_fixed ? 0 : EXIT_SAVES);
     if (one->code == 0xff) {
         emit_operand(one, next);
     } else if (one->code == 0xc3) {
         emit("\x58", 1); /* pop %rax */
     } else if (one->code == 0xc2) {
         EMIT("\x58\x48\x8d\xa4\x24", one->immediate, 4); /* lea n(%rsp), %rsp */
-    } else {
-        emit_constant(RAX, target);
     }
     if (is_call(one)) {
-        emit_push(next);
+        EMIT("\xff\x35", 0, 4); /* push n(%rip) */
+        push = copies->size;
     }
-    emit_lookup(work);
+    if (is_fixed) {
+        emit_link(next + (uintptr_t)one->immediate,
+                  exit_work(one, address, work), 0);
+    } else {
+        emit_lookup(exit_work(one, address, work));
+    }
+    if (push != 0) {
+        EMIT("", 0, -copies->size % 8); /* a program may check for alignment */
+        aim(push, copies->size);
+        EMIT("", next, 8);
+    }
 }
 
-/* The opposite condition skips the exit. loop and jrcxz have no opposite. */
-static void
-copy_conditional(const Instruction *one, uintptr_t address, unsigned work)
+/* A loop most likely jumps back, so that exit comes at once, and the opposite
+ * condition skips it. loop and jrcxz have no opposite. Any other exit goes into
+ * @later, and then the result is true. */
+static bool
+copy_conditional(const Instruction *one, uintptr_t address, unsigned work,
+                 Exit *later)
 {
     uint32_t exit;
 
     if (one->code >> 4 == 0xe) {
         emit(one->bytes, one->size - 1);
         EMIT("\x02\xeb", 0, 1);
-    } else {
+    } else if (one->immediate < 0) {
         EMIT("", 0x71 ^ (one->code & 15), 2);
+    } else {
+        EMIT("\x0f", 0x80 | (one->code & 15), 5);
+        *later = (Exit){address + one->size + (uintptr_t)one->immediate,
+                        exit_work(one, address, work), copies->size};
+        return true;
     }
     exit = copies->size;
     copy_jump(one, address, work);
     assert(copies->size - exit <= INT8_MAX);
     copies->code[exit - 1] = (uint8_t)(copies->size - exit);
+    return false;
 }
 
 /* A register that the instruction does not use takes the place of rip. */
@@ -289,13 +422,24 @@ copy_relative(Instruction *one, uintptr_t address)
     emit_moves(1u << base, true);
 }
 
+/* Returns the work of @one. Adds a note to Copies.locks if it is slow. */
 static unsigned
-work_of(const Instruction *one)
+weigh(const Instruction *one, uintptr_t address)
 {
     bool pauses = one->code == 0x90 && one->bytes[0] == 0xf3;
     bool exchanges = (one->code | 1) == 0x87 && one->in_memory;
 
-    return one->locked || pauses || exchanges ? SLOW_WORK : 1;
+    if (!one->locked && !pauses && !exchanges) {
+        return 1;
+    }
+    emit_site(address, 1u << RCX | 1u << RDX);
+    emit_constant(RDX, BASE_COPIES);
+    EMIT("\x0f\xb6\x4a\x01" /* movzbl 1(%rdx), %ecx */
+         "\x8a\x6a\x02"     /* mov 2(%rdx), %ch */
+         "\xc6\x84\x0a",    /* movb $1, locks(%rdx,%rcx) */
+         offsetof(Copies, locks) | (uint64_t)1 << 32, 5);
+    emit_moves(1u << RCX | 1u << RDX, true);
+    return SLOW_WORK;
 }
 
 /* Decodes the instruction at @address. If it cannot be fetched, it is special
@@ -321,36 +465,32 @@ fetch(Instruction *one, uintptr_t address)
     }
 }
 
-/* Copies the block at @address. Returns false if there is no code. */
-static bool
-copy_block(uintptr_t address)
+bool
+counted_code_can_copy(uintptr_t address)
 {
-    Instruction block[BLOCK_LENGTH], *last = block;
-    uintptr_t end = address;
-    unsigned work = 0;
+    Instruction one;
 
-    for (;; last++) {
-        fetch(last, end);
-        end += last->size;
-        if (last->special || always_jumps(last) ||
-            last == &block[BLOCK_LENGTH - 1] || (end ^ address) >= BASE_PAGE) {
-            break;
-        }
-    }
-    if (end == address || !code_watch_is_code(address)) {
-        return false;
-    }
-    emit_check(address, end);
-    for (Instruction *one = block; one <= last; address += one++->size) {
-        work += work_of(one);
+    fetch(&one, address);
+    return !one.special && code_watch_is_code(address);
+}
+
+static void
+copy_instructions(Instruction *one, const Instruction *last, uintptr_t address)
+{
+    Exit exits[BLOCK_LENGTH];
+    unsigned work = 0, exit_count = 0;
+
+    for (; one <= last; address += one++->size) {
+        work += weigh(one, address);
         if (one->special) {
             /* Jump to the original. A program may check for alignment. */
             EMIT("", 0x9090909090909090, (2 - copies->size) % 8);
             EMIT("\xff\x25\0\0\0\0", address, 8);
         } else if (always_jumps(one)) {
-            copy_jump(one, address, work + JUMP_WORK);
+            copy_jump(one, address, work);
         } else if (is_conditional(one)) {
-            copy_conditional(one, address, work + JUMP_WORK);
+            exit_count +=
+                copy_conditional(one, address, work, &exits[exit_count]);
         } else if (one->relative) {
             copy_relative(one, address);
         } else {
@@ -359,57 +499,151 @@ copy_block(uintptr_t address)
         }
     }
     if (!last->special && !always_jumps(last)) {
-        copy_jump(&(Instruction){.code = 0xe9}, end, work);
+        emit_link(address, address < BASE_KERNEL ? work : 0, 0);
     }
-    return true;
+    for (const Exit *exit = exits; exit < exits + exit_count; exit++) {
+        emit_link(exit->target, exit->work, exit->jump);
+    }
+}
+
+/* A change of code shows only at a gate. Intel asks programs to jump after
+ * one, so only its plainest form needs to end a block. */
+static bool
+may_change_next(const Instruction *one)
+{
+    return one->relative && one->code != 0x8d /* lea */ &&
+           (uint32_t)one->displacement < BLOCK_LENGTH * INSTRUCTION_SIZE_MAX;
+}
+
+/* Copies the block at @address. Returns NULL if there is no code. */
+static Header *
+copy_block(uintptr_t address)
+{
+    Instruction block[BLOCK_LENGTH], *last = block;
+    bool sealed = code_watch_seal(address, address);
+    uintptr_t end = address;
+    Header *header;
+
+    for (;; last++) {
+        fetch(last, end);
+        end += last->size;
+        if (last->special || always_jumps(last) || may_change_next(last) ||
+            last == &block[BLOCK_LENGTH - 1] || (end ^ address) >= BASE_PAGE) {
+            break;
+        }
+    }
+    if (end == address || !code_watch_is_code(address)) {
+        return NULL;
+    }
+    header = emit_start(address, end,
+                        !sealed || !code_watch_seal(end - 1, end - last->size));
+    copy_instructions(block, last, address);
+    return header;
 }
 
 static void
-forget_blocks(void)
+close_gate(const Header *block)
 {
-    if (REAL(mmap, copies, sizeof *copies, PROT_READ | PROT_WRITE | PROT_EXEC,
+    __builtin_memcpy(&copies->code[block->gate], CLOSED_GATE, LINK_SIZE);
+}
+
+/* A block may reach a little into the next page. */
+static void
+close_gates(uintptr_t start, size_t size)
+{
+    for (size_t i = 0; i < MIN(size / BASE_PAGE + 3, PAGE_BUCKETS); i++) {
+        uint32_t at = copies->pages[(start / BASE_PAGE - 1 + i) % PAGE_BUCKETS];
+
+        for (; at != 0; at = header_of(at)->neighbour) {
+            const Header *block = header_of(at);
+
+            if (block->original < start + size &&
+                start < block->original + block->size) {
+                close_gate(block);
+            }
+        }
+    }
+}
+
+/* Returns true if @block still equals its original, and will notice a
+ * change. */
+static bool
+is_current(const Header *block)
+{
+    uintptr_t start = block->original, last = start + block->size - 1;
+
+    if (!block->compares && copies->code[block->gate] != 0xcc) {
+        return true;
+    }
+    return (block->compares ? code_watch_is_code(start)
+                            : code_watch_seal(start, start) &&
+                                  code_watch_seal(last, start)) &&
+           sum_of(block) == block->sum;
+}
+
+/* Returns a copy of the block at @address that is open, or NULL. */
+static Header *
+open_block(uintptr_t address)
+{
+    Header *block = find_block(address);
+
+    if (block != NULL && is_current(block)) {
+        __builtin_memcpy(&copies->code[block->gate], OPEN_GATE, LINK_SIZE);
+        return block;
+    }
+    if (block != NULL) {
+        close_gate(block);
+        block->original = STALE;
+        copies->stale_count++;
+    }
+    return copy_block(address);
+}
+
+/* Keeps the first @kept bytes of Copies. */
+static void
+forget_blocks(size_t kept)
+{
+    if (REAL(mmap, BASE_COPIES + kept, sizeof *copies - kept,
+             PROT_READ | PROT_WRITE | PROT_EXEC,
              MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1,
              0) < 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the machine refuses memory for a copy of its code");
     }
-    emit_site(0, 0);
+    emit_site(IN_RAX, 0);
     emit("\xcc", 1);
-}
-
-/* Returns the offset of the copy of the stable code at @address, or 0. */
-static uint32_t
-find_body(uintptr_t address)
-{
-    const Header *header;
-
-    for (uint32_t at = copies->blocks[address % BUCKETS]; at != 0;
-         at = header->other) {
-        header = (const Header *)&copies->code[at] - 1;
-        if (header->original == address) {
-            return header->body;
-        }
-    }
-    return 0;
 }
 
 void
 counted_code_enter(greg_t *general, int32_t work)
 {
-    Areas *areas = areas_current();
-
-    assert(work >= 0 && !counted_code_runs(general));
-    if (!areas->has_copies) {
-        areas->has_copies = true;
-        forget_blocks();
+    assert(work > 0 && work <= COUNTED_CODE_WORK_MAX &&
+           !counted_code_runs(general));
+    if (!areas_current()->has_copies) {
+        areas_current()->has_copies = true;
+        areas_on_code_change = close_gates;
+        forget_blocks(0);
     }
     copies->work_left = work;
+    memset(copies->locks, 0, (size_t)work / LOCK_GRAIN);
     for (unsigned i = RAX; i <= RDX; i++) {
         copies->saved[i] = general[instruction_register(i)];
     }
     general[REG_RAX] = general[REG_RIP];
     general[REG_RIP] =
         (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
+}
+
+bool
+counted_code_had_gap(int32_t work, int32_t gap)
+{
+    int32_t row = 0;
+
+    assert(copies->work_left < 0);
+    for (int32_t i = 0; i < work / LOCK_GRAIN && row < gap; i++) {
+        row = copies->locks[i] ? 0 : row + LOCK_GRAIN;
+    }
+    return row >= gap;
 }
 
 int32_t
@@ -441,34 +675,29 @@ site_at(uintptr_t address)
     return copies->sites[low];
 }
 
-/* Lets a thread that has stopped in an exit go on. @link is the place for a
- * jump to the next block, or NULL. If there is no code, the thread faults at
+/* Lets a thread that has stopped at a breakpoint go on. @link is the offset of
+ * one that may become a jump, or 0. If there is no code, the thread faults at
  * the original address. */
 static void
-go_on(greg_t *general, uint8_t *link, bool faulted)
+go_on(greg_t *general, uint32_t link)
 {
-    uintptr_t target = (uintptr_t)general[REG_RIP];
-    int32_t work = counted_code_work_left();
+    const Header *block;
 
-    /* A check faults if it reads behind the code of another block. */
-    if (faulted || copies->size + BLOCK_ROOM > sizeof copies->code ||
-        copies->site_count + 2 * BLOCK_LENGTH > COUNT_OF(copies->sites)) {
-        forget_blocks();
-        link = NULL;
+    if (copies->size + BLOCK_ROOM > sizeof copies->code ||
+        copies->site_count + 8 * BLOCK_LENGTH > COUNT_OF(copies->sites) ||
+        copies->stale_count == STALE_MAX) {
+        forget_blocks(offsetof(Copies, size));
+        link = 0;
     }
-    if (!(code_watch_is_stable(target) && find_body(target) != 0) &&
-        !copy_block(target)) {
+    block = open_block((uintptr_t)general[REG_RIP]);
+    if (block == NULL) {
         return;
     }
-    if (link != NULL) {
-        int32_t distance =
-            (int32_t)(&copies->code[find_body(target)] - link - 5);
-
-        assert(*link == 0xcc && copies->work_left >= 0);
-        *link = 0xe9;
-        memcpy(link + 1, &distance, sizeof distance);
+    if (link != 0 && link != block->gate) {
+        link_to(link, block);
     }
-    counted_code_enter(general, work);
+    copies->work_left = counted_code_work_left();
+    general[REG_RIP] = (greg_t)&copies->code[block->gate];
 }
 
 CountedSignal
@@ -476,11 +705,9 @@ counted_code_signal(siginfo_t *info, greg_t *general)
 {
     uint8_t *place = (uint8_t *)general[REG_RIP];
     Site site = site_at((uintptr_t)place);
-    bool checks = site.original == 0,
-         stops = info->si_signo == SIGTRAP && info->si_code == SI_KERNEL;
 
     assert(counted_code_runs(general));
-    if (checks) {
+    if (site.original == IN_RAX) {
         site = (Site){(uintptr_t)general[REG_RAX], 0, EXIT_SAVES};
     }
     for (unsigned i = 0; i < COUNT_OF(copies->saved); i++) {
@@ -492,12 +719,12 @@ counted_code_signal(siginfo_t *info, greg_t *general)
     if (info->si_addr == place) {
         info->si_addr = (void *)site.original;
     }
-    if (info->si_signo == SIGPROF || !(checks || stops)) {
+    if (info->si_signo != SIGTRAP || info->si_code != SI_KERNEL) {
         return COUNTED_FOREIGN;
     }
     if (copies->work_left < 0 && site.original < BASE_KERNEL) {
         return COUNTED_DONE;
     }
-    go_on(general, checks ? NULL : place - 1, !stops);
+    go_on(general, site.saves == 0 ? site.offset : 0);
     return COUNTED_GO_ON;
 }

@@ -31,7 +31,8 @@ static struct Leaf {
               bit_SSE3 | bit_PCLMUL | bit_SSSE3 | bit_FMA | bit_CMPXCHG16B |
               bit_SSE4_1 | bit_SSE4_2 | bit_MOVBE | bit_POPCNT | bit_AES |
               bit_XSAVE | bit_OSXSAVE | bit_AVX | bit_F16C, CPU_MODEL_BASICS}, true},
-    {2, ALL, {0xff01, 0, 0, 0}, false}, /* the caches are in leaf 4 */
+    /* The caches of leaf 4. Without them, glibc asks five times as often. */
+    {2, ALL, {0x21302c01, 0x47, 0, 0}, false},
     {4, 0, CACHE(1, 1, 32), false},
     {4, 1, CACHE(1, 2, 32), false},
     {4, 2, CACHE(2, 3, 256), false},
@@ -77,7 +78,6 @@ cpu_model_leak(CpuModelLeak leak)
         [CPU_MODEL_LEAK_AVX512] = "uses AVX-512",
         [CPU_MODEL_LEAK_X87] = "uses transcendental functions of the x87",
         [CPU_MODEL_LEAK_SHARED] = "has code in shared memory",
-        [CPU_MODEL_LEAK_UNWATCHED] = "has code that is too costly to watch",
     };
     static bool stated[COUNT_OF(reasons)];
     const char *program = thread_current->process->program;

@@ -21,7 +21,6 @@ typedef enum CpuModelLeak {
     CPU_MODEL_LEAK_AVX512,
     CPU_MODEL_LEAK_X87,
     CPU_MODEL_LEAK_SHARED,
-    CPU_MODEL_LEAK_UNWATCHED,
 } CpuModelLeak;
 
 /* Makes rdtsc fault from now on. */

@@ -318,6 +318,7 @@ forget_old_program(Process *process)
     life_clear_handlers(process);
     self->id = process->id;
     process->has_executed = true;
+    process->generates_code = false;
     process->exit_signal = SIGCHLD;
     self->clear_id = NULL;
     self->signal_stack = (stack_t){.ss_flags = SS_DISABLE};

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_linux_SOURCES += %D%/areas.c %D%/areas.h
+seedbed_linux_SOURCES += %D%/burst.c %D%/burst.h
 seedbed_linux_SOURCES += %D%/call_filter.c %D%/call_filter.h
 seedbed_linux_SOURCES += %D%/call_site.c %D%/call_site.h
+seedbed_linux_SOURCES += %D%/code_pages.c %D%/code_pages.h
 seedbed_linux_SOURCES += %D%/code_watch.c %D%/code_watch.h
 seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h
 seedbed_linux_SOURCES += %D%/counted_code.c %D%/counted_code.h

@@ -28,16 +28,40 @@ drop(Mappings *all, size_t first, size_t end)
     }
 }
 
+/* Returns the index of the first mapping that ends behind @address. */
+static size_t
+search(const Mappings *all, uintptr_t address)
+{
+    size_t low = 0;
+
+    for (size_t high = all->count; low < high;) {
+        size_t middle = (low + high) / 2;
+
+        if (all->items[middle].end > address) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+const Mapping *
+mappings_find(const Mappings *all, uintptr_t address)
+{
+    size_t at = search(all, address);
+
+    return at < all->count && all->items[at].start <= address ? &all->items[at]
+                                                              : NULL;
+}
+
 /* Divides the mapping that reaches across @address. Returns the index of the
  * first one from @address on. */
 static size_t
 cut(Mappings *all, uintptr_t address)
 {
-    size_t at = 0;
+    size_t at = search(all, address);
 
-    while (at < all->count && all->items[at].end <= address) {
-        at++;
-    }
     if (at < all->count && all->items[at].start < address) {
         insert(all, at, all->items[at]);
         all->items[at++].end = address;

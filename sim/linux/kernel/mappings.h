@@ -20,6 +20,8 @@ typedef struct Mappings {
     size_t count;
 } Mappings;
 
+/* Returns the mapping that has @address, or NULL. */
+const Mapping *mappings_find(const Mappings *all, uintptr_t address);
 /* Adds @mapping, in place of all that it overlaps. */
 void mappings_add(Mappings *all, Mapping mapping);
 void mappings_remove(Mappings *all, uintptr_t start, uintptr_t end);

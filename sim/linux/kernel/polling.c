@@ -8,13 +8,12 @@
 #include <sys/syscall.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/kernel/burst.h"
 #include "sim/linux/kernel/inspect.h"
-#include "sim/linux/kernel/yield_point.h"
 
-#define ATTEMPT           64u
-#define READINGS_PER_CALL 32u
-#define FREE_ATTEMPTS     2048u
-#define STUCK_ATTEMPTS    (FREE_ATTEMPTS + 1000u) /* a second later */
+#define ATTEMPT        64u
+#define FREE_ATTEMPTS  2048u
+#define STUCK_ATTEMPTS (FREE_ATTEMPTS + 1000u) /* a second later */
 
 static void
 charge(unsigned weight)
@@ -105,12 +104,14 @@ polling_after_call(long number, unsigned readings)
     unsigned weight = weight_of(number, self->registers->general[REG_RAX]);
 
     if (weight == 0) {
-        yield_point_end_burst();
+        burst_end();
+        self->moved_data = true;
+        self->helps = false;
     }
     if (weight == 0 || self->woken != 0) {
         self->polled = 0;
     } else {
-        charge(weight + readings / READINGS_PER_CALL);
+        charge(weight + readings / POLLING_READINGS);
     }
 }
 

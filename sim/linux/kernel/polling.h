@@ -6,6 +6,9 @@
 
 #include "sim/linux/base/thread.h"
 
+/* So many readings of a clock count as one call. */
+#define POLLING_READINGS 32u
+
 /* Call them around each system call of the current thread. It has read the
  * clock @readings times since its previous call. */
 void polling_before_call(long number);

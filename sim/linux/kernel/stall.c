@@ -11,10 +11,8 @@
 
 #include <sys/mman.h>
 
-#include "sim/linux/kernel/areas.h"
-#include "sim/linux/kernel/code_watch.h"
+#include "sim/linux/kernel/code_pages.h"
 
-#define BREAKPOINT 0xcc
 #define PHASE_TIME (200 * SIM_MS)
 /* A program that checks or copies its code does so soon after mapping it. */
 #define SETTLING_TIME (100 * SIM_MS)
@@ -142,21 +140,11 @@ ask(void)
     border_request(MAILBOX_REQUEST_ENTRIES);
 }
 
-static bool
-has_code(uintptr_t address, const void *bytes, size_t size)
-{
-    uint8_t found[sizeof entries->entries[0].code];
-
-    return user_try_copy(found, (void *)address, size) &&
-           memcmp(found, bytes, size) == 0;
-}
-
 static void
 lift(AreasStall *site)
 {
-    if (site->address != 0 &&
-        has_code(site->address, &(uint8_t){BREAKPOINT}, 1)) {
-        code_watch_store(site->address, site->byte);
+    if (site->address != 0) {
+        code_pages_patch(site->address, CODE_PAGES_BREAKPOINT, &site->byte, 1);
     }
     site->address = 0;
 }
@@ -207,11 +195,13 @@ stall_depart(void)
         const MailboxEntry *one = &entries->entries[i];
 
         /* The code differs if the program or the kernel has changed it. */
-        if (one->rank <= best && one->code[0] != BREAKPOINT &&
-            has_code(one->address, one->code, sizeof one->code)) {
+        if (one->rank <= best &&
+            !code_pages_have(one->address, CODE_PAGES_BREAKPOINT, 1) &&
+            code_pages_have(one->address, one->code, sizeof one->code) &&
+            code_pages_patch(one->address, one->code, CODE_PAGES_BREAKPOINT,
+                             1)) {
             areas->stalls[areas->stall_count++] =
                 (AreasStall){one->address, one->rank, one->code[0]};
-            code_watch_store(one->address, BREAKPOINT);
         }
     }
 }

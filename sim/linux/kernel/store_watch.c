@@ -14,12 +14,17 @@
 /* A fault also unprotects dirty neighbours, up to this distance. */
 #define NEIGHBOURS (64 * BASE_PAGE)
 
+bool
+store_watch_covers(const AreasAttachment *one)
+{
+    return one->inode != NULL &&
+           one->inode->volume->operations->written != NULL;
+}
+
 static bool
 is_watched(const AreasAttachment *one)
 {
-    return one->inode != NULL &&
-           one->inode->volume->operations->written != NULL &&
-           (one->protection & PROT_WRITE);
+    return store_watch_covers(one) && (one->protection & PROT_WRITE);
 }
 
 static void

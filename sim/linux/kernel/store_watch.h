@@ -8,6 +8,8 @@
 
 #include "sim/linux/kernel/areas.h"
 
+/* Returns true if @one shows a file of the disk. */
+bool store_watch_covers(const AreasAttachment *one);
 /* If @attachment can write to a file of the disk, makes its stores fault. */
 void store_watch_protect(AreasAttachment *attachment);
 /* Protects the pages of the current process again if some have become clean. */

@@ -248,11 +248,11 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
                                (uint64_t)offset,
                                !shared && file == NULL &&
                                    is_heap(size, protection, flags)});
+        if (shared) {
+            attach(start, size, protection, file ?: &anonymous->file,
+                   (uint64_t)offset);
+        }
         code_watch_map(start, size, protection, shared, real, offset);
-    }
-    if (result >= 0 && shared) {
-        attach(start, size, protection, file ?: &anonymous->file,
-               (uint64_t)offset);
     }
     if (result >= 0 &&
         ((flags & MAP_LOCKED) || areas_current()->locks_future) &&
@@ -365,9 +365,9 @@ sys_mprotect(char *address, size_t size, int protection)
     call_site_avoid(start, size);
     result = REAL(mprotect, address, size, protection);
     if (result == 0) {
-        code_watch_protect(start, size, protection);
         mappings_protect(&areas_current()->mappings, start, start + size,
                          protection);
+        code_watch_protect(start, size, protection);
     }
     areas_split(areas_current(), start, start + size);
     for (EACH_ATTACHMENT(start, start + size)) {

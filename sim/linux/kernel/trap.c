@@ -14,6 +14,7 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/volume.h"
+#include "sim/linux/kernel/burst.h"
 #include "sim/linux/kernel/call_filter.h"
 #include "sim/linux/kernel/call_site.h"
 #include "sim/linux/kernel/code_watch.h"
@@ -135,7 +136,7 @@ run(const Call *call, const long *a)
 /* Returns false if a filter or fault has answered. Then EINTR repeats
  * nothing. */
 static bool
-answer(long number)
+answer(long number, unsigned readings)
 {
     static const Call unknown = {.name = "unknown_call", .error = ENOSYS};
     const Call *call =
@@ -149,7 +150,6 @@ answer(long number)
                               general[REG_R8],  general[REG_R9]};
     bool leaves = number == SYS_execve || number == SYS_execveat ||
                   number == SYS_exit || number == SYS_exit_group;
-    unsigned readings = vdso_rest();
     long error;
     bool allowed;
 
@@ -218,6 +218,7 @@ trap_leave(void)
 _Noreturn static void
 enter(void)
 {
+    unsigned readings = 0;
     long call = -1;
 
     if (verdict == YIELD_STUCK) {
@@ -225,10 +226,11 @@ enter(void)
     } else if (verdict == YIELD_NOW) {
         polling_yield();
     } else if (verdict == YIELD_PREEMPT) {
-        polling_preempt(YIELD_POINT_SLICE);
+        polling_preempt(BURST_SLICE_TIME);
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
-        call = answer(call) ? call : -1;
+        readings = vdso_rest();
+        call = answer(call, readings) ? call : -1;
     } else if (stall_hit(&cause)) {
         leave(call); /* only the stall itself may let other threads run */
     } else if (!emulation_run(&cause)) {
@@ -238,7 +240,7 @@ enter(void)
         fault.si_addr = cause.si_addr;
         delivery_fault(&fault);
     }
-    thread_spend(CALL_TIME);
+    thread_spend(CALL_TIME + burst_add_calls(1 + readings / POLLING_READINGS));
     leave(call);
 }
 
@@ -343,14 +345,17 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
         return;
     }
     if (!in_kernel) {
-        verdict = code_watch_signal(info, &context->uc_mcontext)
-                      ? YIELD_GO_ON
-                      : yield_point_signal(info, &context->uc_mcontext);
+        WatchSignal watch = code_watch_signal(info, &context->uc_mcontext);
+
+        if (watch == WATCH_BARRED && !yield_point_detour(general)) {
+            code_watch_step(info, &context->uc_mcontext);
+        }
+        verdict = watch == WATCH_FOREIGN
+                      ? yield_point_signal(info, &context->uc_mcontext)
+                      : YIELD_GO_ON;
         if (verdict == YIELD_GO_ON) {
-            code_watch_resume(&context->uc_mcontext);
             return;
         }
-        code_watch_rest();
         cause = *info;
         save(thread_current->registers, &context->uc_mcontext);
         __asm__ volatile("mov %0, %%rsp; call *%1"

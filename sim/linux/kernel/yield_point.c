@@ -1,43 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* If a thread stays away from the kernel, the watchdog begins to count its work
- * in slices. After some of them, the thread is single-stepped. Neither changes
- * anything in the program, so it does not matter when it happens, or whether.
- * A loop that repeats gets its breakpoint at once, in the one state that
- * loop_proof.c chooses.
+/* A stretch is what a thread does between two entries of the kernel. Three
+ * rules interrupt it, and none of them mentions real time:
  *
- * All else happens after exactly FREE_SLICES: a loop that only counts gets a
- * breakpoint, and any other computation is preempted from then on. But the
- * watchdog has missed the first slices. So halfway there, the carrier rewinds
- * the node, and a mark lets the count begin when the thread leaves the kernel.
- * A mark has no other effect, so runs may differ in their marks.
+ * - A loop that repeats gets a breakpoint, in the one state that loop_proof.c
+ * chooses. So it does not matter when single steps find the loop. - After
+ * exactly FREE_SLICES of work, a loop that only counts gets a breakpoint, and
+ * any other computation is preempted from then on. - The same happens after a
+ * row of WAITING_SLICES in which locked instructions never cease. Such a thread
+ * most likely waits for another one.
  *
- * A computation may also make calls, as a garbage collector does. So the work
- * of a burst is added up, and gets the same treatment with larger numbers. */
+ * Counting is slow, so a stretch begins in the original code. Each tick of the
+ * watchdog adds the most work that any CPU could have done, which gives upper
+ * bounds for both numbers. A short probe without a locked instruction ends the
+ * row. Only from half of a limit on is all work counted. If a bound reaches its
+ * limit, the carrier rewinds the node, and a mark lets the count begin with the
+ * stretch. A mark has no other effect, so runs may differ in their marks. */
 #include "sim/linux/kernel/yield_point.h"
 
-#include <sys/mman.h>
-
-#include "sim/linux/base/real.h"
 #include "sim/linux/base/setting_readers.h"
-#include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/burst.h"
+#include "sim/linux/kernel/code_pages.h"
 #include "sim/linux/kernel/counted_code.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/loop_proof.h"
 
-#define BREAKPOINT  0xcc
-#define SLICE_WORK  (1 << 20)
-#define FREE_SLICES 4096u
-/* No CPU does half of FREE_SLICES in so many ticks. That would be 70
- * instructions in a nanosecond. */
-#define UNCOUNTED_TICKS 3u
-/* A burst lasts until a call moves data, and at most BURST_TIME. Its uncounted
- * ticks and half of FREE_SLICES are less than its free slices, as above. */
-#define BURST_TIME            (20 * SIM_MS)
-#define BURST_FREE_SLICES     (4 * FREE_SLICES)
-#define BURST_UNCOUNTED_TICKS (7 * UNCOUNTED_TICKS)
+#define FREE_SLICES    32768u
+#define WAITING_SLICES 4096u
+/* No CPU does so much in a tick. It would be 72 instructions a nanosecond. */
+#define TICK_SLICES 683u
+/* So much work without a locked instruction ends a row. A late count does not
+ * know where the slices begin, so it needs more than twice that. */
+#define GAP_WORK      8192
+#define LATE_GAP_WORK (3 * GAP_WORK)
+#define PROBE_WORK    (4 * GAP_WORK)
+/* A single step takes some microseconds. So searches for a loop are short at
+ * first. They come at the powers of 4, up to this number of slices. */
+#define SEARCH_SLICES 1024u
+#define SEARCH_STEPS  32u
 /* A loop goes on after a signal, or in another thread. So a process has no free
- * slices until no thread and no burst has used BUSY_SLICES for BUSY_TIME. */
+ * slices until no stretch has used BUSY_SLICES for BUSY_TIME. */
 #define BUSY_SLICES 16u
 #define BUSY_TIME   SIM_S
 /* The code of a loop may later do real work, as that of an interpreter does. So
@@ -48,41 +50,44 @@
 #define LIMIT_VARIABLE "SEEDBED_CPU_SECONDS="
 #define LIMIT_DEFAULT  20u
 /* With calls, a node may use three times the limit for so much virtual time. */
-#define SLOW_TIME   (100 * SIM_MS)
+#define SLOW_TIME   (10 * SIM_MS)
 #define SLOW_FACTOR 3u
 
 static enum { RUNNING, SEARCHING, PASSING, CHECKING } mode;
-static enum Count {
-    COUNT_LATE,    /* the watchdog has begun the count, or will */
-    COUNT_EXACT,   /* the count began with the burst */
-    COUNT_CHARGED, /* it is exact, and each slice takes time */
-    COUNT_LOST,    /* no rewind can make it exact */
-} count;
-static struct Burst {
-    enum Count count;
-    uint64_t departure; /* its first */
-    SimTime ends_at;
-    uint64_t ticks, work;
-    int32_t granted; /* to the thread in the copy, and not yet in `work` */
-} burst;
+static struct Stretch {
+    enum {
+        COUNT_LATE,    /* the numbers of slices are upper bounds */
+        COUNT_SAMPLED, /* they are exact, as long as burst.h needs that */
+        COUNT_EXACT,
+        COUNT_CHARGED, /* they are exact, and each slice takes time */
+        COUNT_LOST,    /* no rewind can make them exact */
+    } count;
+    uint64_t slices, waiting; /* in all, and in the current row */
+    uint64_t ticks;           /* since it has last counted a slice */
+    int32_t granted;          /* work, to the thread in the copy */
+    bool detours;             /* that grant is from yield_point_detour() */
+} stretch;
+/* A charged slice goes on after a call, so that short stretches take time
+ * too. */
+static int32_t charged_work;
 static AreasBreakpoint *lifted; /* while PASSING or CHECKING */
-static uint64_t ticks;          /* since the last departure */
 static uint64_t departures;
 static uint64_t slow_ticks; /* since the clock was at slow_since */
 static SimTime slow_since;
 static unsigned marks_used;
 
-/* Changes a byte of code from @old to @new. Returns false if that fails. */
 static bool
-patch(uintptr_t address, uint8_t old, uint8_t new)
+set(const AreasBreakpoint *point)
 {
-    uint8_t found;
+    return code_pages_patch(point->address, &point->byte, CODE_PAGES_BREAKPOINT,
+                            1);
+}
 
-    return user_try_copy(&found, (void *)address, 1) && found == old &&
-           (user_try_copy((void *)address, &new, 1) ||
-            (REAL(mprotect, address & ~(BASE_PAGE - 1), BASE_PAGE,
-                  PROT_READ | PROT_WRITE | PROT_EXEC) == 0 &&
-             user_try_copy((void *)address, &new, 1)));
+static bool
+lift(const AreasBreakpoint *point)
+{
+    return code_pages_patch(point->address, CODE_PAGES_BREAKPOINT, &point->byte,
+                            1);
 }
 
 static AreasBreakpoint *
@@ -100,125 +105,149 @@ static void
 plant(uintptr_t address, unsigned steps)
 {
     AreasBreakpoint *point = find(address) ?: find(0);
-    uint8_t byte;
+    AreasBreakpoint new = {.address = address, .steps = steps};
 
-    areas_current()->has_copies = false;
     if (point == NULL) {
         point = &areas_current()->breakpoints[departures % AREAS_BREAKPOINTS];
-        patch(point->address, BREAKPOINT, point->byte);
+        lift(point);
     }
-    if (user_try_copy(&byte, (void *)address, 1) && byte != BREAKPOINT &&
-        patch(address, byte, BREAKPOINT)) {
-        *point =
-            (AreasBreakpoint){.address = address, .byte = byte, .steps = steps};
+    if (!code_pages_have(address, CODE_PAGES_BREAKPOINT, 1) &&
+        user_try_copy(&new.byte, (void *)address, 1) && set(&new)) {
+        *point = new;
     }
 }
 
-/* While the node repeats its inputs, later marks may exist. This computation
- * has then ended in time before, so it needs none. */
+/* While the node repeats its inputs, later marks may exist. This stretch has
+ * then ended in time before, so it needs none. */
 static void
 rewind_node(void)
 {
     Mailbox *mailbox = BORDER_MAILBOX;
 
-    if (marks_used == mailbox->mark_count) {
+    if (mailbox->can_rewind && marks_used == mailbox->mark_count) {
         assert(marks_used < MAILBOX_MARKS_MAX);
-        mailbox->marks[mailbox->mark_count++] = burst.departure;
+        mailbox->marks[mailbox->mark_count++] = departures;
         border_request(MAILBOX_REQUEST_REWIND);
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the temporary file with its inputs cannot be written");
     }
+    stretch.count = COUNT_LOST;
 }
 
-/* A charged slice goes on after a call, so that short pieces take time too. */
+/* Returns true if the stretch is beyond one @part of either limit. */
+static bool
+has_reached(unsigned part)
+{
+    return stretch.slices >= FREE_SLICES / part ||
+           stretch.waiting >= WAITING_SLICES / part;
+}
+
+static void
+grant(greg_t *general, int32_t work)
+{
+    assert(stretch.granted == 0 && work > 0);
+    stretch.granted = work;
+    counted_code_enter(general, work);
+}
+
+/* Lets the thread go on in the copy, unless its work need not be counted. */
 static void
 begin_slice(greg_t *general)
 {
-    int32_t work = SLICE_WORK;
-
-    assert(burst.granted == 0);
-    work -= count == COUNT_CHARGED ? (int32_t)(burst.work % SLICE_WORK) : 0;
-    burst.granted = count == COUNT_LOST ? 0 : work;
-    counted_code_enter(general, work);
+    if (stretch.count == COUNT_CHARGED) {
+        grant(general, BURST_SLICE_WORK - charged_work);
+    } else if (stretch.count != COUNT_LATE || has_reached(2)) {
+        grant(general, BURST_SLICE_WORK);
+    }
 }
 
 /* Call it when the thread has left the copy. */
 static void
 add_work(void)
 {
-    uint64_t slices;
+    int32_t work =
+        stretch.granted > 0 ? stretch.granted - counted_code_work_left() : 0;
 
-    if (burst.granted == 0) {
-        return;
-    }
-    burst.work += (uint64_t)(burst.granted - counted_code_work_left());
-    burst.granted = 0;
-    slices = burst.work / SLICE_WORK;
-    if (count == COUNT_LATE && slices >= FREE_SLICES / 2) {
-        rewind_node();
-    } else if ((count == COUNT_EXACT && slices >= BURST_FREE_SLICES) ||
-               (count == COUNT_CHARGED &&
-                MAX(slices, thread_current->slices) >= BUSY_SLICES)) {
-        thread_current->process->busy_until = thread_after(BUSY_TIME);
+    stretch.granted = 0;
+    stretch.detours = false;
+    if (stretch.count == COUNT_CHARGED) {
+        charged_work = (charged_work + work) % BURST_SLICE_WORK;
+        burst_end();
+    } else if ((stretch.count == COUNT_SAMPLED ||
+                stretch.count == COUNT_EXACT) &&
+               burst_wants_work()) {
+        thread_current->burst.work += (unsigned)work;
     }
 }
 
-/* Rewinds get dearer as a run goes on. So after the last mark, all is
- * counted. */
+/* Call it when the thread is found in the original code. In an exact count, it
+ * has got there by a special instruction that does not trap. */
 static void
-begin_burst(bool charged)
+lose_count(void)
 {
-    const Mailbox *mailbox = BORDER_MAILBOX;
-    bool marked = marks_used < mailbox->mark_count &&
-                  mailbox->marks[marks_used] == departures;
-
-    marks_used += marked;
-    burst = (struct Burst){.departure = departures,
-                           .ends_at = thread_after(BURST_TIME)};
-    if (charged) {
-        burst.count = COUNT_CHARGED;
-    } else if (marked || marks_used == MAILBOX_MARKS_MAX) {
-        burst.count = COUNT_EXACT;
-    }
+    add_work();
+    stretch.count = stretch.count == COUNT_LATE ? COUNT_LATE : COUNT_LOST;
 }
 
-void
-yield_point_end_burst(void)
-{
-    burst.ends_at = 0;
-}
-
+/* Rewinds cost more as a run goes on. So after the last mark, all is
+ * counted. */
 void
 yield_point_depart(void)
 {
+    const Mailbox *mailbox = BORDER_MAILBOX;
     Thread *self = thread_current;
-    bool charged = self->slices > 0 || border_now < self->process->busy_until;
+    bool marked;
 
     assert(mode == RUNNING);
-    ticks = 0;
     departures++;
-    if (border_now >= burst.ends_at ||
-        charged != (burst.count == COUNT_CHARGED)) {
-        begin_burst(charged);
+    marked = marks_used < mailbox->mark_count &&
+             mailbox->marks[marks_used] == departures;
+    marks_used += marked;
+    stretch = (struct Stretch){0};
+    if (self->slices > 0 || border_now < self->process->busy_until) {
+        stretch.count = COUNT_CHARGED;
+    } else if (mailbox->can_rewind &&
+               (marked || marks_used == MAILBOX_MARKS_MAX)) {
+        stretch.count = COUNT_EXACT;
+    } else if (burst_wants_work()) {
+        stretch.count = COUNT_SAMPLED;
     }
-    count = charged || BORDER_MAILBOX->can_rewind ? burst.count : COUNT_LOST;
-    if (count == COUNT_LATE ? burst.ticks >= BURST_UNCOUNTED_TICKS
-                            : count != COUNT_LOST) {
-        begin_slice(self->registers->general);
+    begin_slice(self->registers->general);
+}
+
+bool
+yield_point_detour(greg_t *general)
+{
+    if ((general[REG_EFL] & TRAP_FLAG) ||
+        !counted_code_can_copy((uintptr_t)general[REG_RIP])) {
+        return false;
     }
+    lose_count();
+    stretch.detours = true;
+    grant(general, PROBE_WORK);
+    return true;
 }
 
 static void
 stop_stepping(mcontext_t *machine, bool keeps_point)
 {
     machine->gregs[REG_EFL] &= ~TRAP_FLAG;
-    if (lifted != NULL &&
-        !(keeps_point && patch(lifted->address, lifted->byte, BREAKPOINT))) {
+    if (lifted != NULL && !(keeps_point && set(lifted))) {
         lifted->address = 0;
-        areas_current()->has_copies = false;
     }
     lifted = NULL;
     mode = RUNNING;
+}
+
+/* Returns true if an exact count has just used up its free slices. */
+static bool
+is_at_limit(void)
+{
+    return stretch.count == COUNT_CHARGED
+               ? thread_current->slices == WAITING_SLICES
+               : stretch.count == COUNT_EXACT &&
+                     (stretch.slices == FREE_SLICES ||
+                      stretch.waiting == WAITING_SLICES);
 }
 
 static YieldAction
@@ -237,9 +266,11 @@ step(mcontext_t *machine)
         return YIELD_NOW;
     }
     if (loop.kind == LOOP_REPEATS ||
-        (loop.kind == LOOP_COUNTS && thread_current->slices >= FREE_SLICES &&
-         (count == COUNT_EXACT || count == COUNT_CHARGED))) {
+        (loop.kind == LOOP_COUNTS && is_at_limit())) {
         plant(loop.address, loop.steps);
+    } else if (loop.kind == LOOP_COUNTS && stretch.count == COUNT_LATE &&
+               thread_current->slices == SEARCH_SLICES) {
+        rewind_node(); /* it will hardly end before the limit */
     }
     begin_slice(machine->gregs);
     return YIELD_GO_ON;
@@ -271,7 +302,7 @@ hit(AreasBreakpoint *point, mcontext_t *machine)
 {
     machine->gregs[REG_RIP] = (greg_t)point->address;
     machine->gregs[REG_EFL] |= TRAP_FLAG;
-    if (!patch(point->address, BREAKPOINT, point->byte)) {
+    if (!lift(point)) {
         border_defeat(MAILBOX_DEFEAT_BUG, point->address,
                       "a yield point cannot be removed");
     }
@@ -302,39 +333,76 @@ limit_seconds(void)
 static bool
 is_silent(void)
 {
-    SimTime time = ticks * YIELD_POINT_TICK;
+    SimTime time = stretch.ticks * YIELD_POINT_TICK;
 
-    if (count == COUNT_CHARGED) {
-        time = MAX(time, thread_current->slices * YIELD_POINT_SLICE);
+    if (stretch.count == COUNT_CHARGED) {
+        time = MAX(time, thread_current->slices * BURST_SLICE_TIME);
     }
     return time >= SIM_S && time / SIM_S >= limit_seconds();
+}
+
+/* Returns the number of single steps that are due after a slice, or 0. */
+static unsigned
+search_length(void)
+{
+    uint64_t slices = thread_current->slices;
+
+    if (is_at_limit()) {
+        return LOOP_PROOF_STEPS_MAX;
+    }
+    if (!powerof2(slices) || __builtin_ctzl(slices) % 2 != 0 ||
+        (slices == 1 && stretch.count != COUNT_LATE) ||
+        (slices > SEARCH_SLICES && stretch.count != COUNT_LOST)) {
+        return 0;
+    }
+    return (unsigned)MIN(MAX(4 * slices, SEARCH_STEPS), LOOP_PROOF_STEPS_MAX);
+}
+
+static void
+count_slice(void)
+{
+    int32_t gap = stretch.count == COUNT_LATE ? LATE_GAP_WORK : GAP_WORK;
+
+    thread_current->slices++;
+    stretch.slices++;
+    stretch.waiting =
+        counted_code_had_gap(stretch.granted, gap) ? 0 : stretch.waiting + 1;
+    stretch.ticks = stretch.count == COUNT_LOST ? stretch.ticks : 0;
+    add_work();
+    if (stretch.count == COUNT_SAMPLED && !burst_wants_work()) {
+        stretch.count = COUNT_LATE;
+    }
+    if (stretch.count == COUNT_LATE && has_reached(1)) {
+        rewind_node();
+    }
 }
 
 static YieldAction
 end_slice(mcontext_t *machine)
 {
     Thread *self = thread_current;
-    uint64_t slices = ++self->slices;
 
-    add_work();
-    ticks = count == COUNT_LOST ? ticks : 0;
-    /* A single step takes about 10 microseconds. So rows are rare, and short at
-     * first. They come at the powers of 4. */
-    if (slices > 1 && powerof2(slices) && __builtin_ctzl(slices) % 2 == 0) {
-        mode = SEARCHING;
-        loop_proof_begin(slices >= FREE_SLICES ? LOOP_PROOF_STEPS_MAX
-                                               : 4 * (unsigned)slices);
-        return step(machine);
-    }
-    if (count == COUNT_EXACT &&
-        (slices > FREE_SLICES || border_now < self->process->busy_until)) {
-        count = COUNT_CHARGED;
-        self->slices = 1;
-        self->process->busy_until = thread_after(BUSY_TIME);
-    }
-    if (count != COUNT_CHARGED) {
+    if (stretch.detours) {
+        add_work();
         begin_slice(machine->gregs);
         return YIELD_GO_ON;
+    }
+    count_slice();
+    if (search_length() > 0) {
+        mode = SEARCHING;
+        loop_proof_begin(search_length());
+        return step(machine);
+    }
+    if (stretch.count == COUNT_EXACT && has_reached(1)) {
+        stretch.count = COUNT_CHARGED;
+        self->slices = BUSY_SLICES;
+    }
+    if (stretch.count != COUNT_CHARGED) {
+        begin_slice(machine->gregs);
+        return YIELD_GO_ON;
+    }
+    if (self->slices >= BUSY_SLICES) {
+        self->process->busy_until = thread_after(BUSY_TIME);
     }
     return is_silent() ? YIELD_STUCK : YIELD_PREEMPT;
 }
@@ -346,20 +414,25 @@ tick(siginfo_t *info, greg_t *general)
         slow_since = border_now;
         slow_ticks = 0;
     }
-    ticks++;
-    burst.ticks++;
-    if (is_silent() || ++slow_ticks * YIELD_POINT_TICK / SIM_S >=
+    stretch.ticks++;
+    slow_ticks += stretch.count != COUNT_EXACT ||
+                  !has_reached(4); /* it will be preempted */
+    if (is_silent() || slow_ticks * YIELD_POINT_TICK / SIM_S >=
                            SLOW_FACTOR * limit_seconds()) {
         if (counted_code_runs(general)) {
             counted_code_signal(info, general);
         }
         return YIELD_STUCK;
     }
-    if (ticks >= UNCOUNTED_TICKS && !counted_code_runs(general)) {
-        /* A special instruction that does not trap ends an exact count. */
-        add_work();
-        count = count == COUNT_LATE ? COUNT_LATE : COUNT_LOST;
-        begin_slice(general);
+    if (stretch.count == COUNT_LATE && !has_reached(2)) {
+        stretch.slices += TICK_SLICES;
+        stretch.waiting += TICK_SLICES;
+    }
+    if (!counted_code_runs(general) &&
+        (stretch.count != COUNT_LATE || has_reached(2)) &&
+        counted_code_can_copy((uintptr_t)general[REG_RIP])) {
+        lose_count();
+        grant(general, PROBE_WORK);
     }
     return YIELD_GO_ON;
 }
@@ -409,7 +482,7 @@ yield_point_signal(siginfo_t *info, mcontext_t *machine)
         yield_point_arrive();
     }
     if (action == YIELD_NOW) {
-        yield_point_end_burst();
+        burst_end();
     }
     return action;
 }

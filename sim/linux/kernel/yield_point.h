@@ -9,8 +9,6 @@
 
 /* The watchdog sends SIGPROF after so much real CPU time. */
 #define YIELD_POINT_TICK (10 * SIM_MS)
-/* A slice takes so much virtual time. */
-#define YIELD_POINT_SLICE (250 * SIM_US)
 
 typedef enum YieldAction {
     YIELD_FOREIGN, /* the signal is a call or a fault of the program */
@@ -27,8 +25,9 @@ YieldAction yield_point_signal(siginfo_t *info, mcontext_t *machine);
 void yield_point_arrive(void);
 /* Call it whenever a thread leaves the kernel. May change its registers. */
 void yield_point_depart(void);
-/* Call it when a system call has moved data. */
-void yield_point_end_burst(void);
+/* Lets the thread go on in a copy of its code for a short while. Returns false
+ * if its next instruction needs a single step instead. */
+bool yield_point_detour(greg_t *general);
 /* Ends the run after YIELD_STUCK. */
 _Noreturn void yield_point_give_up(void);
 

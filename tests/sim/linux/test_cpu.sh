@@ -43,18 +43,18 @@ for flags in '-static -s' '-s -O1 -fno-builtin -fno-asynchronous-unwind-tables' 
 done
 prints 'cp bin/machine own; ./own' Seedbed
 
-for entry in cache/seedbed/*; do
+for entry in cache/seedbed/scan-*; do
     printf x | dd of="$entry" conv=notrunc status=none
 done
 same env
-truncate -s 3 cache/seedbed/*
+truncate -s 3 cache/seedbed/scan-*
 same env
 same env XDG_CACHE_HOME=/dev/null
 [ -d "$TMPDIR/seedbed-cache-$(id -u)" ] || fail "no cache without a home"
 chmod 777 "$TMPDIR"/seedbed-cache-*
 same env XDG_CACHE_HOME=/dev/null
 
-for leak in x87 shared costly; do
+for leak in x87 shared; do
     run "bin/machine $leak"
     says "the run may depend on the real CPU: machine [a-z ]*$leak"
 done

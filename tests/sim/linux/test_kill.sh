@@ -77,7 +77,7 @@ printed_times 2 '\| sleep State: T \(stopped\) Uid:( 1000){4} -?[01]$'
 compile "$srcdir/tests/sim/linux/loops/loops.c" loops
 meets 'echo old >>/tmp/f; sleep 9' \
     "$kill, {at: 2.5 s, kind: upgrade, nodes: n1, program: new}" \
-    --set 'nodes.share=[loops]' --set 'nodes.versions={new: ./loops count; cat /tmp/f}'
+    --set 'nodes.share=[loops]' --set 'nodes.versions={new: ./loops draw; cat /tmp/f}'
 printed_times 1 '\| old$'
 
 [ -x /usr/bin/python3 ] || exit 0

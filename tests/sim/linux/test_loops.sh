@@ -35,16 +35,39 @@ printed 'flag: 20 times, 2[0-9][0-9] ms'
 repeats
 run 0 'bin/loops signal'
 printed 'signal: 0 times, 200[0-9] ms'
+run 1 'exec bin/loops store'
+says 'killed by SIGSEGV'
 
 # The node is rewound, and what happened before the loop happens only once.
 run 0 'echo early; sleep 1; echo data >file; sync; bin/loops count; cat file'
 printed 'count: [0-9]+ times, 30[0-9] ms'
 printed '\| data$'
 [ "$(grep -c early run/output.txt)" = 1 ] || fail "$(cat run/output.txt)"
+
+# A rewind to a snapshot gives the run that one to the boot gives.
+cat >shared.yaml <<'END'
+duration: 3 s
+shared_start: {until: ready}
+nodes:
+  count: 1
+  share: [bin]
+  log: {ready: up}
+  command: echo a >f; echo up; sleep 1; echo b >>f; sleep 0.1; bin/loops draw; cat f; sleep 9
+expect: {safety: true}
+END
+expect 0 "$seedbed" sweep shared.yaml --seeds 2..3 --jobs 1 --out sweep
+says 'saved the start of 1 of 2 runs'
+[ "$(sqlite3 sweep/results.sqlite 'select recheck from runs where seed = 3')" = same ] ||
+    fail "the run from the snapshot was not repeated"
+
+# Calls that move no data do not hide a computation, and alone take no more time.
+run 0 'bin/loops pieces 20000; bin/loops pieces 1'
+printed ' 20000: [12][0-9]{3} times, 50 ms'
+printed ' 1: 4[0-9]{4} times, 50 ms'
 repeats
 
-# A computation that is counted, but too short to be preempted.
-run 0 'bin/loops compute 20000000'
+# Without locked instructions, more than 2^32 units are free.
+run 0 'bin/loops compute 90000000'
 printed ' times, 0 ms'
 run 0 'bin/loops calibrate'
 printed 'calibrate: [0-9]{1,6} times, 0 ms'
@@ -87,11 +110,13 @@ run 2 true --set 'nodes.command=bin/loops forever' --set duration=3s
 says 'node 1 at 3.000 s: a thread is stuck .*/bin/loops (in never_ends )?at 0x'
 run 1 'sleep 2; false' --set 'nodes.command=bin/loops forever' --set duration=3s
 says '^  in a loop   node 1: .*/bin/loops '
+run 0 'timeout 2 bin/loops forever; true'
+nothing_left
+[ "$(sample_or_all no yes)" = yes ] || exit 0
+
 run 2 'while :; do :; done' --set duration=3s
 says 'client 2 at 3.000 s: a thread is stuck in a loop'
 run 0 "timeout 2 sh -c 'while :; do :; done'; true"
-nothing_left
-[ "$(sample_or_all no yes)" = yes ] || exit 0
 
 gcc -O1 -D_GNU_SOURCE -I"$srcdir" -o lengths "$srcdir/tests/sim/linux/loops/lengths.c" \
     "$srcdir/sim/linux/kernel/instruction.c" -lZydis
@@ -102,15 +127,14 @@ printed 'clock: 2[0-9]{7} times'
 run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1}'
 says 'has computed for 1 s without a system call.* at 0x.*SEEDBED_CPU_SECONDS'
 
-# Calls that move no data do not hide a computation. Alone, 47,000 fill this time.
-run 0 'bin/loops pieces'
-printed 'pieces: [0-9]{4} times, 5[0-9] ms'
+# These need more rewinds than a node gets. The last two are counted from their
+# start, which changes nothing.
+run 0 'for i in 1 2 3 4 5; do bin/loops draw; done; bin/loops compute 90000000'
+printed '90000000 times, 0 ms'
+[ "$(grep -cE 'draw: .* [56][0-9] ms' run/output.txt)" = 5 ] || fail "$(cat run/output.txt)"
 repeats
-
-# These need more rewinds than a node gets. The third one is not preempted.
-run 0 'echo 90000000 90000000 40000000 90000000 90000000 | xargs -n 1 bin/loops compute'
-printed '40000000 times, 0 ms'
-[ "$(grep -cE '90000000 times, [1-9][0-9]+ ms' run/output.txt)" = 4 ] || fail "$(cat run/output.txt)"
+run 0 'bin/loops compute 600000000; bin/loops count'
+printed '600000000 times, [1-9][0-9]+ ms'
 repeats
 
 if command -v go >/dev/null; then

@@ -107,7 +107,9 @@ check_data_in_text(void)
 {
     assert(SHOW("mov $0xc3a20f, %%eax") == 0xc3a20f);
     assert(SHOW("jmp 2f; 1: cpuid; 2: movzbl 1b(%%rip), %%eax") == 0x0f);
-    assert(call(bare) == MODEL && lookalike[0] == 0x0f);
+    for (int i = 0; i < 5000; i++) {
+        assert(call(bare) == MODEL && lookalike[0] == 0x0f);
+    }
 }
 
 static void
@@ -126,7 +128,9 @@ check_generated(const uint8_t *code, size_t size)
                     "\x53\x6a\1\x58\x66\xc7\5\0\0\0\0\x0f\xa2\x90\x90\x5b\xc3",
                     17)) == MODEL);
     memset(pages, 0xc3, 2 * PAGE);
-    call(pages);
+    for (int i = 0; i < 6000; i++) {
+        call(memset(pages, 0xc3, 1));
+    }
     assert(pipe(ends) == 0 && write(ends[1], code, size) > 0);
     assert(read(ends[0], pages, size) > 0 && call(pages) == MODEL);
     call(pages + PAGE);
@@ -140,18 +144,33 @@ check_generated(const uint8_t *code, size_t size)
     assert(write(ends[1], code, size) > 0 && read(ends[0], pages, size) < 0);
 }
 
+/* The code is stored through a mapping that stays, and through new ones. */
+static void
+check_mapped_twice(const uint8_t *code, size_t size)
+{
+    int fd = memfd_create("code", 0);
+    uint8_t *runs = mmap(NULL, PAGE, PROT_READ | PROT_EXEC, MAP_SHARED, fd, 0);
+    uint8_t *stores = NULL;
+
+    assert(ftruncate(fd, PAGE) == 0);
+    for (size_t i = 0; i < 4; i++) {
+        if (i % 2 == 0) {
+            stores =
+                mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+        }
+        memcpy(stores, code, size - 3); /* without the lookalike */
+        assert(call(runs) == MODEL);
+    }
+}
+
 static void
 leak(const char *how)
 {
     if (strcmp(how, "x87") == 0) {
         assert(SHOW("fldz; fcos; fistpl (%%rdi); mov (%%rdi), %%eax") == 1);
-    } else if (strcmp(how, "shared") == 0) {
+    } else {
         call(memset(mmap(NULL, PAGE, RWX, MAP_SHARED | MAP_ANONYMOUS, -1, 0),
                     0xc3, 1));
-    } else {
-        for (int i = 0; i < 5000; i++) {
-            assert(call(bare) == MODEL && lookalike[0] == 0x0f);
-        }
     }
 }
 
@@ -168,6 +187,7 @@ main(int count, char **arguments)
         return 0;
     }
     check_generated(memcpy(code, bare, size), size);
+    check_mapped_twice(code, size);
     check_data_in_text();
     madvise((void *)((uintptr_t)show_instructions & -PAGE), PAGE,
             MADV_DONTNEED);

@@ -153,6 +153,10 @@ wait_without_calls(const char *name)
         }
         shared.flag = 0;
         wait_or_work(10000000);
+    } else if (strcmp(name, "store") == 0) {
+        start_setter(10000);
+        wait_or_work(0);
+        *(volatile char *)wait_or_work = 0;
     } else if (strcmp(name, "signal") == 0) {
         signal(SIGALRM, on_alarm);
         alarm(2);
@@ -242,7 +246,7 @@ main(int argc, char **argv)
         count = compute(atol(argv[argc - 1]));
     } else if (strcmp(argv[1], "pieces") == 0) {
         for (count = 0; now() - began < 50000000; count++) {
-            compute(100000);
+            compute(atol(argv[2]));
             getppid();
         }
     } else if (strcmp(argv[1], "poll") == 0) {

@@ -68,6 +68,15 @@ main(void)
         memcpy(code, (char[]){'\xb8', i, 0, 0, 0, '\xc3'}, 6); /* return i */
         try(code);
     }
+    /* A jump to the changing code, which then also changes in other ways. */
+    memcpy(page, "\xe9\xf5\x0f\0\0", 5);
+    for (int i = 0, sum = 0; i < 300; i++) {
+        mprotect(page, i < 3 ? 4096 : 0, PROT_READ | PROT_WRITE);
+        code[1] = (char)(i / 2);
+        mprotect(page, i < 3 ? 4096 : 0, PROT_READ | PROT_WRITE | PROT_EXEC);
+        sum += ((int (*)(void))page)();
+        printf(i % 100 == 99 ? "%d, " : "", sum);
+    }
     try(strdup("\xc3"));
     mprotect(page, 4096, PROT_READ);
     try(code);
