@@ -10,6 +10,7 @@
 #include <xxhash.h>
 
 #include "config.h"
+#include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/compose/compose_options.h"
@@ -20,6 +21,7 @@
 #define WORKERS_MOST  64u
 
 static char *take_compose(int *argc, char ***argv);
+static bool open_archive(const char *verb, char **operand);
 static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
 static bool parse_isolation(const char *verb, const char *text,
@@ -130,6 +132,9 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     for (unsigned i = 0; i < operand_max; i++) {
         operands[i] = (int)i + 1 < *argc ? (*argv)[i + 1] : NULL;
+        if (operands[i] != NULL && !open_archive(verb, &operands[i])) {
+            return false;
+        }
     }
     o->verb = verb;
     if (o->beyond_budget) {
@@ -138,6 +143,28 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     if (o->guided) {
         command_add_set(o, PLAN_DRAW_GUIDED_SET);
     }
+    return true;
+}
+
+/* If @verb reads run folders, replaces an archive by its folder. */
+static bool
+open_archive(const char *verb, char **operand)
+{
+    static const char *const verbs[] = {"replay", "shrink", "why",
+                                        "retest", "report", "plot",
+                                        "bisect", "pack",   NULL};
+    g_autoptr(GError) error = NULL;
+    g_autofree char *folder = NULL;
+
+    if (g_strv_contains(verbs, verb) && g_str_has_suffix(*operand, "gz") &&
+        g_file_test(*operand, G_FILE_TEST_IS_REGULAR)) {
+        if ((folder = run_archive_open(*operand, &error)) == NULL) {
+            command_complain(verb, "%s: %s", *operand, error->message);
+            return false;
+        }
+        *operand = (char *)g_intern_string(folder);
+    }
+    run_archive_use_images(*operand);
     return true;
 }
 

@@ -20,6 +20,7 @@ seedbed_SOURCES += %D%/cmd_list.c
 seedbed_SOURCES += %D%/cmd_maelstrom.c
 seedbed_SOURCES += %D%/cmd_merge.c
 seedbed_SOURCES += %D%/cmd_mutate.c
+seedbed_SOURCES += %D%/cmd_pack.c
 seedbed_SOURCES += %D%/cmd_plot.c
 seedbed_SOURCES += %D%/cmd_replay.c %D%/replay_gdb.c %D%/replay_gdb.h
 seedbed_SOURCES += %D%/replay_visit.c %D%/replay_visit.h

@@ -43,6 +43,8 @@ static const Command commands[] = {
      cmd_bisect},
     {"shrink", "DIR", "find the smallest run that fails in the same way",
      cmd_shrink},
+    {"pack", "DIR", "write a failure as one archive, for another machine",
+     cmd_pack},
     {"translate", "FILE", "print the scenario that a Compose file stands for",
      cmd_translate},
     {"script", "FILE", "run a Lua script against live nodes, in real time",

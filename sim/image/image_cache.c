@@ -16,6 +16,8 @@
 #define CONFIGURATION "config.json"
 #define PREFIX        "sha256:"
 
+static GSList *borrowed; /* the folders of image_cache_borrow() */
+
 char *
 image_cache_path(const char *name)
 {
@@ -85,17 +87,33 @@ health_of(JsonNode *config)
         (unsigned)number_of(check, "Retries", 1)};
 }
 
-Image *
-image_cache_load(const char *digest)
+static JsonNode *
+read_configuration(const char *folder)
 {
-    g_autofree char *folder =
-        image_cache_path(is_digest(digest) ? digest + strlen(PREFIX) : "none");
     g_autofree char *path = g_build_filename(folder, CONFIGURATION, NULL);
+    g_autofree char *text = NULL;
+
+    return g_file_get_contents(path, &text, NULL, NULL) ? json_read_parse(text)
+                                                        : NULL;
+}
+
+char **
+image_cache_layers(const Image *image)
+{
+    g_autoptr(JsonNode) json = read_configuration(image->folder);
+    g_autofree char *start = g_build_filename(image->folder, "../layers", NULL);
+
+    return layers_of(json, start);
+}
+
+static Image *
+load_from(const char *cache, const char *digest)
+{
+    g_autofree char *folder = g_build_filename(
+        cache, is_digest(digest) ? digest + strlen(PREFIX) : "none", NULL);
     g_autofree char *index = g_build_filename(folder, IMAGE_INDEX_FILE, NULL);
-    g_autofree char *start = image_cache_path("layers"), *text = NULL;
-    g_autoptr(JsonNode) json = g_file_get_contents(path, &text, NULL, NULL)
-                                   ? json_read_parse(text)
-                                   : NULL;
+    g_autofree char *start = g_build_filename(cache, "layers", NULL);
+    g_autoptr(JsonNode) json = read_configuration(folder);
     g_auto(GStrv) layers = layers_of(json, start);
     JsonNode *config = json_read_member(json, "config");
     bool complete = json != NULL && layers != NULL &&
@@ -119,6 +137,24 @@ image_cache_load(const char *digest)
                  .stop_signal = g_strdup(json_read_text(config, "StopSignal")),
                  .health = health_of(config)},
         sizeof(Image));
+}
+
+void
+image_cache_borrow(const char *folder)
+{
+    borrowed = g_slist_append(borrowed, g_strdup(folder));
+}
+
+Image *
+image_cache_load(const char *digest)
+{
+    g_autofree char *cache = image_cache_path("");
+    Image *image = load_from(cache, digest);
+
+    for (const GSList *at = borrowed; at && image == NULL; at = at->next) {
+        image = load_from(at->data, digest);
+    }
+    return image;
 }
 
 static bool

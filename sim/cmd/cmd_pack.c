@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* `seedbed pack`: writes an archive of a run, or of each failure of a sweep. */
+#include "sim/cmd/command.h"
+#include "sim/cmd/output_file.h"
+#include "sim/nights/subfolders.h"
+#include "sim/run/run_archive.h"
+#include "sim/sweep/database/results.h"
+
+/* The archive is @file, or else in the folder @into, or else beside @path. */
+static bool
+pack(const char *path, bool images, const char *file, const char *into)
+{
+    g_autoptr(GError) error = NULL;
+    g_autoptr(RunFolder) folder = run_folder_read(path, &error);
+    g_autofree char *whole = g_canonicalize_filename(path, NULL);
+    g_autofree char *usual =
+        g_strconcat(into ?: "", into ? strrchr(whole, '/') : whole,
+                    RUN_ARCHIVE_SUFFIX, NULL);
+
+    file = file ?: usual;
+    if (folder != NULL) {
+        output_file_make_folder(file);
+    }
+    if (folder == NULL || !run_archive_write(folder, images, file, &error)) {
+        command_complain("pack", "%s", error->message);
+        return false;
+    }
+    return puts(file) >= 0;
+}
+
+int
+cmd_pack(int argc, char **argv)
+{
+    gboolean images = FALSE;
+    g_autofree char *out = NULL;
+    const GOptionEntry entries[] = {
+        {"images", 0, 0, G_OPTION_ARG_NONE, &images,
+         "also pack the container images", NULL},
+        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
+         "the archive (default DIR.tar.gz); of a sweep or a test: a folder",
+         "FILE"},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    char *path;
+    bool good = true;
+    int status;
+
+    if (!command_parse(&argc, &argv, "DIR",
+                       "seedbed pack out/compose/test --out failures", entries,
+                       NULL, 1, 1, &path, &status)) {
+        return status;
+    }
+    if (!subfolders_has(path, RESULTS_FILE)) {
+        return pack(path, images, out, NULL) ? 0 : RUN_BAD_ARGUMENTS;
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        g_autofree char *place =
+            g_build_filename(path, i == 0 ? "findings" : "failures", NULL);
+        g_autoptr(GPtrArray) runs = subfolders_list(place);
+
+        for (unsigned k = 0; k < runs->len; k++) {
+            good &= pack(runs->pdata[k], images, NULL, out ?: path);
+        }
+    }
+    return good ? 0 : RUN_BAD_ARGUMENTS;
+}

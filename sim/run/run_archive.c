@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Images are packed as the cache has them. Their digests cannot be checked in
+ * that form, so they never enter the cache of another machine. */
+#include "sim/run/run_archive.h"
+
+#include <archive_entry.h>
+#include <errno.h>
+#include <gio/gio.h>
+
+#include "sim/image/image_archive.h"
+#include "sim/image/image_cache.h"
+#include "sim/scenario/scenario_command.h"
+#include "sim/util/build_id.h"
+#include "sim/util/untar.h"
+#include "sim/util/whole_dir.h"
+#include "sim/util/whole_file.h"
+
+#define IMAGES "packed-images"
+
+typedef struct Packing {
+    struct archive *tar;
+    int file;
+    GHashTable *names; /* of the entries so far; images share layers */
+    GError **error;
+} Packing;
+
+static bool
+fail(Packing *self, const char *path)
+{
+    g_set_error(self->error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                "cannot pack %s: %s", path, g_strerror(errno));
+    return false;
+}
+
+/* Adds @path and all below it to the archive's folder @above. */
+static bool
+add(Packing *self, const char *path, const char *above)
+{
+    char *name = g_build_filename(above, strrchr(path, '/') + 1, NULL);
+    g_autofree char *target = g_file_read_link(path, NULL);
+    g_autoptr(GMappedFile) file = NULL;
+    g_autoptr(GDir) entries = NULL;
+    struct archive_entry *entry;
+    struct stat status;
+    bool good;
+
+    if (!g_hash_table_add(self->names, name)) {
+        return true;
+    }
+    if (lstat(path, &status) != 0 ||
+        (S_ISDIR(status.st_mode) && !(entries = g_dir_open(path, 0, NULL))) ||
+        (S_ISREG(status.st_mode) &&
+         !(file = g_mapped_file_new(path, FALSE, NULL)))) {
+        return fail(self, path);
+    }
+    if ((status.st_mode & S_IROTH) == 0 && self->file >= 0) {
+        (void)fchmod(self->file, 0600);
+    }
+    entry = IMAGE_ARCHIVE(entry_new)();
+    IMAGE_ARCHIVE(entry_copy_stat)(entry, &status);
+    IMAGE_ARCHIVE(entry_copy_pathname)(entry, name);
+    IMAGE_ARCHIVE(entry_copy_symlink)(entry, target);
+    good = (IMAGE_ARCHIVE(write_header)(self->tar, entry) >= ARCHIVE_WARN);
+    for (ssize_t at = 0, count = 0; good && file && at < status.st_size;
+         at += count) {
+        count = IMAGE_ARCHIVE(write_data)(
+            self->tar, g_mapped_file_get_contents(file) + at,
+            g_mapped_file_get_length(file) - (size_t)at);
+        good = count > 0;
+    }
+    good = good || fail(self, path);
+    IMAGE_ARCHIVE(entry_free)(entry);
+    for (const char *one;
+         good && entries && (one = g_dir_read_name(entries));) {
+        g_autofree char *inner = g_build_filename(path, one, NULL);
+
+        good = (*above == '\0' && g_str_equal(one, IMAGES)) ||
+               add(self, inner, name);
+    }
+    return good;
+}
+
+static bool
+add_image(Packing *self, const char *reference, const char *top)
+{
+    const Image *image = image_get(reference, self->error);
+    g_auto(GStrv) layers = image != NULL ? image_cache_layers(image) : NULL;
+    g_autofree char *place = g_build_filename(top, IMAGES, NULL);
+    g_autofree char *below = g_build_filename(place, "layers", NULL);
+    bool good = image != NULL && add(self, image->folder, place);
+
+    for (char **layer = layers; good && *layer != NULL; layer++) {
+        good = add(self, *layer, below);
+    }
+    return good;
+}
+
+static bool
+add_images(Packing *self, const RunFolder *folder, const char *top)
+{
+    Scenario *scenario = run_folder_scenario(folder, self->error);
+    const ScenarioCommand *one;
+    bool good = scenario != NULL;
+
+    for (unsigned i = 0; good && (one = scenario_command_at(scenario, i));
+         i++) {
+        good = one->image == NULL || add_image(self, one->image, top);
+        for (char **at = one->images; good && at != NULL && *at != NULL; at++) {
+            good = add_image(self, strchr(*at, '\n') + 1, top);
+        }
+    }
+    scenario_free(scenario);
+    return good;
+}
+
+bool
+run_archive_write(const RunFolder *folder, bool images, const char *path,
+                  GError **error)
+{
+    g_autofree char *real = realpath(folder->path, NULL);
+    g_autoptr(GHashTable) names =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    WholeFile *file =
+        image_archive_load(error) ? whole_file_new(path, error) : NULL;
+    Packing self = {.names = names, .error = error};
+    struct stat status;
+    bool good;
+
+    if (file == NULL) {
+        return false;
+    }
+    g_assert(real != NULL);
+    self.file = fileno(whole_file_stream(file));
+    self.tar = IMAGE_ARCHIVE(write_new)();
+    IMAGE_ARCHIVE(write_set_format_gnutar)(self.tar);
+    IMAGE_ARCHIVE(write_add_filter_gzip)(self.tar);
+    IMAGE_ARCHIVE(write_set_options)(self.tar, "compression-level=3");
+    IMAGE_ARCHIVE(write_open_fd)(self.tar, self.file);
+    if (fstat(self.file, &status) != 0 || !S_ISREG(status.st_mode)) {
+        self.file = -1; /* a device keeps its mode */
+    }
+    good = add(&self, real, "") &&
+           (!images || add_images(&self, folder, strrchr(real, '/') + 1)) &&
+           (IMAGE_ARCHIVE(write_close)(self.tar) == 0 || fail(&self, real));
+    IMAGE_ARCHIVE(write_free)(self.tar);
+    if (!good) {
+        whole_file_free(file);
+    }
+    return good && whole_file_finish(file, error);
+}
+
+/* Unlike libarchive, GLib compares the checksum of gzip. */
+static bool
+unpack(GMappedFile *file, const char *target, GError **error)
+{
+    g_autoptr(GBytes) bytes = g_mapped_file_get_bytes(file);
+    g_autoptr(GInputStream) packed =
+        g_memory_input_stream_new_from_bytes(bytes);
+    g_autoptr(GZlibDecompressor) gzip =
+        g_zlib_decompressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP);
+    g_autoptr(GInputStream) plain =
+        g_converter_input_stream_new(packed, G_CONVERTER(gzip));
+    g_autoptr(Untar) untar = untar_new(target, error);
+    char block[1 << 16];
+    gssize size = 1;
+
+    while (untar != NULL &&
+           (size = g_input_stream_read(plain, block, sizeof block, NULL,
+                                       NULL)) > 0 &&
+           untar_add(untar, block, (size_t)size, error)) {
+    }
+    if (size < 0) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "found a damaged archive or another file, expected a run "
+                    "folder or an archive of `seedbed pack`");
+    }
+    return size == 0;
+}
+
+char *
+run_archive_open(const char *path, GError **error)
+{
+    g_autofree char *place =
+        g_strdup_printf("out/unpacked/%08x", (unsigned)build_id_file(path));
+    g_autoptr(GDir) entries = g_dir_open(place, 0, NULL);
+
+    if (entries == NULL) {
+        g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, error);
+        WholeDir *dir = file ? whole_dir_new(place, "run.json", error) : NULL;
+
+        if (dir == NULL || !unpack(file, whole_dir_path(dir), error)) {
+            whole_dir_free(dir);
+        } else if (whole_dir_finish(dir, error)) {
+            entries = g_dir_open(place, 0, error);
+        }
+    }
+    return entries ? g_build_filename(place, g_dir_read_name(entries), NULL)
+                   : NULL;
+}
+
+void
+run_archive_use_images(const char *path)
+{
+    g_autofree char *folder = g_canonicalize_filename(path, NULL);
+    struct stat status;
+
+    for (; *folder != '\0'; *strrchr(folder, '/') = '\0') {
+        g_autofree char *images = g_build_filename(folder, IMAGES, NULL);
+
+        /* Anybody could have put it into a folder such as /tmp. */
+        if (stat(folder, &status) == 0 && (status.st_mode & S_ISVTX) == 0 &&
+            g_file_test(images, G_FILE_TEST_IS_DIR)) {
+            image_cache_borrow(images);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A run folder as one file, which GNU tar can also unpack. */
+#ifndef SEEDBED_RUN_ARCHIVE_H
+#define SEEDBED_RUN_ARCHIVE_H
+
+#include "sim/run/run_folder.h"
+
+#define RUN_ARCHIVE_SUFFIX ".tar.gz"
+
+/* Writes @folder to the file @path, which is private if one of its files is. On
+ * an error, returns false and sets @error. */
+bool run_archive_write(const RunFolder *folder, bool images, const char *path,
+                       GError **error);
+/* Unpacks the archive @path below out/unpacked, unless it is there. Returns its
+ * run folder, which the caller owns, or NULL with @error set. */
+char *run_archive_open(const char *path, GError **error);
+/* If @path is in a run folder that came with images, lets runs use them. */
+void run_archive_use_images(const char *path);
+
+#endif
