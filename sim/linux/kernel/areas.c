@@ -60,6 +60,25 @@ areas_split(Areas *areas, uintptr_t start, uintptr_t end)
     }
 }
 
+void
+areas_join(Areas *areas)
+{
+    AreasAttachment *one, *next;
+
+    LIST_FOREACH (one, &areas->attachments, link) {
+        while (one->inode != NULL && (next = LIST_NEXT(one, link)) != NULL &&
+               next->start == one->end && next->file == one->file &&
+               next->origin == one->origin && next->protection == one->protection) {
+            one->end = next->end;
+            one->unprotected |= next->unprotected;
+            one->inode->mappings--;
+            LIST_REMOVE(next, link);
+            descriptor_unref(next->file);
+            base_free(next);
+        }
+    }
+}
+
 static void
 detach(Areas *areas, uintptr_t start, uintptr_t end, Process *process)
 {

@@ -116,6 +116,8 @@ AreasAttachment *areas_attachment(const Areas *areas, uintptr_t start,
                                   uintptr_t end);
 /* Divides attachments, so that none reaches across @start or @end. */
 void areas_split(Areas *areas, uintptr_t start, uintptr_t end);
+/* Joins the parts of a file's attachment that no longer differ. */
+void areas_join(Areas *areas);
 bool areas_are_mapped(const Areas *areas, uintptr_t start, size_t size);
 bool areas_are_free(const Areas *areas, uintptr_t start, size_t size);
 void areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,

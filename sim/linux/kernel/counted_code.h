@@ -19,8 +19,9 @@ typedef enum CountedSignal {
 
 #define COUNTED_CODE_WORK_MAX (1 << 20)
 
-/* Returns false if @address has no instruction, or a special one. */
-bool counted_code_can_copy(uintptr_t address);
+/* Returns false if the thread with the registers @general is in the copy, takes
+ * single steps, or stands before a special instruction. */
+bool counted_code_can_enter(const greg_t *general);
 /* Changes the registers @general so that the thread goes on in the copy. A
  * signal comes at its first jump after @work units. */
 void counted_code_enter(greg_t *general, int32_t work);

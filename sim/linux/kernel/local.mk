@@ -3,6 +3,7 @@ seedbed_linux_SOURCES += %D%/areas.c %D%/areas.h
 seedbed_linux_SOURCES += %D%/burst.c %D%/burst.h
 seedbed_linux_SOURCES += %D%/call_filter.c %D%/call_filter.h
 seedbed_linux_SOURCES += %D%/call_site.c %D%/call_site.h
+seedbed_linux_SOURCES += %D%/code_copy.c %D%/code_copy.h
 seedbed_linux_SOURCES += %D%/code_pages.c %D%/code_pages.h
 seedbed_linux_SOURCES += %D%/code_watch.c %D%/code_watch.h
 seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h

@@ -378,6 +378,7 @@ sys_mprotect(char *address, size_t size, int protection)
             store_watch_protect(one);
         }
     }
+    areas_join(areas_current());
     return result;
 }
 

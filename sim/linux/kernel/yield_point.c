@@ -3,11 +3,11 @@
  * rules interrupt it, and none of them mentions real time:
  *
  * - A loop that repeats gets a breakpoint, in the one state that loop_proof.c
- * chooses. So it does not matter when single steps find the loop. - After
- * exactly FREE_SLICES of work, a loop that only counts gets a breakpoint, and
- * any other computation is preempted from then on. - The same happens after a
- * row of WAITING_SLICES in which locked instructions never cease. Such a thread
- * most likely waits for another one.
+ *   chooses. So it does not matter when single steps find the loop.
+ * - After exactly FREE_SLICES of work, a loop that only counts gets a
+ *   breakpoint, and any other computation is preempted from then on.
+ * - The same happens after a row of WAITING_SLICES in which locked instructions
+ *   never cease. Such a thread most likely waits for another one.
  *
  * Counting is slow, so a stretch begins in the original code. Each tick of the
  * watchdog adds the most work that any CPU could have done, which gives upper
@@ -218,8 +218,7 @@ yield_point_depart(void)
 bool
 yield_point_detour(greg_t *general)
 {
-    if ((general[REG_EFL] & TRAP_FLAG) ||
-        !counted_code_can_copy((uintptr_t)general[REG_RIP])) {
+    if (!counted_code_can_enter(general)) {
         return false;
     }
     lose_count();
@@ -415,8 +414,8 @@ tick(siginfo_t *info, greg_t *general)
         slow_ticks = 0;
     }
     stretch.ticks++;
-    slow_ticks += stretch.count != COUNT_EXACT ||
-                  !has_reached(4); /* it will be preempted */
+    /* A slow machine must get to the limit, too. */
+    slow_ticks += stretch.count != COUNT_EXACT || !has_reached(4);
     if (is_silent() || slow_ticks * YIELD_POINT_TICK / SIM_S >=
                            SLOW_FACTOR * limit_seconds()) {
         if (counted_code_runs(general)) {
@@ -428,9 +427,8 @@ tick(siginfo_t *info, greg_t *general)
         stretch.slices += TICK_SLICES;
         stretch.waiting += TICK_SLICES;
     }
-    if (!counted_code_runs(general) &&
-        (stretch.count != COUNT_LATE || has_reached(2)) &&
-        counted_code_can_copy((uintptr_t)general[REG_RIP])) {
+    if ((stretch.count != COUNT_LATE || has_reached(2)) &&
+        counted_code_can_enter(general)) {
         lose_count();
         grant(general, PROBE_WORK);
     }
