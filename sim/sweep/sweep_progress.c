@@ -3,6 +3,7 @@
 #include "sim/sweep/sweep_progress.h"
 
 #include <inttypes.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/util/terminal.h"
@@ -119,6 +120,18 @@ sweep_progress_clear(SweepProgressView *view)
     }
 }
 
+/* Returns true after `>FILE` without `2>&1`. Cron mails all other output. */
+static bool
+wants_only_errors(void)
+{
+    struct stat out, errors;
+
+    return fstat(STDOUT_FILENO, &out) == 0 &&
+           fstat(STDERR_FILENO, &errors) == 0 &&
+           lseek(STDOUT_FILENO, 0, SEEK_CUR) >= 0 &&
+           out.st_ino != errors.st_ino;
+}
+
 void
 sweep_progress_init(SweepProgressView *view, bool quiet, bool of_test)
 {
@@ -127,4 +140,5 @@ sweep_progress_init(SweepProgressView *view, bool quiet, bool of_test)
                                 .last = of_test ? -1 : 0,
                                 .quiet = quiet,
                                 .of_test = of_test};
+    view->quiet |= view->width == 0 && !of_test && wants_only_errors();
 }

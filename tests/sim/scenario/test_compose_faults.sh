@@ -86,7 +86,7 @@ echo 1..1
 [ \$((\$($dice) % 2)) = 1 ] && echo not ok 1 - odd || echo not ok 1 - even
 END
 project "exec $serve 80" 'sh /srv/app/tests' 'x-seedbed: {image: null, keep: [/srv/app/send]}'
-expect 1 "$seedbed" sweep compose.yaml --seeds 1..8 --jobs 1 --out kinds "$@"
+"$seedbed" sweep compose.yaml --seeds 1..8 --jobs 1 --out kinds "$@" 2>stderr | cat >stdout
 says 'run twice +1 '
 [ "$(grep -c '^new failure in seed' stderr)" = 2 ] || fail "$(cat stdout stderr)"
 [ "$(grep -hoE ' [0-9]{5,}$' kinds/failures/*/output.txt | sort -u | wc -l)" = 3 ] ||
