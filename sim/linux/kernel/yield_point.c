@@ -423,7 +423,8 @@ tick(siginfo_t *info, greg_t *general)
         }
         return YIELD_STUCK;
     }
-    if (stretch.count == COUNT_LATE && !has_reached(2)) {
+    if (stretch.count == COUNT_LATE &&
+        !(has_reached(2) && counted_code_runs(general))) {
         stretch.slices += TICK_SLICES;
         stretch.waiting += TICK_SLICES;
     }
