@@ -154,7 +154,7 @@ typedef struct ThreadBurst {
     SimTime ends_at;
     SimTime price;        /* of a call */
     unsigned calls, work; /* since the last sample */
-    unsigned sampled;     /* slices in that sample */
+    bool is_heavy;        /* that sample had a slice of work */
 } ThreadBurst;
 
 typedef struct Thread {
