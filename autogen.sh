@@ -93,6 +93,7 @@ install_missing() {
             install_without_service "$package" "$package"
             ;;
         etcd-server) install_without_service etcd-server etcd ;;
+        mariadb-server) install_without_service mariadb-server mariadb ;;
         esac
     done
     # shellcheck disable=SC2086  # a list of words

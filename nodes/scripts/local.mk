@@ -16,3 +16,4 @@ EXTRA_DIST += %D%/README.md
 
 include nodes/scripts/maelstrom/local.mk
 include nodes/scripts/modules/local.mk
+include nodes/scripts/library/local.mk

@@ -13,10 +13,15 @@
 
 #define BUNDLE_SIZE_MAX (1u << 20)
 
-enum { PROGRAM, TEXT, PATH, COMMAND, MAELSTROM, KEYS };
+enum { PROGRAM, TEXT, PATH, COMMAND, MAELSTROM, WORKLOAD, KEYS };
 
-static const char *const keys[KEYS] = {"program", "script", "script_file",
-                                       "command", "maelstrom"};
+static const char *const keys[KEYS] = {"program", "script",    "script_file",
+                                       "command", "maelstrom", "workload"};
+
+/* The drivers and workloads, as a bundle. */
+static const unsigned char library[] = {
+#include "nodes/scripts/library/all.lua.h"
+    0};
 
 typedef struct Collector {
     GString *bundle;
@@ -45,8 +50,8 @@ load(Collector *collector, const char *path)
     return wrong == NULL ? input.text : NULL;
 }
 
-/* Does nothing if there is no such file: the module may be built in, or its
- * name may stand in a comment. */
+/* Adds the user's file, or else the module of the library. Does nothing without
+ * either: the module may be built in, or its name may stand in a comment. */
 static void
 add_module(Collector *collector, const char *module)
 {
@@ -54,11 +59,21 @@ add_module(Collector *collector, const char *module)
     g_autofree char *file = g_strconcat(stem, ".lua", NULL);
     g_autofree char *path = g_build_filename(collector->folder, file, NULL);
     g_autofree char *line = g_strdup_printf("\n" BUNDLE_MARK "1 %s ", module);
+    g_autofree char *copy = NULL;
     const char *text;
 
-    if (strstr(collector->bundle->str, line) == NULL &&
-        g_file_test(path, G_FILE_TEST_EXISTS) &&
-        (text = load(collector, path)) != NULL) {
+    if (strstr(collector->bundle->str, line) != NULL) {
+        return;
+    }
+    if (g_file_test(path, G_FILE_TEST_EXISTS)) {
+        text = load(collector, path);
+    } else if ((text = strstr((const char *)library, line + 1)) != NULL) {
+        const char *start = strchr(text, '\n') + 1;
+        const char *end = strstr(start, "\n" BUNDLE_MARK) ?: strchr(start, 0);
+
+        text = copy = g_strndup(start, (gsize)(end - start));
+    }
+    if (text != NULL) {
         add_part(collector, module, file, 1, text);
     }
 }
@@ -212,6 +227,37 @@ scenario_script_maelstrom(ScenarioReader *reader, const YamlNode *item,
                : NULL;
 }
 
+/* Returns the module that @key of @item names: one of the words of @known, or a
+ * file of the user. Returns NULL after an error. */
+static const char *
+read_module(ScenarioReader *reader, const Scenario *scenario,
+            const YamlNode *item, const char *key, const char *known)
+{
+    const YamlNode *node = scenario_read_find(item, key);
+    const char *name =
+        node != NULL && node->kind == YAML_KIND_SCALAR ? node->text : "";
+    g_autofree char *folder = g_path_get_dirname(scenario->path);
+    g_autofree char *path = g_strdup_printf("%s/%s.lua", folder, name);
+    g_autofree char *expected =
+        g_strconcat(known, ", or a module beside the scenario", NULL);
+    g_auto(GStrv) words = g_strsplit(known, ", ", -1);
+
+    if (g_strv_contains((const char *const *)words, name) ||
+        (g_regex_match_simple("^[\\w-]+\\z", name, G_REGEX_RAW, 0) &&
+         g_file_test(path, G_FILE_TEST_EXISTS))) {
+        return name;
+    }
+    if (node != NULL) {
+        scenario_read_fail(reader, node, key, expected);
+    } else {
+        g_autofree char *what =
+            g_strconcat("found none, expected ", expected, NULL);
+
+        scenario_read_refuse(reader, item, false, key, what);
+    }
+    return NULL;
+}
+
 bool
 scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
                      const YamlNode *item, const YamlNode *defaults,
@@ -220,7 +266,8 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
     const YamlNode *nodes[KEYS];
     unsigned key = choose_key(reader, item, defaults, nodes);
     Collector collector = {0};
-    g_autofree char *problem = NULL, *folder = NULL;
+    g_autofree char *problem = NULL, *folder = NULL, *code = NULL;
+    YamlNode generated = {.kind = YAML_KIND_SCALAR};
 
     g_clear_pointer(&script->text, g_free);
     g_clear_pointer(&script->file, g_free);
@@ -228,7 +275,22 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
         g_free(*program);
         *program = g_strdup(SCENARIO_COMMAND_PROGRAM);
     }
-    if (key != TEXT && key != PATH) {
+    if (key == WORKLOAD) {
+        const char *workload = read_module(reader, scenario, item, "workload",
+                                           "registers, appends, bank");
+        const char *driver =
+            workload == NULL
+                ? NULL
+                : read_module(reader, scenario, item, "config.driver",
+                              "postgres, mysql, redis, etcd");
+
+        if (driver == NULL) {
+            return false;
+        }
+        generated.text = code = g_strdup_printf(
+            "require '%s' (require('%s').store())", workload, driver);
+        generated.line = MAX(nodes[key]->line, 1);
+    } else if (key != TEXT && key != PATH) {
         return key != KEYS;
     }
     /* A sweep has to know its files before it draws anything. */
@@ -236,7 +298,8 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
         return scenario_read_fail(reader, nodes[key], keys[key],
                                   key == PATH ? "one path" : "Lua code");
     }
-    collect(&collector, scenario->path, nodes[key], key == PATH, script);
+    collect(&collector, scenario->path, code != NULL ? &generated : nodes[key],
+            key == PATH, script);
     problem = collector.problem;
     folder = collector.folder;
     if (program != NULL) {

@@ -222,6 +222,10 @@ append_value(GString *out, const ScenarioField *field, const void *from,
         ((const ScenarioGroup *)from)->command.maelstrom != NULL) {
         return false;
     }
+    /* A workload has become a script. */
+    if (strcmp(field->path, "clients[].workload") == 0) {
+        return false;
+    }
     if (field->words == SCENARIO_READY &&
         ((const Scenario *)from)->faults_wait) {
         g_string_append(out, "ready");

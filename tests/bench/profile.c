@@ -13,7 +13,6 @@
 static const char script[] =
     "set -e; folder=$(mktemp -d); trap 'rm -rf \"$folder\"' EXIT;"
     "cd \"$folder\"; cp \"$0\"/tests/servers/scenarios/etcd-load.yaml .;"
-    "cp \"$0\"/tests/scenarios/linux/*.lua .;"
     "perf record -qN -o samples -e cpu-clock -F \"$3\" "
     "\"$1\" run etcd-load.yaml --out run \"$2\";"
     "perf report -qn -i samples --sort comm,dso";

@@ -51,7 +51,7 @@ def unpack_unstable(names: list[str], env: Path) -> None:
 def prepare(scenario, folder):
     """Puts the scenario, the modules and the server, if it has one, into one folder."""
     folder.mkdir(parents=True, exist_ok=True)
-    for file in [*HERE.glob("../scenarios/linux/*.lua"), *HERE.glob("*.lua"), *scenario.parent.glob("*.lua"), scenario]:
+    for file in [*HERE.glob("*.lua"), *scenario.parent.glob("*.lua"), scenario]:
         shutil.copyfile(file, folder / file.name)
     env = folder.resolve() / "env"
     if needs(scenario, "conda-forge") and not env.exists():

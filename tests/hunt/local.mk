@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Published bugs that general scenarios have to find.
 SHELL_TESTS += %D%/test_hunt.sh
-EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/seedbed-known.yaml %D%/lines.lua %D%/owned.lua \
+EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/seedbed-known.yaml %D%/lines.lua \
 	%D%/dqlite.go %D%/dqlite.yaml %D%/etcd-mix.lua %D%/etcd.yaml %D%/hashicorp-raft.go \
 	%D%/hashicorp-raft.yaml %D%/influxdb.yaml %D%/redis.yaml \
 	%D%/tarantool-server.lua %D%/tarantool.yaml

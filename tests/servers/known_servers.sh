@@ -32,7 +32,7 @@ esac
 srcdir=$known/../../..
 . "$srcdir/tests/helpers/command.sh"
 cd "$folder"
-cp "$scenarios"/linux/*.lua "$known"/* .
+cp "$known"/* .
 PATH=$PATH:/usr/sbin
 TIMEFORMAT='%U %S'
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/script_program.c %D%/script_program.h
 libnodes_a_SOURCES += %D%/broker_calls.c %D%/broker_calls.h
+libnodes_a_SOURCES += %D%/byte_strings.c %D%/byte_strings.h
 libnodes_a_SOURCES += %D%/header_lines.c %D%/header_lines.h
 libnodes_a_SOURCES += %D%/script_client.c %D%/script_client.h
 libnodes_a_SOURCES += %D%/script_connection.c %D%/script_connection.h

@@ -105,6 +105,13 @@ local function exchange(client, commands)
   local _ <close> = setmetatable({}, {__close = function()
     return #replies == #commands or stream:close()
   end})
+  if client.options.password and not stream.opened_to then
+    stream:write(resp.encode{"AUTH", client.options.user or "default", client.options.password})
+    local reply, silence = resp.read(stream, math.max(deadline - now(), 0))
+    if reply ~= "OK" then
+      return nil, "failed", ("no login at %s (%s)"):format(address, reply and reply.error or silence)
+    end
+  end
   stream:write(table.concat(pieces))
   for i = 1, #commands do
     replies[i], why = resp.read(stream, math.max(deadline - now(), 0))

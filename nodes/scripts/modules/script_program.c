@@ -6,6 +6,7 @@
 #include "nodes/lua/protobuf_tables.h"
 #include "nodes/scripts/maelstrom/maelstrom_modules.h"
 #include "nodes/scripts/modules/broker_calls.h"
+#include "nodes/scripts/modules/byte_strings.h"
 #include "nodes/scripts/modules/header_lines.h"
 #include "nodes/scripts/modules/script_client.h"
 #include "nodes/scripts/modules/service_calls.h"
@@ -53,6 +54,7 @@ offer_modules(lua_State *lua)
 {
     sandbox_offer(lua, "json", json_tables_open);
     sandbox_offer(lua, "protobuf", protobuf_tables_open);
+    sandbox_offer(lua, "seedbed.bytes", byte_strings_open);
     sandbox_offer(lua, "seedbed.calls", service_calls_open);
     sandbox_offer(lua, "seedbed.client", script_client_open);
     sandbox_offer(lua, "seedbed.headers", header_lines_open);

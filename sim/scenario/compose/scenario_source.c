@@ -58,8 +58,9 @@ scenario_parse(const char *text, size_t size, const char *name,
 static bool
 names_program(const YamlNode *group)
 {
-    static const char *const keys[] = {"image",  "command",     "program",
-                                       "script", "script_file", "maelstrom"};
+    static const char *const keys[] = {"image",   "command",     "program",
+                                       "script",  "script_file", "maelstrom",
+                                       "workload"};
     bool found = false;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {

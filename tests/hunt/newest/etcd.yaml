@@ -31,7 +31,8 @@ clients:
     timeout: {choose: [500 ms, 3 s]}
     config: {finish: 15 s, think: {choose: [50..200 ms, 0.5..2 s]}, lists: {choose: [true, false]}, consistency: strict-serializable}
     script: |
-      if config.lists then require "etcd-transactions" else require "registers" (require("etcd").client()) end
+      local workload = config.lists and require "appends" or require "registers"
+      workload(require("etcd").client())
   - start: 2 s
     timeout: 3 s
     script_file: etcd-mix.lua

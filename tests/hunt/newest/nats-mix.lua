@@ -2,42 +2,8 @@
 -- Sends a mix of requests to a stream of NATS JetStream. A sequence number always has the same message,
 -- and in the end each replica has exactly the messages that nothing has removed.
 local json = require "json"
-local BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
-local HELLO = 'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB %s.* 1\r\n'
-local idle, serial = {}, 0
-
--- Sends messages {subject, body, headers}, and returns the answer to the last one and its reply subject.
--- Returns {error = ...} if there is no answer. A pull takes a new connection, so it gets no late delivery.
-local function request(...)
-  local messages, pull = {...}, (...)[1]:find("MSG.NEXT")
-  local server = not pull and table.remove(idle) or connect(choose(nodes) .. ":4222", "1 s")
-  if not server then return {error = "no connection"} end
-  serial = serial + 1
-  local prefix = idle[server] or "_INBOX." .. serial
-  local inbox = prefix .. "." .. serial
-  local text = idle[server] and "" or HELLO:format(prefix)
-  for i, message in ipairs(messages) do
-    local head, body = "NATS/1.0\r\n", type(message[2]) == "table" and json.encode(message[2]) or message[2]
-    for name, value in pairs(message[3] or {}) do head = ("%sNats-%s: %s\r\n"):format(head, name, value) end
-    text = text .. ("HPUB %s %s %d %d\r\n%s\r\n%s\r\n"):format(
-      message[1], i == #messages and inbox or "", #head + 2, #head + 2 + #body, head, body)
-  end
-  server:write(text)
-  for line in function() return server:read("line", "2 s") end do
-    local subject, reply = line:match("^H?MSG (%S+) 1 (%S*)")
-    local data = subject and server:read(tonumber(line:match("%d+$")), "2 s")
-    if data and (pull or subject == inbox) then
-      if pull then server:close() else idle[server], idle[#idle + 1] = prefix, server end
-      local status, body = data:match("^NATS/1.0 (%d+)"), data:gsub("^NATS/1.0.-\r\n\r\n", "")
-      if status then return {error = status} end
-      return body:find("^{") and json.decode(body) or {id = tonumber(body:sub(1, 6))}, reply
-    end
-  end
-  server:close()
-  return {error = "no answer"}
-end
-local function api(name, body) return request{"$JS.API." .. name, body or ""} end
-local function must(answer) return not answer.error and answer or error(json.encode(answer.error), 0) end
+local nats = require "nats"
+local request, api, must = nats.request, nats.api, nats.must
 
 local sent, log, newest, last_of = {}, {}, 0, {} -- messages by their id, and by their sequence number
 local may_go, gone, delivered, done, increments = {}, {}, {}, {}, 0 -- by sequence number
@@ -126,7 +92,7 @@ function operations.consume()
   local begun, body, reply = now(), api("CONSUMER.MSG.NEXT.log.reader", {batch = 1, no_wait = true})
   if body.error then return end
   local seq = tonumber(reply:match("reader%.%d+%.(%d+)"))
-  stored(seq, sent[body.id])
+  stored(seq, sent[tonumber(body.data:sub(1, 6))])
   assert(begun <= (done[seq] or begun), "a message comes again after its confirmed acknowledgement: " .. seq)
   if now() < duration(config.finish) and chance("10%") then return end
   delivered[seq], may_go[seq] = true, may_go[seq] or config.retention ~= "limits"
@@ -178,11 +144,8 @@ local function read(node)
   while true do
     answer = api("STREAM.MSG.GET.log", {seq = answer.message.seq + 1, next_by_subj = "log.*"})
     if answer.error and answer.error.err_code == 10037 then break end
-    local bits = 0
-    for letter in must(answer).message.data:sub(1, 8):gmatch(".") do
-      bits = bits << 6 | BASE64:find(letter, 1, true) - 1
-    end
-    found[answer.message.seq] = assert(sent[tonumber(string.pack(">I6", bits))], "a message was never sent")
+    local data = require("seedbed.bytes").from_base64(must(answer).message.data)
+    found[answer.message.seq] = assert(sent[tonumber(data:sub(1, 6))], "a message was never sent")
   end
   local state = must(api("STREAM.INFO.log")).state
   assert(state.last_seq == info.state.last_seq and state.messages == info.state.messages, "a late request has come")

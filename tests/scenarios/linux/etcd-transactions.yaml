@@ -25,7 +25,7 @@ clients:
     start: 2 s
     timeout: 500 ms
     config: {finish: 14 s, think: 20..200 ms, serializable: false, consistency: strict-serializable}
-    script_file: etcd-transactions.lua
+    script: require "appends" (require("etcd").client())
 faults:
   start: 3 s # etcd does not survive a power loss while it founds the cluster
   stop: 11 s

@@ -27,7 +27,7 @@ nodes:
     if [ ! -e $PGDATA ]; then
       initdb --username postgres --auth trust --no-sync >/dev/null
       echo 'host all all all trust' >>$PGDATA/pg_hba.conf
-      echo 'CREATE TABLE lists (key int PRIMARY KEY, list text)' | postgres --single postgres >/dev/null
+      echo 'CREATE TABLE seedbed (k text PRIMARY KEY, v text)' | postgres --single postgres >/dev/null
       sync
     fi
     rm -f $PGDATA/postmaster.pid # a power loss during the start can leave it empty
@@ -39,11 +39,12 @@ clients:
   - count: 4
     start: 1 s
     config:
+      driver: postgres
       finish: 3 s
       think: 0..5 ms
       isolation: serializable
       consistency: serializable,strong-snapshot-isolation
-    script_file: postgres.lua
+    workload: appends
 faults:
   start: 1.2 s
   stop: 2.5 s

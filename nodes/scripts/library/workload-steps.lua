@@ -1,0 +1,76 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- What drivers and workloads share. An error with "failed:" means that a request has had no
+-- effect, and one with "timeout:" that it may have had one. Any other error violates the run.
+local history = require "history"
+local json = require "json"
+
+local work = {}
+
+-- Returns config.address, or else this port of a node. The clients are spread over the nodes.
+function work.address(port)
+  return config.address or nodes[(me.index - 1) % #nodes + 1] .. ":" .. port
+end
+
+-- Like pcall, but catches only the errors that a fault may cause.
+function work.try(f, ...)
+  local good, result = pcall(f, ...)
+  if not (good or result:find("failed:") or result:find("timeout:")) then error(result, 0) end
+  return good, result
+end
+
+-- Calls a function that commits nothing. So a time-out becomes a failure.
+function work.without_effect(f, ...)
+  local results = table.pack(pcall(f, ...))
+  if not results[1] then error(results[2]:gsub("timeout:", "failed:"), 0) end
+  return table.unpack(results, 2, results.n)
+end
+
+-- Calls f again and again until the time config.finish, or else for 10 s.
+function work.run(f)
+  local finish = duration(config.finish or now() + duration("10 s"))
+  assert(now() < finish or me.incarnation > 1, "config.finish has passed before the workload began; raise it")
+  while now() < finish do
+    work.try(f)
+    sleep(config.think or "0..50 ms")
+  end
+end
+
+-- Repeats f until it succeeds, for at most config.patience.
+function work.insist(f, ...)
+  local patience, begun = config.patience or "20 s", now()
+  while true do
+    local good, result = work.try(f, ...)
+    if good then return result end
+    assert(now() < begun + duration(patience), ("not true within %s (config.patience): %s"):format(patience, result))
+    sleep("100..300 ms")
+  end
+end
+
+-- Like history.record. The operation ends as `fail` after "failed:", and as `mismatch` if f returns false.
+function work.record(name, key, value, f, ...)
+  local operation <close> = history.invoke(name, key, value)
+  local good, result = pcall(f, ...)
+  if not good and result:find("failed:") then operation:fail() end
+  if not good then error(result, 0) end
+  if result == false then operation:mismatch() else operation:ok(result ~= true and result or nil) end
+  return result
+end
+
+-- Adds get, put and cas to a store. They record the calls of its methods read, write and swap.
+function work.with_history(store)
+  function store:get(key) return work.record("read", key, nil, work.without_effect, self.read, self, key) end
+  function store:put(key, value) work.record("write", key, tostring(value), self.write, self, key, value) end
+  function store:cas(key, old, new)
+    return work.record("cas", key, {old and tostring(old) or json.null, tostring(new)}, self.swap, self, key, old, new)
+  end
+  return store
+end
+
+-- Returns the numbers in a text, which may be nil.
+function work.numbers(text)
+  local list = {}
+  for digits in (text or ""):gmatch("%d+") do list[#list + 1] = tonumber(digits) end
+  return list
+end
+
+return work
