@@ -25,3 +25,24 @@ grep -q 'seedbed-known.yaml:5:11: unles: ' "$folder/stderr" || fail "a misspelt 
 sed -i '1s/$/ no-such-package/' "$folder/toy.yaml"
 expect 1 hunt
 complains 'hunt: packages are missing; install them with: ./autogen.sh setup no-such-package'
+
+# show.py wants the named failure, and a control that passes.
+show() {
+    printf '# Shows: %s\n# Control: nodes.config.safe=%s\n%s\n' "$2" "$3" \
+        '{duration: 1 ms, nodes: {count: 1, script: "assert(config.safe, [[lost]])"}}' >"$folder/toy.yaml"
+    expect "$1" "$srcdir/tests/hunt/show.py" --from "$folder" --out "$folder/out" toy
+    says "$4"
+}
+disable_tools gnuplot
+show 0 lost true 'the bug shows; .* passes$'
+show 1 stale true 'DOES NOT SHOW'
+show 1 lost false 'FAILS$'
+
+# The page's figures are those of the table.
+grep '^| \[' "$srcdir/tests/hunt/newest/confirm/README.md" >"$folder/others"
+for file in "$srcdir"/tests/hunt/findings/*.yaml; do
+    grep -q "findings/${file##*/}" "$srcdir/docs/findings.md" || fail "no text for $file"
+    sed -i "/($(basename "$file" .yaml).py)/d" "$folder/others"
+done
+grep -q "Of the other $(wc -l <"$folder/others"), $(grep -c '| no fault:' "$folder/others") need no fault" \
+    "$srcdir/docs/findings.md" || fail "docs/findings.md has other figures than the table"

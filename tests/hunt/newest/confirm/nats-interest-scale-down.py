@@ -3,7 +3,8 @@
 """A stream with interest retention is to shrink to one replica, and has not picked that replica yet. A new leader of
 the metadata (reconcilePeerAssignments) moves the consumer to some server, and the others remove all waiting messages.
 The stream can then pick one of those. That depends on the elections, so the script has several streams. SIGSTOP keeps
-their leader from picking, and a restart causes the elections. The controls have limits retention."""
+their leader from picking, and then all servers are killed and restarted, which causes the elections.
+The controls have limits retention."""
 import contextlib
 import signal
 import time
