@@ -6,7 +6,7 @@ local mysql = {port = 3306, user = "root",
                upsert = "INSERT INTO seedbed VALUES (%s, %s) ON DUPLICATE KEY UPDATE v = ",
                insert_if_missing = "INSERT IGNORE INTO seedbed VALUES (%s, %s)"}
 local OK, MORE, NULL, EOF, ERROR, UTF8MB4 = 0, 1, 251, 254, 255, 45
--- LONG_PASSWORD, FOUND_ROWS, CONNECT_WITH_DB, PROTOCOL_41, TRANSACTIONS, SECURE_CONNECTION, PLUGIN_AUTH
+-- The flags ask for version 4.1, a database, plugins for the login, and counts of matched rather than changed rows.
 local CAPABILITIES, NATIVE = 0x8a20b, "mysql_native_password"
 local STATES = {[1130] = "28000"} -- A refusal of the client's host has no SQLSTATE of its own.
 

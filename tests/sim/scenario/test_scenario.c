@@ -317,6 +317,8 @@ START_TEST(every_key_has_an_example_that_parses)
                         : "{at: 1 s, kind: partition, nodes: n1}";
             } else if (strcmp(key, "background") == 0) {
                 with = "{script: sleep(0)}";
+            } else if (strcmp(key, "workload") == 0) {
+                with = "{config: {driver: redis}}";
             } else {
                 with = needs_command(path) ? "{command: x, exec: y, user: root}"
                                            : "{count: 1}";
