@@ -15,7 +15,7 @@ Image *image_cache_load(const char *digest);
  * On an error, returns NULL and sets @error. */
 Image *image_cache_add(const char *path, const ImageManifest *manifest,
                        GError **error);
-/* Makes image_cache_load() also look in @folder, a copy of a part of a cache. */
+/* Makes image_cache_load() also look in @folder, a partial copy of a cache. */
 void image_cache_borrow(const char *folder);
 /* Returns the folders of the layers of @image. The caller owns the list. */
 char **image_cache_layers(const Image *image);

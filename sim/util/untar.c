@@ -12,7 +12,7 @@
 #define BLOCK 512u
 
 typedef struct Header {
-    char name[100], mode[8], owners[16], size[12], time_and_sum[20];
+    char name[100], mode[8], owners[16], size[12], time[12], sum[8];
     char type, link[100];
 } Header;
 
@@ -23,6 +23,7 @@ struct Untar {
     char *name, *link; /* of the next or the current entry; may be NULL */
     int file;          /* of the current entry, or -1 */
     uint64_t size, done;
+    time_t time; /* of the current entry; 0: it has none */
 };
 
 /* Large numbers are binary, and have their highest bit set. */
@@ -91,6 +92,10 @@ static void
 end_entry(Untar *self)
 {
     if (self->file >= 0) {
+        (void)futimens(self->file,
+                       (struct timespec[]){
+                           {0, UTIME_OMIT},
+                           {self->time, self->time != 0 ? 0 : UTIME_OMIT}});
         close(self->file);
     }
     self->file = -1;
@@ -120,6 +125,7 @@ take_header(Untar *self, const char *bytes, size_t size)
     self->link = self->link ?: g_strndup(header->link, sizeof header->link);
     self->size = length;
     self->done = 0;
+    self->time = (time_t)number(header->time, sizeof header->time);
     if ((header->type == '0' || header->type == '2' || header->type == '5') &&
         !create(self, header)) {
         return -1;
