@@ -309,6 +309,19 @@ add_presets(Table *table)
 static void
 add_keys(Table *table)
 {
+    /* The translation takes these, so no Scenario has them. */
+    static const char *const compose[][4] = {
+        {"compose.files", "list", "[compose.yaml]", "The Compose files."},
+        {"compose.more_files", "list", "[ci.yaml]", "As -f."},
+        {"compose.env_files", "list", "[ci.env]", "As --env-file."},
+        {"compose.profiles", "list", "[metrics]", "As --profile."},
+        {"compose.without", "list", "[grafana]", "Services to leave out."},
+        {"compose.tests", "text", "tests", "The service that runs the tests."},
+        {"compose.command", "list", "[npm, test]", "The test command."},
+        {"compose.run", "text", "api", "As --run."},
+        {"compose.exec", "text", "api", "As --exec."},
+        {"compose.after_faults", "duration", "30 s",
+         "The tests run again this long after the faults."}};
     unsigned count;
     const ScenarioKey *keys = scenario_keys(&count);
 
@@ -317,6 +330,10 @@ add_keys(Table *table)
                        keys[i].fallback != NULL ? keys[i].fallback : "",
                        keys[i].example != NULL ? keys[i].example : "",
                        keys[i].manual != NULL ? keys[i].manual : "", NULL);
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(compose); i++) {
+        list_table_add(table, compose[i][0], compose[i][1], "", compose[i][2],
+                       compose[i][3], NULL);
     }
 }
 
