@@ -9,6 +9,7 @@
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/compose/compose.h"
+#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_file.h"
 
@@ -127,11 +128,11 @@ retest(Request *request)
     }
     retest_run(plans, options);
     if (request->json) {
-        g_autofree char *text = retest_json(plans, options, NULL);
+        g_autofree char *text = mask_text(retest_json(plans, options, NULL));
 
         puts(text);
     } else if (!request->quiet) {
-        retest_print(stdout, plans, options);
+        retest_print(mask_stdout(), plans, options);
     } else {
         retest_print_errors(stderr, plans);
     }
@@ -258,7 +259,8 @@ static bool
 write_files(const Request *request, const GArray *plans, const char *reason,
             bool final)
 {
-    g_autofree char *json = retest_json(plans, &request->options, reason);
+    g_autofree char *json =
+        mask_text(retest_json(plans, &request->options, reason));
     g_autofree char *xml = retest_junit(plans, &request->options, reason);
     g_autoptr(GError) error = NULL;
 

@@ -243,6 +243,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     printf("\n  %s%" PRIu64 " runs in %.1f s\n",
            result->complete ? "" : "stopped before everything was tried: ",
            result->runs, (double)result->wall_ns / 1e9);
+    if (result->lacked_file) {
+        puts("  some runs are unknown: they need a file of which the folder "
+             "has only a hash; shrink it in the project's folder");
+    }
     if (result->too_costly && result->complete) {
         printf("  further attempts are not worth their cost; --for TIME goes "
                "on from here\n");

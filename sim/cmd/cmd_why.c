@@ -472,9 +472,10 @@ print_futures(const OddsResult *result)
                result->unjudged, result->futures);
     }
     if (result->lost > 0) {
-        printf("  left out: %u of %u futures, whose process died or ran too "
-               "long\n",
-               result->lost, result->lost + result->futures);
+        printf(
+            "  left out: %u of %u futures, whose process died or ran too "
+            "long, or which need a file of which the folder has only a hash\n",
+            result->lost, result->lost + result->futures);
     }
     if (result->picture_error != NULL) {
         printf("  no picture: %s\n", result->picture_error);

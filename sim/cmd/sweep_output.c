@@ -9,6 +9,7 @@
 #include "sim/findings/page/findings_page.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/arguments.h"
+#include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
 
 static OutputGuard guard_of(const SweepOutput *output, const char *out);
@@ -151,7 +152,8 @@ write_test(const SweepOutput *output, const char *out,
            const SweepOutcome *outcome, GError **error)
 {
     g_autoptr(Findings) findings = findings_read(out, outcome, error);
-    g_autofree char *json = findings ? findings_json(findings) : NULL;
+    g_autofree char *json =
+        findings ? mask_text(findings_json(findings)) : NULL;
     g_autofree char *junit = findings ? findings_junit(findings) : NULL;
     bool good = findings != NULL &&
                 write_files(output, findings->sweep, json, junit, error) &&
@@ -160,7 +162,7 @@ write_test(const SweepOutput *output, const char *out,
     if (findings != NULL && output->json) {
         puts(json);
     } else if (findings != NULL && !output->quiet) {
-        findings_print(stdout, findings);
+        findings_print(mask_stdout(), findings);
     }
     return good ? findings->verdict : RUN_INTERNAL;
 }
@@ -174,7 +176,7 @@ write_sweep(const SweepOutput *output, const SweepOptions *options,
     int status = RUN_INTERNAL;
 
     if (summary != NULL) {
-        g_autofree char *json = sweep_summary_json(summary);
+        g_autofree char *json = mask_text(sweep_summary_json(summary));
 
         if (write_files(output, summary, json, NULL, error)) {
             status = sweep_summary_status(summary);
@@ -182,7 +184,7 @@ write_sweep(const SweepOutput *output, const SweepOptions *options,
         if (output->json) {
             puts(json);
         } else if (!output->quiet) {
-            sweep_summary_print(stdout, summary);
+            sweep_summary_print(mask_stdout(), summary);
         }
     }
     sweep_summary_free(summary);

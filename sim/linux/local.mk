@@ -3,6 +3,7 @@
 # flags of the other programs. Its folders may include those before them.
 
 EXTRA_DIST += %D%/compiled_python.h %D%/mailbox.h %D%/opcode.h %D%/README.md
+EXTRA_DIST += %D%/withheld.h
 EXTRA_DIST += %D%/settings.def
 seedbed_linux_SOURCES =
 include %D%/base/local.mk

@@ -153,9 +153,17 @@ draw_missing(const char *folder, char **missing, GError **error)
     return true;
 }
 
+const char *
+report_name(const char *name, const char *title)
+{
+    return strstr(name, "compose") && title && *title != '\0' ? title : name;
+}
+
 static void
 put_head(GString *out, const ReportData *data, const char *first)
 {
+    const char *name =
+        report_name(report_json_text(data->run, "scenario", ""), data->title);
     const char *verdict = report_json_text(data->run, "verdict", "");
     bool pass = strcmp(verdict, "pass") == 0;
     bool violated = strcmp(verdict, "violated") == 0;
@@ -169,7 +177,7 @@ put_head(GString *out, const ReportData *data, const char *first)
              "'unsafe-inline'; script-src 'unsafe-inline'\">\n<title>");
     html_text(out, verdict);
     g_string_append(out, ": ");
-    html_text(out, report_json_text(data->run, "scenario", ""));
+    html_text(out, name);
     g_string_append(out, ", seed ");
     html_text(out, report_json_text(data->run, "seed", ""));
     g_string_append(out, "</title>\n<style>" REPORT_ASSETS_STYLE "</style>\n"
@@ -192,7 +200,7 @@ put_head(GString *out, const ReportData *data, const char *first)
                            pass       ? "✓ PASS"
                            : violated ? "✗ VIOLATED"
                                       : "? UNKNOWN");
-    html_text(out, report_json_text(data->run, "scenario", ""));
+    html_text(out, name);
     g_string_append(out, ", seed ");
     html_text(out, report_json_text(data->run, "seed", ""));
     g_string_append(out, ", ");

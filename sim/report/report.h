@@ -37,5 +37,8 @@ void report_begin_static(GString *out, const char *title);
 /* Appends the SVG file @name of @folder to a page, as an image that cannot
  * affect the page. Leaves out a file that is unreadable or huge. */
 void report_picture(GString *out, const char *folder, const char *name);
+/* Returns the name of a scenario for pages. For a Compose file with the usual
+ * name, that is its @title, which may be NULL. */
+const char *report_name(const char *name, const char *title);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "sim/report/report.h"
 #include "sim/report/report_tests.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/trace/story.h"
 #include "sim/util/json_text.h"
 
@@ -74,6 +75,13 @@ report_data_load(const char *folder, GError **error)
     read_clocks(data, folder);
     read_members(data, folder);
     data->scenario = read_text(folder, "scenario.yaml", false);
+    if (data->has_commands) {
+        g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
+        YamlTree *tree = yaml_tree_load(path, NULL);
+
+        scenario_secrets_mask(tree, path);
+        yaml_tree_free(tree);
+    }
     data->plan = read_text(folder, "plan.yaml", false);
     data->story = read_text(folder, "story.txt", false);
     name_rests(data);

@@ -91,6 +91,7 @@ see_last_words(void *data, const Record *record)
     if (run_interrupt_signal != 0) {
         return false;
     }
+    host_files_observe(observer->host_files, record);
     if (event_cell(record->event) == observer->last_words.host) {
         run_output_observe(observer->output, record);
         damaged_files_observe(observer->damaged_files, record);

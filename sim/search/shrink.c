@@ -72,7 +72,8 @@ shrink_run(const ShrinkOptions *options, ShrinkResult *result, GError **error)
         result->runs += trials_runs(shrink->trials);
         result->cpu_ns = trials_cpu_ns(shrink->trials);
         result->wall_ns = trials_wall_ns(shrink->trials);
-        result->complete = !trials_over(shrink->trials);
+        result->lacked_file = trials_lacked_file(shrink->trials);
+        result->complete = !trials_over(shrink->trials) && !result->lacked_file;
     }
     trials_end(&shrink->config);
     ties_unprepare(&shrink->config.run);

@@ -61,6 +61,7 @@ typedef struct ShrinkResult {
     RunResult run;    /* the smallest run, with the original's isolation */
     char *plan;       /* its plan; free it with shrink_result_clear() */
     GHashTable *ties; /* ties_words() by the number of a line; or NULL */
+    bool lacked_file; /* see trials_lacked_file() */
 } ShrinkResult;
 
 /* SHRINK_DIFFERENT: the run of the folder does not fail as before. */

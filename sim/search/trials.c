@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/linux/withheld.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/util/pinned_file.h"
@@ -35,7 +36,7 @@ struct Trials {
     Pool *pool;
     GHashTable *known; /* of Known */
     uint64_t runs, cpu_ns;
-    bool over;
+    bool over, lacked_file;
     TrialAnswer *all; /* the answers during trials_all(); otherwise NULL */
 };
 
@@ -196,6 +197,7 @@ take(Search *search, const PoolAnswer *come)
     if (come->good && come->reply->len >= sizeof(TrialAnswer)) {
         memcpy(&candidate->answer, come->reply->data, sizeof(TrialAnswer));
     }
+    search->trials->lacked_file |= candidate->answer.lacks_file;
     if (search->trials->all != NULL) {
         search->trials->all[come->id] = candidate->answer;
         candidate->answer.alike = false; /* so the search goes on */
@@ -242,6 +244,12 @@ check_time(Trials *trials)
         (config->wall_limit_ns != 0 &&
          trials_wall_ns(trials) > config->wall_limit_ns) ||
         (config->cpu_limit_ns != 0 && trials->cpu_ns > config->cpu_limit_ns);
+}
+
+bool
+trials_lacked_file(const Trials *trials)
+{
+    return trials->lacked_file;
 }
 
 bool
@@ -394,6 +402,8 @@ trials_judge(const TrialsConfig *config, const RunResult *result,
 {
     memset(answer, 0, sizeof(*answer));
     answer->complete = true;
+    answer->lacks_file = result->verdict == RUN_UNKNOWN &&
+                         strstr(result->unknown, WITHHELD_REASON) != NULL;
     answer->passed = result->verdict == RUN_PASS;
     answer->unjudged =
         result->violation_count == 0 && lacked_data(config, result);

@@ -35,7 +35,8 @@ typedef struct TrialAnswer {
     uint64_t cost_ns;
     uint64_t mattered_lines; /* as in WorldCount */
     DigestValue digest;
-    bool complete; /* false: the process crashed or was stopped */
+    bool complete;   /* false: the process crashed or was stopped */
+    bool lacks_file; /* unknown, because the original of a file is missing */
 } TrialAnswer;
 
 typedef struct TrialsConfig {
@@ -76,6 +77,8 @@ bool trials_all(Trials *trials, unsigned count, TrialsMake make, void *user,
                 TrialAnswer *answers);
 /* Returns true if the time is over or the search was stopped. */
 bool trials_over(const Trials *trials);
+/* Returns true if any answer had lacks_file. */
+bool trials_lacked_file(const Trials *trials);
 /* Returns the number of runs so far, including those whose answer was not
  * needed. */
 uint64_t trials_runs(const Trials *trials);

@@ -67,7 +67,8 @@ failure_odds_measure(Odds *odds, const OddsWish *wishes, unsigned count,
 static void
 count_future(Odds *odds, const ForkedRun *run, OddsPoint *point)
 {
-    const TrialAnswer *answer = &run->answer;
+    const TrialAnswer *answer =
+        run->answer.lacks_file ? &(TrialAnswer){0} : &run->answer;
     OddsShare *share = &point->share;
 
     odds->result->lost += !answer->complete;

@@ -6,6 +6,8 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/util/mask.h"
+
 void
 html_text(GString *out, const char *text)
 {
@@ -15,7 +17,7 @@ html_text(GString *out, const char *text)
 void
 html_text_size(GString *out, const char *text, size_t size)
 {
-    g_autofree char *valid = g_utf8_make_valid(text, (gssize)size);
+    g_autofree char *valid = mask_text(g_utf8_make_valid(text, (gssize)size));
     g_autofree char *escaped = NULL;
 
     /* XML does not allow control characters, not even escaped ones. */
@@ -49,7 +51,7 @@ html_markup(GString *out, const char *format, ...)
     va_start(arguments, format);
     text = g_markup_vprintf_escaped(format, arguments);
     va_end(arguments);
-    valid = g_utf8_make_valid(text, -1);
+    valid = mask_text(g_utf8_make_valid(text, -1));
     g_string_append(out, valid);
 }
 

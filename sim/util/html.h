@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes text into HTML and SVG, with everything escaped that is not text. */
+/* Writes text into HTML and SVG, with everything escaped that is not text.
+ * Secrets are masked (mask.h). */
 #ifndef SEEDBED_HTML_H
 #define SEEDBED_HTML_H
 

@@ -226,9 +226,11 @@ put_head(GString *out, const Findings *findings)
                                             {"violated", "✗ VIOLATED"},
                                             {"unknown", "? UNKNOWN"}};
     g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
-    g_autofree char *title =
-        g_strdup_printf("%s: %u bug%s, %u suspect%s", findings->sweep->scenario,
-                        COUNT(findings->bugs), COUNT(findings->suspects));
+    g_autofree char *title = g_strdup_printf(
+        "%s: %u bug%s, %u suspect%s",
+        report_name(findings->sweep->scenario,
+                    conditions_value(findings->sweep->conditions, "title")),
+        COUNT(findings->bugs), COUNT(findings->suspects));
 
     g_assert((unsigned)findings->verdict < G_N_ELEMENTS(badges));
     report_begin_static(out, title);

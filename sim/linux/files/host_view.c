@@ -14,6 +14,10 @@
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/overlay.h"
 
+#define XXH_INLINE_ALL /* the kernel has no libraries */
+#define XXH_VECTOR     0
+#include "sim/linux/withheld.h"
+
 /* A star at the end stands for any text. */
 static const char *const shown_in_root[] = {
     "bin", "etc", "lib", "lib32", "lib64", "sbin", "usr", NULL,
@@ -31,6 +35,7 @@ static const char *const shown_in_etc[] = {
 };
 
 static void refresh(Inode *folder, const char *name);
+static long open_real(const char *path);
 
 static bool
 is_shown(const Inode *folder, const char *name)
@@ -61,6 +66,14 @@ keeps_time(const Inode *folder, const char *path)
            strcmp(path + length - 3, ".py") == 0;
 }
 
+static bool
+read_withheld(long fd, Withheld *withheld)
+{
+    return withheld_is(withheld, (size_t)REAL(pread64, fd, withheld,
+                                              sizeof *withheld, 0)) &&
+           REAL(pread64, fd, &(char){0}, 1, sizeof *withheld) == 0;
+}
+
 static Inode *
 add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     bool declared)
@@ -89,6 +102,14 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
         inode->refresh = refresh;
     } else {
         inode->size = (uint64_t)facts->st_size;
+        if (declared && inode->size == sizeof(Withheld)) {
+            long fd = open_real(path);
+            Withheld withheld;
+
+            inode->size =
+                read_withheld(fd, &withheld) ? withheld.size : inode->size;
+            REAL(close, fd);
+        }
         if (!declared && keeps_time(folder, path)) {
             inode->modified = (SimTime)facts->st_mtim.tv_sec * SIM_S;
         }
@@ -238,11 +259,48 @@ open_real(const char *path)
         REAL(openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 }
 
+/* Opens the file of @inode. If that is withheld, opens its original and sets
+ * *@time, or ends the run. */
+static long
+open_content(Inode *inode, uint32_t *time)
+{
+    long fd = open_real(inode->host_path), bytes;
+    bool found = false;
+    Withheld withheld;
+    struct stat facts;
+
+    if (fd >= 0) {
+        state_use(inode);
+    }
+    if (!inode->declared || !read_withheld(fd, &withheld)) {
+        return fd;
+    }
+    for (const char *at = withheld.path; !found; at = withheld_next(at)) {
+        if (at == NULL) {
+            border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                          WITHHELD_REASON
+                          "%s; run Seedbed in a project that has the same file",
+                          withheld.path);
+        }
+        REAL(close, fd);
+        fd = open_real(at);
+        if (REAL(newfstatat, fd, "", &facts, AT_EMPTY_PATH) == 0 &&
+            (uint64_t)facts.st_size == withheld.size &&
+            (bytes = REAL(mmap, 0, withheld.size, PROT_READ | PROT_WRITE,
+                          MAP_PRIVATE, fd, 0)) > 0) {
+            found = withheld_matches(&withheld, (void *)bytes);
+            REAL(munmap, bytes, withheld.size);
+        }
+    }
+    *time = withheld.time;
+    return fd;
+}
+
 /* Returns true if @hash is that of the Python @source. */
 static bool
-has_hash(const Inode *source, uint32_t hash)
+has_hash(Inode *source, uint32_t hash)
 {
-    long fd = open_real(source->host_path);
+    long fd = open_content(source, &(uint32_t){0});
     uint8_t *bytes = base_alloc(source->size + 1);
     bool equal =
         REAL(pread64, fd, bytes, source->size + 1, 0) == (long)source->size &&
@@ -254,9 +312,10 @@ has_hash(const Inode *source, uint32_t hash)
 }
 
 /* If the shared file @inode is a compiled Python module, replaces its
- * descriptor with that of a copy with another time in its header. */
+ * descriptor with that of a copy with another time in its header. Unless @time
+ * is 0, it stands for the time in the file. */
 static void
-show_compiled(Inode *inode)
+show_compiled(Inode *inode, uint32_t time)
 {
     Inode *package = inode->parent->parent, *source;
     struct stat module_facts, source_facts;
@@ -279,6 +338,10 @@ show_compiled(Inode *inode)
     }
     /* Another shared file may have taken the place of the source. */
     source = inode_find(package, path + folder + 1);
+    header.time = time ?: header.time;
+    if (source != NULL && source->host_path != NULL) {
+        state_use(source); /* a replay compares its hash */
+    }
     fresh = source != NULL && source->host_path != NULL &&
             strcmp(source->host_path, path) == 0 &&
             (compiled_python_is_newer(&header, &module_facts, &source_facts) ||
@@ -298,6 +361,7 @@ show_compiled(Inode *inode)
 long
 host_view_open(Inode *inode)
 {
+    uint32_t time = 0;
     long fd;
 
     assert(S_ISREG(inode->mode) && inode->host_path != NULL && inode->real < 0);
@@ -305,15 +369,14 @@ host_view_open(Inode *inode)
         image_view_open(inode);
         return 0;
     }
-    fd = open_real(inode->host_path);
+    fd = open_content(inode, &time);
     if (fd < 0) {
         return fd;
     }
     inode->real = (int)fd;
     real_file_adopt(inode->real);
     if (inode->declared) {
-        show_compiled(inode);
+        show_compiled(inode, time);
     }
-    state_use(inode);
     return 0;
 }

@@ -7,9 +7,10 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
-#include "sim/linux/compiled_python.h"
+#include "sim/linux/withheld.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
@@ -17,6 +18,8 @@
 #define CACHED_SIZE_MIN ((uint64_t)1 << 20)
 /* A younger file can change again and keep its times. */
 #define SETTLED_SECONDS 2
+/* A larger file counts with its size, even if it is withheld. */
+#define WITHHELD_SIZE_MAX ((off_t)256 << 20)
 /* The most folders in which an equal copy is looked for. */
 #define NEIGHBOURS_MAX 16u
 
@@ -24,11 +27,14 @@ typedef struct Hashes {
     uint64_t version; /* of version_of(); 0: it is not reliable */
     uint64_t id;      /* of build_id_bytes(); 0: the file cannot be read */
     FileCacheKey key;
+    uint64_t time; /* as in Withheld */
 } Hashes;
 
 typedef struct Item {
     char *path;
-    bool is_link;
+    bool is_link, withheld;
+    bool is_private;    /* other users cannot read it, or a folder above it */
+    GBytes *stand_in;   /* a Withheld to store in its place, or NULL */
     struct stat status; /* of the target of a link; all 0 if there is none */
     Hashes hashes;
 } Item;
@@ -49,7 +55,7 @@ item_at(const DeclaredTree *tree, unsigned index)
 
 /* Takes @path. */
 static void
-add_item(DeclaredTree *tree, char *path)
+add_item(DeclaredTree *tree, char *path, bool is_private)
 {
     Item item = {.path = path};
 
@@ -60,6 +66,7 @@ add_item(DeclaredTree *tree, char *path)
     if (item.is_link && stat(path, &item.status) != 0) {
         item.status = (struct stat){0};
     }
+    item.is_private = is_private || (item.status.st_mode & S_IROTH) == 0;
     g_array_append_val(tree->items, item);
 }
 
@@ -71,7 +78,7 @@ declared_tree_new(const char *root)
     tree->items = g_array_new(FALSE, FALSE, sizeof(Item));
     tree->root_length = strlen(root);
     tree->settled = (time_t)(real_clock_date() / 1000000000) - SETTLED_SECONDS;
-    add_item(tree, g_strdup(root));
+    add_item(tree, g_strdup(root), false);
     for (unsigned i = 0; i < tree->items->len; i++) {
         const Item *item = item_at(tree, i);
         const char *folder = item->path, *name;
@@ -81,7 +88,8 @@ declared_tree_new(const char *root)
                 : NULL;
 
         while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
-            add_item(tree, g_build_filename(folder, name, NULL));
+            add_item(tree, g_build_filename(folder, name, NULL),
+                     item_at(tree, i)->is_private);
         }
     }
     tree->cached =
@@ -95,14 +103,41 @@ declared_tree_free(DeclaredTree *tree)
 {
     for (unsigned i = 0; i < tree->items->len; i++) {
         g_free(item_at(tree, i)->path);
+        g_bytes_unref(item_at(tree, i)->stand_in);
     }
     g_array_unref(tree->items);
     g_free(tree);
 }
 
-uint64_t
-declared_tree_size(const DeclaredTree *tree)
+/* Returns the content of @path if that is a Withheld, or else NULL. */
+static Withheld *
+read_withheld(const char *path, const struct stat *status)
 {
+    g_autofree char *bytes = NULL;
+    gsize size;
+
+    return S_ISREG(status->st_mode) && status->st_size == sizeof(Withheld) &&
+                   g_file_get_contents(path, &bytes, &size, NULL) &&
+                   withheld_is((void *)bytes, size)
+               ? (void *)g_steal_pointer(&bytes)
+               : NULL;
+}
+
+uint64_t
+declared_tree_withhold(DeclaredTree *tree, bool ignored)
+{
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        Item *item = item_at(tree, i);
+        g_autofree Withheld *already = read_withheld(item->path, &item->status);
+
+        item->withheld = S_ISREG(item->status.st_mode) && !item->is_link &&
+                         item->status.st_size > 0 && already == NULL &&
+                         (item->is_private ||
+                          (ignored && git_ignore_has(item->path, false)));
+        if (item->withheld && item->status.st_size < WITHHELD_SIZE_MAX) {
+            tree->size -= (uint64_t)item->status.st_size;
+        }
+    }
     return tree->size;
 }
 
@@ -135,7 +170,9 @@ bind_to_source(CompiledPython *header, const Item *item, const char *path,
     gsize size;
 
     if (g_file_get_contents(path, &source, &size, NULL)) {
-        hash = compiled_python_hash((const uint8_t *)source, size);
+        hash = withheld_is((void *)source, size)
+                   ? header->time
+                   : compiled_python_hash((const uint8_t *)source, size);
     }
     header->time = header->time == hash || compiled_python_is_newer(
                                                header, &item->status, status)
@@ -165,6 +202,7 @@ read_item(const DeclaredTree *tree, Item *item, bool steady)
 
         if (compiled && size >= sizeof(*header) && header->flags == 0) {
             bind_to_source(header, item, source, &status);
+            item->hashes.time = header->time;
         }
         content = g_bytes_new_take(bytes, size);
     } else {
@@ -172,7 +210,8 @@ read_item(const DeclaredTree *tree, Item *item, bool steady)
         return NULL;
     }
     data = g_bytes_get_data(content, &size);
-    item->hashes.id = build_id_bytes(data, size);
+    item->hashes.id = withheld_is(data, size) ? ((const Withheld *)data)->id
+                                              : build_id_bytes(data, size);
     item->hashes.key = file_cache_key(data, size);
     return content;
 }
@@ -218,10 +257,11 @@ hash_items(DeclaredTree *tree)
         if (!S_ISREG(item->status.st_mode)) {
             continue;
         }
-        hashes->version = version_of(tree, &item->status,
-                                     find_source(tree, item, source, &status)
-                                         ? version_of(tree, &status, 1)
-                                         : 1);
+        hashes->version =
+            version_of(tree, &item->status,
+                       find_source(tree, item, source, &status)
+                           ? version_of(tree, &status, sizeof(Hashes))
+                           : sizeof(Hashes));
         found = g_hash_table_lookup(known, &hashes->version);
         if (found != NULL) {
             *hashes = *found;
@@ -240,7 +280,7 @@ hash_items(DeclaredTree *tree)
 }
 
 uint64_t
-declared_tree_hash(DeclaredTree *tree)
+declared_tree_hash(DeclaredTree *tree, bool targets)
 {
     uint64_t hash = 0; /* a sum, so the order does not matter */
 
@@ -251,7 +291,8 @@ declared_tree_hash(DeclaredTree *tree)
         const Item *item = item_at(tree, i);
         const char *name = item->path + tree->root_length;
 
-        hash += hash_bytes(name, strlen(name), item->hashes.id);
+        hash += hash_bytes(name, strlen(name),
+                           targets || !item->is_link ? item->hashes.id : 0);
     }
     return hash;
 }
@@ -330,7 +371,8 @@ store_file(const DeclaredTree *tree, Item *item, char **neighbours,
 
         stored = link_equal(item, other, to);
     }
-    if (!stored && (content = read_item(tree, item, true)) == NULL) {
+    if (!stored && (content = g_steal_pointer(&item->stand_in)
+                                  ?: read_item(tree, item, true)) == NULL) {
         return true;
     }
     stored = stored || file_cache_write(to, g_bytes_get_data(content, NULL),
@@ -339,6 +381,58 @@ store_file(const DeclaredTree *tree, Item *item, char **neighbours,
         file_cache_add(&item->hashes.key, executable, to);
     }
     return stored;
+}
+
+static void
+make_stand_in(Item *item)
+{
+    const FileCacheKey *key = &item->hashes.key;
+    Withheld self = {WITHHELD_MARK,
+                     {key->hash[0], key->hash[1]},
+                     key->size,
+                     item->hashes.id,
+                     (uint32_t)item->hashes.time,
+                     item->is_private,
+                     ""};
+    size_t size = strlen(item->path) + 1;
+
+    strcpy(self.path, item->path + size - MIN(size, sizeof self.path));
+    item->stand_in = g_bytes_new(&self, sizeof self);
+    item->hashes.key = file_cache_key(&self, sizeof self);
+}
+
+bool
+declared_tree_restore(const char *copy, GError **error)
+{
+    struct stat status, other;
+    g_autofree Withheld *self =
+        lstat(copy, &status) == 0 ? read_withheld(copy, &status) : NULL;
+
+    for (const char *at = self ? self->path : NULL; at;
+         at = withheld_next(at)) {
+        FileCacheKey key = {{self->hash[0], self->hash[1]}, self->size};
+        bool runs = is_executable(&status);
+        g_autofree char *bytes = NULL;
+        gsize size;
+
+        if (stat(at, &other) != 0 || (uint64_t)other.st_size != key.size ||
+            !g_file_get_contents(at, &bytes, &size, NULL) || size != key.size ||
+            !withheld_matches(self, bytes) || unlink(copy) != 0) {
+            continue;
+        }
+        if (!self->is_private && file_cache_link(&key, runs, copy)) {
+            break;
+        }
+        if (self->is_private || !file_cache_write(copy, bytes, size, runs)) {
+            return g_file_set_contents_full(copy, bytes, (gssize)size,
+                                            G_FILE_SET_CONTENTS_NONE,
+                                            runs ? 0500 : 0400, error);
+        }
+        file_cache_reserve(size + FILE_CACHE_OVERHEAD);
+        file_cache_add(&key, runs, copy);
+        break;
+    }
+    return true;
 }
 
 bool
@@ -353,12 +447,15 @@ declared_tree_store(DeclaredTree *tree, const char *folder, const char *name,
     uint64_t missing = 0;
     bool good = g_mkdir_with_parents(above, 0777) == 0;
 
-    (void)declared_tree_hash(tree);
+    (void)declared_tree_hash(tree, false);
     for (unsigned i = 0; good && i < tree->items->len; i++) {
         Item *item = item_at(tree, i);
 
         g_string_append(g_string_assign(to, base),
                         item->path + tree->root_length);
+        if (item->withheld) {
+            make_stand_in(item);
+        }
         if (item->is_link) {
             g_autofree char *target = g_file_read_link(item->path, NULL);
 

@@ -16,10 +16,15 @@ DeclaredTree *declared_tree_new(const char *root);
 void declared_tree_free(DeclaredTree *tree);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(DeclaredTree, declared_tree_free)
 
-/* Returns the sum of the sizes, in bytes. */
-uint64_t declared_tree_size(const DeclaredTree *tree);
-/* Returns a hash of the names and contents. A copy has the same hash. */
-uint64_t declared_tree_hash(DeclaredTree *tree);
+/* Gives a copy only hashes (withheld.h) of private files, and with @ignored
+ * of those that Git ignores. Returns the bytes of the others. Call it once. */
+uint64_t declared_tree_withhold(DeclaredTree *tree, bool ignored);
+/* If the file @copy is withheld and its original is found, stores that in its
+ * place. Returns false and sets @error if it cannot be written. */
+bool declared_tree_restore(const char *copy, GError **error);
+/* Returns a hash of the names and contents, with @targets also of the files
+ * that links lead to. Without @targets, a copy has the same hash anywhere. */
+uint64_t declared_tree_hash(DeclaredTree *tree, bool targets);
 /* Returns build_id_file(), from the cache if the file is large. */
 uint64_t declared_tree_file_id(const char *path);
 /* Watches all files with pinned_file.h. */

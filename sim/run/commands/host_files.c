@@ -93,11 +93,18 @@ roots_of(const Scenario *scenario)
 }
 
 static uint64_t
-tree_hash(const char *root)
+tree_hash(const char *root, bool targets)
 {
     g_autoptr(DeclaredTree) tree = declared_tree_new(root);
 
-    return declared_tree_hash(tree);
+    return declared_tree_hash(tree, targets);
+}
+
+/* In the lists of older builds, the targets of links count. */
+static bool
+differs(const char *root, uint64_t hash)
+{
+    return tree_hash(root, false) != hash && tree_hash(root, true) != hash;
 }
 
 uint64_t
@@ -144,8 +151,8 @@ host_files_hash(const Scenario *scenario)
         DeclaredTree *tree =
             watched != NULL ? g_hash_table_lookup(watched, root) : NULL;
 
-        hash = hash * 31 +
-               (tree != NULL ? declared_tree_hash(tree) : tree_hash(root));
+        hash = hash * 31 + (tree != NULL ? declared_tree_hash(tree, true)
+                                         : tree_hash(root, true));
     }
     return hash;
 }
@@ -198,7 +205,8 @@ host_files_store(const Scenario *scenario, const char *folder, GError **error)
         g_autofree char *name = copy_name(roots, i);
         g_autofree char *original = host_files_original(root);
 
-        if (declared_tree_size(tree) > COPY_SIZE_MAX) {
+        /* Git usually ignores all of an earlier run folder. */
+        if (declared_tree_withhold(tree, original == NULL) > COPY_SIZE_MAX) {
             continue;
         }
         if (!declared_tree_store(tree, folder, name, error)) {
@@ -206,7 +214,8 @@ host_files_store(const Scenario *scenario, const char *folder, GError **error)
         }
         if (has_copy(folder, roots, i)) {
             g_string_append_printf(text, "%016" PRIx64 " copied %s\n",
-                                   declared_tree_hash(tree), original ?: root);
+                                   declared_tree_hash(tree, false),
+                                   original ?: root);
         }
     }
     return text->len == 0 || write_list(folder, text, error);
@@ -372,7 +381,7 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
                  const char *folder, GError **error)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
-    g_autoptr(GPtrArray) copied = g_ptr_array_new();
+    g_autoptr(GPtrArray) copied = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GString) text = g_string_new(NULL);
     g_auto(GStrv) lines = read_list(folder);
 
@@ -384,9 +393,8 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
         }
     }
     for (unsigned i = 0; i < roots->len; i++) {
-        if (has_copy(folder, roots, i)) {
-            g_ptr_array_add(copied, roots->pdata[i]);
-        }
+        g_ptr_array_add(copied, has_copy(folder, roots, i) ? copy_name(roots, i)
+                                                           : NULL);
     }
     g_ptr_array_sort(opened, by_text);
     for (unsigned i = 0; i < opened->len; i++) {
@@ -395,7 +403,16 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
                       strchr(path, '\n') != NULL;
 
         for (unsigned k = 0; k < copied->len; k++) {
-            listed |= is_below(path, copied->pdata[k]);
+            if (copied->pdata[k] != NULL && is_below(path, roots->pdata[k])) {
+                g_autofree char *copy =
+                    g_build_filename(folder, copied->pdata[k],
+                                     path + strlen(roots->pdata[k]), NULL);
+
+                listed = true;
+                if (!declared_tree_restore(copy, error)) {
+                    return false;
+                }
+            }
         }
         if (!listed && exists(path)) {
             g_string_append_printf(text, "%016" PRIx64 " %s %s\n",
@@ -416,7 +433,7 @@ change_of(uint64_t hash, const char *kind, const char *path)
         return kernel_hash() != hash ? changed : NULL;
     }
     if (strcmp(kind, "copied") == 0) {
-        return g_file_test(path, G_FILE_TEST_EXISTS) && tree_hash(path) != hash
+        return g_file_test(path, G_FILE_TEST_EXISTS) && differs(path, hash)
                    ? " has changed since the run; a replay uses the stored copy"
                    : NULL;
     }
@@ -471,7 +488,7 @@ host_files_changes(const char *folder, bool *matters)
         }
         if (strcmp(words[1], "copied") == 0 &&
             (copy = next_copy(folder, &number, words[2])) != NULL &&
-            tree_hash(copy) != hash) {
+            differs(copy, hash)) {
             g_autofree char *sentence = g_strconcat(
                 "the stored copy ", copy, " has changed since the run", NULL);
 

@@ -43,7 +43,8 @@ const char *host_files_changed_since(const GPtrArray *opened, uint64_t since);
 /* If @path is a copy in a run folder, returns the path that was declared first;
  * the caller owns it. Otherwise returns NULL. */
 char *host_files_original(const char *path);
-/* Completes the list in @folder. On an error, returns false and sets @error. */
+/* Completes the list in @folder, and stores the withheld files of @opened.
+ * On an error, returns false and sets @error. */
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);
 /* Returns a sentence for each file in the list of @folder that has changed.

@@ -454,6 +454,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     }
     tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
+    compose_tree_set(compose, scenario, "title", own ? NULL : project.name);
     add_groups(service, tests, scenario);
     compose_date_choose(compose, scenario);
     compose_tree_put(

@@ -11,6 +11,7 @@
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_storage.h"
 #include "sim/scenario/compose/compose_variables.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 
 static const char *
 target_of(Compose *compose, const char *path, const char *folder)
@@ -376,6 +377,16 @@ add_texts(ComposeService *service, const char *kind, const char *folder)
                 ? compose_variables_get(service->project->variables, variable)
                 : compose_tree_text(definition, "content");
 
+        if (!g_str_has_prefix(target, folder)) {
+            YamlNode *all =
+                compose_service_part(service, "variables", YAML_KIND_MAP);
+
+            compose_tree_set(
+                compose, all, SCENARIO_SECRETS_PATHS,
+                compose_tree_printf(
+                    compose, "%s:%s", target,
+                    compose_tree_text(all, SCENARIO_SECRETS_PATHS) ?: ""));
+        }
         if (file != NULL) {
             add_file(service, "share", item, target, file);
         } else if (text != NULL) {

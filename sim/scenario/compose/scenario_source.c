@@ -8,6 +8,7 @@
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/compose/compose.h"
 #include "sim/scenario/compose/compose_tree.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
 
@@ -36,6 +37,7 @@ scenario_load(const char *path, const char *const *sets, unsigned set_count,
 {
     YamlTree *tree = scenario_source_tree(path, sets, set_count, error);
 
+    scenario_secrets_mask(tree, path);
     return scenario_resolve(tree, path, seed, error);
 }
 

@@ -10,6 +10,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"
@@ -166,6 +167,7 @@ add_scenario(Conditions *conditions, GHashTable *values)
             ? arguments_new(command)
             : g_ptr_array_new();
 
+    scenario_secrets_mask(tree, value_of(values, "scenario_path"));
     sets = sets_of(values, words);
     axes = arguments_take_all(words, "vary", 0);
     for (char **set = sets; *set != NULL; set++) {
@@ -186,6 +188,8 @@ add_scenario(Conditions *conditions, GHashTable *values)
         }
     }
     if (tree != NULL) {
+        /* --set may have replaced secrets. */
+        scenario_secrets_mask(tree, value_of(values, "scenario_path"));
         conditions_add_scenario(conditions, tree);
         yaml_tree_free(tree);
     } else {

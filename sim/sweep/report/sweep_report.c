@@ -111,12 +111,13 @@ put_head(const SweepReport *report)
     unsigned variants = summary->options->variant_count;
     uint64_t runs = sweep_summary_runs(summary);
     GString *out = report->out;
-    g_autofree char *name = g_strconcat("Sweep of ", summary->scenario, NULL);
+    const char *subject = report_name(summary->scenario, title);
+    g_autofree char *name = g_strconcat("Sweep of ", subject, NULL);
 
     report_begin_static(out, name);
     g_string_append(out, "</head>\n<body class=\"sweep\">\n"
                          "<header><p class=\"kicker\">");
-    html_printf(out, "Seedbed, sweep of %s, begun %s", summary->scenario,
+    html_printf(out, "Seedbed, sweep of %s, begun %s", subject,
                 merge_part_value(report->part, "begun"));
     g_string_append(out, "</p>\n<h1>");
     html_text(out,

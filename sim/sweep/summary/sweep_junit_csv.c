@@ -11,6 +11,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_known.h"
 #include "sim/sweep/sweep_job.h"
+#include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
 
 /* The columns of the query for test cases. */
@@ -456,7 +457,7 @@ write_outcome(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
 static char *
 escaped(const char *text)
 {
-    g_autofree char *valid = g_utf8_make_valid(text, -1);
+    g_autofree char *valid = mask_text(g_utf8_make_valid(text, -1));
 
     for (char *at = valid; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' && *at != '\n' && *at != '\t') {

@@ -104,3 +104,20 @@ rm -f lib/kept.py
 echo 'answer = 5' >lib/kept.py
 run 0
 printed 'sum 7$'
+
+# Ignored modules are used in the same way, whether they are stored or withheld.
+rm -rf lib/__pycache__
+touch -d 2020-01-01 lib/*.py
+/usr/bin/python3 -m compileall -q lib
+echo lib >.gitignore
+expect 0 "$seedbed" run s.yaml --out unread --set nodes.command=true
+! grep -r answer unread/declared || fail "an unread module is stored"
+run 0
+cp run/scenario.yaml unread
+expect 0 "$seedbed" run unread/scenario.yaml --out later
+cmp run/output.txt later/output.txt
+printed 'kept.*pyc matches'
+rm -r lib
+replays run
+says_not changed
+replays later

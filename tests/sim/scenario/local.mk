@@ -9,6 +9,7 @@ UNIT_TESTS += %D%/test_yaml_tree
 SHELL_TESTS += %D%/test_chaos.sh
 SHELL_TESTS += %D%/test_compose.sh
 SHELL_TESTS += %D%/test_compose_faults.sh
+SHELL_TESTS += %D%/test_compose_travel.sh
 SHELL_TESTS += %D%/test_compose_command.sh
 SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh
 EXTRA_DIST += %D%/containers.sh

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A value such as "postgres" also means other things. So it is masked only
+ * behind its name, and in URLs. */
+#include "sim/scenario/compose/scenario_secrets.h"
+
+#include "sim/scenario/compose/compose_tree.h"
+#include "sim/util/mask.h"
+
+#define SECRET_NAME                                                            \
+    "(?i)(PASS(WORD|WD|PHRASE)?|_PWD?|SECRET|TOKEN|CREDENTIALS?|_AUTH|"        \
+    "(?<!ROUTING_|PARTITION_|PUBLIC_)KEY(_BASE)?)(_?\\d+)?$"
+#define COMMON_VALUE "^(.{0,5}|[a-z]{0,8}|\\d{0,8})$"
+#define IN_TEXT                                                                \
+    "(?i)(?|://[^/:@\\s]*:([^/\\s$]+)@|pass(?:word)?=([^\\s&;'\"$]+))"
+#define MATCHES(pattern, text)                                                 \
+    g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
+
+/* Returns true if @value is also the name of a service, user or database. */
+static bool
+is_name(const YamlNode *node, const char *value)
+{
+    bool found = g_strcmp0(node->text, value) == 0 &&
+                 MATCHES("(?i)(name|title|user|db|database)$", node->key ?: "");
+
+    for (unsigned i = 0; i < node->count; i++) {
+        found |= is_name(node->items[i], value);
+    }
+    return found;
+}
+
+static void
+add(const YamlNode *root, const char *name, const char *value)
+{
+    g_auto(GStrv) lines = g_strsplit(value, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        bool common =
+            MATCHES(COMMON_VALUE, g_strstrip(*line)) || is_name(root, *line);
+        g_autoptr(GString) quoted = g_string_new(*line);
+        g_autofree char *markup = g_markup_escape_text(*line, -1);
+
+        mask_add(common ? ":" : "", markup, common ? "@" : "");
+        /* JSON may quote YAML that quotes the value. */
+        for (unsigned i = 0; i < 3; i++) {
+            mask_add(common ? "password=" : "", quoted->str, "");
+            g_string_replace(quoted, "\\", "\\\\", 0);
+            g_string_replace(quoted, "\"", "\\\"", 0);
+        }
+        for (unsigned i = 0; common && i < 4; i++) {
+            g_autofree char *before = g_strconcat(
+                name, (const char *[]){"=", ": ", ": \"", "\": \""}[i], NULL);
+
+            mask_add(before, *line, "");
+        }
+    }
+}
+
+/* @paths is the group's SCENARIO_SECRETS_PATHS. */
+static void
+walk(const YamlNode *root, const YamlNode *node, const char *folder,
+     const char *paths)
+{
+    const YamlNode *own =
+        compose_tree_get(node, "variables." SCENARIO_SECRETS_PATHS);
+
+    COMPOSE_EACH (item, node) {
+        const char *key = item->key ?: "", *text = item->text;
+        bool is_file =
+            *key == '/' && (strstr(key, "/run/secrets/") || strstr(paths, key));
+
+        if (text == NULL) {
+            walk(root, item, folder, own && own->text ? own->text : paths);
+        } else if (is_file && g_strcmp0(node->key, "share") == 0) {
+            g_autofree char *path = g_canonicalize_filename(text, folder),
+                            *content = NULL;
+
+            if (g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
+                g_file_get_contents(path, &content, NULL, NULL) &&
+                g_utf8_validate(content, -1, NULL)) {
+                add(root, key, content);
+            }
+        } else if (g_strcmp0(node->key, is_file ? "texts" : "variables") == 0 &&
+                   (is_file || MATCHES(SECRET_NAME, key))) {
+            add(root, key, text);
+        } else if (strchr(text, '@') != NULL || strcasestr(text, "pass")) {
+            g_auto(GStrv) parts =
+                g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
+
+            for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
+                add(root, "PASSWORD", parts[k]);
+            }
+        }
+    }
+}
+
+void
+scenario_secrets_mask(const YamlTree *tree, const char *path)
+{
+    g_autofree char *file = g_canonicalize_filename(path, NULL);
+    g_autofree char *folder = g_path_get_dirname(file);
+
+    if (tree != NULL) {
+        walk(yaml_tree_root(tree), yaml_tree_root(tree), folder, "");
+    }
+}

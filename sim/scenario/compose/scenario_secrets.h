@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the secrets among the variables, files and commands of a scenario. */
+#ifndef SEEDBED_SCENARIO_SECRETS_H
+#define SEEDBED_SCENARIO_SECRETS_H
+
+#include "sim/scenario/yaml/yaml_tree.h"
+
+/* A variable with the paths of secret files outside /run/secrets. */
+#define SCENARIO_SECRETS_PATHS "SEEDBED_MASKED"
+
+/* Gives them to mask.h. @tree is of the file @path, and may be NULL. */
+void scenario_secrets_mask(const YamlTree *tree, const char *path);
+
+#endif
