@@ -98,6 +98,8 @@ typedef struct Process {
     SimTime started_at, used;
     SimTime children_used; /* by the children that it has waited for */
     long waits;            /* voluntary context switches */
+    SimTime looped;        /* for so long it has done little but compute */
+    SimTime looped_at;     /* when that was last so */
     bool generates_code;
     SimTime busy_until; /* its threads are preempted after each slice */
 
@@ -155,6 +157,8 @@ typedef struct ThreadBurst {
     SimTime price;        /* of a call */
     unsigned calls, work; /* since the last sample */
     bool is_heavy;        /* that sample had a slice of work */
+    SimTime mean;         /* of its calls, if it was long */
+    unsigned credit;      /* for calls that move data */
 } ThreadBurst;
 
 typedef struct Thread {

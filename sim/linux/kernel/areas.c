@@ -60,15 +60,21 @@ areas_split(Areas *areas, uintptr_t start, uintptr_t end)
     }
 }
 
+static bool
+continues(const AreasAttachment *one, const AreasAttachment *next)
+{
+    return one->inode != NULL && next->start == one->end &&
+           next->file == one->file && next->origin == one->origin &&
+           next->protection == one->protection;
+}
+
 void
 areas_join(Areas *areas)
 {
     AreasAttachment *one, *next;
 
     LIST_FOREACH (one, &areas->attachments, link) {
-        while (one->inode != NULL && (next = LIST_NEXT(one, link)) != NULL &&
-               next->start == one->end && next->file == one->file &&
-               next->origin == one->origin && next->protection == one->protection) {
+        while ((next = LIST_NEXT(one, link)) != NULL && continues(one, next)) {
             one->end = next->end;
             one->unprotected |= next->unprotected;
             one->inode->mappings--;

@@ -1,20 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counting all work would be slow, so a burst is sampled. A short sample shows
- * whether there is much work at all. If so, the next one is long, and gives the
- * time of each call until the one after it. The numbers of the calls choose the
- * samples, so real time plays no part. */
+ * whether there is much work at all. If so, long ones follow, and the lighter
+ * of the last two gives the time of each call. The numbers of the calls choose
+ * the samples, so real time plays no part. */
 #include "sim/linux/kernel/burst.h"
 
-#define PERIOD_CALLS 512u /* between two samples */
-#define SAMPLE_CALLS 16u
-#define LONG_SLICES  64u /* in a long sample, at most */
-/* A burst also ends if so much time passes without its help. */
+#define PERIOD_CALLS 512u /* between two samples, at most */
+#define SAMPLE_CALLS 16u  /* at most */
+#define SAMPLE_SHARE 64u  /* a long sample stands for so many times its calls */
+#define LONG_SLICES  64u  /* in a long sample, at most */
+/* A burst outlasts a call that moves data if so many others have paid for
+ * it. */
+#define DATA_CALLS 16u
+#define CREDIT_MAX (8 * DATA_CALLS)
+/* It ends if the thread makes no call for so long. */
 #define QUIET_TIME (20 * SIM_MS)
 
 void
 burst_end(void)
 {
-    thread_current->burst = (ThreadBurst){.ends_at = thread_after(QUIET_TIME)};
+    thread_current->burst = (ThreadBurst){0};
+}
+
+void
+burst_note_data(void)
+{
+    if (thread_current->burst.credit < DATA_CALLS) {
+        burst_end();
+    } else {
+        thread_current->burst.credit -= DATA_CALLS;
+    }
+}
+
+/* Other time takes four times as much away. */
+void
+burst_note_time(SimTime time)
+{
+    Process *process = thread_current->process;
+    SimTime rest = border_now - MIN(border_now, process->looped_at);
+
+    process->looped += time - MIN(process->looped, 4 * rest);
+    process->looped_at = border_now + time;
 }
 
 static unsigned
@@ -27,11 +53,15 @@ static void
 end_sample(ThreadBurst *burst)
 {
     unsigned slices = MIN(burst->work, most_work(burst)) / BURST_SLICE_WORK;
+    unsigned calls = MIN(burst->calls - PERIOD_CALLS, SAMPLE_CALLS);
+    SimTime mean = burst->is_heavy ? slices * BURST_SLICE_TIME / calls : 0;
 
-    burst->price =
-        burst->is_heavy ? slices * BURST_SLICE_TIME / SAMPLE_CALLS : 0;
+    burst->price = MIN(mean, burst->mean);
+    burst->mean = mean;
     burst->is_heavy = slices > 0;
-    burst->calls = burst->work = 0;
+    burst->work = 0;
+    burst->calls =
+        mean == 0 ? 0 : PERIOD_CALLS - MIN(SAMPLE_SHARE * calls, PERIOD_CALLS);
 }
 
 SimTime
@@ -43,15 +73,17 @@ burst_add_calls(unsigned count)
     if (border_now >= burst->ends_at) {
         burst_end();
     }
-    burst->calls = burst->calls < PERIOD_CALLS
-                       ? MIN(burst->calls + count, PERIOD_CALLS)
-                       : burst->calls + count;
-    if (burst->calls >= PERIOD_CALLS + SAMPLE_CALLS) {
+    if (burst->calls < PERIOD_CALLS) {
+        burst->calls = MIN(burst->calls + count, PERIOD_CALLS);
+    } else if ((burst->calls += count) >= PERIOD_CALLS + SAMPLE_CALLS ||
+               !burst_wants_work()) {
         end_sample(burst);
     }
     if (burst->price > 0) {
-        burst->ends_at = thread_after(count * burst->price + QUIET_TIME);
+        burst_note_time(count * burst->price);
     }
+    burst->credit = MIN(burst->credit + count, CREDIT_MAX);
+    burst->ends_at = thread_after(count * burst->price + QUIET_TIME);
     return count * burst->price;
 }
 

@@ -104,7 +104,7 @@ polling_after_call(long number, unsigned readings)
     unsigned weight = weight_of(number, self->registers->general[REG_RAX]);
 
     if (weight == 0) {
-        burst_end();
+        burst_note_data();
         self->moved_data = true;
         self->helps = false;
     }

@@ -24,6 +24,7 @@
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/loop_proof.h"
+#include "sim/linux/network/sock.h"
 
 #define FREE_SLICES    32768u
 #define WAITING_SLICES 4096u
@@ -47,8 +48,11 @@
  * not come back. */
 #define HITS_UNCHECKED 1024u
 #define HITS_UNLIKE    64u
-#define LIMIT_VARIABLE "SEEDBED_CPU_SECONDS="
-#define LIMIT_DEFAULT  20u
+/* A server that does nothing but compute for a quarter of the limit most likely
+ * loops for ever. Its slices shrink, so that the run soon gets to its end. */
+#define LOOPING_DIVISOR 32
+#define LIMIT_VARIABLE  "SEEDBED_CPU_SECONDS="
+#define LIMIT_DEFAULT   20u
 /* With calls, a node may use three times the limit for so much virtual time. */
 #define SLOW_TIME   (10 * SIM_MS)
 #define SLOW_FACTOR 3u
@@ -142,6 +146,36 @@ has_reached(unsigned part)
            stretch.waiting >= WAITING_SLICES / part;
 }
 
+static uint64_t
+limit_seconds(void)
+{
+    const char *at = NULL;
+
+    while ((at = settings_variable(at)) != NULL) {
+        if (base_has_prefix(at, LIMIT_VARIABLE)) {
+            return base_number(at + sizeof LIMIT_VARIABLE - 1) ?: LIMIT_DEFAULT;
+        }
+    }
+    return LIMIT_DEFAULT;
+}
+
+static bool
+only_loops(void)
+{
+    SimTime looped = thread_current->process->looped;
+
+    return looped >= SIM_S && 4 * looped / SIM_S >= limit_seconds() &&
+           sock_tcp_served() != 0;
+}
+
+/* Short work beside the loop keeps its speed. */
+static bool
+has_small_slices(void)
+{
+    return stretch.count == COUNT_CHARGED && thread_current->slices > 1 &&
+           only_loops();
+}
+
 static void
 grant(greg_t *general, int32_t work)
 {
@@ -154,7 +188,9 @@ grant(greg_t *general, int32_t work)
 static void
 begin_slice(greg_t *general)
 {
-    if (stretch.count == COUNT_CHARGED) {
+    if (has_small_slices()) {
+        grant(general, BURST_SLICE_WORK / LOOPING_DIVISOR);
+    } else if (stretch.count == COUNT_CHARGED) {
         grant(general, BURST_SLICE_WORK - charged_work);
     } else if (stretch.count != COUNT_LATE || has_reached(2)) {
         grant(general, BURST_SLICE_WORK);
@@ -204,6 +240,9 @@ yield_point_depart(void)
              mailbox->marks[marks_used] == departures;
     marks_used += marked;
     stretch = (struct Stretch){0};
+    if (self->burst.price > 0 && only_loops()) {
+        self->process->busy_until = thread_after(BUSY_TIME);
+    }
     if (self->slices > 0 || border_now < self->process->busy_until) {
         stretch.count = COUNT_CHARGED;
     } else if (mailbox->can_rewind &&
@@ -314,19 +353,6 @@ hit(AreasBreakpoint *point, mcontext_t *machine)
     return step(machine);
 }
 
-static uint64_t
-limit_seconds(void)
-{
-    const char *at = NULL;
-
-    while ((at = settings_variable(at)) != NULL) {
-        if (base_has_prefix(at, LIMIT_VARIABLE)) {
-            return base_number(at + sizeof LIMIT_VARIABLE - 1) ?: LIMIT_DEFAULT;
-        }
-    }
-    return LIMIT_DEFAULT;
-}
-
 /* Returns true if the thread has reached the limit without a call: in real time
  * or, while it is preempted, in virtual time. */
 static bool
@@ -349,7 +375,8 @@ search_length(void)
     if (is_at_limit()) {
         return LOOP_PROOF_STEPS_MAX;
     }
-    if (!powerof2(slices) || __builtin_ctzl(slices) % 2 != 0 ||
+    if (!powerof2(slices) || has_small_slices() ||
+        __builtin_ctzl(slices) % 2 != 0 ||
         (slices == 1 && stretch.count != COUNT_LATE) ||
         (slices > SEARCH_SLICES && stretch.count != COUNT_LOST)) {
         return 0;
@@ -400,7 +427,8 @@ end_slice(mcontext_t *machine)
         begin_slice(machine->gregs);
         return YIELD_GO_ON;
     }
-    if (self->slices >= BUSY_SLICES) {
+    burst_note_time(BURST_SLICE_TIME);
+    if (self->slices >= BUSY_SLICES || has_small_slices()) {
         self->process->busy_until = thread_after(BUSY_TIME);
     }
     return is_silent() ? YIELD_STUCK : YIELD_PREEMPT;

@@ -96,6 +96,9 @@ printed ' times, [56][0-9] ms'
 printed "\| $(bin/unusual)\$"
 repeats
 
+run 0 'bin/loops serve' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 4}'
+printed 'serve: [123][0-9] times'
+
 if grep -qw rdrand /proc/cpuinfo; then
     run 2 'bin/loops diverge'
     says 'client 2 .* it does not repeat: .* rewound'

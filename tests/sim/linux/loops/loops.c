@@ -2,6 +2,7 @@
 /* Loops that make no system call, or only useless ones. The argument names one.
  * It seeks to its count in a file, so that the count is in the digest. */
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -113,6 +114,24 @@ wait_and_draw(void)
     return count;
 }
 
+/* Returns how many times slower a loop gets, after a second, as a server. */
+static long
+loop_and_serve(void)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_port = htons(8000)};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    long count = 0;
+
+    for (int i = 0; i < 60; i++) {
+        count = wait_and_draw();
+    }
+    if (bind(fd, (void *)&address, sizeof address) != 0 || listen(fd, 1) != 0) {
+        abort();
+    }
+    return count / (wait_and_draw() + 1);
+}
+
 /* Doubles some work until it takes @nanoseconds. */
 static long
 calibrate(long nanoseconds)
@@ -170,6 +189,8 @@ wait_without_calls(const char *name)
         count += calibrate(5000000);
     } else if (strcmp(name, "calibrate") == 0) {
         count = calibrate(1000);
+    } else if (strcmp(name, "serve") == 0) {
+        count = loop_and_serve();
     } else if (strcmp(name, "diverge") == 0) {
         diverge();
     } else if (strcmp(name, "forever") == 0) {
