@@ -2,6 +2,7 @@
 /* `seedbed VERB ...`: calls the function of the verb. */
 #include <errno.h>
 #include <locale.h>
+#include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -156,11 +157,25 @@ allow_files(void)
     }
 }
 
+/* In a container, the user may have neither a name nor a home. GLib then takes
+ * "/" too, but with warnings. It remembers both folders. */
+static void
+allow_no_home(void)
+{
+    if (getenv("HOME") == NULL && getpwuid(getuid()) == NULL) {
+        setenv("HOME", "/", 1);
+        (void)g_get_home_dir();
+        (void)g_get_user_cache_dir();
+        unsetenv("HOME");
+    }
+}
+
 int
 main(int argc, char **argv)
 {
     setlocale(LC_ALL, "C");
     allow_files();
+    allow_no_home();
     signal(SIGXFSZ, SIG_IGN); /* then a write fails instead */
     /* If the caller ignores it, the status of each child is lost. */
     signal(SIGCHLD, SIG_DFL);

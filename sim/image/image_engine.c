@@ -97,7 +97,9 @@ image_engine_find(const char *name, const char *digest, GString *answers,
             continue;
         }
         known = file_cache_load(key, &size);
-        image = known != NULL ? image_cache_load(known) : NULL;
+        /* CI may restore only the images. Docker's id is often the digest. */
+        known = known ?: g_strchomp(g_strdup(key));
+        image = image_cache_load(known);
         if (image == NULL && (image = save(engines[i].save, name, error))) {
             file_cache_save(key, image->digest, strlen(image->digest) + 1);
         }

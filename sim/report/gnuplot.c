@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "folders.h"
 #include "sim/report/plot.h"
 #include "sim/util/build_id.h"
 #include "sim/util/whole_file.h"
@@ -34,7 +33,8 @@ gnuplot_draw(const char *folder, const char *script, const char *name,
 
     if (gnuplot == NULL) {
         g_set_error(error, PLOT_ERROR, PLOT_ERROR_NO_GNUPLOT,
-                    "gnuplot is not installed: apt-get install gnuplot-nox");
+                    "gnuplot is not installed; only plots need it (Debian "
+                    "package gnuplot-nox)");
         return false;
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(first); i++) {
@@ -103,16 +103,11 @@ static char *
 find_scripts(void)
 {
     const char *asked = g_getenv("SEEDBED_PLOTS");
-    const char *installed = SEEDBED_PKGDATADIR "/plots";
-    const char *source = SEEDBED_SOURCEDIR "/plots";
 
     if (asked != NULL && asked[0] != '\0') {
         return g_canonicalize_filename(asked, NULL);
     }
-    if (!build_id_installed() && g_file_test(source, G_FILE_TEST_IS_DIR)) {
-        return g_strdup(source);
-    }
-    return g_strdup(installed);
+    return build_id_data("plots", "plots");
 }
 
 static char *

@@ -4,12 +4,12 @@
 
 #include <string.h>
 
-#include "folders.h"
 #include "sim/scenario/scenario_keys.h"
 #include "sim/util/build_id.h"
 
-#define SUFFIX ".yaml"
-#define LOCAL  "tests/scenarios"
+#define SUFFIX       ".yaml"
+#define FOLDER_COUNT 3
+#define LOCAL        "tests/scenarios"
 
 /* The folders before this one are the user's; see folder(). */
 #define FIRST_SHIPPED_FOLDER 2u
@@ -19,7 +19,6 @@ static const char *const subfolders[] = {"linux/", "platform/"};
 
 static char *find(const char *name, const char *skipped);
 static char *nearest(const char *path);
-static unsigned folder_count(void);
 static const char *folder(unsigned number);
 static void add_folder(GArray *entries, const char *top, const char *below);
 static int by_name(const void *left, const void *right);
@@ -55,7 +54,7 @@ catalogue_find_shipped(const char *name)
 static char *
 find(const char *name, const char *skipped)
 {
-    for (unsigned i = 0; i < folder_count(); i++) {
+    for (unsigned i = 0; i < FOLDER_COUNT; i++) {
         char *path = g_strdup_printf("%s/%s" SUFFIX, folder(i), name);
 
         if (strcmp(folder(i), skipped) != 0 &&
@@ -73,7 +72,7 @@ catalogue_scenarios(void)
     GArray *entries = g_array_new(FALSE, FALSE, sizeof(CatalogueEntry));
 
     g_array_set_clear_func(entries, clear);
-    for (unsigned i = 0; i < folder_count(); i++) {
+    for (unsigned i = 0; i < FOLDER_COUNT; i++) {
         add_folder(entries, folder(i), "");
         for (size_t below = 0; below < G_N_ELEMENTS(subfolders); below++) {
             add_folder(entries, folder(i), subfolders[below]);
@@ -91,7 +90,7 @@ catalogue_is_self_test(const char *name, const char *title)
         strstr(title, " cost") == NULL) {
         return false;
     }
-    for (unsigned i = FIRST_SHIPPED_FOLDER; i < folder_count(); i++) {
+    for (unsigned i = FIRST_SHIPPED_FOLDER; i < FOLDER_COUNT; i++) {
         g_autofree char *path =
             g_strdup_printf("%s/%s" SUFFIX, folder(i), name);
 
@@ -150,24 +149,15 @@ nearest(const char *path)
     return near;
 }
 
-/* An installed program does not search the source tree, which is the last
- * folder. For a package, that path belongs to another machine. */
-static unsigned
-folder_count(void)
-{
-    return build_id_installed() ? 3 : 4;
-}
-
 /* Returns the folders to search, in order. */
 static const char *
 folder(unsigned number)
 {
     const char *asked = g_getenv("SEEDBED_SCENARIOS");
+    static char *own;
 
-    return number == 0   ? asked != NULL ? asked : LOCAL
-           : number == 1 ? LOCAL
-           : number == 2 ? SEEDBED_PKGDATADIR "/scenarios"
-                         : SEEDBED_SOURCEDIR "/tests/scenarios";
+    own = own ?: build_id_data("scenarios", "tests/scenarios");
+    return number == 0 ? asked ?: LOCAL : number == 1 ? LOCAL : own;
 }
 
 static void

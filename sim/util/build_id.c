@@ -92,12 +92,24 @@ build_id_bytes(const char *data, size_t size)
                                 XXH3_64bits(data, before));
 }
 
-bool
-build_id_installed(void)
+char *
+build_id_data(const char *installed, const char *source)
 {
     g_autofree char *self = own_path();
+    g_autofree char *moved =
+        g_build_filename(self, "../../share/seedbed", installed, NULL);
+    g_autofree char *near = g_canonicalize_filename(moved, NULL);
+    g_autofree char *tree = g_build_filename(SEEDBED_SOURCEDIR, source, NULL);
 
-    return g_str_has_prefix(self, SEEDBED_BINDIR "/");
+    if (access(near, F_OK) == 0) {
+        return g_steal_pointer(&near);
+    }
+    /* For a package, the source tree's path belongs to another machine. */
+    if (!g_str_has_prefix(self, SEEDBED_BINDIR "/") &&
+        access(tree, F_OK) == 0) {
+        return g_steal_pointer(&tree);
+    }
+    return g_build_filename(SEEDBED_PKGDATADIR, installed, NULL);
 }
 
 const char *

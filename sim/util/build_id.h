@@ -15,8 +15,10 @@ const char *build_id_text(void);
 uint64_t build_id_file(const char *path);
 /* Like build_id_file(), for the content of a file. */
 uint64_t build_id_bytes(const char *data, size_t size);
-/* Returns true if this program runs from where `make install` puts it. */
-bool build_id_installed(void);
+/* Returns the path of @installed in share/seedbed, even if the installation was
+ * moved. A program in a build folder gets @source of the source tree. The
+ * caller frees the path. */
+char *build_id_data(const char *installed, const char *source);
 /* Returns the path of seedbed-node: $SEEDBED_NODE, or the file beside this
  * program, or the installed one. Static. */
 const char *build_id_node_binary(void);

@@ -27,6 +27,7 @@ libsim_a_SOURCES += %D%/statistics.c %D%/statistics.h
 libsim_a_SOURCES += %D%/streams.c %D%/streams.h
 libsim_a_SOURCES += %D%/terminal.c %D%/terminal.h
 libsim_a_SOURCES += %D%/untar.c %D%/untar.h
+libsim_a_SOURCES += %D%/utf16.h
 libsim_a_SOURCES += %D%/whole_dir.c %D%/whole_dir.h
 libsim_a_SOURCES += %D%/whole_file.c %D%/whole_file.h
 

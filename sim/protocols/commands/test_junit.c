@@ -4,8 +4,10 @@
 
 #include <string.h>
 
+#include "nodes/text_start.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_times.h"
+#include "sim/util/utf16.h"
 
 typedef struct Reading {
     TestReport *report;
@@ -170,14 +172,9 @@ static char *
 as_utf8(Slice xml)
 {
     const char *bytes = (const char *)xml.data;
-    const char *wide = xml.size < 2          ? NULL
-                       : xml.data[0] >= 0xfe ? "UTF-16"
-                       : bytes[0] == '\0'    ? "UTF-16BE"
-                       : bytes[1] == '\0'    ? "UTF-16LE"
-                                             : NULL;
-    char *text = wide != NULL ? g_convert(bytes, (gssize)xml.size, "UTF-8",
-                                          wide, NULL, NULL, NULL)
-                              : NULL;
+    char *text = text_start_is_utf16(bytes, xml.size)
+                     ? utf16_decode(bytes, xml.size)
+                     : NULL;
 
     return text ?: g_utf8_make_valid(bytes, (gssize)xml.size);
 }

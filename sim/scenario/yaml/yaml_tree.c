@@ -9,6 +9,7 @@
 
 #include "nodes/hash.h"
 #include "nodes/text_start.h"
+#include "sim/util/utf16.h"
 #include "sim/scenario/yaml/yaml_tree_private.h"
 
 /* The state of the parser: the open maps and lists, innermost last. */
@@ -245,19 +246,13 @@ yaml_tree_found(const YamlNode *node)
 static YamlNode *
 build_utf16(const char *text, size_t size, const char *name, GError **error)
 {
-    bool marked = text[0] != '\0' && text[1] != '\0';
-    gsize length = 0;
-    g_autofree char *plain = g_convert(text, (gssize)size, "UTF-8",
-                                       marked            ? "UTF-16"
-                                       : text[0] == '\0' ? "UTF-16BE"
-                                                         : "UTF-16LE",
-                                       NULL, &length, NULL);
+    g_autofree char *plain = utf16_decode(text, size);
 
-    if (plain == NULL || text_start_is_utf16(plain, length)) {
+    if (plain == NULL) {
         g_set_error(error, YAML_TREE_ERROR, 0, "%s: " TEXT_START_UTF16, name);
         return NULL;
     }
-    return yaml_tree_build(plain, length, name, error);
+    return yaml_tree_build(plain, strlen(plain), name, error);
 }
 
 /* Returns the tree of one document. On an error, returns NULL and sets

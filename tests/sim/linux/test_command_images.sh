@@ -25,6 +25,7 @@ cat >bin/podman <<END
 echo "\$1" >>"$folder/asked"
 case \$* in
 "image inspect --format {{.Id}} engine:1") cksum <"$folder/engine.tar" ;;
+"image inspect --format {{.Id}} unpacked:1") cat "$folder/first" ;;
 "save -o "*" engine:1") cp "$folder/engine.tar" "\$3" ;;
 *) exit 1 ;;
 esac
@@ -209,6 +210,8 @@ printed '\| hi$'
 grep -q n1 run/kept/n1/etc/hostname
 expect 0 "$seedbed" replay run -q --until 0 --exec n1 -- /echo inside
 says inside
+# An unpacked image is not saved again if the engine's id is its digest.
+expect 0 "$seedbed" run s.yaml --no-out --set nodes.image=unpacked:1
 # The name now means another image.
 echo "c 755 0 echo $busybox" | image docker engine.tar engine:1 '{"Cmd": ["/echo", "new"]}' >second
 expect 254 "$seedbed" sweep s.yaml --seeds 1..3 --out sweep --resume
