@@ -35,7 +35,8 @@ ARFLAGS = cr
 CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
 	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run \
-	.github/workflows/change.yml .github/workflows/nightly.yml
+	.github/workflows/change.yml .github/workflows/nightly.yml \
+	.github/workflows/release.yml action.yml
 
 # Node programs, the network and the simulator know no clock, no dice but the
 # seed's, and no order but a total one: the rest does not compile. HOST_FILES,

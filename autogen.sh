@@ -7,6 +7,8 @@
 # ./autogen.sh check    install missing packages, build, run all tests
 # ./autogen.sh fastest  install missing packages, and build the fastest programs
 #                       in build-fastest
+# ./autogen.sh tarball  install missing packages, and make the relocatable
+#                       tarball in build-full
 # ./autogen.sh setup    only install missing packages (Debian; needs root or sudo),
 #                       and each package whose name follows
 set -eu
@@ -196,11 +198,16 @@ fastest)
     build build-fastest --disable-quick trained
     echo "the program is $top/build-fastest/seedbed"
     ;;
+tarball)
+    install_missing demo patchelf
+    build build-full --disable-quick tarball
+    ls "$top"/build-full/seedbed-*-x86_64.tar.gz
+    ;;
 -h | --help)
     sed -n '4,/^set /s/^# //p' "$top/autogen.sh"
     ;;
 *)
-    echo "autogen.sh: found '$1', expected demo, check, fastest, setup or nothing" >&2
+    echo "autogen.sh: found '$1', expected demo, check, fastest, tarball, setup or nothing" >&2
     exit 254
     ;;
 esac

@@ -2,9 +2,27 @@
 # What packages need: the commit in each program, completions for shells, and
 # the files of debian/.
 
+# The relocatable tarball. Its entry point runs before any library, so it gets
+# none of the usual flags.
+.PHONY: tarball
+if LINUX_PROGRAMS
+TARBALL_START = %D%/tarball_start.o
+$(TARBALL_START): %D%/tarball_start.c
+	$(AM_V_CC)$(MKDIR_P) $(@D) && $(CC) -O1 -fPIE -ffreestanding \
+	  -fno-stack-protector $(WARN_CFLAGS) -c -o $@ $<
+tarball: all
+	$(AM_V_GEN)MAKE='$(MAKE)' $(srcdir)/%D%/tarball.sh $(distdir)-x86_64
+else
+tarball:
+	@echo "make tarball: needs Linux on x86-64" >&2; exit 1
+endif
+CLEANFILES += $(TARBALL_START) $(distdir)-x86_64.tar.gz
+EXTRA_DIST += %D%/tarball.sh %D%/tarball_start.c
+
 # Each program gets its commit when it is linked, and again after each commit.
 COMMIT_SH = OBJCOPY='$(OBJCOPY)' $(SHELL) $(srcdir)/%D%/commit.sh
-$(bin_PROGRAMS): private LIBS += && $(COMMIT_SH) stamp $@
+$(bin_PROGRAMS): $(TARBALL_START)
+$(bin_PROGRAMS): private LIBS += $(TARBALL_START) && $(COMMIT_SH) stamp $@
 all-local: $(bin_PROGRAMS)
 	@$(COMMIT_SH) stamp $(bin_PROGRAMS)
 dist-hook:
