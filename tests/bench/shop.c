@@ -5,22 +5,17 @@
 
 #include "tests/bench/bench.h"
 
-#define SEEDS 34
+#define SEEDS 30
 
-/* The tests have started just after 2 s. Older builds lack the key. */
 #define SWEEP                                                                  \
-    "shared=; ! \"$S\" list keys | grep -q shared_start ||"                    \
-    "  shared='--set shared_start.until=faults';"                              \
-    "\"$S\" sweep \"$SHOP/shop.yaml\" -q --jobs 1 $shared --out sweep"         \
-    "  --set faults.start=2.1s"                                                \
-    "  --seeds 1.." G_STRINGIFY(                                               \
-        SEEDS) " >/dev/null || [ $? = 1 ];"                                    \
-               "for bug in charged shipped; do"                                \
-               "  ln -s \"$(dirname \"$(grep -l \"FAILED.*$bug\""              \
-               "    sweep/failures/*/run.json | head -n 1)\")\" $bug; done"
-#define MEDIAN_MS                                                              \
-    "sqlite3 -tabs sweep/results.sqlite 'SELECT cpu_ns / 1000000, 0 FROM runs" \
-    "  ORDER BY 1 LIMIT 1 OFFSET " G_STRINGIFY(SEEDS) " / 2'"
+    "out=$PWD/sweep; (cd \"$SHOP\"; \"$S\" sweep compose.yaml --tests tests"   \
+    "  -q --jobs 1 --seeds 1..$SEEDS --out \"$out\" >&2) || [ $? = 1 ];"       \
+    "for bug in charged shipped; do"                                           \
+    "  ln -s \"$(dirname \"$(grep -l \"FAILED.*$bug\""                         \
+    "    sweep/failures/*/run.json | head -n 1)\")\" $bug; done"
+#define RUN_MS                                                                 \
+    "sqlite3 -tabs sweep/results.sqlite"                                       \
+    "  'SELECT sum(cpu_ns) / count(*) / 1000000, 0 FROM runs'"
 /* An interrupt ends a search that has no budget of its own. */
 #define SEARCH(verb, seconds)                                                  \
     "timeout --foreground -s INT " seconds " \"$S\" " verb                     \
@@ -43,8 +38,9 @@ measure(const char *seedbed, BenchReport *report,
     g_autofree char *program = g_canonicalize_filename(seedbed, NULL);
 
     g_setenv("S", program, TRUE);
+    g_setenv("SEEDS", G_STRINGIFY(SEEDS), TRUE);
     add(report, "seed_s", bench_shell(folder, SWEEP) / SEEDS);
-    add(report, "median_run_s", bench_shell(folder, MEDIAN_MS) / 1e3);
+    add(report, "run_s", bench_shell(folder, RUN_MS) / 1e3);
     for (size_t i = 0; i < G_N_ELEMENTS(bugs); i++) {
         g_setenv("BUG", bugs[i], TRUE);
         bench_shell(folder, "test -e $BUG/plan.yaml");
