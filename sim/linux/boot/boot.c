@@ -171,7 +171,6 @@ boot(const uintptr_t *stack)
     for (int fd = 0; fd <= MAILBOX_DESCRIPTOR; fd++) {
         REAL(close, fd);
     }
-    REAL(dup2, REAL(open, "/tmp/lead/dbg", 02001), 900);
     share_variables();
     stack += stack[0] + 2;
     while (*stack++ != 0) {
