@@ -4,9 +4,9 @@
  * Text sections also hold data. So a site is proven only if the flow of control
  * reaches it from the start of a function. The starts come from the unwind
  * table, which stripped programs keep, or else from the entry point and direct
- * calls, as in Go. A site also counts as proven in the company that it keeps in
- * real code. Other sites that look like code are left for the kernel to
- * watch. */
+ * calls, as in Go. A site also counts as proven amid the instructions that
+ * compilers put around it. Other sites that look like code are left for the
+ * kernel to watch. */
 #include "sim/carriers/code_scan.h"
 
 #include <Zydis/Zydis.h>
@@ -172,15 +172,12 @@ guess(const Scan *scan, size_t at)
     return one;
 }
 
-/* Tables often resemble the kinds behind OPCODE_RDPID. */
+/* Jump tables often resemble the rare kinds, such as those of the x87. */
 static bool
 looks_like_site(const Scan *scan, size_t at, OpcodeKind kind)
 {
     Instruction one = {.end = at};
 
-    if (scan->generated && kind > OPCODE_RDPID) {
-        return false;
-    }
     for (unsigned i = 0; i < ROW && !one.odd && !one.stops && !one.calls; i++) {
         one = decode(scan, one.end);
     }
@@ -188,7 +185,8 @@ looks_like_site(const Scan *scan, size_t at, OpcodeKind kind)
         return false;
     }
     one = guess(scan, at);
-    return one.site == at && !(one.odd && kind > OPCODE_RDPID);
+    return one.site == at &&
+           !(one.odd && kind > OPCODE_RDPID && kind != OPCODE_ESTIMATE);
 }
 
 /* Vector code follows an estimate. Before cpuid and xgetbv, compilers clear eax
@@ -202,7 +200,8 @@ has_usual_company(const Scan *scan, size_t at, OpcodeKind kind)
 
     fetch(scan->text, at - sizeof before, before, sizeof before);
     if (kind == OPCODE_CPUID || kind == OPCODE_XGETBV) {
-        return ((before[1] == 0x31 &&
+        return !scan->generated &&
+               ((before[1] == 0x31 &&
                  (before[2] == 0xc0 || before[2] == 0xc9)) ||
                 ((before[0] & ~5) == 0x48 && before[1] == 0x87)) &&
                looks_like_site(scan, at, kind) && !guess(scan, at).odd;

@@ -99,7 +99,7 @@ typedef struct Process {
     SimTime children_used; /* by the children that it has waited for */
     long waits;            /* voluntary context switches */
     SimTime looped;        /* for so long it has done little but compute */
-    SimTime looped_at;     /* when that was last so */
+    SimTime looped_at;     /* when `looped` last grew */
     bool generates_code;
     SimTime busy_until; /* its threads are preempted after each slice */
 

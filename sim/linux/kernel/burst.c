@@ -9,8 +9,7 @@
 #define SAMPLE_CALLS 16u  /* at most */
 #define SAMPLE_SHARE 64u  /* a long sample stands for so many times its calls */
 #define LONG_SLICES  64u  /* in a long sample, at most */
-/* A burst outlasts a call that moves data if so many others have paid for
- * it. */
+/* A burst needs so many calls for each one that moves data. */
 #define DATA_CALLS 16u
 #define CREDIT_MAX (8 * DATA_CALLS)
 /* It ends if the thread makes no call for so long. */
@@ -32,7 +31,7 @@ burst_note_data(void)
     }
 }
 
-/* Other time takes four times as much away. */
+/* The sum grows only while the process computes for over 80 % of the time. */
 void
 burst_note_time(SimTime time)
 {

@@ -16,6 +16,7 @@
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/instruction.h"
 
+#define POPF      0x9d
 #define JUMP_WORK 4u
 #define CALL_WORK 12u /* also of an indirect jump */
 #define SLOW_WORK 64u
@@ -439,6 +440,12 @@ copy_instructions(Instruction *one, const Instruction *last, uintptr_t address)
             emit_site(address, 0);
             emit(one->bytes, one->size);
         }
+        if (one->code == POPF) {
+            /* If it sets the trap flag, the first step ends between these
+             * nops. */
+            emit_site(address + one->size, 0);
+            emit("\x90\x90", 2);
+        }
     }
     if (!last->special && !always_jumps(last)) {
         emit_link(address, address < BASE_KERNEL ? work : 0, 0);
@@ -449,7 +456,7 @@ copy_instructions(Instruction *one, const Instruction *last, uintptr_t address)
 }
 
 /* A change of code shows only at a gate. Intel asks programs to jump after
- * one, so only its plainest form needs to end a block. */
+ * one, so a block ends only at an operand that points into its own bytes. */
 static bool
 may_change_next(const Instruction *one)
 {

@@ -5,8 +5,8 @@
  *
  * A page stays barred if a scan cannot tell whether a site is code or data, or
  * if it changes all the time. Threads then get through it in a copy of the
- * code, or in single steps. Both see each instruction before it runs. So no
- * site is missed, and data is never changed. */
+ * code, or in single steps. Both disarm a site just before it runs, and so
+ * leave data as it is. */
 #include "sim/linux/kernel/code_watch.h"
 
 #include <sys/mman.h>
@@ -19,11 +19,12 @@
 
 #define FETCH_FAULT 0x10 /* in REG_ERR */
 #define PUSHF       0x9c
-#define SCANS_MAX   64u /* of a page, between two ticks of the watchdog */
+#define SCANS_MAX   64u /* of a page, between two system calls */
 
 static MailboxScan *const scan = &BORDER_MAILBOX->scan;
 static bool allows_x87;
-static uint8_t scans[509]; /* by the number of the page */
+static uint8_t scans[509];   /* by the number of the page */
+static uint64_t scans_since; /* a number of system calls */
 static struct {
     uintptr_t pages[2]; /* that are executable for one instruction; 0: none */
     bool active;        /* code_watch_step() has set the trap flag */
@@ -219,6 +220,10 @@ code_watch_seal(uintptr_t address, uintptr_t entry)
     uint8_t *count = &scans[address / BASE_PAGE % COUNT_OF(scans)];
 
     if (areas_has(AREAS_OPEN, address)) {
+        if (scans_since != border_call_count()) {
+            scans_since = border_call_count();
+            memset(scans, 0, sizeof scans);
+        }
         if (*count == SCANS_MAX) {
             return false;
         }
@@ -308,16 +313,15 @@ code_watch_signal(const siginfo_t *info, mcontext_t *machine)
     uintptr_t page = page_of((uintptr_t)info->si_addr);
     bool fetches = (machine->gregs[REG_ERR] & FETCH_FAULT) != 0;
 
-    if (info->si_signo == SIGPROF) {
-        memset(scans, 0, sizeof scans);
-    } else if (!fetches && code_watch_allow_store(info)) {
+    if (!fetches && code_watch_allow_store(info)) {
         if (page_of(address) == page ||
             page_of(address + INSTRUCTION_SIZE_MAX - 1) == page) {
             code_watch_step(info, machine);
         }
         return WATCH_GO_ON;
-    } else if (fetches && info->si_signo == SIGSEGV &&
-               info->si_code == SEGV_ACCERR && areas_has(AREAS_WATCHED, page)) {
+    }
+    if (fetches && info->si_signo == SIGSEGV && info->si_code == SEGV_ACCERR &&
+        areas_has(AREAS_WATCHED, page)) {
         return enter_page(page, address);
     }
     return step.active && end_step(info, machine->gregs) ? WATCH_GO_ON

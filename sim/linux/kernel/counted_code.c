@@ -43,13 +43,13 @@ static bool
 is_current(const Header *block)
 {
     uintptr_t start = block->original, last = start + block->size - 1;
+    bool sealed;
 
     if (!block->compares && copies->code[block->gate] != 0xcc) {
         return true;
     }
-    return (block->compares ? code_watch_is_code(start)
-                            : code_watch_seal(start, start) &&
-                                  code_watch_seal(last, start)) &&
+    sealed = code_watch_seal(start, start) && code_watch_seal(last, start);
+    return (sealed || (block->compares && code_watch_is_code(start))) &&
            code_copy_sum(block) == block->sum;
 }
 
@@ -182,6 +182,9 @@ counted_code_signal(siginfo_t *info, greg_t *general)
     general[REG_RIP] = (greg_t)site.original;
     if (info->si_addr == place) {
         info->si_addr = (void *)site.original;
+    }
+    if (info->si_signo == SIGTRAP && info->si_code == TRAP_TRACE) {
+        return COUNTED_GO_ON; /* the program takes its steps in the original */
     }
     if (info->si_signo != SIGTRAP || info->si_code != SI_KERNEL) {
         return COUNTED_FOREIGN;

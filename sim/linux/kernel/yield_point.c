@@ -251,7 +251,9 @@ yield_point_depart(void)
     } else if (burst_wants_work()) {
         stretch.count = COUNT_SAMPLED;
     }
-    begin_slice(self->registers->general);
+    if ((self->registers->general[REG_EFL] & TRAP_FLAG) == 0) {
+        begin_slice(self->registers->general);
+    }
 }
 
 bool

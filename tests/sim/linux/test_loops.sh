@@ -96,6 +96,9 @@ printed ' times, [56][0-9] ms'
 printed "\| $(bin/unusual)\$"
 repeats
 
+compile "$srcdir/tests/sim/linux/cpu/call_sites.c" bin/call_sites
+run 0 'bin/loops draw bin/call_sites'
+
 run 0 'bin/loops serve' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 4}'
 printed 'serve: [123][0-9] times'
 

@@ -128,8 +128,13 @@ check_generated(const uint8_t *code, size_t size)
                     "\x53\x6a\1\x58\x66\xc7\5\0\0\0\0\x0f\xa2\x90\x90\x5b\xc3",
                     17)) == MODEL);
     memset(pages, 0xc3, 2 * PAGE);
-    for (int i = 0; i < 6000; i++) {
-        call(memset(pages, 0xc3, 1));
+    for (int i = 0; i < 300; i++) {
+        /* An estimate of 1 / 3, behind an indirect jump. */
+        assert(call(memcpy(pages,
+                           "\x48\x8d\5\2\0\0\0\xff\xe0\xb8\0\0\x40\x40"
+                           "\x66\x0f\x6e\xc0\x0f\x53\xc0\x66\x0f\x7e\xc0\xc3",
+                           26)) == 0x3eaaaaab);
+        memset(pages, 0xc3, 26);
     }
     assert(pipe(ends) == 0 && write(ends[1], code, size) > 0);
     assert(read(ends[0], pages, size) > 0 && call(pages) == MODEL);
