@@ -49,7 +49,8 @@ doubt_alike(RunObserver *observer)
     }
     /* The sweep itself notices if no fault has met such tests. */
     if (thousandths >= 1000 ||
-        (shared_start_awaits_clients(scenario) && origin <= observer->now &&
+        (shared_start_awaits_clients(scenario) && scenario->faults_wait &&
+         origin <= observer->now &&
          scenario->rate_count + scenario->timed->count > 0)) {
         return;
     }

@@ -31,7 +31,7 @@ typedef struct ShrinkOptions {
     const char *program; /* a file for the nodes; NULL: that of the run */
     const char *out;     /* NULL: FOLDER/shrunk */
     bool no_folder;      /* write no folder: measurements */
-    unsigned jobs;       /* 0: one for each core; does not change the result */
+    unsigned jobs;       /* 0: one for each core */
     bool loosely;        /* the same check counts as the same failure */
     /* The real time for the search. 0: no limit, but Linux programs get only
      * the attempts that are worth their cost. */

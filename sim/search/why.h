@@ -65,7 +65,7 @@ typedef struct OddsOptions {
     const char *folder;  /* of a failing run */
     const char *program; /* a file for the nodes; NULL: that of the run */
     const char *out;     /* NULL: FOLDER/why */
-    unsigned jobs;       /* 0: one for each core; does not change the result */
+    unsigned jobs;       /* 0: one for each core */
     unsigned points;     /* at most, without those of the faults; 0: 16 */
     unsigned futures;    /* from each; 0: 100 */
     /* The real time for all futures. If this and `futures` are 0, Linux

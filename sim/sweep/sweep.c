@@ -341,7 +341,7 @@ on_interrupt(int number)
 }
 
 /* Returns true if one more seed and the capsules would end more than a tenth
- * after --for. Either may need a run from the beginning. */
+ * after --for. A capsule may need a run from the beginning. */
 static bool
 lacks_time(const Sweep *sweep)
 {
@@ -354,10 +354,13 @@ lacks_time(const Sweep *sweep)
     unsigned capsules = sweep->options->no_capsules
                             ? 0
                             : MIN(sweep->progress.groups, SWEEP_CAPSULES_MAX);
+    bool replays =
+        sweep->work.snapshots != NULL && !sweep->replayed && capsules > 0;
     uint64_t rest = each * (1 + (capsules + jobs - 1) / jobs) +
-                    (sweep->replayed ? 0 : sweep->first_ns);
+                    (replays ? sweep->first_ns : 0);
 
-    return age >= limit || rest > limit - age + limit / 10;
+    /* Of two misses, take the smaller one. */
+    return age >= limit || rest > limit - age + MAX(limit / 10, each / 2);
 }
 
 bool

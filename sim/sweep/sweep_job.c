@@ -76,7 +76,7 @@ static bool by_process(const SweepWork *work, uint64_t seed);
 static uint64_t hash_files(const Scenario *scenario, EngineIsolation isolation,
                            uint64_t hash);
 
-/* SweepJob.checks stands in for a first seed that has used a snapshot. */
+/* If the first seed has used a snapshot, SweepJob.checks chooses the sample. */
 static bool
 is_sample(const SweepJob *job, unsigned at, const SweepReply *reply)
 {

@@ -36,9 +36,10 @@ struct Sweep {
     uint64_t began, test_ns; /* test_ns: spent in SweepOptions.test */
     uint64_t first_ns; /* the real time of the first run, with its start */
     uint64_t later_ns, later_count; /* sums of the later runs */
-    bool checking, checked; /* a batch with SweepJob.checks runs; has checked */
-    bool failed_whole;      /* a run has failed that used no snapshot */
-    bool replayed;          /* a capsule has had SweepJob.checks */
+    bool checking;     /* a batch with SweepJob.checks is running */
+    bool checked;      /* such a batch has repeated a seed */
+    bool failed_whole; /* a run has failed that used no snapshot */
+    bool replayed;     /* a capsule has had SweepJob.checks */
     SweepProgress progress;
     SweepOutcome *outcome;
     bool begins_without_faults; /* the first job is that run */

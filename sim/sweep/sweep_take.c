@@ -214,7 +214,7 @@ error_row(ResultsRow *row, const SweepUnit *unit, const char *text)
 /* Returns true if the capsule's run is that of the seed's row. With snapshots,
  * this needs the digest, and one from the beginning counts as a recheck. */
 static bool
-is_repeated(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
+confirm_row(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
 {
     char digest[DIGEST_TEXT_SIZE];
     g_autofree char *query = NULL;
@@ -223,12 +223,13 @@ is_repeated(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     if (strcmp(reply->row.signature, job->signature) != 0) {
         return false;
     }
-    if (sweep->work.snapshots != NULL && !reply->resumed) {
+    if (sweep->work.snapshots != NULL) {
         digest_text(reply->row.digest, digest);
         query = g_strdup_printf(
-            "UPDATE runs SET recheck = coalesce(recheck, 'same') WHERE variant "
+            "UPDATE runs SET recheck = coalesce(recheck, %s) WHERE variant "
             "= %u AND seed = %" PRId64 " AND digest = '%s' RETURNING 1",
-            job->units[0].variant, (int64_t)job->units[0].seed, digest);
+            reply->resumed ? "NULL" : "'same'", job->units[0].variant,
+            (int64_t)job->units[0].seed, digest);
         if (!results_numbers(sweep->folder.results, query, &same, 1, NULL)) {
             return true; /* the caller's next statement reports the error */
         }
@@ -255,7 +256,7 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
         sweep_fail(sweep, RUN_INTERNAL, error);
     } else if (job->signature[0] == '\0') {
         return; /* the database does not list the folder of a storm */
-    } else if (!is_repeated(sweep, job, reply) && !reply->lost_process &&
+    } else if (!confirm_row(sweep, job, reply) && !reply->lost_process &&
                !g_str_has_prefix(job->signature, "determinism:")) {
         take_odd_capsule(sweep, job, reply);
     } else if (!results_set_capsule(sweep->folder.results, job->signature,

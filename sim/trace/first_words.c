@@ -22,6 +22,7 @@ static Slice take(Slice *bytes, size_t size);
 static Slice take_until(Slice *bytes, const char *end, size_t end_size);
 static uint32_t take_number(Slice *bytes, size_t size);
 
+/* Each protocol that reads beyond PART_MAX needs a test here. */
 Slice
 first_words_part(Slice bytes)
 {

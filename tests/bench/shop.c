@@ -11,7 +11,7 @@
     "out=$PWD/sweep; (cd \"$SHOP\"; \"$S\" sweep compose.yaml --tests tests"   \
     "  -q --jobs 1 --seeds 1..$SEEDS --out \"$out\" >&2) || [ $? = 1 ];"       \
     "for bug in charged shipped; do"                                           \
-    "  ln -s \"$(dirname \"$(grep -l \"FAILED.*$bug\""                         \
+    "  ln -s \"$(dirname \"$(grep -l \"signature.*$bug\""                      \
     "    sweep/failures/*/run.json | head -n 1)\")\" $bug; done"
 #define RUN_MS                                                                 \
     "sqlite3 -tabs sweep/results.sqlite"                                       \

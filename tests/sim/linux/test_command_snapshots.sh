@@ -54,6 +54,11 @@ redrawn() { numbers 2 --set "faults.timed=[{at: $1, kind: redraw, salt: 1}]"; }
 "$seedbed" run s.yaml --seed 5 --no-out --json >json || :
 grep -q "$(grep '^5|' rows | cut -d '|' -f 3)" json || fail "run differs from sweep"
 
+# Seeds that never leave their shared start are one run.
+expect 2 "$seedbed" sweep s.yaml --seeds 1..4 --no-out --set shared_start.until=connect \
+    --set 'clients=[{command: sleep 1}]' --set 'faults.random=[{kind: pause, every: 100 h, for: 1 s}]'
+says 'many seeds are alike'
+
 failure=$(echo one/failures/*)
 expect 1 "$seedbed" replay "$failure"
 says '^the same: VIOLATED'
