@@ -249,9 +249,9 @@ code_watch_allow_store(const siginfo_t *info)
 }
 
 void
-code_watch_step(const siginfo_t *info, mcontext_t *machine)
+code_watch_step(uintptr_t address, mcontext_t *machine)
 {
-    uintptr_t page = page_of((uintptr_t)info->si_addr);
+    uintptr_t page = page_of(address);
     uint8_t bytes[OPCODE_ROOM] = {0};
 
     step.pages[page / BASE_PAGE % 2] = page;
@@ -314,9 +314,14 @@ code_watch_signal(const siginfo_t *info, mcontext_t *machine)
     bool fetches = (machine->gregs[REG_ERR] & FETCH_FAULT) != 0;
 
     if (!fetches && code_watch_allow_store(info)) {
-        if (page_of(address) == page ||
-            page_of(address + INSTRUCTION_SIZE_MAX - 1) == page) {
-            code_watch_step(info, machine);
+        /* The store may have opened its own page, also through another
+         * mapping. */
+        const uintptr_t ends[] = {address, address + INSTRUCTION_SIZE_MAX - 1};
+
+        for (size_t i = 0; i < COUNT_OF(ends); i++) {
+            if (areas_has(AREAS_OPEN, ends[i])) {
+                code_watch_step(ends[i], machine);
+            }
         }
         return WATCH_GO_ON;
     }

@@ -25,8 +25,8 @@ typedef enum WatchSignal {
 
 /* Sees each real signal of a program first. */
 WatchSignal code_watch_signal(const siginfo_t *info, mcontext_t *machine);
-/* After WATCH_BARRED, lets the thread execute one instruction. */
-void code_watch_step(const siginfo_t *info, mcontext_t *machine);
+/* Lets the thread execute one instruction in the barred page of @address. */
+void code_watch_step(uintptr_t address, mcontext_t *machine);
 /* Returns true if the watch has made a store of the kernel fail, which can now
  * be repeated. */
 bool code_watch_allow_store(const siginfo_t *info);

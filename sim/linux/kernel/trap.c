@@ -348,7 +348,7 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
         WatchSignal watch = code_watch_signal(info, &context->uc_mcontext);
 
         if (watch == WATCH_BARRED && !yield_point_detour(general)) {
-            code_watch_step(info, &context->uc_mcontext);
+            code_watch_step((uintptr_t)info->si_addr, &context->uc_mcontext);
         }
         verdict = watch == WATCH_FOREIGN
                       ? yield_point_signal(info, &context->uc_mcontext)

@@ -523,10 +523,14 @@ yield_point_give_up(void)
     bool silent = is_silent();
 
     inspect_place(0);
-    border_defeat(MAILBOX_DEFEAT_STUCK,
-                  (uintptr_t)thread_current->registers->general[REG_RIP],
-                  "thread %d of %s has computed for %lu s %s",
-                  thread_current->id, thread_current->process->program,
-                  limit_seconds() * (silent ? 1 : SLOW_FACTOR),
-                  silent ? "without a system call" : "with few system calls");
+    border_defeat(
+        MAILBOX_DEFEAT_STUCK,
+        (uintptr_t)thread_current->registers->general[REG_RIP],
+        "thread %d of %s has computed for %lu s %s%s", thread_current->id,
+        thread_current->process->program,
+        limit_seconds() * (silent ? 1 : SLOW_FACTOR),
+        silent ? "without a system call" : "with few system calls",
+        BORDER_MAILBOX->can_rewind
+            ? ""
+            : ", and its node has had too much input for a preemption");
 }

@@ -166,6 +166,9 @@ check_mapped_twice(const uint8_t *code, size_t size)
         memcpy(stores, code, size - 3); /* without the lookalike */
         assert(call(runs) == MODEL);
     }
+    /* This stores 7 into its next instruction, which loads the result. */
+    memcpy(stores, (uint8_t[]){0xc6, 0x47, 5, 7, 0xb8, 0, 0, 0, 0, 0xc3}, 10);
+    assert(((long (*)(uint8_t *))runs)(stores) == 7);
 }
 
 static void
