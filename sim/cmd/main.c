@@ -158,7 +158,7 @@ allow_files(void)
 }
 
 /* In a container, the user may have neither a name nor a home. GLib then takes
- * "/" too, but with warnings. It remembers both folders. */
+ * "/" too, but with warnings. It remembers these folders. */
 static void
 allow_no_home(void)
 {
@@ -166,6 +166,7 @@ allow_no_home(void)
         setenv("HOME", "/", 1);
         (void)g_get_home_dir();
         (void)g_get_user_cache_dir();
+        (void)g_get_user_config_dir();
         unsetenv("HOME");
     }
 }
