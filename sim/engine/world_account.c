@@ -362,12 +362,15 @@ world_account_stop(World *world, Active *active, NodeId id)
 }
 
 /* Returns how many inputs the program has got, without those that only started
- * it, plus one. */
+ * it, plus one. For a Linux program, a start is work even if it fits in a
+ * step. */
 static uint64_t
 work_of(const Cell *cell)
 {
+    bool is_linux = cell->carrier != NULL && cell->carrier->has_kernel;
+
     return cell->input_count - cell->down_count + 1 -
-           MIN(cell->incarnation, cell->input_count);
+           MIN(is_linux ? 0 : cell->incarnation, cell->input_count);
 }
 
 /* A process that ends forgets all that is not on its disk. This matters as soon

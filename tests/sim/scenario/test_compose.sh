@@ -284,6 +284,6 @@ sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'faults.nemesis=[all]'
 says 'the run ended before faults could begin, so many seeds'
 sweep 2 'sleep 99' 'sleep 15' --tests e2e --set faults.random=null
 says 'nothing happened once all services were ready'
-sweep 2 'while sleep 1; do :; done' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: kill, every: 10 s, for: 1 s}]'
+sweep 2 'sleep 99' 'sleep 15' --tests e2e --seeds 1..12 --set 'faults.random=[{kind: kill, every: 10 s, for: 1 s}]'
 says '12 passed'
 says 'no fault met a test'
