@@ -98,8 +98,7 @@ typedef struct Process {
     SimTime started_at, used;
     SimTime children_used; /* by the children that it has waited for */
     long waits;            /* voluntary context switches */
-    SimTime looped;        /* for so long it has done little but compute */
-    SimTime looped_at;     /* when `looped` last grew */
+    SimTime looped; /* in slices, since one of its computations has ended */
     bool generates_code;
     SimTime busy_until; /* its threads are preempted after each slice */
 
@@ -178,6 +177,7 @@ typedef struct Thread {
     Scheduling scheduling;
     uint64_t polled; /* grows with calls that neither wait nor move data */
     ThreadBurst burst;
+    bool computes;   /* it has added to Process.looped since its last call */
     bool moved_data; /* since it was last woken */
     bool helps;      /* see wakes_helper() in thread.c */
     uint64_t slices; /* of computation, since its last call or fault */

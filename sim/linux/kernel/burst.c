@@ -31,17 +31,6 @@ burst_note_data(void)
     }
 }
 
-/* The sum grows only while the process computes for over 80 % of the time. */
-void
-burst_note_time(SimTime time)
-{
-    Process *process = thread_current->process;
-    SimTime rest = border_now - MIN(border_now, process->looped_at);
-
-    process->looped += time - MIN(process->looped, 4 * rest);
-    process->looped_at = border_now + time;
-}
-
 static unsigned
 most_work(const ThreadBurst *burst)
 {
@@ -53,7 +42,9 @@ end_sample(ThreadBurst *burst)
 {
     unsigned slices = MIN(burst->work, most_work(burst)) / BURST_SLICE_WORK;
     unsigned calls = MIN(burst->calls - PERIOD_CALLS, SAMPLE_CALLS);
-    SimTime mean = burst->is_heavy ? slices * BURST_SLICE_TIME / calls : 0;
+    /* A sample of few calls has most likely missed some short ones. */
+    SimTime mean =
+        burst->is_heavy ? slices * BURST_SLICE_TIME / (calls + 2) : 0;
 
     burst->price = MIN(mean, burst->mean);
     burst->mean = mean;
@@ -77,9 +68,6 @@ burst_add_calls(unsigned count)
     } else if ((burst->calls += count) >= PERIOD_CALLS + SAMPLE_CALLS ||
                !burst_wants_work()) {
         end_sample(burst);
-    }
-    if (burst->price > 0) {
-        burst_note_time(count * burst->price);
     }
     burst->credit = MIN(burst->credit + count, CREDIT_MAX);
     burst->ends_at = thread_after(count * burst->price + QUIET_TIME);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets time pass in a long computation that makes calls, as one with a garbage
  * collector does. A burst is a row of such calls in one thread. Only few of
- * them may move data. */
+ * them may move data, and it may wait only for a futex. */
 #ifndef SEEDBED_BURST_H
 #define SEEDBED_BURST_H
 
@@ -14,8 +14,6 @@
 /* All of these are about the current thread. */
 void burst_end(void);
 void burst_note_data(void);
-/* Adds the @time that work is about to take to Process.looped. */
-void burst_note_time(SimTime time);
 /* Adds @count calls. Returns the virtual time for the work before them. */
 SimTime burst_add_calls(unsigned count);
 /* Returns true if the thread's work must now be counted exactly, and added to

@@ -98,16 +98,20 @@ counted_code_enter(greg_t *general, int32_t work)
         (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
 }
 
-bool
-counted_code_had_gap(int32_t work, int32_t gap)
+unsigned
+counted_code_gaps(int32_t work, int32_t gap)
 {
-    int32_t row = 0;
+    unsigned count = 0;
 
     assert(copies->work_left < 0);
-    for (int32_t i = 0; i < work / LOCK_GRAIN && row < gap; i++) {
+    for (int32_t i = 0, row = 0; i < work / LOCK_GRAIN; i++) {
         row = copies->locks[i] ? 0 : row + LOCK_GRAIN;
+        if (row >= gap) {
+            row = 0;
+            count++;
+        }
     }
-    return row >= gap;
+    return count;
 }
 
 int32_t

@@ -27,9 +27,9 @@ bool counted_code_can_enter(const greg_t *general);
 void counted_code_enter(greg_t *general, int32_t work);
 /* Returns what is left of that work. */
 int32_t counted_code_work_left(void);
-/* Call it when all of @work is done. Returns true if about @gap units in a row
- * had no locked instruction and no `pause`. */
-bool counted_code_had_gap(int32_t work, int32_t gap);
+/* Call it when all of @work is done. Returns how often about @gap units in a
+ * row had no locked instruction and no `pause`. */
+unsigned counted_code_gaps(int32_t work, int32_t gap);
 /* Returns true if the thread with the registers @general is in the copy. */
 bool counted_code_runs(const greg_t *general);
 /* Handles a real signal that came in the copy. Unless it returns COUNTED_GO_ON,

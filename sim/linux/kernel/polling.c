@@ -47,6 +47,10 @@ void
 polling_before_call(long number)
 {
     thread_current->woken = 0;
+    if (thread_current->computes && number != SYS_rt_sigreturn) {
+        thread_current->process->looped = 0;
+    }
+    thread_current->computes = false;
     if (thread_current->spins && number != SYS_rt_sigreturn) {
         state_spinning(false);
     }
@@ -108,6 +112,9 @@ polling_after_call(long number, unsigned readings)
         self->moved_data = true;
         self->helps = false;
     }
+    if (self->woken != 0 && number != SYS_futex) {
+        burst_end();
+    }
     if (weight == 0 || self->woken != 0) {
         self->polled = 0;
     } else {
@@ -140,6 +147,10 @@ void
 polling_preempt(SimTime slice)
 {
     interrupt(thread_current->slices * slice >= SIM_S);
+    if (thread_current->slices > 1) {
+        thread_current->computes = true;
+        thread_current->process->looped += slice;
+    }
     thread_spend(slice);
     thread_yield();
 }

@@ -7,11 +7,11 @@
  * - After exactly FREE_SLICES of work, a loop that only counts gets a
  *   breakpoint, and any other computation is preempted from then on.
  * - The same happens after a row of WAITING_SLICES in which locked instructions
- *   never cease. Such a thread most likely waits for another one.
+ *   never cease, if there is another thread that it may wait for.
  *
  * Counting is slow, so a stretch begins in the original code. Each tick of the
  * watchdog adds the most work that any CPU could have done, which gives upper
- * bounds for both numbers. A short probe without a locked instruction ends the
+ * bounds for both numbers. A short probe with few locked instructions ends the
  * row. Only from half of a limit on is all work counted. If a bound reaches its
  * limit, the carrier rewinds the node, and a mark lets the count begin with the
  * stretch. A mark has no other effect, so runs may differ in their marks. */
@@ -31,10 +31,11 @@
 /* No CPU does so much in a tick. It would be 72 instructions a nanosecond. */
 #define TICK_SLICES 683u
 /* So much work without a locked instruction ends a row. A late count does not
- * know where the slices begin, so it needs more than twice that. */
-#define GAP_WORK      8192
-#define LATE_GAP_WORK (3 * GAP_WORK)
-#define PROBE_WORK    (4 * GAP_WORK)
+ * know where the slices begin, so it needs several and longer gaps. */
+#define GAP_WORK      1024
+#define LATE_GAP_WORK 1536
+#define LATE_GAPS     4u
+#define PROBE_WORK    32768
 /* A single step takes some microseconds. So searches for a loop are short at
  * first. They come at the powers of 4, up to this number of slices. */
 #define SEARCH_SLICES 1024u
@@ -48,8 +49,9 @@
  * not come back. */
 #define HITS_UNCHECKED 1024u
 #define HITS_UNLIKE    64u
-/* A server that does nothing but compute for a quarter of the limit most likely
- * loops for ever. Its slices shrink, so that the run soon gets to its end. */
+/* On a node that serves a port, a computation that lasts for a quarter of the
+ * limit most likely never ends. Its slices shrink, so that the run soon
+ * does. */
 #define LOOPING_DIVISOR 32
 #define LIMIT_VARIABLE  "SEEDBED_CPU_SECONDS="
 #define LIMIT_DEFAULT   20u
@@ -164,16 +166,9 @@ only_loops(void)
 {
     SimTime looped = thread_current->process->looped;
 
-    return looped >= SIM_S && 4 * looped / SIM_S >= limit_seconds() &&
-           sock_tcp_served() != 0;
-}
-
-/* Short work beside the loop keeps its speed. */
-static bool
-has_small_slices(void)
-{
     return stretch.count == COUNT_CHARGED && thread_current->slices > 1 &&
-           only_loops();
+           looped >= SIM_S && 4 * looped / SIM_S >= limit_seconds() &&
+           sock_tcp_served() != 0;
 }
 
 static void
@@ -188,7 +183,7 @@ grant(greg_t *general, int32_t work)
 static void
 begin_slice(greg_t *general)
 {
-    if (has_small_slices()) {
+    if (only_loops()) {
         grant(general, BURST_SLICE_WORK / LOOPING_DIVISOR);
     } else if (stretch.count == COUNT_CHARGED) {
         grant(general, BURST_SLICE_WORK - charged_work);
@@ -240,9 +235,6 @@ yield_point_depart(void)
              mailbox->marks[marks_used] == departures;
     marks_used += marked;
     stretch = (struct Stretch){0};
-    if (self->burst.price > 0 && only_loops()) {
-        self->process->busy_until = thread_after(BUSY_TIME);
-    }
     if (self->slices > 0 || border_now < self->process->busy_until) {
         stretch.count = COUNT_CHARGED;
     } else if (mailbox->can_rewind &&
@@ -377,8 +369,7 @@ search_length(void)
     if (is_at_limit()) {
         return LOOP_PROOF_STEPS_MAX;
     }
-    if (!powerof2(slices) || has_small_slices() ||
-        __builtin_ctzl(slices) % 2 != 0 ||
+    if (!powerof2(slices) || only_loops() || __builtin_ctzl(slices) % 2 != 0 ||
         (slices == 1 && stretch.count != COUNT_LATE) ||
         (slices > SEARCH_SLICES && stretch.count != COUNT_LOST)) {
         return 0;
@@ -389,12 +380,15 @@ search_length(void)
 static void
 count_slice(void)
 {
-    int32_t gap = stretch.count == COUNT_LATE ? LATE_GAP_WORK : GAP_WORK;
+    bool waits =
+        thread_current->process->thread_count > 1 &&
+        (stretch.count == COUNT_LATE
+             ? counted_code_gaps(stretch.granted, LATE_GAP_WORK) < LATE_GAPS
+             : counted_code_gaps(stretch.granted, GAP_WORK) == 0);
 
     thread_current->slices++;
     stretch.slices++;
-    stretch.waiting =
-        counted_code_had_gap(stretch.granted, gap) ? 0 : stretch.waiting + 1;
+    stretch.waiting = waits ? stretch.waiting + 1 : 0;
     stretch.ticks = stretch.count == COUNT_LOST ? stretch.ticks : 0;
     add_work();
     if (stretch.count == COUNT_SAMPLED && !burst_wants_work()) {
@@ -429,8 +423,7 @@ end_slice(mcontext_t *machine)
         begin_slice(machine->gregs);
         return YIELD_GO_ON;
     }
-    burst_note_time(BURST_SLICE_TIME);
-    if (self->slices >= BUSY_SLICES || has_small_slices()) {
+    if (self->slices >= BUSY_SLICES) {
         self->process->busy_until = thread_after(BUSY_TIME);
     }
     return is_silent() ? YIELD_STUCK : YIELD_PREEMPT;

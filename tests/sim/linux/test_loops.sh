@@ -100,7 +100,7 @@ compile "$srcdir/tests/sim/linux/cpu/call_sites.c" bin/call_sites
 run 0 'bin/loops draw bin/call_sites'
 
 run 0 'bin/loops serve' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 4}'
-printed 'serve: [123][0-9] times'
+printed 'serve: 6[0-9] times'
 
 if grep -qw rdrand /proc/cpuinfo; then
     run 2 'bin/loops diverge'

@@ -166,8 +166,10 @@ check_mapped_twice(const uint8_t *code, size_t size)
         memcpy(stores, code, size - 3); /* without the lookalike */
         assert(call(runs) == MODEL);
     }
-    /* This stores 7 into its next instruction, which loads the result. */
-    memcpy(stores, (uint8_t[]){0xc6, 0x47, 5, 7, 0xb8, 0, 0, 0, 0, 0xc3}, 10);
+    /* After getpid(), which leaves any copy of the code, this stores 7 into its
+     * next instruction. That loads the result. */
+    memset(stores, 0, PAGE);
+    memcpy(stores, "\x6a\x27\x58\x0f\5\xc6\x47\x0a\7\xb8\0\0\0\0\xc3", 16);
     assert(((long (*)(uint8_t *))runs)(stores) == 7);
 }
 
@@ -194,8 +196,8 @@ main(int count, char **arguments)
         puts("done");
         return 0;
     }
-    check_generated(memcpy(code, bare, size), size);
-    check_mapped_twice(code, size);
+    check_mapped_twice(memcpy(code, bare, size), size);
+    check_generated(code, size);
     check_data_in_text();
     madvise((void *)((uintptr_t)show_instructions & -PAGE), PAGE,
             MADV_DONTNEED);

@@ -104,17 +104,18 @@ never_ends(void)
 
 /* No proof shows that this loop waits, because it branches at random. */
 static long
-wait_and_draw(void)
+wait_and_draw(size_t microseconds)
 {
     long count = 0;
 
-    for (start_setter(20000); !shared.flag;) {
+    for (start_setter(microseconds); !shared.flag;) {
         count += random() % 3 == 0;
     }
     return count;
 }
 
-/* Returns how many times slower a loop gets, after a second, as a server. */
+/* As a server, loops for as long in one piece as in many. Returns the share of
+ * work that the one gets done, in percent. */
 static long
 loop_and_serve(void)
 {
@@ -123,13 +124,14 @@ loop_and_serve(void)
     int fd = socket(AF_INET, SOCK_STREAM, 0);
     long count = 0;
 
-    for (int i = 0; i < 60; i++) {
-        count = wait_and_draw();
-    }
     if (bind(fd, (void *)&address, sizeof address) != 0 || listen(fd, 1) != 0) {
         abort();
     }
-    return count / (wait_and_draw() + 1);
+    wait_and_draw(20000); /* uses up the free work */
+    for (int i = 0; i < 15; i++) {
+        count += wait_and_draw(100000);
+    }
+    return 100 * wait_and_draw(1500000) / (count + 1);
 }
 
 /* Doubles some work until it takes @nanoseconds. */
@@ -157,7 +159,7 @@ diverge(void)
 
     lseek(creat("drawn", 0600), draw(), SEEK_SET);
     sleep(1);
-    wait_and_draw();
+    wait_and_draw(20000);
 }
 
 static long
@@ -184,8 +186,8 @@ wait_without_calls(const char *name)
         count = wait_and_count(0);
         count += wait_and_count(3);
     } else if (strcmp(name, "draw") == 0) {
-        count = wait_and_draw();
-        count += wait_and_draw();
+        count = wait_and_draw(20000);
+        count += wait_and_draw(20000);
         count += calibrate(5000000);
     } else if (strcmp(name, "calibrate") == 0) {
         count = calibrate(1000);
