@@ -114,7 +114,7 @@ cmd_replay(int argc, char **argv)
 
     complete_gdb(argv);
     if (!command_parse(&argc, &argv, "DIR",
-                       "seedbed replay out/raft-partition/7 --until \"5.2 s\"",
+                       "seedbed replay out/compose/7 --until 5.2s --exec api:1",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }

@@ -38,7 +38,7 @@ cmd_report(int argc, char **argv)
 
     if (!command_parse(
             &argc, &argv, "DIR",
-            "seedbed report out/raft-partition/7\n"
+            "seedbed report out/compose/test\n"
             "  seedbed report out/raft-chaos/sweep --out review.html",
             entries, NULL, 1, 1, operands, &status)) {
         return status;

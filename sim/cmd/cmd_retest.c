@@ -67,10 +67,11 @@ cmd_retest(int argc, char **argv)
     int status;
 
     sweep_output_discard_junit(argv);
-    if (command_parse(&argc, &argv, "FOLDER",
-                      "seedbed retest out/raft-chaos/sweep\n  seedbed retest "
-                      "old-failures --set nodes.program=./server.so",
-                      entries, NULL, 1, 1, operands, &status)) {
+    if (command_parse(
+            &argc, &argv, "FOLDER",
+            "seedbed retest out/compose/test\n"
+            "  seedbed retest old-failures --set nodes.program=./server.so",
+            entries, NULL, 1, 1, operands, &status)) {
         request.folder = operands[0];
         request.options.out = request.out;
         status = retest(&request);

@@ -28,8 +28,8 @@ cmd_run(int argc, char **argv)
     int status;
 
     if (!command_parse(&argc, &argv, "SCENARIO",
-                       "seedbed run tests/scenarios/raft-partition.yaml "
-                       "--seed 7 --trace text --capture pcap",
+                       "seedbed run --set faults.nemesis=null -- npm test\n"
+                       "  seedbed run raft-partition --seed 7 --trace text",
                        entries, &given, 1, 1, operands, &status)) {
         return status;
     }

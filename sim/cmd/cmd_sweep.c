@@ -76,13 +76,11 @@ cmd_sweep(int argc, char **argv)
     int status;
 
     sweep_output_discard_junit(argv);
-    if (command_parse(&argc, &argv, "SCENARIO",
-                      "seedbed sweep tests/scenarios/raft-chaos.yaml --seeds "
-                      "1..10000\n  seedbed sweep raft-chaos --for 8h --resume "
-                      "--junit nightly.xml\n  seedbed sweep raft-chaos --vary "
-                      "network.links.loss=0,1,5% --vary nodes.count=3,5 "
-                      "--repeat 100",
-                      entries, &given.shared, 1, 1, operands, &status)) {
+    if (command_parse(
+            &argc, &argv, "SCENARIO",
+            "seedbed sweep --for 8h --run api -- pytest\n"
+            "  seedbed sweep raft-chaos --vary nodes.count=3,5 --repeat 100",
+            entries, &given.shared, 1, 1, operands, &status)) {
         status = cmd_sweep_run(&given, operands[0],
                                (SweepOptions){.command = command});
     }

@@ -44,7 +44,7 @@ cmd_why(int argc, char **argv)
     const GOptionEntry entries[] = {
         {"futures", 'n', 0, G_OPTION_ARG_STRING, &futures,
          "number of futures to run from each point in time (default 100, or "
-         "fewer for costly Linux programs)",
+         "fewer for expensive Linux programs)",
          "N"},
         {"for", 0, 0, G_OPTION_ARG_STRING, &limit,
          "run only as many futures as fit into this time", "TIME"},
@@ -79,7 +79,7 @@ cmd_why(int argc, char **argv)
     char *operands[1];
     int status;
 
-    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/raft-chaos/7",
+    if (!command_parse(&argc, &argv, "DIR", "seedbed why out/compose/7",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }

@@ -10,6 +10,7 @@
 #include <xxhash.h>
 
 #include "config.h"
+#include "sim/cmd/option_groups.h"
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
@@ -104,7 +105,11 @@ command_parse(int *argc, char ***argv, const char *synopsis,
             g_autofree char *help =
                 g_option_context_get_help(context, TRUE, NULL);
 
-            fputs(help, stdout);
+            if (command_takes_compose(verb) || strcmp(verb, "replay") == 0) {
+                option_groups_print(help);
+            } else {
+                fputs(help, stdout);
+            }
             *status = 0;
             return false;
         }

@@ -39,6 +39,7 @@ seedbed_SOURCES += %D%/cmd_trend.c
 seedbed_SOURCES += %D%/cmd_verify.c
 seedbed_SOURCES += %D%/cmd_why.c
 seedbed_SOURCES += %D%/command.c %D%/command.h
+seedbed_SOURCES += %D%/option_groups.c %D%/option_groups.h
 seedbed_SOURCES += %D%/summary.c %D%/summary.h
 seedbed_SOURCES += %D%/surroundings.c %D%/surroundings.h
 seedbed_SOURCES += %D%/no_memory.c %D%/no_memory.h

@@ -18,52 +18,60 @@
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
+/* A row without a name is a heading in the help. */
 static const Command commands[] = {
+    {.does = "Find bugs"},
     {"test", "[SCENARIO]",
      "run your tests with a fault at each request between services", cmd_test},
-    {"run", "SCENARIO", "run once; write a run folder and print a summary",
-     cmd_run},
-    {"replay", "DIR", "repeat the run of a run folder and compare the two",
-     cmd_replay},
-    {"verify", "SCENARIO", "run in several ways; the digest must be the same",
-     cmd_verify},
     {"sweep", "SCENARIO",
      "run many seeds in parallel and sort the failures by kind", cmd_sweep},
+    {"run", "SCENARIO", "run once; write a run folder and print a summary",
+     cmd_run},
+    {.does = "Understand a failure, and check its fix"},
+    {"report", "DIR", "write an HTML page about a test, a sweep or a run",
+     cmd_report},
+    {"replay", "DIR", "repeat the run of a run folder and compare the two",
+     cmd_replay},
+    {"shrink", "DIR", "find the smallest run that fails in the same way",
+     cmd_shrink},
+    {"why", "DIR",
+     "find when a failure became likely, and which faults it needs", cmd_why},
+    {"retest", "FOLDER", "check a fix: try the faults of old failures again",
+     cmd_retest},
+    {"pack", "DIR", "write a failure as one archive, for another machine",
+     cmd_pack},
+    {.does = "Write and check a scenario"},
+    {"translate", "FILE", "print the scenario that a Compose file stands for",
+     cmd_translate},
+    {"list", "[WHAT]", "list scenarios, programs, keys, faults, regions, ...",
+     cmd_list},
+    {"mutate", "SCENARIO", "plant bugs in the nodes, and see which are noticed",
+     cmd_mutate},
+    {"verify", "SCENARIO", "run in several ways; the digest must be the same",
+     cmd_verify},
+    {"bisect", "A B",
+     "find the first event in which two runs differ, and its causes",
+     cmd_bisect},
+    {.does = "Use many machines and nights"},
     {"merge", "INTO DIR...",
      "combine sweeps, such as those of several machines", cmd_merge},
     {"sbatch", "SCENARIO", "submit a sweep and its merge as jobs of Slurm",
      cmd_sbatch},
     {"trend", "FOLDER", "write an HTML page about the sweeps of many nights",
      cmd_trend},
-    {"retest", "FOLDER", "run the fault plans of old failures with this build",
-     cmd_retest},
-    {"mutate", "SCENARIO", "plant bugs in the nodes, and see which are noticed",
-     cmd_mutate},
-    {"bisect", "A B",
-     "find the first event in which two runs differ, and its causes",
-     cmd_bisect},
-    {"shrink", "DIR", "find the smallest run that fails in the same way",
-     cmd_shrink},
-    {"pack", "DIR", "write a failure as one archive, for another machine",
-     cmd_pack},
-    {"translate", "FILE", "print the scenario that a Compose file stands for",
-     cmd_translate},
-    {"script", "FILE", "run a Lua script against live nodes, in real time",
-     cmd_script},
-    {"maelstrom", "test", "run a workload of Maelstrom, with its options",
-     cmd_maelstrom},
-    {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
-    {"report", "DIR", "write an HTML page about a run or a sweep", cmd_report},
-    {"why", "DIR",
-     "find when a failure became likely, and which faults it needs", cmd_why},
+    {.does = "Draw and export results"},
     {"plot", "DIR", "draw pictures of a run or a sweep (needs gnuplot)",
      cmd_plot},
     {"csv", "[FILE]", "print CSV for a spreadsheet: no text becomes a formula",
      cmd_csv},
+    {.does = "Work on protocols"},
+    {"maelstrom", "test", "run a workload of Maelstrom, with its options",
+     cmd_maelstrom},
+    {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
+    {"script", "FILE", "run a Lua script against live nodes, in real time",
+     cmd_script},
     {"bugs", "", "list the planted bugs, or measure how soon they are found",
      cmd_bugs},
-    {"list", "[WHAT]", "list scenarios, programs, keys, faults, regions, ...",
-     cmd_list},
 };
 
 /* The process that carries out a verb. 0: none. */
@@ -72,19 +80,28 @@ static pid_t busy;
 static void
 usage(FILE *stream)
 {
-    fprintf(stream, "Example:\n"
-                    "  seedbed run tests/scenarios/raft-partition.yaml "
-                    "--seed 7\n\n"
-                    "Usage: seedbed VERB ...\n");
+    fputs("seedbed test finds bugs with your Compose file and your tests:\n"
+          "  seedbed test -- npm test            tests on this machine\n"
+          "  seedbed test --run api -- pytest    as with `docker compose run`\n"
+          "  seedbed test --tests e2e            the service e2e runs them\n\n"
+          "Usage: seedbed VERB ...\n",
+          stream);
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
+        if (commands[i].name == NULL) {
+            fprintf(stream, "\n%s:\n", commands[i].does);
+            continue;
+        }
         fprintf(stream, "  %-9s %-11s %s\n", commands[i].name,
                 commands[i].arguments, commands[i].does);
     }
-    fprintf(stream, "\n"
-                    "`seedbed VERB --help` lists the options of a verb. Exit "
-                    "codes: 0 pass,\n"
-                    "1 violated, 2 unknown, 254 bad arguments or scenario, 255 "
-                    "internal error.\n");
+    fprintf(
+        stream,
+        "\n"
+        "A SCENARIO is a Compose file, a scenario file or a built-in name.\n"
+        "`seedbed VERB --help` lists the options of a verb. Exit "
+        "codes: 0 pass,\n"
+        "1 violated, 2 unknown, 254 bad arguments or scenario, 255 "
+        "internal error.\n");
 }
 
 /* Returns @status, or RUN_INTERNAL if standard output could not be written. */
@@ -197,9 +214,17 @@ main(int argc, char **argv)
         return printed(0);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
-        if (strcmp(argv[1], commands[i].name) == 0) {
+        if (g_strcmp0(argv[1], commands[i].name) == 0) {
             return run_verb(&commands[i], argv + 1);
         }
+    }
+    if (g_str_has_suffix(argv[1], ".yaml") ||
+        g_str_has_suffix(argv[1], ".yml")) {
+        fprintf(stderr,
+                "seedbed: found a file name, expected a verb first, as in "
+                "`seedbed test %s`\n",
+                argv[1]);
+        return RUN_BAD_ARGUMENTS;
     }
     fprintf(
         stderr,

@@ -17,6 +17,7 @@ while IFS='|' read -r arguments line; do
     complains "$line"
 done <<'EOF'
 fly|seedbed: found verb 'fly', expected one listed by `seedbed --help`
+compose.yaml|seedbed: found a file name, expected a verb first, as in `seedbed test compose.yaml`
 --fly|seedbed: found verb '--fly', expected one listed by `seedbed --help`
 run|seedbed run: found 0 operands, expected: seedbed run SCENARIO
 run a b|seedbed run: found 2 operands, expected: seedbed run SCENARIO
@@ -150,6 +151,11 @@ for verb in run replay verify bisect plot bugs list; do
     expect 0 "$seedbed" --help
     says "^  $verb "
 done
+head -n 1 stdout | grep -q '^seedbed test ' || fail "--help does not begin with test"
+grep -A1 '^Find bugs:$' stdout | grep -q '^  test ' || fail "verbs are not grouped"
+expect 0 "$seedbed" test --help
+sed -n '/^Write the results:$/,/^$/p' stdout | grep -q -- --junit ||
+    fail "options are not grouped"
 expect 0 "$seedbed" --version
 says '^seedbed [0-9.]+ [0-9a-f]{16} \(.*\) commit ([0-9a-f]{12}(-dirty)?|unknown)$'
 
