@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
-# all Lua scripts, pyflakes on those in Python, and eslint and tsc on the
-# JavaScript of the report.
+# all Lua scripts, pyflakes on those in Python, and eslint and tsc on those in
+# JavaScript.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
@@ -68,11 +68,13 @@ judge_python() {
 judge_javascript() {
     local files said
 
-    mapfile -t files < <(sources -path '*sim/report/*.js')
+    mapfile -t files < <(sources -name '*.js' ! -path '*/node_modules/*')
     [ "${#files[@]}" -gt 0 ] || return
     said=$(NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -f unix \
         -c "$settings/eslint.json" "${files[@]}") ||
         grep '^/' <<<"$said" || echo "${files[0]}:1:1: error: eslint fails"
+    # crash.js is wrong on purpose. The shop's API needs newer types than Debian's.
+    mapfile -t files < <(printf '%s\n' "${files[@]}" | grep -vE '/crashes/|/shop/api/')
     said=$(tsc --allowJs --checkJs --noEmit --skipLibCheck --target es2020 \
         --moduleResolution node --typeRoots /nonexistent \
         "$settings/node.d.ts" "${files[@]}") ||

@@ -35,10 +35,9 @@ printf '#!/bin/sh\ncd /tmp || exit\n' >"$work/tree/tests/good.sh"
 echo 'sleep("1 s")' >"$work/tree/tests/good.lua"
 expect 0 'lint: no mistakes'
 
-mkdir -p "$work/tree/sim/report"
-echo 'const unused = document.titel;' >"$work/tree/sim/report/bad.js"
-expect 1 "sim/report/bad.js:1:25:*'titel'*no-unused-vars*lint: 2 mistakes"
-rm "$work/tree/sim/report/bad.js"
+echo 'const unused = document.titel;' >"$work/tree/tests/bad.js"
+expect 1 "tests/bad.js:1:25:*'titel'*no-unused-vars*lint: 2 mistakes"
+rm "$work/tree/tests/bad.js"
 
 echo 'slep(os.time())' >"$work/tree/tests/bad.lua"
 expect 1 "tests/bad.lua:1:1:*'slep'*'os'*lint: 2 mistakes"
