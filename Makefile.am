@@ -188,7 +188,7 @@ bugs-measure: all
 bugs-publish:
 	cp $(BUGS_OUT)/bugs.csv $(top_srcdir)/tests/bugs
 	cp $(BUGS_OUT)/bugs.svg $(top_srcdir)/docs/pictures
-	@echo "Now update the summary in docs/validation.md."
+	@echo "Now update the summary in tests/bugs/results.md."
 
 # Where things are installed, and where they came from. Only the files that need
 # to know include it, so that the others compile alike in every checkout.

@@ -121,6 +121,7 @@ check-valgrind: seedbed seedbed-node
 
 EXTRA_DIST += %D%/README.md %D%/demo.sh %D%/test_install.sh
 EXTRA_DIST += %D%/bugs/bugs.csv %D%/bugs/guided.csv %D%/bugs/rare.txt
+EXTRA_DIST += %D%/bugs/results.md %D%/sim/linux/results.md
 
 # The two lines of the manual, against what was installed; and the border for
 # programs in C++. The service gets copies of the .pc files, because

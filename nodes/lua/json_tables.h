@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The module `json`: converts between JSON (RFC 8259) and Lua values.
- * docs/scripts.md has the rules. No metamethod is called. */
+ * seedbed-lua(7) has the rules. No metamethod is called. */
 #ifndef SEEDBED_JSON_TABLES_H
 #define SEEDBED_JSON_TABLES_H
 

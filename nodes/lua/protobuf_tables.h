@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The module `protobuf`: the messages of proto/ as Lua tables. docs/scripts.md
+/* The module `protobuf`: the messages of proto/ as Lua tables. seedbed-lua(7)
  * has the rules. */
 #ifndef SEEDBED_PROTOBUF_TABLES_H
 #define SEEDBED_PROTOBUF_TABLES_H

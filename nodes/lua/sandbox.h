@@ -3,7 +3,7 @@
  * and that always comes back.
  *
  * It has Lua's libraries without files, clocks and processes. Whatever could
- * differ between two runs is replaced or absent; docs/scripts.md has the list.
+ * differ between two runs is replaced or absent; seedbed-lua(7) has the list.
  * Instructions and bytes are counted. A script that has used up either gets an
  * error that it cannot catch for long, and sandbox_exhausted() says where.
  *

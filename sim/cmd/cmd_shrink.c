@@ -49,9 +49,7 @@ cmd_shrink(int argc, char **argv)
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the folder for the smallest run (default DIR/shrunk)", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs_text,
-         "number of parallel runs (default: one per core); the result does not "
-         "depend on it",
-         "N"},
+         "number of parallel runs (default: one per core)", "N"},
         {"for", 0, 0, G_OPTION_ARG_STRING, &limit_text,
          "search for this time, whatever a run costs, and keep the smallest "
          "run",

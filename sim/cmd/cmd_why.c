@@ -54,9 +54,7 @@ cmd_why(int argc, char **argv)
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the folder for numbers, pictures and plans (default DIR/why)", "DIR"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
-         "number of parallel runs (default: one per core); it changes the "
-         "result only with --for",
-         "N"},
+         "number of parallel runs (default: one per core)", "N"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
          "FILE"},

@@ -4,8 +4,8 @@
  * gets about as many faults as any other, however often it happens.
  *
  * An aimed fault becomes an ordinary line of the plan. So a run with the
- * finished plan takes the same course without this file. docs/validation.md has
- * the measurement to repeat if one of the numbers here changes. */
+ * finished plan takes the same course without this file. tests/bugs/results.md
+ * has the measurement to repeat if one of the numbers here changes. */
 #include <inttypes.h>
 #include <string.h>
 

@@ -63,7 +63,7 @@ static const Nemesis packages[] = {
      "- {kind: disk-wipe, every: 60 s, nodes: one}\n"
      "- {kind: crash, every: 8 s, nodes: one, for: 0.1..1 s}\n"},
     {"upkeep",
-     "nodes are stopped in good order and restart within two seconds, as in an "
+     "nodes are stopped gracefully and restart within two seconds, as in an "
      "upgrade",
      "- {kind: stop, every: 6 s, nodes: one, for: 0.1..2 s}\n"
      "- {kind: stop, every: 9 s, nodes: leader, for: 0.1..1 s}\n"},

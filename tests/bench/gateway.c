@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* 100 clients send 100 durable requests each as JSON over HTTP: to three nodes
- * of the platform, and to three of etcd. docs/performance.md has the method. */
+ * of the platform, and to three of etcd. results.md has the method. */
 #include <arpa/inet.h>
 #include <err.h>
 #include <netinet/tcp.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Durable writes to three live nodes of raft-kv, beside three of etcd and a
- * replicated log without Raft. docs/performance.md describes the method. */
+ * replicated log without Raft. results.md describes the method. */
 #include <err.h>
 #include <stdio.h>
 #include <stdlib.h>

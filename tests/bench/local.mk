@@ -177,3 +177,4 @@ bench-tiny: all
 	done; SEEDBED_BENCH_TINY=1 $(bench_overhead) && exit $$status
 
 EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/results.md

@@ -86,12 +86,13 @@ fi
 
 if [ $# = 0 ]; then
     (cd "$srcdir" && perl "$here/check_links.pl") || fail "links are broken"
+    (cd "$srcdir" && perl "$here/check_messages.pl") || fail "messages have changed"
     # This also covers the examples that are not run.
     ! grep -rE '(listen\.(clients|peers)|peer\.[0-9]+) *= *"?tcp:[0-9[]' "$srcdir/README.md" \
         "$srcdir/docs" "$srcdir/nodes/live/node_main.c" || fail "an example is unsafe"
     set -- README.md docs/{tutorial,design-reviews,scripts}.md \
         docs/{raft,membership,scheduler,broker,platform,live}.md
-    [ $commands = 0 ] || set -- "$@" docs/{own-server,tests,look-inside,snapshots,maelstrom}.md
+    [ $commands = 0 ] || set -- "$@" docs/{own-server,tests,debugging,snapshots,maelstrom}.md
 fi
 for page in "$@"; do
     run_page

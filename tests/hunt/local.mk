@@ -11,3 +11,4 @@ EXTRA_DIST += %D%/show.py $(wildcard $(srcdir)/%D%/findings/*)
 .PHONY: hunt
 hunt: seedbed seedbed-linux
 	@$(srcdir)/%D%/hunt.py $(HUNT)
+EXTRA_DIST += %D%/results.md

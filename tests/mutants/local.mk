@@ -16,3 +16,4 @@ mutants: all
 	@MUTANT_CC='$(MUTANT_CC)' MUTANT_LINK='$(MUTANT_LINK)' \
 	  MUTANT_LIBS='$(seedbed_OBJECTS) $(seedbed_LDADD)' \
 	  perl $(srcdir)/%D%/hunt_mutants.pl $(srcdir)
+EXTRA_DIST += %D%/results.md

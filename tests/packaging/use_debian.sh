@@ -64,13 +64,13 @@ gcc -o client client.c \$(pkg-config --cflags --libs seedbed-client)
 ./client
 END
 
-# The README's finding: Redis loses a write, unless it syncs each one.
+# The manual's finding: Redis loses a write, unless it syncs each one.
 if [ "$(uname -m)" = x86_64 ]; then
     printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # start no service
     chmod +x /usr/sbin/policy-rc.d
     add redis-server
-    sed -n '/^cat >redis.yaml/,/^```/{/^```/d; s,build/seedbed,seedbed,; p}' \
-        /usr/share/doc/seedbed/README.md >redis.sh
+    sed -n '/^cat >redis.yaml/,/^```/{/^```/d; s,^\./seedbed,seedbed,; p}' \
+        /usr/share/doc/seedbed/docs/own-server.md >redis.sh
     as_user <<'END'
 sh redis.sh >said && exit 1
 cat said

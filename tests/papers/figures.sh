@@ -67,6 +67,6 @@ figure() {
 
 verdict() {
     echo
-    echo "$judged figures judged, $bad failed; docs/validation.md has the differences"
+    echo "$judged figures judged, $bad failed; tests/papers/results.md has the differences"
     [ "$bad" = 0 ]
 }

@@ -12,3 +12,4 @@ papers: all tests/sim/sweep/ask_sqlite
 	@status=0; for script in papers swim lifeguard; do \
 	    srcdir=$(srcdir) $(SHELL) $(srcdir)/%D%/$$script.sh || status=1; \
 	done; exit $$status
+EXTRA_DIST += %D%/results.md

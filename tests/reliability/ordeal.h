@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The tests, which docs/validation.md describes, and what they share. */
+/* The tests, which README.md describes, and what they share. */
 #ifndef SEEDBED_ORDEAL_H
 #define SEEDBED_ORDEAL_H
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # Runs each named scenario twice. Both runs must pass, with one digest. Prints
-# the rows of the table in docs/servers.md. Start it in a build folder.
+# the rows of the table in README.md. Start it in a build folder.
 #
 #     known_servers.sh NAME...
 #     known_servers.sh --today           prints the names whose turn it is

@@ -181,7 +181,7 @@ static const CompanionCheck check_names[] = {
     {"client-exit", "the command of a client ends with status 0", MANUAL},
     {PROPERTIES_TEST, "no test that a client runs fails", "docs/tests.md"},
     {PROPERTIES_CHECK, "no assertion for Antithesis is broken",
-     "docs/tests.md"},
+     "docs/antithesis.md"},
     {"maelstrom-protocol",
      "a Maelstrom node answers init, and prints only messages",
      "docs/maelstrom.md"},

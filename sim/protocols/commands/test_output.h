@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognises what the usual test frameworks print; see docs/tests.md. */
+/* Recognises what the usual test frameworks print; see seedbed-verdicts(7). */
 #ifndef SEEDBED_TEST_OUTPUT_H
 #define SEEDBED_TEST_OUTPUT_H
 

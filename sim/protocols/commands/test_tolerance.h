@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether a fault explains the failure of a test, from the requests
- * that its host has made. docs/tests.md has the rules. */
+ * that its host has made. seedbed-verdicts(7) has the rules. */
 #ifndef SEEDBED_TEST_TOLERANCE_H
 #define SEEDBED_TEST_TOLERANCE_H
 

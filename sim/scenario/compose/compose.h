@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Translates a Compose file, or a scenario with the key `compose`, into an
- * ordinary scenario. docs/compose.md has the rules. */
+ * ordinary scenario. seedbed-compose(7) has the rules. */
 #ifndef SEEDBED_COMPOSE_H
 #define SEEDBED_COMPOSE_H
 
