@@ -16,11 +16,12 @@
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/instruction.h"
 
-#define POPF      0x9d
-#define JUMP_WORK 4u
-#define CALL_WORK 12u /* also of an indirect jump */
-#define SLOW_WORK 64u
-#define FREE_WORK 16u /* a return or a jump forward drops less than this */
+#define POPF       0x9d
+#define JUMP_WORK  4u
+#define CALL_WORK  12u /* also of an indirect jump */
+#define LOCK_WORK  20u
+#define PAUSE_WORK 64u
+#define FREE_WORK  16u /* a return or a jump forward drops less than this */
 
 /* Adds the bytes of the string @text, and then @size bytes of @number. */
 #define EMIT(text, number, size)                                               \
@@ -382,7 +383,7 @@ weigh(const Instruction *one, uintptr_t address)
          "\xc6\x84\x0a",    /* movb $1, locks(%rdx,%rcx) */
          offsetof(Copies, locks) | (uint64_t)1 << 32, 5);
     emit_moves(1u << RCX | 1u << RDX, true);
-    return SLOW_WORK;
+    return pauses ? PAUSE_WORK : LOCK_WORK;
 }
 
 /* Decodes the instruction at @address. If it cannot be fetched, it is special

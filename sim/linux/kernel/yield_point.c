@@ -49,12 +49,8 @@
  * not come back. */
 #define HITS_UNCHECKED 1024u
 #define HITS_UNLIKE    64u
-/* On a node that serves a port, a computation that lasts for a quarter of the
- * limit most likely never ends. Its slices shrink, so that the run soon
- * does. */
-#define LOOPING_DIVISOR 32
-#define LIMIT_VARIABLE  "SEEDBED_CPU_SECONDS="
-#define LIMIT_DEFAULT   20u
+#define LIMIT_VARIABLE "SEEDBED_CPU_SECONDS="
+#define LIMIT_DEFAULT  20u
 /* With calls, a node may use three times the limit for so much virtual time. */
 #define SLOW_TIME   (10 * SIM_MS)
 #define SLOW_FACTOR 3u
@@ -161,16 +157,6 @@ limit_seconds(void)
     return LIMIT_DEFAULT;
 }
 
-static bool
-only_loops(void)
-{
-    SimTime looped = thread_current->process->looped;
-
-    return stretch.count == COUNT_CHARGED && thread_current->slices > 1 &&
-           looped >= SIM_S && 4 * looped / SIM_S >= limit_seconds() &&
-           sock_tcp_served() != 0;
-}
-
 static void
 grant(greg_t *general, int32_t work)
 {
@@ -183,9 +169,7 @@ grant(greg_t *general, int32_t work)
 static void
 begin_slice(greg_t *general)
 {
-    if (only_loops()) {
-        grant(general, BURST_SLICE_WORK / LOOPING_DIVISOR);
-    } else if (stretch.count == COUNT_CHARGED) {
+    if (stretch.count == COUNT_CHARGED) {
         grant(general, BURST_SLICE_WORK - charged_work);
     } else if (stretch.count != COUNT_LATE || has_reached(2)) {
         grant(general, BURST_SLICE_WORK);
@@ -348,7 +332,8 @@ hit(AreasBreakpoint *point, mcontext_t *machine)
 }
 
 /* Returns true if the thread has reached the limit without a call: in real time
- * or, while it is preempted, in virtual time. */
+ * or, while it is preempted, in virtual time. A server's loop also counts across
+ * signals and threads, because Go moves it from one thread to the next. */
 static bool
 is_silent(void)
 {
@@ -356,6 +341,9 @@ is_silent(void)
 
     if (stretch.count == COUNT_CHARGED) {
         time = MAX(time, thread_current->slices * BURST_SLICE_TIME);
+        if (thread_current->computes && sock_tcp_served() != 0) {
+            time = MAX(time, thread_current->process->looped);
+        }
     }
     return time >= SIM_S && time / SIM_S >= limit_seconds();
 }
@@ -369,7 +357,7 @@ search_length(void)
     if (is_at_limit()) {
         return LOOP_PROOF_STEPS_MAX;
     }
-    if (!powerof2(slices) || only_loops() || __builtin_ctzl(slices) % 2 != 0 ||
+    if (!powerof2(slices) || __builtin_ctzl(slices) % 2 != 0 ||
         (slices == 1 && stretch.count != COUNT_LATE) ||
         (slices > SEARCH_SLICES && stretch.count != COUNT_LOST)) {
         return 0;

@@ -99,8 +99,9 @@ repeats
 compile "$srcdir/tests/sim/linux/cpu/call_sites.c" bin/call_sites
 run 0 'bin/loops draw bin/call_sites'
 
-run 0 'bin/loops serve' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 4}'
-printed 'serve: 6[0-9] times'
+run 2 'bin/loops serve' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 2}'
+printed 'pieces done'
+says 'has computed for 2 s without a system call'
 
 if grep -qw rdrand /proc/cpuinfo; then
     run 2 'bin/loops diverge'

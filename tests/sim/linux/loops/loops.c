@@ -114,8 +114,14 @@ wait_and_draw(size_t microseconds)
     return count;
 }
 
-/* As a server, loops for as long in one piece as in many. Returns the share of
- * work that the one gets done, in percent. */
+static void
+ignore(int number)
+{
+    (void)number;
+}
+
+/* As a server, loops for 2.2 s in many pieces, and then in one that only signals
+ * interrupt. */
 static long
 loop_and_serve(void)
 {
@@ -128,10 +134,14 @@ loop_and_serve(void)
         abort();
     }
     wait_and_draw(20000); /* uses up the free work */
-    for (int i = 0; i < 15; i++) {
+    for (int i = 0; i < 22; i++) {
         count += wait_and_draw(100000);
     }
-    return 100 * wait_and_draw(1500000) / (count + 1);
+    puts("pieces done");
+    fflush(stdout);
+    signal(SIGALRM, ignore);
+    ualarm(10000, 10000);
+    return count + wait_and_draw(2200000);
 }
 
 /* Doubles some work until it takes @nanoseconds. */
