@@ -67,13 +67,13 @@ cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 [ ! -s stderr ] || fail "not on a terminal: $(cat stderr)"
 if command -v script >/dev/null; then
     for width in 100 40; do
-        for limit in 400ms 4s 40s; do # until a run has begun in time
+        for limit in 400ms 4s 40s; do # until a run has ended in time
             script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \
                 --seeds 1..100 --jobs 1 --for $limit >/dev/null" /dev/null \
                 </dev/null | tr '\r' '\n' | sed 's/.\[K//' >bar.$width
-            ! grep -q /100 bar.$width || break
+            ! grep -q '[1-9][0-9]*/100' bar.$width || break
         done
-        grep -q '[0-9]/100  [0-9.]*/s  0 failed' bar.$width ||
+        grep -Eq '[1-9][0-9]*/100  [0-9.]*/(s|min)  0 failed' bar.$width ||
             fail "no progress on a terminal: $(cat bar.$width)"
         [ "$(awk -v width=$width 'length >= width' bar.$width | wc -l)" = 0 ] ||
             fail "progress is wider than a terminal: $(cat bar.$width)"
