@@ -323,7 +323,8 @@ advance(const Branch *self, RunHere *here)
 static void
 settle(Branch *self, RunHere *here)
 {
-    whole_file_settle(strcpy(self->folder, self->request.folder));
+    g_strlcpy(self->folder, self->request.folder, sizeof self->folder);
+    whole_file_settle(self->folder);
     if (self->folder[0] == '\0') {
         self->work.folder = NULL;
         run_observer_drop_folder(here->observer);

@@ -71,7 +71,8 @@ add_module(Collector *collector, const char *module)
         const char *start = strchr(text, '\n') + 1;
         const char *end = strstr(start, "\n" BUNDLE_MARK) ?: strchr(start, 0);
 
-        text = copy = g_strndup(start, (gsize)(end - start));
+        copy = g_strndup(start, (gsize)(end - start));
+        text = copy;
     }
     if (text != NULL) {
         add_part(collector, module, file, 1, text);

@@ -35,7 +35,9 @@ first_words_part(Slice bytes)
     while (method < PART_MAX && g_ascii_isupper(bytes.data[method])) {
         method++;
     }
-    return method >= 3 || memchr("$=*%~>+-:_,#(", bytes.data[0], 13) != NULL ||
+    return method >= 3 ||
+                   (bytes.data[0] != 0 &&
+                    strchr("$=*%~>+-:_,#(", bytes.data[0]) != NULL) ||
                    (g_ascii_isalnum(bytes.data[0]) && bytes.data[1] == 0) ||
                    take_number(&rest, 4) == bytes.size
                ? bytes

@@ -652,7 +652,7 @@ code_text(Coder *coder, const char **text)
 
     code_u64(coder, &size);
     if (coder->out != NULL) {
-        if (size > 1) {
+        if (*text != NULL) {
             put(coder, *text, size - 1);
         }
         return;

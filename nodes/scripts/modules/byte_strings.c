@@ -3,6 +3,8 @@
  * that a lack of memory leaks nothing. */
 #include "nodes/scripts/modules/byte_strings.h"
 
+#include <glib.h>
+
 enum { HEX, BASE64, FROM_BASE64, XOR, CODINGS };
 
 static int
@@ -42,7 +44,9 @@ recode(lua_State *lua)
     char *out = luaL_buffinitsize(lua, &buffer, 2 * size + 8);
     int state = 0, rest = 0;
 
-    luaL_argcheck(lua, coding != XOR || mask_size > 0, 2, "expected a mask");
+    if (coding == XOR && mask_size == 0) {
+        return luaL_argerror(lua, 2, "expected a mask");
+    }
     if (coding == BASE64) {
         n = g_base64_encode_step(in, size, FALSE, out, &state, &rest);
         n += g_base64_encode_close(FALSE, out + n, &state, &rest);

@@ -396,7 +396,8 @@ make_stand_in(Item *item)
                      ""};
     size_t size = strlen(item->path) + 1;
 
-    strcpy(self.path, item->path + size - MIN(size, sizeof self.path));
+    g_strlcpy(self.path, item->path + size - MIN(size, sizeof self.path),
+              sizeof self.path);
     item->stand_in = g_bytes_new(&self, sizeof self);
     item->hashes.key = file_cache_key(&self, sizeof self);
 }

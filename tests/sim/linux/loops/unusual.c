@@ -69,7 +69,7 @@ main(void)
         try(code);
     }
     /* A jump to the changing code, which then also changes in other ways. */
-    memcpy(page, "\xe9\xf5\x0f\0\0", 5);
+    memcpy(page, (unsigned char[]){0xe9, 0xf5, 0x0f, 0, 0}, 5);
     for (int i = 0, sum = 0; i < 300; i++) {
         mprotect(page, i < 3 ? 4096 : 0, PROT_READ | PROT_WRITE);
         code[1] = (char)(i / 2);
