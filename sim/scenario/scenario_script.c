@@ -8,8 +8,10 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/quantity.h"
 #include "nodes/scripts/bundle.h"
 #include "sim/scenario/scenario_input.h"
+#include "sim/scenario/scenario_read_private.h"
 
 #define BUNDLE_SIZE_MAX (1u << 20)
 
@@ -259,6 +261,76 @@ read_module(ScenarioReader *reader, const Scenario *scenario,
     return NULL;
 }
 
+/* Returns NULL, or what is wrong with a setting of a built-in workload. @users
+ * has the names of the workload and its driver. The caller owns the text. */
+static char *
+judge_setting(const char *users, const char *key, const char *value)
+{
+    static const struct {
+        const char *key, *users, *values; /* patterns; values NULL: a time */
+        const char *expected;
+    } all[] = {
+        {"driver", "", "", NULL},
+        {"address", "", "^[\\w.-]+(:\\d+){1,2}$", "HOST:PORT, such as n1:5432"},
+        {"user", "postgres|mysql|redis", "", NULL},
+        {"password", "postgres|mysql|redis", "", NULL},
+        {"database", "postgres|mysql", "", NULL},
+        {"isolation", "postgres|mysql",
+         "(?i)^(read[- ](un)?committed|repeatable[- ]read|serializable)$",
+         "read-uncommitted, read-committed, repeatable-read or serializable"},
+        {"consistency", "appends", "^[\\w.,=-]+$",
+         "levels, with commas and no spaces"},
+        {"serializable", "etcd", "^(true|false)$", "true or false"},
+        {"think", "", NULL, "a time such as 0..50 ms"},
+        {"finish", "", NULL, "a time such as 30 s"},
+        {"patience", "", NULL, "a time such as 20 s"}};
+    g_autoptr(GString) known = g_string_new(NULL);
+    QuantityRange range;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(all); i++) {
+        if (!g_regex_match_simple(all[i].users, users, 0, 0)) {
+            continue;
+        }
+        if (strcmp(all[i].key, key) == 0) {
+            bool good =
+                all[i].values != NULL
+                    ? g_regex_match_simple(all[i].values, value, G_REGEX_RAW, 0)
+                    : strcmp(value, "0") == 0 ||
+                          quantity_range(value, &range, NULL);
+
+            return good ? NULL
+                        : g_strdup_printf("found \"%s\", expected %s", value,
+                                          all[i].expected);
+        }
+        g_string_append_printf(known, i > 0 ? ", %s" : "%s", all[i].key);
+    }
+    return g_strdup_printf(
+        "found a key that %s does not have, expected one of %s", users,
+        known->str);
+}
+
+static bool
+check_settings(ScenarioReader *reader, const YamlNode *config,
+               const char *users)
+{
+    ScenarioLines drawn = {0};
+    bool good = scenario_read_settings(reader, "config", config, &drawn);
+
+    for (unsigned i = 0; good && i < config->count; i++) {
+        g_autofree char *wrong = judge_setting(users, config->items[i]->key,
+                                               strchr(drawn.lines[i], '=') + 1);
+
+        if (wrong != NULL) {
+            g_set_error(reader->error, YAML_TREE_ERROR, 0, "%s%s",
+                        drawn.places[i], wrong);
+            good = false;
+        }
+    }
+    g_strfreev(drawn.lines);
+    g_strfreev(drawn.places);
+    return good;
+}
+
 bool
 scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
                      const YamlNode *item, const YamlNode *defaults,
@@ -267,7 +339,8 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
     const YamlNode *nodes[KEYS];
     unsigned key = choose_key(reader, item, defaults, nodes);
     Collector collector = {0};
-    g_autofree char *problem = NULL, *folder = NULL, *code = NULL;
+    g_autofree char *problem = NULL, *folder = NULL, *code = NULL,
+                    *users = NULL;
     YamlNode generated = {.kind = YAML_KIND_SCALAR};
 
     g_clear_pointer(&script->text, g_free);
@@ -289,7 +362,9 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
             return false;
         }
         generated.text = code = g_strdup_printf(
-            "require '%s' (require('%s').store())", workload, driver);
+            "require('workload-steps').start(require '%s', (require '%s'))",
+            workload, driver);
+        users = g_strdup_printf("%s on %s", workload, driver);
         generated.line = MAX(nodes[key]->line, 1);
     } else if (key != TEXT && key != PATH) {
         return key != KEYS;
@@ -306,6 +381,11 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
     if (program != NULL) {
         g_free(*program);
         *program = g_strdup(SCENARIO_SCRIPT_PROGRAM);
+    }
+    /* A module of the user may have settings of its own. */
+    if (users != NULL && script->sources[0] == NULL &&
+        !check_settings(reader, scenario_read_find(item, "config"), users)) {
+        return false;
     }
     return problem == NULL ? check_syntax(folder, script->text, reader->error)
                            : scenario_read_refuse(reader, nodes[key], false,

@@ -3,12 +3,13 @@
 local json = require "json"
 local work = require "workload-steps"
 
-local SWAP = [[
+-- The script becomes one line, because errors quote it.
+local SWAP = ([[
 local found = cjson.decode(ARGV[1])
 for _, key in ipairs(KEYS) do
   if redis.call("GET", key) ~= (found[key] or false) then return false end
 end
-return redis.call("MSET", unpack(ARGV, 2))]]
+return redis.call("MSET", unpack(ARGV, 2))]]):gsub("%s+", " ")
 
 -- Writes only if none of the keys has changed since the read.
 local function update(redis, keys, change)
@@ -24,7 +25,7 @@ local function update(redis, keys, change)
 end
 
 return {store = function()
-  local redis = require("resp").client(work.address(6379), {user = config.user, password = config.password})
+  local redis = require("resp").client(work.address(6379), work.login())
   redis.update = update
   work.insist(redis.call, redis, "PING")
   return redis

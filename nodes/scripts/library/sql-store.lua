@@ -46,7 +46,7 @@ local function new_store(dialect)
     return function(_, ...)
       if not connection or connection.stream.state ~= "open" then
         if connection then connection:close() end
-        connection = open(dialect, work.address(dialect.port), config)
+        connection = open(dialect, work.address(dialect.port), work.login())
       end
       local good, result = pcall(work.without_effect, function(...)
         dialect.begin(query, ((config.isolation or "serializable"):gsub("-", " ")))

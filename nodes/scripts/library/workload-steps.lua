@@ -1,10 +1,38 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- What drivers and workloads share. An error with "failed:" means that a request has had no
 -- effect, and one with "timeout:" that it may have had one. Any other error violates the run.
+local core = require "seedbed.core"
 local history = require "history"
 local json = require "json"
 
 local work = {}
+local least = 0 -- how many calls must succeed in work.run
+
+-- Makes the verdict unknown, unless the run is violated.
+local function doubt(why) core.probe("script", why, 0, require("seedbed.client").VERDICT) end
+
+-- Returns the user, password and database as they are written. In `config`, 012345 is the number 12345.
+function work.login()
+  local login = {}
+  for _, key in ipairs{"user", "password", "database"} do
+    login[key] = type(config[key]) ~= "string" and ("\n" .. core.config):match("\n" .. key .. "=([^\n]*)") or
+                   config[key]
+  end
+  return login
+end
+
+-- Runs a client with the key `workload`. If the server refuses it from the start, nothing is tested.
+function work.start(workload, driver)
+  local good, result = pcall(function()
+    local store, key = driver.store(), "ready" .. me.id
+    if store.update then work.insist(store.update, store, {key}, function() return {[key] = 1} end) end
+    return store
+  end)
+  assert(good or me.incarnation == 1, result)
+  if not good then return doubt("the workload could not begin: " .. tostring(result)) end
+  least = 30
+  workload(result)
+end
 
 -- Returns config.address, or else this port of a node. The clients are spread over the nodes.
 function work.address(port)
@@ -25,14 +53,17 @@ function work.without_effect(f, ...)
   return table.unpack(results, 2, results.n)
 end
 
--- Calls f again and again until the time config.finish, or else for 10 s.
+-- Calls f again and again until the time config.finish, or else for 10 s. Goes on if too few calls have succeeded.
 function work.run(f)
-  local finish = duration(config.finish or now() + duration("10 s"))
-  assert(now() < finish or me.incarnation > 1, "config.finish has passed before the workload began; raise it")
+  local finish, succeeded = duration(config.finish or now() + duration("10 s")), 0
+  if now() >= finish and me.incarnation == 1 then
+    doubt("config.finish has passed before the workload began; raise it")
+  end
   while now() < finish do
-    work.try(f)
+    if work.try(f) then succeeded = succeeded + 1 end
     sleep(config.think or "0..50 ms")
   end
+  for _ = succeeded + 1, least do work.insist(f) end
 end
 
 -- Repeats f until it succeeds, for at most config.patience.

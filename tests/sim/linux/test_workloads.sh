@@ -26,20 +26,44 @@ refused() {
 refused 'expected registers, appends, bank' $workload=bang
 refused 'config.driver: .* expected postgres, mysql' "$config.driver=redis')--"
 refused 'config.driver: found none' $config.driver=null
-run 1 $calm $config.password=wrong
-says WRONGPASS
-run 1 $calm $config.finish=1ns
+for key in adress isolation consistency; do
+    refused "config.$key: found a key that registers on redis does not have" $config.$key=serializable
+done
+for setting in address=n1 address=http://n1:6379 finish=10 'think={choose: [soon]}'; do
+    refused "config.${setting%%=*}: found .*, expected" "$config.$setting"
+done
+refused 'expected true or false' "$config={driver: etcd, serializable: no}"
+refused 'expected read-uncommitted' "$config={driver: mysql, isolation: read_committed}"
+run 0 $calm $config.finish=1s $config.password=012345 "$options=--requirepass 012345"
+run 2 $calm $config.password=wrong
+says 'could not begin.*WRONGPASS'
+run 2 $calm "$options=--rename-command EVAL other"
+says 'could not begin.*EVAL'
+run 2 $calm $config.finish=1ns
 says 'config.finish has passed'
 run 0 $calm $config.finish=1s
 echo 'return function(store) print("mine", store:call("PING")) end' >registers.lua
 expect 0 "$seedbed" replay run
-run 0 $calm
+run 0 $calm $config.mine=1
 printed 'mine.*PONG'
 rm registers.lua
 
+# later COMMAND: a further client sends COMMAND to Redis while the workload runs.
+later() {
+    sed "/^faults/i\\  - {start: 500 ms, script: \"require('resp').client('n1:6379', {password = 'secret'}):call($1)\"}" \
+        "$scenarios/linux/workload-redis.yaml" >s.yaml
+}
+later "'ACL', 'SETUSER', 'default', '-eval'"
+run 1 $calm $config.finish=1s
+says 'config.patience.*NOPERM'
+later "'CONFIG', 'SET', 'maxmemory', 1"
+
 for each in registers appends bank; do
     fails "$wrong|an account is lost" workload-redis $workload=$each $calm "$crash" "$options=--appendonly no"
-    fails 'config.patience.*OOM' workload-redis $workload=$each $calm $config.finish=1s "$options=--maxmemory 1"
+    run 1 $workload=$each $calm $config.finish=1s
+    says 'config.patience.*OOM'
+    passes 1 workload-redis $workload=$each $calm --set expect.operations=120 \
+        --set 'faults.timed=[{at: 50 ms, kind: pause, nodes: all, for: 15 s}]' --set faults.stop=20s
     passes 10 workload-redis $workload=$each
 done
 
