@@ -4,6 +4,7 @@
 
 #include "sim/disk/disk_names.h"
 #include "sim/linux/files/content.h"
+#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/overlay.h"
 
@@ -188,6 +189,10 @@ replay(const Record *record)
         fifo_clear(&inode->attributes);
         fifo_push(&inode->attributes, text_of(record, TEXT_COUNT),
                   record->attributes_size);
+        if (record->original && inode->origin == NULL &&
+            base_number(text_of(record, ORIGIN)) > 0) {
+            host_view_copy(inode, text_of(record, ORIGIN));
+        }
         if (inode->original && !record->original) {
             overlay_forget(inode);
         }

@@ -9,6 +9,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/setting_readers.h"
 #include "sim/linux/base/real_file.h"
 #include "sim/linux/compiled_python.h"
 #include "sim/linux/files/image_view.h"
@@ -74,6 +75,20 @@ read_withheld(long fd, Withheld *withheld)
            REAL(pread64, fd, &(char){0}, 1, sizeof *withheld) == 0;
 }
 
+static void
+set_size(Inode *inode, const struct stat *facts)
+{
+    inode->size = (uint64_t)facts->st_size;
+    if (inode->declared && inode->size == sizeof(Withheld)) {
+        long fd = open_real(inode->host_path);
+        Withheld withheld;
+
+        inode->size =
+            read_withheld(fd, &withheld) ? withheld.size : inode->size;
+        REAL(close, fd);
+    }
+}
+
 static Inode *
 add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     bool declared)
@@ -101,15 +116,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     } else if (type == S_IFDIR) {
         inode->refresh = refresh;
     } else {
-        inode->size = (uint64_t)facts->st_size;
-        if (declared && inode->size == sizeof(Withheld)) {
-            long fd = open_real(path);
-            Withheld withheld;
-
-            inode->size =
-                read_withheld(fd, &withheld) ? withheld.size : inode->size;
-            REAL(close, fd);
-        }
+        set_size(inode, facts);
         if (!declared && keeps_time(folder, path)) {
             inode->modified = (SimTime)facts->st_mtim.tv_sec * SIM_S;
         }
@@ -239,6 +246,27 @@ host_view_share(Inode *folder, const char *name, const char *host_path)
     return add(folder, name, host_path, &facts, true);
 }
 
+void
+host_view_copy(Inode *inode, const char *origin)
+{
+    const char *setting = NULL;
+    char path[PATH_MAX];
+    struct stat facts = {0};
+
+    assert(S_ISREG(inode->mode) && inode->origin == NULL && !inode->stored);
+    for (uint64_t i = base_number(origin); i > 0; i--) {
+        setting = settings_copy(setting);
+    }
+    assert(setting != NULL);
+    base_format(path, sizeof path, "%s%s", strchr(setting, '\n') + 1,
+                strchr(origin, '/') ?: "");
+    inode->host_path = base_strdup(path);
+    inode->origin = base_strdup(origin);
+    inode->declared = inode->original = true;
+    REAL(newfstatat, AT_FDCWD, path, &facts, 0);
+    set_size(inode, &facts);
+}
+
 /* Returns @result, unless it tells that the host has run out of something. */
 static long
 within_limits(long result)
@@ -322,11 +350,13 @@ show_compiled(Inode *inode, uint32_t time)
     CompiledPython header;
     char path[PATH_MAX];
     size_t folder = compiled_python_source(inode->host_path, path);
-    bool fresh;
+    /* The folders of a copy are not declared, but its origin names them. */
+    const char *origin = inode->origin ?: "";
+    bool fresh, has_package = strchr(origin, '/') != strrchr(origin, '/');
     void *bytes;
     long copy, size;
 
-    if (folder == 0 || package == NULL || !package->declared ||
+    if (folder == 0 || package == NULL || !(has_package || package->declared) ||
         REAL(pread64, inode->real, &header, sizeof header, 0) !=
             sizeof header ||
         header.flags != 0 ||

@@ -10,6 +10,9 @@ void host_view_start(void);
 /* Shows what @host_path leads to as the entry @name of @folder. Returns NULL if
  * that is neither a file nor a folder. */
 Inode *host_view_share(Inode *folder, const char *name, const char *host_path);
+/* Gives the new file @inode of the disk the original content of @origin. That
+ * is the number of a setting "copy", from 1, and then any path below it. */
+void host_view_copy(Inode *inode, const char *origin);
 /* Sets inode->real for a regular file. Returns 0 or a negative errno value. */
 long host_view_open(Inode *inode);
 

@@ -191,11 +191,35 @@ copy_bytes(Inode *to, Inode *from)
     base_free(buffer);
 }
 
-static void
-copy(Lookup *place, Inode *from)
+/* In a container, the bytes stay on the host until a program changes them, as
+ * those of the image do. So the run reads only the files that it needs. */
+static bool
+copy_later(Lookup *place, const Inode *from, const char *origin)
 {
-    Inode *to = create(place, from->mode, from->target);
+    if (!image_view_is_on() || !S_ISREG(from->mode) ||
+        from->size > OVERLAY_COPY_MAX || place->folder == NULL ||
+        place->folder->volume != VOLUME_DISK ||
+        (place->inode != NULL && naming_remove(place, false) != 0)) {
+        return false;
+    }
+    place->inode = naming_new_inode(place->folder, from->mode);
+    host_view_copy(place->inode, origin);
+    naming_add(place, place->inode);
+    thread_spend(0);
+    return true;
+}
 
+/* @origin is that of host_view_copy(), in a buffer of PATH_MAX bytes. */
+static void
+copy(Lookup *place, Inode *from, char *origin)
+{
+    size_t length = strlen(origin);
+    Inode *to;
+
+    if (copy_later(place, from, origin)) {
+        return;
+    }
+    to = create(place, from->mode, from->target);
     if (S_ISREG(from->mode)) {
         copy_bytes(to, from);
     } else if (S_ISDIR(from->mode)) {
@@ -204,7 +228,9 @@ copy(Lookup *place, Inode *from)
     for (unsigned i = 0; i < from->entry_count; i++) {
         insist(lookup_walk(to, from->entries[i].name, LOOKUP_ENTRY, place),
                from->host_path);
-        copy(place, from->entries[i].inode);
+        base_format(origin + length, PATH_MAX - length, "/%s",
+                    from->entries[i].name);
+        copy(place, from->entries[i].inode, origin);
     }
 }
 
@@ -214,7 +240,8 @@ initial_files_write(Inode *home)
     Inode *hidden = inode_ref(inode_new(VOLUME_SYSTEM, FOLDER));
     Capabilities *rights = &thread_current->credentials.effective,
                  own = *rights;
-    char path[PATH_MAX];
+    char path[PATH_MAX], origin[PATH_MAX];
+    unsigned number = 0;
     Lookup place;
 
     *rights = CAPABILITIES_ALL; /* the folders may belong to other users */
@@ -222,7 +249,8 @@ initial_files_write(Inode *home)
         Inode *from = share(hidden, "copy", split(value, path));
 
         initial_files_place(home, path, false, &place);
-        copy(&place, from);
+        base_format(origin, sizeof origin, "%u", ++number);
+        copy(&place, from, origin);
         inode_empty(hidden);
     }
     for (const char *value = NULL; (value = settings_text(value));) {

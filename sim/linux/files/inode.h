@@ -76,7 +76,9 @@ struct Inode {
     bool stated;              /* as MAILBOX_PROBE_HOST_FILE */
 
     /* Of the system, but on the disk; see overlay.h. */
-    char *origin;  /* its first path, if it is of the host; "" is the root */
+    /* Its first path, if it is of the host; "" is the root. Or as in
+ * host_view_copy(). */
+    char *origin;
     bool original; /* a regular file whose bytes the disk does not have */
     bool copying;  /* the disk has the bytes, but they are not durable yet */
 

@@ -15,7 +15,6 @@
 #define FOLDER   (S_IFDIR | 0755)
 #define LISTABLE (S_IROTH | S_IXOTH)
 #define NOBODY   65534u /* also root, as a user namespace shows it */
-#define COPY_MAX (BORDER_CALL_BYTES_MAX / 2)
 
 /* Paths that begin with these describe the host or its people. */
 static const char *const hidden[] = {
@@ -272,7 +271,7 @@ copy(Inode *inode)
     UserBytes to, from;
     void *bytes;
 
-    if (size > COPY_MAX) {
+    if (size > OVERLAY_COPY_MAX) {
         return refusal_error(EROFS, "a change of the large file %s",
                              inode->name);
     }

@@ -7,6 +7,9 @@
 
 #include "sim/linux/files/inode.h"
 
+/* A larger original cannot be changed in place. */
+#define OVERLAY_COPY_MAX (BORDER_CALL_BYTES_MAX / 2)
+
 /* Moves the tree to the disk, and adds the folders of packages. Call it before
  * shared files are added. Does nothing without the setting "user". */
 void overlay_start(Inode *home);
