@@ -131,6 +131,7 @@ clear_plan(void *data)
     g_free(plan->path);
     g_free(plan->program);
     g_free(plan->gone);
+    g_free(plan->moved);
     g_clear_object(&plan->finding);
     g_strfreev(plan->sets);
     run_folder_free(plan->folder);

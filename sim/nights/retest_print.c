@@ -115,9 +115,14 @@ print_programs(FILE *stream, const GArray *plans)
     for (unsigned i = 0; i < plans->len; i++) {
         char *program = g_array_index(plans, RetestPlan, i).program;
         char *gone = g_array_index(plans, RetestPlan, i).gone;
+        char *moved = g_array_index(plans, RetestPlan, i).moved;
 
         if (program != NULL && g_hash_table_add(named, program)) {
             fprintf(stream, "  the nodes ran %s\n", program);
+        }
+        if (moved != NULL && g_hash_table_add(named, moved)) {
+            fprintf(stream, "  the current folder was used in place of %s\n",
+                    moved);
         }
         if (gone != NULL && g_hash_table_add(named, gone)) {
             fprintf(stream,

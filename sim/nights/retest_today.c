@@ -248,6 +248,28 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
     return balance > 0;
 }
 
+/* Takes @original, which may be NULL, and returns today's path of it. The run
+ * may be from another machine, and its project in the current folder. */
+static char *
+follow_move(RetestPlan *plan, char *original)
+{
+    for (const char *at = original;
+         at != NULL && (at = strchr(at + 1, '/')) != NULL;) {
+        g_autofree char *project = g_strndup(original, (size_t)(at - original));
+
+        if (!g_file_test(project, G_FILE_TEST_EXISTS) &&
+            g_strcmp0(plan->moved ?: project, project) == 0 &&
+            g_file_test(at + 1, G_FILE_TEST_EXISTS)) {
+            char *today = g_canonicalize_filename(at + 1, NULL);
+
+            plan->moved = plan->moved ?: g_steal_pointer(&project);
+            g_free(original);
+            return today;
+        }
+    }
+    return original;
+}
+
 static void
 add_originals(RetestPlan *plan, const char *path, const char *key,
               const ScenarioCommand *command)
@@ -262,7 +284,8 @@ add_originals(RetestPlan *plan, const char *path, const char *key,
 
     for (char **at = old; at != NULL && *at != NULL; at++) {
         g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
-        g_autofree char *original = host_files_original(file[1]);
+        g_autofree char *original =
+            follow_move(plan, host_files_original(file[1]));
         g_autofree char *target = g_path_get_dirname(file[0]);
         g_autofree char *source = g_path_get_dirname(original ?: "");
         g_autofree char *pair = g_strconcat(target, "\n", source, NULL);
