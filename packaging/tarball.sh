@@ -94,6 +94,12 @@ done
         \( -name node_modules -o -name out \) -prune -o -type f \
         \( -name '*.md' -o -name '*.svg' -o -name LICENSE -o -path 'tests/examples/shop/*' \) \
         -exec cp --parents -t "$manual" {} +
+    # They also link to scenarios and sources.
+    (cd "$manual" && grep -roE --include='*.md' '\]\([^ ():#]+[)#]') |
+        sed -E 's,[^/]*:\]\((.*).$,\1,' | xargs realpath -ms --relative-to=. | sort -u |
+        while read -r file; do
+            [ -e "$manual/$file" ] || [ ! -e "$file" ] || cp -r --parents "$file" "$manual"
+        done
 )
 tar -C "$work" -c --sort=name --owner=0 --group=0 --mode=u+w,go=rX "$name" |
     gzip -n >"$work/packed"
