@@ -97,12 +97,8 @@ run(const char *folder, const char *const *arguments, char **why)
 void
 bench_peers_init(BenchPeers *peers)
 {
-    const char *chosen = g_getenv("SEEDBED_PEERS");
-    g_autofree char *from =
-        chosen != NULL
-            ? g_strdup(chosen)
-            : g_build_filename(BENCH_SOURCE_TOP, "..", "shared", "peers", NULL);
-    g_autofree char *inside = g_build_filename(from, ".", NULL);
+    const char *from = g_getenv("SEEDBED_PEERS");
+    g_autofree char *inside = g_strconcat(from ?: "", "/.", NULL);
     GError *error = NULL;
 
     *peers = (BenchPeers){0};
@@ -110,7 +106,7 @@ bench_peers_init(BenchPeers *peers)
         peers->why = g_strdup("SEEDBED_BENCH_TINY is set");
         return;
     }
-    if (!g_file_test(inside, G_FILE_TEST_IS_DIR)) {
+    if (from == NULL || !g_file_test(inside, G_FILE_TEST_IS_DIR)) {
         peers->why = g_strdup("the folder of the peers is absent "
                               "(SEEDBED_PEERS names it)");
         return;

@@ -35,8 +35,7 @@ void bench_samples_add(BenchSamples *samples, double value);
 /* Returns 0 if there are no values. */
 double bench_samples_median(const BenchSamples *samples);
 
-/* A temporary copy of the peers' folder: $SEEDBED_PEERS, or ../shared/peers
- * beside the source tree. */
+/* A temporary copy of the peers' folder: $SEEDBED_PEERS. */
 typedef struct BenchPeers {
     char *folder; /* NULL: missing, see `why` */
     char *why;
