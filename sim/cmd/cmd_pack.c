@@ -6,6 +6,19 @@
 #include "sim/run/run_archive.h"
 #include "sim/sweep/database/results.h"
 
+static bool
+may_write(const char *file, const char *folder)
+{
+    g_autofree char *whole = g_canonicalize_filename(file, NULL);
+    g_autoptr(GMappedFile) old = g_file_test(file, G_FILE_TEST_IS_REGULAR)
+                                     ? g_mapped_file_new(file, FALSE, NULL)
+                                     : NULL;
+    const char *bytes = old != NULL ? g_mapped_file_get_contents(old) : NULL;
+
+    return !(g_str_has_prefix(whole, folder) && whole[strlen(folder)] == '/') &&
+           (bytes == NULL || *bytes == '\x1f'); /* gzip begins so */
+}
+
 /* The archive is @file, or else in the folder @into, or else beside @path. */
 static bool
 pack(const char *path, bool images, const char *file, const char *into)
@@ -18,6 +31,13 @@ pack(const char *path, bool images, const char *file, const char *into)
                     RUN_ARCHIVE_SUFFIX, NULL);
 
     file = file ?: usual;
+    if (folder != NULL && !may_write(file, whole)) {
+        command_complain("pack",
+                         "--out: found %s, expected a new file or an archive, "
+                         "outside the run folder",
+                         file);
+        return false;
+    }
     if (folder != NULL) {
         output_file_make_folder(file);
     }

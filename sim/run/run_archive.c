@@ -183,6 +183,7 @@ run_archive_open(const char *path, GError **error)
     g_autofree char *place =
         g_strdup_printf("out/unpacked/%08x", (unsigned)build_id_file(path));
     g_autoptr(GDir) entries = g_dir_open(place, 0, NULL);
+    const char *name = NULL;
 
     if (entries == NULL) {
         g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, error);
@@ -194,8 +195,11 @@ run_archive_open(const char *path, GError **error)
             entries = g_dir_open(place, 0, error);
         }
     }
-    return entries ? g_build_filename(place, g_dir_read_name(entries), NULL)
-                   : NULL;
+    /* `seedbed pack` may have put an archive beside the folder. */
+    while (entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
+           strstr(name, RUN_ARCHIVE_SUFFIX) != NULL) {
+    }
+    return entries ? g_build_filename(place, name, NULL) : NULL;
 }
 
 void

@@ -20,9 +20,28 @@ read_patterns(Folder *self, const char *folder, const char *name)
         g_file_get_contents(path, &text, NULL, NULL) ? text : "", "\n", -1);
 
     for (char **line = lines; *line != NULL; line++) {
-        if (*g_strchomp(*line) != '\0' && **line != '#') {
-            self->patterns = g_slist_prepend(self->patterns, g_strdup(*line));
+        char *pattern =
+            *line + (g_str_has_prefix(*line, "\xef\xbb\xbf") ? 3 : 0);
+
+        if (*g_strchomp(pattern) != '\0' && *pattern != '#') {
+            self->patterns = g_slist_prepend(self->patterns, g_strdup(pattern));
         }
+    }
+}
+
+/* Reads the file that Git's settings name as core.excludesFile. */
+static void
+read_excludes(Folder *self, const char *folder, const char *name)
+{
+    g_autofree char *path = g_strconcat(folder, name, NULL), *text = NULL;
+    g_auto(GStrv) parts = g_regex_split_simple(
+        "(?im)^\\s*excludesfile\\s*=\\s*\"?(~?)([^\"#;\\n]+)",
+        g_file_get_contents(path, &text, NULL, NULL) ? text : "", G_REGEX_RAW,
+        0);
+
+    if (g_strv_length(parts) > 2) {
+        read_patterns(self, *parts[1] ? g_get_home_dir() : "",
+                      g_strchomp(parts[2]));
     }
 }
 
@@ -43,6 +62,8 @@ folder_of(const char *entry)
             self->ignored = git_ignore_has(path, true);
         } else {
             read_patterns(self, g_get_user_config_dir(), "/git/ignore");
+            read_excludes(self, g_get_home_dir(), "/.gitconfig");
+            read_excludes(self, git, "/config");
             read_patterns(self, git, "/info/exclude");
         }
         read_patterns(self, path, "/.gitignore");

@@ -126,14 +126,20 @@ read_withheld(const char *path, const struct stat *status)
 uint64_t
 declared_tree_withhold(DeclaredTree *tree, bool ignored)
 {
+    const char *root = item_at(tree, 0)->path;
+    g_autofree char *real = realpath(root, NULL); /* the root may be a link */
+
     for (unsigned i = 0; i < tree->items->len; i++) {
         Item *item = item_at(tree, i);
+        g_autofree char *target =
+            g_strconcat(real ?: root, item->path + tree->root_length, NULL);
         g_autofree Withheld *already = read_withheld(item->path, &item->status);
 
         item->withheld = S_ISREG(item->status.st_mode) && !item->is_link &&
                          item->status.st_size > 0 && already == NULL &&
                          (item->is_private ||
-                          (ignored && git_ignore_has(item->path, false)));
+                          (ignored && (git_ignore_has(item->path, false) ||
+                                       git_ignore_has(target, false))));
         if (item->withheld && item->status.st_size < WITHHELD_SIZE_MAX) {
             tree->size -= (uint64_t)item->status.st_size;
         }

@@ -10,8 +10,10 @@
     "(?i)(PASS(WORD|WD|PHRASE)?|_PWD?|SECRET|TOKEN|CREDENTIALS?|_AUTH|"        \
     "(?<!ROUTING_|PARTITION_|PUBLIC_)KEY(_BASE)?)(_?\\d+)?$"
 #define COMMON_VALUE "^(.{0,5}|[a-z]{0,8}|\\d{0,8})$"
+#define OPTION       "--(?:require)?pass(?:word)?"
 #define IN_TEXT                                                                \
-    "(?i)(?|://[^/:@\\s]*:([^/\\s$]+)@|pass(?:word)?=([^\\s&;'\"$]+))"
+    "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
+    "(?:pass(?:word)?=|" OPTION " +['\"]?(?!-))([^\\s&;'\"$]+))"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
 
@@ -62,6 +64,7 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
 {
     const YamlNode *own =
         compose_tree_get(node, "variables." SCENARIO_SECRETS_PATHS);
+    const char *previous = "";
 
     COMPOSE_EACH (item, node) {
         const char *key = item->key ?: "", *text = item->text;
@@ -73,15 +76,25 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
         } else if (is_file && g_strcmp0(node->key, "share") == 0) {
             g_autofree char *path = g_canonicalize_filename(text, folder),
                             *content = NULL;
+            const char *end;
+            gsize size;
 
             if (g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
-                g_file_get_contents(path, &content, NULL, NULL) &&
-                g_utf8_validate(content, -1, NULL)) {
+                g_file_get_contents(path, &content, &size, NULL) &&
+                strlen(content) == size) {
+                /* Pages show only the parts that are UTF-8. */
+                for (end = content; !g_utf8_validate(end, -1, &end);) {
+                    content[end - content] = '\n';
+                }
                 add(root, key, content);
             }
         } else if (g_strcmp0(node->key, is_file ? "texts" : "variables") == 0 &&
                    (is_file || MATCHES(SECRET_NAME, key))) {
             add(root, key, text);
+        } else if (strcmp(key, "password") == 0 ||
+                   (*previous == '-' && *text != '-' &&
+                    MATCHES("^" OPTION "$", previous))) {
+            add(root, "password", text);
         } else if (strchr(text, '@') != NULL || strcasestr(text, "pass")) {
             g_auto(GStrv) parts =
                 g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
@@ -90,6 +103,7 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                 add(root, "PASSWORD", parts[k]);
             }
         }
+        previous = text ?: "";
     }
 }
 

@@ -21,8 +21,12 @@ done
 mkdir -p shop/modules shop/src/a/b shop/src/empty shop/vault elsewhere
 cd shop
 printf '%s\n' out modules/ '*.log' '!kept.log' '/src/**/deep' /top >.gitignore
-echo local >src/.gitignore
-for file in deploy.key modules/lazy src/a.log src/a/local src/deep src/a/b/deep vault/key; do
+printf '\357\273\277local\r\n' >src/.gitignore
+mkdir .git
+printf '[core]\n\texcludesFile = %s\n' "$folder/excludes" >.git/config
+echo mine >"$folder/excludes"
+ln -s src/a.log latest
+for file in mine deploy.key modules/lazy src/a.log src/a/local src/deep src/a/b/deep vault/key; do
     echo "unread $file" >$file
 done
 for file in src/kept.log src/top src/modules "src/$(printf 'größe%0120d' 0)"; do
@@ -31,7 +35,7 @@ done
 seq 300000 >modules/large # so the cache is used
 echo module >modules/used
 echo own-content >modules/read.key
-echo hush-file >password
+printf 'hush-file\351\n' >password
 ln -s ../modules/used src/link
 chmod go= deploy.key modules/read.key vault
 cat >tests.sh <<'END'
@@ -42,7 +46,7 @@ END
 chmod +x tests.sh
 cat >compose.yaml <<'END'
 services:
-  postgres: {image: "box:1", command: sleep 999, init: true, restart: always}
+  postgres: {image: "box:1", command: [sh, -c, sleep 999, --requirepass, hush-option], init: true, restart: always}
   tests:
     image: box:1
     command: /app/tests.sh
@@ -52,6 +56,7 @@ services:
       PGPASSWORD: postgres
       API_KEY: 'hush<&"\key'
       URL: postgres://app:hush-42-url@postgres/db
+      OTHER: redis://:hush/slash@cache --password hush-word
 secrets:
   token: {environment: TOKEN}
   own: {environment: OWN}
@@ -81,10 +86,46 @@ nowhere own-content "$XDG_CACHE_HOME"
 # A file of an image that is newer than its layer counts as damaged.
 touch -d 2020-01-01 "$XDG_CACHE_HOME"/seedbed/images/layers/*/*
 expect 0 "$seedbed" pack out/compose/sweep --images --out ../archives
+expect 254 "$seedbed" pack "$run" --out compose.yaml
+expect 254 "$seedbed" pack "$run" --out "$run/a.tar.gz"
 expect 0 "$seedbed" pack "$run/"
 [ "$(stat -c %a "$run.tar.gz")" = 600 ] || fail "an archive with a key is public"
 mv "$run.tar.gz" ../elsewhere/bare.tar.gz
 mv ../archives/*.tar.gz ../elsewhere/run.tar.gz
+
+# A writable mount: only what the service reads is stored, and a power loss
+# keeps both its changes and the files that it has only moved.
+mkdir -p ../written/src
+cd ../written
+echo 'unread key' >src/key
+chmod 600 src/key
+for file in same moved changed removed; do echo $file >src/$file; done
+cat >src/serve.sh <<'END'
+cd /app/src
+if [ -e moved ]; then
+    busybox mv moved new; echo again >>changed; busybox rm removed; busybox sync; sleep 99
+fi
+echo found $(cat same new changed) in *; exit 1
+END
+cat >compose.yaml <<'END'
+services:
+  app: {image: "box:1", command: sh /app/src/serve.sh, volumes: [".:/app"]}
+x-seedbed:
+  duration: 20 s
+  faults: {timed: [{at: 3 s, kind: crash, nodes: app, for: 1 s}]}
+END
+expect 1 "$seedbed" run compose.yaml --out out/run
+says 'found same moved changed again in changed key new same serve.sh'
+nowhere '^unread ' out
+expect 0 "$seedbed" pack out/run --out ../written.tar.gz
+mv ../written ../colleague
+cd ../colleague
+echo 'sleep 99' >src/serve.sh
+expect 0 "$seedbed" pack ../written.tar.gz
+expect 1 "$seedbed" replay ../written.tar.gz
+says '^the same'
+expect 0 "$seedbed" retest ../written.tar.gz --jobs 1 --repeat 1
+says 'current folder .*/written'
 
 cd ../elsewhere
 rm -rf ../shop/out ../box ../cache
