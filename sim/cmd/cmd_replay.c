@@ -554,7 +554,7 @@ say_difference(const Replay *replay)
 
     if (difference->found) {
         fprintf(replay->out,
-                "DIFFERENT: this run departs from the original between event "
+                "DIFFERENT: this run diverges from the original between event "
                 "%" PRIu64 " at %.9f s and event %" PRIu64 " at %.9f s\n",
                 difference->after_event, (double)difference->after / 1e9,
                 difference->by_event, (double)difference->by / 1e9);

@@ -107,7 +107,7 @@ cmd_verify(int argc, char **argv)
     int status;
 
     if (!command_parse(&argc, &argv, "SCENARIO",
-                       "seedbed verify tests/scenarios/raft-partition.yaml "
+                       "seedbed verify raft-partition "
                        "--seed 7",
                        NULL, &given, 1, 1, operands, &status)) {
         return status;

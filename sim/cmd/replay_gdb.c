@@ -103,7 +103,7 @@ find_step(const ReplayGdb *gdb, const RunOptions *given, RunResult *result,
     } else if (gdb->node == 0 && result->difference.found &&
                !result->last_step.died) {
         g_set_error(error, RUN_ERROR, 0,
-                    "--gdb: this run departs from the original by %.9f s; "
+                    "--gdb: this run diverges from the original by %.9f s; "
                     "replay it without --gdb for the reason, or use --gdb NODE",
                     (double)result->difference.by / 1e9);
     } else {

@@ -44,7 +44,7 @@ ask(const char *command, const char *name, const char *file, GString *answers)
                       &output, &errors, &status, NULL)) {
         return NULL;
     }
-    if (status != 0 &&
+    if (status != 0 && *errors != '\0' &&
         (file != NULL ||
          !g_regex_match_simple(LACKS, errors, G_REGEX_RAW | G_REGEX_CASELESS,
                                0))) {

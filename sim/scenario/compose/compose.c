@@ -467,7 +467,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
             compose, scenario, "faults: {%s}",
             usual ? "nemesis: [all], random: [], bursts: true, overlap: 3"
             : asks_for_bursts(extension) || asks_for_bursts(own)
-                ? ""
+                ? "overlap: 3"
                 : "stop: 10 s"));
     scenario = overlay(compose, overlay(compose, scenario, extension), own);
     strip_step_programs(compose, compose_tree_get(scenario, "nodes.groups"));

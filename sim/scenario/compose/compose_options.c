@@ -88,7 +88,7 @@ compose_options_take_command(GPtrArray *words)
 {
     unsigned at = end_of_options(words),
              count = words->len - MIN(at + 1, words->len);
-    char **command = (char **)words->pdata + words->len - count;
+    char **command = count > 0 ? (char **)words->pdata + at + 1 : NULL;
     char *set;
 
     if (count == 0 ||

@@ -176,7 +176,7 @@ scenario_manual(const ScenarioManualSettings *const *settings,
         "ignored, so they can hold anchors. Repeated keys are not allowed, and "
         "the only tags are !reset and !override, as in Compose. With the key "
         "compose, a scenario adds its keys to those of Compose files; "
-        "docs/compose.md describes it. A mistake "
+        "seedbed-compose(7) describes it. A mistake "
         "is reported in one line with file, line, column, key, what was found "
         "and what was expected.\n"
         ".PP\n"

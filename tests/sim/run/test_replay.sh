@@ -157,7 +157,7 @@ says '^the same: PASS'
 sed -i '2s/ [0-9a-f]\{32\}$/ 00000000000000000000000000000000/' \
     elsewhere/digest.ckpt
 expect 1 "$seedbed" replay elsewhere
-says '^DIFFERENT: this run departs from the original between event 4096 at .* and event 8192'
+says '^DIFFERENT: this run diverges from the original between event 4096 at .* and event 8192'
 says '^The likely reason: another build made the folder; replay it with that build\.'
 says "^  $seedbed run elsewhere/scenario.yaml --seed 7 --plan elsewhere/plan.yaml\$"
 expect 1 "$seedbed" replay elsewhere --json
