@@ -180,6 +180,21 @@ recall(Trial *self, JsonObject *memory)
     return outcome;
 }
 
+/* Returns true unless the state is right at once. If it is repaired later, a
+ * test may fail only because it waits too briefly. */
+static bool
+is_late(const Trial *self)
+{
+    Trial quick = {self->runs, self->try, .duration = self->duration};
+    bool late;
+
+    look(&quick, TRY_QUICK);
+    late = quick.error != NULL || quick.symptom.rank > 0;
+    g_clear_error(&quick.error);
+    forget_looks(&quick);
+    return late;
+}
+
 static const char *
 judge_service(Trial *self, bool thorough, JsonObject *memory)
 {
@@ -191,7 +206,10 @@ judge_service(Trial *self, bool thorough, JsonObject *memory)
         const char *outcome;
 
         self->memo[0] = '\0';
-        outcome = look(self, depth) ?: recall(self, memory);
+        outcome = look(self, depth)
+                      ?: !symptom->guessed ? recall(self, memory)
+                     : is_late(self)       ? "survived"
+                                           : NULL;
         if (outcome != NULL) {
             return outcome;
         }

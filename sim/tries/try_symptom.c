@@ -175,9 +175,10 @@ by_state(Case *self, const TryDifference *difference)
     }
 }
 
-/* This finds state that cannot be read, and wrong values. */
+/* This finds state that cannot be read, and wrong values. A server may close an
+ * idle connection while the tests are held. Then only their verdict tells. */
 static void
-by_later_answer(Case *self)
+by_later_answer(Case *self, TryDepth depth)
 {
     for (unsigned i = 0; !self->found.admitted; i++) {
         JsonNode *wanted =
@@ -186,6 +187,15 @@ by_later_answer(Case *self)
             json_read_item(json_read_member(self->with, "later"), i);
         const char *name = json_read_text(got, "name");
 
+        if (depth != TRY_QUICK && got != NULL &&
+            json_read_number(wanted, "trouble") && self->answer != NULL &&
+            self->try->request->test_request[0] != '\0' &&
+            offer(self, 0, TRY_PROOF_SILENT)) {
+            self->found.guessed = true;
+            SAY(self, kind, "wrong-later: %s", self->try->moment->cause);
+            SAY(self, what, "%s answers %s, but a test then fails", self->asked,
+                self->status);
+        }
         if (got == NULL || strcmp(name, json_read_text(wanted, "name")) != 0 ||
             json_read_number(wanted, "trouble") ||
             json_read_number(got, "trouble")) {
@@ -248,6 +258,6 @@ try_symptom_find(const TryRuns *runs, const Try *try, TryDepth depth,
     if (!(answer != NULL && by_answer(&self)) && difference.verdict != NULL) {
         by_state(&self, &difference);
     }
-    by_later_answer(&self);
+    by_later_answer(&self, depth);
     return self.found;
 }

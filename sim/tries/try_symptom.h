@@ -19,6 +19,7 @@ typedef struct TrySymptom {
     int rank; /* 0: it is no finding without its proof */
     TryProof proof;
     bool admitted;    /* the tests have got an error */
+    bool guessed;     /* holding the tests has spoilt their later answers */
     JsonNode *tables; /* owned */
 } TrySymptom;
 

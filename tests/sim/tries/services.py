@@ -12,8 +12,8 @@ FINE = '{"error":null}'
 broken = []
 
 
-def ask(host, line, head=""):
-    with socket.create_connection((host, 80)) as peer:
+def ask(host, line, head="", spare=None):
+    with spare or socket.create_connection((host, 80)) as peer:
         peer.sendall(f"{line} HTTP/1.1\r\n{head}\r\n".encode())
         answer = peer.recv(999).decode()
     if not answer or answer[9] == "5":
@@ -25,6 +25,7 @@ def serve(handle):
     listener, kept = socket.create_server(("", 80)), []
     while True:
         peer = listener.accept()[0]
+        peer.settimeout(float(os.environ.get("IDLE", 999)))
         try:
             words = peer.recv(999).decode().split()
             try:
@@ -104,6 +105,12 @@ def check(route):
         with socket.create_connection(("store", 80)) as peer:
             peer.sendall(b"x /count/own")
             assert peer.recv(99), "wrong count"
+        return
+    if route == "kept":  # the API closes the spare connection if it stays idle
+        first, spare = (socket.create_connection(("api", 80)) for _ in range(2))
+        signal.alarm(0)
+        ask("api", "POST /twice", spare=first)
+        assert ask("api", "GET /count/twice", spare=spare) == (200, "1"), "wrong count"
         return
     assert ask("api", f"POST /{route}") == (200, FINE), "wrong answer"
     if route in ("swallow", "ship"):

@@ -72,6 +72,14 @@ bug wrong-later: POST /swallow
 bug wrong-content: POST /empty
 END
 
+# That also holds if the API closes a connection while the tests are held.
+set -- --set nodes.groups.0.state.command=true --set nodes.variables.IDLE=3
+finds 1 'kept swallow' "$@" <<'END'
+bug wrong-later: POST /twice
+bug wrong-later: POST /swallow
+END
+finds 0 'kept swallow ship' "$@" --set nodes.variables.FIXED=1 </dev/null
+
 # The run waits for work that the last test has left behind.
 finds 0 'exit last' --set 'nodes.groups.1.restart=100 ms' <<'END'
 suspect restart: api, if store fails
