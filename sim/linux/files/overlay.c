@@ -208,8 +208,12 @@ lend(const char *path)
     if (place.inode != NULL) {
         inode_ref(place.inode); /* a folder keeps its entries */
     }
-    inode = host_view_share(place.folder, place.name, path);
+    /* For a replay on another machine, a missing path is an empty folder. */
+    inode = host_view_share(place.folder, place.name, path)
+                ?: host_view_share(place.folder, place.name, "/");
     if (inode != NULL) {
+        base_free(inode->host_path);
+        inode->host_path = base_strdup(path);
         inode->declared = false;
         inode->lent = true;
         overlay_adopt(inode, &(struct stat){0});

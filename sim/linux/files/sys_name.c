@@ -189,6 +189,10 @@ list(int fd, void *out, unsigned size, bool old)
     if (opened->inode->links == 0) {
         return -ENOENT;
     }
+    /* Git needs no list of it, and a search for tests must not depend on it. */
+    if (opened->inode->lent && strcmp(opened->inode->name, ".git") == 0) {
+        return 0;
+    }
     inode_list(opened->inode);
     inotify_file(opened->inode, IN_ACCESS);
     while ((entry = next_entry(opened)).inode != NULL) {

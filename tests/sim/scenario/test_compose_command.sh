@@ -105,6 +105,13 @@ END
 calm=--set=faults.nemesis=null
 export PATH="$HOME/tool/bin:$PATH" ADDRESS=localhost/7001 API_TOKEN=hidden
 
+# A search of the project repeats without the repository.
+expect 0 "$seedbed" run $calm --out "$folder/search" -- ls -laR
+mv .git "$folder/git"
+expect 0 "$seedbed" replay "$folder/search"
+says '^the same'
+mv "$folder/git" .git
+
 expect 0 "$seedbed" run $calm -- GIVEN=1 check
 [ "$(cat kept "$HOME/tool/data" | tr -d '\n')" = ba ] || fail "a real file has changed"
 if [ -e new ] || [ -e "$HOME/new" ] || grep -r hidden out/compose/1/*.yaml; then
