@@ -11,8 +11,8 @@ static bool
 go_on(void *sweep, const TriesProgress *progress)
 {
     g_autofree char *text = g_strdup_printf(
-        "%" PRIu64 "/%" PRIu64 " faults at requests  bugs: %u  suspects: %u",
-        progress->done, progress->total, progress->bugs, progress->suspects);
+        "%" PRIu64 "/%" PRIu64 " tries  bugs: %u  suspects: %u", progress->done,
+        progress->total, progress->bugs, progress->suspects);
 
     return sweep_goes_on(
         sweep, progress->total > 0 ? text : "running the tests without faults");

@@ -117,7 +117,8 @@ from_folder(const char *path, const char *name, bool descend, GString *answers,
     if (manifests != NULL) {
         return from_source(path, manifests, name, error);
     }
-    if (dir == NULL && (descend || strstr(strrchr(path, '/'), ".tar"))) {
+    if (problem->domain == G_FILE_ERROR ||
+        (dir == NULL && (descend || strstr(strrchr(path, '/'), ".tar")))) {
         g_string_append_printf(answers, "; %s: %s", path, problem->message);
     }
     for (const char *entry; dir != NULL && (entry = g_dir_read_name(dir));) {

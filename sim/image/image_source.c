@@ -290,6 +290,7 @@ image_source_list(const char *path, GError **error)
     g_autoptr(GPtrArray) manifests =
         g_ptr_array_new_with_free_func(free_manifest);
     g_autoptr(JsonNode) docker = NULL, index = NULL;
+    g_autofree char *listing = g_build_filename(path, "index.json", NULL);
     Source source = {.path = path, .manifests = manifests};
     JsonNode *item;
 
@@ -310,6 +311,11 @@ image_source_list(const char *path, GError **error)
         g_set_error(error, IMAGE_ERROR, 0,
                     "it is damaged: a configuration has another digest than "
                     "its name says; save the image again");
+        return NULL;
+    }
+    if (manifests->len == 0 && access(listing, R_OK) != 0 && errno == EACCES) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_ACCES,
+                    "cannot read it: %s", g_strerror(errno));
         return NULL;
     }
     if (manifests->len == 0) {

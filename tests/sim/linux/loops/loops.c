@@ -120,7 +120,7 @@ ignore(int number)
     (void)number;
 }
 
-/* As a server, loops for 2.2 s in many pieces, and then in one that only signals
+/* As a server, loops for 2.2 s in many pieces, then in one that only signals
  * interrupt. */
 static long
 loop_and_serve(void)
