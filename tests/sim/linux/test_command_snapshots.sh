@@ -59,6 +59,15 @@ expect 2 "$seedbed" sweep s.yaml --seeds 1..4 --no-out --set shared_start.until=
     --set 'clients=[{command: sleep 1}]' --set 'faults.random=[{kind: pause, every: 100 h, for: 1 s}]'
 says 'many seeds are alike'
 
+# A power loss that ends the shared start loses other bytes in each seed.
+for seed in 1 2 3 4 5 6; do
+    "$seedbed" run s.yaml --seed $seed --no-out --set shared_start.until=connect \
+        --set 'nodes={count: 1, command: "seq 99999 >f; sleep 99"}' \
+        --set 'clients=[{command: sleep 2}]' --set faults.random=null --set faults.start=ready \
+        --set 'faults.timed=[{at: 1 s, kind: crash, nodes: n1, for: 0.1 s}]' || :
+done | grep -o 'lost [0-9]* un-synced' | sort -u >losses
+[ "$(wc -l <losses)" -gt 1 ] || fail "all seeds lose the same: $(cat losses)"
+
 failure=$(echo one/failures/*)
 expect 1 "$seedbed" replay "$failure"
 says '^the same: VIOLATED'
