@@ -148,9 +148,11 @@ run_verb(const Command *command, char **argv)
         compose_options_take_command(words);
     }
     g_ptr_array_add(words, NULL);
+    argv = memcpy(g_newa(char *, words->len), words->pdata,
+                  words->len * sizeof *argv); /* verbs overwrite it */
     busy = getpid();
     atexit(refuse_exit);
-    status = printed(command->main((int)words->len - 1, (char **)words->pdata));
+    status = printed(command->main((int)words->len - 1, argv));
     busy = 0;
     /* exit() would run the destructors of a shared object, and crash if that
      * was overwritten. */

@@ -41,6 +41,7 @@ bool
 scenario_read_text(ScenarioReader *reader, const ScenarioField *field,
                    const char *key, const YamlNode *node, char **into)
 {
+    g_free(*into); /* two keys may share a member */
     *into = text_of(reader, field->type, key, node);
     return *into != NULL;
 }
