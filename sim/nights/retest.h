@@ -61,6 +61,7 @@ typedef struct RetestPlan {
     char **sets;   /* of its runs */
     char *program; /* that its nodes run; NULL: the same built-in one */
     char *gone;    /* a declared file whose stored copy has to do; or NULL */
+    char *project; /* the mounted folder that gives today's files; or NULL */
     char *moved;   /* the folder that the current one stands for; or NULL */
     RetestResult result;
     bool old_script;     /* its scripts are the copies in its folder */

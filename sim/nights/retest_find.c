@@ -132,6 +132,7 @@ clear_plan(void *data)
     g_free(plan->program);
     g_free(plan->gone);
     g_free(plan->moved);
+    g_free(plan->project);
     g_clear_object(&plan->finding);
     g_strfreev(plan->sets);
     run_folder_free(plan->folder);

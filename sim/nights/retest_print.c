@@ -116,6 +116,7 @@ print_programs(FILE *stream, const GArray *plans)
         char *program = g_array_index(plans, RetestPlan, i).program;
         char *gone = g_array_index(plans, RetestPlan, i).gone;
         char *moved = g_array_index(plans, RetestPlan, i).moved;
+        char *project = g_array_index(plans, RetestPlan, i).project;
 
         if (program != NULL && g_hash_table_add(named, program)) {
             fprintf(stream, "  the nodes ran %s\n", program);
@@ -123,6 +124,9 @@ print_programs(FILE *stream, const GArray *plans)
         if (moved != NULL && g_hash_table_add(named, moved)) {
             fprintf(stream, "  the current folder was used in place of %s\n",
                     moved);
+        }
+        if (project != NULL && g_hash_table_add(named, project)) {
+            fprintf(stream, "  today's files came from %s\n", project);
         }
         if (gone != NULL && g_hash_table_add(named, gone)) {
             fprintf(stream,

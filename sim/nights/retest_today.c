@@ -295,6 +295,9 @@ add_originals(RetestPlan *plan, const char *path, const char *key,
                                 GINT_TO_POINTER(add_entries(
                                     files, plan, command, target, source)));
         }
+        if (plan->project == NULL && g_hash_table_lookup(whole, pair) != NULL) {
+            plan->project = g_strdup(source);
+        }
         replaced |= original != NULL;
         if (original != NULL && g_file_test(original, G_FILE_TEST_EXISTS)) {
             g_ptr_array_add(files, g_strconcat(file[0], "\n", original, NULL));

@@ -9,6 +9,7 @@
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_private.h"
+#include "sim/util/mask.h"
 #include "sim/util/pinned_file.h"
 
 /* The weight of a new measurement in the mean time of a run. */
@@ -181,9 +182,9 @@ note_kind(Sweep *sweep, const ResultsRow *row, const char *signature)
     sweep->progress.groups++;
     if (options->progress != NULL) {
         const ResultsTry *try = results_try(row->seed);
-        g_autofree char *news = g_strdup_printf(
+        g_autofree char *news = mask_text(g_strdup_printf(
             "new failure in %sseed %" PRIu64 ": %s", try ? "a try of " : "",
-            try ? try->seed : row->seed, signature);
+            try ? try->seed : row->seed, signature));
         SweepProgress progress = sweep->progress;
 
         progress.news = news;

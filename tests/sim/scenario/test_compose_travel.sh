@@ -65,7 +65,7 @@ END
 export TOKEN=hush-token OWN=hush-own
 expect 1 "$seedbed" sweep --tests tests --jobs 1 --repeat 2 --junit out/sweep.xml
 says 'postgres refuses \*\*\*'
-says_not hush
+nowhere hush "$folder/stdout" "$folder/stderr"
 run=$(echo out/compose/sweep/failures/*)
 expect 0 "$seedbed" report out/compose/sweep
 expect 1 "$seedbed" retest "$run" --jobs 1 --junit out/retest.xml
@@ -126,6 +126,7 @@ expect 1 "$seedbed" replay ../written.tar.gz
 says '^the same'
 expect 0 "$seedbed" retest ../written.tar.gz --jobs 1 --repeat 1
 says 'current folder .*/written'
+says 'files came from .*/colleague'
 
 cd ../elsewhere
 rm -rf ../shop/out ../box ../cache
