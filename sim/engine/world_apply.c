@@ -35,7 +35,7 @@ world_apply_life(World *world, Active *active)
             world->down[id]++;
             cell->held_down = true;
             if (active->fault->kind == FAULT_CRASH && cell->powered) {
-                /* The fault that ends a shared start is already a seed's own. */
+                /* The fault that ends a shared start is a seed's own. */
                 if (world->shares && cell->disk != NULL) {
                     disk_redraw(cell->disk, streams_key(active->fault->salt,
                                                         "disk", id, 0));

@@ -332,7 +332,7 @@ hit(AreasBreakpoint *point, mcontext_t *machine)
 }
 
 /* Returns true if the thread has reached the limit without a call: in real time
- * or, while it is preempted, in virtual time. A server's loop also counts across
+ * or, while it is preempted, in virtual time. A server's loop counts across
  * signals and threads, because Go moves it between threads. */
 static bool
 is_silent(void)
