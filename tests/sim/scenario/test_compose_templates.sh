@@ -28,7 +28,7 @@ services:
     profiles: [test]
     depends_on: {web: {condition: service_healthy}}
     volumes: ["./tests:/opt/antithesis/test/v1:ro"]
-    command: [sh, -c, "${TESTS:-sleep 9999}"]
+    command: [sh, -c, "${SUITE:-sleep 9999}"]
 x-seedbed: {faults: {timed: []}}
 END
 
@@ -62,9 +62,9 @@ run 1 --set nodes.groups.0.count=1 # a host without links
 run 0 --set "$crash"
 printed '^\[ *[6-9]\..*\+web/a/parallel'
 says 'a restart has interrupted a template'
-TESTS='sleep 1' run 0 --tests tests
+SUITE='sleep 1' run 0 --tests tests
 says 'have not run to their end: node 1'
-EVENT=other TESTS='sleep 1' run 0 --tests tests
+EVENT=other SUITE='sleep 1' run 0 --tests tests
 says 'no program reported setup_complete: node 1'
 
 commands web/a/parallel_driver_p tests/a/parallel_driver_p
@@ -85,12 +85,12 @@ late() {
 }
 late
 # shellcheck disable=SC2016  # for the shell of the tests
-EVENT=other TESTS='echo "{\"antithesis_setup\": {\"status\": \"complete\"}}" >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl; sleep 9999' late
+EVENT=other SUITE='echo "{\"antithesis_setup\": {\"status\": \"complete\"}}" >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl; sleep 9999' late
 
 # With only first_, the tests' own command is the workload.
 commands tests/a/first_t
-TESTS='sleep 40' run 0 --tests tests
-TESTS='sleep 40; exit 1' run 1 --tests tests
+SUITE='sleep 40' run 0 --tests tests
+SUITE='sleep 40; exit 1' run 1 --tests tests
 run 2 --tests tests
 says 'only its first_ command'
 nothing_left
