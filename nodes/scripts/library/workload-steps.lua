@@ -7,6 +7,7 @@ local json = require "json"
 
 local work = {}
 local least = 0 -- how many calls must succeed in work.run
+local outlasts_faults = false -- see work.insist
 
 -- Makes the verdict unknown, unless the run is violated.
 local function doubt(why) core.probe("script", why, 0, require("seedbed.client").VERDICT) end
@@ -23,6 +24,7 @@ end
 
 -- Runs a client with the key `workload`. If the server refuses it from the start, nothing is tested.
 function work.start(workload, driver)
+  outlasts_faults = me.incarnation > 1
   local good, result = pcall(function()
     local store, key = driver.store(), "ready" .. me.id
     if store.update then work.insist(store.update, store, {key}, function() return {[key] = 1} end) end
@@ -30,7 +32,7 @@ function work.start(workload, driver)
   end)
   assert(good or me.incarnation == 1, result)
   if not good then return doubt("the workload could not begin: " .. tostring(result)) end
-  least = 30
+  least, outlasts_faults = 30, true
   workload(result)
 end
 
@@ -66,13 +68,17 @@ function work.run(f)
   for _ = succeeded + 1, least do work.insist(f) end
 end
 
--- Repeats f until it succeeds, for at most config.patience.
+-- Repeats f until it succeeds, for at most config.patience. After work.start, only time without a fault counts.
 function work.insist(f, ...)
   local patience, begun = config.patience or "20 s", now()
   while true do
     local good, result = work.try(f, ...)
     if good then return result end
-    assert(now() < begun + duration(patience), ("not true within %s (config.patience): %s"):format(patience, result))
+    if now() >= begun + duration(patience) then
+      local why = ("not true within %s (config.patience): %s"):format(patience, result)
+      assert(outlasts_faults, why)
+      core.probe("script", why, 1, require("seedbed.client").VERDICT, duration(patience))
+    end
     sleep("100..300 ms")
   end
 end

@@ -51,6 +51,8 @@ typedef struct ScriptChecks {
      * prefix of their metrics. */
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
+    int faults_in_force;
+    SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
 
 void
@@ -266,10 +268,12 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         }
         break;
     case SCRIPT_OPERATION_VERDICT:
-        if (values[0] != 0) {
-            checks_violate(self->checks, "workload", host, "%s", text);
-        } else {
+        if (values[0] == 0) {
             checks_doubt(self->checks, text);
+        } else if (probe->probe.count < 3 ||
+                   (self->faults_in_force == 0 &&
+                    checks_now(self->checks) - self->fault_at >= values[2])) {
+            checks_violate(self->checks, "workload", host, "%s", text);
         }
         break;
     case SCRIPT_OPERATION_BEGUN:
@@ -293,6 +297,16 @@ static void
 on_fact(ScriptChecks *self, const Fact *fact)
 {
     switch (fact->kind) {
+    case FACT_FAULT:
+    case FACT_HEAL:
+        if (fact->fault_kind != FAULT_REDRAW) {
+            self->fault_at = checks_now(self->checks);
+        }
+        if (fact->fault_kind != FAULT_NONE &&
+            fault_kind_is(fact->fault_kind, FAULT_FOR)) {
+            self->faults_in_force += fact->kind == FACT_FAULT ? 1 : -1;
+        }
+        break;
     case FACT_CRASH:
         host_of(self, fact->node)->state = "crashed or was killed";
         cut_operations(self, fact->node, checks_now(self->checks));

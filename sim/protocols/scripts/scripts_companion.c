@@ -96,7 +96,7 @@ static const CompanionCheck check_names[] = {
     {"script-error", "a script catches every error that it raises",
      "docs/scripts.md"},
     {"observer", "what the script under expect demands", "docs/scripts.md"},
-    {"workload", "what a workload of Maelstrom demands of the answers",
+    {"workload", "what a built-in workload demands of the answers",
      "docs/maelstrom.md"},
     {0}};
 

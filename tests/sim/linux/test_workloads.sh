@@ -48,6 +48,15 @@ run 0 $calm $config.mine=1
 printed 'mine.*PONG'
 rm registers.lua
 
+# Only time without a fault uses up the patience.
+outage() {
+    run "$1" $calm $config.finish=1s $config.patience=3s --set faults.stop=null \
+        --set "faults.timed=[{at: 700 ms, kind: $2, nodes: all, for: $3}]"
+}
+outage 0 crash 10s
+outage 0 pause 10s
+outage 2 crash 100s
+
 # later COMMAND: a further client sends COMMAND to Redis while the workload runs.
 later() {
     sed "/^faults/i\\  - {start: 500 ms, script: \"require('resp').client('n1:6379', {password = 'secret'}):call($1)\"}" \
@@ -56,6 +65,8 @@ later() {
 later "'ACL', 'SETUSER', 'default', '-eval'"
 run 1 $calm $config.finish=1s
 says 'config.patience.*NOPERM'
+outage 1 pause 10s
+says '^  workload at 1[3-4]\..*config.patience.*NOPERM'
 later "'CONFIG', 'SET', 'maxmemory', 1"
 
 for each in registers appends bank; do
