@@ -589,8 +589,8 @@ code_slice(Coder *coder, Slice *slice)
 
     code_u64(coder, &size);
     if (coder->out != NULL) {
-        if (size > 0) {
-            put(coder, slice->data, size);
+        if (slice->size > 0) {
+            put(coder, slice->data, slice->size);
         }
         return;
     }
