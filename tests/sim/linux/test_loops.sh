@@ -131,8 +131,9 @@ expect 0 ./lengths
 
 run 0 'bin/loops poll clock'
 printed 'clock: 2[0-9]{7} times'
-run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1}'
-says 'has computed for 1 s without a system call.* at 0x.*SEEDBED_CPU_SECONDS'
+# With a lower limit, a slow machine uses up its CPU time before the first preemption.
+run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 4}'
+says 'has computed for 4 s without a system call.* at 0x.*SEEDBED_CPU_SECONDS'
 
 # These need more rewinds than a node gets. The last two are counted from their
 # start, which changes nothing.

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A server and a client that check TCP and UDP between two simulated hosts."""
+import contextlib
 import errno
 import os
 import select
@@ -109,8 +110,14 @@ def check_back_pressure_and_half_close():
 
 
 def check_resets():
-    stream = order(b"ux")
-    assert stream.recv(9) == b"last"
+    # If packets are lost or reordered, a reset may arrive before the data.
+    data = None
+    for _ in range(3):
+        stream = order(b"ux")
+        with contextlib.suppress(ConnectionResetError):
+            data = stream.recv(9)
+            break
+    assert data == b"last"
     fails(errno.ECONNRESET, stream.recv, 9)
     stream = order(b"q")
     assert stream.recv(9) == b""
