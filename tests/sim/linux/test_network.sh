@@ -20,7 +20,7 @@ two_hosts --workers 2
 grep -qFf digest run/run.json || fail "another digest with two workers"
 for seed in $(seq "$(sample_or_all 1 20)"); do
     two_hosts --seed "$seed" --set 'network.links=delay 2ms 1ms loss 0.1%' \
-        --set network.stream.read=9000B
+        --set network.stream.read=9000B --set clients.0.variables.LOSSY=1
 done
 for seed in $(seq "$(sample_or_all 3 60)"); do
     expect 0 "$seedbed" run "$here/rough.yaml" --seed "$seed" --no-out

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """A server and a client that check TCP and UDP between two simulated hosts."""
-import contextlib
 import errno
 import os
 import select
@@ -10,6 +9,7 @@ import threading
 import time
 
 SIZE = 6_000_000  # more than the buffers of both ends
+LOSSY = "LOSSY" in os.environ  # the links lose and reorder packets
 
 
 def fails(number, function, *arguments):
@@ -110,15 +110,9 @@ def check_back_pressure_and_half_close():
 
 
 def check_resets():
-    # If packets are lost or reordered, a reset may arrive before the data.
-    data = None
-    for _ in range(3):
-        stream = order(b"ux")
-        with contextlib.suppress(ConnectionResetError):
-            data = stream.recv(9)
-            break
-    assert data == b"last"
-    fails(errno.ECONNRESET, stream.recv, 9)
+    stream = order(b"ux")
+    assert LOSSY or stream.recv(9) == b"last"  # the reset may arrive first
+    fails(errno.ECONNRESET, drain, stream)
     stream = order(b"q")
     assert stream.recv(9) == b""
     stream.send(b"x")
@@ -139,7 +133,8 @@ def check_reset_and_clog():
     stream = order(b"")
     fault("kind: clog, for: 7 s")
     stream.send(b"p")
-    stream.settimeout(9)  # a clog holds packets, so TCP's back-off plays no part
+    # A clog holds packets, so TCP's back-off plays a part only if they are lost.
+    stream.settimeout(30 if LOSSY else 9)
     assert drain(stream)
 
 
