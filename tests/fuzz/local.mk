@@ -8,6 +8,7 @@ FUZZERS += %D%/fuzz_conversation
 FUZZERS += %D%/fuzz_frame
 FUZZERS += %D%/fuzz_history
 FUZZERS += %D%/fuzz_image
+%C%_fuzz_image_LDADD = $(LDADD) $(ARCHIVE_LIBS)
 FUZZERS += %D%/fuzz_job_trace
 FUZZERS += %D%/fuzz_kv_request
 FUZZERS += %D%/fuzz_linear
