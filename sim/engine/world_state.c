@@ -98,7 +98,7 @@ recompute_network(const World *world, Cell *cell)
 {
     char unused = 0, *own = cell->hosts ? &cell->hosts[cell->id - 1] : &unused;
 
-    *own &= ~MAILBOX_HOST_NO_DNS;
+    *own = (char)(*own & ~MAILBOX_HOST_NO_DNS);
     cell->segment_size = 0;
     for (unsigned i = 0;
          world->shared->scenario->expect.commands && i < world->plan->count;
