@@ -243,6 +243,7 @@ step(void *self, const Input *input, Effects *fx)
         break;
     case INPUT_CONFIG:
         if (agent->started) {
+            agent->attempts = 0; /* their answers confirm the old settings */
             effects_timer(fx, TIMER_ASK, input->now);
         }
         break;

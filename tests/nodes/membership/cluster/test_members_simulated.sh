@@ -31,6 +31,13 @@ expect 0 "$seedbed" replay "$folder/run" --until 28.5s
 says 'voter: n2 n3 n4$'
 says 'offline: n6$'
 
+# A reload while a heartbeat is under way does not wait for the next one.
+run 0 settings --set disk.sync=20ms --set 'expect={safety: true}' \
+    --set 'nodes={count: 1, program: cluster, config: {member_heartbeat: 1 min, offline_after: 5 min}}' \
+    --set 'clients=[{start: 2 s, script: "for slots = 1, 2 do
+        fault{kind = [[config]], nodes = 1, config = {slots = slots}} sleep[[5 ms]] end
+        sleep[[1 s]] assert(require[[cluster]].members()[1].offer.slots == 2)"}]'
+
 # A refused command is shown, and does not block those for other nodes.
 run 0 lifecycle --set duration=8s --set 'faults={}' \
     --set 'clients=[{program: cluster-operator, start: 4 s, think: 1 s, config: {reject: "5,7", drain: "6"}}]' \
