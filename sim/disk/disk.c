@@ -109,6 +109,7 @@ disk_sync(Disk *disk, SimTime now, uint64_t id, const Slice *names,
     sync = &disk->syncs[disk->sync_count++];
     sync->id = id;
     sync->seq = disk->seq;
+    sync->issued_at = now;
     if (disk->config.model != DISK_MODEL_PLAIN) {
         disk_journal_scope(sync, name_count > 0 ? names[name_count - 1]
                                                 : slice_text(""));

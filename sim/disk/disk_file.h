@@ -79,6 +79,7 @@ typedef struct DiskFile {
     /* The last truncation. It zeroes the rest of its page, so ext4 writes that
      * page before the next commit, with the appends that it has by then. */
     uint64_t cut_seq;
+    SimTime flushed_at; /* its last WRITE of no bytes (disk_names.h) */
 } DiskFile;
 
 /* Returns an empty file with one reference. @size is the length of @name. */

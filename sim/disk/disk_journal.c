@@ -15,6 +15,8 @@
  * of the thread that writes back. */
 #define COMMIT_AGE    5u
 #define WRITEBACK_AGE 35u
+/* How long the bytes in front of a barrier may take to reach a busy device. */
+#define FLUSH_TIME (10 * SIM_MS)
 
 G_STATIC_ASSERT(WRITEBACK_AGE < DISK_SECONDS);
 
@@ -133,8 +135,10 @@ disk_journal_write(Disk *disk, const char *name, uint64_t *offset, Slice bytes)
         settle_all(disk, disk->seq);
         disk->debt_changes = disk->debt_bytes = 0;
     } else if (bytes.size == 0) {
-        disk_file_write(disk_directory_open(disk, name), ++disk->seq, 0, NULL,
-                        0, 0);
+        DiskFile *file = disk_directory_open(disk, name);
+
+        disk_file_write(file, ++disk->seq, 0, NULL, 0, 0);
+        file->flushed_at = disk->aged_at;
     } else if (is_log(name)) {
         const DiskFile *log = disk_directory_open(disk, name);
 
@@ -398,6 +402,8 @@ disk_journal_sync(Disk *disk, const DiskSync *sync)
         disk->opened_at = disk->aged_at;
     }
     if (good && !disk->lost_sync) {
+        disk->forced_seq = disk->committed_seq;
+        disk->forced_at = sync->issued_at;
         commit(disk, journal.seq);
     }
     disk->mattered[FAULT_DISK_EIO] += !good;
@@ -425,6 +431,7 @@ typedef struct Survivors {
     unsigned partly;    /* up to here, writes survive in some sectors */
     unsigned journaled; /* up to here, the size may change */
     unsigned closed;    /* up to here, a commit has followed the writes */
+    unsigned unwritten; /* up to here, writes leave zeros */
     uint64_t salt;
 } Survivors;
 
@@ -458,6 +465,31 @@ draw_survivors(const DiskFile *file, const DiskUndone *undone,
     return survivors;
 }
 
+/* A barrier only starts the writeback. New blocks read as zeros until a commit
+ * follows its end (the default option dioread_nolock). Returns the index of the
+ * barrier of the empty @file if the last commit may have come too early for
+ * that, or else 0. */
+static unsigned
+overtaken_barrier(const Disk *disk, const DiskFile *file,
+                  const DiskUndone *undone, uint64_t last_seq)
+{
+    if (file->size > 0 || last_seq > disk->committed_seq ||
+        disk->forced_at > file->flushed_at + FLUSH_TIME ||
+        disk->aged_at >= disk->forced_at + COMMIT_AGE * SIM_S) {
+        return 0;
+    }
+    for (unsigned i = 0; i < undone->count; i++) {
+        const DiskChange *change = &undone->changes[i];
+
+        if (is_barrier(change)) {
+            return change->seq > disk->forced_seq && change->seq <= last_seq
+                       ? i
+                       : 0;
+        }
+    }
+    return 0;
+}
+
 /* Repeats the surviving part of the write number @index. Returns its size. */
 static uint64_t
 redo_write(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
@@ -474,6 +506,10 @@ redo_write(DiskFile *file, const DiskChange *change, const uint8_t *bytes,
 
     if (index < survivors->whole || (change->direct && (grows || closed))) {
         return redo_range(file, change, bytes, 0, grows ? end : file->size);
+    }
+    if (index < survivors->unwritten) {
+        disk_file_resize(file, change->seq, MAX(file->size, end), false);
+        return 0;
     }
     if (grows && index == survivors->whole && index < survivors->partly) {
         uint64_t size;
@@ -514,7 +550,12 @@ crash_file(Disk *disk, DiskFile *file, uint64_t last_seq, uint64_t closed_seq,
         draw_survivors(file, &undone, last_seq, closed_seq, &disk->crash);
     const uint8_t *bytes = undone.bytes;
     g_autoptr(GHashTable) records = g_hash_table_new(NULL, NULL); /* by seq */
+    unsigned barrier = overtaken_barrier(disk, file, &undone, last_seq);
 
+    if (barrier > 0 && (survivors.salt >> 3) % 4 == 0) {
+        survivors.unwritten = barrier;
+        survivors.whole = survivors.partly = 0;
+    }
     for (unsigned i = 0; i < undone.count; i++) {
         const DiskChange *change = &undone.changes[i];
         uint64_t kept = 0;

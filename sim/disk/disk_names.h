@@ -6,7 +6,8 @@
  * other names below are orders to the disk.
  *
  * - A WRITE of no bytes to a file puts its earlier WRITEs in front of all later
- *   records: none of those survives a power loss without them.
+ *   records: none of those survives a power loss without them. Only a sync that
+ *   commits those records at once can overtake them.
  * - A READ leaves out zeros at the end of a file that were never written.
  * - The disk is never full. The kernel counts the space, so that it can refuse
  *   a call at once. */

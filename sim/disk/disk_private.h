@@ -24,6 +24,7 @@ typedef struct DiskEntry {
 
 typedef struct DiskSync {
     uint64_t id;
+    SimTime issued_at;
     uint64_t seq;        /* covers changes up to here */
     bool all;            /* with a journal: DISK_NAMES_ALL */
     uint64_t start, end; /* with a journal: the bytes that it covers */
@@ -71,6 +72,8 @@ struct Disk {
     uint64_t committed_seq; /* the journal is durable at least up to here */
     uint64_t closed_seq;    /* the last change before the running transaction */
     SimTime opened_at;      /* when the running transaction began */
+    uint64_t forced_seq;    /* committed_seq before the last sync */
+    SimTime forced_at;      /* when that sync began */
     SimTime aged_at;        /* the time of the last disk_age() */
     uint64_t seq_at[DISK_SECONDS]; /* at the start of each second, as a ring */
     GPtrArray *victims;  /* DiskLoss.paths of the last power loss, or NULL */

@@ -20,8 +20,8 @@ void mirror_paths(Inode *inode);
 /* Returns the room for the @size bytes of a write, which the caller fills. */
 void *mirror_write(const Inode *inode, uint64_t offset, size_t size);
 void mirror_resize(const Inode *inode);
-/* No later change of a folder will survive without the writes so far. This is
- * the option auto_da_alloc of ext4. */
+/* Puts the writes so far in front of later changes of folders. This is the
+ * option auto_da_alloc of ext4. */
 void mirror_order(Inode *inode);
 /* Tells that the last write has bypassed the cache. */
 void mirror_direct(const Inode *inode);
