@@ -161,8 +161,8 @@ content_evict(Inode *inode, uint64_t start, uint64_t end)
 {
     start = base_page_up(start);
     end = end >= inode->size ? inode->size : end - end % BASE_PAGE;
-    if (!inode->stored || inode->mappings > 0 || start >= end ||
-        !mapped_file_flush_some(inode)) {
+    if (!inode->stored || inode->copying || inode->mappings > 0 ||
+        start >= end || !mapped_file_flush_some(inode)) {
         return;
     }
     inode->loaded = inode->absent ? MIN(inode->loaded, start) : start;

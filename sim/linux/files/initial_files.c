@@ -196,8 +196,7 @@ copy_bytes(Inode *to, Inode *from)
 static bool
 copy_later(Lookup *place, const Inode *from, const char *origin)
 {
-    if (!image_view_is_on() || !S_ISREG(from->mode) ||
-        from->size > OVERLAY_COPY_MAX || place->folder == NULL ||
+    if (!image_view_is_on() || !S_ISREG(from->mode) || place->folder == NULL ||
         place->folder->volume != VOLUME_DISK ||
         (place->inode != NULL && naming_remove(place, false) != 0)) {
         return false;

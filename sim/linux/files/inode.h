@@ -80,7 +80,7 @@ struct Inode {
  * host_view_copy(). */
     char *origin;
     bool original; /* a regular file whose bytes the disk does not have */
-    bool copying;  /* the disk has the bytes, but they are not durable yet */
+    bool copying;  /* only the cache is sure to have the original bytes */
 
     const char *image; /* the folder of the image that it is from, or NULL */
     uint64_t index_offset, index_size; /* of a folder; see image_view.h */

@@ -28,7 +28,8 @@
 static bool
 is_direct(const Opened *opened)
 {
-    return (opened->file.flags & O_DIRECT) != 0 && opened->inode->stored;
+    return (opened->file.flags & O_DIRECT) != 0 && opened->inode->stored &&
+           !opened->inode->copying;
 }
 
 static bool

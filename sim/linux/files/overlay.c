@@ -4,6 +4,7 @@
 #include "sim/linux/files/overlay.h"
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
@@ -267,37 +268,40 @@ overlay_forget(Inode *inode)
     inode->original = false;
 }
 
+/* Replaces the original with its first @size bytes, in the cache only. */
 static long
-copy(Inode *inode)
+copy(Inode *inode, uint64_t size)
 {
-    SimTime modified = inode->modified;
-    size_t size = inode->size;
-    UserBytes to, from;
-    void *bytes;
+    Inode original = *inode;
+    void *buffer;
 
-    if (size > OVERLAY_COPY_MAX) {
-        return refusal_error(EROFS, "a change of the large file %s",
-                             inode->name);
-    }
-    if (content_room(VOLUME_DISK) < size) {
+    if (size > 0 && content_room(VOLUME_DISK) < size) {
         return -ENOSPC;
     }
-    bytes = base_alloc(size);
-    to = from = user_bytes(bytes, size);
-    content_read(inode, &to, 0);
+    inode->real = -1;
     overlay_forget(inode);
     inode->copying = true;
+    buffer = base_alloc(MIN(size, MIRROR_CHUNK));
+    for (uint64_t at = 0; at < size; at += MIRROR_CHUNK) {
+        UserBytes to = user_bytes(buffer, MIN(size - at, MIRROR_CHUNK)),
+                  from = to;
+
+        content_read(&original, &to, at);
+        content_write(inode, &from, at);
+    }
+    base_free(buffer);
+    if (original.real >= 0) {
+        real_file_close(original.real);
+    }
+    inode->modified = original.modified;
     mirror_paths(inode);
-    content_write(inode, &from, 0);
-    base_free(bytes);
-    inode->modified = modified;
     return 0;
 }
 
 /* The original was durable. So the log tells of the copy only when that is
  * durable, too. If a sync fails or its thread ends, the next caller goes on. */
 long
-overlay_copy_up(Inode *inode)
+overlay_copy_up(Inode *inode, bool empties)
 {
     File *file;
     long error;
@@ -305,15 +309,20 @@ overlay_copy_up(Inode *inode)
     if (!inode->original && !inode->copying) {
         return 0;
     }
-    error = opened_new(inode, O_RDONLY, &file);
+    error = opened_new(inode, empties ? O_PATH : O_RDONLY, &file);
     if (error != 0) {
         return error;
     }
     descriptor_hold(file);
     if (inode->original) {
-        error = copy(inode);
-    } else if ((error = content_load(inode)) == 0) {
-        content_store(inode, 0, inode->size);
+        error = copy(inode, empties ? 0 : inode->size);
+    }
+    for (uint64_t at = 0; inode->copying && at < inode->size;
+         at += MIRROR_CHUNK) {
+        content_store(inode, at, MIN(at + MIRROR_CHUNK, inode->size));
+        if (!border_has_room()) {
+            thread_yield();
+        }
     }
     error = error ?: mirror_sync(inode, 0, UINT64_MAX, true, NULL);
     if (error != 0) {

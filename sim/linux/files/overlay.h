@@ -7,9 +7,6 @@
 
 #include "sim/linux/files/inode.h"
 
-/* A larger original cannot be changed in place. */
-#define OVERLAY_COPY_MAX (BORDER_CALL_BYTES_MAX / 2)
-
 /* Moves the tree to the disk, and adds the folders of packages. Call it before
  * shared files are added. Does nothing without the setting "user". */
 void overlay_start(Inode *home);
@@ -29,8 +26,9 @@ void overlay_share(Inode *inode);
 void overlay_find(const char *path);
 /* Drops the original content of @inode, which leaves it empty. */
 void overlay_forget(Inode *inode);
-/* Copies original content to the disk, so that @inode can be written. Waits,
- * and holds @inode until the call ends. Returns 0 or a negative errno value. */
-long overlay_copy_up(Inode *inode);
+/* Copies original content to the disk, so that @inode can be written. With
+ * @empties, the copy is empty. Waits, and holds @inode until the call ends.
+ * Returns 0 or a negative errno value. */
+long overlay_copy_up(Inode *inode, bool empties);
 
 #endif

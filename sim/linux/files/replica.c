@@ -158,7 +158,7 @@ load(Inode *inode)
 
 /* Each replica copies the bytes by itself, so the log does not have them. */
 static long
-copy_up(Inode *inode)
+copy_up(Inode *inode, bool empties)
 {
     bool was_applying = applying;
     Inode original;
@@ -167,14 +167,15 @@ copy_up(Inode *inode)
     if (!S_ISREG(inode->mode) || inode->host_path == NULL) {
         return 0;
     }
-    insist(inode->real >= 0 || host_view_open(inode) == 0, inode->name);
+    insist(empties || inode->real >= 0 || host_view_open(inode) == 0,
+           inode->name);
     original = *inode;
     inode->host_path = NULL;
     inode->real = -1;
     inode->original = false;
     buffer = base_alloc(COPY_SIZE);
     applying = true;
-    for (uint64_t at = 0; at < original.size; at += COPY_SIZE) {
+    for (uint64_t at = 0; !empties && at < original.size; at += COPY_SIZE) {
         long size = (long)MIN(COPY_SIZE, original.size - at);
         UserBytes to = user_bytes(buffer, (size_t)size), from = to;
 
@@ -186,7 +187,9 @@ copy_up(Inode *inode)
     inode->mode = original.mode;
     inode->modified = original.modified;
     inode->changed = original.changed;
-    real_file_close(original.real);
+    if (original.real >= 0) {
+        real_file_close(original.real);
+    }
     base_free(original.host_path);
     base_free(buffer);
     return 0;
@@ -274,7 +277,7 @@ apply_to_inode(Known *known, const Change *change, uint32_t author)
         if (known->held_here || (inode->host_path && inode->mappings > 0)) {
             refuse(inode, author);
         }
-        copy_up(inode);
+        copy_up(inode, change->kind == CHANGE_SIZE && change->size == 0);
         if (change->kind == CHANGE_WRITE) {
             insist(content_write(inode, &bytes, change->offset) ==
                        change->payload_size,

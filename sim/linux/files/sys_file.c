@@ -35,7 +35,7 @@ resize(Inode *inode, uint64_t size)
         return 0;
     }
     volume_claim_or_repeat(inode);
-    error = may_resize(inode, size) ?: content_resize(inode, size);
+    error = may_resize(inode, size) ?: VOLUME_CALL(inode, copy_up, inode, size == 0) ?: content_resize(inode, size);
     if (error == 0) {
         inotify_file(inode, IN_MODIFY);
     }
@@ -106,13 +106,13 @@ prepare(Lookup *place, int flags, mode_t mode)
         return create_unnamed(place, flags, mode);
     }
     error = may_open(place->inode, flags);
-    if (error == 0 && (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) {
-        error = VOLUME_CALL(place->inode, copy_up, place->inode);
+    if (error != 0 || !S_ISREG(place->inode->mode) ||
+        (flags & (O_ACCMODE | O_TRUNC)) == O_RDONLY) {
+        return error;
     }
-    if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode)) {
-        return resize(place->inode, 0);
-    }
-    return error;
+    return flags & O_TRUNC
+               ? resize(place->inode, 0)
+               : VOLUME_CALL(place->inode, copy_up, place->inode, false);
 }
 
 static long
@@ -240,8 +240,7 @@ sys_truncate(const char *path, off_t size)
     if (!S_ISREG(found.inode->mode)) {
         return S_ISDIR(found.inode->mode) ? -EISDIR : -EINVAL;
     }
-    error = inode_permits(found.inode, W_OK)
-                ?: VOLUME_CALL(found.inode, copy_up, found.inode);
+    error = inode_permits(found.inode, W_OK);
     if (error == 0) {
         volume_claim_or_repeat(found.inode);
         error = resize(inode_ref(found.inode), (uint64_t)size);

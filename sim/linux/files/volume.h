@@ -21,8 +21,9 @@ typedef struct VolumeOperations {
 
     /* Prepares the bytes of @inode for any use. May wait. */
     long (*load)(Inode *inode);
-    /* Prepares the bytes of @inode for a change. May wait. */
-    long (*copy_up)(Inode *inode);
+    /* Prepares the bytes of @inode for a change. If the caller @empties the
+     * file next, they are not read. May wait. */
+    long (*copy_up)(Inode *inode, bool empties);
     /* See volume_claim(). */
     bool (*claim)(Inode *inode);
     /* @inode gets a state that only this kernel has: it is a bound socket, an

@@ -97,25 +97,31 @@ mv ../archives/*.tar.gz ../elsewhere/run.tar.gz
 # keeps both its changes and the files that it has only moved.
 mkdir -p ../written/src
 cd ../written
-echo 'unread key' >src/key
-chmod 600 src/key
+mkdir ../both
+echo 'unread key' | tee src/key src/big src/over ../both/over >/dev/null
+yes "$(seq 1000)" | head -c 70M >src/large
+truncate -s 70M src/big
+chmod 600 src/key src/big src/over ../both/over
 for file in same moved changed removed; do echo $file >src/$file; done
 cat >src/serve.sh <<'END'
 cd /app/src
 if [ -e moved ]; then
+    echo fresh >over; echo shared >/both/over; echo end >>large
     busybox mv moved new; echo again >>changed; busybox rm removed; busybox sync; sleep 99
 fi
-echo found $(cat same new changed) in *; exit 1
+echo found $(cat same new changed over /both/over; busybox md5sum <large) in *; exit 1
 END
 cat >compose.yaml <<'END'
 services:
-  app: {image: "box:1", command: sh /app/src/serve.sh, volumes: [".:/app"]}
+  app: {image: "box:1", command: sh /app/src/serve.sh, volumes: [".:/app", "../both:/both"]}
+  peer: {image: "box:1", command: sleep 99, volumes: ["../both:/both"]}
 x-seedbed:
   duration: 20 s
   faults: {timed: [{at: 3 s, kind: crash, nodes: app, for: 1 s}]}
 END
 expect 1 "$seedbed" run compose.yaml --out out/run
-says 'found same moved changed again in changed key new same serve.sh'
+sum=$(echo end | cat src/large - | md5sum | xargs)
+says "found same moved changed again fresh shared $sum in big changed key large new over same serve.sh"
 nowhere '^unread ' out
 expect 0 "$seedbed" pack out/run --out ../written.tar.gz
 mv ../written ../colleague
