@@ -283,17 +283,18 @@ put_words(TryDifference *found, JsonNode *table)
     long wanted = json_read_number(table, "without") - before;
     long got = json_read_number(table, "with") - before;
     bool sent = json_read_number(table, "messages");
-    bool shrinks = wanted <= 0 && got <= 0;
+    bool shrinks = got < 0 || (got == 0 && wanted < 0);
+    const char *opposite = shrinks ? "gaining " : "losing ";
 
     g_snprintf(found->words, sizeof found->words,
                got == wanted ? "%s misses an update"
-                             : "%s %s %ld %s%s instead of %ld",
+                             : "%s %s %ld %s%s instead of %s%ld",
                json_read_text(table, "table"),
                sent      ? "arrives"
                : shrinks ? "loses"
                          : "gains",
-               shrinks ? -got : got, sent ? "time" : "row",
-               ABS(got) == 1 ? "" : "s", shrinks ? -wanted : wanted);
+               ABS(got), sent ? "time" : "row", ABS(got) == 1 ? "" : "s",
+               got * wanted < 0 ? opposite : "", ABS(wanted));
 }
 
 /* Takes the tables with @verdict as the difference, if they rank higher. The

@@ -47,6 +47,8 @@ def store(verb, *tables):
         count = file.read().count(tables[0] + "\t")
         if verb == "add" or (verb == "set" and count == 0):
             file.writelines(f"{table}\t{os.urandom(4).hex()}\n" for table in tables)
+        if verb == "clear":
+            file.truncate(0)
     return 200, str(count)
 
 
@@ -82,7 +84,7 @@ def api(route, table=None):
         threading.Thread(target=ship).start()
     else:
         try:
-            ask("store", f"PUT /set/{route}")
+            ask("store", "PUT /add/wipe" if route == "wipe" else f"PUT /set/{route}")
         except OSError:
             if FIXED:
                 raise
@@ -91,6 +93,8 @@ def api(route, table=None):
             if route == "late":
                 threading.Timer(9, os._exit, [3]).start()
                 raise
+            if route == "wipe":
+                insist("PUT /clear/wipe", 0.2)
             if route == "regret":
                 return 200, '{"error":"no store"}'
             if route == "stuck":

@@ -88,6 +88,12 @@ END
 grep -q request-reset out/findings/lost-*/story.txt || grep -q request-503 out/findings/lost-*/story.txt ||
     fail "the fault is not in the run of its folder"
 
+# A table that should grow shrinks.
+finds 0 wipe --set 'nodes.groups.0.texts={rows: "wipe\told\n"}' <<'END'
+suspect lost: store wipe
+END
+says 'store wipe loses 1 row instead of gaining 1'
+
 # An error in the body is admitted. One later error proves little. A crash may come late.
 finds 1 'regret stuck late' <<'END'
 suspect no-recovery: api, if store fails
