@@ -35,7 +35,9 @@ resize(Inode *inode, uint64_t size)
         return 0;
     }
     volume_claim_or_repeat(inode);
-    error = may_resize(inode, size) ?: VOLUME_CALL(inode, copy_up, inode, size == 0) ?: content_resize(inode, size);
+    error = may_resize(inode, size);
+    error = error ?: VOLUME_CALL(inode, copy_up, inode, size == 0);
+    error = error ?: content_resize(inode, size);
     if (error == 0) {
         inotify_file(inode, IN_MODIFY);
     }
