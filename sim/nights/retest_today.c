@@ -9,9 +9,9 @@
 #include "sim/nights/retest.h"
 #include "sim/image/image.h"
 #include "sim/run/commands/host_files.h"
-#include "sim/scenario/compose/compose_mounts.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/yaml/yaml_tree.h"
+#include "sim/util/bind_index.h"
 
 /* Adds the --set of @key below @path. @value NULL restores the default. */
 static void
@@ -205,7 +205,7 @@ is_taken(const ScenarioCommand *command, const char *target)
     return false;
 }
 
-/* Compose mounts the project's folder entry by entry, in a volume. If @source
+/* Older runs have the project's folder entry by entry, in a volume. If @source
  * was mounted at @target like that, adds its new entries to @files and returns
  * true. Single files in a volume look alike, but then many older ones are
  * missing. */
@@ -232,8 +232,9 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
 
         if (is_taken(command, inner)) {
             balance++;
-        } else if (!compose_mounts_leaves_out(source, name) &&
-                   stat(path, &file) == 0 &&
+        } else if (mount_index_mode(&bind_index_get(source, true)->table,
+                                    path + strlen(source)) != 0 &&
+                   g_utf8_validate(name, -1, NULL) && stat(path, &file) == 0 &&
                    !(g_str_has_prefix(run, path) && run[strlen(path)] == '/')) {
             balance -= file.st_ctime < then.st_mtime ||
                        (file.st_ctime == then.st_mtime &&
@@ -270,6 +271,36 @@ follow_move(RetestPlan *plan, char *original)
     return original;
 }
 
+/* As follow_move(), for the project itself. It has moved to the current folder,
+ * or one above it, if that has most entries of the stored @copy. */
+static char *
+follow_project(RetestPlan *plan, char *original, const char *copy)
+{
+    g_autofree char *here = g_get_current_dir();
+
+    for (; *here == '/' && !g_file_test(original, G_FILE_TEST_EXISTS);
+         *strrchr(here, '/') = '\0') {
+        g_autoptr(GDir) entries = g_dir_open(copy, 0, NULL);
+        int balance = 0;
+
+        for (const char *name; entries && (name = g_dir_read_name(entries));) {
+            g_autofree char *path = g_build_filename(here, name, NULL);
+
+            balance += g_file_test(path, G_FILE_TEST_EXISTS) ? 1 : -1;
+        }
+        if (balance > 0) {
+            g_free(plan->moved);
+            plan->moved = original;
+            original = g_strdup(here);
+        }
+    }
+    if (g_file_test(original, G_FILE_TEST_EXISTS)) {
+        (void)bind_index_get(original, true);
+        plan->project = plan->project ?: g_strdup(original);
+    }
+    return original;
+}
+
 static void
 add_originals(RetestPlan *plan, const char *path, const char *key,
               const ScenarioCommand *command)
@@ -284,13 +315,18 @@ add_originals(RetestPlan *plan, const char *path, const char *key,
 
     for (char **at = old; at != NULL && *at != NULL; at++) {
         g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
+        const BindIndex *index = bind_index_stored(file[1]);
+        char *then = host_files_original(file[1]);
         g_autofree char *original =
-            follow_move(plan, host_files_original(file[1]));
+            then != NULL && index != NULL && index->is_project
+                ? follow_project(plan, then, file[1])
+                : follow_move(plan, then);
         g_autofree char *target = g_path_get_dirname(file[0]);
         g_autofree char *source = g_path_get_dirname(original ?: "");
         g_autofree char *pair = g_strconcat(target, "\n", source, NULL);
 
-        if (original != NULL && !g_hash_table_contains(whole, pair)) {
+        if (original != NULL && index == NULL &&
+            !g_hash_table_contains(whole, pair)) {
             g_hash_table_insert(whole, g_strdup(pair),
                                 GINT_TO_POINTER(add_entries(
                                     files, plan, command, target, source)));

@@ -14,10 +14,9 @@ read_option(ScenarioMount *mount, const char *option)
     static const struct {
         const char *name;
         unsigned flag;
-    } flags[] = {{"tmpfs", MOUNT_TMPFS},
-                 {"ro", MOUNT_READ_ONLY},
-                 {"noexec", MOUNT_NO_EXEC},
-                 {"nocopy", MOUNT_NO_COPY}};
+    } flags[] = {{"tmpfs", MOUNT_TMPFS},    {"ro", MOUNT_READ_ONLY},
+                 {"noexec", MOUNT_NO_EXEC}, {"nocopy", MOUNT_NO_COPY},
+                 {"bind", MOUNT_BIND},      {"literal", MOUNT_LITERAL}};
     const char *value = (strchr(option, '=') ?: "=") + 1;
 
     for (size_t i = 0; i < G_N_ELEMENTS(flags); i++) {
@@ -58,7 +57,7 @@ read_mount(ScenarioMount *mount, const char *options)
         if (!read_option(mount, option) ||
             (mount->volume && strchr(mount->volume, ','))) {
             return "options such as tmpfs, size=64MiB, mode=1777, uid=0, "
-                   "gid=0, ro, noexec, nocopy and, at the end, "
+                   "gid=0, ro, noexec, nocopy, bind, literal and, at the end, "
                    "volume=NAME/PATH";
         }
         options += strlen(option);
@@ -129,6 +128,25 @@ scenario_mounts_volumes(const Scenario *scenario)
         }
     }
     return names;
+}
+
+unsigned
+scenario_mounts_flags(const ScenarioCommand *command, const char *item)
+{
+    g_autoptr(GArray) mounts = scenario_mounts_parse(command->mounts, NULL);
+    g_autofree char *path = g_strndup(item, strcspn(item, "\n"));
+    unsigned flags = 0;
+
+    for (unsigned i = 0; i < mounts->len; i++) {
+        const ScenarioMount *one = &g_array_index(mounts, ScenarioMount, i);
+
+        if (one->volume == NULL ? strcmp(path, one->path) == 0
+                                : *path == '@' && scenario_mounts_below(
+                                                      path + 1, one->volume)) {
+            flags |= one->flags;
+        }
+    }
+    return flags;
 }
 
 const char *

@@ -19,10 +19,13 @@ has_source(char **files, const char *path)
     for (; files != NULL && *files != NULL; files++) {
         g_autofree char *target = g_strndup(*files, strcspn(*files, "\n"));
         const char *rest = scenario_mounts_below(target, path);
+        const char *inner = scenario_mounts_below(path, target);
+        g_autofree char *source =
+            g_strconcat(*files + strlen(target) + 1, inner, NULL);
 
-        if (rest != NULL
-                ? *rest == '\0' || strchr(rest + 1, '/') == NULL
-                : *path == '@' && scenario_mounts_below(path, target) != NULL) {
+        if (rest != NULL ? *rest == '\0' || strchr(rest + 1, '/') == NULL
+                         : *path == '@' && inner != NULL &&
+                               g_file_test(source, G_FILE_TEST_EXISTS)) {
             return true;
         }
     }

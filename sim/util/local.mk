@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/arguments.c %D%/arguments.h
 libsim_a_SOURCES += %D%/backtrace.c %D%/backtrace.h
+libsim_a_SOURCES += %D%/bind_index.c %D%/bind_index.h
 libsim_a_SOURCES += %D%/build_id.c %D%/build_id.h
 libsim_a_SOURCES += %D%/command_words.c %D%/command_words.h
 libsim_a_SOURCES += %D%/ddmin.c %D%/ddmin.h
@@ -33,6 +34,7 @@ libsim_a_SOURCES += %D%/whole_file.c %D%/whole_file.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/backtrace
+HOST_FILES += %D%/bind_index
 HOST_FILES += %D%/build_id
 HOST_FILES += %D%/pinned_file
 HOST_FILES += %D%/pool

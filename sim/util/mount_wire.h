@@ -17,8 +17,49 @@ enum {
     MOUNT_READ_ONLY = 4,
     MOUNT_NO_EXEC = 8,
     MOUNT_NO_COPY = 16,
+    MOUNT_BIND = 32,
+    MOUNT_LITERAL = 64,
 };
 #define MOUNT_UNSET UINT32_MAX /* a mode or an owner that is not given */
+
+/* The files of a bind mount (bind_index.h). Run folders store the entries. */
+typedef struct MountIndex {
+    const uint64_t *entries; /* ascending; mount_index_key() plus the mode */
+    size_t count;
+} MountIndex;
+
+/* @path is empty for the mount's root, and otherwise begins with a slash. */
+static inline uint64_t
+mount_index_key(const char *path)
+{
+    uint64_t hash = 0;
+
+    for (; *path != '\0'; path++) {
+        hash = (hash ^ (uint8_t)*path) * 0x9e3779b97f4a7c15u;
+        hash ^= hash >> 29;
+    }
+    return hash << 12;
+}
+
+/* Returns the permissions of @path, or 0 if the mount does not show it. */
+static inline unsigned
+mount_index_mode(const MountIndex *index, const char *path)
+{
+    uint64_t key = mount_index_key(path);
+
+    for (size_t low = 0, high = index->count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+
+        if (index->entries[middle] < key) {
+            low = middle + 1;
+        } else if (index->entries[middle] - key > 07777) {
+            high = middle;
+        } else {
+            return (unsigned)(index->entries[middle] - key);
+        }
+    }
+    return 0;
+}
 
 /* An EFFECT_LOCAL to this channel has one packet. An INPUT_LOCAL from it has
  * one or more. */

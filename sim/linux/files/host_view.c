@@ -14,10 +14,17 @@
 #include "sim/linux/compiled_python.h"
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/overlay.h"
+#include "sim/util/mount_wire.h"
 
 #define XXH_INLINE_ALL /* the kernel has no libraries */
 #define XXH_VECTOR     0
 #include "sim/linux/withheld.h"
+
+typedef struct HostBind {
+    MountIndex index;
+    size_t root_length; /* of each Inode.host_path */
+    char *target;       /* the mount's path in the node */
+} HostBind;
 
 /* A star at the end stands for any text. */
 static const char *const shown_in_root[] = {
@@ -124,6 +131,45 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     return inode;
 }
 
+/* Like a file of an image, that of a bind mount is on the disk or in a replica,
+ * which store only changes. Returns NULL if the mount lacks @path. */
+static Inode *
+add_bound(Inode *folder, const char *name, const char *path,
+          const HostBind *bind)
+{
+    const char *inner = path + bind->root_length;
+    mode_t mode = mount_index_mode(&bind->index, inner);
+    char origin[PATH_MAX];
+    struct stat facts;
+    Inode *inode;
+
+    if (mode == 0) {
+        return NULL;
+    }
+    if (REAL(newfstatat, AT_FDCWD, path, &facts,
+             *inner != '\0' ? AT_SYMLINK_NOFOLLOW : 0) != 0) {
+        border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, path, strlen(path));
+        return NULL; /* the simulator reports that it is gone */
+    }
+    inode = add(folder, name, path, &facts, true);
+    if (inode == NULL) {
+        return NULL;
+    }
+    inode->bind = bind;
+    inode->mode = (inode->mode & S_IFMT) | mode;
+    inode->user = inode->group = INODE_ANYONE;
+    if (inode->volume == VOLUME_SYSTEM) {
+        base_format(origin, sizeof origin, "%s%s", bind->target, inner);
+        inode->origin = base_strdup(origin);
+        inode->volume = VOLUME_DISK;
+        inode->original = S_ISREG(inode->mode);
+        inode->fixed = *inner == '\0' && S_ISDIR(inode->mode);
+        inode->number ^=
+            1; /* a hidden file of the image may have other names */
+    }
+    return inode;
+}
+
 static void
 look_for(Inode *folder, const char *name)
 {
@@ -132,8 +178,14 @@ look_for(Inode *folder, const char *name)
 
     if (inode_entry(folder, name) != NULL || !is_shown(folder, name) ||
         base_format(path, sizeof path, "%s/%s", folder->host_path, name) ==
-            sizeof path - 1 ||
-        REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) != 0) {
+            sizeof path - 1) {
+        return;
+    }
+    if (folder->bind != NULL) {
+        add_bound(folder, name, path, folder->bind);
+        return;
+    }
+    if (REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) != 0) {
         return;
     }
     /* Root must not see more of the system than other users. */
@@ -193,8 +245,9 @@ refresh(Inode *folder, const char *name)
     /* In the other folders, hidden entries come and go all the time. */
     if (folder->declared || (folder->shown == NULL &&
                              !base_has_prefix(folder->host_path, "/var"))) {
-        /* Other programs change a home folder all the time. */
-        if (!folder->lent) {
+        /* Other programs change a home folder all the time. A bind mount shows
+         * no new entries. */
+        if (!folder->lent && folder->bind == NULL) {
             state_use(folder);
         }
         if (name == NULL) {
@@ -235,15 +288,42 @@ host_view_start(void)
     }
 }
 
-Inode *
-host_view_share(Inode *folder, const char *name, const char *host_path)
+static MountIndex
+read_index(const char *path)
 {
-    struct stat facts;
+    long fd = open_real(path), size = REAL(lseek, fd, 0, SEEK_END);
+    void *bytes = base_alloc((size_t)MAX(size, 1));
 
-    if (REAL(newfstatat, AT_FDCWD, host_path, &facts, 0) != 0) {
-        return NULL;
+    if (size < 0 || REAL(pread64, fd, bytes, size, 0) != size) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "cannot read %s, the list of a bind mount's files", path);
     }
-    return add(folder, name, host_path, &facts, true);
+    REAL(close, fd);
+    return (MountIndex){bytes, (size_t)size / sizeof(uint64_t)};
+}
+
+Inode *
+host_view_share(Inode *folder, const char *name, const char *source)
+{
+    const char *end = strchr(source, '\n');
+    char path[PATH_MAX];
+    struct stat facts;
+    HostBind *bind;
+    size_t length;
+
+    if (end == NULL) {
+        return REAL(newfstatat, AT_FDCWD, source, &facts, 0) == 0
+                   ? add(folder, name, source, &facts, true)
+                   : NULL;
+    }
+    length = folder != inode_root ? inode_path(folder, path) : 0;
+    base_format(path + length, sizeof path - length, "/%s", name);
+    bind = base_new(HostBind);
+    bind->index = read_index(end + 1);
+    bind->target = base_strdup(path);
+    bind->root_length =
+        base_format(path, sizeof path, "%.*s", (int)(end - source), source);
+    return add_bound(folder, name, path, bind);
 }
 
 void
@@ -351,7 +431,7 @@ show_compiled(Inode *inode, uint32_t time)
     char path[PATH_MAX];
     size_t folder = compiled_python_source(inode->host_path, path);
     /* The folders of a copy are not declared, but its origin names them. */
-    const char *origin = inode->origin ?: "";
+    const char *origin = inode->bind == NULL ? inode->origin ?: "" : "";
     bool fresh, has_package = strchr(origin, '/') != strrchr(origin, '/');
     void *bytes;
     long copy, size;

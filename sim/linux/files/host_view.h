@@ -7,9 +7,9 @@
 
 /* Makes inode_root, with the system's programs and libraries. */
 void host_view_start(void);
-/* Shows what @host_path leads to as the entry @name of @folder. Returns NULL if
- * that is neither a file nor a folder. */
-Inode *host_view_share(Inode *folder, const char *name, const char *host_path);
+/* Shows what @source leads to as the entry @name of @folder. @source is as in
+ * the setting "share". Returns NULL if it is neither a file nor a folder. */
+Inode *host_view_share(Inode *folder, const char *name, const char *source);
 /* Gives the new file @inode of the disk the original content of @origin. That
  * is the number of a setting "copy", from 1, and then any path below it. */
 void host_view_copy(Inode *inode, const char *origin);

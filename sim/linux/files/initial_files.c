@@ -2,6 +2,8 @@
 /* The files that a scenario gives a node. */
 #include "sim/linux/files/initial_files.h"
 
+#include <linux/openat2.h>
+
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
@@ -80,8 +82,15 @@ share(Inode *folder, const char *name, const char *host_path)
 {
     Inode *inode = host_view_share(folder, name, host_path);
 
-    insist(inode == NULL ? -ENOENT : 0, host_path);
+    insist(inode == NULL ? -ENOENT : 0,
+           strchr(host_path, '\n') ? name : host_path);
     return inode;
+}
+
+static bool
+is_shared(const Inode *folder)
+{
+    return folder != NULL && (folder->declared || is_shared(folder->parent));
 }
 
 /* A volume is a share without a path of the host. It is a folder of the image,
@@ -91,7 +100,7 @@ share_in_image(void)
 {
     char path[PATH_MAX];
     Fifo volumes = {0};
-    Lookup place;
+    Lookup place, target;
     Inode *inode;
 
     for (const char *value = NULL; (value = settings_share(value));) {
@@ -104,6 +113,13 @@ share_in_image(void)
         const char *host_path = split(value, path);
 
         initial_files_place(inode_root, path, true, &place);
+        /* A bind mount follows a link, unless that leads to /dev or /proc. */
+        if (strchr(host_path, '\n') != NULL &&
+            lookup_from(inode_root, path, LOOKUP_FOLLOW, RESOLVE_NO_XDEV,
+                        &target) == 0 &&
+            target.folder != NULL) {
+            place = target;
+        }
         if (place.inode != NULL) {
             inode_ref(place.inode); /* a folder keeps its entries */
         }
@@ -114,8 +130,9 @@ share_in_image(void)
         memcpy(&inode, fifo_bytes(&volumes), sizeof(Inode *));
         fifo_drop(&volumes, sizeof(Inode *));
         assert(inode != NULL);
-        if (place.folder->volume == VOLUME_SYSTEM && place.inode != inode &&
-            !inode_is_within(place.folder, inode)) {
+        if ((place.folder->volume == VOLUME_SYSTEM ||
+             is_shared(place.folder)) &&
+            place.inode != inode && !inode_is_within(place.folder, inode)) {
             inode_set_entry(inode->parent, inode->name, NULL);
             inode_set_entry(place.folder, place.name, inode);
         }

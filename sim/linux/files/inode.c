@@ -255,10 +255,25 @@ inode_is_read_only(const Inode *inode)
            (mount != NULL && mount->read_only);
 }
 
+uid_t
+inode_user(const Inode *inode)
+{
+    return inode->user != INODE_ANYONE ? inode->user
+                                       : credentials_current()->user.files;
+}
+
+gid_t
+inode_group(const Inode *inode)
+{
+    return inode->group != INODE_ANYONE ? inode->group
+                                        : credentials_current()->group.files;
+}
+
 long
 inode_permits(const Inode *inode, int wanted)
 {
-    int granted = credentials_granted(inode->user, inode->group, inode->mode);
+    int granted =
+        credentials_granted(inode_user(inode), inode_group(inode), inode->mode);
     int search = S_ISDIR(inode->mode) ? X_OK : 0;
 
     if ((wanted & W_OK) != 0 && inode->row != NULL) {
@@ -288,7 +303,7 @@ inode_permits(const Inode *inode, int wanted)
 bool
 inode_is_owned(const Inode *inode)
 {
-    return inode->user == credentials_current()->user.files ||
+    return inode_user(inode) == credentials_current()->user.files ||
            credentials_capable(CAP_FOWNER);
 }
 
@@ -342,8 +357,11 @@ inode_stat(const Inode *inode, struct stat *out)
     out->st_ino = inode->number;
     out->st_mode = inode->mode;
     out->st_nlink = count_links(inode);
-    out->st_uid = inode->user;
-    out->st_gid = inode->group;
+    /* Programs accept a key that its group can read only if root owns it. */
+    out->st_uid = inode->user == INODE_ANYONE && inode->mode == (S_IFREG | 0640)
+                      ? 0
+                      : inode_user(inode);
+    out->st_gid = inode_group(inode);
     out->st_rdev = inode->device;
     out->st_size = (off_t)size;
     out->st_blksize = BASE_PAGE;

@@ -10,6 +10,10 @@
 #include "sim/linux/base/extents.h"
 #include "sim/linux/files/volume.h"
 
+/* As Inode.user or Inode.group, it stands for the id of each caller. The real
+ * owner of a bind mount differs between machines, and may be any of them. */
+#define INODE_ANYONE UINT32_MAX
+
 typedef struct InodeEntry {
     char *name;
     Inode *inode;
@@ -70,10 +74,11 @@ struct Inode {
     /* Of the host. */
     char *host_path;
     const char *const *shown; /* NULL, or the only entries; see host_view.c */
-    bool declared;            /* by the scenario */
-    bool lent;                /* see the setting "lend" */
-    bool listed;              /* all entries are there */
-    bool stated;              /* as MAILBOX_PROBE_HOST_FILE */
+    const struct HostBind *bind; /* NULL unless it is from a bind mount */
+    bool declared;               /* by the scenario */
+    bool lent;                   /* see the setting "lend" */
+    bool listed;                 /* all entries are there */
+    bool stated;                 /* as MAILBOX_PROBE_HOST_FILE */
 
     /* Of the system, but on the disk; see overlay.h. */
     /* Its first path, if it is of the host; "" is the root. Or as in
@@ -133,6 +138,9 @@ bool inode_is_read_only(const Inode *inode);
 /* Returns 0 if the current thread may use @inode as @wanted (R_OK, W_OK, X_OK),
  * or a negative errno value. */
 long inode_permits(const Inode *inode, int wanted);
+/* Return the owner and the group of @inode for the current thread. */
+uid_t inode_user(const Inode *inode);
+gid_t inode_group(const Inode *inode);
 /* Returns true if the current thread owns @inode or has CAP_FOWNER. */
 bool inode_is_owned(const Inode *inode);
 /* Clears the bits that make @inode a set-user-ID or set-group-ID program.

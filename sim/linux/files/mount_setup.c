@@ -98,9 +98,9 @@ new_replica(unsigned number, const char *name)
     for (const char *at = NULL; (at = settings_volume_file(at)) != NULL;) {
         if (base_number(at) == number) {
             char *rest = base_strdup(strchr(at, ' ') + 1); /* inodes keep it */
-            char *path = take(&rest, '\n'), *source = take(&rest, '\n');
+            char *path = take(&rest, '\n'), *in_image = take(&rest, '\n');
 
-            add_first_files(top, path, source, rest);
+            add_first_files(top, path, rest, in_image);
         }
     }
     return top;
@@ -125,10 +125,11 @@ hide_image(Inode *folder)
     for (unsigned i = folder->entry_count; i-- > 0;) {
         Inode *inode = folder->entries[i].inode;
 
-        if (!inode->fixed) {
-            hide_image(inode);
+        if (inode->fixed || inode->bind != NULL) {
+            continue;
         }
-        if (!inode->fixed && inode->entry_count == 0) {
+        hide_image(inode);
+        if (inode->entry_count == 0) {
             inode_set_entry(folder, folder->entries[i].name, NULL);
         }
     }
@@ -163,7 +164,13 @@ mount_setup_start(void)
         } else if (one->flags & MOUNT_TMPFS) {
             one->top = new_tmpfs(number, TMPFS_DEVICE + i);
         } else if (one->flags & MOUNT_NO_COPY) {
-            hide_image(initial_files_folder(rows[i].path));
+            Inode *folder = initial_files_folder(rows[i].path);
+
+            hide_image(folder);
+            if (one->flags & MOUNT_BIND) {
+                folder->user = folder->group = INODE_ANYONE;
+                folder->mode |= S_IRWXU;
+            }
         }
     }
 }
@@ -238,7 +245,12 @@ attach(const Setup *one)
     }
     root->user = one->user != MOUNT_UNSET ? one->user : root->user;
     root->group = one->group != MOUNT_UNSET ? one->group : root->group;
-    mounts_attach(one->mount, root, point);
+    /* A mount that changes nothing is only a row of the table. */
+    if (root != point || mounts_attached(point) != NULL ||
+        (one->flags & ~(unsigned)(MOUNT_BIND | MOUNT_LITERAL)) != 0 ||
+        (one->mode & one->user & one->group) != MOUNT_UNSET) {
+        mounts_attach(one->mount, root, point);
+    }
 }
 
 Inode *

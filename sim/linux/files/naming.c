@@ -83,7 +83,7 @@ naming_new_inode(const Inode *folder, mode_t mode)
     Inode *inode = inode_new(folder->volume, mode);
 
     if ((folder->mode & S_ISGID) != 0) {
-        inode->group = folder->group;
+        inode->group = inode_group(folder);
         if (S_ISDIR(mode)) {
             inode->mode |= S_ISGID;
         } else if ((mode & S_IXGRP) != 0 &&

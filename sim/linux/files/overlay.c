@@ -129,7 +129,7 @@ overlay_share(Inode *inode)
     char path[PATH_MAX];
 
     inode_path(inode, path);
-    if (inode_root->volume == VOLUME_DISK &&
+    if (inode_root->volume == VOLUME_DISK && inode->bind == NULL &&
         inode->parent->volume == VOLUME_DISK &&
         (base_has_prefix(path, "/etc/") || base_has_prefix(path, "/var/")) &&
         !base_has_prefix(path, "/var/tmp/")) {

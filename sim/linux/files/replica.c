@@ -46,7 +46,7 @@ typedef struct Change {
     uint64_t offset, size;
     SimTime accessed, modified, changed;
     mode_t mode;
-    uint32_t user, group; /* MOUNT_UNSET: that of each node's command */
+    uint32_t user, group; /* MOUNT_UNSET: see first_owner() */
     uint32_t device;
     char payload[];
 } Change;
@@ -289,6 +289,14 @@ apply_to_inode(Known *known, const Change *change, uint32_t author)
     }
 }
 
+/* Returns the user or group with which a file of the host begins. @initial is
+ * that of the node's command. */
+static uint32_t
+first_owner(const Inode *inode, uint32_t initial)
+{
+    return inode->bind != NULL ? INODE_ANYONE : initial;
+}
+
 static void
 apply(Replica *replica, const MountPacket *packet)
 {
@@ -310,10 +318,11 @@ apply(Replica *replica, const MountPacket *packet)
         inode->device = change->device;
         inode->user = change->user != MOUNT_UNSET
                           ? change->user
-                          : credentials_initial.user.files;
-        inode->group = change->group != MOUNT_UNSET
-                           ? change->group
-                           : credentials_initial.group.files;
+                          : first_owner(inode, credentials_initial.user.files);
+        inode->group =
+            change->group != MOUNT_UNSET
+                ? change->group
+                : first_owner(inode, credentials_initial.group.files);
     }
 }
 
@@ -378,13 +387,16 @@ publish(const Inode *inode, Change change, const void *payload, size_t size)
     out->changed = inode->changed;
     out->mode = inode->mode;
     out->device = (uint32_t)inode->device;
-    out->user = inode->declared && inode->user == credentials_initial.user.files
+    out->user = inode->declared &&
+                        inode->user ==
+                            first_owner(inode, credentials_initial.user.files)
                     ? MOUNT_UNSET
                     : inode->user;
-    out->group =
-        inode->declared && inode->group == credentials_initial.group.files
-            ? MOUNT_UNSET
-            : inode->group;
+    out->group = inode->declared &&
+                         inode->group ==
+                             first_owner(inode, credentials_initial.group.files)
+                     ? MOUNT_UNSET
+                     : inode->group;
     if (change.kind == CHANGE_WRITE) {
         UserBytes room = user_bytes(out->payload, size);
 

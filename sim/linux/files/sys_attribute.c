@@ -237,7 +237,7 @@ set_mode(Inode *inode, mode_t mode)
     if (S_ISLNK(inode->mode) || !inode_is_owned(inode)) {
         return S_ISLNK(inode->mode) ? -EOPNOTSUPP : -EPERM;
     }
-    if (!credentials_in_group(inode->group) &&
+    if (!credentials_in_group(inode_group(inode)) &&
         !credentials_capable(CAP_FSETID)) {
         mode &= ~(mode_t)S_ISGID;
     }
@@ -286,19 +286,19 @@ set_owner(Inode *inode, uid_t user, gid_t group)
     if (!can_change(inode)) {
         return 0;
     }
-    user = user != UNCHANGED ? user : inode->user;
-    group = group != UNCHANGED ? group : inode->group;
     if (asks && !credentials_capable(CAP_CHOWN) &&
-        (user != inode->user || user != credentials_current()->user.files ||
-         (group != inode->group && !credentials_in_group(group)))) {
+        (inode_user(inode) != credentials_current()->user.files ||
+         (user != UNCHANGED && user != inode_user(inode)) ||
+         (group != UNCHANGED && group != inode->group &&
+          !credentials_in_group(group)))) {
         return -EPERM;
     }
     if (!S_ISDIR(inode->mode) && (asks || inode_is_owned(inode))) {
         inode_drop_privileges(inode);
         sys_xattr_drop(inode, SYS_XATTR_CAPABILITY);
     }
-    inode->user = user;
-    inode->group = group;
+    inode->user = user != UNCHANGED ? user : inode->user;
+    inode->group = group != UNCHANGED ? group : inode->group;
     return naming_changed(inode);
 }
 

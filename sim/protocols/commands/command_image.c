@@ -7,7 +7,6 @@
 
 #include "sim/image/image.h"
 #include "sim/protocols/commands/command_container.h"
-#include "sim/protocols/commands/command_mounts.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/util/command_words.h"
@@ -126,55 +125,18 @@ command_image_home(const ScenarioCommand *command)
     return image->workdir[0] == '/' ? image->workdir : "/";
 }
 
-/* A volume is a share without a file of the host. */
-static GSList *
-add_mounts(const ScenarioCommand *command, GSList *mounts, const char *home,
-           char **items, bool are_volumes)
-{
-    for (; items != NULL && *items != NULL; items++) {
-        size_t length = strcspn(*items, "\n");
-        g_autofree char *name = g_strndup(*items, length);
-        g_autofree char *path = g_canonicalize_filename(name, home);
-        g_autofree char *start = g_strconcat(path, "\n", NULL);
-        bool taken =
-            strcmp(path, "/") == 0 || command_mounts_takes(command, *items);
-
-        for (const GSList *at = mounts; at != NULL; at = at->next) {
-            taken |= g_str_has_prefix(at->data, start);
-        }
-        if (!taken) {
-            mounts = g_slist_insert_sorted(
-                mounts,
-                g_strconcat(start, are_volumes ? "" : *items + length + 1,
-                            NULL),
-                (GCompareFunc)strcmp);
-        }
-    }
-    return mounts;
-}
-
 char **
 command_image_add(GPtrArray *settings, const ScenarioCommand *command,
                   char **variables)
 {
     const Image *image = command_image_of(command);
-    const char *folder = command_image_home(command);
     g_autofree char *home = command_users_add_of_image(
         settings, image->folder, command->user ?: image->user);
-    g_autoptr(GSList) mounts =
-        add_mounts(command, NULL, folder, command->share, false);
 
     kernel_settings_image(settings, "%s", image->folder);
     kernel_settings_container(settings);
     if (command->init) {
         kernel_settings_init(settings);
-    }
-    /* A folder comes before what is in it. */
-    mounts = add_mounts(command, mounts, folder, command->volumes, true);
-    mounts = add_mounts(command, mounts, "/", image->volumes, true);
-    for (const GSList *at = mounts; at != NULL; at = at->next) {
-        kernel_settings_share(settings, "%s", (char *)at->data);
-        g_free(at->data);
     }
     for (unsigned i = g_strv_length(image->variables); i-- > 0;) {
         g_auto(GStrv) pair = g_strsplit(image->variables[i], "=", 2);

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "sim/protocols/commands/command_image.h"
+#include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/scenario_waits.h"
+#include "sim/util/bind_index.h"
 
 /* Returns the number of the volume whose name begins @inner. */
 static unsigned
@@ -23,20 +25,77 @@ number_of(GPtrArray *volumes, const char *inner)
     return number;
 }
 
-bool
-command_mounts_takes(const ScenarioCommand *command, const char *item)
+/* Returns @path and the source of @item, as the setting "share" has them. */
+static char *
+with_source(const char *path, const char *item, unsigned flags)
 {
-    g_autoptr(GArray) mounts =
-        scenario_mounts_parse(*item == '@' ? command->mounts : NULL, NULL);
-    g_autofree char *name = g_strndup(item + 1, strcspn(item + 1, "/\n"));
+    const char *source = (strchr(item, '\n') ?: "\n") + 1;
 
-    for (unsigned i = 0; i < mounts->len; i++) {
-        if (g_strcmp0(g_array_index(mounts, ScenarioMount, i).volume, name) ==
-            0) {
-            return true;
+    return g_strjoin("\n", path, source,
+                     (flags & MOUNT_BIND) && *source != '\0'
+                         ? bind_index_get(source, false)->file
+                         : NULL,
+                     NULL);
+}
+
+/* Adds those @items to the sorted @shares that have all of the flags @needed,
+ * and whose paths are still free. */
+static GSList *
+collect(GSList *shares, const ScenarioCommand *command, const char *home,
+        char **items, unsigned needed)
+{
+    for (; items != NULL && *items != NULL; items++) {
+        unsigned flags = scenario_mounts_flags(command, *items);
+        g_autofree char *name = g_strndup(*items, strcspn(*items, "\n"));
+        g_autofree char *path = g_canonicalize_filename(name, home);
+        g_autofree char *start = g_strconcat(path, "\n", NULL);
+        bool taken = strcmp(path, "/") == 0 ||
+                     (flags & (needed | MOUNT_SHARED)) != needed;
+
+        for (const GSList *at = shares; at != NULL; at = at->next) {
+            taken |= g_str_has_prefix(at->data, start);
+        }
+        if (!taken) {
+            shares = g_slist_insert_sorted(
+                shares, with_source(path, *items, flags), (GCompareFunc)strcmp);
         }
     }
-    return false;
+    return shares;
+}
+
+/* To the kernel, a bind mount is a share, and so is a volume. A folder comes
+ * before what is in it, but without an image plain shares keep their order. */
+static void
+add_own_files(GPtrArray *settings, const ScenarioCommand *command)
+{
+    const Image *image = command_image_of(command);
+    const char *home = command_image_home(command);
+    GSList *shares = collect(NULL, command, home, command->copy, MOUNT_BIND);
+
+    shares = collect(shares, command, home, command->share,
+                     image != NULL ? 0 : MOUNT_BIND);
+    if (image != NULL) {
+        shares = collect(shares, command, home, command->volumes, 0);
+        shares = collect(shares, command, "/", image->volumes, 0);
+    }
+    for (const GSList *at = shares; at != NULL; at = at->next) {
+        kernel_settings_share(settings, "%s", (char *)at->data);
+    }
+    g_slist_free_full(shares, g_free);
+    for (char **at = command->share; !image && at != NULL && *at != NULL;
+         at++) {
+        if (!(scenario_mounts_flags(command, *at) &
+              (MOUNT_SHARED | MOUNT_BIND))) {
+            kernel_settings_share(settings, "%s%s",
+                                  **at == '/' ? "" : COMMAND_USERS_HOME "/",
+                                  *at);
+        }
+    }
+    for (char **at = command->copy; at != NULL && *at != NULL; at++) {
+        if (!(scenario_mounts_flags(command, *at) & MOUNT_BIND)) {
+            kernel_settings_copy(settings, "%s", *at);
+        }
+    }
 }
 
 /* A folder comes before what is in it. */
@@ -44,23 +103,27 @@ static void
 add_host_files(GPtrArray *settings, const Scenario *scenario,
                GPtrArray *volumes)
 {
-    g_autoptr(GSList) files = NULL;
+    GSList *files = NULL;
     const ScenarioCommand *command;
 
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         for (char **at = command->share; at != NULL && *at != NULL; at++) {
-            if (command_mounts_takes(command, *at) &&
-                !g_slist_find_custom(files, *at + 1, (GCompareFunc)strcmp)) {
-                files =
-                    g_slist_insert_sorted(files, *at + 1, (GCompareFunc)strcmp);
+            unsigned flags = scenario_mounts_flags(command, *at);
+            g_autofree char *line = g_strndup(*at + 1, strcspn(*at, "\n"));
+            g_autofree char *file = with_source(line, *at, flags);
+
+            if ((flags & MOUNT_SHARED) &&
+                !g_slist_find_custom(files, file, (GCompareFunc)strcmp)) {
+                files = g_slist_insert_sorted(files, g_steal_pointer(&file),
+                                              (GCompareFunc)strcmp);
             }
         }
     }
     for (const GSList *at = files; at != NULL; at = at->next) {
-        kernel_settings_volume_file(settings, "%u %s\n",
-                                    number_of(volumes, at->data),
-                                    (char *)at->data);
+        kernel_settings_volume_file(
+            settings, "%u %s", number_of(volumes, at->data), (char *)at->data);
     }
+    g_slist_free_full(files, g_free);
 }
 
 /* Compose creates all containers before it starts one, each after those that it
@@ -89,13 +152,13 @@ add_image_files(GPtrArray *settings, const Scenario *scenario,
         if (one->volume != NULL && !(one->flags & MOUNT_NO_COPY)) {
             kernel_settings_volume_file(settings, "%u %s\n%s\n%s",
                                         number_of(volumes, one->inner),
-                                        one->inner, image->folder, one->path);
+                                        one->inner, one->path, image->folder);
         }
     }
 }
 
 /* Adds a mount for each path of @items that an outer mount would hide or make
- * read-only. */
+ * read-only. With Docker's rules, /proc/mounts also lists each volume. */
 static void
 uncover(GArray *mounts, const ScenarioCommand *command, char **items)
 {
@@ -113,9 +176,11 @@ uncover(GArray *mounts, const ScenarioCommand *command, char **items)
                 outer = one;
             }
         }
-        if (outer != NULL && (outer->flags & ~(unsigned)MOUNT_NO_COPY) != 0 &&
-            strcmp(outer->path, path) != 0 &&
-            !command_mounts_takes(command, *items)) {
+        if ((outer == NULL ? command->like_docker && !strchr(*items, '\n') &&
+                                 path[1] != '\0'
+                           : (outer->flags & ~(unsigned)MOUNT_NO_COPY) != 0 &&
+                                 strcmp(outer->path, path) != 0) &&
+            !(scenario_mounts_flags(command, *items) & MOUNT_SHARED)) {
             ScenarioMount own = {g_steal_pointer(&path), .mode = MOUNT_UNSET,
                                  .user = MOUNT_UNSET, .group = MOUNT_UNSET};
 
@@ -155,6 +220,7 @@ command_mounts_add(GPtrArray *settings, const Scenario *scenario,
             one->volume != NULL ? number_of(volumes, one->inner) : one->size,
             one->path, one->inner ?: "");
     }
+    add_own_files(settings, command);
     add_host_files(settings, scenario, volumes);
     for (unsigned i = 0; volumes->len > 0 && i < scenario->host_group_count;
          i++) {

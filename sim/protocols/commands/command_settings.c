@@ -16,6 +16,7 @@
 #include "sim/protocols/commands/kernel_settings.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/scenario_waits.h"
 
 #define HOME_FOLDER COMMAND_USERS_HOME
@@ -88,23 +89,22 @@ expand_one(const GMatchInfo *match, GString *out, gpointer variables)
 }
 
 static void
-add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
+add_texts(GPtrArray *settings, const ScenarioCommand *command, char **variables)
 {
     g_autoptr(GRegex) names =
         command->texts == NULL
             ? NULL
             : g_regex_new("\\$(?|(\\w+)|\\{(\\w+)\\})", G_REGEX_RAW, 0, NULL);
 
-    for (char **at = command->copy; at != NULL && *at != NULL; at++) {
-        kernel_settings_copy(settings, "%s", *at);
-    }
     for (char **at = command->texts; at != NULL && *at != NULL; at++) {
         const char *text = strchr(*at, '\n');
         g_autofree char *content = g_regex_replace_eval(
             names, text, -1, 0, 0, expand_one, variables, NULL);
 
         kernel_settings_text(settings, "%.*s%s", (int)(text - *at), *at,
-                             content);
+                             scenario_mounts_flags(command, *at) & MOUNT_LITERAL
+                                 ? text
+                                 : content);
     }
 }
 
@@ -147,7 +147,7 @@ add_starts(GPtrArray *settings, const ScenarioCommand *command)
     }
 }
 
-/* Adds the user and the shared files of a command without an image. Takes
+/* Adds the user of a command without an image. Takes
  * @variables, and returns them with the name of a chosen user. */
 static char **
 add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
@@ -156,13 +156,6 @@ add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
         settings, command->user,
         command->lend != NULL ? g_environ_getenv(variables, "HOME") : NULL);
 
-    for (char **at = command->share; at != NULL && *at != NULL; at++) {
-        if (command_mounts_takes(command, *at)) {
-            continue;
-        }
-        kernel_settings_share(settings, "%s%s",
-                              **at == '/' ? "" : HOME_FOLDER "/", *at);
-    }
     if (command->user != NULL && name != NULL) {
         variables = g_environ_setenv(variables, "USER", name, FALSE);
         variables = g_environ_setenv(variables, "LOGNAME", name, FALSE);
@@ -256,7 +249,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         kernel_settings_tells_ports(settings);
     }
     command_network_add(settings, scenario, id, state);
-    add_files(settings, command, variables);
+    add_texts(settings, command, variables);
     command_mounts_add(settings, scenario, command);
     variables = (command->image != NULL ? command_image_add : add_user)(
         settings, command, variables);

@@ -20,6 +20,8 @@
 #define SETTLED_SECONDS 2
 /* A larger file counts with its size, even if it is withheld. */
 #define WITHHELD_SIZE_MAX ((off_t)256 << 20)
+/* A larger tree stays where it is, unless it is the project. */
+#define COPY_SIZE_MAX ((uint64_t)512 << 20)
 /* The most folders in which an equal copy is looked for. */
 #define NEIGHBOURS_MAX 16u
 
@@ -36,11 +38,13 @@ typedef struct Item {
     bool is_private;    /* other users cannot read it, or a folder above it */
     GBytes *stand_in;   /* a Withheld to store in its place, or NULL */
     struct stat status; /* of the target of a link; all 0 if there is none */
+    unsigned mode;      /* from the index, or 0 */
     Hashes hashes;
 } Item;
 
 struct DeclaredTree {
     GArray *items; /* the root first, and each folder before its entries */
+    const BindIndex *index; /* or NULL */
     size_t root_length;
     uint64_t size;
     time_t settled; /* a file with a later ctime is too young */
@@ -59,6 +63,14 @@ add_item(DeclaredTree *tree, char *path, bool is_private)
 {
     Item item = {.path = path};
 
+    if (tree->index != NULL) {
+        item.mode =
+            mount_index_mode(&tree->index->table, path + tree->root_length);
+        if (item.mode == 0 && tree->items->len > 0) {
+            g_free(path);
+            return;
+        }
+    }
     if ((tree->items->len == 0 ? stat : lstat)(path, &item.status) == 0) {
         tree->size += (uint64_t)item.status.st_size;
         item.is_link = S_ISLNK(item.status.st_mode);
@@ -71,14 +83,17 @@ add_item(DeclaredTree *tree, char *path, bool is_private)
 }
 
 DeclaredTree *
-declared_tree_new(const char *root)
+declared_tree_new(const char *root, const BindIndex *index)
 {
     DeclaredTree *tree = g_new0(DeclaredTree, 1);
 
     tree->items = g_array_new(FALSE, FALSE, sizeof(Item));
+    tree->index = index;
     tree->root_length = strlen(root);
     tree->settled = (time_t)(real_clock_date() / 1000000000) - SETTLED_SECONDS;
     add_item(tree, g_strdup(root), false);
+    /* A project may be private as a whole, as home folders are. */
+    item_at(tree, 0)->is_private &= index == NULL || !index->is_project;
     for (unsigned i = 0; i < tree->items->len; i++) {
         const Item *item = item_at(tree, i);
         const char *folder = item->path, *name;
@@ -123,7 +138,7 @@ read_withheld(const char *path, const struct stat *status)
                : NULL;
 }
 
-uint64_t
+bool
 declared_tree_withhold(DeclaredTree *tree, bool ignored)
 {
     const char *root = item_at(tree, 0)->path;
@@ -144,7 +159,17 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
             tree->size -= (uint64_t)item->status.st_size;
         }
     }
-    return tree->size;
+    if (tree->size <= COPY_SIZE_MAX || !tree->index ||
+        !tree->index->is_project) {
+        return tree->size <= COPY_SIZE_MAX;
+    }
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        Item *item = item_at(tree, i);
+
+        item->withheld |= S_ISREG(item->status.st_mode) && !item->is_link &&
+                          item->status.st_size > (off_t)sizeof(Withheld);
+    }
+    return true;
 }
 
 void
@@ -297,8 +322,9 @@ declared_tree_hash(DeclaredTree *tree, bool targets)
         const Item *item = item_at(tree, i);
         const char *name = item->path + tree->root_length;
 
-        hash += hash_bytes(name, strlen(name),
-                           targets || !item->is_link ? item->hashes.id : 0);
+        hash += hash_bytes(
+            name, strlen(name),
+            item->mode + (targets || !item->is_link ? item->hashes.id : 0));
     }
     return hash;
 }
@@ -306,7 +332,7 @@ declared_tree_hash(DeclaredTree *tree, bool targets)
 uint64_t
 declared_tree_file_id(const char *path)
 {
-    g_autoptr(DeclaredTree) tree = declared_tree_new(path);
+    g_autoptr(DeclaredTree) tree = declared_tree_new(path, NULL);
 
     hash_items(tree);
     return item_at(tree, 0)->hashes.id;
@@ -492,5 +518,6 @@ declared_tree_store(DeclaredTree *tree, const char *folder, const char *name,
                     "cannot make %s: %s", to->str, g_strerror(errno));
     }
     (void)rmdir(above); /* it is empty if the root was left out */
-    return good;
+    return good && (tree->index == NULL || access(base, F_OK) != 0 ||
+                    bind_index_store(tree->index, base, error));
 }

@@ -9,16 +9,20 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/util/bind_index.h"
+
 typedef struct DeclaredTree DeclaredTree;
 
-/* Lists @root, and reads no file. The caller owns the result. */
-DeclaredTree *declared_tree_new(const char *root);
+/* Lists @root, and reads no file. If @index is not NULL, the tree has only its
+ * files, and their modes count. The caller owns the result. */
+DeclaredTree *declared_tree_new(const char *root, const BindIndex *index);
 void declared_tree_free(DeclaredTree *tree);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(DeclaredTree, declared_tree_free)
 
 /* Gives a copy only hashes (withheld.h) of private files, and with @ignored
- * of those that Git ignores. Returns the bytes of the others. Call it once. */
-uint64_t declared_tree_withhold(DeclaredTree *tree, bool ignored);
+ * of those that Git ignores. Returns false if the others are too large for a
+ * copy. Call it once. */
+bool declared_tree_withhold(DeclaredTree *tree, bool ignored);
 /* If the file @copy is withheld and its original is found, stores that in its
  * place. Returns false and sets @error if it cannot be written. */
 bool declared_tree_restore(const char *copy, GError **error);

@@ -15,13 +15,12 @@
 #include "sim/protocols/commands/command_image.h"
 #include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_mounts.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
-/* A declared file or folder that is larger stays where it is. */
-#define COPY_SIZE_MAX ((uint64_t)512 << 20)
 /* Copies of copies are followed this far, in case a list names itself. */
 #define COPY_DEPTH_MAX 16u
 
@@ -92,27 +91,51 @@ roots_of(const Scenario *scenario)
     return roots;
 }
 
-static uint64_t
-tree_hash(const char *root, bool targets)
+/* Returns NULL unless @root is the source of a bind mount. */
+static const BindIndex *
+index_of(const Scenario *scenario, const char *root)
 {
-    g_autoptr(DeclaredTree) tree = declared_tree_new(root);
+    const ScenarioCommand *command;
+
+    for (unsigned i = 0; (command = scenario_command_at(scenario, i / 2));
+         i++) {
+        for (char **at = i % 2 == 0 ? command->share : command->copy;
+             at != NULL && *at != NULL; at++) {
+            if (strcmp(strchr(*at, '\n') + 1, root) == 0 &&
+                (scenario_mounts_flags(command, *at) & MOUNT_BIND)) {
+                return bind_index_get(root, false);
+            }
+        }
+    }
+    return NULL;
+}
+
+static uint64_t
+tree_hash(const char *root, const BindIndex *index, bool targets)
+{
+    g_autoptr(DeclaredTree) tree = declared_tree_new(root, index);
 
     return declared_tree_hash(tree, targets);
 }
 
 /* In the lists of older builds, the targets of links count. */
 static bool
-differs(const char *root, uint64_t hash)
+differs(const char *root, const BindIndex *index, uint64_t hash)
 {
-    return tree_hash(root, false) != hash && tree_hash(root, true) != hash;
+    return tree_hash(root, index, false) != hash &&
+           tree_hash(root, index, true) != hash;
 }
 
 uint64_t
 host_files_find_images(const Scenario *scenario)
 {
+    g_autoptr(GPtrArray) roots = roots_of(scenario);
     const ScenarioCommand *command;
     uint64_t hash = 0;
 
+    for (unsigned i = 0; i < roots->len; i++) {
+        (void)index_of(scenario, roots->pdata[i]);
+    }
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         const Image *image = command_image_of(command);
 
@@ -132,7 +155,8 @@ host_files_watch(const Scenario *scenario)
     watched = watched ?: g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < roots->len; i++) {
         if (!g_hash_table_contains(watched, roots->pdata[i])) {
-            DeclaredTree *tree = declared_tree_new(roots->pdata[i]);
+            DeclaredTree *tree = declared_tree_new(
+                roots->pdata[i], index_of(scenario, roots->pdata[i]));
 
             declared_tree_watch(tree);
             g_hash_table_insert(watched, g_strdup(roots->pdata[i]), tree);
@@ -151,8 +175,9 @@ host_files_hash(const Scenario *scenario)
         DeclaredTree *tree =
             watched != NULL ? g_hash_table_lookup(watched, root) : NULL;
 
-        hash = hash * 31 + (tree != NULL ? declared_tree_hash(tree, true)
-                                         : tree_hash(root, true));
+        hash = hash * 31 +
+               (tree != NULL ? declared_tree_hash(tree, true)
+                             : tree_hash(root, index_of(scenario, root), true));
     }
     return hash;
 }
@@ -201,12 +226,13 @@ host_files_store(const Scenario *scenario, const char *folder, GError **error)
 
     for (unsigned i = 0; i < roots->len; i++) {
         const char *root = roots->pdata[i];
-        g_autoptr(DeclaredTree) tree = declared_tree_new(root);
+        g_autoptr(DeclaredTree) tree =
+            declared_tree_new(root, index_of(scenario, root));
         g_autofree char *name = copy_name(roots, i);
         g_autofree char *original = host_files_original(root);
 
         /* Git usually ignores all of an earlier run folder. */
-        if (declared_tree_withhold(tree, original == NULL) > COPY_SIZE_MAX) {
+        if (!declared_tree_withhold(tree, original == NULL)) {
             continue;
         }
         if (!declared_tree_store(tree, folder, name, error)) {
@@ -228,7 +254,8 @@ host_files_check(const Scenario *scenario, const char *folder, GError **error)
     g_autofree char *whole = g_canonicalize_filename(folder, NULL);
 
     for (unsigned i = 0; i < roots->len; i++) {
-        if (is_below(whole, roots->pdata[i]) ||
+        if ((is_below(whole, roots->pdata[i]) &&
+             index_of(scenario, roots->pdata[i]) == NULL) ||
             strcmp(roots->pdata[i], "/") == 0) {
             g_set_error(
                 error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
@@ -425,7 +452,8 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
 
 /* Returns how the file of a line has changed, or NULL if it has not. */
 static const char *
-change_of(uint64_t hash, const char *kind, const char *path)
+change_of(uint64_t hash, const char *kind, const char *path,
+          const BindIndex *stored)
 {
     static const char changed[] = " has changed since the run";
 
@@ -433,7 +461,11 @@ change_of(uint64_t hash, const char *kind, const char *path)
         return kernel_hash() != hash ? changed : NULL;
     }
     if (strcmp(kind, "copied") == 0) {
-        return g_file_test(path, G_FILE_TEST_EXISTS) && differs(path, hash)
+        return g_file_test(path, G_FILE_TEST_EXISTS) &&
+                       differs(path,
+                               stored ? bind_index_get(path, stored->is_project)
+                                      : NULL,
+                               hash)
                    ? " has changed since the run; a replay uses the stored copy"
                    : NULL;
     }
@@ -472,6 +504,7 @@ host_files_changes(const char *folder, bool *matters)
     for (char **line = lines; *line != NULL; line++) {
         g_auto(GStrv) words = g_strsplit(*line, " ", 3);
         g_autofree char *copy = NULL;
+        const BindIndex *stored = NULL;
         const char *change;
         uint64_t hash;
 
@@ -479,16 +512,18 @@ host_files_changes(const char *folder, bool *matters)
             continue;
         }
         hash = g_ascii_strtoull(words[0], NULL, 16);
-        change = change_of(hash, words[1], words[2]);
+        if (strcmp(words[1], "copied") == 0 &&
+            (copy = next_copy(folder, &number, words[2])) != NULL) {
+            stored = bind_index_stored(copy);
+        }
+        change = change_of(hash, words[1], words[2], stored);
         if (change != NULL) {
             g_autofree char *sentence = g_strconcat(words[2], change, NULL);
 
             g_strv_builder_add(changes, sentence);
             *matters |= strcmp(words[1], "copied") != 0;
         }
-        if (strcmp(words[1], "copied") == 0 &&
-            (copy = next_copy(folder, &number, words[2])) != NULL &&
-            differs(copy, hash)) {
+        if (copy != NULL && differs(copy, stored, hash)) {
             g_autofree char *sentence = g_strconcat(
                 "the stored copy ", copy, " has changed since the run", NULL);
 

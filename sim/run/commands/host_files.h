@@ -11,8 +11,9 @@
 #define HOST_FILES_LIST   "host_files.txt"
 #define HOST_FILES_FOLDER "declared"
 
-/* Looks for the images of @scenario, so that forked processes have the same
- * ones. Returns a hash of their digests, or 0 if it finds none. */
+/* Looks for the images of @scenario and lists its bind mounts, so that forked
+ * processes have the same ones. Returns a hash of the images' digests, or 0 if
+ * it finds none. */
 uint64_t host_files_find_images(const Scenario *scenario);
 /* Watches the declared files of @scenario (pinned_file.h), also those below
  * declared folders. */
@@ -21,7 +22,7 @@ void host_files_watch(const Scenario *scenario);
 uint64_t host_files_hash(const Scenario *scenario);
 
 /* Returns false and sets @error if the run folder @folder would be in a
- * declared folder. */
+ * declared folder that is no bind mount. */
 bool host_files_check(const Scenario *scenario, const char *folder,
                       GError **error);
 /* Copies the declared files into the new run folder @folder, and begins its

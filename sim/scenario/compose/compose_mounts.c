@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared files and each tmpfs become `mounts`. Any other bind mount becomes
- * `share` if it is read-only, and else `copy`. Other volumes, and bind mounts
- * of no files, become folders of the node's own disk. */
+/* A bind mount becomes `mounts` with the option `bind`, and its source is in
+ * `copy` or `share`. Volumes that one container has, and such bind mounts of no
+ * files, become folders of the node's own disk. */
 #include "sim/scenario/compose/compose_mounts.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
 #include "nodes/quantity.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_storage.h"
 #include "sim/scenario/compose/compose_variables.h"
 #include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/util/bind_index.h"
 
 static const char *
 target_of(Compose *compose, const char *path, const char *folder)
@@ -154,122 +154,37 @@ add_file(ComposeService *service, const char *key, const YamlNode *place,
                      target, value);
 }
 
-/* Returns true for a JUnit file, a run or sweep folder, and with @outer for a
- * folder that has nothing but such folders. */
+/* Returns true if @path is missing, or is a folder without files of the user.
+ * Git can keep a folder only with a file such as .gitkeep. */
 static bool
-is_result(const char *path, bool outer)
+is_empty(const char *path)
 {
-    static const char *const signs[] = {"results.sqlite", "host_files.txt",
-                                        "retest.json"};
-    g_autoptr(GDir) entries = outer ? g_dir_open(path, 0, NULL) : NULL;
-    g_autofree char *text = NULL;
-    const char *name = entries != NULL ? g_dir_read_name(entries) : NULL;
-    bool found = name != NULL;
+    static const char *const idle[] = {"", "/.gitkeep", "/.gitignore",
+                                       "/.keep"};
+    const MountIndex *table = &bind_index_get(path, false)->table;
+    g_autoptr(GDir) entries = g_dir_open(path, 0, NULL);
+    size_t count = table->count;
 
-    for (; found && name != NULL; name = g_dir_read_name(entries)) {
-        g_autofree char *inner = g_build_filename(path, name, NULL);
-
-        found = is_result(inner, false);
+    for (size_t i = 0; i < G_N_ELEMENTS(idle); i++) {
+        count -= mount_index_mode(table, idle[i]) != 0;
     }
-    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
-        g_autofree char *sign = g_build_filename(path, signs[i], NULL);
-
-        found |= g_file_test(sign, G_FILE_TEST_EXISTS);
-    }
-    return found ||
-           (outer && g_str_has_suffix(path, ".xml") &&
-            g_file_test(path, G_FILE_TEST_IS_REGULAR) &&
-            g_file_get_contents(path, &text, NULL, NULL) &&
-            strstr(text, "?>\n<testsuites>\n<testsuite name=") != NULL);
+    return table->count == 0 || (count == 0 && entries != NULL);
 }
 
-bool
-compose_mounts_leaves_out(const char *folder, const char *name)
-{
-    g_autofree char *path = g_build_filename(folder, name, NULL);
-    bool found = g_regex_match_simple("^(\\.git|out|seedbed-known\\.ya?ml)$",
-                                      name, G_REGEX_RAW, 0);
-    struct stat file, output;
-
-    found = found || is_result(path, true);
-    for (int fd = 1; fd <= 2 && stat(path, &file) == 0; fd++) {
-        found |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
-                 output.st_ino == file.st_ino;
-    }
-    return found || !g_utf8_validate(name, -1, NULL) ||
-           !g_file_test(path, G_FILE_TEST_EXISTS);
-}
-
-/* A run must not see its own results. So a folder in which Seedbed runs, or one
- * above it, is taken entry by entry. */
+/* Adds a volume or a bind mount. @source has its first files, or is NULL. */
 static void
-add_tree(ComposeService *service, const YamlNode *mounts, const YamlNode *mount,
-         const char *target, const char *source)
-{
-    Compose *compose = service->compose;
-    const char *whole = compose_storage_host_path(compose, source);
-    const char *here = compose_tree_printf(
-        compose, "%s/", compose_tree_keep(compose, g_get_current_dir()));
-    g_autoptr(GDir) entries =
-        g_str_has_prefix(here, compose_tree_printf(compose, "%s/", whole))
-            ? g_dir_open(whole, 0, NULL)
-            : NULL;
-    const char *shared = compose_tree_text(mount, "shared");
-    g_autoptr(GSList) names = NULL;
-    const char *name;
-
-    if (entries == NULL) {
-        add_file(
-            service, is_written(mount) && !shared ? "copy" : "share", mount,
-            shared == NULL ? target
-                           : compose_tree_printf(compose, "@%s%s", shared,
-                                                 target + strlen(mount->key)),
-            source);
-        return;
-    }
-    if (shared == NULL) {
-        add_folder(service, mount, target);
-    }
-    while ((name = g_dir_read_name(entries)) != NULL) {
-        names = g_slist_insert_sorted(
-            names, compose_tree_keep(compose, g_strdup(name)),
-            (GCompareFunc)strcmp);
-    }
-    for (const GSList *at = names; at != NULL; at = at->next) {
-        const char *inner = target_of(compose, at->data, target);
-
-        if (!compose_mounts_leaves_out(whole, at->data) &&
-            compose_tree_named(mounts, inner) == NULL) {
-            add_tree(service, mounts, mount, inner,
-                     compose_tree_path(compose, source, at->data));
-        }
-    }
-}
-
-/* Git can keep a folder only with a file such as .gitkeep. */
-static bool
-is_empty(GDir *entries)
-{
-    const char *name;
-
-    do {
-        name = g_dir_read_name(entries);
-    } while (name != NULL &&
-             (g_str_has_prefix(name, ".git") || strcmp(name, ".keep") == 0));
-    return name == NULL;
-}
-
-/* Adds a shared volume, or a folder of the disk. */
-static void
-add_volume(ComposeService *service, const YamlNode *mount)
+add_volume(ComposeService *service, const YamlNode *mount, const char *source)
 {
     Compose *compose = service->compose;
     const char *shared = compose_tree_text(mount, "shared");
+    bool is_bind = is_type(mount, "bind") && !compose_tree_get(mount, "named");
     GString *options = g_string_new(is_written(mount) ? "" : ",ro");
 
-    if (compose_tree_flag(mount, "volume.nocopy",
-                          is_type(mount, "bind") &&
-                              !compose_tree_get(mount, "named"))) {
+    if (is_bind || source != NULL) {
+        g_string_append(options, ",bind");
+    }
+    if ((shared || !source) &&
+        compose_tree_flag(mount, "volume.nocopy", is_bind)) {
         g_string_append(options, ",nocopy");
     }
     if (shared != NULL && is_written(mount) && !service->tests) {
@@ -281,20 +196,23 @@ add_volume(ComposeService *service, const YamlNode *mount)
     }
     if (shared != NULL) {
         g_string_append_printf(options, ",volume=%s", shared);
-    } else {
+    }
+    if (source != NULL) {
+        add_file(
+            service, is_written(mount) && !shared ? "copy" : "share", mount,
+            shared ? compose_tree_printf(compose, "@%s", shared) : mount->key,
+            source);
+    } else if (shared == NULL) {
         add_folder(service, mount, mount->key);
     }
     add_mount(service, mount, mount->key, options);
 }
 
 static void
-add_bind(ComposeService *service, const YamlNode *mounts, const YamlNode *mount)
+add_bind(ComposeService *service, const YamlNode *mount)
 {
     Compose *compose = service->compose;
     const char *whole = compose_tree_text(mount, "storage");
-    g_autoptr(GDir) entries = g_dir_open(whole, 0, NULL);
-    bool empty = entries != NULL ? is_empty(entries)
-                                 : !g_file_test(whole, G_FILE_TEST_EXISTS);
 
     if (g_regex_match_simple("^/(etc/(localtime|timezone)|dev/u?random)$",
                              whole, G_REGEX_RAW, 0)) {
@@ -313,13 +231,8 @@ add_bind(ComposeService *service, const YamlNode *mounts, const YamlNode *mount)
                           "to this machine, which a service cannot reach",
                           service->node->key, whole);
     } else {
-        if (empty || compose_tree_get(mount, "shared") != NULL) {
-            add_volume(service, mount);
-        }
-        if (!empty) {
-            add_tree(service, mounts, mount, mount->key,
-                     compose_tree_text(mount, "source"));
-        }
+        add_volume(service, mount,
+                   is_empty(whole) ? NULL : compose_tree_text(mount, "source"));
     }
 }
 
@@ -347,7 +260,7 @@ definition_of(ComposeService *service, const char *kind, const YamlNode *name)
 static void
 add_owner(ComposeService *service, const YamlNode *item, const char *target)
 {
-    GString *options = g_string_new(NULL);
+    GString *options = g_string_new(",literal");
 
     COMPOSE_EACH (value, item) {
         if (value->text != NULL && (strcmp(value->key, "uid") == 0 ||
@@ -389,6 +302,7 @@ add_texts(ComposeService *service, const char *kind, const char *folder)
         }
         if (file != NULL) {
             add_file(service, "share", item, target, file);
+            add_mount(service, item, target, g_string_new(",ro,bind"));
         } else if (text != NULL) {
             compose_tree_put(
                 compose, compose_service_part(service, "texts", YAML_KIND_MAP),
@@ -428,10 +342,10 @@ compose_mounts_translate(ComposeService *service)
             definition_of(service, "volumes", compose_tree_get(mount, "named"));
         }
         if (is_type(mount, "bind")) {
-            add_bind(service, mounts, mount);
+            add_bind(service, mount);
         } else if (is_type(mount, "volume") ||
                    compose_tree_get(mount, "shared") != NULL) {
-            add_volume(service, mount);
+            add_volume(service, mount, NULL);
         } else if (is_type(mount, "tmpfs")) {
             add_tmpfs(service, mount, mount->key,
                       compose_tree_text(mount, "options") ?: "");

@@ -9,8 +9,5 @@
 void compose_mounts_translate(ComposeService *service);
 /* Returns true if the service writes to a named volume. */
 bool compose_mounts_persist(const ComposeService *service);
-/* Returns true if @name may change while Seedbed runs in @folder, and no
- * service needs it: Git's folder, known failures, or results of Seedbed. */
-bool compose_mounts_leaves_out(const char *folder, const char *name);
 
 #endif

@@ -34,6 +34,7 @@ SHELL_TESTS += %D%/test_command_keys.sh
 SHELL_TESTS += %D%/test_command_refusals.sh
 SHELL_TESTS += %D%/test_command_shares.sh
 SHELL_TESTS += %D%/test_shared_volumes.sh %D%/test_compose_mounts.sh
+SHELL_TESTS += %D%/test_bind_mounts.sh
 EXTRA_DIST += %D%/shared_volumes.py
 SHELL_TESTS += %D%/test_command_images.sh
 EXTRA_DIST += %D%/make_image.py

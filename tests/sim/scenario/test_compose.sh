@@ -87,8 +87,8 @@ networks: ["default"]
 image: "myapp-Web.App"
 command: ["sh", "-c", "echo \"$X\"", "a b", "", "c\"d"]
 variables: {SINGLE: "It's $ONE", DOUBLE: "a\t$ONE 1", PLAIN: "a#b It's $ONE", ONE: "1"}
-/base: "ro,nocopy,volume=bind+5/base"
-/part: "ro,nocopy,volume=bind+5/base"
+/base: "ro,bind,nocopy,volume=bind+5/base"
+/part: "ro,bind,nocopy,volume=bind+5/base"
 share: {"@bind+5/base": "base", /run/secrets/key: "web.env"}
 texts: {/etc/motd: "hello 1"}
 aliases: ["Web.App", "myapp-Web.App-#"]
@@ -98,7 +98,7 @@ restart_on: "failure"
 restart_limit: 3
 command: ["new"]
 variables: {A: "1", B: "yesshell"}
-/conf: "nocopy,volume=bind+5/base/base.yaml"
+/conf: "bind,nocopy,volume=bind+5/base/base.yaml"
 volumes: ["/data"]
 /new: "tmpfs,noexec"
 aliases: ["myapp-db-#", "database", "sql"]
@@ -112,8 +112,8 @@ stop: 20 s
 nemesis: [all]
 end_when: [clients]
 after: {db: ready}
-/results: "nocopy,volume=bind+5/results"
-"@bind+5/web.env": "web.env"
+/results: "bind,nocopy,volume=bind+5/results"
+share: {"@bind+5": "."}
 END
 says_not 'debug|/out|/old|random'
 [ "$(grep -c never_kill "$folder/stdout")" -eq 1 ] || fail "never_kill"
@@ -207,7 +207,7 @@ says_not 'nemesis|bursts'
 says 'stop: 10 s'
 echo 'services: {a: {scale: 2, volumes: ["./inbox:/in"]}}' >named/compose.override.yaml
 expect 0 "$seedbed" translate named/compose.yaml
-says '/in: "nocopy,volume=bind.1"'
+says '/in: "bind,nocopy,volume=bind.1"'
 says 'without_effect: .*power losses on the shared /in'
 # Files that one container has, or that nobody writes, are not shared.
 cat >x.yaml <<'END'

@@ -81,7 +81,7 @@ grep -q 'postgres://app:\*\*\*@postgres/db' "$run/report.html" || fail "too much
 nowhere '^unread ' out "$XDG_CACHE_HOME/seedbed/files"
 nowhere own-content "$XDG_CACHE_HOME"
 [ "$(grep -rlx plain "$run/declared" | wc -l)" = 4 ] || fail "too much is withheld"
-[ "$(stat -c %a "$run"/declared/*/modules/read.key)" = 400 ] || fail "a key is public"
+[ "$(stat -c %a "$run"/declared/*/shop/modules/read.key)" = 400 ] || fail "a key is public"
 
 # A file of an image that is newer than its layer counts as damaged.
 touch -d 2020-01-01 "$XDG_CACHE_HOME"/seedbed/images/layers/*/*
@@ -157,7 +157,7 @@ needs 2
 says 'only a hash of .*/shop/modules/lazy'
 cd ../moved
 needs 1
-grep -q 'unread modules/lazy' ../more/declared/*/modules/lazy || fail "not stored"
+grep -q 'unread modules/lazy' ../more/declared/*/shop/modules/lazy || fail "not stored"
 echo 'UNREAD modules/lazy' >modules/lazy
 needs 2
 
