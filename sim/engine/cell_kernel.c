@@ -87,7 +87,8 @@ cell_kernel_count_input(Cell *cell)
         cell->paused_count += cell->out->event.kind != EVENT_SIGNAL;
     } else {
         cell->down_count++;
-        cell->undone_count += kind == INPUT_MESSAGE || kind == INPUT_LINK;
+        cell->undone_count += kind == INPUT_MESSAGE || kind == INPUT_LINK ||
+                              ports_is_request(&cell->out->input, &(LinkId){0});
     }
 }
 

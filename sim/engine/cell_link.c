@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The links that a host has used. */
 #include "sim/engine/cell_private.h"
+#include "sim/scenario/scenario_networks.h"
 #include "sim/util/streams.h"
 
 static void draw(const Cell *cell, NodeId peer, CellLink *link);
@@ -28,6 +29,17 @@ cell_link(Cell *cell, NodeId peer)
     return link;
 }
 
+/* No partition divides a network namespace. */
+static bool
+is_local(const Cell *cell, NodeId peer)
+{
+    const Scenario *scenario = cell->world->scenario;
+
+    return scenario->expect.commands &&
+           scenario_networks_owner(scenario, cell->id) ==
+               scenario_networks_owner(scenario, peer);
+}
+
 PartitionVerdict
 cell_link_check(const Cell *cell, NodeId peer, CellLink *link)
 {
@@ -38,7 +50,9 @@ cell_link_check(const Cell *cell, NodeId peer, CellLink *link)
     }
     if (RARE(link->checked != partition_version(partition))) {
         link->checked = partition_version(partition);
-        link->verdict = partition_check(partition, cell->id, peer);
+        link->verdict = is_local(cell, peer)
+                            ? PARTITION_OPEN
+                            : partition_check(partition, cell->id, peer);
     }
     return link->verdict;
 }

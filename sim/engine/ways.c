@@ -7,6 +7,7 @@
 #include "netmodel/topology.h"
 #include "sim/engine/resolve.h"
 #include "sim/util/streams.h"
+#include "sim/scenario/scenario_networks.h"
 
 typedef struct Table {
     uint16_t *sorts;             /* by host, from 0 on */
@@ -115,7 +116,8 @@ ways_new(const Scenario *scenario, uint64_t seed, unsigned host_count)
     ways->local = netem_none();
     ways->machines = g_new0(NodeId, host_count + 1);
     for (NodeId id = 1; id <= host_count; id++) {
-        ways->machines[id] = scenario_machine(scenario, id);
+        ways->machines[id] =
+            scenario_networks_owner(scenario, scenario_machine(scenario, id));
     }
     add_hops(ways);
     add_regions(ways);

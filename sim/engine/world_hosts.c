@@ -23,8 +23,10 @@ world_hosts_begin(World *world)
         cell->carrier->hosts = cell->hosts =
             g_strnfill(shared->host_count, MAILBOX_HOST_LISTED);
         /* Tests wait longer than with Compose, so their names exist early. */
-        for (NodeId other = 1; other <= shared->scenario->node_count; other++) {
-            if (shared->cells[other]->waits) {
+        for (NodeId other = 1; other <= shared->host_count; other++) {
+            if (shared->cells[other]->waits &&
+                (!shared->cells[other]->is_client ||
+                 scenario_networks_owner(shared->scenario, other) != other)) {
                 cell->hosts[other - 1] |= MAILBOX_HOST_DOWN;
             }
         }

@@ -68,6 +68,14 @@ scenario_addresses_at(const Scenario *scenario, NodeId id, unsigned index,
            parse(command->addresses[at], address);
 }
 
+bool
+scenario_addresses_is_alias(const char *text)
+{
+    g_autofree char *name = g_strndup(text, strcspn(text, "@"));
+
+    return is_name(g_strdelimit(name, "#", '1'));
+}
+
 /* Returns NULL if @text is an item of @key, and otherwise what is expected. */
 static const char *
 item_wanted(const char *key, const char *text)
@@ -75,8 +83,7 @@ item_wanted(const char *key, const char *text)
     g_autofree char *part = NULL;
 
     if (g_str_has_suffix(key, "aliases")) {
-        part = g_strdelimit(g_strndup(text, strcspn(text, "@")), "#", '1');
-        return is_name(part) ? NULL : NAME_WANTED;
+        return scenario_addresses_is_alias(text) ? NULL : NAME_WANTED;
     }
     if (g_str_has_suffix(key, "networks")) {
         return text[0] != '\0' ? NULL : "the name of a network";

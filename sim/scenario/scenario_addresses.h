@@ -17,6 +17,8 @@ bool scenario_addresses_parse_ip(const char *text, ScenarioAddress *address);
  * `addresses`. Returns false after the last. */
 bool scenario_addresses_at(const Scenario *scenario, NodeId id, unsigned index,
                            ScenarioAddress *address);
+/* Returns true if @text is an item of the key `aliases`. */
+bool scenario_addresses_is_alias(const char *text);
 /* Reads the value of `aliases`, `addresses` or a key of scenario_networks.h. */
 bool scenario_addresses_read_list(ScenarioReader *reader, const char *key,
                                   const YamlNode *node, char ***into);

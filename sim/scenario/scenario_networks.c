@@ -55,11 +55,49 @@ scenario_networks_hosts_line(const char *text)
                : NULL;
 }
 
+/* Returns the host that service:NAME in the networks of @id names, or @id. */
+static NodeId
+named_owner(const Scenario *scenario, NodeId id)
+{
+    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    const char *word = command && command->networks ? *command->networks : NULL;
+
+    for (unsigned i = 0;
+         g_str_has_prefix(word ?: "", SCENARIO_NETWORKS_SERVICE) &&
+         i < scenario->host_group_count;
+         i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+
+        if (g_strcmp0(group->name, word + strlen(SCENARIO_NETWORKS_SERVICE)) ==
+                0 &&
+            scenario_command_of(scenario, group->first) != NULL) {
+            return group->first;
+        }
+    }
+    return id;
+}
+
+/* Hosts that name each other in a circle keep their own namespaces. */
+NodeId
+scenario_networks_owner(const Scenario *scenario, NodeId id)
+{
+    NodeId owner = id;
+
+    for (unsigned i = 0; i <= scenario->host_group_count; i++) {
+        if (named_owner(scenario, owner) == owner) {
+            return owner;
+        }
+        owner = named_owner(scenario, owner);
+    }
+    return id;
+}
+
 /* Returns NULL if host @id does not have the key. */
 static const char *const *
 networks_of(const Scenario *scenario, NodeId id)
 {
-    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    const ScenarioCommand *command =
+        scenario_command_of(scenario, scenario_networks_owner(scenario, id));
 
     return command != NULL && command->networks != NULL && *command->networks
                ? (const char *const *)command->networks
@@ -92,7 +130,8 @@ scenario_networks_join(const Scenario *scenario, NodeId one, NodeId other)
          !joined && *at != NULL; at++) {
         joined = scenario_networks_sees(scenario, other, *at);
     }
-    return one == other ||
+    return scenario_networks_owner(scenario, one) ==
+               scenario_networks_owner(scenario, other) ||
            (joined &&
             !scenario_networks_lists(scenario, one, SCENARIO_NETWORKS_NONE) &&
             !scenario_networks_lists(scenario, other, SCENARIO_NETWORKS_NONE));

@@ -5,8 +5,9 @@
 
 #include "sim/scenario/scenario_addresses.h"
 
-#define SCENARIO_NETWORKS_HOST "host"
-#define SCENARIO_NETWORKS_NONE "none"
+#define SCENARIO_NETWORKS_HOST    "host"
+#define SCENARIO_NETWORKS_NONE    "none"
+#define SCENARIO_NETWORKS_SERVICE "service:"
 
 /* An item of the key `ports`. */
 typedef struct ScenarioPorts {
@@ -21,6 +22,8 @@ bool scenario_networks_parse_ports(const char *text, ScenarioPorts *ports);
 /* Returns the line of /etc/hosts for an item of the key `hosts`, or NULL if
  * @text is none. The caller owns the line. */
 char *scenario_networks_hosts_line(const char *text);
+/* Returns the host whose network namespace @id uses, which is mostly @id. */
+NodeId scenario_networks_owner(const Scenario *scenario, NodeId id);
 /* Returns true if the key `networks` of host @id lists @network. */
 bool scenario_networks_lists(const Scenario *scenario, NodeId id,
                              const char *network);

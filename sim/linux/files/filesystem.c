@@ -139,25 +139,35 @@ append_settings(Inode *inode, const char *(*list)(const char *))
     }
 }
 
-void
-filesystem_write_hosts(void)
+/* Returns *@file without its bytes. The first call makes it at @path. */
+static Inode *
+emptied(Inode **file, const char *path)
 {
-    static Inode *hosts;
-
-    if (hosts != NULL) {
-        content_resize(hosts, 0);
+    if (*file != NULL) {
+        content_resize(*file, 0);
     }
-    hosts = hosts ?: inode_ref(add_to_etc("/etc/hosts"));
-    append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
+    return *file = *file ?: inode_ref(add_to_etc(path));
+}
+
+void
+filesystem_write_names(void)
+{
+    static Inode *hosts, *hostname, *resolver;
+    bool of_docker = settings_namespaces() && image_view_is_on();
+
+    append(emptied(&hosts, "/etc/hosts"),
+           "127.0.0.1 localhost\n::1 %sip6-localhost ip6-loopback\n",
+           of_docker ? "localhost " : "");
     append_settings(hosts, settings_host);
+    append(emptied(&hostname, "/etc/hostname"), "%s\n", settings_hostname());
+    append(emptied(&resolver, "/etc/resolv.conf"), "nameserver %s\n",
+           of_docker ? "127.0.0.11\noptions ndots:0" : "127.0.0.1");
 }
 
 static void
 fill_etc(void)
 {
-    filesystem_write_hosts();
-    append(add_to_etc("/etc/hostname"), "%s\n", settings_hostname());
-    append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
+    filesystem_write_names();
     if (image_view_is_on()) {
         return;
     }

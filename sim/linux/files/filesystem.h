@@ -35,8 +35,8 @@ void filesystem_add_script(const char *path, const char *text);
  * empties the page cache, as Linux may at any time, so that programs meet the
  * damage. Each setting "empty" names an inode that has no bytes on the disk. */
 void filesystem_restart(void);
-/* Fills /etc/hosts from the settings. */
-void filesystem_write_hosts(void);
+/* Fills hosts, hostname and resolv.conf in /etc from the settings. */
+void filesystem_write_names(void);
 /* For named Unix sockets; @path is a text of the kernel. These return the
  * number of the socket's inode, which is never given to another, or the
  * negative errno value for bind() and for connect(). */

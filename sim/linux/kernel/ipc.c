@@ -2,6 +2,10 @@
 /* Objects are few, so a table is a list. */
 #include "sim/linux/kernel/ipc.h"
 
+#include <sys/shm.h>
+
+static IpcTable *tables;
+
 time_t
 ipc_now(void)
 {
@@ -65,6 +69,10 @@ ipc_get(IpcTable *table, int key, size_t size, int flags)
         return size == 0 ? -EINVAL : -ENOSPC;
     }
     object = table->create(size, flags);
+    if (table->next_id == 0) {
+        table->next = tables;
+        tables = table;
+    }
     object->id = table->next_id++;
     object->size = size;
     object->rights.__key = key;
@@ -107,4 +115,20 @@ ipc_free(File *file)
     LIST_REMOVE(object, link);
     object->table->room++;
     base_free(object);
+}
+
+void
+ipc_renew(void)
+{
+    for (IpcTable *table = tables; table != NULL; table = table->next) {
+        for (IpcObject *at = LIST_FIRST(&table->objects), *next; at;
+             at = next) {
+            next = LIST_NEXT(at, link);
+            if ((at->rights.mode & SHM_DEST) == 0) {
+                at->rights.mode |= SHM_DEST;
+                at->rights.__key = IPC_PRIVATE;
+                descriptor_unref(&at->file);
+            }
+        }
+    }
 }

@@ -25,6 +25,7 @@ typedef struct IpcTable {
     IpcObject *(*create)(size_t size, int flags);
     int room, next_id;
     LIST_HEAD(, IpcObject) objects;
+    struct IpcTable *next; /* among the tables that have had an object */
 } IpcTable;
 
 /* Finds or creates an object, as shmget() and semget() do. */
@@ -36,6 +37,8 @@ void ipc_check_owner(const IpcObject *object);
 /* Carries out IPC_SET. @rights is in the program's memory. */
 long ipc_set(IpcObject *object, const struct ipc_perm *rights);
 void ipc_free(File *file);
+/* Removes all objects, as IPC_RMID does. */
+void ipc_renew(void);
 /* Returns the wall clock in seconds. */
 time_t ipc_now(void);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared memory of System V. A segment is a memory file without a name, so it
- * lasts until a power loss. */
+ * lasts until a power loss or ipc_renew(). */
 #include "sim/linux/base/calls.h"
 
 #include <sys/mman.h>

@@ -62,40 +62,61 @@ has_address(const Published *range, Ip ip)
 static Forwarding
 way_to(NodeId host, unsigned port)
 {
-    Ip to = interface_address_of(host);
+    Ip to = host != 0 ? interface_address_of(host) : 0;
 
     return (Forwarding){interface_route(to, 0).source, to, host,
                         (uint16_t)port};
+}
+
+/* Returns the host behind @refuser that may listen at @to, or 0. */
+static NodeId
+next_candidate(Ip to, bool is_own, NodeId refuser)
+{
+    NodeId self = BORDER_MAILBOX->self;
+    NodeId host = is_own ? self : interface_first_host(to);
+
+    if (is_of_machine(to)) {
+        for (host = refuser + 1; host <= BORDER_MAILBOX->host_count; host++) {
+            if (host_table_is_outside(host) && (host != self || !is_own)) {
+                return host;
+            }
+        }
+    } else if (host != 0 && host_table_shares(host) &&
+               host_table_reaches(host) && !host_table_is_stale(to)) {
+        return refuser != 0 ? host_table_next_guest(refuser)
+                            : host_table_namespace(host);
+    }
+    return 0;
 }
 
 Forwarding
 forwarding_find(int type, Ip to, uint16_t port, NodeId refuser)
 {
     const InterfaceAddress *own = interface_holding(to);
-    NodeId self = BORDER_MAILBOX->self;
+    NodeId host;
 
     for (const Published *at = all_published(); at->host != 0; at++) {
         if (has_port(at, type, port) && has_address(at, to)) {
-            return refuser == 0
-                       ? way_to(at->host, at->target + port - at->first)
-                       : (Forwarding){0};
+            Forwarding way =
+                way_to(refuser != 0 ? host_table_next_guest(refuser) : at->host,
+                       at->target + port - at->first);
+
+            if (type == SOCK_STREAM && settings_namespaces()) {
+                way.from = INTERFACE_GATEWAY;
+            }
+            return way;
         }
     }
-    if (type != SOCK_STREAM || !is_of_machine(to) ||
+    if (type != SOCK_STREAM ||
         (own != NULL &&
          sock_find(type, &(IpHeader){to, to, .interface = own->interface}, 0,
                    port) != NULL)) {
         return (Forwarding){0};
     }
-    for (NodeId host = refuser + 1; host <= BORDER_MAILBOX->host_count;
-         host++) {
-        if (host_table_is_outside(host) && (host != self || own == NULL)) {
-            return own != NULL && own->interface == INTERFACE_LO
-                       ? (Forwarding){to, to, host, port}
-                       : way_to(host, port);
-        }
-    }
-    return (Forwarding){0};
+    host = next_candidate(to, own != NULL, refuser);
+    return own != NULL && own->interface == INTERFACE_LO
+               ? (Forwarding){to, to, host, port}
+               : way_to(host, port);
 }
 
 uint16_t

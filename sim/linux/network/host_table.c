@@ -28,6 +28,42 @@ host_table_is_outside(NodeId host)
     return reach_of(host) == 'h';
 }
 
+NodeId
+host_table_namespace(NodeId host)
+{
+    static const char *first; /* saves a search for each packet */
+
+    first = first ?: settings_guest(NULL) ?: "";
+    for (const char *at = NULL; *first && (at = settings_guest(at));) {
+        if (base_number(at) == host) {
+            return (NodeId)base_number(strchr(at, ' ') + 1);
+        }
+    }
+    return host;
+}
+
+NodeId
+host_table_next_guest(NodeId host)
+{
+    NodeId owner = host_table_namespace(host);
+
+    for (NodeId id = host == owner ? 1 : host + 1;
+         id <= BORDER_MAILBOX->host_count; id++) {
+        if (id != owner && host_table_namespace(id) == owner &&
+            (id == BORDER_MAILBOX->self ||
+             !host_table_has(id, MAILBOX_HOST_DOWN))) {
+            return id;
+        }
+    }
+    return 0;
+}
+
+bool
+host_table_shares(NodeId host)
+{
+    return host_table_next_guest(host_table_namespace(host)) != 0;
+}
+
 static unsigned
 state_of(NodeId host)
 {

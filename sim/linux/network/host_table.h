@@ -9,6 +9,13 @@
 bool host_table_reaches(NodeId host);
 /* Returns true if @host is in the network `host`. */
 bool host_table_is_outside(NodeId host);
+/* Returns the host whose network namespace @host uses, which is mostly @host. */
+NodeId host_table_namespace(NodeId host);
+/* Returns the running host behind @host in its network namespace, or 0. The
+ * owner of a namespace is the first in this order. */
+NodeId host_table_next_guest(NodeId host);
+/* Returns true if a guest runs in the network namespace that @host uses. */
+bool host_table_shares(NodeId host);
 /* Returns true with network.containers. Otherwise no host moves or is down. */
 bool host_table_is_live(void);
 /* Returns true if the byte of @host in Mailbox.hosts has @bit. */

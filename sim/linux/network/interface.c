@@ -88,10 +88,23 @@ interface_start(void)
 
         address.ip +=
             address.interface == INTERFACE_ETH ? BORDER_MAILBOX->self : 0;
-        interface_add(address);
+        if (address.interface == INTERFACE_LO || ip_is_v4(address.ip) ||
+            !settings_no_ipv6()) {
+            interface_add(address);
+        }
     }
     add_fixed();
     interface_follow_move();
+}
+
+void
+interface_renew(void)
+{
+    for (InterfaceAddress *at; (at = interface_addresses); base_free(at)) {
+        interface_addresses = at->next;
+    }
+    fixed_count = 0;
+    interface_start();
 }
 
 bool

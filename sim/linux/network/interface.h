@@ -47,6 +47,8 @@ typedef struct InterfaceRoute {
 } InterfaceRoute;
 
 void interface_start(void);
+/* Undoes the changes that programs have made to the addresses. */
+void interface_renew(void);
 /* Takes the address that the fault move has given this host. Returns false if
  * it has that one already. */
 bool interface_follow_move(void);

@@ -25,7 +25,7 @@ static const Icmp icmps[] = {
      ICMP_PORT_UNREACH},
 };
 
-static void deliver(const IpHeader *header, Slice payload);
+static void deliver(const IpHeader *header, Slice payload, NodeId sender);
 
 Ip
 ip_load(const void *bytes, size_t size)
@@ -159,7 +159,7 @@ ip_send(const IpHeader *header, uint8_t *payload, size_t size, bool loops)
         fifo_clear(&packet);
     }
     if (stays || (is_multicast ? loops : interface_is_broadcast(header->to))) {
-        deliver(header, slice_of(payload, size));
+        deliver(header, slice_of(payload, size), 0);
     }
 }
 
@@ -172,7 +172,7 @@ ip_input(NodeId sender, Slice bytes)
         if (header.protocol == IPPROTO_ICMPV6) {
             ethernet_on_discovery(sender, &header, bytes);
         }
-        deliver(&header, bytes);
+        deliver(&header, bytes, sender);
     }
 }
 
@@ -222,8 +222,40 @@ on_icmp(const Icmp *icmp, const IpHeader *header, Slice bytes)
     }
 }
 
+/* Passes a datagram that no socket has taken to the other hosts of this network
+ * namespace. Returns false if there are none. */
+static bool
+pass_on(IpHeader header, Slice payload, NodeId sender)
+{
+    NodeId self = BORDER_MAILBOX->self, owner = host_table_namespace(self);
+    bool is_local = interface_holding(header.to)->interface == INTERFACE_LO;
+    /* Only the owner passes on those of other hosts, so none goes in circles. */
+    bool passes =
+        sender == 0 || (self == owner && host_table_namespace(sender) != owner);
+
+    for (NodeId host = owner; passes && host != 0;
+         host = host_table_next_guest(host)) {
+        uint8_t head[ETH_HLEN + IP_HEADER_MAX] = {0};
+
+        if (host != self && sizeof head + payload.size <= DATAGRAM_MAX) {
+            header.to = is_local || !ip_is_v4(header.to)
+                            ? header.to
+                            : interface_address_of(host);
+            ip_store(ip_is_v4(header.to) ? ETH_P_IP : ETH_P_IPV6,
+                     head + offsetof(struct ethhdr, h_proto), 2);
+            network_emit(
+                host, CHANNEL_ETHERNET,
+                slice_of(head, ETH_HLEN + ip_put_header(&header, payload.size,
+                                                        head + ETH_HLEN)),
+                payload);
+        }
+    }
+    return host_table_shares(self);
+}
+
+/* @sender is 0 for a packet of this host. */
 static void
-deliver(const IpHeader *header, Slice payload)
+deliver(const IpHeader *header, Slice payload, NodeId sender)
 {
     const Icmp *icmp = &icmps[ip_is_v4(header->to)];
     bool is_own = interface_holding(header->to) != NULL;
@@ -237,7 +269,8 @@ deliver(const IpHeader *header, Slice payload)
     sock_raw_arrive(header, payload);
     if (header->protocol == IPPROTO_UDP && take_ports(&data, ports) &&
         !sock_udp_arrive(header, ports[0], ports[1], data) && is_own &&
-        !resolver_answer(header, ports, data)) {
+        !resolver_answer(header, ports, data) &&
+        !pass_on(*header, payload, sender)) {
         uint8_t head[ICMP_MINLEN + IP_HEADER_MAX] = {icmp->unreachable,
                                                      icmp->no_port};
         size_t size = ip_put_header(header, payload.size, head + ICMP_MINLEN);

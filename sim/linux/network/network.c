@@ -14,6 +14,8 @@
 /* Linux fills a large segment even if SO_SNDBUF is smaller. */
 #define SEND_BUFFER_MIN (40u << 10)
 #define UDP_HEADER_SIZE 8u
+#define FIRST_SETTINGS                                                         \
+    SOMAXCONN, SOCK_BUFFER, SOCK_BUFFER, .ports = {32768, 60999}
 
 /* The addresses of a stream that is accepted, until it has a socket. */
 typedef struct Request {
@@ -35,11 +37,28 @@ static Effect *control(EffectKind kind, LinkId link);
 static PortsSocket *tell(Channel channel, LinkId link);
 static PortsSocket *describe(Sock *sock, LinkId link);
 
-NetworkSettings network_settings = {SOMAXCONN, SOCK_BUFFER, SOCK_BUFFER,
-                                    .ports = {32768, 60999}};
+NetworkSettings network_settings = {FIRST_SETTINGS};
+bool network_stopped;
 NetworkCounters network_counters;
 static SockList buckets[SOCK_BUCKETS];
 static Request *requests[SOCK_BUCKETS];
+
+/* Returns true if the network namespace ends with the command. */
+static bool
+owns_namespace(void)
+{
+    NodeId self = BORDER_MAILBOX->self;
+
+    return !host_table_is_outside(self) && host_table_namespace(self) == self;
+}
+
+/* A stopped container has no interface that @peer could reach. */
+static bool
+ignores(NodeId peer)
+{
+    return network_stopped && owns_namespace() &&
+           host_table_namespace(peer) != BORDER_MAILBOX->self;
+}
 
 void
 network_input(const Input *input)
@@ -58,6 +77,9 @@ network_input(const Input *input)
         interface_count(INTERFACE_ETH, INTERFACE_RECEIVED,
                         input->message.bytes.size);
         if (!link_is_stream(input->message.link)) {
+            if (ignores(link_peer(input->message.link))) {
+                break;
+            }
             if (input->message.channel == CHANNEL_UDP) {
                 on_datagram(link_peer(input->message.link),
                             input->message.bytes);
@@ -92,7 +114,17 @@ network_restart(void)
 {
     resolver_restart();
     if (interface_follow_move()) {
-        filesystem_write_hosts();
+        filesystem_write_names();
+    }
+}
+
+void
+network_renew(void)
+{
+    if (owns_namespace()) {
+        network_settings = (NetworkSettings){FIRST_SETTINGS};
+        sock_end_time_wait();
+        interface_renew();
     }
 }
 
@@ -139,7 +171,7 @@ network_send_datagram(const IpHeader *header, Slice payload)
     NodeId host = interface_first_host(header->to);
 
     if (header->protocol != IPPROTO_UDP || payload.size < UDP_HEADER_SIZE ||
-        host == 0 || !host_table_reaches(host) ||
+        host == 0 || !host_table_reaches(host) || host_table_shares(host) ||
         !is_plain(header->from, header->to, host) ||
         ((header->hops != IP_HOPS || header->class != 0) &&
          network_has_kernel(host))) {
@@ -226,9 +258,22 @@ on_request(LinkId link, const PortsOpening *opening)
     Request **first = &requests[link % SOCK_BUCKETS];
     Request request = {.opening = opening ? *opening : take_request(link)};
     SockAddress to, from;
+    IpHeader header = {ip_load(request.opening.source, 16),
+                       ip_load(request.opening.target, 16),
+                       .interface = INTERFACE_ETH};
+    bool published = header.from == INTERFACE_GATEWAY;
     Sock *listener;
 
-    if (interface_holding(ip_load(request.opening.target, 16)) == NULL) {
+    if (interface_holding(header.to) == NULL ||
+        (!published && ports_is_tcp(link) && ignores(link_peer(link)))) {
+        return;
+    }
+    /* Docker's proxy accepts before it connects. find_or_admit() resets. */
+    if (published && !network_stopped &&
+        !host_table_shares(BORDER_MAILBOX->self) &&
+        !sock_find(SOCK_STREAM, &header, ports_source(link),
+                   ports_target(link))) {
+        control(EFFECT_OPEN, link);
         return;
     }
     listener = listener_of(request.opening, &to, &from);

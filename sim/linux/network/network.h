@@ -23,10 +23,14 @@ typedef struct NetworkCounters {
 } NetworkCounters;
 
 extern NetworkCounters network_counters;
+/* True while a container with Docker's namespaces does not run. */
+extern bool network_stopped;
 
 /* Handles INPUT_MESSAGE, INPUT_LINK and INPUT_LOCAL. */
 void network_input(const Input *input);
 /* Call it with the new settings when the simulator starts the command again. */
 void network_restart(void);
+/* Gives a container a new network namespace, unless it uses another's. */
+void network_renew(void);
 
 #endif

@@ -11,6 +11,7 @@
 #define NAME_SIZE   256u
 #define MESSAGE_MAX 512u /* further addresses are left out */
 #define TYPE_A      1
+#define TYPE_PTR    12
 #define TYPE_AAAA   28
 #define FAILURE     2
 #define NO_NAME     3
@@ -138,6 +139,37 @@ look_up(const char *name, size_t size, Ip *ips, unsigned room)
     return count;
 }
 
+/* Stores in @out the first name of the running host that @question asks for, as
+ * labels. Returns their size, or 0. */
+static size_t
+find_reverse(const char *question, uint8_t out[NAME_SIZE])
+{
+    for (const char *at = NULL; (at = settings_dns(at)) != NULL;) {
+        Ip ip = interface_parse(at);
+        NodeId host = interface_first_host(ip);
+        uint32_t now =
+            (uint32_t)(host_table_is_stale(ip) ? host_table_address(host) : ip);
+        size_t size;
+
+        base_format((char *)out, NAME_SIZE, "%u.%u.%u.%u.in-addr.arpa",
+                    now & 255, now >> 8 & 255, now >> 16 & 255, now >> 24);
+        if (!ip_is_v4(ip) || strcmp((char *)out, question) != 0 ||
+            host_table_has(host, MAILBOX_HOST_DOWN)) {
+            continue;
+        }
+        size = base_format((char *)out, NAME_SIZE, ".%s",
+                           at + INTERFACE_DIGITS + 1);
+        for (size_t i = size, end = size; i-- > 0;) {
+            if (out[i] == '.') {
+                out[i] = (uint8_t)(end - i - 1);
+                end = i;
+            }
+        }
+        return size + 1;
+    }
+    return 0;
+}
+
 /* Sends and frees the Reply of @alarm. */
 static void
 send_reply(ThreadAlarm *alarm)
@@ -154,7 +186,7 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
 {
     IpHeader back = {header->to, header->from, INTERFACE_LO,
                      .protocol = IPPROTO_UDP, .hops = IP_HOPS};
-    uint8_t reply[MESSAGE_MAX];
+    uint8_t reply[MESSAGE_MAX], data[NAME_SIZE];
     Ip ips[MESSAGE_MAX / 16] = {0};
     char name[NAME_SIZE];
     size_t size, width;
@@ -170,6 +202,10 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
     width = type == TYPE_A ? 4 : type == TYPE_AAAA ? 16 : 0;
     count = look_up(name, width, ips,
                     (unsigned)((MESSAGE_MAX - size) / (12 + MAX(width, 4))));
+    if (type == TYPE_PTR && settings_namespaces() &&
+        (width = find_reverse(name, data)) > 0) {
+        count = 1;
+    }
     memcpy(reply, query.data, size);
     /* An authoritative answer of a server that offers recursion. */
     memcpy(reply + 2,
@@ -184,7 +220,10 @@ resolver_answer(const IpHeader *header, const uint16_t ports[2], Slice query)
                            (uint8_t)(ttl >> 8), (uint8_t)ttl, 0,
                            (uint8_t)width},
                12);
-        ip_store(ips[i], reply + size + 12, width);
+        if (type != TYPE_PTR) {
+            ip_store(ips[i], data, width);
+        }
+        memcpy(reply + size + 12, data, width);
         size += 12 + width;
     }
     if (count < 0 && host_table_is_live()) {

@@ -321,6 +321,8 @@ void sock_release_port(Sock *sock);
 /* @sock sends a FIN. If it is the first to do so, its port stays taken for the
  * time of TIME-WAIT. */
 void sock_keep_port(const Sock *sock);
+/* Frees all ports that sock_keep_port() has kept. */
+void sock_end_time_wait(void);
 /* Returns true if another socket keeps @sock from having @address. */
 bool sock_is_taken(const Sock *sock, const SockAddress *address);
 /* Returns a list with all sockets that are bound to @port, and some others. */

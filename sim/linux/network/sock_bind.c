@@ -235,6 +235,16 @@ sock_keep_port(const Sock *sock)
     }
 }
 
+void
+sock_end_time_wait(void)
+{
+    for (unsigned i = 0; i < SOCK_BUCKETS; i++) {
+        for (SockHold *hold = holds[i]; hold != NULL; hold = hold->next) {
+            hold->until = 0;
+        }
+    }
+}
+
 unsigned
 sock_fitness(const Sock *sock, const IpHeader *header, uint16_t source,
              uint16_t target)

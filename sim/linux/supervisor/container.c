@@ -4,8 +4,12 @@
 #include "sim/linux/supervisor/container.h"
 
 #include "sim/linux/base/setting_readers.h"
+#include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/lookup.h"
 #include "sim/linux/files/procfs.h"
+#include "sim/linux/kernel/ipc.h"
+#include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/network/network.h"
 
 static const char *
 next_word(const char *text)
@@ -14,6 +18,17 @@ next_word(const char *text)
 
     assert(blank != NULL);
     return blank + 1;
+}
+
+void
+container_renew(void)
+{
+    if (settings_namespaces()) {
+        network_renew();
+        ipc_renew();
+        machine_facts_start();
+        filesystem_write_names();
+    }
 }
 
 void

@@ -8,6 +8,8 @@
 /* Gives the current thread, the first of a process, the node's limits and
  * capabilities. */
 void container_enter(void);
+/* With the setting "namespaces", makes new ones for the command's next start. */
+void container_renew(void);
 /* Sets the node's sysctls. Call it in the first thread of the command. */
 void container_set_sysctls(void);
 /* Gives the current thread the user of @hook, a setting such as "pre_stop".

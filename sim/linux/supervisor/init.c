@@ -79,6 +79,8 @@ enter(State next)
 {
     assert(next == DYING || (successors[state] & BIT(next)) != 0);
     state = next;
+    network_stopped = settings_namespaces() && settings_exec() == NULL &&
+                      is_in(BIT(DOWN) | BIT(RESTARTING));
 }
 
 /* Looks for the program in the folders @search, as execvp() does. */
@@ -281,6 +283,7 @@ static void
 begin_again(ThreadAlarm *alarm)
 {
     assert(!alarm->set && all_ended());
+    container_renew();
     thread_fork_space(begin());
 }
 

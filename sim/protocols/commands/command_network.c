@@ -99,7 +99,8 @@ static void
 add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id,
          unsigned state)
 {
-    const char *own_name = scenario_command_of(scenario, self)->hostname;
+    const ScenarioCommand *own = scenario_command_of(scenario, self);
+    const char *own_name = own->hostname;
     ScenarioAddress first[2] = {
         [true].bytes = {[10] = 255,
                         255,
@@ -128,6 +129,14 @@ add_host(GPtrArray *settings, const Scenario *scenario, NodeId self, NodeId id,
     add_names(settings, scenario, self, id, &first[true]);
     if (first[false].prefix != 0) {
         add_names(settings, scenario, self, id, &first[false]);
+    }
+    if (id == self && own->like_docker && scenario->containers) {
+        const char *dot = strchr(own_name ?: name, '.');
+
+        kernel_settings_host(settings, "%u.%u.%u.%u %s%s%.*s", ip[0], ip[1],
+                             ip[2], ip[3], own_name ?: name, dot ? " " : "",
+                             dot ? (int)(dot - own_name) : 0, own_name ?: "");
+        return;
     }
     if (id == self && own_name != NULL) {
         kernel_settings_host(settings, "%u.%u.%u.%u %s", ip[0], ip[1], ip[2],
@@ -165,7 +174,13 @@ command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self,
 {
     g_autoptr(GString) kernels = g_string_new(NULL);
     g_autoptr(GString) reach = g_string_new(NULL);
-    char **hosts = scenario_command_of(scenario, self)->hosts;
+    const ScenarioCommand *own = scenario_command_of(scenario, self);
+    char **hosts = own->hosts
+                       ?: scenario_command_of(
+                              scenario, scenario_networks_owner(scenario, self))
+                              ->hosts;
+    bool has_ipv6 = !own->like_docker || own->image == NULL;
+    ScenarioAddress address;
 
     for (; hosts != NULL && *hosts != NULL; hosts++) {
         g_autofree char *line = scenario_networks_hosts_line(*hosts);
@@ -175,7 +190,15 @@ command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self,
     }
     for (NodeId id = 1; id <= command_settings_host_count(scenario); id++) {
         bool has_kernel = scenario_command_of(scenario, id) != NULL;
+        NodeId owner = scenario_networks_owner(scenario, id);
 
+        for (unsigned i = 0; scenario_addresses_at(scenario, id, i, &address);
+             i++) {
+            has_ipv6 |= !address.is_v4;
+        }
+        if (owner != id) {
+            kernel_settings_guest(settings, "%u %u", id, owner);
+        }
         add_host(settings, scenario, self, id, id == self ? state : 0);
         if (has_kernel &&
             !scenario_networks_lists(scenario, self, SCENARIO_NETWORKS_NONE)) {
@@ -187,6 +210,12 @@ command_network_add(GPtrArray *settings, const Scenario *scenario, NodeId self,
                                                          SCENARIO_NETWORKS_HOST)
                                    ? "h"
                                    : "1");
+    }
+    if (own->like_docker) {
+        kernel_settings_namespaces(settings);
+    }
+    if (!has_ipv6) {
+        kernel_settings_no_ipv6(settings);
     }
     kernel_settings_kernels(settings, "%s", kernels->str);
     if (strspn(reach->str, "1") < reach->len) {

@@ -2,9 +2,11 @@
 /* The reader of scenarios checks the ports and addresses. */
 #include "sim/scenario/compose/compose_networks.h"
 
+#include <arpa/inet.h>
 #include <string.h>
 
 #include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/scenario_addresses.h"
 
 /* Appends a copy of @text to the list @key, unless it is there or NULL. */
 static void
@@ -35,6 +37,14 @@ mode_of(const YamlNode *node)
     const char *mode = compose_tree_text(node, "network_mode") ?: "";
 
     return mode[0] == '\0' ? NULL : strcmp(mode, "default") ? mode : "bridge";
+}
+
+const char *
+compose_networks_owner(const YamlNode *node)
+{
+    const char *mode = mode_of(node) ?: "";
+
+    return g_str_has_prefix(mode, "service:") ? strchr(mode, ':') + 1 : NULL;
 }
 
 /* Returns the networks of the service by their keys; NULL with network_mode. */
@@ -73,6 +83,92 @@ network_name(const ComposeService *service, const char *key)
                : key;
 }
 
+/* Adds NAME.NETWORK, with Docker's name for @network, if DNS allows that. */
+static void
+add_full_name(ComposeService *service, const YamlNode *network,
+              const char *name)
+{
+    const YamlNode *definition = definition_of(service, network->key);
+    const char *full = compose_tree_printf(
+        service->compose, "%s.%s", name ?: "",
+        compose_tree_text(definition, "name")
+            ?: g_strcmp0(compose_tree_text(definition, "external"), "true") == 0
+               ? network->key
+               : compose_tree_printf(service->compose, "%s_%s",
+                                     service->project->name, network->key));
+
+    if (scenario_addresses_is_alias(full)) {
+        add_alias(service, network,
+                  networks_of(service)->count > 1
+                      ? compose_tree_printf(service->compose, "%s@%s", full,
+                                            network_name(service, network->key))
+                      : full);
+    }
+}
+
+/* Returns true if a service asks for the address @text. */
+static bool
+is_reserved(const ComposeService *service, const char *text)
+{
+    bool found = false;
+
+    COMPOSE_EACH (other, service->services) {
+        COMPOSE_EACH (network, compose_tree_get(other, "networks")) {
+            found |= g_strcmp0(compose_tree_text(network, "ipv4_address"),
+                               text) == 0;
+        }
+    }
+    return found;
+}
+
+/* Gives each replica an address in the @subnet of the network @key, because a
+ * server may allow only these. The services take them in their order. */
+static void
+add_subnet(ComposeService *service, const char *key, const YamlNode *subnet)
+{
+    ComposeService other = *service;
+    struct in_addr first;
+    g_auto(GStrv) parts =
+        g_strsplit(compose_tree_text(subnet, "") ?: "", "/", 2);
+    guint64 prefix;
+    uint32_t at = 1; /* the gateway */
+
+    /* Hosts have their first addresses in 10.0.0.0/16. */
+    if (g_strv_length(parts) < 2 || inet_pton(AF_INET, parts[0], &first) != 1 ||
+        g_str_has_prefix(parts[0], "10.0.0.") ||
+        !g_ascii_string_to_unsigned(parts[1], 10, 1, 30, &prefix, NULL)) {
+        return;
+    }
+    COMPOSE_EACH (node, service->services) {
+        unsigned left = 0;
+
+        other.node = node;
+        COMPOSE_EACH (network, networks_of(&other)) {
+            if (strcmp(network->key, key) == 0 &&
+                !compose_tree_get(network, "ipv4_address")) {
+                left = MIN(compose_service_count(service->compose, node),
+                           NODE_ID_MAX);
+            }
+        }
+        while (left > 0 && ++at < UINT32_MAX >> prefix) {
+            char text[INET_ADDRSTRLEN];
+
+            inet_ntop(AF_INET,
+                      &(struct in_addr){htonl(ntohl(first.s_addr) + at)}, text,
+                      sizeof text);
+            if (is_reserved(service, text)) {
+                continue;
+            }
+            left--;
+            if (node == service->node) {
+                add_word(service, "addresses", subnet,
+                         compose_tree_printf(service->compose, "%s/%s", text,
+                                             parts[1]));
+            }
+        }
+    }
+}
+
 static void
 add_networks(ComposeService *service)
 {
@@ -83,11 +179,18 @@ add_networks(ComposeService *service)
         divided |= compose_tree_get(other, "networks") != NULL ||
                    g_strcmp0(mode_of(other), "bridge") == 0;
     }
-    add_word(service, "networks", service->node, mode_of(service->node));
+    if (compose_networks_owner(service->node) == NULL) {
+        add_word(service, "networks", service->node, mode_of(service->node));
+    }
     COMPOSE_EACH (network, networks) {
         compose_keys_refuse(
             service->compose, "networks", definition_of(service, network->key),
             compose_tree_printf(service->compose, "networks.%s", network->key));
+        COMPOSE_EACH (pool,
+                      compose_tree_get(definition_of(service, network->key),
+                                       "ipam.config")) {
+            add_subnet(service, network->key, compose_tree_get(pool, "subnet"));
+        }
     }
     COMPOSE_EACH (network, divided ? networks : NULL) {
         const char *name = network_name(service, network->key);
@@ -115,18 +218,26 @@ add_names(ComposeService *service)
     const YamlNode *hostname = compose_tree_get(node, "hostname");
     const char *numbered = compose_tree_printf(
         service->compose, "%s-%s-#", service->project->name, node->key);
+    /* DNS has no longer labels. */
+    const char *container = compose_tree_text(node, "container_name")
+                                ?: strlen(numbered) <= 63 ? numbered
+                                                          : NULL;
     size_t length = strlen(node->key);
 
     if (hostname != NULL && hostname->text[0] != '\0') {
         compose_tree_put(service->compose, service->group, "hostname",
                          hostname);
     }
+    /* A reverse look-up gives the first alias. */
+    COMPOSE_EACH (network, networks_of(service)) {
+        add_full_name(service, network, container);
+        add_full_name(service, network, node->key);
+        COMPOSE_EACH (alias, compose_tree_get(network, "aliases")) {
+            add_full_name(service, network, alias->text);
+        }
+    }
     add_alias(service, node, node->key);
-    /* DNS has no longer labels. */
-    add_alias(service, node,
-              compose_tree_text(node, "container_name")
-                  ?: strlen(numbered) <= 63 ? numbered
-                                            : NULL);
+    add_alias(service, node, container);
     COMPOSE_EACH (other, service->services) {
         COMPOSE_EACH (link, compose_tree_get(other, "links")) {
             if (g_str_has_prefix(link->text, node->key) &&

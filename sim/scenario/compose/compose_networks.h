@@ -7,5 +7,7 @@
 
 /* Adds keys to @service->group, which has its name. */
 void compose_networks_translate(ComposeService *service);
+/* Returns NAME if the service @node has network_mode: service:NAME, or NULL. */
+const char *compose_networks_owner(const YamlNode *node);
 
 #endif

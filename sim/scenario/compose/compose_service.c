@@ -340,6 +340,16 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
 static void
 add_waits(ComposeService *service)
 {
+    const char *owner = compose_networks_owner(service->node);
+
+    if (owner != NULL) {
+        add_wait(service, owner, get(service, "network_mode"));
+        compose_tree_set(
+            service->compose,
+            compose_service_part(service, "networks", YAML_KIND_LIST), NULL,
+            compose_tree_printf(service->compose, "service:%s",
+                                group_name(service->compose, owner)));
+    }
     COMPOSE_EACH (link,
                   compose_tree_merge(service->compose, get(service, "links"),
                                      get(service, "volumes_from"), true)) {

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/compose/compose_host.h"
 #include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/compose_networks.h"
 #include "sim/scenario/scenario_keys.h"
 
 /* Returns the service that @name names, or NULL. */
@@ -91,6 +92,7 @@ serves(const YamlNode *services, const YamlNode *node)
                  compose_tree_get(node, "healthcheck.test");
 
     COMPOSE_EACH (other, services) {
+        found |= g_strcmp0(compose_networks_owner(other), node->key) == 0;
         found |= compose_tree_named(compose_tree_get(other, "depends_on"),
                                     node->key) != NULL;
     }

@@ -14,6 +14,7 @@ SHELL_TESTS += %D%/test_compose_command.sh
 SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh
 EXTRA_DIST += %D%/containers.sh
 SHELL_TESTS += %D%/test_compose_networks.sh
+SHELL_TESTS += %D%/test_compose_namespaces.sh
 SHELL_TESTS += %D%/test_upkeep.sh
 
 EXTRA_DIST += %D%/scenario_mistakes.h

@@ -45,7 +45,7 @@ services:
     profiles: [test]
     volumes: [".:/app:ro", "./results:/results"]
     depends_on: {db: {condition: service_healthy}}
-  debug: {image: debug, profiles: [debug], network_mode: "service:db"}
+  debug: {image: debug, profiles: [debug], network_mode: "container:db"}
 volumes: {data: }
 networks: {back: }
 secrets: {key: {file: web.env}}
@@ -91,7 +91,7 @@ variables: {SINGLE: "It's $ONE", DOUBLE: "a\t$ONE 1", PLAIN: "a#b It's $ONE", ON
 /part: "ro,bind,nocopy,volume=bind+5/base"
 share: {"@bind+5/base": "base", /run/secrets/key: "web.env"}
 texts: {/etc/motd: "hello 1"}
-aliases: ["Web.App", "myapp-Web.App-#"]
+aliases: ["myapp-Web.App-#.myapp_default", "Web.App.myapp_default", "Web.App", "myapp-Web.App-#"]
 ports: ["80:80"]
 after: {db: started}
 restart_on: "failure"
@@ -101,7 +101,7 @@ variables: {A: "1", B: "yesshell"}
 /conf: "bind,nocopy,volume=bind+5/base/base.yaml"
 volumes: ["/data"]
 /new: "tmpfs,noexec"
-aliases: ["myapp-db-#", "database", "sql"]
+aliases: ["myapp-db-#.myapp_back", "db.myapp_back", "sql.myapp_back", "myapp-db-#", "database", "sql"]
 networks: ["back"]
 addresses: ["172.28.0.5"]
 health: {command: "is ready", interval: 1.5 min}
@@ -134,7 +134,7 @@ expect 0 "$seedbed" translate own.yaml --set nodes.groups.cache.cpus=4
 has <<'END'
 count: 3
 image: "cache:2"
-aliases: ["part-cache-#"]
+aliases: ["part-cache-#.part_default", "cache.part_default", "part-cache-#"]
 never_kill: true
 cpus: 4
 {name: more, count: 1, program: echo}
@@ -147,7 +147,7 @@ for key in random nemesis; do
 done
 
 expect 254 env COMPOSE_PROFILES=debug "$seedbed" translate compose.yaml
-complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: each service has its own ports; use bridge, host or none; if the tests do not need the service, add --without debug'
+complains 'seedbed translate: compose.yaml:27:44: services.debug.network_mode cannot be honoured: no other containers run; use bridge, host, none or service:NAME; if the tests do not need the service, add --without debug'
 expect 254 "$seedbed" run compose.yaml --tests test
 complains 'seedbed run: --set compose.tests=test: tests: found "test", expected one of the services cache Web.App db tests debug'
 expect 254 "$seedbed" run compose.yaml --tests ''

@@ -78,7 +78,7 @@ for host in localhost 127.0.0.1 ::1 0.0.0.0; do
 done
 gives tcp/127.0.0.1/8081 web; gives tcp/::1/8081 refused
 gives tcp/::1/8082 web; gives tcp/127.0.0.1/8082 refused
-gives tcp/localhost/9001 web; gives tcp/localhost/9002 refused
+gives tcp/localhost/9001 web; gives tcp/localhost/9002 reset
 gives tcp/localhost/5300 refused; gives tcp/localhost/8090 refused
 gives tcp/localhost/5432 db; gives tcp/hidden/80 hidden
 gives tcp/localhost/7000 n3; gives tcp/localhost/7001 n4
@@ -118,7 +118,7 @@ project 'dns_search: example.org' <<'END'
   db: {<<: *here, command: /srv/serve db 80, networks: {default: {ipv4_address: 172.28.0.5}}}
   job: {<<: *here, command: "true"}
   proxy: {<<: *here, command: sh -c 'getent hosts web && /srv/serve proxy 80'}
-networks: {default: {ipam: {config: [{subnet: 172.28.0.0/24}]}}}
+networks: {default: {ipam: {driver: other}}}
 END
 cat >app/tests <<'END'
 trap '[ $? = 0 ] || exit 70' EXIT
