@@ -11,6 +11,7 @@ libsim_a_SOURCES += %D%/compose/compose_host.c %D%/compose/compose_host.h
 libsim_a_SOURCES += %D%/compose/compose_options.c %D%/compose/compose_options.h
 libsim_a_SOURCES += %D%/compose/compose_stale.c %D%/compose/compose_stale.h
 libsim_a_SOURCES += %D%/compose/compose_tests.c %D%/compose/compose_tests.h
+libsim_a_SOURCES += %D%/compose/compose_scalar.c %D%/compose/compose_scalar.h
 libsim_a_SOURCES += %D%/compose/compose_service.c
 libsim_a_SOURCES += %D%/compose/compose_container.c %D%/compose/compose_container.h
 libsim_a_SOURCES += %D%/compose/compose_service.h

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/compose/compose_scalar.h"
 #include "sim/scenario/scenario_keys.h"
 
 typedef enum Form {
@@ -103,6 +104,9 @@ split_words(Compose *compose, const YamlNode *node)
 
     for (const char *at = node->text;; at++) {
         if (quote == 0 && strchr(" \t\r\n;&|<>", *at) != NULL) {
+            /* The 2 of 2>&1 belongs to the operator. */
+            begun &= *at != '>' ||
+                     word->str[strspn(word->str, "0123456789")] != '\0';
             compose_tree_put(
                 compose, list, NULL,
                 compose_tree_scalar(compose, node, begun ? word->str : NULL));
@@ -120,8 +124,12 @@ split_words(Compose *compose, const YamlNode *node)
         }
         if (*at == quote || (quote == 0 && (*at == '"' || *at == '\''))) {
             quote = (char)(quote == 0 ? *at : 0);
+        } else if (*at == '\\' && quote != '\'') {
+            at++;
+            g_string_append_c(word, *at == 'n'   ? '\n'
+                                    : *at == 't' ? '\t'
+                                                 : *at);
         } else {
-            at += *at == '\\' && quote != '\'';
             g_string_append_c(word, *at);
         }
     }
@@ -220,6 +228,20 @@ put_as(Compose *compose, YamlNode *map, const char *name, const YamlNode *value,
     put->key_column = node->key_column;
 }
 
+static const YamlNode *
+read_variable(const Key *key, const YamlNode *node)
+{
+    bool plain =
+        node->text != NULL && !node->quoted && node->tag == YAML_TAG_NONE;
+    g_autofree char *text = plain ? compose_scalar_text(node->text) : NULL;
+
+    if (plain && g_regex_match_simple("^N(ull|ULL)$", node->text, 0, 0)) {
+        return compose_tree_yaml(key->compose, node, "null");
+    }
+    return compose_tree_scalar(key->compose, node, text)
+               ?: read_text(key, node);
+}
+
 static YamlNode *
 read_names(const Key *key, const YamlNode *node)
 {
@@ -244,7 +266,7 @@ read_names(const Key *key, const YamlNode *node)
         if (item->tag != YAML_TAG_RESET && !pairs) {
             value = compose_keys_read(compose, key->map, value, key->folder);
         } else if (!yaml_tree_is_null(value)) {
-            value = read_text(key, value);
+            value = read_variable(key, value);
         }
         put_as(compose, map, name, value, item);
     }

@@ -363,9 +363,11 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     const char *text = (const char *)event->data.scalar.value;
     size_t size = event->data.scalar.length;
     YamlTag tag = tag_of(event->data.scalar.tag);
+    bool is_text =
+        g_strcmp0((const char *)event->data.scalar.tag, YAML_STR_TAG) == 0;
     YamlNode *node = NULL;
 
-    if (event->data.scalar.tag != NULL && tag == YAML_TAG_NONE) {
+    if (event->data.scalar.tag != NULL && tag == YAML_TAG_NONE && !is_text) {
         return refuse(builder, event->start_mark,
                       "found a tag (!name), expected a plain value");
     }
@@ -375,7 +377,8 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     }
     node = node_new(builder, YAML_KIND_SCALAR, event->start_mark);
     node->text = g_strndup(text, size);
-    node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
+    node->quoted =
+        is_text || event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
     node->unfolded = yaml_tree_unfold(&builder->cursor, event);
     node->tag = (uint8_t)tag;

@@ -124,6 +124,43 @@ after: {tests: exited}
 after_faults: "9s"
 END
 
+while IFS='|' read -r written value; do
+    printf 'services:\n a:\n  image: x\n  environment:\n   NO: NULL\n   V: %s\n' "$written" >x.yaml
+    expect 0 "$seedbed" translate x.yaml
+    echo "variables: {V: $value}" | has
+done <<'END'
+True|"true"
+tRue|"tRue"
+FALSE|"false"
+yes|"yes"
+0022|"18"
+-0x1F|"-31"
+0b101|"5"
+089|"89"
++15551234567|"15551234567"
+1_000|"1000"
+_1|"_1"
+1.10|"1.1"
+1e3|"1000"
+0.00001|"1e-05"
+1234567.5|"1.2345675e+06"
+123e4567|"123e4567"
+18446744073709551615|"18446744073709551615"
+18446744073709551616|"1.8446744073709552e+19"
+12:30|"12:30"
+2024-1-2|"2024-01-02 00:00:00 +0000 UTC"
+2024-02-30|"2024-02-30"
+2024-01-02T03:04:05.120+02:00|"2024-01-02 03:04:05.12 +0200 +0200"
+2024-01-02 03:04:05|"2024-01-02 03:04:05 +0000 UTC"
+2024-01-02T03:04:05|"2024-01-02T03:04:05"
+!!str 1.10|"1.10"
+"1.10"|"1.10"
+${NO:-1.10}|"1.10"
+END
+printf '%s\n' 'services: {a: {image: x, command: a\tb 1 2>&1}}' >x.yaml
+expect 0 "$seedbed" translate x.yaml
+says 'command: \["a\\tb", "1"\]'
+
 # A scenario changes the translation, and its own faults replace the mix.
 cat >own.yaml <<'END'
 compose: {files: [part/cache.yaml]}
