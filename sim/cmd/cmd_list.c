@@ -315,6 +315,7 @@ add_keys(Table *table)
         {"compose.more_files", "list", "[ci.yaml]", "As -f."},
         {"compose.env_files", "list", "[ci.env]", "As --env-file."},
         {"compose.profiles", "list", "[metrics]", "As --profile."},
+        {"compose.project_name", "text", "shop", "As --project-name."},
         {"compose.without", "list", "[grafana]", "Services to leave out."},
         {"compose.tests", "text", "tests", "The service that runs the tests."},
         {"compose.command", "list", "[npm, test]", "The test command."},

@@ -21,7 +21,7 @@
 #define COMMIT_DIGITS 40u
 #define WORKERS_MOST  64u
 
-static char *take_compose(int *argc, char ***argv);
+static char *take_compose(int *argc, char ***argv, bool has_plan);
 static bool open_archive(const char *verb, char **operand);
 static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
@@ -92,7 +92,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     if (command_takes_compose(verb)) {
         compose_options_describe(context);
-        file = take_compose(argc, argv);
+        file = take_compose(argc, argv, options != NULL);
     }
     g_option_context_set_help_enabled(context, FALSE);
     g_set_prgname(program);
@@ -208,14 +208,14 @@ command_takes_compose(const char *verb)
 /* Turns the options for Compose into --set. Returns the file that stands for a
  * missing scenario, or NULL. The words last until the next call. */
 static char *
-take_compose(int *argc, char ***argv)
+take_compose(int *argc, char ***argv, bool has_plan)
 {
     static GPtrArray *kept;
     char *file;
 
     g_clear_pointer(&kept, g_ptr_array_unref);
     kept = arguments_new(*argv);
-    file = compose_options_take(kept);
+    file = compose_options_take(kept, has_plan);
     *argc = (int)kept->len;
     g_ptr_array_add(kept, file);
     *argv = (char **)kept->pdata;

@@ -14,7 +14,7 @@ static const struct {
     const char *title, *names;
 } groups[] = {
     {"Choose the services and tests",
-     "file|env-file|profile|without|tests|run|exec=SERVICE"},
+     "file|env-file|profile|project-name|without|tests|run|exec=SERVICE"},
     {"Look inside the run", "until|exec|copy|limit|gdb|attach|print-trace"},
     {"Choose the seeds and the effort",
      "seeds?|repeat|for|jobs|fail-fast|shard|resume|restart"},

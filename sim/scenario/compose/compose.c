@@ -155,17 +155,19 @@ with_own(Compose *compose, const YamlNode *files, YamlNode *own)
 static const YamlNode *
 own_files(Compose *compose, const YamlNode *file)
 {
-    static const char *const endings[] = {"yml", "yaml"};
+    static const char *const names[] = {
+        "compose.override.yml", "compose.override.yaml",
+        "docker-compose.override.yml", "docker-compose.override.yaml"};
     YamlNode *files = compose_tree_new(compose, file, YAML_KIND_LIST);
     g_auto(GStrv) parts = g_regex_split_simple(
         "(?:^|(?<=/))((?:docker-)?compose)\\.ya?ml$", file->text, 0, 0);
 
     compose_tree_put(compose, files, NULL, file);
-    for (unsigned i = 0; i < G_N_ELEMENTS(endings) && files->count == 1 &&
+    for (unsigned i = 0; i < G_N_ELEMENTS(names) && files->count == 1 &&
                          g_strv_length(parts) > 1;
          i++) {
-        const char *name = compose_tree_printf(compose, "%s%s.override.%s",
-                                               parts[0], parts[1], endings[i]);
+        const char *name =
+            compose_tree_printf(compose, "%s%s", parts[0], names[i]);
 
         if (g_file_test(compose_tree_path(compose, compose->folder, name),
                         G_FILE_TEST_EXISTS)) {
@@ -433,8 +435,8 @@ static const YamlNode *
 translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
           const YamlNode *own, const char *const *sets, unsigned set_count)
 {
-    const ComposeProject project = compose_project_read(
-        compose, files, compose_tree_get(settings, "env_files"));
+    const ComposeProject project =
+        compose_project_read(compose, files, settings);
     const YamlNode *extension =
         compose_tree_get(project.root, COMPOSE_EXTENSION);
     ComposeService service = {.compose = compose, .project = &project};

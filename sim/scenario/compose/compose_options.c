@@ -20,6 +20,8 @@ static const struct {
     {"profile", "profiles", "NAME", "also start the services of this profile"},
     {"without", "without", "SERVICE",
      "leave out this service; may be repeated"},
+    {"project-name", "project_name", "NAME",
+     "the project's name, as with Compose's -p"},
     {"tests", "tests", "SERVICE",
      "run this service of a Compose file as the tests"},
     {"run", "run", "SERVICE",
@@ -102,12 +104,22 @@ compose_options_take_command(GPtrArray *words)
 }
 
 char *
-compose_options_take(GPtrArray *words)
+compose_options_take(GPtrArray *words, bool has_plan)
 {
     g_autoptr(GPtrArray) sets = g_ptr_array_new();
     char *first = NULL;
     unsigned end;
 
+    for (unsigned i = 1; i < words->len; i++) {
+        char **word = (char **)&words->pdata[i - 1];
+
+        if (strcmp(*word, "-p") == 0 &&
+            (!has_plan || (compose_project_is_name(word[1]) &&
+                           !g_file_test(word[1], G_FILE_TEST_IS_REGULAR)))) {
+            g_free(*word);
+            *word = g_strdup("--project-name");
+        }
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(options); i++) {
         g_auto(GStrv) values =
             arguments_take_all(words, options[i].name, i == FILES ? 'f' : 0);

@@ -5,6 +5,7 @@
 #define SEEDBED_COMPOSE_OPTIONS_H
 
 #include <glib.h>
+#include <stdbool.h>
 
 /* Adds them to the help of @context. */
 void compose_options_describe(GOptionContext *context);
@@ -12,7 +13,8 @@ void compose_options_describe(GOptionContext *context);
  * taken for an option. A scenario alone behind "--" stays an operand. */
 void compose_options_take_command(GPtrArray *words);
 /* Replaces the other options. Returns the first file that Compose would read
- * with them in this folder, or NULL. The caller owns it. */
-char *compose_options_take(GPtrArray *words);
+ * with them in this folder, or NULL. The caller owns it. If the verb @has_plan,
+ * -p stays if its value is a file, or is no name for a project. */
+char *compose_options_take(GPtrArray *words, bool has_plan);
 
 #endif

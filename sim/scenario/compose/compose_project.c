@@ -20,6 +20,19 @@ folder_of(Compose *compose, const char *path)
     return compose_tree_keep(compose, g_path_get_dirname(path));
 }
 
+bool
+compose_project_is_name(const char *text)
+{
+    return g_regex_match_simple("^[a-z0-9][a-z0-9_-]*\\z", text, G_REGEX_RAW,
+                                0);
+}
+
+static void
+set_name(Compose *compose, YamlNode *variables, const YamlNode *name)
+{
+    compose_tree_put(compose, variables, NAME, name)->tag = YAML_TAG_OVERRIDE;
+}
+
 /* Sets the project's name from the first file, unless a variable has it. */
 static void
 name_project(Compose *compose, const YamlNode *root, const char *folder,
@@ -42,9 +55,9 @@ name_project(Compose *compose, const YamlNode *root, const char *folder,
             g_string_append_c(name, g_ascii_tolower(*text));
         }
     }
-    if (compose_variables_get(variables, NAME) == NULL) {
-        compose_tree_put(compose, variables, NAME,
-                         compose_tree_scalar(compose, root, name->str));
+    if (*(compose_variables_get(variables, NAME) ?: "") == '\0') {
+        set_name(compose, variables,
+                 compose_tree_scalar(compose, root, name->str));
     }
 }
 
@@ -274,19 +287,42 @@ compose_project_find(char *const *env_files)
     return found;
 }
 
+/* If Compose finds its file without -f, the .env of the current folder comes
+ * before that of the project. Returns its variables, or NULL. */
+static const YamlNode *
+variables_here(Compose *compose, const YamlNode *entry,
+               const YamlNode *settings)
+{
+    g_autofree char *found = compose_project_find((char *[]){NULL});
+
+    return g_strcmp0(found, compose->path) == 0 &&
+                   !compose_tree_get(settings, "more_files") &&
+                   !compose_tree_get(settings, "files")
+               ? read_variables(compose, entry, compose->here, NULL)
+               : NULL;
+}
+
 ComposeProject
 compose_project_read(Compose *compose, const YamlNode *files,
-                     const YamlNode *env_files)
+                     const YamlNode *settings)
 {
+    const YamlNode *name = compose_tree_get(settings, "project_name");
     YamlNode *entry = compose_tree_new(compose, files, YAML_KIND_MAP);
     YamlNode *variables;
     const YamlNode *root;
 
     g_assert(files->count > 0);
     compose_tree_put(compose, entry, "path", files);
-    compose_tree_put(compose, entry, "env_file", env_files);
-    variables =
-        read_variables(compose, entry, project_folder(compose, entry), NULL);
+    compose_tree_put(compose, entry, "env_file",
+                     compose_tree_get(settings, "env_files"));
+    variables = read_variables(compose, entry, project_folder(compose, entry),
+                               variables_here(compose, entry, settings));
+    if (name != NULL && !compose_project_is_name(name->text)) {
+        compose_tree_expect(compose, name,
+                            "a-z and 0-9, and - or _ behind the first one");
+    } else if (name != NULL) {
+        set_name(compose, variables, name);
+    }
     /* The last name counts, also for the variables of earlier files. */
     for (unsigned i = files->count; i-- > 1;) {
         YamlTree *tree = yaml_tree_load(
@@ -302,7 +338,8 @@ compose_project_read(Compose *compose, const YamlNode *files,
     }
     root = read_files(compose, entry, variables, 0);
     return (ComposeProject){files, root, variables,
-                            compose_variables_get(variables, NAME)};
+                            compose_variables_get(variables, NAME),
+                            name != NULL};
 }
 
 YamlNode *

@@ -10,14 +10,17 @@ typedef struct ComposeProject {
     const YamlNode *root;      /* in the forms of compose_keys_read() */
     const YamlNode *variables; /* see compose_variables.h */
     const char *name;          /* the names of built images begin with it */
+    bool renamed;              /* by --project-name */
 } ComposeProject;
 
 /* Reads and merges the files of the list @files, which is not empty. Resolves
- * variables, extends and include. @env_files is a list, or NULL for .env. */
+ * variables, extends and include. @settings is the key `compose`, or NULL. */
 ComposeProject compose_project_read(Compose *compose, const YamlNode *files,
-                                    const YamlNode *env_files);
+                                    const YamlNode *settings);
+/* Returns true if Compose accepts @text as the name of a project. */
+bool compose_project_is_name(const char *text);
 /* Returns the list in COMPOSE_FILE, which may be empty. Its paths start at the
- * current folder. */
+ * current folder. @env_files is a list, or NULL for .env. */
 const YamlNode *compose_project_listed(Compose *compose,
                                        const YamlNode *env_files);
 /* Returns the file that Compose reads first if no option names one, or NULL.

@@ -145,6 +145,9 @@ build_command(const ComposeService *service)
 {
     GString *text = g_string_new("docker compose");
 
+    if (service->project->renamed) {
+        shell_word(g_string_append(text, " -p"), service->project->name);
+    }
     COMPOSE_EACH (file, service->project->files) {
         shell_word(g_string_append(text, " -f"), file->text);
     }

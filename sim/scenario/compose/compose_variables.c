@@ -23,8 +23,9 @@ static const char *expand(const Scope *scope, const char *text, unsigned depth);
 const char *
 compose_variables_get(const YamlNode *variables, const char *name)
 {
-    return g_getenv(name)
-               ?: compose_tree_text(compose_tree_named(variables, name), "");
+    const YamlNode *own = compose_tree_named(variables, name);
+
+    return own != NULL && own->tag == YAML_TAG_OVERRIDE ? own->text : g_getenv(name) ?: compose_tree_text(own, "");
 }
 
 static const char *

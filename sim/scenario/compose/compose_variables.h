@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The variables of Compose files: ${NAME}, and files such as .env. @variables
- * is a map of texts. The environment of this process comes before it. */
+ * is a map of texts. The environment of this process comes before its
+ * items, except those with the tag !override. */
 #ifndef SEEDBED_COMPOSE_VARIABLES_H
 #define SEEDBED_COMPOSE_VARIABLES_H
 

@@ -218,7 +218,7 @@ read_run_options(MergePart *part, char **command)
     g_auto(GStrv) axes = arguments_take_all(words, "vary", 0);
     RunOptions *run = &part->run;
 
-    g_free(compose_options_take(words));
+    g_free(compose_options_take(words, g_strcmp0(command[1], "test") != 0));
     if (arguments_take_flag(words, "--beyond-budget")) {
         g_ptr_array_add(words, g_strdup("--set=faults.beyond_budget=true"));
     }

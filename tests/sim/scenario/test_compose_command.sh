@@ -6,7 +6,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 unset COMPOSE_FILE COMPOSE_PROFILES COMPOSE_PROJECT_NAME
-disable_tools gnuplot
+disable_tools gnuplot docker podman skopeo
 export HOME="$folder/home"
 mkdir -p "$HOME/my app/ci" "$HOME/tool/bin" "$HOME/options/ci"
 
@@ -33,6 +33,20 @@ says second
 expect 0 env COMPOSE_FILE=compose.yaml:ci/test.yaml "$seedbed" translate -f compose.yaml
 says_not 'second|override'
 (cd ci && expect 0 "$seedbed" translate --env-file env && says 'db:given')
+# Without -f, the .env of this folder comes first.
+echo TAG=near >ci/.env
+(cd ci && expect 0 "$seedbed" translate && says 'db:near')
+(cd ci && expect 0 "$seedbed" translate -f ../compose.yaml && says 'db:dot')
+mv compose.override.yaml docker-compose.override.yml
+expect 0 env COMPOSE_PROJECT_NAME= "$seedbed" translate
+says 'user: "override' && says '"options-api"'
+touch shop
+expect 0 env COMPOSE_PROJECT_NAME=other "$seedbed" translate -p shop
+says '"shop-api"' && says 'docker compose -p shop '
+for plan in shop none.yaml; do
+    expect 254 "$seedbed" run -p $plan
+    grep -qE "$plan(:|.: No such)" "$folder/stderr" || fail "no plan: $(cat "$folder/stderr")"
+done
 expect 0 "$seedbed" translate -- compose.yaml
 says_not '^clients'
 expect 0 "$seedbed" translate --run api --without db -- pytest -f --json 'a, "b"'
@@ -41,7 +55,7 @@ says '"a, \\"b\\""' && says_not '"db'
 [ "$(grep -c '"only"' "$folder/stdout")" = 1 ] || fail "the tests have api's name"
 expect 0 "$seedbed" translate --run cli -- make
 [ "$(grep -c 'image: "cli"' "$folder/stdout")" = 1 ] || fail "cli runs twice"
-for wrong in '--exec api' '--run' '--run nobody -- x' '--tests api -- x' '--without nobody' \
+for wrong in '--exec api' '--run' '--run nobody -- x' '--tests api -- x' '--without nobody' '-p Shop' \
     '--run api --exec api -- x' '-f none.yaml' '--env-file none' '-- no-such-program' '-- A=1'; do
     # shellcheck disable=SC2086
     expect 254 "$seedbed" translate $wrong
@@ -136,7 +150,7 @@ touch -d yesterday a.o && touch a.c b.o
 expect 0 "$seedbed" run --set 'faults.timed=[{at: 0 s, kind: stop, nodes: api, for: 1 s}]' --run web -- A=1 printenv A
 grep -q 'amount: "10 s"' out/compose/1/plan.yaml || fail "not Docker's grace period"
 
-expect 0 "$seedbed" run $calm --run api -- sh -c \
+expect 0 "$seedbed" run $calm -p ci --run api -- sh -c \
     'test $WHO = api -a ! -e /var/tmp/starts && /srv/ask api/7000 api && /srv/ask web/7000 web'
 expect 0 "$seedbed" verify $calm --exec api -- sh -c \
     'test -e /var/tmp/starts && /srv/ask localhost/7000 api && /srv/ask web/7000 web'
