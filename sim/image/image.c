@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/image/certificate_date.h"
 #include "sim/image/image_cache.h"
 #include "sim/image/image_engine.h"
 #include "sim/util/shell_word.h"
@@ -222,6 +223,8 @@ answer_new(const char *reference)
 
     answer->image = find(name, *rest != '\0' ? rest + 1 : NULL, &answer->error);
     if (answer->image != NULL) {
+        answer->image->certificate_date =
+            certificate_date_of_image(answer->image->folder);
         answer->image->reference =
             g_strconcat(name, " ", answer->image->digest, NULL);
     } else {

@@ -34,7 +34,8 @@ typedef struct Image {
     char **variables; /* "NAME=VALUE" */
     char **volumes;
     char *user, *workdir, *stop_signal;
-    ImageHealth health; /* HEALTHCHECK */
+    ImageHealth health;       /* HEALTHCHECK */
+    int64_t certificate_date; /* see certificate_date.h */
 } Image;
 
 /* Returns the image of @reference, which is never freed. On an error, returns

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/certificate_date.c %D%/certificate_date.h
 libsim_a_SOURCES += %D%/image.c %D%/image.h
 libsim_a_SOURCES += %D%/image_archive.c %D%/image_archive.h
 libsim_a_SOURCES += %D%/image_cache.c %D%/image_cache.h

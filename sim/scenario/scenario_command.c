@@ -605,10 +605,19 @@ scenario_command_date(const Scenario *scenario)
         g_strconcat(scenario->date ?: "2026-01-01", "T00:00:00Z", NULL);
     g_autoptr(GDateTime) date = g_date_time_new_from_iso8601(text, NULL);
     int year = date != NULL ? g_date_time_get_year(date) : 0;
+    int64_t time = year > 1970 && year < 2200 ? g_date_time_to_unix(date) : 0;
+    const ScenarioCommand *one;
 
-    return year > 1970 && year < 2200
-               ? (SimTime)g_date_time_to_unix(date) * SIM_S
-               : 0;
+    for (unsigned i = 0;
+         scenario->date == NULL && (one = scenario_command_at(scenario, i));
+         i++) {
+        const Image *image = one->like_docker && one->image != NULL
+                                 ? image_get(one->image, NULL)
+                                 : NULL;
+
+        time = MAX(time, image != NULL ? image->certificate_date : 0);
+    }
+    return (SimTime)time * SIM_S;
 }
 
 SimTime

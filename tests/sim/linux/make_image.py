@@ -5,7 +5,7 @@ Adds an image to the OCI layout PATH, or writes an archive as `docker save`
 does. CONFIG is the JSON of its "config". Each line of ENTRIES is "layer", or
 "TYPE MODE OWNER PATH ARGUMENT". The types are f (with a text), c (a copy of a
 file), d, l (symbolic link), h (hard link) and b (a huge size without bytes).
-$LAYER_SIZE cuts the last layer to so many bytes.
+$LAYER_SIZE cuts the last layer to so many bytes. $FILE_TIME dates the files.
 """
 import gzip
 import hashlib
@@ -23,7 +23,7 @@ def entry(line):
     info = tarfile.TarInfo(path)
     info.type = TYPES.get(kind, tarfile.REGTYPE)
     info.mode, info.uid, info.gid = int(mode, 8), int(owner), int(owner)
-    info.mtime = 1234567890
+    info.mtime = int(os.environ.get("FILE_TIME", 1234567890))
     data = b""
     if kind == "c":
         with open(argument, "rb") as file:

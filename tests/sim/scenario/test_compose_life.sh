@@ -100,6 +100,27 @@ says '"not_judged".*services.platform'
 expect 0 "$seedbed" sweep s.yaml --seeds 1..3 --jobs 1 --out all --set shared_start=null
 [ "$(cat stdout all/summary.json | grep -c services.platform)" = 2 ] || fail "$(cat stdout)"
 
+# The files are of 2026-06-01. Only the project's own certificate moves the date.
+for day in 260201 260305 260401 260701; do
+    { echo '-----BEGIN CERTIFICATE-----'; printf '0\036\027\015%s174906Z' $day | base64; } >$day.crt
+done
+FILE_TIME=1780272000 python3 "$srcdir/tests/sim/linux/make_image.py" oci box tls:1 '{}' >/dev/null <<END
+c 755 0 bin/sleep $busybox
+c 644 0 usr/src/app/config/tls/own.pem 260305.crt
+c 644 0 usr/src/app/node_modules/other.pem 260401.crt
+c 644 0 etc/ssl/certs/ssl-cert-snakeoil.pem 260401.crt
+c 644 0 ahead.crt 260701.crt
+END
+for mount in '' ./260201.crt:/c:ro; do
+    project '' 'busybox date +%F' '' "b: {image: 'tls:1', command: sleep 99, volumes: [$mount]}"
+    run 0
+    printed 2026-03-06
+done
+run 0 --without b
+printed 2026-01-01
+run 0 --set date=2026-01-05
+printed 2026-01-05
+
 for keys in 'stop_signal: LOUD' 'cap_add: [FLY]' 'ulimits: {files: 1}' 'ulimits: [1]' \
     'ulimits: {nofile: {soft: 2, hard: 1}}' 'pids_limit: many' 'cpuset: 3-1' \
     'group_add: [none]' 'pre_stop: [{user: app}]' 'pre_stop: [{command: a, user: none}]'; do
