@@ -17,5 +17,12 @@ bool waits_observe(Waits *waits, const Record *record);
  * Returns 0 if there is none. @waiter is as for scenario_waits_at(). */
 NodeId waits_blocker(const Waits *waits, const NodeGroup *waiter,
                      ScenarioWait *wait);
+/* Returns true if the optional node @id has exited with an error at its start,
+ * before any fault, and has not worked since. @waits may be NULL. */
+bool waits_is_failing(const Waits *waits, NodeId id);
+/* Like waits_is_failing(), at a time after the latest record. */
+bool waits_is_failing_at(const Waits *waits, NodeId id, SimTime now);
+/* Like waits_is_failing(), but also true if the node has not become ready. */
+bool waits_goes_without(const Waits *waits, NodeId id);
 
 #endif

@@ -34,7 +34,9 @@ world_recovery_on_fault(World *world, const Fault *fault)
          id++) {
         WorldService *service = &world->services[id];
 
-        service->owed |= service->healthy || service->listens;
+        service->owed |= service->healthy ||
+                         (service->listens &&
+                          !waits_is_failing_at(world->waits, id, world->now));
     }
 }
 

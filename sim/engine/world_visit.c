@@ -106,6 +106,12 @@ world_visit_watch(World *world)
     return g_memdup2(&(WorldVisit){.world = world}, sizeof(WorldVisit));
 }
 
+bool
+world_visit_is_failing(const World *world, NodeId host)
+{
+    return waits_is_failing(world->waits, host);
+}
+
 SimTime
 world_visit_now(const World *world)
 {

@@ -28,6 +28,8 @@ void world_visit_heal(World *world);
 
 /* Returns true if the program of @host has started and not ended. */
 bool world_visit_runs(const World *world, NodeId host);
+/* Returns waits_is_failing() for @host. */
+bool world_visit_is_failing(const World *world, NodeId host);
 /* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. Returns the
  * time at which they arrive. */
 SimTime world_visit_send(WorldVisit *visit, Slice bytes);

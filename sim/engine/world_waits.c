@@ -89,6 +89,9 @@ world_waits_update(World *world, const Record *record)
         }
         some_wait |= world->waiting[i];
     }
+    for (NodeId id = 1; id <= scenario->node_count; id++) {
+        some_wait |= waits_is_failing(world->waits, id);
+    }
     if (world->all_ready && !some_wait) {
         g_clear_pointer(&world->waits, g_free);
     }

@@ -102,7 +102,11 @@ put_notes(GString *out, const Findings *findings)
     const SweepSummary *sweep = findings->sweep;
     const uint64_t *seeds = sweep->counts;
     int64_t early = json_read_number(findings->baseline, "early");
+    const char *not_started = json_read_text(findings->baseline, "not_started");
 
+    if (*not_started != '\0') {
+        line(out, "not judged", "%s", not_started);
+    }
     for (char **name = unread; *name != NULL; name++) {
         line(out, "not read", "the state of %s: %s", *name,
              json_read_text(json_read_member(findings->baseline, "unread"),

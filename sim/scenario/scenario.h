@@ -121,6 +121,7 @@ typedef struct ScenarioGroup {
     bool outside;        /* it does not belong to the cluster */
     char *state_command; /* prints the rows of its store, or NULL */
     char **state_ignore; /* patterns of tables, or NULL */
+    bool optional;       /* false if a wait needs the group */
     bool never_kill;     /* by `all` of faults.nemesis */
     char *program;       /* "raft-kv", "echo", or the path of a shared object */
     char *companion;     /* path of a shared object (nodes/node_companion.h), or

@@ -6,6 +6,8 @@
 
 #include "sim/scenario/scenario_command.h"
 
+#define OR_FAILED " or failed"
+
 enum { UNSEEN, ON_PATH, DONE };
 
 static const ScenarioLines *
@@ -39,8 +41,16 @@ scenario_waits_settles(const Scenario *scenario, const ScenarioCommand *command)
            !scenario_command_gets_ready(command);
 }
 
+bool
+scenario_waits_is_optional(const Scenario *scenario, NodeId id)
+{
+    const ScenarioGroup *group = scenario_node_group(scenario, id);
+
+    return group != NULL && group->optional;
+}
+
 /* Stores the wait for the start of server group number @index. With @settling,
- * only groups that have to settle count. */
+ * only groups that are optional or have to settle count. */
 static bool
 start_at(const Scenario *scenario, unsigned index, bool settling,
          ScenarioWait *wait)
@@ -59,8 +69,10 @@ start_at(const Scenario *scenario, unsigned index, bool settling,
                                   : SCENARIO_STAGE_STARTED;
 
         if ((!group->clients || command->exec != NULL) &&
-            (!settling || stage == SCENARIO_STAGE_SETTLED) && index-- == 0) {
-            *wait = (ScenarioWait){group, stage};
+            (!settling || stage == SCENARIO_STAGE_SETTLED ||
+             scenario_waits_is_optional(scenario, group->first)) &&
+            index-- == 0) {
+            *wait = (ScenarioWait){group, stage, true};
             return true;
         }
     }
@@ -92,7 +104,8 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
     words = g_strsplit(lines[index], "=", 2);
     *wait = (ScenarioWait){
         node_group_named(scenario->hosts, scenario->host_group_count, words[0]),
-        SCENARIO_STAGE_STARTED};
+        SCENARIO_STAGE_STARTED, g_str_has_suffix(words[1], OR_FAILED)};
+    words[1][strlen(words[1]) - wait->or_failed * strlen(OR_FAILED)] = '\0';
     while (wait->stage < SCENARIO_STAGE_COUNT &&
            strcmp(words[1], stages[wait->stage]) != 0) {
         wait->stage++;
@@ -188,6 +201,28 @@ follow(ScenarioReader *reader, Scenario *scenario, const NodeGroup *waiter,
     }
     marks[waiter - scenario->hosts] = DONE;
     return true;
+}
+
+/* Takes `optional` from the groups that @waiter needs. With @all, that is each
+ * group that it waits for, and those that these wait for. */
+static void
+require(Scenario *scenario, const NodeGroup *waiter, bool all, uint8_t *seen)
+{
+    ScenarioWait wait;
+
+    for (unsigned i = 0; scenario_waits_at(scenario, waiter, i, &wait); i++) {
+        ptrdiff_t index = wait.group - scenario->hosts;
+
+        if (wait.or_failed || wait.group->clients || seen[index]) {
+            continue;
+        }
+        scenario->groups[index].optional &=
+            !all && wait.stage == SCENARIO_STAGE_STARTED;
+        if (all) {
+            seen[index] = true;
+            require(scenario, wait.group, true, seen);
+        }
+    }
 }
 
 static void
@@ -358,6 +393,11 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
                                           marks, scenario->hosts[i].name)) {
             return false;
         }
+    }
+    memset(marks, 0, scenario->host_group_count);
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        require(scenario, &scenario->hosts[i], scenario->hosts[i].clients,
+                marks);
     }
     /* No request may come before the fault that waits for it. */
     for (unsigned i = 0; scenario->faults_wait && waits_for_request(root) &&

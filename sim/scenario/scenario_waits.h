@@ -19,6 +19,7 @@ typedef enum ScenarioStage {
 typedef struct ScenarioWait {
     const NodeGroup *group; /* one of Scenario.hosts */
     ScenarioStage stage;
+    bool or_failed; /* an optional group that fails to start ends the wait */
 } ScenarioWait;
 
 /* Stores the wait number @index, from 0, of @waiter. That is one of
@@ -29,6 +30,8 @@ bool scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
 /* Returns true if the faults wait until the hosts of @command have settled. */
 bool scenario_waits_settles(const Scenario *scenario,
                             const ScenarioCommand *command);
+/* Returns true if host @id may fail to start. */
+bool scenario_waits_is_optional(const Scenario *scenario, NodeId id);
 /* Returns true if a client waits until all nodes are ready. */
 bool scenario_waits_for_all(const Scenario *scenario);
 /* Returns the start of a message about a key that waits for the group that

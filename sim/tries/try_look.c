@@ -80,7 +80,7 @@ on_probe(Watch *self, NodeId id, const Effect *probe)
         json_text_member(self->json, "defeat", why);
     } else if (id > self->scenario->node_count) {
         self->tests_ended |= ends;
-    } else if (ends) {
+    } else if (ends && !world_visit_is_failing(self->world, id)) {
         g_autoptr(GString) text = g_string_new("its command ");
 
         commands_companion_ending(text, fields->exit.status);

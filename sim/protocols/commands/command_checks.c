@@ -155,6 +155,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
                    (restart != 0 && code != 126 && code != 127);
     g_autoptr(GString) text = g_string_new("its command ");
     g_autofree char *name = command_state_name(self, id);
+    g_autofree char *cause = command_last_words_cause(self, id, process, "");
     CrashCause report;
     bool crashed =
         command_crashes_cause(self->crashes, id, (int)status, &report);
@@ -168,6 +169,8 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         return;
     }
     allowed |= client && judge_tests(self, id, process, status);
+    allowed |= waits_is_failing(self->waits, id) && cause == NULL &&
+               !(crashed && report.sanitizer);
     host->finished = client;
     /* A pause makes a life seem long. */
     host->quit =
@@ -189,14 +192,15 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     if (!allowed) {
         blame(self, client ? "client-exit" : "node-exit", id, process,
               text->str, &report);
-    } else if (restart != 0) {
-        g_autofree char *cause =
-            command_last_words_cause(self, id, process, "");
-
+        return;
+    }
+    if (restart != 0) {
         command_starts_exit(&host->starts, command,
                             (status != 0 || command->maelstrom != NULL) &&
                                 !command_waits_excuses(self, id),
                             delay, checks_now(self->checks), self->fault_at);
+    }
+    if (restart != 0 || waits_is_failing(self->waits, id)) {
         g_free(host->error);
         g_free(host->error_words);
         host->error = g_strjoin("; ", text->str, cause, NULL);
@@ -639,6 +643,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     CommandChecks *self = family;
 
     command_progress_judge_starts(self);
+    command_waits_name_failed(self);
     command_memory_finish(self);
     if (self->crashes != NULL) {
         command_crashes_finish(self->crashes);

@@ -6,6 +6,9 @@
 #include "sim/checks/checks.h"
 #include "sim/protocols/commands/command_refusals.h"
 
+/* The topic of checks_omit() for optional nodes. */
+#define COMMAND_CHECKS_NOT_STARTED "services that failed to start"
+
 extern const CheckFamily command_checks_family;
 
 /* Returns true if a kernel cannot go on after @record. The run has to end

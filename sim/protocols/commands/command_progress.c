@@ -40,10 +40,10 @@ note_unready(CommandChecks *self, NodeId id)
         scenario_command_of(checks_scenario(self->checks), id);
     SimTime calm_at = MAX(host->starts.began, self->fault_at);
 
-    if (self->ready > 0 && command != NULL &&
-        scenario_command_gets_ready(command) && !command->job &&
-        host->state == NULL && host->starts.ready_at == SIM_NEVER &&
-        calm_at != SIM_NEVER &&
+    if (self->ready > 0 && !waits_goes_without(self->waits, id) &&
+        command != NULL && scenario_command_gets_ready(command) &&
+        !command->job && host->state == NULL &&
+        host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
         checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
         g_autofree char *name = command_state_name(self, id);
         g_autofree char *text = g_strdup_printf(
@@ -64,7 +64,8 @@ command_progress_judge_starts(CommandChecks *self)
         note_unready(self, id);
         command_starts_stop(&host->starts, checks_now(self->checks));
         since = command_starts_fail(&host->starts, self->fault_at);
-        if (host->failed || since == SIM_NEVER) {
+        if (host->failed || since == SIM_NEVER ||
+            waits_is_failing(self->waits, id)) {
             continue;
         }
         name = command_state_name(self, id);
@@ -87,7 +88,8 @@ judge_patterns(CommandChecks *self, const ScenarioGroup *group)
     bool led = group->command.log[SCENARIO_LOG_LEADER] == NULL;
 
     for (NodeId id = group->first; id < group->first + group->count; id++) {
-        ready |= self->hosts[id].was_ready;
+        ready |=
+            self->hosts[id].was_ready || waits_goes_without(self->waits, id);
     }
     for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
         led |= self->hosts[id].has_led;
@@ -143,7 +145,10 @@ command_progress_suspect(const Checks *checks, const char *check, NodeId node,
                      !self->hosts[id].finished && !self->hosts[id].failed));
     /* A node that fails at every start has no violation. */
     for (NodeId other = 1; id == 0 && other <= self->host_count; other++) {
-        id = self->hosts[other].starts.failures > 0 ? other : 0;
+        id = self->hosts[other].starts.failures > 0 &&
+                     !waits_is_failing(self->waits, other)
+                 ? other
+                 : 0;
     }
     return id;
 }

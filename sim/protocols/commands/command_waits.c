@@ -153,6 +153,46 @@ command_waits_judge(CommandChecks *self)
     }
 }
 
+void
+command_waits_name_failed(CommandChecks *self)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    g_autofree char *item = NULL;
+    bool some_work = false;
+
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        const ScenarioCommand *command = scenario_command_of(scenario, id);
+        const CommandHost *host = &self->hosts[id];
+        bool exits = waits_is_failing(self->waits, id);
+
+        if (!waits_goes_without(self->waits, id)) {
+            some_work |= id <= scenario->node_count
+                             ? !host->quit
+                             : command != NULL && command->exec != NULL;
+            continue;
+        }
+        g_free(item);
+        item =
+            g_strdup_printf("%s (%s)", scenario_node_group(scenario, id)->name,
+                            exits ? "exits with an error" : "never healthy");
+        checks_omit(self->checks, COMMAND_CHECKS_NOT_STARTED, item);
+        if ((exits ? host->error : host->health) != NULL) {
+            g_autofree char *text =
+                g_strconcat(scenario_node_group(scenario, id)->name,
+                            exits ? ": " : ": its last health check ",
+                            exits ? host->error : host->health, NULL);
+
+            checks_tell(self->checks, text);
+        }
+    }
+    if (item != NULL && !some_work && checks_whole(self->checks)) {
+        g_autofree char *why =
+            g_strconcat("no service has started: ", item, NULL);
+
+        checks_doubt(self->checks, why);
+    }
+}
+
 /* Compose gives up on a dependency that is unhealthy. */
 static void
 give_up(CommandChecks *self, NodeId id)
@@ -203,7 +243,7 @@ command_waits_on_health(CommandChecks *self, NodeId id, const Effect *probe)
     host->health = g_string_free(text, FALSE);
     host->health_failures++;
     if (mailbox_fields(probe)->health.is_last != 0 && !host->was_ready &&
-        self->fault_at == 0) {
+        self->fault_at == 0 && !waits_goes_without(self->waits, id)) {
         give_up(self, id);
     }
 }

@@ -10,6 +10,9 @@ void command_waits_on_health(CommandChecks *self, NodeId id,
                              const Effect *probe);
 /* Makes the verdict unknown if a group or the plan still waits. */
 void command_waits_judge(CommandChecks *self);
+/* Names the optional nodes that have failed to start. If no other node works,
+ * the verdict is unknown. */
+void command_waits_name_failed(CommandChecks *self);
 /* Returns true if an exit of host @id now is no sign that it cannot start: it
  * has worked before, and may give up until a fault is over. */
 bool command_waits_excuses(const CommandChecks *self, NodeId id);

@@ -281,6 +281,10 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
         compose_service_translate(&service);
         suggest_without(&service);
         seconds += compose_service_wait(&service) / SIM_S;
+        if (!service.tests && tests != NULL) {
+            compose_tree_put(compose, service.group, "optional",
+                             compose_tree_yaml(compose, node, "true"));
+        }
         /* Only these two say that a service is made to come back. */
         if (!service.tests && !compose_tree_get(service.group, "restart") &&
             !compose_mounts_persist(&service)) {

@@ -333,10 +333,13 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
                           "runs the tests, and so gets no health check",
                           name);
     } else if (other != NULL && compose_service_count(compose, other) > 0) {
-        compose_tree_put(compose,
-                         compose_service_part(service, "after", YAML_KIND_MAP),
-                         group_name(compose, name),
-                         compose_tree_yaml(compose, entry, "%s", state));
+        compose_tree_put(
+            compose, compose_service_part(service, "after", YAML_KIND_MAP),
+            group_name(compose, name),
+            compose_tree_yaml(compose, entry, "%s%s", state,
+                              compose_tree_flag(entry, "required", true)
+                                  ? ""
+                                  : " or failed"));
     }
 }
 

@@ -11,6 +11,7 @@ SHELL_TESTS += %D%/test_compose.sh
 SHELL_TESTS += %D%/test_compose_faults.sh
 SHELL_TESTS += %D%/test_compose_travel.sh
 SHELL_TESTS += %D%/test_compose_command.sh
+SHELL_TESTS += %D%/test_compose_optional.sh
 SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh
 EXTRA_DIST += %D%/containers.sh
 SHELL_TESTS += %D%/test_compose_networks.sh

@@ -313,7 +313,8 @@ grep -q 'warning: .* --tests e2e$' "$folder/stderr" || fail "no tests, and no wa
 sweep 2 true 'sleep 5' --tests e2e
 says '4 unknown'
 says 'no service stays up: node 1'
-sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'nodes.groups.db.health={command: "true", interval: 30 s}'
+sweep 2 'sleep 99' 'exit 0' --tests e2e --set 'nodes.groups.db.health={command: "true", interval: 30 s}' \
+    --set nodes.groups.db.optional=false
 says 'the run ended before faults could begin; let the tests wait for node 1'
 sweep 2 'sleep 99' 'exit 0' --tests e2e
 says_not ' [1-9] violated'

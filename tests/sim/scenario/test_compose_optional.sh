@@ -1,0 +1,68 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A service that fails to start stops only the tests that need it.
+set -eu
+. "${srcdir:-.}/tests/sim/scenario/containers.sh"
+
+# script of the service `side`, its keys, keys of the tests, keys of `web`
+project() {
+    cat >s.yaml <<END
+services:
+  web: {image: "box:1", command: busybox httpd -f -h /etc, ${4:-}}
+  side: {image: "box:1", command: [sh, -c, '$1'], ${2:-}}
+  tests: {image: "box:1", command: sh -c 'busybox wget -O- web/group; sleep 30; echo tested', ${3:-}}
+x-seedbed: {compose: {tests: tests}}
+END
+}
+calm=--set=faults.nemesis=null
+ill='healthcheck: {test: "exit 1", interval: 1s}'
+named() { says "not judged +services that failed to start: side \($1"; }
+
+for keys in '' 'restart: always' "restart: always, $ill" "$ill"; do
+    project 'echo no licence; exit 127' "$keys"
+    run 0 $calm
+    printed tested && named exits && says 'no licence'
+done
+project 'sleep 999' "$ill"
+run 0 $calm
+printed tested && named 'never healthy'
+project 'exit 1' 'restart: always'
+expect 0 "$seedbed" sweep s.yaml --seeds 1..10 --jobs 1 --no-out
+"$seedbed" test s.yaml --repeat 0 --jobs 1 --out tried >stdout || true
+named exits && says_not 'side exits|without faults'
+grep -q 'failed to start: side' tried/report.html || fail "not in the report"
+run 2 $calm --without web
+says 'no service has started'
+
+# Needed services
+project 'exit 1'
+run 1 $calm --set nodes.groups.side.optional=false
+project 'exit 1' '' 'depends_on: [web]' 'depends_on: [side]'
+run 1 $calm
+project 'sleep 999' "$ill" '' 'depends_on: {side: {condition: service_healthy}}'
+run 2 $calm
+for condition in healthy completed_successfully; do
+    project 'exit 1' "$ill" "depends_on: {side: {condition: service_$condition, required: false}}"
+    run 0 $calm
+    printed tested && named exits
+done
+
+# A service that has started is judged, even if its first attempt failed.
+project 'sleep 20; exit 1'
+run 1 $calm
+project 'sleep 20; exit 1' "$ill"
+run 1 $calm
+kill='--set=faults.timed=[{at: 5 s, kind: kill, nodes: side, for: 1 s}]'
+project 'test -e /n && exit 1; echo >/n; sleep 999'
+run 1 "$kill"
+# shellcheck disable=SC2016  # the service's shell expands it
+second='echo >>/n; test $$(grep -c "" /n) = 2 || exit 1;'
+project "$second busybox httpd -f" 'restart: always'
+run 0 $calm
+says_not 'failed to start'
+run 1 "$kill"
+says 'side does not listen again'
+project "$second sleep 999" 'restart: always'
+run 2 "$kill"
+says 'has failed at every start'
+nothing_left
