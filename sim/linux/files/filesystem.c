@@ -169,6 +169,7 @@ fill_etc(void)
 {
     filesystem_write_names();
     if (image_view_is_on()) {
+        add_to_etc("/.dockerenv");
         return;
     }
     append_settings(add_to_etc("/etc/passwd"), settings_passwd);

@@ -69,7 +69,7 @@ says 'post_start ended with status 127'
 
 facts='echo $NODE_NAME $HOSTNAME $(ulimit -Sn) $(ulimit -Hn) $(nproc) $(id -G) \
     $(cat /proc/sys/net/core/somaxconn) $(grep -E "CapEff|NoNew" /proc/self/status)'
-project '' "$facts; cat; echo ended"
+project '' "$facts; cat /.dockerenv - && echo ended"
 run 0
 printed 'own n1 65536 1048576 1 0 4096 CapEff: 00000000a80425fb NoNewPrivs: 0'
 printed ended
