@@ -87,9 +87,11 @@ leave_out(Compose *compose, YamlNode *services, const char *name)
 static bool
 serves(const YamlNode *services, const YamlNode *node)
 {
-    bool found = compose_tree_get(node, "ports") ||
-                 compose_tree_get(node, "expose") ||
-                 compose_tree_get(node, "healthcheck.test");
+    bool found =
+        compose_tree_get(node, "ports") || compose_tree_get(node, "expose") ||
+        compose_tree_get(node, "healthcheck.test") ||
+        g_regex_match_simple("^(always|unless-stopped)$",
+                             compose_tree_text(node, "restart") ?: "", 0, 0);
 
     COMPOSE_EACH (other, services) {
         found |= g_strcmp0(compose_networks_owner(other), node->key) == 0;

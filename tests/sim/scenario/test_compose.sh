@@ -204,7 +204,7 @@ expect 254 "$seedbed" sweep own.yaml --vary compose.tests=a,b
 grep -q 'translates its Compose files once' "$folder/stderr" || fail "--vary"
 
 expect 0 "$seedbed" list compose
-says '^services.expose +ignored'
+says '^services.expose +used' && says '^services.labels +ignored'
 
 # A sweep names the lines of the Compose file too, not those of the translation.
 while IFS='|' read -r services message; do

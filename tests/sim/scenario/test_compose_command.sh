@@ -55,6 +55,11 @@ says '"a, \\"b\\""' && says_not '"db'
 [ "$(grep -c '"only"' "$folder/stdout")" = 1 ] || fail "the tests have api's name"
 expect 0 "$seedbed" translate --run cli -- make
 [ "$(grep -c 'image: "cli"' "$folder/stdout")" = 1 ] || fail "cli runs twice"
+for key in 'expose: [80]' 'restart: always'; do
+    echo "services: {cli: {$key}}" >compose.override.yaml
+    expect 0 "$seedbed" translate --run cli -- make
+    [ "$(grep -c 'image: "cli"' "$folder/stdout")" = 2 ] || fail "$key: no cli beside the tests"
+done
 for wrong in '--exec api' '--run' '--run nobody -- x' '--tests api -- x' '--without nobody' '-p Shop' \
     '--run api --exec api -- x' '-f none.yaml' '--env-file none' '-- no-such-program' '-- A=1'; do
     # shellcheck disable=SC2086
