@@ -14,12 +14,15 @@
 
 /* The size of a buffer for opcode_decode(). */
 #define OPCODE_ROOM 24u
+/* Opcode.code of rdtsc. */
+#define OPCODE_RDTSC 0x31
 
 typedef enum OpcodeKind {
     OPCODE_OTHER,
     OPCODE_CPUID,
     OPCODE_XGETBV,
-    OPCODE_RANDOM, /* rdrand, rdseed */
+    OPCODE_COUNTER, /* rdtsc, rdtscp */
+    OPCODE_RANDOM,  /* rdrand, rdseed */
     OPCODE_RDPID,
     OPCODE_LSL,
     OPCODE_SYSTEM,   /* sgdt, sidt, smsw, sldt, str */
@@ -67,11 +70,14 @@ opcode_kind(const Opcode *op, unsigned first)
         return field < 2 ? OPCODE_SYSTEM : OPCODE_OTHER;
     case 0x0f01:
         return op->modrm == 0xd0                        ? OPCODE_XGETBV
+               : op->modrm == 0xf9                      ? OPCODE_COUNTER
                : op->modrm == 0xee || op->modrm == 0xfd ? OPCODE_ABSENT
                : field == 4 || (field < 2 && in_memory) ? OPCODE_SYSTEM
                                                         : OPCODE_OTHER;
     case 0x0f03:
         return OPCODE_LSL;
+    case 0x0f31:
+        return OPCODE_COUNTER;
     case 0x0fa2:
         return OPCODE_CPUID;
     case 0x0fae:
@@ -145,7 +151,8 @@ opcode_decode(const uint8_t bytes[OPCODE_ROOM])
     op.code = *at++;
     op.modrm = *at;
     op.kind = opcode_kind(&op, first);
-    if (op.kind != OPCODE_CPUID && op.kind != OPCODE_X87) {
+    if (op.kind != OPCODE_CPUID && op.kind != OPCODE_X87 &&
+        op.code != OPCODE_RDTSC) {
         at = opcode_decode_address(&op, at + 1);
     }
     op.size = (unsigned)(at - bytes);
@@ -185,9 +192,10 @@ opcode_find(const uint8_t *bytes, size_t size, bool generated)
     static const uint8_t firsts[256] = {
         [0x0f] = ESCAPE, [0xd9] = X87, [0xc5] = VEX2, [0xc4] = VEX3};
     static const uint8_t codes[256] = {
-        [0x00] = ESCAPE,       [0x01] = ESCAPE,       [0x03] = ESCAPE,
-        [0x52] = ESCAPE | VEX, [0x53] = ESCAPE | VEX, [0xa2] = ESCAPE,
-        [0xae] = ESCAPE,       [0xc7] = ESCAPE,       [0xf0 ... 0xff] = X87};
+        [0x00] = ESCAPE,      [0x01] = ESCAPE,       [0x03] = ESCAPE,
+        [0x31] = ESCAPE,      [0x52] = ESCAPE | VEX, [0x53] = ESCAPE | VEX,
+        [0xa2] = ESCAPE,      [0xae] = ESCAPE,       [0xc7] = ESCAPE,
+        [0xf0 ... 0xff] = X87};
 
     for (size_t at = 0; at < size; at++) {
         unsigned first = firsts[bytes[at]];

@@ -278,6 +278,21 @@ real_file_map(uintptr_t start, size_t size, int protection, bool shared, int fd,
             "move the program, or for an image set XDG_CACHE_HOME",
             path);
     }
+    return real_file_granted(result);
+}
+
+long
+real_file_granted(long result)
+{
+    if (result == -ENOMEM || result == -EPERM || result == -EACCES) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0, "the machine refuses %s",
+                      result == -ENOMEM
+                          ? "more memory or mappings; check `ulimit -v`, "
+                            "`ulimit -d`, vm.overcommit_memory and "
+                            "vm.max_map_count"
+                          : "a mapping; allow memory that is both writable "
+                            "and executable");
+    }
     return result;
 }
 

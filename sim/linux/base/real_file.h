@@ -37,6 +37,9 @@ long real_file_resize(int fd, uint64_t size);
  * anonymous. Ends the run if the machine forbids to run the file. */
 long real_file_map(uintptr_t start, size_t size, int protection, bool shared,
                    int fd, off_t offset);
+/* Returns the @result of a real call that changes mappings. Ends the run if the
+ * machine's limits have refused the call, because they differ by machine. */
+long real_file_granted(long result);
 /* Call it before @fd is mapped in another way. */
 void real_file_mapping(int fd, bool shared);
 

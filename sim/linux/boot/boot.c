@@ -11,6 +11,7 @@
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/volume_log.h"
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/host_check.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
 #include "sim/linux/kernel/memory_limit.h"
@@ -145,6 +146,7 @@ run(void)
                       "the machine refuses a seccomp filter (errno %ld)",
                       -error);
     }
+    host_check_run();
     base_heap_start();
     sys_credentials_start();
     sys_clock_input(start);
@@ -172,6 +174,8 @@ boot(const uintptr_t *stack)
         REAL(close, fd);
     }
     share_variables();
+    /* Some machines put their vDSO among the addresses of programs. */
+    REAL(munmap, 0, BASE_KERNEL);
     stack += stack[0] + 2;
     while (*stack++ != 0) {
     }

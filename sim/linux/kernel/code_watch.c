@@ -17,9 +17,8 @@
 #include "sim/linux/kernel/store_watch.h"
 #include "sim/linux/opcode.h"
 
-#define FETCH_FAULT 0x10 /* in REG_ERR */
-#define PUSHF       0x9c
-#define SCANS_MAX   64u /* of a page, between two system calls */
+#define PUSHF     0x9c
+#define SCANS_MAX 64u /* of a page, between two system calls */
 
 static MailboxScan *const scan = &BORDER_MAILBOX->scan;
 static bool allows_x87;
@@ -281,9 +280,7 @@ end_step(const siginfo_t *info, greg_t *general)
         return false;
     }
     general[REG_EFL] &= ~TRAP_FLAG;
-    if (info->si_signo == SIGSYS) {
-        general[REG_R11] &= ~TRAP_FLAG;
-    } else if (done && step.pushes_flags) {
+    if (done && step.pushes_flags) {
         *(uint16_t *)general[REG_RSP] &= (uint16_t)~TRAP_FLAG;
     }
     return done;
@@ -311,7 +308,7 @@ code_watch_signal(const siginfo_t *info, mcontext_t *machine)
 {
     uintptr_t address = (uintptr_t)machine->gregs[REG_RIP];
     uintptr_t page = page_of((uintptr_t)info->si_addr);
-    bool fetches = (machine->gregs[REG_ERR] & FETCH_FAULT) != 0;
+    bool fetches = (machine->gregs[REG_ERR] & FAULT_FETCHES) != 0;
 
     if (!fetches && code_watch_allow_store(info)) {
         /* The store may have opened its own page, also through another

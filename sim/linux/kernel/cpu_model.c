@@ -78,6 +78,7 @@ cpu_model_leak(CpuModelLeak leak)
         [CPU_MODEL_LEAK_AVX512] = "uses AVX-512",
         [CPU_MODEL_LEAK_X87] = "uses transcendental functions of the x87",
         [CPU_MODEL_LEAK_SHARED] = "has code in shared memory",
+        [CPU_MODEL_LEAK_COUNTER] = "has an rdtsc that no scan has found",
     };
     static bool stated[COUNT_OF(reasons)];
     const char *program = thread_current->process->program;

@@ -21,9 +21,11 @@ typedef enum CpuModelLeak {
     CPU_MODEL_LEAK_AVX512,
     CPU_MODEL_LEAK_X87,
     CPU_MODEL_LEAK_SHARED,
+    CPU_MODEL_LEAK_COUNTER,
 } CpuModelLeak;
 
-/* Makes rdtsc fault from now on. */
+/* Reads the features of the real CPU. On most machines, it also makes an rdtsc
+ * fault that no scan has found. */
 void cpu_model_start(void);
 /* States MAILBOX_PROBE_LEAK for the current process, once for each @leak. */
 void cpu_model_leak(CpuModelLeak leak);

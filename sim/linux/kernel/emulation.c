@@ -159,6 +159,13 @@ execute(const Opcode *op)
         GENERAL[REG_RAX] = 7; /* x87, SSE and AVX */
         GENERAL[REG_RDX] = 0;
         return true;
+    case OPCODE_COUNTER:
+        GENERAL[REG_RAX] = (uint32_t)(border_now * GIGAHERTZ);
+        GENERAL[REG_RDX] = (greg_t)(border_now * GIGAHERTZ >> 32);
+        if (op->code != OPCODE_RDTSC) {
+            GENERAL[REG_RCX] = 0;
+        }
+        return true;
     case OPCODE_RANDOM:
         set_general(op, field_rm(op), border_random());
         GENERAL[REG_EFL] = (GENERAL[REG_EFL] & ~ARITHMETIC_FLAGS) | CARRY_FLAG;
@@ -179,21 +186,6 @@ execute(const Opcode *op)
     }
 }
 
-static bool
-read_counter(const uint8_t *bytes)
-{
-    if (memcmp(bytes, "\x0f\x01\xf9", 3) == 0) { /* rdtscp */
-        GENERAL[REG_RCX] = 0;
-        GENERAL[REG_RIP]++;
-    } else if (memcmp(bytes, "\x0f\x31", 2) != 0) {
-        return false;
-    }
-    GENERAL[REG_RIP] += 2;
-    GENERAL[REG_RAX] = (uint32_t)(border_now * GIGAHERTZ);
-    GENERAL[REG_RDX] = (greg_t)(border_now * GIGAHERTZ >> 32);
-    return true;
-}
-
 bool
 emulation_run(siginfo_t *fault)
 {
@@ -202,12 +194,12 @@ emulation_run(siginfo_t *fault)
 
     /* The copy may end early, at the end of the code. */
     user_try_copy(bytes, (void *)GENERAL[REG_RIP], sizeof bytes);
-    if (fault->si_signo == SIGSEGV && fault->si_code == SI_KERNEL) {
-        return read_counter(bytes);
-    }
     op = opcode_decode(bytes);
-    if (fault->si_signo != SIGILL || op.kind == OPCODE_OTHER ||
-        op.kind == OPCODE_ABSENT || !op.disarmed) {
+    if (op.kind == OPCODE_COUNTER && fault->si_signo == SIGSEGV &&
+        fault->si_code == SI_KERNEL) {
+        cpu_model_leak(CPU_MODEL_LEAK_COUNTER);
+    } else if (fault->si_signo != SIGILL || op.kind == OPCODE_OTHER ||
+               op.kind == OPCODE_ABSENT || !op.disarmed) {
         return false;
     }
     if (op.kind == OPCODE_X87) {

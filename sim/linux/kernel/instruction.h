@@ -15,6 +15,10 @@
 #define ZERO_FLAG  0x40
 #define SIGN_FLAG  0x80
 #define TRAP_FLAG  0x100
+/* Bits of REG_ERR after a page fault. */
+#define FAULT_WRITES  0x2
+#define FAULT_IN_USER 0x4
+#define FAULT_FETCHES 0x10
 
 typedef struct Instruction {
     uint8_t bytes[48];

@@ -19,6 +19,7 @@ seedbed_linux_SOURCES += %D%/loop_proof.c %D%/loop_proof.h
 seedbed_linux_SOURCES += %D%/machine_facts.c %D%/machine_facts.h
 seedbed_linux_SOURCES += %D%/pidfd.c %D%/pidfd.h
 seedbed_linux_SOURCES += %D%/mappings.c %D%/mappings.h
+seedbed_linux_SOURCES += %D%/host_check.c %D%/host_check.h
 seedbed_linux_SOURCES += %D%/memory_limit.c %D%/memory_limit.h
 seedbed_linux_SOURCES += %D%/point.c %D%/point.h
 seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h

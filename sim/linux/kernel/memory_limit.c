@@ -9,13 +9,19 @@
  * gives too much. The real shares only make the verdict unknown, by a probe.
  *
  * Counting is slow, but each new page needs a page fault. So it is skipped
- * while the faults cannot have filled the room, which changes no result. */
+ * while the faults cannot have filled the room, which changes no result.
+ *
+ * Some virtual machines allocate a page when it is only read. Their count is an
+ * upper bound, which proves that a node is within its limit, but not that it is
+ * beyond. */
 #include "sim/linux/kernel/memory_limit.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/real_file.h"
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/volume.h"
 #include "sim/linux/kernel/areas.h"
@@ -33,6 +39,7 @@ static int64_t room;      /* bytes that are certainly free */
 static bool
     doubted; /* the shares have exceeded the limit since the last kill */
 static int first_real_process;
+static bool counts_unwritten; /* the machine also counts pages that are read */
 
 static const char *
 word_of(const char *line, unsigned index)
@@ -149,6 +156,12 @@ enforce(void)
     }
     sum = MAX(sum, most) + in_files;
     if (largest != NULL && sum > limit) {
+        if (counts_unwritten) {
+            border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                          "it may have reached its memory limit, but the "
+                          "machine also counts pages that were never written; "
+                          "raise the limit, or use another machine");
+        }
         state(largest, true);
         TAILQ_FOREACH (one, &thread_processes, link) {
             if (one->space == largest->space) {
@@ -163,15 +176,22 @@ enforce(void)
                : (int64_t)limit - (int64_t)MAX(sum, doubted ? 0 : shares);
 }
 
+static long
+count_faults(void)
+{
+    struct rusage usage = {0};
+
+    real_need(REAL(getrusage, RUSAGE_THREAD, &usage));
+    return usage.ru_minflt + usage.ru_majflt;
+}
+
 /* Runs in the real process of @here. After a fork, that counts from 0. */
 static void
 check(Space *here)
 {
     long before = here->faults_of == here->real_process ? here->faults : 0;
-    struct rusage usage = {0};
 
-    real_need(REAL(getrusage, RUSAGE_THREAD, &usage));
-    here->faults = usage.ru_minflt + usage.ru_majflt;
+    here->faults = count_faults();
     here->faults_of = here->real_process;
     assert(here->faults >= before);
     room -= (here->faults - before) * (long)BASE_PAGE;
@@ -214,6 +234,35 @@ memory_limit_fork(Space *copy)
     }
 }
 
+/* Compares the machine's count with a known use of some pages. */
+static void
+check_machine(void)
+{
+    enum { START = 1 << 30, PAGES = 32, WRITTEN = 8 };
+    Area range = {START, START + PAGES * BASE_PAGE};
+    Areas areas = {.count = 1, .mapped = &range};
+    volatile char *bytes = (char *)range.start;
+    long faults = count_faults();
+    uint64_t pages;
+
+    real_need(real_file_map(START, PAGES * BASE_PAGE, PROT_READ | PROT_WRITE,
+                            false, -1, 0));
+    for (size_t i = 0; i < PAGES; i++) {
+        bytes[i % WRITTEN * BASE_PAGE] = (char)(bytes[i * BASE_PAGE] + 1);
+    }
+    faults = count_faults() - faults;
+    pages =
+        measure(&(Space){.born = true, .users = 1, .areas = &areas}).written /
+        BASE_PAGE;
+    REAL(munmap, START, PAGES * BASE_PAGE);
+    if (pages < WRITTEN || faults < WRITTEN) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the machine does not count written pages; remove "
+                      "memory_limit");
+    }
+    counts_unwritten = pages > WRITTEN;
+}
+
 void
 memory_limit_start(void)
 {
@@ -223,6 +272,7 @@ memory_limit_start(void)
     if (limit > 0) {
         first_real_process = (int)REAL(getpid, 0);
         real_need(REAL(prctl, PR_SET_THP_DISABLE, 1));
+        check_machine();
         thread_on_suspend = check;
     }
 }

@@ -7,8 +7,8 @@
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/mapped_file.h"
+#include "sim/linux/kernel/instruction.h"
 
-#define FAULT_WRITES 2 /* in the error code of a page fault */
 /* A writable range adds two real mappings, and Linux allows 65,530. */
 #define RANGES_MAX 8192u
 /* A fault also unprotects dirty neighbours, up to this distance. */

@@ -273,7 +273,7 @@ sys_munmap(char *address, size_t size)
         machine_facts_peak(thread_current->process);
     }
     call_site_avoid((uintptr_t)address, size);
-    result = REAL(munmap, address, size);
+    result = real_file_granted(REAL(munmap, address, size));
     if (result == 0) {
         areas_mark(areas_current(), (uintptr_t)address, size, false);
         mappings_remove(&areas_current()->mappings, (uintptr_t)address,
@@ -296,6 +296,9 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
         return refusal_error(EINVAL,
                              "mremap() of %zu bytes with the flags 0x%x", size,
                              (unsigned)flags);
+    }
+    if ((flags & MREMAP_FIXED) && (uintptr_t)to < LOWEST) {
+        return -EPERM;
     }
     if (new_size > size && exceeds_limit(start, size, new_size)) {
         return -ENOMEM;
@@ -323,7 +326,7 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     } else {
         return -ENOMEM;
     }
-    if (result >= 0) {
+    if (real_file_granted(result) >= 0) {
         mappings_move(&areas_current()->mappings, start, size,
                       (uintptr_t)result, new_size);
     }
@@ -364,6 +367,9 @@ sys_mprotect(char *address, size_t size, int protection)
     }
     call_site_avoid(start, size);
     result = REAL(mprotect, address, size, protection);
+    if (areas_are_mapped(areas_current(), start, size)) {
+        real_file_granted(result);
+    }
     if (result == 0) {
         mappings_protect(&areas_current()->mappings, start, start + size,
                          protection);

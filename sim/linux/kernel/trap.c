@@ -20,6 +20,7 @@
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/delivery.h"
 #include "sim/linux/kernel/emulation.h"
+#include "sim/linux/kernel/host_check.h"
 #include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/point.h"
@@ -34,9 +35,10 @@
 #define CALL_TIME SIM_US
 
 #define ALIGNMENT_FLAG 0x40000
+#define FIXED_FLAGS    0x202    /* always set in a program */
+#define PROGRAM_FLAGS  0x244dd5 /* those that popf can change */
 #define PAGE_FAULT     14
 #define SA_RESTORER    0x04000000u
-#define SYS_SECCOMP    1
 #define USER_SEGMENTS  0x2b000000000033 /* in REG_CSGSFS */
 /* In the area of XSAVE, Linux describes the rest here. */
 #define XSAVE_NOTES  464u
@@ -214,6 +216,27 @@ trap_leave(void)
     leave(-1);
 }
 
+/* Gives the saved registers the same values on every machine, and on both ways
+ * into the kernel. */
+static void
+normalise(greg_t *general)
+{
+    general[REG_EFL] = (general[REG_EFL] & PROGRAM_FLAGS) | FIXED_FLAGS;
+    general[REG_CSGSFS] = USER_SEGMENTS;
+    general[REG_OLDMASK] = general[REG_CR2] = 0;
+    if (cause.si_signo == SIGSYS) {
+        general[REG_R11] = general[REG_EFL];
+    }
+    if (verdict != YIELD_FOREIGN || cause.si_signo == SIGSYS) {
+        /* Linux leaves the latest fault there, such as a single step. */
+        general[REG_TRAPNO] = general[REG_ERR] = 0;
+    } else if (general[REG_TRAPNO] == PAGE_FAULT) {
+        /* Whether the page is really present depends on the machine's load. */
+        general[REG_ERR] &= FAULT_WRITES | FAULT_IN_USER | FAULT_FETCHES;
+        general[REG_CR2] = (greg_t)cause.si_addr;
+    }
+}
+
 /* Runs on the stack of the current thread. */
 _Noreturn static void
 enter(void)
@@ -221,6 +244,7 @@ enter(void)
     unsigned readings = 0;
     long call = -1;
 
+    normalise(thread_current->registers->general);
     if (verdict == YIELD_STUCK) {
         yield_point_give_up();
     } else if (verdict == YIELD_NOW) {
@@ -259,8 +283,6 @@ static void
 imitate_call(uintptr_t site, greg_t *general, siginfo_t *info)
 {
     general[REG_RIP] = general[REG_RCX] = (greg_t)site + 2;
-    general[REG_R11] = general[REG_EFL];
-    general[REG_TRAPNO] = general[REG_ERR] = general[REG_CR2] = 0;
     info->si_signo = SIGSYS;
     info->si_code = SYS_SECCOMP;
     info->si_syscall = (int)general[REG_RAX];
@@ -276,8 +298,6 @@ arrive(void)
     general[REG_EFL] = general[REG_R11];
     allow_unaligned(general);
     assert(running == thread_current->registers);
-    general[REG_CSGSFS] = USER_SEGMENTS;
-    general[REG_OLDMASK] = 0;
     imitate_call(call_site_address((unsigned)general[REG_RCX]), general,
                  &cause);
     verdict = YIELD_FOREIGN;
@@ -319,13 +339,6 @@ save(Registers *registers, const mcontext_t *machine)
     memset(registers->vector + XSAVE_NOTES, 0, XSAVE_HEADER - XSAVE_NOTES);
     *(uint64_t *)(registers->vector + XSAVE_HEADER) &= XSAVE_PARTS;
     memcpy(registers->general, machine->gregs, sizeof registers->general);
-    /* Linux leaves the latest fault there, which may be one of the watchdog. */
-    if (verdict != YIELD_FOREIGN || cause.si_signo == SIGSYS) {
-        registers->general[REG_TRAPNO] = registers->general[REG_ERR] = 0;
-    }
-    registers->general[REG_CR2] = registers->general[REG_TRAPNO] == PAGE_FAULT
-                                      ? (greg_t)cause.si_addr
-                                      : 0;
 }
 
 static void
@@ -366,7 +379,7 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
         if (!code_watch_allow_store(info)) {
             general[REG_RIP] = (greg_t)user_recovery(address);
         }
-    } else {
+    } else if (!host_check_signal(info, general)) {
         border_defeat(MAILBOX_DEFEAT_BUG, address,
                       "the kernel got signal %d at 0x%lx", number, address);
     }
@@ -396,5 +409,5 @@ trap_watch(void)
     const struct timeval tick = user_as_timeval(YIELD_POINT_TICK);
     const struct itimerval ticks = {tick, tick};
 
-    REAL(setitimer, ITIMER_PROF, &ticks, NULL);
+    real_need(REAL(setitimer, ITIMER_PROF, &ticks, NULL));
 }

@@ -18,6 +18,33 @@ hog() {
     run "$code" --set "$api.command=./hog $text" "$@"
 }
 
+cat >compose.yaml <<'END'
+services:
+  a: {image: a, mem_limit: 16m}
+  b: {image: a, mem_limit: 17m, memswap_limit: 32m}
+  c: {image: a, mem_limit: 18m, memswap_limit: -1}
+  tests: {image: a, deploy: {resources: {limits: {memory: 19m}}}}
+END
+expect 0 "$seedbed" translate compose.yaml --tests tests
+[ "$(grep -o 'memory_limit: [0-9]*' stdout | tr -dc 0-9)" = 163219 ] || fail "wrong limits: $(cat stdout)"
+
+# The guard also ends a program that makes no call.
+expect 2 prlimit --rss=100000000 "$seedbed" run s.yaml --no-out \
+    --set $api.memory_limit=null --set "$api.command=./hog w400 c9999999"
+says 'api.* more memory than .ulimit -m. allows'
+# Where it ends a run differs, and that is not the program's fault.
+expect 2 prlimit --rss=100000000 "$seedbed" sweep s.yaml --no-out --seeds 1..1 --set shared_start=null \
+    --set $api.memory_limit=null --set duration=9000s --set "$api.command=./hog w200 p99999 & while sleep 0.001; do :; done"
+says 'more memory than'
+nothing_left
+
+# The rest needs a machine that does not allocate a page when it is only read.
+# test_machines.sh covers the others.
+perl -e 'syscall 157, 41, 1, 0, 0, 0; # PR_SET_THP_DISABLE
+    $at = syscall 9, 0, 64 << 20, 3, 0x22, -1, 0;
+    $_ = unpack "P1", pack "Q", $at + 4096 * $_ for 0 .. 16383;
+    open F, "/proc/self/smaps_rollup"; exit grep /^Anonymous: *(\d+)/ && $1 > 32768, <F>' || exit 77
+
 # Pages that are only mapped, read, given back or inherited do not count.
 for text in 'w15 d15 w15 p2' 'r500 p2' 'w14 f9 p2'; do
     hog 0 "$text"
@@ -48,22 +75,4 @@ done
 snapshots_agree 0 --set "$api.command=./hog w6 f1 l20; sleep 9"
 says 'exception .*killed at the memory limit'
 
-cat >compose.yaml <<'END'
-services:
-  a: {image: a, mem_limit: 16m}
-  b: {image: a, mem_limit: 17m, memswap_limit: 32m}
-  c: {image: a, mem_limit: 18m, memswap_limit: -1}
-  tests: {image: a, deploy: {resources: {limits: {memory: 19m}}}}
-END
-expect 0 "$seedbed" translate compose.yaml --tests tests
-[ "$(grep -o 'memory_limit: [0-9]*' stdout | tr -dc 0-9)" = 163219 ] || fail "wrong limits: $(cat stdout)"
-
-# The guard also ends a program that makes no call.
-expect 2 prlimit --rss=100000000 "$seedbed" run s.yaml --no-out \
-    --set $api.memory_limit=null --set "$api.command=./hog w400 c9999999"
-says 'api.* more memory than .ulimit -m. allows'
-# Where it ends a run differs, and that is not the program's fault.
-expect 2 prlimit --rss=100000000 "$seedbed" sweep s.yaml --no-out --seeds 1..1 --set shared_start=null \
-    --set $api.memory_limit=null --set duration=9000s --set "$api.command=./hog w200 p99999 & while sleep 0.001; do :; done"
-says 'more memory than'
 nothing_left

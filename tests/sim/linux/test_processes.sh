@@ -45,7 +45,8 @@ printed 'slept 02$'
 printed 'timed 02.1$'
 printed '\[ +8\..*woke 06$'
 
-# A long line is one write, and computing between rare calls is no hang.
+# A long line is one write, and computing between rare calls is no hang. The loop
+# takes virtual time only after 1,000 calls, which no CPU makes within the limit.
 cat >s.yaml <<'END'
 duration: 1 s
 nodes:
@@ -53,7 +54,7 @@ nodes:
   variables: {SEEDBED_CPU_SECONDS: 1}
   command: |
     for c in a b c; do perl -e 'syswrite STDOUT, $ARGV[0] x 3000 . "\n" for 1..50' $c & done
-    wait; perl -e 'for (;;) { $n += $_ for 1..100000; getppid }'
+    wait; perl -e 'for (;;) { $n += $_ for 1..1000000; getppid }'
 END
 run 2
 says 'has computed for 3 s with few system calls'

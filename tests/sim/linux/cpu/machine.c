@@ -149,6 +149,23 @@ check_generated(const uint8_t *code, size_t size)
     assert(write(ends[1], code, size) > 0 && read(ends[0], pages, size) < 0);
 }
 
+/* The counter follows virtual time, wherever its instruction is. */
+static void
+check_generated_counter(void)
+{
+    /* A jump through a register, or none; rdtsc or rdtscp; the high half. */
+    static const char forms[][16] = {
+        "\x0f\x31\x92\xc3", "\x0f\x01\xf9\x92\xc3",
+        "\x48\x8d\5\2\0\0\0\xff\xe0\x0f\x31\x92\xc3"};
+    uint8_t *pages =
+        mmap(NULL, 2 * PAGE, RWX, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+    for (size_t i = 0; i < sizeof forms; i++) {
+        assert(call(memcpy(pages + PAGE - i % 16, forms[i / 16], 16)) ==
+               (long)(__builtin_ia32_rdtsc() >> 32));
+    }
+}
+
 /* The code is stored through a mapping that stays, and through new ones. */
 static void
 check_mapped_twice(const uint8_t *code, size_t size)
@@ -198,6 +215,7 @@ main(int count, char **arguments)
     }
     check_mapped_twice(memcpy(code, bare, size), size);
     check_generated(code, size);
+    check_generated_counter();
     check_data_in_text();
     madvise((void *)((uintptr_t)show_instructions & -PAGE), PAGE,
             MADV_DONTNEED);
