@@ -8,6 +8,7 @@
 
 #include "nodes/quantity.h"
 #include "sim/cmd/client_warning.h"
+#include "sim/findings/findings.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
@@ -397,6 +398,15 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     }
     if (status == 0) {
         return sweep_output_write(&given->output, &options, &outcome);
+    }
+    if (options.test != NULL && outcome.jobs > 0) {
+        /* An error must not hide what was found before it. */
+        g_autoptr(Findings) found = findings_read(options.out, NULL, NULL);
+
+        outcome.interrupted = true;
+        if (found != NULL && found->all->len > 0) {
+            (void)sweep_output_write(&given->output, &options, &outcome);
+        }
     }
     command_complain(verb, "%s", error->message);
     g_error_free(error);

@@ -29,6 +29,7 @@ add_finding(Findings *findings, Finding one)
     const char *folder, *path;
     char slug[SIGNATURE_SLUG_SIZE];
 
+    one.unrepeated = json_read_text(one.detail, TRIES_UNREPEATED);
     signature_slug(one.kind, slug);
     folder = keep(findings, g_build_filename(one.random ? "failures"
                                                         : SWEEP_FINDINGS_FOLDER,
@@ -108,6 +109,18 @@ take_outcome(Findings *findings, sqlite3_stmt *row)
     }
 }
 
+static void
+take_unrepeated(Findings *findings, sqlite3_stmt *row)
+{
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        Finding *one = &g_array_index(findings->all, Finding, i);
+
+        if (one->random && one->seed == NUMBER(0)) {
+            one->unrepeated = TRIES_OTHER_DIGEST;
+        }
+    }
+}
+
 static const struct {
     void (*take)(Findings *findings, sqlite3_stmt *row);
     const char *text;
@@ -117,6 +130,7 @@ static const struct {
      "  min(entry) FROM " RESULTS_EXAMPLES
      "  LEFT JOIN known_tries USING(request, fault)"
      "  GROUP BY kind ORDER BY rank DESC, request, fault"},
+    {take_unrepeated, "SELECT seed FROM runs WHERE recheck = 'differs'"},
     {take_entry, "SELECT entry FROM known_tries"},
     {take_request,
      "SELECT request, test_request, caller, service, statement, faults,"
@@ -145,12 +159,13 @@ read_tries(Findings *findings, GError **error)
 }
 
 /* Under several faults, a test may fail because an earlier one met an error. No
- * run without the fault tells the two apart. */
+ * run without the fault tells the two apart. A seed that only fails to repeat shows no mistake of the application. */
 static void
 add_random(Findings *findings, const ResultsGroup *group)
 {
     bool unsure = signature_alike(group->signature, PROPERTIES_TEST, true) ||
-                  signature_alike(group->signature, "client-exit", true);
+                  signature_alike(group->signature, "client-exit", true) ||
+                  signature_alike(group->signature, "determinism", true);
     uint64_t seed = group->fastest_seed;
     char *cause =
         g_strdup_printf("when random faults strike, seed %" PRIu64, seed);
@@ -167,7 +182,7 @@ by_level(gconstpointer left, gconstpointer right)
     const Finding *one = left, *other = right;
 
     return (one->known != NULL) - (other->known != NULL)
-               ?: (int)one->level - (int)other->level;
+               ?: (int)one->level - (int)other->level ?: one->random - other->random;
 }
 
 static const char *
@@ -240,12 +255,15 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
     findings->interrupted = outcome ? outcome->interrupted : !part->finished;
     findings->sweep = sweep_summary_new(
         &part->options, outcome ?: &(SweepOutcome){0}, NULL, error);
-    if (findings->sweep == NULL || !read_tries(findings, error)) {
+    if (findings->sweep == NULL) {
         return NULL;
     }
     for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
         add_random(findings,
                    &g_array_index(findings->sweep->groups, ResultsGroup, i));
+    }
+    if (!read_tries(findings, error)) {
+        return NULL;
     }
     g_array_sort(findings->all, by_level); /* it is stable */
     findings->unknown = why_unknown(findings);

@@ -32,6 +32,7 @@ typedef struct Finding {
     const char *path;   /* `folder` behind the test's folder, or NULL */
     JsonNode *detail;   /* as in finding.json, or NULL */
     const ResultsKnown *known; /* the entry that accepts it, or NULL */
+    const char *unrepeated;    /* says that its run did not repeat; else "" */
 } Finding;
 
 typedef struct FindingsRequest {

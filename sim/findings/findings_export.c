@@ -28,6 +28,7 @@ add_finding(JsonBuilder *json, const Finding *one)
     json_text_number(json, "rank", one->rank);
     json_text_number(json, "tries", (gint64)one->tries);
     json_builder_add_boolean_value(NAMED("random"), one->random);
+    json_text_member(json, "unrepeated", one->unrepeated);
     json_text_member(json, "folder", one->path);
     json_text_member(json, "known", one->known ? one->known->name : NULL);
     json_text_member(json, "entry", entry);

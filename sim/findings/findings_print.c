@@ -47,6 +47,9 @@ findings_describe(const Finding *finding)
         line(out, "", "%s: %.200s", json_read_text(test, "name"),
              json_read_text(test, "message"));
     }
+    if (finding->unrepeated[0] != '\0') {
+        line(out, "", "%s", finding->unrepeated);
+    }
     line(out, "", "%" PRIu64 " %s; %s", finding->tries,
          units[finding->random][finding->tries == 1],
          finding->path ?: "no folder");

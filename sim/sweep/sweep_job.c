@@ -345,6 +345,11 @@ run_again(const SweepJob *job, unsigned at, SweepReply *reply)
         if (reply->shared) {
             _exit(EXIT_FAILURE); /* to see whether other runs are the reason */
         }
+        if (job->work->options->test != NULL &&
+            row->verdict == RESULTS_VIOLATED) {
+            row->recheck = RESULTS_RECHECK_DIFFERS;
+            return;
+        }
         if (file[0] == '\0') {
             differ(row, &second);
             return;

@@ -238,6 +238,18 @@ confirm_row(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     return same != 0;
 }
 
+/* In a test, a failure that does not repeat stays a finding, and is only marked. Returns false in a sweep. */
+static bool
+keep_finding(Sweep *sweep, const SweepJob *job)
+{
+    g_autofree char *query = g_strdup_printf(
+        "UPDATE runs SET recheck = 'differs' WHERE seed = %" PRId64,
+        (int64_t)job->units[0].seed);
+
+    return sweep->options->test != NULL &&
+           results_execute(sweep->folder.results, query, NULL);
+}
+
 static void
 take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
 {
@@ -258,7 +270,8 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     } else if (job->signature[0] == '\0') {
         return; /* the database does not list the folder of a storm */
     } else if (!confirm_row(sweep, job, reply) && !reply->lost_process &&
-               !g_str_has_prefix(job->signature, "determinism:")) {
+               !g_str_has_prefix(job->signature, "determinism:") &&
+               !keep_finding(sweep, job)) {
         take_odd_capsule(sweep, job, reply);
     } else if (!results_set_capsule(sweep->folder.results, job->signature,
                                     job->units[0].variant, job->units[0].seed,

@@ -33,7 +33,8 @@ typedef struct Tries {
     unsigned batch_size;
     JsonNode *example;
     bool thorough; /* tries that have found nothing are made again */
-    bool replayed; /* a bug has been run from the beginning */
+    bool replayed; /* a finding has been run from the beginning */
+    bool unsteady; /* a run has not repeated */
     bool stopped;
     GError *error;
 } Tries;
@@ -50,9 +51,7 @@ static void
 work_on(void *data, GByteArray *reply)
 {
     Tries *self = data;
-    JsonNode *example = self->example;
     uint64_t run_ns = self->runs->baseline.wall_ns, folder_ns = 0;
-    g_autoptr(GError) error = NULL;
 
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
@@ -67,16 +66,34 @@ work_on(void *data, GByteArray *reply)
         reply_with(reply, row);
         folder_ns = json_read_member(row, "kind") != NULL ? run_ns : folder_ns;
     }
-    if (example != NULL &&
-        !try_runs_keep(self->runs, json_read_text(example, "kind"),
-                       json_read_text(example, "detail"),
-                       json_read_text(example, "out"),
-                       self->replayed || self->progress.bugs == 0 ||
-                           real_clock_now() + run_ns >
-                               self->deadline + self->options->for_ns / 10,
-                       &error)) {
+}
+
+/* One run from the beginning vouches for the snapshots of all others. */
+static void
+work_on_folder(void *data, GByteArray *reply)
+{
+    Tries *self = data;
+    JsonNode *example = self->example;
+    g_autoptr(JsonNode) detail =
+        json_read_parse(json_read_text(example, "detail"));
+    bool hurries =
+        !self->unsteady &&
+        (self->replayed || real_clock_now() + self->runs->baseline.wall_ns >
+                               self->deadline + self->options->for_ns / 10);
+    g_autoptr(GError) error = NULL;
+
+    signal(SIGINT, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
+    if (!try_runs_keep(self->runs, json_read_text(example, "kind"), detail,
+                       json_read_text(example, "out"), hurries, &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
+        reply_with(reply, example);
+    } else if (json_read_member(detail, TRIES_UNREPEATED) != NULL) {
+        g_autofree char *text = json_to_string(detail, FALSE);
+
+        json_object_set_string_member(json_node_get_object(example), "detail",
+                                      text);
         reply_with(reply, example);
     }
 }
@@ -99,6 +116,9 @@ take(Tries *self, const PoolAnswer *answer)
         if (json_read_member(row, "failure") != NULL) {
             g_set_error_literal(&self->error, SWEEP_ERROR, 0,
                                 json_read_text(row, "failure"));
+        } else if (json_read_member(row, "out") != NULL) {
+            self->unsteady = true;
+            (void)try_rows_set_detail(self->results, row, &self->error);
         } else if ((self->thorough && json_read_member(row, "kind") == NULL) ||
                    try_rows_add(self->results, row, &self->error)) {
             try_judge_remember(self->memory, row);
@@ -190,11 +210,13 @@ make_tries(Tries *self, uint64_t deadline)
     (void)await_fewer(self, 1);
 }
 
-/* Starts the job for @example, unless its folder is there. */
+/* Starts the job for @example, unless its folder is there. After a run that did not repeat, only a folder that says so counts. */
 static void
 make_folder(Tries *self, JsonNode *example, unsigned id)
 {
     g_autofree char *out = NULL, *path = NULL, *stored = NULL;
+    const char *text = json_read_text(example, "detail");
+    g_autoptr(JsonNode) detail = json_read_parse(text);
     char slug[SIGNATURE_SLUG_SIZE];
 
     signature_slug(json_read_text(example, "kind"), slug);
@@ -202,12 +224,14 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
         g_build_filename(self->options->out, SWEEP_FINDINGS_FOLDER, slug, NULL);
     path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
     (void)g_file_get_contents(path, &stored, NULL, NULL);
-    if (g_strcmp0(stored, json_read_text(example, "detail")) != 0) {
+    if (g_strcmp0(stored, text) != 0 ||
+        (self->unsteady &&
+         json_read_member(detail, TRIES_UNREPEATED) == NULL)) {
         json_object_set_string_member(json_node_get_object(example), "out",
                                       out);
         self->example = example;
-        pool_start(self->pool, id, work_on, self);
-        self->replayed = true;
+        pool_start(self->pool, id, work_on_folder, self);
+        self->replayed |= detail != NULL;
     }
 }
 
@@ -218,7 +242,8 @@ make_folders(Tries *self)
         g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
     sqlite3_stmt *rows = results_prepare(
         self->results,
-        "SELECT json_object('kind', kind, 'detail', detail)"
+        "SELECT json_object('kind', kind, 'detail', detail,"
+        "  'request', request, 'fault', fault)"
         "  FROM " RESULTS_EXAMPLES " AS example"
         "  WHERE (request <> 0 OR fault = 'none-1') AND (request, fault)"
         "    NOT IN (SELECT request, fault FROM known_tries)"
@@ -276,6 +301,9 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
     if (!self.stopped && !work->options->no_capsules &&
         results_known_match_tries(results, run.known, &self.error)) {
         make_folders(&self);
+        if (self.unsteady && !self.stopped) {
+            make_folders(&self); /* some may have come from a snapshot */
+        }
     }
     pool_free(self.pool);
     if (self.error != NULL) {

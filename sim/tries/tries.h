@@ -10,6 +10,11 @@
 
 /* In each run folder below SWEEP_FINDINGS_FOLDER. */
 #define TRIES_FINDING_FILE "finding.json"
+/* The member of a finding that says why its run did not repeat. */
+#define TRIES_UNREPEATED "unrepeated"
+#define TRIES_OTHER_DIGEST                                                     \
+    "the run did not repeat, so a replay may not show this; `seedbed verify` " \
+    "finds the first difference"
 /* In the table `sweep`: an object about the run without faults. */
 #define TRIES_BASELINE "test_baseline"
 

@@ -153,14 +153,17 @@ tries_again(const RunOptions *run, JsonNode *finding, const char *out,
                 is_same(finding, row,
                         nearness == NEIGHBOUR && renamed ? SAME_TRY
                                                          : nearness)) {
+                g_autoptr(JsonNode) detail =
+                    json_read_parse(json_read_text(row, "detail"));
+
                 again->unknown[0] = '\0';
                 g_snprintf(again->still, sizeof again->still, "%s %s",
                            json_read_text(row, "what"),
                            json_read_text(row, "cause"));
-                return out == NULL ||
-                               try_runs_keep(runs, "",
-                                             json_read_text(row, "detail"), out,
-                                             false, error)
+                return out == NULL || try_runs_keep(runs, "", detail, out,
+                                                    json_read_number(
+                                                        detail, "cut_ns") != 0,
+                                                    error)
                            ? 0
                            : RUN_INTERNAL;
             }

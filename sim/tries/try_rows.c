@@ -40,6 +40,18 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
 }
 
 bool
+try_rows_set_detail(Results *results, JsonNode *row, GError **error)
+{
+    return execute(results,
+                   sqlite3_mprintf("UPDATE request_tries SET detail = %Q WHERE "
+                                   "request = %lld AND fault = %Q",
+                                   json_read_text(row, "detail"),
+                                   (long long)json_read_number(row, "request"),
+                                   json_read_text(row, "fault")),
+                   error);
+}
+
+bool
 try_rows_has(Results *results, const Try *try, const char *condition)
 {
     char *query = sqlite3_mprintf(

@@ -212,23 +212,58 @@ try_runs_without(TryRuns *runs, const Try *try, TryDepth depth, SimTime at,
     return look_at(runs, "", stops_of(runs, try, at), &look, error);
 }
 
-bool
-try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
-              const char *out, bool hurries, GError **error)
+/* Marks @finding if the latest run lacks the digest @expected. */
+static void
+compare(const TryRuns *runs, const char *expected, JsonNode *finding)
 {
-    g_autoptr(JsonNode) root =
-        finding[0] ? json_from_string(finding, NULL) : NULL;
-    g_autofree char *path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
-    const char *was = json_read_text(root, "digest");
+    const char *file = runs->result.changed_file;
+    char found[DIGEST_TEXT_SIZE];
+
+    digest_text(runs->result.digest, found);
+    if (expected[0] != '\0' && strcmp(found, expected) != 0) {
+        g_autofree char *why = file[0] != '\0'
+                                   ? g_strdup_printf(RUN_FILE_CHANGED, file)
+                                   : g_strdup(TRIES_OTHER_DIGEST);
+
+        json_object_set_string_member(json_node_get_object(finding),
+                                      TRIES_UNREPEATED, why);
+    }
+}
+
+/* The run of a suspect is cut where no try has ended, so it has no digest to
+ * compare. The baseline stands in for it. */
+static bool
+repeat_baseline(TryRuns *runs, JsonNode *finding, GError **error)
+{
     RunOptions options = runs->options;
     char digest[DIGEST_TEXT_SIZE];
+
+    options.no_folder = true;
+    options.visit = NULL;
+    options.snapshots = NULL;
+    if (run_plan(runs, &options, "", error) >= RUN_BAD_ARGUMENTS) {
+        return false;
+    }
+    digest_text(runs->baseline.digest, digest);
+    compare(runs, digest, finding);
+    return true;
+}
+
+bool
+try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
+              bool hurries, GError **error)
+{
+    g_autofree char *path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
+    g_autofree char *text = NULL;
+    RunOptions options = runs->options;
 
     options.out = out;
     options.no_folder = false;
     options.stops.end = (SimTime)json_read_number(root, "cut_ns");
     options.visit = NULL;
     options.signature = root != NULL ? json_read_text(root, "signature") : kind;
-    if (hurries && root != NULL && runs->base != SIM_NEVER) {
+    if ((hurries || options.stops.end != 0) && root != NULL &&
+        runs->base != SIM_NEVER) {
         options.stops.base = options.stops.snapshot = options.stops.close =
             runs->base;
     } else {
@@ -243,21 +278,16 @@ try_runs_keep(TryRuns *runs, const char *kind, const char *finding,
         RUN_BAD_ARGUMENTS) {
         return false;
     }
-    digest_text(runs->result.digest, digest);
-    if (was[0] != '\0' && options.stops.end == 0 && strcmp(was, digest) != 0) {
-        if (runs->result.changed_file[0] != '\0') {
-            g_set_error(error, RUN_ERROR, 0, RUN_FILE_CHANGED,
-                        runs->result.changed_file);
-        } else {
-            g_set_error(
-                error, RUN_ERROR, 0,
-                "%s: the run did not repeat: found digest %s, expected %s", out,
-                digest, was);
-        }
+    if (root == NULL) {
+        return true;
+    }
+    if (options.stops.end == 0) {
+        compare(runs, json_read_text(root, "digest"), root);
+    } else if (!hurries && !repeat_baseline(runs, root, error)) {
         return false;
     }
-    return root == NULL ||
-           whole_file_write(path, finding, strlen(finding), error);
+    text = json_to_string(root, FALSE);
+    return whole_file_write(path, text, strlen(text), error);
 }
 
 /* Returns a copy in which each failure of a test counts. */

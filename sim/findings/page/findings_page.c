@@ -170,6 +170,9 @@ begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
                 number, number);
     put_badge(out, one);
     html_markup(out, "%s</h2><p>%s</p>\n", one->what, one->cause);
+    if (one->unrepeated[0] != '\0') {
+        html_markup(out, "<p class=\"warning\">%s</p>\n", one->unrepeated);
+    }
     if (one->known != NULL) {
         html_markup(out, "<p>Accepted: %s</p>\n", one->known->reason);
     }
@@ -333,7 +336,8 @@ findings_page_of_run(const char *folder)
                    json_read_text(detail, "what"),
                    json_read_text(detail, "cause"),
                    .path = folder,
-                   .detail = detail};
+                   .detail = detail,
+                   .unrepeated = json_read_text(detail, TRIES_UNREPEATED)};
     GString *out;
 
     if (one.what[0] == '\0') {

@@ -47,7 +47,7 @@ typedef enum ResultsVerdict {
 typedef enum ResultsRecheck {
     RESULTS_RECHECK_NONE, /* run only once */
     RESULTS_RECHECK_SAME,
-    RESULTS_RECHECK_DIFFERS, /* the row is violated, check determinism */
+    RESULTS_RECHECK_DIFFERS, /* the row is violated */
 } ResultsRecheck;
 
 /* One run. Plain data, because workers send it through a
