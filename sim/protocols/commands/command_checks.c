@@ -87,11 +87,11 @@ on_panic(void *self, NodeId id, const char *line, const CrashCause *report)
 
 static void
 violate_by_line(CommandChecks *self, NodeId id, uint64_t probe,
-                const char *line)
+                const char *line, const Effect *effect)
 {
     if (probe != COMMANDS_PROBE_PANIC) {
         violate(self, "log-violation", id, line, NULL);
-    } else if (!command_tests_own_panic(self->tests, id)) {
+    } else if (!command_tests_own_panic(self->tests, id, effect)) {
         command_crashes_begin(self->crashes, id, line);
     }
 }
@@ -109,7 +109,7 @@ end_open_lines(CommandChecks *self, NodeId id)
             command_last_words_keep(host, slice_text(text));
         }
         if (text != NULL && host->open[i].failure != 0) {
-            violate_by_line(self, id, host->open[i].failure, text);
+            violate_by_line(self, id, host->open[i].failure, text, NULL);
         }
     }
 }
@@ -423,7 +423,7 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
     case COMMANDS_PROBE_PANIC:
     case COMMANDS_PROBE_VIOLATION:
         line = commands_companion_clean(record_payload(probe));
-        violate_by_line(self, id, probe->probe.id, line);
+        violate_by_line(self, id, probe->probe.id, line, probe);
         break;
     case MAILBOX_PROBE_OPEN_LINE:
         output =

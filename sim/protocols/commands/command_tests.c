@@ -13,8 +13,6 @@
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
 
-#define COMMAND_ITSELF "the command itself"
-
 typedef struct Client {
     TestOutput *output; /* NULL before the first line */
     TestReport junit;
@@ -38,6 +36,7 @@ struct CommandTests {
     GString *firsts;  /* the summary's lines on the first failures */
     GArray *judged;   /* of Judged */
     SimTime first_request, last_request; /* of all tests; 0: none */
+    GPtrArray *own_panics; /* the probes of this step that belong to tests */
     bool by_status; /* a client has ended without results that were read */
 };
 
@@ -69,12 +68,35 @@ command_tests_fact(CommandTests *tests, const Fact *fact)
                      checks_now(tests->checks));
 }
 
+/* The probes of panics come behind all lines of a step, in the same order.
+ * Returns the next one from *@next on, if @line has caused it, or else NULL. */
+static const Effect *
+panic_of(const Effects *fx, Slice line, unsigned *next)
+{
+    for (; *next < fx->count; ++*next) {
+        const Effect *effect = &fx->items[*next];
+
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == COMMANDS_PROBE_PANIC) {
+            Slice text = record_payload(effect);
+
+            return text.size == line.size &&
+                           memcmp(text.data, line.data, line.size) == 0
+                       ? &fx->items[(*next)++]
+                       : NULL;
+        }
+    }
+    return NULL;
+}
+
 void
 command_tests_step(CommandTests *tests, NodeId id, const Record *record)
 {
     Client *client = &tests->clients[id];
     SimTime now = checks_now(tests->checks);
+    unsigned next = 0;
 
+    g_ptr_array_set_size(tests->own_panics, 0);
     if (!is_read(tests, id)) {
         return;
     }
@@ -86,6 +108,10 @@ command_tests_step(CommandTests *tests, NodeId id, const Record *record)
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
         uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
+        const Effect *panic =
+            probe == PROBE_PRINTED
+                ? panic_of(record->fx, record_payload(effect), &next)
+                : NULL;
 
         /* A server beside the tests has further values in its probes. */
         if ((probe == PROBE_PRINTED && effect->probe.count == 1) ||
@@ -94,6 +120,9 @@ command_tests_step(CommandTests *tests, NodeId id, const Record *record)
             client->output = client->output ?: test_output_new();
             (probe == PROBE_PRINTED ? test_output_line : test_output_open_line)(
                 client->output, record_payload(effect), now);
+            if (panic != NULL && test_output_owns_panic(client->output)) {
+                g_ptr_array_add(tests->own_panics, (void *)panic);
+            }
         }
     }
 }
@@ -129,10 +158,13 @@ command_tests_junit(CommandTests *tests, NodeId id, Slice payload)
 }
 
 bool
-command_tests_own_panic(const CommandTests *tests, NodeId id)
+command_tests_own_panic(const CommandTests *tests, NodeId id,
+                        const Effect *probe)
 {
-    return tests->clients[id].output != NULL &&
-           test_output_owns_panic(tests->clients[id].output);
+    return probe != NULL
+               ? g_ptr_array_find(tests->own_panics, probe, NULL)
+               : tests->clients[id].output != NULL &&
+                     test_output_owns_panic(tests->clients[id].output);
 }
 
 static void
@@ -149,7 +181,7 @@ judge_case(CommandTests *tests, NodeId id, const TestCase *one)
 {
     g_autofree char *message =
         commands_companion_clean(slice_text(one->message ?: ""));
-    bool itself = one->tolerated && strcmp(one->name, COMMAND_ITSELF) == 0;
+    bool itself = one->tolerated && strcmp(one->name, TEST_REPORT_ITSELF) == 0;
     Property *property =
         properties_get(checks_properties(tests->checks),
                        itself ? PROPERTIES_SUITE : PROPERTIES_TEST, one->name);
@@ -242,7 +274,7 @@ excuse_command(CommandTests *tests, NodeId id)
     if (last == NULL || !request_log_failed(last)) {
         return;
     }
-    one = test_report_add(report, COMMAND_ITSELF, TEST_FAILED,
+    one = test_report_add(report, TEST_REPORT_ITSELF, TEST_FAILED,
                           checks_now(tests->checks));
     one->message = g_strdup("it has failed, and named no test");
     one->timing = TEST_TIMING_EXACT;
@@ -316,12 +348,12 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     if (report->cases->len == 0 && !report->says_some &&
         is_awaited(tests, id) && is_status_of(status, 1)) {
         excuse_command(tests, id);
-        ran = report->cases->len == 0;
     }
     for (unsigned i = 0; i < report->cases->len; i++) {
         TestCase *one = &g_array_index(report->cases, TestCase, i);
 
         one->began = MIN(MAX(one->began, client->began), one->ended);
+        ran &= strcmp(one->name, TEST_REPORT_ITSELF) != 0;
         names_passes |= one->outcome == TEST_PASSED;
         checks_read_fact(tests->checks);
         if (one->outcome == TEST_FAILED && !one->tolerated &&
@@ -337,7 +369,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     }
     g_array_append_val(tests->judged, judged);
     if (ran && is_awaited(tests, id)) {
-        tell_sweep(tests, COMMAND_ITSELF, true);
+        tell_sweep(tests, TEST_REPORT_ITSELF, true);
     }
     if (ran && report->cut == NULL &&
         (report->unnamed > 0 ||
@@ -441,6 +473,7 @@ command_tests_new(Checks *checks, unsigned host_count)
                        .clients = g_new0(Client, host_count + 1),
                        .host_count = host_count,
                        .faults = test_faults_new(),
+                       .own_panics = g_ptr_array_new(),
                        .firsts = g_string_new(NULL),
                        .judged = g_array_new(FALSE, FALSE, sizeof(Judged))};
     for (NodeId id = 1; id <= host_count; id++) {
@@ -460,6 +493,7 @@ command_tests_free(CommandTests *tests)
         g_array_unref(g_array_index(tests->judged, Judged, i).cases);
     }
     g_array_unref(tests->judged);
+    g_ptr_array_unref(tests->own_panics);
     g_string_free(tests->firsts, TRUE);
     g_free(tests->clients);
     g_free(tests);

@@ -20,8 +20,10 @@ void command_tests_fact(CommandTests *tests, const Fact *fact);
 void command_tests_step(CommandTests *tests, NodeId id, const Record *record);
 /* Takes the payload of MAILBOX_PROBE_JUNIT. */
 void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
-/* Returns true if the panic that host @id has printed belongs to a test. */
-bool command_tests_own_panic(const CommandTests *tests, NodeId id);
+/* Returns true if a panic of host @id belongs to a test. @probe is of the
+ * latest step, or NULL for text behind the last line. */
+bool command_tests_own_panic(const CommandTests *tests, NodeId id,
+                             const Effect *probe);
 /* Judges what host @id has reported since the last call. @status is the exit
  * status of its command, or -1 if that has not ended by itself; then tests may
  * be missing. Returns true if failed tests explain the status. */

@@ -8,6 +8,7 @@
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_times.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/json_read.h"
 
 #define REASON_SIZE 400u
 #define SOURCE_SIZE 100u
@@ -93,7 +94,7 @@ static const struct {
      "^(?<outcome>FAIL) (?<name>\\S+) \\[(?<text>\\w+ failed)\\]$"},
     {GO, true, CLOSE,
      "^testing: warning: no tests to run|^(ok|\\?) +\\S+ .*\\[no test|"
-     "^FAIL \\S+ [\\d.]+s$"},
+     "^FAIL (?<name>\\S+) [\\d.]+s$"},
     {GO, true, PACKAGE, "^ok   \\S+ ([\\d.]+s|\\(cached\\))"},
     {GO, false, REASON, "^( +(?=\\S+\\.go:\\d+:)|(?=panic: ))(?<text>.*)"},
     {GO, false, MORE, "^ {8,}(?<text>.*)"},
@@ -207,6 +208,13 @@ static const struct {
      ")|^(?i)no test(s| files)\\b(?!.*(fail|skip|error))"},
 };
 
+/* `go test -json` mixes the lines of its packages. */
+typedef struct Package {
+    char *name;
+    GString *unread;
+    bool ended;
+} Package;
+
 struct TestOutput {
     TestReport report;
     GRegex *colour;
@@ -230,6 +238,9 @@ struct TestOutput {
     bool wants_first;          /* the last case lacks its reason */
     unsigned settled;          /* so many cases have their reason */
     uint64_t begun;            /* tests of Go without an outcome */
+    char *last_words;          /* of the current package of Go, or NULL */
+    GQueue packages;           /* of Package; the first is being read */
+    SimTime event_at;          /* of the latest line of `go test -json` */
     /* Of TAP. A program may print "ok 1" by chance, so it needs a plan. */
     bool is_tap;
     uint64_t planned, tap_results;
@@ -509,6 +520,39 @@ on_detail(TestOutput *output, Action action, const GMatchInfo *match,
     note_duration(output, match);
 }
 
+/* A package of Go can end in TestMain, or in the middle of a test. */
+static void
+fail_package(TestOutput *output, const char *name, SimTime now)
+{
+    g_autofree char *text = g_strjoin(": ", name, output->last_words, NULL);
+    const char *test = output->running ?: TEST_REPORT_ITSELF;
+
+    g_hash_table_remove(output->reasons, test);
+    test_times_mark(output->times, test, now);
+    test_times_claim(output->times, test,
+                     add_case(output, test, TEST_FAILED, text, now));
+    set_text(&output->running, NULL);
+}
+
+/* Go's own lines say nothing, and a panic says more than its stack. */
+static void
+keep_last_words(TestOutput *output, const char *text)
+{
+    static const char *const of_go[] = {"FAIL",      "PASS", "exit status",
+                                        "coverage:", "===",  "---"};
+    const char *old = output->last_words ?: "";
+    bool says = *text != '\0' && !g_str_has_prefix(old, "panic: ") &&
+                !g_str_has_prefix(old, "fatal error: ");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(of_go); i++) {
+        says &= !g_str_has_prefix(text, of_go[i]) ||
+                strchr(" ", text[strlen(of_go[i])]) == NULL;
+    }
+    if (says) {
+        set_text(&output->last_words, text);
+    }
+}
+
 static void
 act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
 {
@@ -522,6 +566,10 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         break;
     case PACKAGE:
     case CLOSE:
+        if (*name != '\0' && output->failures == 0) {
+            fail_package(output, name, now);
+        }
+        set_text(&output->last_words, NULL);
         output->report.unnamed += action == PACKAGE
                                       ? output->passes == 0
                                       : count - MIN(count, output->passes);
@@ -534,6 +582,9 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
         break;
     case RESULT:
         on_result(output, match, now);
+        if (output->framework == GO && *text != '\0') { /* it was not built */
+            output->failures = 0;
+        }
         break;
     case ABOUT:
     case SILENCE:
@@ -619,8 +670,8 @@ test_output_open_line(TestOutput *output, Slice text, SimTime now)
     output->open_line_at = now;
 }
 
-void
-test_output_line(TestOutput *output, Slice line, SimTime now)
+static void
+read_line(TestOutput *output, Slice line, SimTime now)
 {
     g_autofree char *text = plain_text(output, line);
     bool is_reason = false;
@@ -632,6 +683,7 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
     }
     set_text(&output->open_line, NULL);
     test_times_dots(output->times, text, true, now);
+    keep_last_words(output, text + strspn(text, " "));
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
         g_autoptr(GMatchInfo) match = NULL;
         /* A test of pytest may print the output of another framework. */
@@ -655,6 +707,80 @@ test_output_line(TestOutput *output, Slice line, SimTime now)
     output->in_reason = is_reason || (output->in_reason && text[0] == 'E');
 }
 
+static void
+free_package(void *data)
+{
+    Package *package = data;
+
+    g_free(package->name);
+    g_string_free(package->unread, TRUE);
+    g_free(package);
+}
+
+/* Reads one package after the other, as `go test -v` prints them. */
+static void
+read_packages(TestOutput *output, bool all)
+{
+    for (Package *first; (first = g_queue_peek_head(&output->packages));) {
+        g_auto(GStrv) lines = g_strsplit(first->unread->str, "\n", -1);
+
+        for (char **line = lines; *line != NULL; line++) {
+            if (**line != '\0') {
+                read_line(output, slice_text(*line), output->event_at);
+            }
+        }
+        g_string_truncate(first->unread, 0);
+        if (!first->ended && !all) {
+            break;
+        }
+        free_package(g_queue_pop_head(&output->packages));
+    }
+}
+
+/* Takes a line of `go test -json`; see `go doc test2json`. */
+static void
+add_event(TestOutput *output, JsonNode *event)
+{
+    static const char *const ends[] = {"pass", "fail", "skip", NULL};
+    const char *name = json_read_text(event, "Package"),
+               *test = json_read_text(event, "Test");
+    Package *package = NULL;
+
+    for (GList *at = output->packages.head; at != NULL; at = at->next) {
+        package =
+            g_str_equal(((Package *)at->data)->name, name) ? at->data : package;
+    }
+    if (package == NULL) {
+        package =
+            g_memdup2(&(Package){g_strdup(name), g_string_new(NULL), false},
+                      sizeof *package);
+        g_queue_push_tail(&output->packages, package);
+    }
+    g_string_append_printf(package->unread, "=== NAME  %s\n%s\n", test,
+                           json_read_text(event, "Output"));
+    package->ended =
+        *test == '\0' && g_strv_contains(ends, json_read_text(event, "Action"));
+}
+
+void
+test_output_line(TestOutput *output, Slice line, SimTime now)
+{
+    g_autofree char *text = g_strdup_printf("%.*s", (int)line.size, line.data);
+    g_autoptr(JsonNode) event =
+        json_read_parse(g_str_has_prefix(text, "{\"Time\":") ||
+                                g_str_has_prefix(text, "{\"Action\":")
+                            ? text
+                            : NULL);
+
+    if (json_read_member(event, "Action") != NULL) {
+        output->event_at = now;
+        add_event(output, event);
+        read_packages(output, false);
+    } else {
+        read_line(output, line, now);
+    }
+}
+
 bool
 test_output_owns_panic(const TestOutput *output)
 {
@@ -662,7 +788,7 @@ test_output_owns_panic(const TestOutput *output)
 
     return output->framework == CARGO
                ? output->open
-               : output->framework == GO && cases->len > 0 &&
+               : output->framework == GO && output->failures > 0 &&
                      output->running == NULL &&
                      g_array_index(cases, TestCase, cases->len - 1).outcome ==
                          TEST_FAILED;
@@ -688,6 +814,7 @@ test_output_end(TestOutput *output)
 {
     TestReport *report = &output->report;
 
+    read_packages(output, true);
     settle(output);
     report->counts_passes = report->seen && output->framework != GO;
     test_times_place(output->times, report->cases,
@@ -744,6 +871,8 @@ test_output_free(TestOutput *output)
     g_hash_table_unref(output->sources);
     g_hash_table_unref(output->results);
     test_report_clear(&output->report);
+    g_queue_clear_full(&output->packages, free_package);
+    g_free(output->last_words);
     g_free(output->open_line);
     g_free(output->running);
     g_free(output->about);

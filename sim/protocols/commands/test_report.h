@@ -8,6 +8,8 @@
 #include "nodes/effects.h"
 
 #define TEST_REPORT_LACKS "it counts more failures than it names"
+/* The name of a case for a failure that belongs to no test. */
+#define TEST_REPORT_ITSELF "the command itself"
 
 typedef enum TestOutcome { TEST_PASSED, TEST_FAILED, TEST_SKIPPED } TestOutcome;
 

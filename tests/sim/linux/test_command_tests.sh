@@ -103,6 +103,50 @@ oh
 note: run with a backtrace
 test result: FAILED. 1 passed; 1 failed; 0 ignored
 END
+# pattern, text for printf: all lines come in one step, or each in its own.
+in_any_steps() {
+    # shellcheck disable=SC2016  # the client's shell expands it
+    for reader in cat 'while IFS= read -r l; do echo "$l"; sleep 0.002; done'; do
+        printf '%s\n' "printf -- \"$2\" >/tmp/t; $reader </tmp/t" | client 1
+        says "$1"
+        [ "$1" = 'panic at' ] || says_not 'panic at'
+    done
+}
+panic="thread 'b' panicked at t.rs:1:2:\\n"
+in_any_steps 'test at' "running 1 test\\ntest b ... FAILED\\n${panic}test result: FAILED. 0 passed; 1 failed\\n"
+in_any_steps 'panic at' "${panic}running 1 test\\n"
+in_any_steps 'test at' '--- FAIL: A (0.00s)\npanic: oh\nFAIL m/a 0.1s\n--- PASS: B (0.00s)\n'
+in_any_steps 'panic at' '--- FAIL: A (0.00s)\nFAIL m/a 0.1s\npanic: oh\n'
+
+# A package of Go ends in TestMain. A tolerated failure does not hide that.
+client 1 <<'END'
+sleep 2; printf -- '--- FAIL: A (0.00s)\n  a.go:1: EPIPE\nFAIL\nFAIL m/a 0.1s\n'
+printf 'starts\ntoo long\nexit status 1\nFAIL m/b 0.1s\nok   m/c 0.1s\nFAIL\n'; exit 1
+END
+says 'test at .*: the command itself: m/b: too long$'
+says '1 passed, 1 failed, 1 tolerated'
+printf '=== RUN   A\ngives up\nFAIL m 0.1s\n' | prints 1 'test at .*: A: m: gives up$'
+while IFS='|' read -r action package test text; do
+    printf '{"Time":"","Action":"%s","Package":"%s","Test":"%s","Output":"%s\\n"}\n' \
+        "$action" "$package" "$test" "$text"
+done <<'END' | prints 1 'test at .*: A: a.go:1: 2 < 3$'
+output|a|A|=== RUN   A
+output|b|A|=== RUN   A
+output|a|B|=== RUN   B
+output|a|A|    a.go:1: 2 \u003c 3
+output|b|A|    b.go:1: fine
+output|b|A|--- PASS: A (0.00s)
+output|b||panic: leak
+output|b||main.main()
+output|b||FAIL\tb\t0.1s
+fail|b
+output|a|B|--- SKIP: B (0.00s)
+output|a|A|--- FAIL: A (0.00s)
+output|a||FAIL\ta\t0.1s
+fail|a
+END
+says '1 passed, 2 failed, 0 tolerated, 1 skipped'
+grep -q 'b: panic: leak' run/tests.jsonl || fail "TestMain has lost its message"
 prints 1 ': adds: got 3$' <<'END'
 ok 1
     not ok 1 - adds
