@@ -24,6 +24,7 @@
 #include "sim/disk/disk_chunk.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/pinned_names.h"
 
 #define KERNEL   "seedbed-linux"
 #define DIVERGED (-1) /* in place of the status of a process */
@@ -450,6 +451,11 @@ look(Machine *self, uint32_t request, const char *core_folder)
         disk_chunk_offer(path, loan->real_inode, loan->offset, loan->number);
     } else if (request == MAILBOX_REQUEST_RECALL) {
         disk_chunk_recall(loan->real_inode, loan->offset);
+    } else if (request == MAILBOX_REQUEST_NAME) {
+        MailboxName *name = &self->mailbox->name;
+
+        name->path[sizeof name->path - 1] = '\0';
+        name->exists = pinned_names_add(name->path, name->exists != 0);
     }
 }
 

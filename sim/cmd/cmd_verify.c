@@ -17,6 +17,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/pinned_names.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/scratch.h"
 
@@ -263,6 +264,8 @@ run_cell(const Verify *work, VerifyCell *cell, const char *out)
     if (variables != NULL) {
         variables = g_environ_setenv(variables, RUN_ALL_WORKERS, "1", TRUE);
         variables = g_environ_setenv(variables, RUN_FILES_SINCE, since, TRUE);
+        variables = g_environ_setenv(variables, PINNED_NAMES_VARIABLE,
+                                     pinned_names_start(), TRUE);
     }
     fflush(stdout);
     if (variables == NULL ||

@@ -8,6 +8,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
 #include "sim/report/report.h"
+#include "sim/run/run_cost.h"
 #include "sim/run/run_output.h"
 #include "sim/util/shell_word.h"
 
@@ -71,6 +72,9 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     if (result->changed_file[0] != '\0') {
         fprintf(stream, "  warning     %s changed during the run\n",
                 result->changed_file);
+    }
+    if (result->mostly_compiles) {
+        fputs("  hint        " RUN_COST_COMPILES "\n", stream);
     }
     if (result->mutation[0] != '\0') {
         fprintf(stream, "  mutation    %s, a planted bug\n", result->mutation);

@@ -5,6 +5,7 @@
 
 #include "sim/findings/findings.h"
 #include "sim/report/report.h"
+#include "sim/run/run_cost.h"
 #include "sim/util/json_read.h"
 #include "sim/util/shell_word.h"
 
@@ -119,6 +120,9 @@ put_notes(GString *out, const Findings *findings)
         line(out, "note",
              "the application runs with the tests, so its answers and its "
              "state were not compared; tests from another container find more");
+    }
+    if (json_read_number(findings->baseline, "compiles")) {
+        line(out, "hint", RUN_COST_COMPILES);
     }
     if (early > 0) {
         line(out, "early",

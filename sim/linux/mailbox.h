@@ -97,7 +97,14 @@ typedef enum MailboxRequest {
     MAILBOX_REQUEST_ENTRIES, /* fill in the result of the MailboxEntries */
     MAILBOX_REQUEST_LEND,    /* offer the MailboxLoan to the disk */
     MAILBOX_REQUEST_RECALL,  /* its bytes are about to change */
+    MAILBOX_REQUEST_NAME,    /* clear MailboxName.exists if runs must miss it */
 } MailboxRequest;
+
+/* The arguments of pinned_names_add(). */
+typedef struct MailboxName {
+    char path[4096];
+    uint32_t exists;
+} MailboxName;
 
 /* DISK_NAMES_CHUNK bytes of a memory file (sim/disk/disk_chunk.h). */
 typedef struct MailboxLoan {
@@ -242,6 +249,7 @@ typedef struct Mailbox {
     MailboxScan scan;
     MailboxEntries entries;
     MailboxLoan loan;
+    MailboxName name;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
      * occur several times. See settings.def. */
     char settings[MAILBOX_SETTINGS_SIZE];

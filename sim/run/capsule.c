@@ -323,14 +323,34 @@ capsule_program(const ScenarioGroup *group, EngineIsolation isolation)
 bool
 capsule_made(const char *name)
 {
-    static const char *const stems[] = {
-        "run.json",         "scenario.yaml", "plan.yaml",       "history.jsonl",
-        "digest.ckpt",      "metrics.csv",   "operations.csv",  "faults.csv",
-        "roles.",           "latency.",      "rate.",           "report.html",
-        "trace.",           "capture.",      "last_events.txt", "crash.txt",
-        "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
-        "groups.csv",       CHARTS_FILE,     HOST_FILES_LIST,   "jobs.csv",
-        "tests.jsonl",      "ties.json",     "finding.json"};
+    static const char *const stems[] = {"run.json",
+                                        "scenario.yaml",
+                                        "plan.yaml",
+                                        "history.jsonl",
+                                        "digest.ckpt",
+                                        "metrics.csv",
+                                        "operations.csv",
+                                        "faults.csv",
+                                        "roles.",
+                                        "latency.",
+                                        "rate.",
+                                        "report.html",
+                                        "trace.",
+                                        "capture.",
+                                        "last_events.txt",
+                                        "crash.txt",
+                                        "linearizability.",
+                                        "story.txt",
+                                        "clocks.csv",
+                                        "output.txt",
+                                        "groups.csv",
+                                        CHARTS_FILE,
+                                        HOST_FILES_LIST,
+                                        "jobs.csv",
+                                        "tests.jsonl",
+                                        "ties.json",
+                                        "finding.json",
+                                        HOST_FILES_NAMES};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

@@ -210,7 +210,8 @@ typedef struct RunResult {
     uint8_t known[KNOWN_FAILURES_MAX];
     DigestValue digest;
     uint64_t events;
-    uint64_t calls; /* system calls of Linux programs */
+    uint64_t calls;       /* system calls of Linux programs */
+    bool mostly_compiles; /* see run_cost_mostly_compiles() */
     uint64_t sent, delivered, dropped;
     SimTime virtual_ns;
     SimTime plan_origin; /* world_origin() */

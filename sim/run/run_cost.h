@@ -12,6 +12,11 @@
 /* A run shows its progress after this real time. */
 #define RUN_COST_PROGRESS_AFTER (2 * SIM_S)
 
+#define RUN_COST_COMPILES                                                      \
+    "compiling took most of the run; build the tests before you start "        \
+    "Seedbed, with the same options, as in `go test -run NONE ./...`; a "      \
+    "program from `go test -c` also saves linking"
+
 typedef struct RunCost RunCost;
 
 /* The arguments are borrowed. Free the result with g_free(). */
@@ -24,6 +29,8 @@ bool run_cost_add(RunCost *cost, const Record *record, unsigned weight,
                   uint64_t successes);
 /* Returns the number of system calls of all Linux programs so far. */
 uint64_t run_cost_calls(const RunCost *cost);
+/* Returns true if compilers and linkers have taken most of the real time. */
+bool run_cost_mostly_compiles(const RunCost *cost);
 /* Returns "at 1.500 s of 10.000 s virtual; steps: node 1 60 %, ...". The caller
  * owns the text. */
 char *run_cost_text(const RunCost *cost, SimTime now);

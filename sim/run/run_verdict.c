@@ -140,6 +140,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     memset(result, 0, RUN_RESULT_HEAD);
     result->events = observer->events;
     result->calls = run_cost_calls(observer->cost);
+    result->mostly_compiles = run_cost_mostly_compiles(observer->cost);
     result->reached = observer->reached;
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));

@@ -191,6 +191,7 @@ baseline_text(const TryRuns *runs)
     json_text_member(json, "unknown", try_rows_obstacle(runs));
     json_text_member(json, "not_started", not_started);
     json_text_number(json, "own", own);
+    json_text_number(json, "compiles", runs->baseline.mostly_compiles);
     json_text_number(json, "early", json_read_number(runs->seen, "early"));
     json_text_number(json, "tables", g_strv_length(tables));
     json_builder_begin_object(json_builder_set_member_name(json, "unread"));

@@ -42,6 +42,8 @@ static const char *const shown_in_etc[] = {
     NULL,
 };
 
+static bool lends; /* the setting "lend" is there */
+
 static void refresh(Inode *folder, const char *name);
 static long open_real(const char *path);
 
@@ -170,6 +172,49 @@ add_bound(Inode *folder, const char *name, const char *path,
     return inode;
 }
 
+/* The user goes on working with the lent tools during a test. */
+static bool
+is_pinned(const Inode *folder)
+{
+    return lends && !folder->declared;
+}
+
+/* Returns @exists, unless another run has missed the entry @name. */
+static bool
+pin(const Inode *folder, const char *name, bool exists)
+{
+    MailboxName *asked = &BORDER_MAILBOX->name;
+
+    asked->exists = exists;
+    if (is_pinned(folder)) {
+        base_format(asked->path, sizeof asked->path, "%s/%s", folder->host_path,
+                    name);
+        border_request(MAILBOX_REQUEST_NAME);
+    }
+    return asked->exists != 0;
+}
+
+/* Returns true if @folder is lent, and the host has @relative from there. */
+static bool
+lends_with(const Inode *folder, const char *relative)
+{
+    char path[PATH_MAX];
+
+    base_format(path, sizeof path, "%s/%s", folder->host_path, relative);
+    return folder->lent &&
+           REAL(newfstatat, AT_FDCWD, path, &(struct stat){0}, 0) == 0;
+}
+
+/* Go finds the entries of its build cache by their hashes. Only to delete old
+ * ones, it reads a date in trim.txt and lists the folders 00 to ff. */
+static bool
+trims_go_cache(const Inode *folder, const char *name)
+{
+    return name != NULL
+               ? strcmp(name, "trim.txt") == 0 && lends_with(folder, "ff")
+               : lends_with(folder, "../ff/../trim.txt");
+}
+
 static void
 look_for(Inode *folder, const char *name)
 {
@@ -185,7 +230,9 @@ look_for(Inode *folder, const char *name)
         add_bound(folder, name, path, folder->bind);
         return;
     }
-    if (REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) != 0) {
+    if (!pin(folder, name,
+             REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) ==
+                 0)) {
         return;
     }
     /* Root must not see more of the system than other users. */
@@ -217,6 +264,12 @@ list(Inode *folder)
         for (long at = 0; at < size;) {
             const struct dirent64 *entry = (const void *)(buffer + at);
 
+            /* Another node may need an entry that this one has covered. */
+            if (!folder->listed &&
+                (inode_entry(folder, entry->d_name) != NULL ||
+                 !is_shown(folder, entry->d_name))) {
+                pin(folder, entry->d_name, true);
+            }
             look_for(folder, entry->d_name);
             at += entry->d_reclen;
         }
@@ -242,6 +295,12 @@ refresh(Inode *folder, const char *name)
     if (folder->listed) {
         return;
     }
+    if (trims_go_cache(folder, name)) {
+        if (name != NULL) {
+            pin(folder, name, false);
+        }
+        return;
+    }
     /* In the other folders, hidden entries come and go all the time. */
     if (folder->declared || (folder->shown == NULL &&
                              !base_has_prefix(folder->host_path, "/var"))) {
@@ -259,6 +318,10 @@ refresh(Inode *folder, const char *name)
         look_for(folder, name);
     } else {
         list(folder);
+        if (is_pinned(folder)) {
+            pin(folder, "", true);
+            list(folder); /* another run may just have seen a new entry */
+        }
     }
 }
 
@@ -280,6 +343,7 @@ host_view_start(void)
     Inode *usr;
 
     assert(inode_root == NULL);
+    lends = settings_lend(NULL) != NULL;
     inode_root = add_filtered(NULL, "", "", shown_in_root);
     add_filtered(inode_root, "etc", "/etc", shown_in_etc);
     usr = inode_find(inode_root, "usr");

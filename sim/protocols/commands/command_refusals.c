@@ -14,6 +14,7 @@
 
 #include "sim/engine/record.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/util/pinned_names.h"
 
 /* A program that gives up needs no more, even for a stack trace. */
 #define SUSPECT_TIME  SIM_S
@@ -294,6 +295,20 @@ is_private(const char *path)
     return false;
 }
 
+/* A file that has appeared since a run missed it must change no verdict. */
+static bool
+is_on_host(const char *path)
+{
+    g_autofree char *part = g_strdup(path);
+
+    for (; strchr(part, '/') != NULL; *strrchr(part, '/') = '\0') {
+        if (pinned_names_hide(part)) {
+            return is_private(path);
+        }
+    }
+    return access(path, F_OK) == 0 || is_private(path);
+}
+
 /* Returns true if a failure with @message may follow from hiding the file @path
  * of this machine. Libraries try many public files and do without them, so such
  * a file must be named. After a restart, one outside etc may be lost data. */
@@ -308,7 +323,7 @@ needs_share(const CommandRefusals *self, const char *path, const char *message)
     if (names(message, path) ||
         (strchr(name, '.') && !g_ascii_isdigit(name[1]) &&
          names(message, name + 1))) {
-        return access(path, F_OK) == 0 || is_private(path);
+        return is_on_host(path);
     }
     return !self->restarted && is_private(path);
 }
@@ -372,7 +387,7 @@ could_be_shared(const Scenario *scenario, const char *path)
     if (path[0] != '/') {
         return g_file_test(beside, G_FILE_TEST_IS_REGULAR);
     }
-    return access(path, F_OK) == 0 || is_private(path);
+    return is_on_host(path);
 }
 
 /* Keeps the rows of a kind together, and leaves out repetitions. */

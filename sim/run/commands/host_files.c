@@ -19,6 +19,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/pinned_names.h"
 #include "sim/util/real_clock.h"
 
 /* Copies of copies are followed this far, in case a list names itself. */
@@ -54,6 +55,17 @@ exists(const char *path)
                                              : G_FILE_TEST_IS_REGULAR);
 }
 
+/* Go's build cache names its files by a SHA-256 and an @ending. Each build may
+ * touch them, and write a new date into an action ("-a"). */
+static bool
+is_cached_by_go(const char *path, const char *ending)
+{
+    const char *name = strrchr(path, '/') ?: "/";
+
+    return strspn(name + 1, "0123456789abcdef") == 64 &&
+           strcmp(name + 65, ending) == 0;
+}
+
 /* Hashes the bytes of a file, or the names in a listed folder in any order. */
 static uint64_t
 used_hash(const char *path)
@@ -63,7 +75,9 @@ used_hash(const char *path)
 
     for (const char *name;
          folder != NULL && (name = g_dir_read_name(folder));) {
-        sum += hash_bytes(name, strlen(name), 0);
+        g_autofree char *entry = g_strconcat(path, name, NULL);
+
+        sum += pinned_names_hide(entry) ? 0 : hash_bytes(name, strlen(name), 0);
     }
     return is_listed(path) ? sum : declared_tree_file_id(path);
 }
@@ -139,6 +153,9 @@ host_files_find_images(const Scenario *scenario)
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         const Image *image = command_image_of(command);
 
+        if (command->lend != NULL) {
+            (void)pinned_names_start();
+        }
         if (image != NULL) {
             hash = hash_bytes(image->digest, strlen(image->digest), hash);
         }
@@ -336,7 +353,9 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
              (uint64_t)status.st_ctim.tv_nsec;
         /* A sealed copy gets a new one with each link to it. */
         if (at > since && at <= real_clock_date() &&
-            !file_cache_is_sealed(&status)) {
+            !file_cache_is_sealed(&status) &&
+            !is_cached_by_go(opened->pdata[i], "-a") &&
+            !is_cached_by_go(opened->pdata[i], "-d")) {
             /* A replaced file says more than its folder, which changes too. */
             if (!S_ISDIR(status.st_mode)) {
                 return opened->pdata[i];
@@ -411,7 +430,14 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
     g_autoptr(GPtrArray) copied = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GString) text = g_string_new(NULL);
     g_auto(GStrv) lines = read_list(folder);
+    g_autofree char *names = g_build_filename(folder, HOST_FILES_NAMES, NULL);
 
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        if (scenario->clients[i].command.lend != NULL &&
+            !pinned_names_save(names, error)) {
+            return false;
+        }
+    }
     g_string_printf(text, "%016" PRIx64 " kernel seedbed-linux\n",
                     kernel_hash());
     for (char **line = lines; *line != NULL; line++) {
@@ -472,7 +498,8 @@ change_of(uint64_t hash, const char *kind, const char *path,
     if (!exists(path)) {
         return ", which the run used, is missing";
     }
-    return used_hash(path) != hash ? changed : NULL;
+    return used_hash(path) != hash && !is_cached_by_go(path, "-a") ? changed
+                                                                   : NULL;
 }
 
 /* Returns the next copy in @folder after the one with *@number, which was made
@@ -498,8 +525,10 @@ host_files_changes(const char *folder, bool *matters)
 {
     g_autoptr(GStrvBuilder) changes = g_strv_builder_new();
     g_auto(GStrv) lines = read_list(folder);
+    g_autofree char *names = g_build_filename(folder, HOST_FILES_NAMES, NULL);
     unsigned number = 0;
 
+    pinned_names_load(names);
     *matters = false;
     for (char **line = lines; *line != NULL; line++) {
         g_auto(GStrv) words = g_strsplit(*line, " ", 3);
@@ -530,6 +559,9 @@ host_files_changes(const char *folder, bool *matters)
             g_strv_builder_add(changes, sentence);
             *matters = true;
         }
+    }
+    if (*matters) { /* an upgraded package needs its new files */
+        pinned_names_load("");
     }
     return g_strv_builder_end(changes);
 }

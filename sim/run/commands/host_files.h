@@ -9,11 +9,12 @@
 #include "sim/scenario/scenario.h"
 
 #define HOST_FILES_LIST   "host_files.txt"
+#define HOST_FILES_NAMES  "host_names.bin"
 #define HOST_FILES_FOLDER "declared"
 
 /* Looks for the images of @scenario and lists its bind mounts, so that forked
  * processes have the same ones. Returns a hash of the images' digests, or 0 if
- * it finds none. */
+ * it finds none. Also starts pinned_names.h. */
 uint64_t host_files_find_images(const Scenario *scenario);
 /* Watches the declared files of @scenario (pinned_file.h), also those below
  * declared folders. */
@@ -49,7 +50,8 @@ char *host_files_original(const char *path);
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);
 /* Returns a sentence for each file in the list of @folder that has changed.
- * Sets *@matters if a repetition uses one of them. The caller owns the list. */
+ * Sets *@matters if a repetition uses one of them. Otherwise later runs of this
+ * process miss the files that the run missed. The caller owns the list. */
 char **host_files_changes(const char *folder, bool *matters);
 
 #endif

@@ -16,7 +16,7 @@
     "^(PATH|HOME|CI|CC|CXX|LD_LIBRARY_PATH|CLASSPATH|"                         \
     "\\w+_(HOME|ROOT|OPTS)|CONDA_PREFIX|NODE_(PATH|OPTIONS)|GO[A-Z0-9]+|"      \
     "(CGO_|PYTHON|PYENV_|RUBY|RBENV_|GEM_|BUNDLE_|RUST|CARGO_|ASDF_|PERL|PHP|" \
-    "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_)\\w*|\\w+_ENV|"                       \
+    "DOTNET_|PLAYWRIGHT_|DJANGO_|SPRING_|MAVEN_ARGS|JDK_JAVA_)\\w*|\\w+_ENV|"  \
     "(\\w+_|PY)?(TEST|INTEGRATION|E2E)\\w*|(RUN|SKIP|JAVA)_\\w+)$"
 #define OF_STORES                                                              \
     "^(PG[A-Z]+|(DB|DATABASE|POSTGRES|MYSQL|REDIS|MONGO(DB)?)_\\w+)$"
@@ -140,6 +140,58 @@ find_program(Compose *compose, const char *word, const char *search)
     return NULL;
 }
 
+/* Returns the value of the last line "@name=..." in @file, or NULL. */
+static const char *
+stored_setting(Compose *compose, const char *file, const char *name)
+{
+    const char *start = compose_tree_printf(compose, "\n%s=", name);
+    g_autofree char *text = NULL;
+    char *at =
+        g_file_test(file, G_FILE_TEST_IS_REGULAR) &&
+                g_file_get_contents(file, &text, NULL, NULL)
+            ? g_strrstr(compose_tree_printf(compose, "\n%s", text), start)
+            : NULL;
+
+    return at != NULL
+               ? g_strdelimit(
+                     compose_tree_keep(
+                         compose, g_utf8_make_valid(at + strlen(start), -1)),
+                     "\n", '\0')
+               : NULL;
+}
+
+/* Returns the variable @name, or @fallback if it is missing or empty. */
+static const char *
+value_or(const YamlNode *variables, const char *name, const char *fallback)
+{
+    const char *value = compose_tree_text(variables, name);
+
+    return value != NULL && *value != '\0' ? value : fallback;
+}
+
+/* Returns the setting @name as Go finds it: in a variable, in the file of
+ * `go env -w`, or in that of the installation. Returns "" if there is none. */
+static const char *
+go_setting(Compose *compose, const YamlNode *variables, const char *name)
+{
+    const char *config =
+        value_or(variables, "XDG_CONFIG_HOME",
+                 compose_tree_printf(compose, "%s/.config",
+                                     value_or(variables, "HOME", "")));
+    const char *own = value_or(variables, "GOENV",
+                               compose_tree_path(compose, config, "go/env"));
+    g_autofree char *go = realpath(
+        find_program(compose, "go", compose_tree_text(variables, "PATH")) ?: "",
+        NULL);
+    const char *root =
+        value_or(variables, "GOROOT",
+                 compose_tree_keep(
+                     compose, g_canonicalize_filename("../..", go ?: "/")));
+
+    return value_or(variables, name, stored_setting(compose, own, name))
+               ?: stored_setting(compose, compose_tree_path(compose, root, "go.env"), name) ?: "";
+}
+
 /* Some projects ask for "127.0.0.1 postgres" in /etc/hosts. The name of this
  * machine is left out, so that other machines have the same scenario. */
 static void
@@ -219,7 +271,7 @@ compose_host_service(Compose *compose, const YamlNode *command)
     compose_tree_set(compose, variables, "GOFLAGS",
                      g_strchomp(compose_tree_printf(
                          compose, "-count=1 %s",
-                         compose_tree_text(variables, "GOFLAGS") ?: "")));
+                         go_setting(compose, variables, "GOFLAGS"))));
     compose_tree_set(compose, variables, "PWD", here);
     add_local_names(compose, compose_tree_get(node, "extra_hosts"));
     compose_tree_set(compose, node, "working_dir", here);
@@ -240,7 +292,12 @@ compose_host_service(Compose *compose, const YamlNode *command)
             "run folders would store all your files",
             here);
     } else {
+        const char *const of_go[] = {"GOPATH", "GOMODCACHE", "GOCACHE"};
+
         lend_all(compose, lent, top, variables, program);
+        for (unsigned i = 0; i < G_N_ELEMENTS(of_go); i++) {
+            lend(compose, lent, top, go_setting(compose, variables, of_go[i]));
+        }
         compose_tree_put(compose, node, "command",
                          compose_stale_touch(compose, top, words));
     }

@@ -13,6 +13,7 @@ SHELL_TESTS += %D%/test_compose_travel.sh
 SHELL_TESTS += %D%/test_compose_command.sh
 SHELL_TESTS += %D%/test_compose_optional.sh
 SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh
+SHELL_TESTS += %D%/test_compose_tools.sh
 EXTRA_DIST += %D%/containers.sh
 SHELL_TESTS += %D%/test_compose_networks.sh
 SHELL_TESTS += %D%/test_compose_namespaces.sh
