@@ -8,9 +8,10 @@
 #include <sys/stat.h>
 
 #include "sim/image/image_index.h"
+#include "sim/util/bind_index.h"
 #include "sim/util/real_clock.h"
 
-#define DEPTH_MAX 5u
+#define DEPTH_MAX 6u
 #define FILE_MAX  (64 << 10) /* larger ones are bundles of authorities */
 #define DAY       86400
 #define BEGIN     "-----BEGIN CERTIFICATE-----"
@@ -62,7 +63,7 @@ is_certificate(const char *name, mode_t mode, uint64_t size)
 }
 
 static int64_t
-newest_file(const char *path, unsigned depth)
+newest_file(const char *root, const char *path, unsigned depth)
 {
     g_autofree char *base = g_path_get_basename(path);
     g_autoptr(GDir) folder = NULL;
@@ -73,7 +74,11 @@ newest_file(const char *path, unsigned depth)
         return 0;
     }
     if (is_certificate(base, facts.st_mode, (uint64_t)facts.st_size)) {
-        return valid_from(path, (int64_t)(real_clock_date() / 1000000000));
+        /* Old run folders have copies of old certificates. */
+        return mount_index_mode(&bind_index_get(root, false)->table,
+                                path + strlen(root))
+                   ? valid_from(path, (int64_t)(real_clock_date() / 1000000000))
+                   : 0;
     }
     folder = S_ISDIR(facts.st_mode) && !is_of_others(base)
                  ? g_dir_open(path, 0, NULL)
@@ -81,7 +86,7 @@ newest_file(const char *path, unsigned depth)
     for (const char *name;
          folder != NULL && (name = g_dir_read_name(folder));) {
         g_autofree char *inner = g_build_filename(path, name, NULL);
-        int64_t own = newest_file(inner, depth + 1);
+        int64_t own = newest_file(root, inner, depth + 1);
 
         time = MAX(time, own);
     }
@@ -91,7 +96,9 @@ newest_file(const char *path, unsigned depth)
 int64_t
 certificate_date_of_path(const char *path)
 {
-    return newest_file(path, 0);
+    g_autofree char *root = g_canonicalize_filename(path, NULL);
+
+    return newest_file(root, root, 0);
 }
 
 /* Looks below @parent, whose entries end before @limit in a sound @index. */

@@ -93,6 +93,20 @@ is_shared(const Inode *folder)
     return folder != NULL && (folder->declared || is_shared(folder->parent));
 }
 
+/* Docker mounts /etc/hosts and its like on top of a bind mount of /etc. */
+static void
+keep_names(Inode *root, const Inode *hidden)
+{
+    for (unsigned i = 0; hidden != NULL && i < hidden->entry_count; i++) {
+        const InodeEntry *entry = &hidden->entries[i];
+
+        if (root->bind != NULL && S_ISDIR(root->mode) &&
+            entry->inode->volume == VOLUME_MEMORY) {
+            inode_set_entry(root, entry->name, entry->inode);
+        }
+    }
+}
+
 /* A volume is a share without a path of the host. It is a folder of the image,
  * also where a shared folder hides the folders above it. */
 static void
@@ -124,7 +138,7 @@ share_in_image(void)
             inode_ref(place.inode); /* a folder keeps its entries */
         }
         if (*host_path != '\0') {
-            share(place.folder, place.name, host_path);
+            keep_names(share(place.folder, place.name, host_path), place.inode);
             continue;
         }
         memcpy(&inode, fifo_bytes(&volumes), sizeof(Inode *));

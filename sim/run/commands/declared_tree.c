@@ -172,11 +172,28 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
     return true;
 }
 
+/* Returns true for what `tee out/log` or `--csv out/runs.csv` may write during
+ * a sweep, and for its folders. They are visible, but may change. */
+static bool
+is_report(const DeclaredTree *tree, const Item *item)
+{
+    const char *name = item->path + tree->root_length;
+
+    return tree->index != NULL && tree->index->is_project &&
+           g_str_has_prefix(name, "/out") &&
+           (S_ISDIR(item->status.st_mode) || !(item->mode & S_IXUSR)) &&
+           g_regex_match_simple("^/out(/[^.]*|/.*\\.(log|txt|csv|json|html))?$",
+                                name, G_REGEX_RAW, 0);
+}
+
 void
 declared_tree_watch(const DeclaredTree *tree)
 {
     for (unsigned i = 0; i < tree->items->len; i++) {
-        pinned_file_watch(item_at(tree, i)->path, &item_at(tree, i)->status);
+        if (!is_report(tree, item_at(tree, i))) {
+            pinned_file_watch(item_at(tree, i)->path,
+                              &item_at(tree, i)->status);
+        }
     }
 }
 
@@ -322,6 +339,9 @@ declared_tree_hash(DeclaredTree *tree, bool targets)
         const Item *item = item_at(tree, i);
         const char *name = item->path + tree->root_length;
 
+        if (targets && is_report(tree, item)) {
+            continue;
+        }
         hash += hash_bytes(
             name, strlen(name),
             item->mode + (targets || !item->is_link ? item->hashes.id : 0));

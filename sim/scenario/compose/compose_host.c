@@ -87,6 +87,26 @@ lend_tools(Compose *compose, YamlNode *lent, const char *here, const char *path)
     }
 }
 
+/* Links in @folder, such as .env or node_modules, may leave the project. */
+static void
+lend_links(Compose *compose, YamlNode *lent, const char *top,
+           const char *folder)
+{
+    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
+    g_autoptr(GSList) links = NULL;
+
+    for (const char *name; entries && (name = g_dir_read_name(entries));) {
+        char *path = compose_tree_printf(compose, "%s/%s", folder, name);
+
+        if (g_file_test(path, G_FILE_TEST_IS_SYMLINK)) {
+            links = g_slist_insert_sorted(links, path, (GCompareFunc)strcmp);
+        }
+    }
+    for (const GSList *at = links; at != NULL; at = at->next) {
+        lend(compose, lent, top, at->data);
+    }
+}
+
 static void
 lend_all(Compose *compose, YamlNode *lent, const char *here,
          const YamlNode *variables, const char *program)
@@ -295,6 +315,8 @@ compose_host_service(Compose *compose, const YamlNode *command)
         const char *const of_go[] = {"GOPATH", "GOMODCACHE", "GOCACHE"};
 
         lend_all(compose, lent, top, variables, program);
+        lend_links(compose, lent, top, top);
+        lend_links(compose, lent, top, here);
         for (unsigned i = 0; i < G_N_ELEMENTS(of_go); i++) {
             lend(compose, lent, top, go_setting(compose, variables, of_go[i]));
         }

@@ -16,8 +16,8 @@ f 644 0 real/old image
 l 777 0 linked real
 l 777 0 log /dev/stdout
 END
-mkdir conf
-echo inner | tee conf/inner env >single
+mkdir conf etc
+echo inner | tee etc/inner conf/inner env >single
 
 # the folder, its umask, the option of its mount, the mounts of another service
 clone() {
@@ -31,7 +31,7 @@ clone() {
     ln -s conf link
     cat >check <<'END'
 cd /app
-ls -lARi >/tmp/all
+ls -lARi >/all
 echo sees $(ls -A . /real | tr -cd 'a-z.\n'; readlink link; cat env conf/* modules/* /text).
 echo results $(find out -type f 2>/dev/null).
 su www -c 'echo modes $(stat -c %a:%u key tls storage check /run/secrets/key; cat key)'
@@ -41,7 +41,7 @@ echo listed $(grep -cE ' /(app|app/modules|own) ' /proc/mounts)
 END
     cat >s.yaml <<END
 services:
-  other: {image: box, command: busybox httpd -f, volumes: [${4:-}]}
+  other: {image: box, command: sh -c 'cat /etc/hosts /etc/inner && httpd -f', volumes: [../etc:/etc, ${4:-}]}
   tests:
     image: box
     command: sh /app/check
@@ -78,7 +78,10 @@ for kind in ro rw 'rw .:/app'; do
         expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume --junit out/j.xml
         expect 0 "$seedbed" pack out/s/1
     done
-    echo built >out/main.js
+    echo printed >out/sweep.log
+    expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume
+    mv out/sweep.log out/main.js
+    expect 254 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume
     run 0 --tests tests
     printed 'results out/main.js\.$'
 
@@ -105,7 +108,7 @@ services:
       - |
         echo has $$(find * -type f; cat new/deep/f changed modules/m /single; stat -c %u changed).
         mv old new; rm gone; echo synced | tee -a changed >modules/m; chown 7 changed
-        sed -i s/inner/edited/ /single; sync; yes lost | head -c 99999 >modules/../.late; exec httpd -f
+        sed -i s/inner/edited/ /single; sync; yes lost | head -c 99999 >.late; exec httpd -f
 x-seedbed:
   duration: 20 s
   faults: {timed: [{at: 1 s, kind: crash, nodes: db, for: 1 s}]}

@@ -75,6 +75,10 @@ for day in 260305 490101; do
 done
 expect 0 "$seedbed" translate --without ui -- true
 says '^date: "2026-03-06"'
+touch ci/retest.json
+expect 0 "$seedbed" translate --without ui -- true
+says_not '^date:'
+rm ci/retest.json
 echo 'services: {db: {volumes: ["./data:/data", "./up:/up"]}}' >compose.override.yaml
 mkdir true
 expect 0 env DB_TOKEN=hidden DB_URL=pg://a:hidden@example.org "$seedbed" translate -- true
@@ -123,6 +127,10 @@ services:
 END
 calm=--set=faults.nemesis=null
 export PATH="$HOME/tool/bin:$PATH" ADDRESS=localhost/7001 API_TOKEN=hidden
+
+echo far >"$folder/outside" && ln -s "$folder/outside" link
+expect 0 "$seedbed" run $calm --no-out -- sh -c 'test -L link && grep far link'
+rm link
 
 # A search of the project repeats without the repository.
 expect 0 "$seedbed" run $calm --out "$folder/search" -- ls -laR
