@@ -109,7 +109,7 @@ put_notes(GString *out, const Findings *findings)
     const char *not_started = json_read_text(findings->baseline, "not_started");
 
     if (*not_started != '\0') {
-        line(out, "not judged", "%s", not_started);
+        line(out, "note", "not judged: %s", not_started);
     }
     for (char **name = unread; *name != NULL; name++) {
         line(out, "not read", "the state of %s: %s", *name,

@@ -32,6 +32,10 @@ expect() {
     [ "$got" -eq "$want" ] ||
         fail "exit code $got, expected $want: $*
 $(head -40 "$folder/stdout" "$folder/stderr")"
+    # A test may check something by the exit status of an optional service.
+    if [ "$got${services_may_fail:-}" = 0 ] && [ "$1" = "$seedbed" ]; then
+        says_not 'services that failed to start:'
+    fi
 }
 
 # pattern (grep -E): in stdout of the last command.

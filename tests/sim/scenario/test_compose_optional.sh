@@ -14,9 +14,10 @@ services:
 x-seedbed: {compose: {tests: tests}}
 END
 }
+export services_may_fail=yes
 calm=--set=faults.nemesis=null
 ill='healthcheck: {test: "exit 1", interval: 1s}'
-named() { says "not judged +services that failed to start: side \($1"; }
+named() { says "not judged:? +services that failed to start: side \($1"; }
 
 for keys in '' 'restart: always' "restart: always, $ill" "$ill"; do
     project 'echo no licence; exit 127' "$keys"
