@@ -25,7 +25,10 @@ compose_variables_get(const YamlNode *variables, const char *name)
 {
     const YamlNode *own = compose_tree_named(variables, name);
 
-    return own != NULL && own->tag == YAML_TAG_OVERRIDE ? own->text : g_getenv(name) ?: compose_tree_text(own, "");
+    if (own != NULL && own->tag == YAML_TAG_OVERRIDE) {
+        return own->text;
+    }
+    return g_getenv(name) ?: compose_tree_text(own, "");
 }
 
 static const char *
