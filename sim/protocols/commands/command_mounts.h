@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The kernel's settings for the keys `mounts`, `volumes`, `share` and `copy`. */
+/* The kernel's settings for `mounts`, `volumes`, `share` and `copy`. */
 #ifndef SEEDBED_COMMAND_MOUNTS_H
 #define SEEDBED_COMMAND_MOUNTS_H
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Bind mounts are those of Docker, and repeat in each clone and run folder.
+# shellcheck disable=SC2154  # commands.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
