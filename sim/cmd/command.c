@@ -11,6 +11,7 @@
 
 #include "config.h"
 #include "sim/cmd/option_groups.h"
+#include "sim/image/image_client.h"
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
@@ -27,6 +28,20 @@ static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
 static bool parse_isolation(const char *verb, const char *text,
                             RunOptions *run);
+
+/* Any verb may have to export images. @entries may be NULL. */
+static void
+heed_quiet(const GOptionEntry *entries)
+{
+    for (; entries != NULL && entries->long_name != NULL; entries++) {
+        if (entries->arg == G_OPTION_ARG_NONE &&
+            *(gboolean *)entries->arg_data &&
+            (entries->short_name == 'q' ||
+             g_str_equal(entries->long_name, "json"))) {
+            image_client_quiet();
+        }
+    }
+}
 
 bool
 command_parse(int *argc, char ***argv, const char *synopsis,
@@ -122,6 +137,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         g_error_free(error);
         return false;
     }
+    heed_quiet(shared);
+    heed_quiet(entries);
     if (*argc >= 2 && strcmp((*argv)[1], "--") == 0) {
         (*argc)--;
         memmove(&(*argv)[1], &(*argv)[2], (size_t)(*argc) * sizeof(char *));

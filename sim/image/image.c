@@ -8,15 +8,15 @@
 #include "sim/image/certificate_date.h"
 #include "sim/image/image_cache.h"
 #include "sim/image/image_engine.h"
+#include "sim/util/json_read.h"
 #include "sim/util/shell_word.h"
 
 #define VARIABLE   "SEEDBED_IMAGES"
 #define ADVICE_END "` and " VARIABLE "=images"
 
-typedef struct Answer {
-    Image *image;
-    GError *error;
-} Answer;
+static GMutex lock;
+static GHashTable *searches; /* by reference; all are over */
+static GSList *expected;     /* interned references */
 
 /* Returns @name as NAME:TAG, without the defaults that engines add. Of
  * NAME@DIGEST, returns the digest. */
@@ -64,10 +64,11 @@ has_name(const char *path, const ImageManifest *manifest, const char *name)
 }
 
 /* Returns NULL without an error if @path lacks the image @name. If that is
- * NULL, any name will do. */
+ * NULL, any name will do. If @created is not NULL, nothing is unpacked, and the
+ * first image that is found sets *@created. */
 static Image *
 from_source(const char *path, GPtrArray *manifests, const char *name,
-            GError **error)
+            char **created, GError **error)
 {
     g_autoptr(GPtrArray) named = g_ptr_array_new();
     const ImageManifest *chosen;
@@ -78,7 +79,12 @@ from_source(const char *path, GPtrArray *manifests, const char *name,
         }
     }
     chosen = named->len > 0 ? image_source_choose(named, error) : NULL;
-    return chosen != NULL ? image_cache_add(path, chosen, error) : NULL;
+    if (chosen != NULL && created != NULL && *created == NULL) {
+        g_autoptr(JsonNode) json = json_read_parse(chosen->configuration);
+
+        *created = g_strdup(json_read_text(json, "created"));
+    }
+    return chosen && !created ? image_cache_add(path, chosen, error) : NULL;
 }
 
 static Image *
@@ -95,7 +101,7 @@ from_path(const char *reference, const char *digest, GError **error)
         name = reference + (colon - path) + 1;
     }
     if ((manifests = image_source_list(path, error)) != NULL) {
-        image = from_source(path, manifests, digest ?: name, error);
+        image = from_source(path, manifests, digest ?: name, NULL, error);
     }
     if (image == NULL && *error == NULL) {
         g_set_error(error, IMAGE_ERROR, 0, "%s has no image %s", path,
@@ -107,7 +113,7 @@ from_path(const char *reference, const char *digest, GError **error)
 /* Looks in the source @path, or else in the sources in this folder. */
 static Image *
 from_folder(const char *path, const char *name, bool descend, GString *answers,
-            GError **error)
+            char **created, GError **error)
 {
     g_autoptr(GError) problem = NULL;
     g_autoptr(GPtrArray) manifests = image_source_list(path, &problem);
@@ -116,7 +122,7 @@ from_folder(const char *path, const char *name, bool descend, GString *answers,
     Image *image = NULL;
 
     if (manifests != NULL) {
-        return from_source(path, manifests, name, error);
+        return from_source(path, manifests, name, created, error);
     }
     if (problem->domain == G_FILE_ERROR ||
         (dir == NULL && (descend || strstr(strrchr(path, '/'), ".tar")))) {
@@ -128,9 +134,26 @@ from_folder(const char *path, const char *name, bool descend, GString *answers,
     }
     for (const GSList *at = entries; at && image == NULL && *error == NULL;
          at = at->next) {
-        image = from_folder(at->data, name, false, answers, error);
+        image = from_folder(at->data, name, false, answers, created, error);
     }
     g_slist_free_full(entries, g_free);
+    return image;
+}
+
+static Image *
+from_variable(const char *name, GString *answers, char **created,
+              GError **error)
+{
+    g_auto(GStrv) folders = g_strsplit(g_getenv(VARIABLE) ?: "", ":", -1);
+    Image *image = NULL;
+
+    for (char **at = folders; *at && image == NULL && *error == NULL; at++) {
+        g_autofree char *path = g_canonicalize_filename(*at, NULL);
+
+        image = **at != '\0'
+                    ? from_folder(path, name, true, answers, created, error)
+                    : NULL;
+    }
     return image;
 }
 
@@ -146,12 +169,10 @@ set_missing(const char *name, const char *digest, const char *answers,
     shell_word(g_string_append(pull, " pull"), name);
     if (digest != NULL) {
         g_string_append(g_string_prepend(pull, "; or try `"), "`");
-        g_set_error(
-            error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
-            "this machine lacks the image with this digest; get it "
-            "with `docker save -o image.tar %s` where the run was made, "
-            "and set " VARIABLE "=image.tar%s%s",
-            digest, name[0] != '/' ? pull->str : "", answers);
+        g_set_error(error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
+                    "this machine lacks the image with this digest; use "
+                    "`seedbed pack --images` where the run was made%s%s",
+                    name[0] != '/' ? pull->str : "", answers);
         return;
     }
     shell_word(g_string_append(copy, " copy"), from);
@@ -171,40 +192,6 @@ image_obstacles(const GError *error)
     return end + strlen(ADVICE_END);
 }
 
-static Image *
-find(const char *name, const char *digest, GError **error)
-{
-    g_auto(GStrv) folders = g_strsplit(g_getenv(VARIABLE) ?: "", ":", -1);
-    g_autoptr(GString) answers = g_string_new(NULL);
-    Image *image = image_cache_load(digest ?: name);
-
-    if (image == NULL && name[0] == '/') {
-        image = from_path(name, digest, error);
-        if (digest != NULL) {
-            g_clear_error(error);
-        }
-    }
-    for (char **at = folders; *at && image == NULL && *error == NULL; at++) {
-        g_autofree char *path = g_canonicalize_filename(*at, NULL);
-
-        image = **at != '\0'
-                    ? from_folder(path, digest ?: name, true, answers, error)
-                    : NULL;
-    }
-    if (image == NULL && *error == NULL && name[0] != '/') {
-        image = image_engine_find(name, digest, answers, error);
-    }
-    if (image == NULL && *error == NULL && digest != NULL) {
-        g_autoptr(GString) again = g_string_new(NULL);
-
-        image = image_engine_find(digest, digest, again, error);
-    }
-    if (image == NULL && *error == NULL) {
-        set_missing(name, digest, answers->str, error);
-    }
-    return image;
-}
-
 char *
 image_name(const char *reference)
 {
@@ -214,42 +201,141 @@ image_name(const char *reference)
                        : g_strdup(reference);
 }
 
-static Answer *
-answer_new(const char *reference)
+/* Looks everywhere but in the engines. @reference is interned. */
+static ImageSearch *
+begin(const char *reference)
 {
-    g_autofree char *name = image_name(reference);
+    ImageSearch *self = g_new0(ImageSearch, 1);
+    const char *name = self->name = image_name(reference);
     const char *rest = reference + strlen(name);
-    Answer *answer = g_new0(Answer, 1);
+    const char *digest = self->digest = *rest != '\0' ? rest + 1 : NULL;
 
-    answer->image = find(name, *rest != '\0' ? rest + 1 : NULL, &answer->error);
-    if (answer->image != NULL) {
-        answer->image->certificate_date =
-            certificate_date_of_image(answer->image->folder);
-        answer->image->reference =
-            g_strconcat(name, " ", answer->image->digest, NULL);
-    } else {
-        g_prefix_error(&answer->error, "%s: ", reference);
-        g_strdelimit(answer->error->message, "\r\n\033", ' ');
+    self->obstacles = g_string_new(NULL);
+    self->image = image_cache_load(digest ?: name);
+    if (self->image == NULL && name[0] == '/') {
+        self->image = from_path(name, digest, &self->error);
+        if (digest != NULL) {
+            g_clear_error(&self->error);
+        }
     }
-    return answer;
+    self->image = self->image
+                      ?: from_variable(digest ?: name, self->obstacles, NULL,
+                                       &self->error);
+    g_hash_table_insert(searches, (char *)reference, self);
+    return self;
+}
+
+static void
+finish(ImageSearch *self)
+{
+    if (self->image != NULL) {
+        self->image->certificate_date =
+            certificate_date_of_image(self->image->folder);
+        self->image->reference =
+            g_strconcat(self->name, " ", self->image->digest, NULL);
+        return;
+    }
+    if (self->error == NULL && self->closed) {
+        g_set_error(&self->error, IMAGE_ERROR, IMAGE_ERROR_CLOSED,
+                    "cannot use the container engine%s; check that it runs, "
+                    "and that you may use it",
+                    self->obstacles->str);
+    } else if (self->error == NULL) {
+        set_missing(self->name, self->digest, self->obstacles->str,
+                    &self->error);
+    }
+    g_prefix_error(&self->error, "%s%s%s: ", self->name,
+                   self->digest ? " " : "", self->digest ?: "");
+    g_strdelimit(self->error->message, "\r\n\033", ' ');
+}
+
+static ImageSearch *
+find(const char *reference)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+    ImageSearch *first = begin(g_intern_string(reference));
+
+    g_ptr_array_add(all, first);
+    /* `retest` reads the digests of an old run, but needs only the names. */
+    for (const GSList *at = expected; at != NULL && !first->image;
+         at = at->next) {
+        if (!g_hash_table_contains(searches, at->data) &&
+            (strstr(at->data, " sha256:") != NULL) == (first->digest != NULL)) {
+            g_ptr_array_add(all, begin(at->data));
+        }
+    }
+    image_engine_find(all);
+    for (unsigned i = 0; i < all->len; i++) {
+        finish(all->pdata[i]);
+    }
+    return first;
 }
 
 const Image *
 image_get(const char *reference, GError **error)
 {
-    static GMutex lock;
-    static GHashTable *answers;
-    Answer *answer;
+    G_GNUC_UNUSED g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&lock);
+    const ImageSearch *search;
 
-    g_mutex_lock(&lock);
-    answers = answers ?: g_hash_table_new(g_str_hash, g_str_equal);
-    if ((answer = g_hash_table_lookup(answers, reference)) == NULL) {
-        answer = answer_new(reference);
-        g_hash_table_insert(answers, g_strdup(reference), answer);
+    searches = searches ?: g_hash_table_new(g_str_hash, g_str_equal);
+    search = g_hash_table_lookup(searches, reference) ?: find(reference);
+    g_assert((search->image == NULL) != (search->error == NULL));
+    if (search->image == NULL) {
+        g_propagate_error(error, g_error_copy(search->error));
     }
-    g_mutex_unlock(&lock);
-    if (answer->image == NULL) {
-        g_propagate_error(error, g_error_copy(answer->error));
+    return search->image;
+}
+
+void
+image_expect(const char *reference)
+{
+    G_GNUC_UNUSED g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&lock);
+
+    reference = g_intern_string(reference);
+    if (reference != NULL && g_slist_find(expected, reference) == NULL) {
+        expected = g_slist_append(expected, (char *)reference);
     }
-    return answer->image;
+}
+
+/* Returns NULL if none of @names is found. */
+static const char *
+newest_of(const char *const *names, bool in_engines)
+{
+    g_autoptr(GString) unused = g_string_new(NULL);
+    const char *newest = NULL;
+    int64_t latest = INT64_MIN;
+
+    for (; *names != NULL; names++) {
+        g_autofree char *text =
+            in_engines ? image_engine_created(*names) : NULL;
+        g_autoptr(GDateTime) date = NULL;
+        g_autoptr(GError) error = NULL;
+        int64_t time;
+
+        if (!in_engines) {
+            from_variable(*names, unused, &text, &error);
+        }
+        date = g_date_time_new_from_iso8601(text ?: "", NULL);
+        time = date == NULL ? 0
+                            : g_date_time_to_unix(date) * G_USEC_PER_SEC +
+                                  g_date_time_get_microsecond(date);
+        if ((text != NULL || error != NULL) && time > latest) {
+            newest = *names;
+            latest = time;
+        }
+    }
+    return newest;
+}
+
+const char *
+image_newest(const char *const *names)
+{
+    G_GNUC_UNUSED g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&lock);
+    static GData *chosen;
+
+    if (g_datalist_get_data(&chosen, names[0]) == NULL) {
+        g_datalist_set_data(&chosen, names[0],
+            g_strdup(newest_of(names, false) ?: newest_of(names, true) ?: names[0]));
+    }
+    return g_datalist_get_data(&chosen, names[0]);
 }

@@ -16,6 +16,7 @@
 typedef enum ImageError {
     IMAGE_ERROR_WRONG,
     IMAGE_ERROR_MISSING, /* no source has an image with this name */
+    IMAGE_ERROR_CLOSED,  /* the engine is stopped or forbidden */
 } ImageError;
 
 /* A health check. A member that is 0 is not set. Times are nanoseconds. */
@@ -42,6 +43,12 @@ typedef struct Image {
  * NULL and sets @error to one line. The first call may take long. Later ones,
  * also of other threads and of forked processes, give the same answer. */
 const Image *image_get(const char *reference, GError **error);
+/* Announces a call of image_get(), so that an engine can export several images
+ * at once. @reference may be NULL. */
+void image_expect(const char *reference);
+/* Returns the one of @names whose image was made last, or else the first. It
+ * unpacks nothing. Later calls give the same text, which is never freed. */
+const char *image_newest(const char *const *names);
 /* After IMAGE_ERROR_MISSING for a reference without a digest: returns the
  * errors of engines and sources, each after "; ". Borrowed from @error. */
 const char *image_obstacles(const GError *error);

@@ -1,113 +1,315 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A program is first asked what it knows the image by. The cache remembers the
- * digest for that answer, so an image is saved only once. */
+/* An engine is first asked to describe an image. The cache remembers the digest
+ * for that description, so an image is exported only once. The id is not
+ * enough: in Docker's containerd store it is the digest of an index, which each
+ * build changes. */
 #include "sim/image/image_engine.h"
 
 #include <string.h>
 
 #include "sim/image/image_cache.h"
+#include "sim/image/image_client.h"
 #include "sim/util/file_cache.h"
+#include "sim/util/json_read.h"
 #include "sim/util/whole_dir.h"
 
 /* How the programs say that they lack an image, which needs no mention. */
-#define LACKS "no such image|image not known|does not resolve"
+#define LACKS                                                                  \
+    "(?i)no such image|image not known|does not resolve|invalid reference"
+/* The most images without a name that one search for a digest exports. */
+#define UNNAMED_MAX 8u
 
-/* In a command, NAME and FILE at the end of a word are replaced. */
-static const struct {
-    const char *inspect, *save;
-} engines[] = {
-    {"docker image inspect --format {{.Id}} NAME", "docker save -o FILE NAME"},
-    {"podman image inspect --format {{.Id}} NAME", "podman save -o FILE NAME"},
-    {"skopeo inspect --config --raw containers-storage:NAME",
-     "skopeo copy --quiet containers-storage:NAME docker-archive:FILE"},
+/* Commands for image_client_run(). */
+typedef struct Engine {
+    const char *inspect, *save, *list;
+} Engine;
+
+static const Engine engines[] = {
+    {"docker image inspect %", "docker save %", "docker images -q --no-trunc"},
+    {"podman image inspect %", "podman save -m %", NULL},
+    {"skopeo inspect --config --raw containers-storage:%",
+     "skopeo copy --quiet containers-storage:% docker-archive:/dev/stdout",
+     NULL},
 };
 
-/* Returns the output, or NULL if the program is missing or fails. */
-static char *
-ask(const char *command, const char *name, const char *file, GString *answers)
+/* An image of an engine that may end a search. */
+typedef struct Candidate {
+    ImageSearch *search;
+    char *id;      /* a name would export all its tags; skopeo has only that */
+    char *digest;  /* the id in the form of a digest */
+    char *keys[2]; /* for the cache: by the id, and by the content */
+    bool exported;
+} Candidate;
+
+static void
+free_candidate(gpointer data)
 {
-    g_auto(GStrv) words = g_strsplit(command, " ", -1);
-    g_autofree char *output = NULL, *errors = NULL;
-    int status;
+    Candidate *self = data;
 
-    for (char **word = words; *word != NULL; word++) {
-        bool is_name = g_str_has_suffix(*word, "NAME");
-
-        if (is_name || g_str_has_suffix(*word, "FILE")) {
-            g_autofree char *old = *word;
-
-            *word = g_strdup_printf("%.*s%s", (int)strlen(old) - 4, old,
-                                    is_name ? name : file);
-        }
-    }
-    if (!g_spawn_sync(NULL, words, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL,
-                      &output, &errors, &status, NULL)) {
-        return NULL;
-    }
-    if (status != 0 && *errors != '\0' &&
-        (file != NULL ||
-         !g_regex_match_simple(LACKS, errors, G_REGEX_RAW | G_REGEX_CASELESS,
-                               0))) {
-        g_string_append_printf(answers, "; %s says: %.200s", words[0],
-                               g_strdelimit(g_strstrip(errors), "\r\n", ' '));
-    }
-    return status == 0 ? g_steal_pointer(&output) : NULL;
+    g_free(self->id);
+    g_free(self->digest);
+    g_free(self->keys[0]);
+    g_free(self->keys[1]);
+    g_free(self);
 }
 
-/* The archive may be large, so it is written beside the cache's images. */
-static Image *
-save(const char *command, const char *name, GError **error)
+/* Returns the description of the image @name, or NULL. */
+static char *
+inspect(const Engine *engine, ImageSearch *search, const char *name)
 {
-    g_autofree char *place = image_cache_path("saved");
-    WholeDir *dir = whole_dir_new(place, "image.tar", error);
-    g_autoptr(GString) answer = g_string_new(NULL);
-    g_autoptr(GPtrArray) manifests = NULL;
-    g_autofree char *file = NULL, *output = NULL;
-    Image *image = NULL;
+    g_autoptr(GString) said = g_string_new(NULL);
+    char *text =
+        name == NULL || strchr("/-", name[0]) != NULL
+            ? NULL
+            : image_client_run(engine->inspect, (char *[]){(char *)name, NULL},
+                               NULL, NULL, said);
 
-    if (dir == NULL) {
-        return NULL;
+    if (text != NULL ||
+        g_regex_match_simple(LACKS, said->str, G_REGEX_RAW, 0)) {
+        search->answered = true;
+    } else if (said->len > 0 && name != search->digest) {
+        search->closed |= !search->answered;
+        g_string_append(search->obstacles, said->str);
     }
-    file = g_build_filename(whole_dir_path(dir), "image.tar", NULL);
-    output = ask(command, name, file, answer);
-    if (output == NULL) {
-        g_set_error(error, IMAGE_ERROR, 0, "cannot save it%s", answer->str);
-    } else if ((manifests = image_source_list(file, error)) != NULL) {
-        const ImageManifest *manifest = image_source_choose(manifests, error);
+    return text;
+}
 
-        image =
-            manifest != NULL ? image_cache_add(file, manifest, error) : NULL;
+static char *
+content_key(JsonNode *facts)
+{
+    static const char *const parts[] = {"RootFS", "Config", "Created",
+                                        "Architecture", "Os"};
+    GString *key = g_string_new(NULL);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++) {
+        g_autofree char *part =
+            json_to_string(json_read_member(facts, parts[i]) ?: facts, FALSE);
+
+        g_string_append(key, part);
+    }
+    return g_string_free(key, FALSE);
+}
+
+static void
+remember(const Candidate *self, const char *digest)
+{
+    file_cache_save(self->keys[0], digest, strlen(digest) + 1);
+    file_cache_save(self->keys[1], digest, strlen(digest) + 1);
+}
+
+/* Takes the image that @facts describe from the cache, or adds it to @exports,
+ * unless it is known to be the wrong one. skopeo has only a @text. */
+static void
+consider(ImageSearch *search, JsonNode *facts, const char *text,
+         GPtrArray *exports)
+{
+    const char *id = facts != NULL ? json_read_text(facts, "Id") : search->name;
+    Candidate *self = g_memdup2(
+        &(Candidate){search,
+                     g_strdup(id),
+                     g_strconcat(strchr(id, ':') ? "" : "sha256:", id, NULL),
+                     {facts ? g_strconcat(id, "\n", NULL) : g_strdup(text),
+                      facts ? content_key(facts) : g_strdup(text)},
+                     false},
+        sizeof *self);
+    g_autofree char *by_id = file_cache_load(self->keys[0], &(size_t){0});
+    g_autofree char *alike = file_cache_load(self->keys[1], &(size_t){0});
+
+    if (search->digest == NULL) {
+        /* CI may restore only the images. An id is often the digest. */
+        search->image = image_cache_load(by_id ?: self->digest)
+                            ?: image_cache_load(alike ?: "");
+    }
+    if (search->image != NULL && alike == NULL) {
+        remember(self, search->image->digest);
+    }
+    if (search->image != NULL ||
+        (search->digest && by_id && strcmp(search->digest, by_id) != 0)) {
+        free_candidate(self);
+    } else {
+        g_ptr_array_add(exports, self);
+    }
+}
+
+/* Looks for @self among the @manifests of the archive @file. */
+static void
+take(Candidate *self, const char *file, GPtrArray *manifests, bool alone,
+     GError **error)
+{
+    g_autoptr(GPtrArray) own = g_ptr_array_new();
+    const char *wanted = self->search->digest;
+    const ImageManifest *one;
+
+    for (unsigned i = 0; i < manifests->len; i++) {
+        one = manifests->pdata[i];
+        if (alone || strcmp(one->digest, self->digest) == 0 ||
+            g_strv_contains((const char *const *)one->names, self->digest)) {
+            g_ptr_array_add(own, manifests->pdata[i]);
+        }
+    }
+    one = own->len > 0 ? image_source_choose(own, wanted ? NULL : error) : NULL;
+    if (one != NULL) {
+        remember(self, one->digest);
+        self->exported =
+            (wanted != NULL && strcmp(wanted, one->digest) != 0) ||
+            (self->search->image = image_cache_add(file, one, error)) != NULL;
+    }
+}
+
+/* Exports the images in one call, which has each layer once. An image that
+ * fails is exported again alone, so that the error is its own. */
+static void
+save(const Engine *engine, Candidate **all, unsigned count)
+{
+    g_autoptr(GString) said = g_string_new(NULL);
+    g_autofree char *place = image_cache_path("saved");
+    g_autofree char *several = g_strdup_printf("%u images", count);
+    g_autofree char **ids = g_new0(char *, count + 1);
+    g_autofree char *file = NULL, *output = NULL;
+    g_autoptr(GPtrArray) manifests = NULL;
+    GError **error = count == 1 ? &all[0]->search->error : NULL;
+    /* The archive may be large, so it is written beside the cache's images. */
+    WholeDir *dir = count > 0 ? whole_dir_new(place, "image.tar", error) : NULL;
+
+    for (unsigned i = 0; i < count; i++) {
+        if (!g_strv_contains((const char *const *)ids, all[i]->id)) {
+            ids[g_strv_length(ids)] = all[i]->id;
+        }
+    }
+    if (dir != NULL) {
+        file = g_build_filename(whole_dir_path(dir), "image.tar", NULL);
+        output =
+            image_client_run(engine->save, ids, file,
+                             ids[1] ? several : all[0]->search->name, said);
+        manifests = output != NULL ? image_source_list(file, error) : NULL;
+        if (output == NULL) {
+            g_set_error(error, IMAGE_ERROR, 0, "cannot save it%s", said->str);
+        }
+    }
+    for (unsigned i = 0; manifests != NULL && i < count; i++) {
+        take(all[i], file, manifests, ids[1] == NULL, error);
     }
     whole_dir_free(dir);
-    return image;
+    for (unsigned i = 0; count > 1 && i < count; i++) {
+        if (!all[i]->exported) {
+            save(engine, &all[i], 1);
+        }
+    }
 }
 
-Image *
-image_engine_find(const char *name, const char *digest, GString *answers,
-                  GError **error)
+/* Returns true if @facts have another tag of @name, or the settings of the
+ * image that has the name @today. */
+static bool
+is_related(JsonNode *facts, const char *name, JsonNode *today)
 {
-    g_assert(name[0] != '-');
-    for (unsigned i = 0; i < G_N_ELEMENTS(engines); i++) {
-        g_autofree char *key = ask(engines[i].inspect, name, NULL, answers);
-        g_autofree char *known = NULL;
-        Image *image;
-        size_t size;
+    g_auto(GStrv) tags = json_read_texts(facts, "RepoTags");
+    JsonNode *own = json_read_member(facts, "Config");
+    JsonNode *other = json_read_member(today, "Config");
+    g_autofree char *base = g_path_get_basename(name);
+    size_t length = strcspn(base, ":@");
+    bool found = own != NULL && other != NULL && json_node_equal(own, other);
 
-        if (key == NULL) {
-            continue;
+    for (char **tag = tags; *tag != NULL; tag++) {
+        g_autofree char *last = g_path_get_basename(*tag);
+
+        found |= strncmp(last, base, length) == 0 && last[length] == ':';
+    }
+    return found;
+}
+
+/* The containerd store cannot be asked for a digest, so this exports the likely
+ * images until one has it. The other store has data of a graph driver. */
+static void
+find_earlier(const Engine *engine, ImageSearch *search)
+{
+    g_autoptr(GString) said = g_string_new(NULL);
+    g_autofree char *list =
+        image_client_run(engine->list, NULL, NULL, NULL, said);
+    g_auto(GStrv) ids = g_strsplit(list ? g_strstrip(list) : "", "\n", -1);
+    g_autofree char *text =
+        *ids ? image_client_run(engine->inspect, ids, NULL, NULL, said) : NULL;
+    g_autofree char *named =
+        *ids ? inspect(engine, search, search->name) : NULL;
+    g_autoptr(JsonNode) all = json_read_parse(text);
+    g_autoptr(JsonNode) today = json_read_parse(named);
+    unsigned unnamed = 0;
+    JsonNode *one;
+
+    for (unsigned i = 0; !search->image && (one = json_read_item(all, i));
+         i++) {
+        g_autoptr(GPtrArray) next =
+            g_ptr_array_new_with_free_func(free_candidate);
+        g_auto(GStrv) driver =
+            json_read_texts(json_read_member(one, "GraphDriver"), "Data");
+        g_auto(GStrv) tags = json_read_texts(one, "RepoTags");
+
+        if (*driver == NULL &&
+            (*tags ? is_related(one, search->name, json_read_item(today, 0))
+                   : unnamed < UNNAMED_MAX)) {
+            consider(search, one, NULL, next);
+            unnamed += *tags == NULL ? next->len : 0;
+            save(engine, (Candidate **)next->pdata, next->len);
         }
-        known = file_cache_load(key, &size);
-        /* CI may restore only the images. Docker's id is often the digest. */
-        known = known ?: g_strchomp(g_strdup(key));
-        image = image_cache_load(known);
-        if (image == NULL && (image = save(engines[i].save, name, error))) {
-            file_cache_save(key, image->digest, strlen(image->digest) + 1);
+        if (search->error != NULL) {
+            g_string_append_printf(search->obstacles, "; %.19s: %s",
+                                   json_read_text(one, "Id"),
+                                   search->error->message);
+            g_clear_error(&search->error);
         }
-        if (image == NULL || digest == NULL ||
-            strcmp(image->digest, digest) == 0) {
-            return image;
+    }
+}
+
+static void
+find_in(const Engine *engine, GPtrArray *searches)
+{
+    g_autoptr(GPtrArray) exports =
+        g_ptr_array_new_with_free_func(free_candidate);
+
+    for (unsigned i = 0; i < searches->len; i++) {
+        ImageSearch *search = searches->pdata[i];
+        g_autofree char *text = search->image || search->error
+                                    ? NULL
+                                    : inspect(engine, search, search->digest)
+                                          ?: inspect(engine, search, search->name);
+        g_autoptr(JsonNode) json = json_read_parse(text);
+
+        if (text != NULL) {
+            consider(search, json_read_item(json, 0), text, exports);
         }
-        image_cache_free(image);
+    }
+    save(engine, (Candidate **)exports->pdata, exports->len);
+    for (unsigned i = 0; engine->list != NULL && i < searches->len; i++) {
+        ImageSearch *search = searches->pdata[i];
+
+        if (search->digest != NULL && !search->image && !search->error) {
+            find_earlier(engine, search);
+        }
+    }
+}
+
+void
+image_engine_find(GPtrArray *searches)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(engines); i++) {
+        find_in(&engines[i], searches);
+    }
+}
+
+char *
+image_engine_created(const char *name)
+{
+    g_autoptr(GString) unused = g_string_new(NULL);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(engines); i++) {
+        g_autofree char *text =
+            inspect(&engines[i], &(ImageSearch){.obstacles = unused}, name);
+        g_autoptr(JsonNode) json = json_read_parse(text);
+        JsonNode *facts = json_read_item(json, 0);
+
+        if (json != NULL) {
+            return g_strdup(facts != NULL ? json_read_text(facts, "Created")
+                                          : json_read_text(json, "created"));
+        }
     }
     return NULL;
 }

@@ -369,6 +369,14 @@ image_source_unpack(const char *path, const ImageManifest *manifest,
         if (image_layer_exists(folders[i])) {
             continue;
         }
+        if (!is_folder) {
+            g_set_error(error, IMAGE_ERROR, 0,
+                        "it was exported without its layer %.12s, as Docker's "
+                        "containerd store may do; get it with `skopeo copy`, "
+                        "and name the copy in SEEDBED_IMAGES",
+                        strrchr(folders[i], '/') + 1);
+            return false;
+        }
         if ((reader = open_reader(blob, true, error)) == NULL) {
             return false;
         }

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/certificate_date.c %D%/certificate_date.h
 libsim_a_SOURCES += %D%/image.c %D%/image.h
 libsim_a_SOURCES += %D%/image_archive.c %D%/image_archive.h
 libsim_a_SOURCES += %D%/image_cache.c %D%/image_cache.h
+libsim_a_SOURCES += %D%/image_client.c %D%/image_client.h
 libsim_a_SOURCES += %D%/image_engine.c %D%/image_engine.h
 libsim_a_SOURCES += %D%/image_index.h
 libsim_a_SOURCES += %D%/image_layer.c %D%/image_layer.h

@@ -56,7 +56,8 @@ host_path(const YamlNode *node)
     return g_canonicalize_filename(node->text, base);
 }
 
-/* If *@text has the path of an image from @start on, makes it absolute. */
+/* If *@text has the path of an image from @start on, makes it absolute. A name
+ * is announced, so that all images are exported together. */
 static void
 place_image(char **text, size_t start, const YamlNode *place)
 {
@@ -66,6 +67,8 @@ place_image(char **text, size_t start, const YamlNode *place)
             .text = old + start, .line = place->line, .source = place->source});
 
         *text = g_strdup_printf("%.*s%s", (int)start, old, path);
+    } else {
+        image_expect(*text + start);
     }
 }
 

@@ -143,6 +143,7 @@ try_variants(Sweep *sweep, GError **error)
     const SweepOptions *options = sweep->options;
 
     sweep_job_look(&sweep->work);
+    sweep->began = real_clock_now(); /* exporting images does not count */
     for (unsigned i = 0; i < options->variant_count; i++) {
         char *name = NULL;
         int status = sweep_job_try(&sweep->work, i + 1, options->run->seed,

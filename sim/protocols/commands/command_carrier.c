@@ -349,25 +349,29 @@ check_image(const Scenario *scenario, NodeId id, GError **error)
 {
     const ScenarioCommand *command = scenario_command_of(scenario, id);
     const char *key, *wait = scenario_waits_for_ready(scenario, id);
-    g_autofree char *problem = command_image_check(command, &key);
+    g_autofree char *problem = command_image_check(scenario, command, &key);
     g_autofree char *place = NULL;
 
     for (char **at = command->images; !problem && at && *at != NULL; at++) {
         ScenarioCommand other =
             command_image_replace(command, strchr(*at, '\n') + 1);
 
-        problem = command_image_check(&other, &key);
+        problem = command_image_check(scenario, &other, &key);
         key = "images";
     }
     if (problem != NULL) {
+        g_autoptr(GError) cause = NULL;
+
         place = place_of(scenario, id, key);
-        g_set_error(error, CARRIER_ERROR, 0, "%s: %s%s", place, problem,
-                    command->like_docker && id <= scenario->node_count &&
-                            scenario->group_count > 1 &&
-                            command_image_of(command) == NULL &&
-                            strchr(command->image, ' ') == NULL
-                        ? "; --without leaves out a service that no test needs"
-                        : "");
+        g_set_error(
+            error, CARRIER_ERROR, 0, "%s: %s%s", place, problem,
+            command->like_docker && id <= scenario->node_count &&
+                    scenario->group_count > 1 &&
+                    image_get(command->image, &cause) == NULL &&
+                    !g_error_matches(cause, IMAGE_ERROR, IMAGE_ERROR_CLOSED) &&
+                    strchr(command->image, ' ') == NULL
+                ? "; --without leaves out a service that no test needs"
+                : "");
     } else if (wait != NULL && !scenario_command_gets_ready(command)) {
         g_set_error(
             error, CARRIER_ERROR, 0,

@@ -9,7 +9,9 @@
 #include "sim/protocols/commands/command_container.h"
 #include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/kernel_settings.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/util/command_words.h"
+#include "sim/util/shell_word.h"
 
 const Image *
 command_image_of(const ScenarioCommand *command)
@@ -45,8 +47,65 @@ command_image_references(char **images)
     return copy;
 }
 
+/* If the image @reference is missing, adds its name to @names, and the command
+ * that gets it to @commands. */
+static void
+add_missing(const char *reference, const char *build, GString *names,
+            GString *commands)
+{
+    g_autoptr(GError) error = NULL;
+    g_autofree char *name = image_name(reference);
+    g_autofree char *item = g_strconcat(" ", name, ",", NULL);
+
+    if (image_get(reference, &error) == NULL &&
+        g_error_matches(error, IMAGE_ERROR, IMAGE_ERROR_MISSING) &&
+        strstr(names->str, item) == NULL) {
+        g_string_append(names, item);
+        g_string_append_printf(commands, "%s%s", commands->len > 0 ? "; " : "",
+                               build ?: "docker pull");
+        if (build == NULL) {
+            shell_word(commands, name);
+        }
+    }
+}
+
+/* Returns the message for @error, by which the image of @command is missing. */
+static char *
+describe_missing(const Scenario *scenario, const ScenarioCommand *command,
+                 const GError *error)
+{
+    g_autoptr(GString) names = g_string_new(NULL),
+                       commands = g_string_new(NULL);
+    const ScenarioCommand *one;
+    bool several;
+
+    for (unsigned i = 0; (one = scenario_command_at(scenario, i)); i++) {
+        if (one->image != NULL) {
+            add_missing(one->image, one->build, names, commands);
+        }
+        for (char **at = one->images; at != NULL && *at != NULL; at++) {
+            add_missing(strchr(*at, '\n') + 1, NULL, names, commands);
+        }
+    }
+    g_assert(names->len > 0);
+    several =
+        strchr(g_string_truncate(names, names->len - 1)->str, ',') != NULL;
+    /* A new build would not have the digest that a run folder asks for. */
+    if (strchr(command->image, ' ') != NULL ||
+        (!several && command->build == NULL)) {
+        return g_strconcat(error->message,
+                           several ? "; all missing images:" : NULL, names->str,
+                           NULL);
+    }
+    return g_strdup_printf("%s: this machine lacks %s with `%s`%s",
+                           names->str + 1,
+                           several ? "them; get them" : "it; make it",
+                           commands->str, image_obstacles(error));
+}
+
 char *
-command_image_check(const ScenarioCommand *command, const char **key)
+command_image_check(const Scenario *scenario, const ScenarioCommand *command,
+                    const char **key)
 {
     g_autoptr(GPtrArray) unused = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GError) error = NULL;
@@ -55,12 +114,8 @@ command_image_check(const ScenarioCommand *command, const char **key)
     const char *user;
 
     *key = "image";
-    /* A new build would not have the digest that a run folder asks for. */
-    if (g_error_matches(error, IMAGE_ERROR, IMAGE_ERROR_MISSING) &&
-        command->build != NULL && strchr(command->image, ' ') == NULL) {
-        return g_strdup_printf("%s: this machine lacks it; make it with `%s`%s",
-                               command->image, command->build,
-                               image_obstacles(error));
+    if (g_error_matches(error, IMAGE_ERROR, IMAGE_ERROR_MISSING)) {
+        return describe_missing(scenario, command, error);
     }
     if (image == NULL) {
         return g_strdup(error->message);

@@ -11,7 +11,8 @@
 const Image *command_image_of(const ScenarioCommand *command);
 /* Returns NULL if @command, which has an image, can run. Otherwise returns the
  * reason, which the caller owns, and sets *@key to the key that is wrong. */
-char *command_image_check(const ScenarioCommand *command, const char **key);
+char *command_image_check(const Scenario *scenario,
+                          const ScenarioCommand *command, const char **key);
 /* Returns what the kernel runs for @text, which the caller owns. It begins with
  * the entry point. @command need not have an image. */
 char *command_image_text(const ScenarioCommand *command, const char *text);

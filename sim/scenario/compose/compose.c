@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/image/image.h"
 #include "sim/scenario/compose/compose_date.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
@@ -461,6 +462,10 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     compose_tree_set(compose, scenario, "title", own ? NULL : project.name);
+    COMPOSE_EACH (node, service.services) {
+        image_expect(
+            compose_tree_text(compose_service_image(&service, node), ""));
+    }
     add_groups(service, tests, scenario);
     compose_date_choose(compose, scenario);
     compose_tree_put(

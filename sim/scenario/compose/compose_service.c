@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/image/image.h"
 #include "sim/scenario/compose/compose_container.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
@@ -160,13 +161,18 @@ compose_service_image(const ComposeService *service, const YamlNode *node)
 {
     const ComposeService other = {.node = node};
     const YamlNode *image = get(&other, "image"), *build = get(&other, "build");
+    Compose *compose = service->compose;
+    const char *project = service->project->name;
+    /* The names of Compose 2, docker-compose 1 and podman-compose. */
+    const char *const names[] = {
+        compose_tree_printf(compose, "%s-%s", project, node->key),
+        compose_tree_printf(compose, "%s_%s", project, node->key),
+        compose_tree_printf(compose, "localhost/%s_%s", project, node->key),
+        NULL};
 
     return image != NULL || build == NULL
                ? image
-               : compose_tree_scalar(
-                     service->compose, build,
-                     compose_tree_printf(service->compose, "%s-%s",
-                                         service->project->name, node->key));
+               : compose_tree_scalar(compose, build, image_newest(names));
 }
 
 static void
