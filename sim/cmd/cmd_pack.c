@@ -5,6 +5,7 @@
 #include "sim/nights/subfolders.h"
 #include "sim/run/run_archive.h"
 #include "sim/sweep/database/results.h"
+#include "sim/util/git_ignore.h"
 
 static bool
 may_write(const char *file, const char *folder)
@@ -44,6 +45,12 @@ pack(const char *path, bool images, const char *file, const char *into)
     if (folder == NULL || !run_archive_write(folder, images, file, &error)) {
         command_complain("pack", "%s", error->message);
         return false;
+    }
+    if (!git_ignore_file(file)) {
+        command_complain("pack",
+                         "warning: Git does not ignore %s, which holds the "
+                         "values of your variables",
+                         file);
     }
     return puts(file) >= 0;
 }

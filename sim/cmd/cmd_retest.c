@@ -9,6 +9,7 @@
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/compose/compose.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_file.h"
@@ -272,6 +273,7 @@ write_files(const Request *request, const GArray *plans, const char *reason,
             g_build_filename(request->out, RETEST_FILE, NULL);
 
         (void)whole_file_write(file, json, strlen(json), &error);
+        (void)git_ignore_file(file);
     }
     if (request->junit != NULL &&
         (final || !output_file_is_stream(request->junit))) {

@@ -6,6 +6,7 @@
 #include "sim/carriers/mutant.h"
 #include "sim/cmd/client_warning.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/output_file.h"
 #include "sim/cmd/summary.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/scenario/catalogue.h"
@@ -69,6 +70,9 @@ cmd_run(int argc, char **argv)
         puts(json);
     } else if (!given.quiet) {
         summary_print(stdout, &options, &result);
+    }
+    if (!given.quiet) {
+        output_file_warn_build("run", result.out, options.out != NULL);
     }
     return status;
 }

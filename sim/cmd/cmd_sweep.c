@@ -8,6 +8,7 @@
 
 #include "nodes/quantity.h"
 #include "sim/cmd/client_warning.h"
+#include "sim/cmd/output_file.h"
 #include "sim/findings/findings.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_job.h"
@@ -395,6 +396,9 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     }
     if (status == 0 && outcome.done > 0 && !given->shared.quiet) {
         command_warn_mutation(verb, mutations);
+    }
+    if (status == 0 && !given->shared.quiet && !given->shared.no_out) {
+        output_file_warn_build(verb, options.out, given->shared.out != NULL);
     }
     if (status == 0) {
         return sweep_output_write(&given->output, &options, &outcome);

@@ -11,6 +11,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
 #include "sim/nights/retest.h"
+#include "sim/scenario/compose/compose_build.h"
 #include "sim/sweep/database/results_owner.h"
 #include "sim/scenario/scenario_script.h"
 
@@ -57,6 +58,19 @@ output_file_make_folder(const char *path)
     g_autofree char *folder = g_path_get_dirname(path ?: "");
 
     (void)g_mkdir_with_parents(folder, 0777);
+}
+
+void
+output_file_warn_build(const char *verb, const char *folder, bool chosen)
+{
+    g_autofree char *above = g_path_get_dirname(folder);
+    g_autofree char *own = compose_build_warning(folder);
+    /* One line then covers all results of the scenario. */
+    g_autofree char *all = chosen ? NULL : compose_build_warning(above);
+
+    if (own != NULL) {
+        command_complain(verb, "%s", all ?: own);
+    }
 }
 
 /* Returns true if the folder of @path is writable, or can be made. */

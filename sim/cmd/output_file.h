@@ -22,6 +22,9 @@ bool output_file_check(const OutputGuard *guard, const char *option,
  * write reports it. output_file_check() calls it unless the verb has its own
  * folder, which must stay empty until the verb has entered it. */
 void output_file_make_folder(const char *path);
+/* Warns if a build of the Compose project would take in the results in @folder.
+ * @chosen: the user has named the folder. */
+void output_file_warn_build(const char *verb, const char *folder, bool chosen);
 /* Returns true if @path belongs to the verb's sweep, or to another one. */
 bool output_file_is_of_sweep(const OutputGuard *guard, const char *path);
 /* Returns true if both name one file. Outputs may share a device or a pipe. */

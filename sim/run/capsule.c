@@ -17,6 +17,7 @@
 #include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/shell_word.h"
@@ -362,6 +363,7 @@ capsule_made(const char *name)
         return true;
     }
     if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
+        strcmp(name, GIT_IGNORE_FILE) == 0 ||
         strcmp(name, KNOWN_FAILURES_FILE) == 0 ||
         strcmp(name, REPORT_NO_FAULTS_FILE) == 0) {
         return true;

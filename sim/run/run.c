@@ -18,6 +18,7 @@
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_waits.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/heap.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
@@ -89,6 +90,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         }
         whole_dir_spare(dir, capsule_made, result->kept, sizeof(result->kept));
         work.folder = whole_dir_path(dir);
+        git_ignore_folder(work.folder);
         /* Before the run, because a build may replace the files meanwhile. */
         if (!stored_code_write(scenario, work.folder, error)) {
             status = RUN_INTERNAL;

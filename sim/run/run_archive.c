@@ -11,6 +11,7 @@
 #include "sim/image/image_cache.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/untar.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
@@ -192,12 +193,14 @@ run_archive_open(const char *path, GError **error)
         if (dir == NULL || !unpack(file, whole_dir_path(dir), error)) {
             whole_dir_free(dir);
         } else if (whole_dir_finish(dir, error)) {
+            git_ignore_folder(place);
             entries = g_dir_open(place, 0, error);
         }
     }
     /* `seedbed pack` may have put an archive beside the folder. */
     while (entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
-           strstr(name, RUN_ARCHIVE_SUFFIX) != NULL) {
+           (strstr(name, RUN_ARCHIVE_SUFFIX) != NULL ||
+            g_str_equal(name, GIT_IGNORE_FILE))) {
     }
     return entries ? g_build_filename(place, name, NULL) : NULL;
 }

@@ -9,6 +9,7 @@ libsim_a_SOURCES += %D%/compose/compose_project.h
 libsim_a_SOURCES += %D%/compose/compose_date.c %D%/compose/compose_date.h
 libsim_a_SOURCES += %D%/compose/compose_host.c %D%/compose/compose_host.h
 libsim_a_SOURCES += %D%/compose/compose_options.c %D%/compose/compose_options.h
+libsim_a_SOURCES += %D%/compose/compose_build.c %D%/compose/compose_build.h
 libsim_a_SOURCES += %D%/compose/compose_stale.c %D%/compose/compose_stale.h
 libsim_a_SOURCES += %D%/compose/compose_tests.c %D%/compose/compose_tests.h
 libsim_a_SOURCES += %D%/compose/compose_scalar.c %D%/compose/compose_scalar.h

@@ -7,6 +7,7 @@
 
 #include "sim/report/plot.h"
 #include "sim/search/why_private.h"
+#include "sim/util/git_ignore.h"
 #include "sim/util/json_text.h"
 #include "sim/util/whole_dir.h"
 
@@ -41,6 +42,7 @@ failure_odds_write(const OddsOptions *options, const char *path,
         return false;
     }
     partial = whole_dir_path(dir);
+    git_ignore_folder(partial);
     g_strlcpy(result->out, path, sizeof(result->out));
     result->command = example(folder, result);
     good = write_text(partial, "why.csv", curve_csv(result), error) &&

@@ -4,6 +4,9 @@
 
 #include <fnmatch.h>
 #include <glib.h>
+#include <stdio.h>
+
+#define HEADING "# Results of Seedbed, which may hold secrets.\n"
 
 typedef struct Folder {
     const struct Folder *above; /* NULL at the top of a repository */
@@ -106,4 +109,63 @@ git_ignore_has(const char *path, bool is_folder)
         }
     }
     return folder != NULL;
+}
+
+/* The writer of the results reports a folder that cannot be written. */
+static void
+write_patterns(const char *folder, const char *mode, const char *text)
+{
+    g_autofree char *path = g_build_filename(folder, GIT_IGNORE_FILE, NULL);
+    FILE *file = fopen(path, mode);
+
+    if (file != NULL) {
+        fputs(text, file);
+        fclose(file);
+    }
+}
+
+void
+git_ignore_folder(const char *folder)
+{
+    write_patterns(folder, "wxe", HEADING "*\n");
+}
+
+static bool
+has_own_patterns(const char *folder, const char *name)
+{
+    g_autofree char *path =
+        g_build_filename(folder, name, GIT_IGNORE_FILE, NULL);
+    g_autofree char *text = NULL;
+
+    return g_file_get_contents(path, &text, NULL, NULL) &&
+           g_str_has_prefix(text, HEADING);
+}
+
+bool
+git_ignore_file(const char *path)
+{
+    g_autofree char *whole = g_canonicalize_filename(path, NULL);
+    g_autofree char *folder = g_path_get_dirname(whole);
+    const char *name = strrchr(whole, '/') + 1, *other;
+    g_autofree char *escaped = g_regex_escape_string(name, -1);
+    g_autofree char *line = g_strconcat("/", escaped, "\n", NULL);
+    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
+    const Folder *top = folder_of(whole);
+
+    if (entries == NULL || !g_file_test(path, G_FILE_TEST_IS_REGULAR) ||
+        git_ignore_has(whole, false)) {
+        return true;
+    }
+    while ((other = g_dir_read_name(entries)) != NULL &&
+           (g_str_equal(other, name) || has_own_patterns(folder, other))) {
+    }
+    if (other == NULL || has_own_patterns(folder, "")) {
+        write_patterns(folder, "wxe", HEADING "/" GIT_IGNORE_FILE "\n");
+        write_patterns(folder, "ae", line);
+        return true;
+    }
+    while (top->above != NULL) {
+        top = top->above;
+    }
+    return top->length == 0;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/image/image.h"
+#include "sim/scenario/compose/compose_build.h"
 #include "sim/scenario/compose/compose_date.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
@@ -466,6 +467,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
         image_expect(
             compose_tree_text(compose_service_image(&service, node), ""));
     }
+    compose_build_note(compose, compose_tree_get(project.root, "services"));
     add_groups(service, tests, scenario);
     compose_date_choose(compose, scenario);
     compose_tree_put(

@@ -21,6 +21,7 @@ typedef enum Form {
     FORM_MAP,   /* its keys have rows of their own */
     FORM_ITEMS, /* a list of FORM_MAP */
     FORM_NAMED, /* a map of FORM_MAP, or a list of names */
+    FORM_BUILD, /* a map of any keys; "x-folder" is the default context */
 } Form;
 
 static const ComposeKeys table[] = {
@@ -274,6 +275,20 @@ read_names(const Key *key, const YamlNode *node)
 }
 
 static const YamlNode *
+read_build(const Key *key, const YamlNode *node)
+{
+    Compose *compose = key->compose;
+    const char *context = node->text ?: compose_tree_text(node, "context");
+    YamlNode *map = node->kind == YAML_KIND_MAP
+                        ? compose_tree_copy(compose, node, NULL)
+                        : compose_tree_new(compose, node, YAML_KIND_MAP);
+
+    compose_tree_set(compose, map, context != NULL ? "context" : "x-folder",
+                     compose_tree_path(compose, key->folder, context ?: "."));
+    return map;
+}
+
+static const YamlNode *
 read_value(const Key *key, const YamlNode *node)
 {
     YamlNode *list;
@@ -284,6 +299,8 @@ read_value(const Key *key, const YamlNode *node)
     case FORM_TEXT:
     case FORM_PATH:
         return read_text(key, node);
+    case FORM_BUILD:
+        return read_build(key, node);
     case FORM_MAP:
         return read_map(key, node);
     case FORM_PAIRS:

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "sim/sweep/database/results_private.h"
+#include "sim/util/git_ignore.h"
 
 #define GATE 0
 
@@ -48,6 +49,7 @@ results_owner_new(const char *folder, GError **error)
         /* Another process may have replaced the folder while this one
          * waited. */
     } while (!results_owner_has_folder(owner));
+    git_ignore_folder(folder);
     return owner;
 }
 
