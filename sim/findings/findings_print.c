@@ -103,6 +103,8 @@ static void
 put_notes(GString *out, const Findings *findings)
 {
     g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
+    g_auto(GStrv) omitted =
+        g_strsplit(json_read_text(findings->baseline, "omitted"), "\n", -1);
     const SweepSummary *sweep = findings->sweep;
     const uint64_t *seeds = sweep->counts;
     int64_t early = json_read_number(findings->baseline, "early");
@@ -115,6 +117,9 @@ put_notes(GString *out, const Findings *findings)
         line(out, "not read", "the state of %s: %s", *name,
              json_read_text(json_read_member(findings->baseline, "unread"),
                             *name));
+    }
+    for (char **text = omitted; *text != NULL; text++) {
+        line(out, "note", "%s", *text);
     }
     if (json_read_number(findings->baseline, "own")) {
         line(out, "note",

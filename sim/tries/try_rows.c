@@ -190,6 +190,7 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "failed", runs->baseline.violation_count);
     json_text_member(json, "unknown", try_rows_obstacle(runs));
     json_text_member(json, "not_started", not_started);
+    json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);
     json_text_number(json, "early", json_read_number(runs->seen, "early"));

@@ -49,3 +49,16 @@ refusal_note(MailboxRefusal kind, const char *format, ...)
     va_end(values);
     state(kind, 0, text);
 }
+
+bool
+refusal_engine(const char *path)
+{
+    const char *name = strrchr(path, '/') ?: "";
+    bool found =
+        strcmp(name, "/docker.sock") == 0 || strcmp(name, "/podman.sock") == 0;
+
+    if (found) {
+        state(MAILBOX_REFUSAL_ENGINE, 0, path);
+    }
+    return found;
+}

@@ -13,5 +13,8 @@
 PRINTF(2) long refusal_error(int error, const char *format, ...);
 /* MailboxRefusal says what the text is. No thread has to run. */
 PRINTF(2) void refusal_note(MailboxRefusal kind, const char *format, ...);
+/* If the missing @path is the socket of a container engine, notes that and
+ * returns true. */
+bool refusal_engine(const char *path);
 
 #endif

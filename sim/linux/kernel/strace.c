@@ -131,6 +131,7 @@ note_error(const Call *call, const long *arguments, long error)
     char path[TEXT_SHOWN];
 
     if (error == ENOENT && find_path(call, arguments, path) &&
+        !refusal_engine(path) &&
         (!image_view_is_on() || base_has_prefix(path, "/dev/") ||
          base_has_prefix(path, "/proc/") || base_has_prefix(path, "/sys/")) &&
         !base_has_prefix(path, "/lib/") &&

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The sockets of unix(7). A sender waits while its receiver is full. */
+#include "sim/linux/base/refusal.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/network/sock.h"
 
@@ -76,6 +77,7 @@ find(Sock *sock, const SockAddress *address, Sock **found)
         address->path[0] != '\0' ? filesystem_find_socket(address->path) : 0;
 
     if (address->path_size == 0 || inode < 0) {
+        (void)refusal_engine(address->path);
         return inode < 0 ? inode : -EINVAL;
     }
     if (sock->options[SOCK_PASS_CREDENTIALS]) {
@@ -83,6 +85,7 @@ find(Sock *sock, const SockAddress *address, Sock **found)
     }
     *found = find_name(sock->type, address, (ino_t)inode);
     if (*found == NULL) {
+        (void)refusal_engine(address->path);
         return -ECONNREFUSED;
     }
     return (*found)->type == sock->type ? 0 : -EPROTOTYPE;

@@ -152,8 +152,10 @@ entry_for(CommandRefusals *self, const CommandRefusal *row)
 }
 
 static void
-add(CommandRefusals *self, const MailboxFields *fields, Slice text, SimTime now)
+add(CommandRefusals *self, const MailboxFields *fields, Slice text,
+    Checks *checks)
 {
+    SimTime now = checks_now(checks);
     CommandRefusal row = {.kind = (unsigned)fields->refusal.kind, .at = now};
     uint64_t process = fields->refusal.process;
     Entry *entry;
@@ -169,6 +171,15 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text, SimTime now)
         row.what, sizeof row.what,
         slice_of(text.data + fields->refusal.name_size + 1,
                  text.size - fields->refusal.name_size - 1));
+    /* Tests may skip themselves without an engine, so a pass says it, too. */
+    if (row.kind == MAILBOX_REFUSAL_ENGINE) {
+        checks_omit(checks,
+                    "a run has no Docker socket, so move the containers of "
+                    "Testcontainers or a similar tool into the Compose file; a "
+                    "program asked for",
+                    row.what);
+        return;
+    }
     if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {
         return;
     }
@@ -192,12 +203,13 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text, SimTime now)
 }
 
 void
-command_refusals_probe(CommandRefusals *self, const Effect *probe, SimTime now)
+command_refusals_probe(CommandRefusals *self, const Effect *probe,
+                       Checks *checks)
 {
     if (probe->probe.id == MAILBOX_PROBE_CALLS) {
         self->calls = mailbox_fields(probe)->calls.count;
     } else if (probe->probe.id == MAILBOX_PROBE_REFUSAL) {
-        add(self, mailbox_fields(probe), record_payload(probe), now);
+        add(self, mailbox_fields(probe), record_payload(probe), checks);
         self->has_suspects = true;
     }
 }
@@ -396,7 +408,7 @@ insert(CommandRefusal *rows, const CommandRefusal *row, NodeId host)
 {
     unsigned at = 0, alike = 0;
 
-    G_STATIC_ASSERT(SHOWN_MAX * (G_N_ELEMENTS(kinds) - 1) <
+    G_STATIC_ASSERT(SHOWN_MAX * (G_N_ELEMENTS(kinds) - 2) <
                     COMMAND_REFUSALS_SHOWN);
     for (; rows[at].host != 0 && rows[at].kind <= row->kind; at++) {
         alike += rows[at].kind == row->kind;

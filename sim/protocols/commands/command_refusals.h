@@ -5,6 +5,7 @@
 #define SEEDBED_COMMAND_REFUSALS_H
 
 #include "nodes/effects.h"
+#include "sim/checks/checks.h"
 #include "sim/scenario/scenario.h"
 
 #define COMMAND_REFUSALS_SHOWN 19u
@@ -29,7 +30,7 @@ typedef struct CommandRefusals {
 void command_refusals_clear(CommandRefusals *self);
 /* Takes MAILBOX_PROBE_REFUSAL and MAILBOX_PROBE_CALLS, and ignores others. */
 void command_refusals_probe(CommandRefusals *self, const Effect *probe,
-                            SimTime now);
+                            Checks *checks);
 /* Takes MAILBOX_PROBE_EXIT, after the exit has been judged. */
 void command_refusals_exit(CommandRefusals *self, const Effect *probe,
                            SimTime now);
