@@ -43,6 +43,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     /* Paths are interned for ever, so the folder keeps its name. */
     folder = folder ?: scratch_new(NULL);
+    g_setenv("PATH", folder, TRUE); /* no container engine is asked */
     g_mkdir_with_parents(folder, 0700);
     first = g_build_filename(folder, names[0], NULL);
     g_log_set_always_fatal(G_LOG_LEVEL_CRITICAL | G_LOG_LEVEL_WARNING);

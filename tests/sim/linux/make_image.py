@@ -6,6 +6,7 @@ does. CONFIG is the JSON of its "config". Each line of ENTRIES is "layer", or
 "TYPE MODE OWNER PATH ARGUMENT". The types are f (with a text), c (a copy of a
 file), d, l (symbolic link), h (hard link) and b (a huge size without bytes).
 $LAYER_SIZE cuts the last layer to so many bytes. $FILE_TIME dates the files.
+$CREATED is the image's date.
 """
 import gzip
 import hashlib
@@ -82,6 +83,7 @@ def main(form, path, name, config):
     whole = json.dumps({
         "os": "linux", "architecture": os.environ.get("PLATFORM", "amd64"),
         "config": json.loads(config),
+        **({"created": os.environ["CREATED"]} if "CREATED" in os.environ else {}),
         "rootfs": {"type": "layers", "diff_ids": list(map(digest, layers))}})
     (write_oci if form == "oci" else write_docker)(path, name, whole.encode(), layers)
     print(digest(whole.encode()))

@@ -19,14 +19,15 @@ refused() {
 
 # The engines are mocks, and only podman has an image.
 mkdir bin outside
-printf '#!/bin/sh\necho "the daemon is down" >&2; exit 1\n' | tee bin/docker >bin/skopeo
+printf '#!/bin/sh\necho "the daemon is down" >&2; exit 1\n' >bin/skopeo
+printf '#!/bin/sh\necho "No such image" >&2; exit 1\n' >bin/docker
 cat >bin/podman <<END
 #!/bin/sh
 echo "\$1" >>"$folder/asked"
 case \$* in
-"image inspect --format {{.Id}} engine:1") cksum <"$folder/engine.tar" ;;
-"image inspect --format {{.Id}} unpacked:1") cat "$folder/first" ;;
-"save -o "*" engine:1") cp "$folder/engine.tar" "\$3" ;;
+"image inspect engine:1") echo "[{\"Id\": \"\$(cksum <"$folder/engine.tar")\"}]" ;;
+"image inspect unpacked:1") echo "[{\"Id\": \"\$(cat "$folder/first")\"}]" ;;
+"save -m \$(cksum <"$folder/engine.tar")") cat "$folder/engine.tar" ;;
 *) exit 1 ;;
 esac
 END
@@ -110,7 +111,7 @@ mv images moved; gzip -1 app.tar
 expect 0 "$seedbed" replay run
 rm -r "$cache"
 expect 254 "$seedbed" replay run
-grep -q "docker save -o image.tar $digest" stderr
+grep -q "$digest: .*seedbed pack --images" stderr
 expect 0 env SEEDBED_IMAGES=none:app.tar.gz "$seedbed" replay run
 
 # Changes of the image's files survive a power loss, and reach no other node.
@@ -130,7 +131,7 @@ nodes:
 faults:
   timed: [{at: 1 s, kind: crash, nodes: n1, for: 1 s}, {at: 3 s, kind: stop, nodes: n1}]
 END
-refused 's.yaml:4:3: nodes.image: app:1: .*`docker pull app:1`.*docker says: the daemon is down'
+refused 's.yaml:4:3: nodes.image: app:1: .*`docker pull app:1`.*skopeo says: the daemon is down'
 export SEEDBED_IMAGES="$folder/moved"
 for _ in 1 2; do
     run 0
@@ -248,7 +249,7 @@ printed 'its interpreter is missing'
 refused 'found several images' --set nodes.image=./glibc
 refused 'has no image 3' --set nodes.image=./glibc:3
 
-refused 'make it with .make it.; docker says: the daemon is down' \
+refused 'make it with .make it.; skopeo says: the daemon is down' \
     --set nodes.image=absent --set 'nodes.build=make it'
 
 # A layer may lack its padding, but no byte of a file.

@@ -4,6 +4,7 @@
 # with `docker compose config`.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools docker podman skopeo
 unset COMPOSE_PROFILES COMPOSE_PROJECT_NAME
 mkdir -p "$folder/My App/base" "$folder/My App/part" "$folder/My App/out"
 cd "$folder/My App"

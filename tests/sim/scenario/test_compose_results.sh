@@ -1,0 +1,63 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Results stay out of Git and out of the next image.
+set -eu
+. "${srcdir:-.}/tests/sim/scenario/containers.sh"
+command -v git >/dev/null || exit 77
+export HOME="$folder" XDG_CONFIG_HOME="$folder"
+mkdir -p project/out project/api
+cd project
+git init -q
+cat >compose.yaml <<'END'
+x-seedbed: {compose: {tests: tests}, faults: {nemesis: null}}
+services:
+  db: {image: "box:1", build: ., command: sleep 999}
+  tests: {image: "box:1", command: sh -c "exit 1"}
+END
+touch out/mine
+
+expect 1 "$seedbed" run
+expect 1 "$seedbed" run --out api/one
+expect 1 "$seedbed" test --repeat 0 --jobs 1
+expect 1 "$seedbed" sweep --repeat 1 --jobs 1 --out swept
+expect 0 "$seedbed" shrink api/one --out small --jobs 1
+expect 1 "$seedbed" retest api/one --repeat 1 --jobs 1 --out again
+expect 0 "$seedbed" pack out/compose/1
+expect 0 "$seedbed" pack swept --out packed
+expect 0 "$seedbed" pack small --out 'packed/[a].tgz'
+expect 1 "$seedbed" replay out/compose/1.tar.gz
+expect 0 "$seedbed" pack small
+grep -q 'Git does not ignore .*/small.tar.gz' ../stderr || fail "no warning of the archive"
+touch api/mine packed/mine
+seen=$(git ls-files --others --exclude-standard | xargs)
+[ "$seen" = 'api/mine compose.yaml out/mine packed/mine small.tar.gz' ] || fail "Git sees $seen"
+
+# the advised line, Dockerfile, .dockerignore, options
+advises() {
+    wanted=$1
+    printf 'FROM scratch AS base\n%b\n' "$2" >Dockerfile
+    printf '%b\n' "$3" >.dockerignore
+    shift 3
+    expect 1 "$seedbed" run "$@"
+    [ "$(sed -n 's/.*add the line `\(.*\)` to .*dockerignore$/\1/p' ../stderr)" = "$wanted" ] ||
+        fail "expected '$wanted' for $(cat Dockerfile .dockerignore ../stderr)"
+}
+advises out/compose 'COPY . /app' '.env\ncompose'
+expect 1 "$seedbed" test --repeat 0 --jobs 1
+grep -q '`out/compose`' ../stderr || fail "test does not warn"
+advises out/compose 'add --chown=1 \\\r\n ["a", "o*", "/app/"]' '*\n!out'
+advises api/one 'COPY ./api/ .' out --out api/one
+advises '' 'COPY . .' out/compose
+advises '' 'COPY . .' '/out/\r'
+advises '' 'COPY . .' '**/out'
+advises '' 'COPY . .' '*\n!api'
+advises '' 'COPY ["api", "."]\n# COPY . .\nCOPY --from=base . .' ''
+advises '' 'COPY . .' '' --out ../outside
+advises '' 'COPY . .' '' --no-out
+echo 'services: {db: {build: {target: base}}}' >compose.override.yaml
+advises '' 'FROM base\nCOPY . .' ''
+echo 'services: {db: {build: {context: api, dockerfile: ../Dockerfile}}}' >compose.override.yaml
+advises '' 'COPY . .' ''
+advises one 'COPY . .' '' --out api/one
+echo one >Dockerfile.dockerignore
+advises '' 'COPY . .' '' --out api/one
