@@ -367,7 +367,7 @@ start_run(void *data)
 {
     Branch *self = data;
     RunSlot *slot = self->slot;
-    char error[512];
+    char error[RUN_ENGINE_ERROR_SIZE];
 
     self->scenario = read_request(self);
     self->options = self->request.options;

@@ -18,7 +18,7 @@
 /* The results that the child returns in shared memory. */
 typedef struct Area {
     RunResult result;
-    char error[512];
+    char error[RUN_ENGINE_ERROR_SIZE];
 } Area;
 
 static int look(RunBody *work, RunOptions *options, Area *area, GError **error);
@@ -29,7 +29,7 @@ int
 run_child_judge(RunBody *work, GError **error)
 {
     RunOptions options = *work->options;
-    char text[512] = "";
+    char text[RUN_ENGINE_ERROR_SIZE] = "";
     Area *area;
     RunResult *first;
     int status;

@@ -101,7 +101,7 @@ run_engine_body(void *data)
         engine_free(engine);
     }
     if (error != NULL) {
-        g_strlcpy(work->error, error->message, 512);
+        g_strlcpy(work->error, error->message, RUN_ENGINE_ERROR_SIZE);
         g_clear_error(&error);
     }
     return status;

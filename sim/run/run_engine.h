@@ -8,6 +8,9 @@
 #include "sim/carriers/crash_box.h"
 #include "sim/run/run.h"
 
+/* An error may list all images of a project. */
+#define RUN_ENGINE_ERROR_SIZE 4096u
+
 #if SEEDBED_SANITIZE
 #define TIME_SCALE 10u
 #else
@@ -35,7 +38,7 @@ typedef struct RunBody {
     const char *folder; /* NULL: write no files */
     CrashBox *box;      /* NULL: not forked */
     RunResult *result;  /* shared with the parent */
-    char *error;        /* likewise, 512 bytes */
+    char *error;        /* likewise, RUN_ENGINE_ERROR_SIZE bytes */
     /* A file for world_plan_text(), shared with the parent; or -1. */
     int plan_after;
     NodeId fatal_node;
