@@ -119,7 +119,9 @@ put_notes(GString *out, const Findings *findings)
                             *name));
     }
     for (char **text = omitted; *text != NULL; text++) {
-        line(out, "note", "%s", *text);
+        if (strcmp(*text, not_started) != 0) {
+            line(out, "note", "%s", *text);
+        }
     }
     if (json_read_number(findings->baseline, "own")) {
         line(out, "note",
