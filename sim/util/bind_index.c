@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/util/git_ignore.h"
+
 /* The entry of this impossible path stands for BindIndex.is_project. */
 #define PROJECT "project"
 
@@ -133,8 +135,9 @@ add(Walk *walk, int above, const char *name, bool may_be_result)
     if (S_ISDIR(facts.st_mode)
             ? g_pattern_match_simple("*.*-*.partial", name) ||
                   !add_folder(walk, may_be_result)
-            : may_be_result && S_ISREG(facts.st_mode) &&
-                  is_result_file(above, name)) {
+            : (above != AT_FDCWD && git_ignore_is_own(walk->path->str)) ||
+                  (may_be_result && S_ISREG(facts.st_mode) &&
+                   is_result_file(above, name))) {
         return false;
     }
     add_entry(walk, walk->path->str + walk->root_length, facts.st_mode);

@@ -130,15 +130,39 @@ git_ignore_folder(const char *folder)
     write_patterns(folder, "wxe", HEADING "*\n");
 }
 
+/* Returns true if Seedbed wrote the patterns of the folder @name in @folder,
+ * and they have the text @part. */
 static bool
-has_own_patterns(const char *folder, const char *name)
+has_own_patterns(const char *folder, const char *name, const char *part)
 {
     g_autofree char *path =
         g_build_filename(folder, name, GIT_IGNORE_FILE, NULL);
     g_autofree char *text = NULL;
 
     return g_file_get_contents(path, &text, NULL, NULL) &&
-           g_str_has_prefix(text, HEADING);
+           g_str_has_prefix(text, HEADING) && strstr(text, part) != NULL;
+}
+
+static char *
+line_for(const char *path)
+{
+    g_autofree char *escaped = g_regex_escape_string(strrchr(path, '/'), -1);
+
+    return g_strconcat(escaped, "\n", NULL);
+}
+
+bool
+git_ignore_is_own(const char *path)
+{
+    bool patterns = g_str_has_suffix(path, "/" GIT_IGNORE_FILE);
+
+    if (patterns || g_str_has_suffix(path, "gz")) {
+        g_autofree char *folder = g_path_get_dirname(path),
+                        *line = line_for(path);
+
+        return has_own_patterns(folder, "", patterns ? "" : line);
+    }
+    return false;
 }
 
 bool
@@ -147,8 +171,7 @@ git_ignore_file(const char *path)
     g_autofree char *whole = g_canonicalize_filename(path, NULL);
     g_autofree char *folder = g_path_get_dirname(whole);
     const char *name = strrchr(whole, '/') + 1, *other;
-    g_autofree char *escaped = g_regex_escape_string(name, -1);
-    g_autofree char *line = g_strconcat("/", escaped, "\n", NULL);
+    g_autofree char *line = line_for(whole);
     g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
     const Folder *top = folder_of(whole);
 
@@ -157,9 +180,9 @@ git_ignore_file(const char *path)
         return true;
     }
     while ((other = g_dir_read_name(entries)) != NULL &&
-           (g_str_equal(other, name) || has_own_patterns(folder, other))) {
+           (g_str_equal(other, name) || has_own_patterns(folder, other, ""))) {
     }
-    if (other == NULL || has_own_patterns(folder, "")) {
+    if (other == NULL || has_own_patterns(folder, "", "")) {
         write_patterns(folder, "wxe", HEADING "/" GIT_IGNORE_FILE "\n");
         write_patterns(folder, "ae", line);
         return true;

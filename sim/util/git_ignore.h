@@ -15,5 +15,8 @@ void git_ignore_folder(const char *folder);
 /* Hides the file @path, unless its folder is the user's: one that had more than
  * results when Seedbed first tried. Returns false if a repository sees it. */
 bool git_ignore_file(const char *path);
+/* Returns true if @path has patterns that Seedbed wrote, or is an archive that
+ * they name. */
+bool git_ignore_is_own(const char *path);
 
 #endif

@@ -31,6 +31,10 @@ grep -q 'Git does not ignore .*/small.tar.gz' ../stderr || fail "no warning of t
 touch api/mine packed/mine
 seen=$(git ls-files --others --exclude-standard | xargs)
 [ "$seen" = 'api/mine compose.yaml out/mine packed/mine small.tar.gz' ] || fail "Git sees $seen"
+echo 'services: {tests: {volumes: [".:/app"], command: busybox find /app/out /app/packed -type f}}' >../list.yaml
+expect 0 "$seedbed" run -f compose.yaml -f ../list.yaml --out ../list
+seen=$(sed -n 's,.*| /app/,,p' ../list/output.txt | xargs)
+[ "$seen" = 'out/mine packed/mine' ] || fail "a mount shows $seen"
 
 # the advised line, Dockerfile, .dockerignore, options
 advises() {
