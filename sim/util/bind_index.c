@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "sim/util/git_ignore.h"
+#include "sim/util/pinned_names.h"
 
 /* The entry of this impossible path stands for BindIndex.is_project. */
 #define PROJECT "project"
@@ -122,6 +123,9 @@ add(Walk *walk, int above, const char *name, bool may_be_result)
 {
     struct stat facts;
 
+    if (above != AT_FDCWD && pinned_names_is_record(walk->path->str)) {
+        return true;
+    }
     if (fstatat(above, name, &facts,
                 above == AT_FDCWD ? 0 : AT_SYMLINK_NOFOLLOW) != 0) {
         return false; /* another run has just renamed its folder */

@@ -28,6 +28,7 @@ typedef struct Pin {
     char *copy;         /* "/proc/PID/fd/N"; NULL: the file is watched */
     char *copy_name;    /* the target of that link */
     uint64_t library;   /* its hash, if it is a library; else 0 */
+    uint64_t id;        /* as for pinned_file_watch() */
     struct Pin *next;
 } Pin;
 
@@ -65,9 +66,13 @@ pinned_file_add(const char *path, PinnedUse use)
 }
 
 void
-pinned_file_watch(const char *path, const struct stat *status)
+pinned_file_watch(const char *path, const struct stat *status, uint64_t id)
 {
-    (void)add(path, status);
+    Pin *pin = add(path, status);
+
+    if (pin != NULL) {
+        pin->id = id;
+    }
 }
 
 static Pin *
@@ -308,11 +313,27 @@ pinned_file_reword(GError *error)
     error->message = g_string_free(text, FALSE);
 }
 
+/* A build writes many files again that it does not change. */
+static bool
+renew(Pin *pin)
+{
+    g_autofree char *bytes = NULL;
+    struct stat status;
+    gsize size;
+    bool same = pin->id != 0 && stat(pin->path, &status) == 0 &&
+                S_ISREG(status.st_mode) &&
+                g_file_get_contents(pin->path, &bytes, &size, NULL) &&
+                build_id_bytes(bytes, size) == pin->id;
+
+    pin->status = same ? status : pin->status;
+    return same;
+}
+
 bool
 pinned_file_check(GError **error)
 {
-    for (const Pin *pin = pins; pin != NULL; pin = pin->next) {
-        if (pin->copy == NULL && has_changed(pin)) {
+    for (Pin *pin = pins; pin != NULL; pin = pin->next) {
+        if (pin->copy == NULL && has_changed(pin) && !renew(pin)) {
             g_set_error(error, PINNED_ERROR, 0,
                         "%s: the file changed while it was in use, so no more "
                         "runs are made",

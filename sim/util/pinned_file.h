@@ -23,8 +23,10 @@ typedef enum PinnedUse {
 /* Pins @path, and watches the libraries that it needs, except those of the
  * system. Does nothing if @path is already pinned, or is no regular file. */
 void pinned_file_add(const char *path, PinnedUse use);
-/* Only watches @path, which has @status, and does not read it. */
-void pinned_file_watch(const char *path, const struct stat *status);
+/* Only watches @path, which has @status, and does not read it. Unless @id is 0,
+ * the file may be written again with content of this build_id_bytes(). */
+void pinned_file_watch(const char *path, const struct stat *status,
+                       uint64_t id);
 bool pinned_file_has(const char *path);
 /* Returns the libraries that @path needs, except those of the system. The
  * caller owns the list. */

@@ -52,14 +52,18 @@ find(uint64_t key, uint64_t value)
     return value;
 }
 
-/* Tools rewrite these records of their earlier starts, and need none of them.
- * A pin would not help, because it keeps no content. */
-static bool
-is_rewritten(const char *path)
+/* A pin would not help, because it keeps no content. */
+bool
+pinned_names_is_record(const char *path)
 {
     static const char *const ends[] = {"/go/telemetry/local",
-                                       "/go/telemetry/upload", "/.npm/_logs",
-                                       "/_update-notifier-last-checked"};
+                                       "/go/telemetry/upload",
+                                       "/.npm/_logs",
+                                       "/_update-notifier-last-checked",
+                                       "/.pytest_cache",
+                                       "/node_modules/.vite/vitest",
+                                       "/target/surefire-reports",
+                                       "/target/failsafe-reports"};
     bool found = false;
 
     for (size_t i = 0; i < G_N_ELEMENTS(ends); i++) {
@@ -75,7 +79,7 @@ pinned_names_hide(const char *path)
     uint64_t slot = find(hash_bytes(path, strlen(path), 0), 0);
 
     return slot != 0 ? (slot & SEEN) == 0
-                     : is_rewritten(path) ||
+                     : pinned_names_is_record(path) ||
                            find(hash_bytes(path, (size_t)(slash + 1 - path), 0),
                                 0) != 0;
 }

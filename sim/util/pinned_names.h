@@ -18,6 +18,9 @@ const char *pinned_names_start(void);
 /* Notes that a run has looked for @path, and returns true if the run may see
  * it. A @path with a slash at its end says that all entries have been noted. */
 bool pinned_names_add(const char *path, bool exists);
+/* Returns true if a tool rewrites @path at each start, and can do without it.
+ * No run sees such a record. */
+bool pinned_names_is_record(const char *path);
 /* Returns true if runs must miss @path. */
 bool pinned_names_hide(const char *path);
 /* On an error, returns false and sets @error. */

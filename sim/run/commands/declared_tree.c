@@ -187,13 +187,21 @@ is_report(const DeclaredTree *tree, const Item *item)
 }
 
 void
-declared_tree_watch(const DeclaredTree *tree)
+declared_tree_watch(DeclaredTree *tree)
 {
+    if (tree->index != NULL) {
+        (void)declared_tree_hash(tree, false);
+    }
     for (unsigned i = 0; i < tree->items->len; i++) {
-        if (!is_report(tree, item_at(tree, i))) {
-            pinned_file_watch(item_at(tree, i)->path,
-                              &item_at(tree, i)->status);
+        const Item *item = item_at(tree, i);
+
+        if (is_report(tree, item)) {
+            continue;
         }
+        /* The time of a Python source decides whether it is compiled again. */
+        pinned_file_watch(
+            item->path, &item->status,
+            g_str_has_suffix(item->path, ".py") ? 0 : item->hashes.id);
     }
 }
 

@@ -32,7 +32,7 @@ uint64_t declared_tree_hash(DeclaredTree *tree, bool targets);
 /* Returns build_id_file(), from the cache if the file is large. */
 uint64_t declared_tree_file_id(const char *path);
 /* Watches all files with pinned_file.h. */
-void declared_tree_watch(const DeclaredTree *tree);
+void declared_tree_watch(DeclaredTree *tree);
 /* Makes a copy with the path @name in the new run folder @folder. Its files are
  * read-only, and may be links to equal copies in the cache or in folders beside
  * @folder. A file that cannot be read is left out, because the run reports it.

@@ -207,9 +207,10 @@ go_setting(Compose *compose, const YamlNode *variables, const char *name)
         value_or(variables, "GOROOT",
                  compose_tree_keep(
                      compose, g_canonicalize_filename("../..", go ?: "/")));
+    const char *installed = compose_tree_path(compose, root, "go.env");
 
     return value_or(variables, name, stored_setting(compose, own, name))
-               ?: stored_setting(compose, compose_tree_path(compose, root, "go.env"), name) ?: "";
+               ?: stored_setting(compose, installed, name) ?: "";
 }
 
 /* Some projects ask for "127.0.0.1 postgres" in /etc/hosts. The name of this

@@ -62,9 +62,10 @@ echo upgraded >~/cache/hit
 "$seedbed" replay out/compose/1 2>&1 | grep -q DIFFERENT || fail "an upgrade is hidden"
 
 # So do all runs of one command, also in the project.
-touch ../busy
+mkdir .pytest_cache
+touch ../busy .pytest_cache/ids
 while [ -e ../busy ]; do
-    mktemp -p ~/lib && mktemp -p src && sleep 0.02
+    mktemp -p ~/lib && mktemp -p src >>.pytest_cache/ids && touch check && sleep 0.02
 done >/dev/null &
 expect 0 "$seedbed" verify $calm -- ls ~/lib
 expect 1 "$seedbed" sweep $calm --seeds 1..2 --out out/sweep -- sh -c 'ls ~/lib src; echo end; false'
