@@ -235,6 +235,24 @@ write_list(const char *folder, const GString *text, GError **error)
                                     G_FILE_SET_CONTENTS_NONE, 0666, error);
 }
 
+/* The user's own pytest would collect the stored tests, and rewrite their
+ * compiled modules. It skips a folder that looks like a virtual environment. */
+static void
+keep_pytest_out(const char *folder)
+{
+    static const char *const signs[] = {"pyvenv.cfg", "bin/activate"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
+        g_autofree char *sign =
+            g_build_filename(folder, HOST_FILES_FOLDER, signs[i], NULL);
+        g_autofree char *above = g_path_get_dirname(sign);
+
+        (void)g_mkdir(above, 0777);
+        (void)g_file_set_contents_full(sign, "# Keeps pytest out.\n", -1,
+                                       G_FILE_SET_CONTENTS_NONE, 0666, NULL);
+    }
+}
+
 bool
 host_files_store(const Scenario *scenario, const char *folder, GError **error)
 {
@@ -254,6 +272,9 @@ host_files_store(const Scenario *scenario, const char *folder, GError **error)
         }
         if (!declared_tree_store(tree, folder, name, error)) {
             return false;
+        }
+        if (index_of(scenario, root) != NULL) {
+            keep_pytest_out(folder);
         }
         if (has_copy(folder, roots, i)) {
             g_string_append_printf(text, "%016" PRIx64 " copied %s\n",

@@ -46,6 +46,13 @@ digest() {
     grep '^  digest' "$folder/stdout"
 }
 
+if pytest --version >/dev/null 2>&1; then
+    echo 'def test_one(): pass' >test_one.py
+    digest >/dev/null
+    expect 0 pytest -p no:cacheprovider # it must leave the stored copy alone
+    says ' 1 passed'
+fi
+
 # Other work of Go changes no run.
 before=$(digest)
 echo 2 >"$action"
