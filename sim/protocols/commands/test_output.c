@@ -583,6 +583,7 @@ act(TestOutput *output, Action action, const GMatchInfo *match, SimTime now)
     case RESULT:
         on_result(output, match, now);
         if (output->framework == GO && *text != '\0') { /* it was not built */
+            set_text(&output->about, NULL);
             output->failures = 0;
         }
         break;

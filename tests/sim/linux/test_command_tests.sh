@@ -125,6 +125,8 @@ printf 'starts\ntoo long\nexit status 1\nFAIL m/b 0.1s\nok   m/c 0.1s\nFAIL\n'; 
 END
 says 'test at .*: the command itself: m/b: too long$'
 says '1 passed, 1 failed, 1 tolerated'
+printf 'FAIL m/a [build failed]\n  b.go:1: oh\nFAIL m/b 0.1s\n' | prints 1 'm/a: build failed$'
+says '0 passed, 2 failed'
 printf '=== RUN   A\ngives up\nFAIL m 0.1s\n' | prints 1 'test at .*: A: m: gives up$'
 while IFS='|' read -r action package test text; do
     printf '{"Time":"","Action":"%s","Package":"%s","Test":"%s","Output":"%s\\n"}\n' \
