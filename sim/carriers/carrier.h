@@ -65,11 +65,12 @@ struct Carrier {
     /* If not NULL, start() runs this instead of CarrierConfig.program. It must
      * have been checked. Borrowed. */
     const char *program;
-    bool disk_full;     /* that fault is in force */
-    bool lists_points;  /* as in the Mailbox of a kernel */
-    const char *points; /* for Mailbox.points, or NULL; never freed */
-    const char *hosts;  /* for Mailbox.hosts, or NULL; borrowed */
-    bool disk_damaged;  /* by a fault; the carrier clears it at INPUT_START */
+    bool disk_full;        /* that fault is in force */
+    bool lists_points;     /* as in the Mailbox of a kernel */
+    const char *points;    /* for Mailbox.points, or NULL; never freed */
+    const char *hosts;     /* for Mailbox.hosts, or NULL; borrowed */
+    unsigned replacements; /* of a container that keeps only its mounts */
+    bool disk_damaged; /* by a fault; the carrier clears it at INPUT_START */
     /* The carrier sets this while it runs a kernel for Linux programs. Only
      * kill() ends a kernel: it takes inputs after a HALT, and start() then runs
      * the program in it again. */

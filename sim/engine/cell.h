@@ -264,7 +264,7 @@ typedef struct Cell {
     /* Mailbox.hosts as this cell knows it; NULL without network.containers. */
     char *hosts;
     unsigned moves;        /* its MAILBOX_HOST_MOVES from the next start on */
-    bool new_image;        /* the next start boots another image */
+    bool replaced;         /* the next start boots another container */
     bool stateless;        /* a new image gets an empty disk */
     uint64_t segment_size; /* of the fault segment; 0: none is in force */
     uint64_t cut_count;    /* writes that the fault segment has cut */

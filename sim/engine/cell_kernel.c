@@ -64,16 +64,18 @@ cell_kernel_renew(Cell *cell)
 
         *own = (char)((*own & ~MAILBOX_HOST_MOVES) | (int)cell->moves);
     }
-    if (cell->new_image && cell->up) {
+    if (cell->replaced && cell->up) {
         tcp_kill(cell);
         cell_disk_abandon(cell);
         cell_stop_program(cell);
         disk_kill(cell->disk);
     }
-    if (cell->new_image && cell->stateless) {
+    if (cell->replaced && cell->stateless) {
         (void)disk_wipe(cell->disk);
     }
-    cell->new_image = false;
+    cell->carrier->replacements +=
+        cell->replaced && cell->group->command.like_docker;
+    cell->replaced = false;
 }
 
 void

@@ -10,6 +10,26 @@
 #include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
 
+static bool
+has_items(char *const *list)
+{
+    return list != NULL && list[0] != NULL;
+}
+
+/* Returns true if a move gives @cell a new container. The default faults
+ * spare the files of one without a volume, which need not outlive it. */
+static bool
+move_replaces(const Scenario *scenario, const Cell *cell)
+{
+    const ScenarioCommand *command =
+        cell->is_client ? NULL : &cell->group->command;
+
+    return scenario->containers && command != NULL && command->like_docker &&
+           command->image != NULL &&
+           (!scenario->fault_bursts || has_items(command->volumes) ||
+            has_items(image_get(command->image, NULL)->volumes));
+}
+
 static bool is_stop(FaultKind kind);
 static const Active *latest_upgrade(const World *world, NodeId id);
 static const char *program_of(const World *world, const Fault *fault);
@@ -49,6 +69,7 @@ world_apply_life(World *world, Active *active)
         case FAULT_STOP:
         case FAULT_MOVE:
             if (active->fault->kind == FAULT_MOVE) {
+                cell->replaced |= move_replaces(world->shared->scenario, cell);
                 world_hosts_move(world, cell);
             }
             world->down[id]++;
@@ -152,12 +173,6 @@ image_of(const Cell *cell, const char *program)
     return scenario_command_find(cell->group->command.images, program ?: "");
 }
 
-static bool
-has_items(char *const *list)
-{
-    return list != NULL && list[0] != NULL;
-}
-
 bool
 world_apply_program(World *world, const Active *active, Cell *cell)
 {
@@ -172,9 +187,10 @@ world_apply_program(World *world, const Active *active, Cell *cell)
         return false; /* a later upgrade has replaced this one */
     }
     if (image_of(cell, program) != old) {
-        cell->new_image = true;
+        cell->replaced = true;
         cell->stateless =
-            !has_items(command->volumes) && !has_items(command->copy) &&
+            !command->like_docker && !has_items(command->volumes) &&
+            !has_items(command->copy) &&
             !has_items(image_get(old ?: command->image, NULL)->volumes);
         world_hosts_move(world, cell);
     }

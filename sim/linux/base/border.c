@@ -186,7 +186,8 @@ border_start(void)
     border_now = MAX(border_now, input->now);
     step_end = input->now + BORDER_STEP;
     if (input->kind == INPUT_START) {
-        border_first_boot = input->start.incarnation == 1;
+        border_first_boot =
+            input->start.incarnation == 1 || settings_replaced();
         wall_ahead = settings_wall_ahead();
     }
     wall_offset = input->wall + wall_ahead - input->now;

@@ -13,7 +13,7 @@
 /* The monotonic clock. Calls and readings advance it, so that it may be up to
  * BORDER_STEP ahead of the last input. */
 extern SimTime border_now;
-extern bool border_first_boot; /* the node has never lost power */
+extern bool border_first_boot; /* of the node, or of its new container */
 #define BORDER_STEP (200 * SIM_US)
 
 SimTime border_wall(void);

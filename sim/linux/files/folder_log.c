@@ -3,6 +3,9 @@
 #include "sim/linux/files/folder_log.h"
 
 #include "sim/disk/disk_names.h"
+#include "sim/linux/base/setting_readers.h"
+#include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/initial_files.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/mirror.h"
@@ -24,7 +27,8 @@ typedef struct Record {
     uid_t user;
     gid_t group;
     uint32_t device;
-    uint16_t original; /* 1: the disk's bytes of the file do not count */
+    uint16_t original : 1;   /* the disk's bytes of the file do not count */
+    uint16_t container : 15; /* which one has written it; 0: the setup */
     uint16_t attributes_size;
     uint32_t size; /* with the texts; a multiple of 8 */
     char texts[];  /* as in enum Text, then the extended attributes */
@@ -38,6 +42,16 @@ typedef struct Known {
 
 static uint64_t last_number;
 static Known **buckets; /* while the logs are read */
+
+/* Returns Record.container for the changes of programs. */
+static unsigned
+container(void)
+{
+    static unsigned number;
+
+    return number =
+               number ?: (unsigned)(settings_replacements() % INT16_MAX) + 1;
+}
 
 static void
 push_record(Fifo *out, const Inode *folder, const char *name,
@@ -62,6 +76,7 @@ push_record(Fifo *out, const Inode *folder, const char *name,
         .group = file->group,
         .device = (uint32_t)file->device,
         .original = file->original || file->copying,
+        .container = (filesystem_loading ? 0 : container()) & INT16_MAX,
         .attributes_size = (uint16_t)file->attributes.size,
     };
 
@@ -149,11 +164,25 @@ recall(ino_t number, mode_t mode)
     return known != NULL ? known->inode : remember(inode_restore(number, mode));
 }
 
+/* Returns true if a replaced container has made @record outside its mounts: at
+ * the entry @name of @inode, or with "", at @inode itself. An inode without a
+ * path may yet be moved into a mount. */
+static bool
+is_lost(const Record *record, const Inode *inode, const char *name)
+{
+    return record->container != 0 && record->container != container() &&
+           inode_is_within(inode, inode_root) &&
+           !initial_files_is_mounted(inode, name);
+}
+
 static void
 replay_entry(const Record *record, Inode *inode)
 {
     Inode *folder = recall(record->folder, S_IFDIR | 0755);
 
+    if (is_lost(record, folder, record->texts)) {
+        return;
+    }
     folder->modified = folder->changed = record->at;
     /* If the strict model has lost a move, a folder is not where it was
      * then. */
@@ -173,10 +202,13 @@ replay_entry(const Record *record, Inode *inode)
 static void
 replay(const Record *record)
 {
-    Inode *inode = NULL;
+    Inode *inode =
+        record->inode != 0 ? recall(record->inode, record->mode) : NULL;
 
-    if (record->inode != 0) {
-        inode = recall(record->inode, record->mode);
+    if (record->folder != 0) {
+        replay_entry(record, inode);
+    }
+    if (inode != NULL && !is_lost(record, inode, "")) {
         assert((inode->mode & S_IFMT) == (record->mode & S_IFMT));
         inode->mode = record->mode;
         inode->user = record->user;
@@ -199,9 +231,6 @@ replay(const Record *record)
         if (S_ISLNK(inode->mode) && inode->target == NULL) {
             inode->target = base_strdup(text_of(record, TARGET));
         }
-    }
-    if (record->folder != 0) {
-        replay_entry(record, inode);
     }
 }
 
@@ -299,11 +328,12 @@ folder_log_load(const FileInfo *files, unsigned count)
     replay_all(&logs);
     for (const FileInfo *file = files; file < files + count; file++) {
         ino_t number = base_number(file->name);
+        Inode *inode = number != 0 ? recall(number, S_IFREG) : NULL;
 
-        if (number != 0 && recall(number, S_IFREG)->original) {
-            mirror_empty(file->name); /* the copy was not finished */
-        } else if (number != 0) {
-            content_restore(recall(number, S_IFREG), file->size);
+        if (inode != NULL && (inode->original || !S_ISREG(inode->mode))) {
+            mirror_empty(file->name); /* the copy is unfinished or lost */
+        } else if (inode != NULL) {
+            content_restore(inode, file->size);
         }
     }
     forget_all();

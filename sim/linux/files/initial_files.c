@@ -107,6 +107,37 @@ keep_names(Inode *root, const Inode *hidden)
     }
 }
 
+/* Returns true if the kernel has put a file below @folder, as in /etc. */
+static bool
+has_fixed(const Inode *folder)
+{
+    for (unsigned i = 0; i < folder->entry_count; i++) {
+        if (folder->entries[i].inode->fixed ||
+            has_fixed(folder->entries[i].inode)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An upgrade leaves in a volume the files of the image that has filled it. */
+static Inode *
+volume_at(const char *path)
+{
+    Inode *folder = initial_files_folder(path);
+    Lookup first;
+
+    if (settings_first_image() != NULL && !has_fixed(folder) &&
+        lookup_from(image_view_root(settings_first_image()), path,
+                    LOOKUP_FOLLOW, RESOLVE_IN_ROOT, &first) == 0 &&
+        first.inode != NULL && S_ISDIR(first.inode->mode) &&
+        inode_list(first.inode) > 0) {
+        inode_empty(folder);
+        image_view_fill(folder, first.inode);
+    }
+    return folder;
+}
+
 /* A volume is a share without a path of the host. It is a folder of the image,
  * also where a shared folder hides the folders above it. */
 static void
@@ -119,7 +150,7 @@ share_in_image(void)
 
     for (const char *value = NULL; (value = settings_share(value));) {
         if (*split(value, path) == '\0') {
-            inode = inode_ref(initial_files_folder(path));
+            inode = inode_ref(volume_at(path));
             fifo_push(&volumes, &inode, sizeof(Inode *));
         }
     }
@@ -293,4 +324,49 @@ initial_files_write(Inode *home)
     }
     *rights = own;
     inode_unref(hidden);
+}
+
+/* Adds the paths in the setting @list to @paths, with their links resolved. */
+static void
+add_paths(Fifo *paths, const char *(*list)(const char *))
+{
+    char path[PATH_MAX];
+    Lookup found;
+
+    for (const char *value = NULL; (value = list(value));) {
+        split(value, path);
+        if (lookup_walk(initial_files_folder(settings_home()), path,
+                        LOOKUP_FOLLOW, &found) == 0 &&
+            found.inode != NULL) {
+            fifo_push(paths, path, inode_path(found.inode, path) + 1);
+        }
+    }
+}
+
+bool
+initial_files_is_mounted(const Inode *inode, const char *name)
+{
+    static Fifo paths;
+    char path[PATH_MAX];
+    size_t length = inode != inode_root ? inode_path(inode, path) : 0;
+
+    if (paths.size == 0) {
+        Capabilities *rights = &thread_current->credentials.effective,
+                     own = *rights;
+
+        *rights = CAPABILITIES_ALL;
+        add_paths(&paths, settings_share);
+        add_paths(&paths, settings_copy);
+        add_paths(&paths, settings_text);
+        fifo_push(&paths, "", 1);
+        *rights = own;
+    }
+    base_format(path + length, sizeof path - length, "/%s/", name);
+    for (const char *at = (char *)fifo_bytes(&paths); *at;
+         at += strlen(at) + 1) {
+        if (base_has_prefix(path, at) && path[strlen(at)] == '/') {
+            return true;
+        }
+    }
+    return false;
 }

@@ -16,5 +16,8 @@ Inode *initial_files_folder(const char *path);
 void initial_files_share(void);
 /* Writes the copies and texts. Other threads may run meanwhile. */
 void initial_files_write(Inode *home);
+/* Returns true if the entry @name of @inode, or with "" @inode itself, is in a
+ * volume, a share, a copy or a text. The first call looks up their paths. */
+bool initial_files_is_mounted(const Inode *inode, const char *name);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The ports of the machine on which containers would run: the published ones,
  * and those of the programs in the network `host`. These programs find them on
- * their own addresses, and all programs find them on the gateway. Hosts that share a network namespace find each other's listeners in the same way.
+ * their own addresses, and all programs find them on the gateway. Hosts that
+ * share a network namespace find each other's listeners in the same way.
  *
  * The sender translates the addresses. So the engine sees ordinary traffic to
  * the host that serves the port. */

@@ -9,7 +9,7 @@
 bool host_table_reaches(NodeId host);
 /* Returns true if @host is in the network `host`. */
 bool host_table_is_outside(NodeId host);
-/* Returns the host whose network namespace @host uses, which is mostly @host. */
+/* Returns the host whose network namespace @host uses: mostly @host itself. */
 NodeId host_table_namespace(NodeId host);
 /* Returns the running host behind @host in its network namespace, or 0. The
  * owner of a namespace is the first in this order. */

@@ -229,7 +229,7 @@ pass_on(IpHeader header, Slice payload, NodeId sender)
 {
     NodeId self = BORDER_MAILBOX->self, owner = host_table_namespace(self);
     bool is_local = interface_holding(header.to)->interface == INTERFACE_LO;
-    /* Only the owner passes on those of other hosts, so none goes in circles. */
+    /* Only the owner passes on those of other hosts, which prevents loops. */
     bool passes =
         sender == 0 || (self == owner && host_table_namespace(sender) != owner);
 

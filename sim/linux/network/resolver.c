@@ -45,7 +45,8 @@ resolver_restart(void)
 static bool
 is_spared(void)
 {
-    return (restarted || !border_first_boot) && !settings_client() &&
+    return (restarted || !border_first_boot || settings_replaced()) &&
+           !settings_client() &&
            (settings_restart() == 0 ||
             settings_restart_limit() != UINT64_MAX) &&
            sock_tcp_served() == 0;

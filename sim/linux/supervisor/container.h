@@ -8,7 +8,7 @@
 /* Gives the current thread, the first of a process, the node's limits and
  * capabilities. */
 void container_enter(void);
-/* With the setting "namespaces", makes new ones for the command's next start. */
+/* With the setting "namespaces", makes new ones for the next start. */
 void container_renew(void);
 /* Sets the node's sysctls. Call it in the first thread of the command. */
 void container_set_sysctls(void);

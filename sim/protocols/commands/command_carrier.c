@@ -36,6 +36,7 @@ typedef struct CommandCarrier {
     bool killed;             /* this incarnation got MAILBOX_ORDER_KILL */
     bool finished;           /* a client or a job has ended for good */
     bool idle;               /* this incarnation has no command */
+    unsigned replacements;   /* Carrier.replacements at the last start */
     uint64_t received;       /* messages of Maelstrom */
     GString *line;           /* of the last one */
 } CommandCarrier;
@@ -50,12 +51,24 @@ current_settings(const CommandCarrier *host, const char *config)
         host->base.program != NULL
             ? scenario_command_find(host->command->versions, host->base.program)
             : NULL;
-
-    return command_settings_new(
+    g_auto(GStrv) own = command_settings_new(
         host->scenario, host->base.node,
         config ? version ?: host->command->text : "", config ?: "",
         scenario_command_find(host->command->images, host->base.program ?: ""),
         host->base.hosts ? (uint8_t)host->base.hosts[host->base.node - 1] : 0);
+    GPtrArray *all = g_ptr_array_new();
+
+    for (char **at = own; *at != NULL; at++) {
+        g_ptr_array_add(all, g_steal_pointer(at));
+    }
+    if (host->base.replacements > 0) {
+        kernel_settings_replacements(all, host->base.replacements);
+    }
+    if (host->base.replacements > host->replacements) {
+        kernel_settings_replaced(all);
+    }
+    g_ptr_array_add(all, NULL);
+    return (char **)g_ptr_array_free(all, FALSE);
 }
 
 /* Makes a new carrier of the kernel if the settings have changed. */
@@ -135,6 +148,7 @@ start(Carrier *carrier, const NodeSetup *setup, GError **error)
     }
     carrier->has_kernel = prepare_kernel(host, setup->config, error) &&
                           host->kernel->ops->start(host->kernel, setup, error);
+    host->replacements = carrier->replacements;
     return carrier->has_kernel;
 }
 

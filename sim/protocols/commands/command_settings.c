@@ -248,6 +248,12 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         scenario_command_health(command).command == NULL) {
         kernel_settings_tells_ports(settings);
     }
+    if (image != NULL && command->like_docker &&
+        scenario_command_of(scenario, id)->image != NULL) {
+        kernel_settings_first_image(
+            settings, "%s",
+            command_image_of(scenario_command_of(scenario, id))->folder);
+    }
     command_network_add(settings, scenario, id, state);
     add_texts(settings, command, variables);
     command_mounts_add(settings, scenario, command);

@@ -102,3 +102,54 @@ for line in 'start 2: 0' '::1 localhost .*' '172.29.7.2 mail.example mail' 'name
     'IPv6: 0' 'Address: 172.29.7.4' 'name = shop-web-1.shop_default'; do
     printed "$line"
 done
+
+# A new container has only the mounts of the old one, also after a power loss.
+for version in 1 2; do
+    python3 "$srcdir/tests/sim/linux/make_image.py" oci box "api:$version" '{"Volumes": {"/own": {}}}' >/dev/null <<END
+c 755 0 bin/busybox $busybox
+l 777 0 bin/sh busybox
+l 777 0 link data
+f 644 0 changed $version
+f 644 0 removed $version
+f 644 0 data/first $version
+END
+done
+mkdir bound
+printf 0 | tee single >bound/log
+cat >app/write <<'END'
+for file in changed removed new/log data/first data/log data/moved/log own/log bound/log single; do
+    printf '%s,' "$(cat $file 2>&- | tr -d '\n')"
+done
+echo; mkdir -p new moved; rm -f removed
+printf x | tee -a changed new/log data/log moved/log own/log bound/log single >/dev/null
+[ -e data/moved ] || mv moved data
+sync; exec sleep 99
+END
+echo 'sleep 6' >app/tests
+run '<<: *box' '{at: 1 s, kind: move, nodes: api, for: 0.1 s}, {at: 2 s, kind: crash, nodes: api, for: 0.1 s},
+    {at: 3 s, kind: upgrade, nodes: api, program: new}, {at: 4 s, kind: kill, nodes: api, for: 0.1 s}' <<'END'
+  api:
+    image: api:1
+    init: true
+    command: sh /srv/write
+    volumes: ["./app:/srv:ro", "data:/link", "./bound:/bound", "./single:/single"]
+    post_start: [{command: sh -c 'echo hook'}]
+    x-seedbed: {images: {new: "api:2"}}
+volumes: {data: }
+END
+for line in 1,1,,1,x,x,x,0x,0x 1x,,x,1,xx,x,xx,0xx,0xx 2,2,,1,xxx,x,xxx,0xxx,0xxx 2x,,x,1,xxxx,x,xxxx,0xxxx,0xxxx; do
+    printed " $line,"
+done
+[ "$(grep -c 'hook$' run/output.txt)" = 3 ] || fail "post_start does not run once in each container"
+expect 0 "$seedbed" replay run
+
+# With bursts, a move spares the files of a service without a volume.
+for case in true:xx false:x; do
+    run '<<: *box' '{at: 1 s, kind: move, nodes: all, for: 0.1 s}' <<END
+  plain: &log {<<: *box, command: sh -c 'printf x >>/log; cat /log; echo; sleep 99'}
+  store: {<<: *log, volumes: [/data]}
+x-seedbed: {faults: {bursts: ${case%:*}}}
+END
+    printed "[1-9]\..*(plain:1) | ${case#*:}"
+    printed '[1-9]\..*(store:1) | x'
+done
