@@ -334,8 +334,9 @@ image_newest(const char *const *names)
     static GData *chosen;
 
     if (g_datalist_get_data(&chosen, names[0]) == NULL) {
-        g_datalist_set_data(&chosen, names[0],
-            g_strdup(newest_of(names, false) ?: newest_of(names, true) ?: names[0]));
+        const char *name = newest_of(names, false) ?: newest_of(names, true);
+
+        g_datalist_set_data(&chosen, names[0], g_strdup(name ?: names[0]));
     }
     return g_datalist_get_data(&chosen, names[0]);
 }

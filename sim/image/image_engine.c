@@ -267,13 +267,15 @@ find_in(const Engine *engine, GPtrArray *searches)
 
     for (unsigned i = 0; i < searches->len; i++) {
         ImageSearch *search = searches->pdata[i];
-        g_autofree char *text = search->image || search->error
-                                    ? NULL
-                                    : inspect(engine, search, search->digest)
-                                          ?: inspect(engine, search, search->name);
-        g_autoptr(JsonNode) json = json_read_parse(text);
+        g_autofree char *text = NULL;
 
+        if (search->image == NULL && search->error == NULL) {
+            text = inspect(engine, search, search->digest);
+            text = text ?: inspect(engine, search, search->name);
+        }
         if (text != NULL) {
+            g_autoptr(JsonNode) json = json_read_parse(text);
+
             consider(search, json_read_item(json, 0), text, exports);
         }
     }
