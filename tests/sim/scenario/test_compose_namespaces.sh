@@ -22,7 +22,7 @@ cat >app/gives <<'END'
 #!/bin/bash
 got=$(timeout 0.5 bash -c "exec 3<>/dev/$1 && echo >&3 && head -n 1 <&3" 2>&1)
 [ $? != 124 ] || got=silence
-[[ $got = *$2* ]] || { echo "$1: $got"; exit 70; }
+[[ ${got##*: } = *$2* ]] || { echo "$1: $got"; exit 70; }
 END
 chmod +x app/*
 
