@@ -42,7 +42,7 @@ host_check_signal(const siginfo_t *info, greg_t *general)
              (general[REG_ERR] & current->access) == current->access;
     general[REG_EFL] &= ~TRAP_FLAG;
     general[REG_RIP] = *(const greg_t *)general[REG_RSP];
-    general[REG_RSP] += sizeof(greg_t);
+    general[REG_RSP] += (greg_t)sizeof(greg_t);
     return true;
 }
 
