@@ -159,7 +159,8 @@ read_tries(Findings *findings, GError **error)
 }
 
 /* Under several faults, a test may fail because an earlier one met an error. No
- * run without the fault tells the two apart. A seed that only fails to repeat shows no mistake of the application. */
+ * run without the fault tells the two apart. A seed that only fails to repeat
+ * shows no mistake of the application. */
 static void
 add_random(Findings *findings, const ResultsGroup *group)
 {
@@ -180,9 +181,10 @@ static gint
 by_level(gconstpointer left, gconstpointer right)
 {
     const Finding *one = left, *other = right;
+    int order = (one->known != NULL) - (other->known != NULL)
+                    ?: (int)one->level - (int)other->level;
 
-    return (one->known != NULL) - (other->known != NULL)
-               ?: (int)one->level - (int)other->level ?: one->random - other->random;
+    return order ?: one->random - other->random;
 }
 
 static const char *

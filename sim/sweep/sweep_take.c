@@ -238,7 +238,8 @@ confirm_row(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
     return same != 0;
 }
 
-/* In a test, a failure that does not repeat stays a finding, and is only marked. Returns false in a sweep. */
+/* In a test, a failure that does not repeat stays a finding, and is only
+ * marked. Returns false in a sweep. */
 static bool
 keep_finding(Sweep *sweep, const SweepJob *job)
 {

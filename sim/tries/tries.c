@@ -210,7 +210,8 @@ make_tries(Tries *self, uint64_t deadline)
     (void)await_fewer(self, 1);
 }
 
-/* Starts the job for @example, unless its folder is there. After a run that did not repeat, only a folder that says so counts. */
+/* Starts the job for @example, unless its folder is there. After a run that did
+ * not repeat, only a folder that says so counts. */
 static void
 make_folder(Tries *self, JsonNode *example, unsigned id)
 {

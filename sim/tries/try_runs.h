@@ -36,7 +36,10 @@ JsonNode *try_runs_without(TryRuns *runs, const Try *try, TryDepth depth,
                            SimTime at, GError **error);
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
-/* Makes the run folder @out. @root is a finding, or NULL for the failure of the baseline that has the signature @kind. Unless it @hurries, a run from the beginning shows whether the finding repeats. If not, @root gets the member TRIES_UNREPEATED. */
+/* Makes the run folder @out. @root is a finding, or NULL for the failure of the
+ * baseline that has the signature @kind. Unless it @hurries, a run from the
+ * beginning shows whether the finding repeats. If not, @root gets the member
+ * TRIES_UNREPEATED. */
 bool try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root,
                    const char *out, bool hurries, GError **error);
 
