@@ -111,6 +111,9 @@ printed(int status)
     if (fflush(stdout) == 0 && ferror(stdout) == 0) {
         return status;
     }
+    /* An earlier write may have failed, and its errno is gone. */
+    errno = 0;
+    (void)!write(STDOUT_FILENO, "\n", 1);
     fprintf(stderr, "seedbed: cannot write to standard output%s%s\n",
             errno != 0 ? ": " : "", errno != 0 ? g_strerror(errno) : "");
     return RUN_INTERNAL;
