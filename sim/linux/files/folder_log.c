@@ -43,14 +43,19 @@ typedef struct Known {
 static uint64_t last_number;
 static Known **buckets; /* while the logs are read */
 
-/* Returns Record.container for the changes of programs. */
+/* Returns Record.container for the changes of programs. It is 0 in a node that
+ * is never replaced. */
 static unsigned
 container(void)
 {
     static unsigned number;
+    static bool is_known;
 
-    return number =
-               number ?: (unsigned)(settings_replacements() % INT16_MAX) + 1;
+    if (!is_known && settings_namespaces()) {
+        number = (unsigned)(settings_replacements() % INT16_MAX) + 1;
+    }
+    is_known = true;
+    return number;
 }
 
 static void
