@@ -27,6 +27,7 @@
 #include "sim/util/pinned_names.h"
 
 #define KERNEL   "seedbed-linux"
+#define ADVICE   "; check its free memory and `ulimit -a`"
 #define DIVERGED (-1) /* in place of the status of a process */
 
 static bool lost_process;
@@ -98,7 +99,7 @@ cluster_linux_new(const CarrierConfig *config, NodeId node, unsigned host_count,
                         : mmap(NULL, sizeof(Mailbox), PROT_READ | PROT_WRITE,
                                MAP_SHARED, self->memory, 0);
     if (self->mailbox == MAP_FAILED) {
-        wrong = "the machine has no memory or descriptor for its kernel";
+        wrong = "the machine has no memory or descriptor for its kernel" ADVICE;
     } else if (!store_settings(self->mailbox, settings)) {
         wrong = "its command, variables and texts have more than 4 MiB";
     }
@@ -147,8 +148,9 @@ spawn(Machine *self, char *kernel)
     return reason;
 }
 
+/* If this fails, the next step names the reason. */
 static bool
-start_kernel(Machine *self, GError **error)
+start_kernel(Machine *self)
 {
     const char *kernel;
     int reason;
@@ -164,9 +166,8 @@ start_kernel(Machine *self, GError **error)
         reason = spawn(self, (char *)kernel);
         self->group = reason == 0 ? self->group : 0;
     } while (kernel != pinned_file_intact(build_id_kernel()));
+    self->start_error = reason;
     if (reason != 0) {
-        g_set_error(error, CARRIER_ERROR, 0, "cannot start " KERNEL ": %s",
-                    g_strerror(reason));
         return false;
     }
     memory_guard_offer(self->group);
@@ -181,7 +182,8 @@ start_kernel(Machine *self, GError **error)
 }
 
 static bool
-machine_start(Carrier *carrier, const NodeSetup *setup, GError **error)
+machine_start(Carrier *carrier, const NodeSetup *setup,
+              G_GNUC_UNUSED GError **error)
 {
     Machine *self = (Machine *)carrier;
 
@@ -189,7 +191,8 @@ machine_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     g_clear_pointer(&self->inputs, input_log_free);
     self->inputs = input_log_new();
     self->mailbox->mark_count = 0;
-    return start_kernel(self, error);
+    (void)start_kernel(self);
+    return true;
 }
 
 /* Waits while @snapshot has @state. */
@@ -423,7 +426,7 @@ rewind_kernel(Machine *self)
         fork_again(self);
         return count;
     }
-    return count > 0 && !start_kernel(self, NULL) ? 0 : count;
+    return count > 0 && !start_kernel(self) ? 0 : count;
 }
 
 static void
@@ -520,7 +523,7 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     int status = 0;
     bool served;
 
-    g_assert(count >= 1 && self->group != 0);
+    g_assert(count >= 1 && (self->group != 0 || self->start_error != 0));
     effects_reset(fx);
     disk_chunk_drop_offers();
     self->mailbox->disk_full = carrier->disk_full;
@@ -542,12 +545,17 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
                          "long computation"));
     } else if (!served && self->overuse != NULL) {
         give_up(fx, MAILBOX_DEFEAT_LIMIT, g_strdup(self->overuse));
+    } else if (!served && self->start_error != 0) {
+        give_up(fx, MAILBOX_DEFEAT_LIMIT,
+                g_strdup_printf("the machine cannot start " KERNEL
+                                ": %s" ADVICE,
+                                g_strerror(self->start_error)));
     } else if (!served) {
         give_up(fx, MAILBOX_DEFEAT_LIMIT,
-                g_strdup_printf("the real machine has ended its process: %s",
-                                WIFSIGNALED(status)
-                                    ? g_strsignal(WTERMSIG(status))
-                                    : g_strerror(WEXITSTATUS(status))));
+                g_strdup_printf(
+                    "the real machine has ended its process: %s" ADVICE,
+                    WIFSIGNALED(status) ? g_strsignal(WTERMSIG(status))
+                                        : g_strerror(WEXITSTATUS(status))));
     } else if ((wrong = take_effects(self->mailbox, fx)) != NULL) {
         give_up(fx, MAILBOX_DEFEAT_BUG,
                 g_strdup_printf("the kernel is confused: %s", wrong));

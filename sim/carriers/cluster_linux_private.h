@@ -22,6 +22,7 @@ typedef struct Machine {
     const Debugger *debugger; /* may be NULL */
     MemoryGuard guard;
     const char *overuse; /* why the guard has ended the node, or NULL */
+    int start_error;     /* errno if the kernel could not be started, or 0 */
 } Machine;
 
 /* Returns all machines of this process. Borrowed. */

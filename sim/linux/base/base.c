@@ -36,7 +36,8 @@ base_heap_start(void)
                 MAP_SHARED | MAP_FIXED | MAP_NORESERVE, heap_file, 0);
     if (heap < 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the machine refuses to reserve addresses (errno %ld)",
+                      "the machine refuses to reserve addresses (errno %ld); "
+                      "raise `ulimit -v`",
                       -heap);
     }
     untouched = BASE_HEAP;

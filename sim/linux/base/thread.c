@@ -476,7 +476,8 @@ give_birth(Space *here, ThreadPrepare *prepare)
     result = REAL(clone, CLONE_PARENT | CLONE_FILES | SIGCHLD);
     if (result < 0) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the machine refuses another process (errno %ld)",
+                      "the machine refuses another process (errno %ld); raise "
+                      "`ulimit -u`",
                       -result);
     }
     if (result > 0) {

@@ -51,6 +51,13 @@ if prlimit --data=30000000000 "$seedbed" --version; then
     says 'the machine refuses more memory'
 fi
 
+# A kernel that the machine does not start is no mistake of the program.
+cp "$seedbed" .
+cp "$build/seedbed-linux" .
+printf '\377' | dd of=seedbed-linux bs=1 seek=18 conv=notrunc status=none # another CPU
+expect 2 ./seedbed run s.yaml --no-out
+says 'the machine cannot start seedbed-linux'
+
 limit='16 MiB'
 same 'bin/hog w8' ./other allocates-unwritten
 on 2 'bin/hog w20' ./other allocates-unwritten
