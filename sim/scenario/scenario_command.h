@@ -7,7 +7,7 @@
 #include "sim/scenario/scenario_read.h"
 
 /* Bytes of the disk of a client that has a command. */
-#define SCENARIO_COMMAND_CLIENT_DISK ((uint64_t)1 << 30)
+#define SCENARIO_COMMAND_CLIENT_DISK ((uint64_t)8 << 30)
 
 /* Reads a value of the type SCENARIO_TYPE_FILES or SCENARIO_TYPE_TEXTS. Paths
  * of the host become absolute. */

@@ -21,6 +21,7 @@
 static const char defaults[] =
     "shared_start: {until: connect}\n"
     "network: {links: delay 500us 250us, containers: true}\n"
+    "disk: {size: 8 GiB}\n"
     "expect: {back_within: 5 min}\n"
     "faults: {start: ready, overlap: 2, cut_clients: true}";
 

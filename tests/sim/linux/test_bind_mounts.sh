@@ -93,6 +93,15 @@ for kind in ro rw 'rw .:/app'; do
     says '^the same'
 done
 
+# Servers such as RabbitMQ and MongoDB stop their work if little space is free.
+cat >s.yaml <<'END'
+services:
+  db: {image: box, command: sh -c 'fallocate -l 3G /big && echo room && httpd -f'}
+  tests: {image: box, command: sh -c 'fallocate -l 3G /big && echo room'}
+END
+run 0 --tests tests
+printed_times 2 'room$'
+
 # A power loss keeps only what is synced, and no hidden file comes back.
 mkdir -p power/src/old/deep
 cd power
