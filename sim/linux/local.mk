@@ -2,7 +2,8 @@
 # The kernel for Linux programs. It has no C library, so it takes none of the
 # flags of the other programs. Its folders may include those before them.
 
-EXTRA_DIST += %D%/compiled_python.h %D%/mailbox.h %D%/opcode.h %D%/README.md
+EXTRA_DIST += %D%/compiled_python.h %D%/go_cache.h %D%/mailbox.h %D%/opcode.h \
+	%D%/README.md
 EXTRA_DIST += %D%/withheld.h
 EXTRA_DIST += %D%/settings.def
 seedbed_linux_SOURCES =

@@ -14,6 +14,7 @@
 #include "sim/linux/compiled_python.h"
 #include "sim/linux/files/image_view.h"
 #include "sim/linux/files/overlay.h"
+#include "sim/linux/go_cache.h"
 #include "sim/util/mount_wire.h"
 
 #define XXH_INLINE_ALL /* the kernel has no libraries */
@@ -205,14 +206,12 @@ lends_with(const Inode *folder, const char *relative)
            REAL(newfstatat, AT_FDCWD, path, &(struct stat){0}, 0) == 0;
 }
 
-/* Go finds the entries of its build cache by their hashes. Only to delete old
- * ones, it reads a date in trim.txt and lists the folders 00 to ff. */
 static bool
 trims_go_cache(const Inode *folder, const char *name)
 {
     return name != NULL
-               ? strcmp(name, "trim.txt") == 0 && lends_with(folder, "ff")
-               : lends_with(folder, "../ff/../trim.txt");
+               ? strcmp(name, GO_CACHE_TRIM) == 0 && lends_with(folder, "ff")
+               : lends_with(folder, "../ff/../" GO_CACHE_TRIM);
 }
 
 static void
@@ -223,7 +222,8 @@ look_for(Inode *folder, const char *name)
 
     if (inode_entry(folder, name) != NULL || !is_shown(folder, name) ||
         base_format(path, sizeof path, "%s/%s", folder->host_path, name) ==
-            sizeof path - 1) {
+            sizeof path - 1 ||
+        (folder->lent && !overlay_finding && go_cache_has(path, "-d"))) {
         return;
     }
     if (folder->bind != NULL) {
@@ -483,9 +483,22 @@ has_hash(Inode *source, uint32_t hash)
     return equal;
 }
 
-/* If the shared file @inode is a compiled Python module, replaces its
- * descriptor with that of a copy with another time in its header. Unless @time
- * is 0, it stands for the time in the file. */
+/* Replaces the descriptor of @inode with that of a copy that has @patch. */
+static void
+show_patched(Inode *inode, size_t at, const void *patch, size_t length)
+{
+    char *bytes = base_alloc(inode->size + at + length);
+    long size = REAL(pread64, inode->real, bytes, inode->size, 0);
+
+    memcpy(bytes + at, patch, length);
+    real_file_close(inode->real);
+    inode->real = (int)within_limits(real_file_new(0));
+    within_limits(REAL(pwrite64, inode->real, bytes, MAX(size, 0), 0));
+    base_free(bytes);
+}
+
+/* If the shared file @inode is a compiled Python module, shows another time in
+ * its header. Unless @time is 0, it stands for the time in the file. */
 static void
 show_compiled(Inode *inode, uint32_t time)
 {
@@ -497,8 +510,6 @@ show_compiled(Inode *inode, uint32_t time)
     /* The folders of a copy are not declared, but its origin names them. */
     const char *origin = inode->bind == NULL ? inode->origin ?: "" : "";
     bool fresh, has_package = strchr(origin, '/') != strrchr(origin, '/');
-    void *bytes;
-    long copy, size;
 
     if (folder == 0 || package == NULL || !(has_package || package->declared) ||
         REAL(pread64, inode->real, &header, sizeof header, 0) !=
@@ -522,14 +533,20 @@ show_compiled(Inode *inode, uint32_t time)
              has_hash(source, header.time));
     header.time =
         fresh ? (uint32_t)(source->created / SIM_S) : COMPILED_PYTHON_STALE;
-    bytes = base_alloc(inode->size + sizeof header);
-    size = REAL(pread64, inode->real, bytes, inode->size, 0);
-    memcpy(bytes, &header, sizeof header);
-    real_file_close(inode->real);
-    copy = within_limits(real_file_new(0));
-    within_limits(REAL(pwrite64, copy, bytes, MAX(size, 0), 0));
-    base_free(bytes);
-    inode->real = (int)copy;
+    show_patched(inode, 0, &header, sizeof header);
+}
+
+static void
+show_go_action(Inode *inode)
+{
+    char id[65] = "", path[PATH_MAX];
+
+    REAL(pread64, inode->real, id, sizeof id - 1, GO_CACHE_OUTPUT_AT);
+    base_format(path, sizeof path, "%.*s%.*s/%s-d",
+                (int)(strrchr(inode->host_path, '/') - 2 - inode->host_path),
+                inode->host_path, 2, id, id);
+    overlay_find(path);
+    show_patched(inode, GO_CACHE_DATE_AT, GO_CACHE_DATE, strlen(GO_CACHE_DATE));
 }
 
 long
@@ -551,6 +568,8 @@ host_view_open(Inode *inode)
     real_file_adopt(inode->real);
     if (inode->declared) {
         show_compiled(inode, time);
+    } else if (inode->lent && go_cache_has(inode->host_path, "-a")) {
+        show_go_action(inode);
     }
     return 0;
 }

@@ -29,6 +29,8 @@ static const char *const hidden[] = {
     "/etc/default/locale", "/etc/wgetrc",      "/var/log/journal",
 };
 
+bool overlay_finding;
+
 static unsigned
 system_id(unsigned id)
 {
@@ -243,6 +245,7 @@ overlay_find(const char *path)
     Inode *inode = inode_root;
     char name[NAME_MAX + 1];
 
+    overlay_finding = true;
     while (inode != NULL && S_ISDIR(inode->mode) && *path++ == '/') {
         const char *end = strchr(path, '/') ?: path + strlen(path);
 
@@ -250,6 +253,7 @@ overlay_find(const char *path)
         inode = inode_find(inode, name);
         path = end;
     }
+    overlay_finding = false;
     if (inode != NULL) {
         inode_list(inode);
     }

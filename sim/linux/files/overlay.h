@@ -24,6 +24,7 @@ void overlay_share(Inode *inode);
 /* Makes the inode whose Inode.origin is @path, with all its entries. The tree
  * must be unchanged. */
 void overlay_find(const char *path);
+extern bool overlay_finding; /* overlay_find() is running */
 /* Drops the original content of @inode, which leaves it empty. */
 void overlay_forget(Inode *inode);
 /* Copies original content to the disk, so that @inode can be written. With

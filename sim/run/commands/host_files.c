@@ -11,6 +11,7 @@
 
 #include "nodes/hash.h"
 #include "sim/image/image.h"
+#include "sim/linux/go_cache.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_image.h"
 #include "sim/run/commands/declared_tree.h"
@@ -55,24 +56,18 @@ exists(const char *path)
                                              : G_FILE_TEST_IS_REGULAR);
 }
 
-/* Go's build cache names its files by a SHA-256 and an @ending. Each build may
- * touch them, and write a new date into an action ("-a"). */
-static bool
-is_cached_by_go(const char *path, const char *ending)
-{
-    const char *name = strrchr(path, '/') ?: "/";
-
-    return strspn(name + 1, "0123456789abcdef") == 64 &&
-           strcmp(name + 65, ending) == 0;
-}
-
 /* Hashes the bytes of a file, or the names in a listed folder in any order. */
 static uint64_t
 used_hash(const char *path)
 {
     g_autoptr(GDir) folder = is_listed(path) ? g_dir_open(path, 0, NULL) : NULL;
+    g_autofree char *action = NULL;
     uint64_t sum = 0;
 
+    if (go_cache_has(path, "-a") &&
+        g_file_get_contents(path, &action, NULL, NULL)) {
+        return hash_bytes(action, strnlen(action, GO_CACHE_DATE_AT), 0);
+    }
     for (const char *name;
          folder != NULL && (name = g_dir_read_name(folder));) {
         g_autofree char *entry = g_strconcat(path, name, NULL);
@@ -375,8 +370,8 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
         /* A sealed copy gets a new one with each link to it. */
         if (at > since && at <= real_clock_date() &&
             !file_cache_is_sealed(&status) &&
-            !is_cached_by_go(opened->pdata[i], "-a") &&
-            !is_cached_by_go(opened->pdata[i], "-d")) {
+            !go_cache_has(opened->pdata[i], "-a") &&
+            !go_cache_has(opened->pdata[i], "-d")) {
             /* A replaced file says more than its folder, which changes too. */
             if (!S_ISDIR(status.st_mode)) {
                 return opened->pdata[i];
@@ -519,8 +514,13 @@ change_of(uint64_t hash, const char *kind, const char *path,
     if (!exists(path)) {
         return ", which the run used, is missing";
     }
-    return used_hash(path) != hash && !is_cached_by_go(path, "-a") ? changed
-                                                                   : NULL;
+    /* Older builds hashed the date in an action of Go, too. */
+    if (used_hash(path) == hash ||
+        (go_cache_has(path, "-a") && declared_tree_file_id(path) == hash)) {
+        return NULL;
+    }
+    return g_access(path, R_OK) == 0 ? changed
+                                     : ", which the run used, cannot be read";
 }
 
 /* Returns the next copy in @folder after the one with *@number, which was made

@@ -31,14 +31,19 @@ if "$seedbed" run ../true.yaml --no-out 2>&1 | grep 'cannot run commands'; then
     exit 77
 fi
 calm=--set=faults.nemesis=null
-action=$go/ff/$(printf %064d 0)-a
-for file in "$action" "$go/trim.txt" "$telemetry/count" ~/cache/hit; do
+action=$go/ff/ff$(printf %062d 0)-a
+# output, date
+write_action() { printf 'v1 %064d ff%062d %20d %20d\n' 0 "$1" 0 "$2" >"$action"; }
+write_action 1 1000
+for file in "${action%0-a}1-d" "$go/trim.txt" "$telemetry/count" ~/cache/hit; do
     echo 1 >"$file"
 done
 cat >check <<END
 set -e
-cat '$action' ~/cache/hit >/tmp/read
+cat '$action' '${action%0-a}1-d' ~/cache/hit >/tmp/read
 cat '$go/trim.txt' '$telemetry/count' || ls '$go/ff' ~/lib src
+printf v1 1<>'$action' # as Go does after linking
+test ! -e '${action%0-a}2-d'
 test ! -e ~/cache/miss
 END
 digest() {
@@ -55,16 +60,24 @@ fi
 
 # Other work of Go changes no run.
 before=$(digest)
-echo 2 >"$action"
-echo more | tee "$go/trim.txt" "$telemetry/count" >"$go/ff/other"
+write_action 1 2000
+echo more | tee "${action%0-a}2-d" "$go/trim.txt" "$telemetry/count" >"$go/ff/other"
 [ "$(digest)" = "$before" ] || fail "the run depends on all of Go's cache"
 
 # A replay misses what its run has missed, until a file that it needs changes.
-echo 3 | tee "$action" ~/cache/miss >~/lib/new
+write_action 1 3000
+echo 3 | tee ~/cache/miss >~/lib/new
 expect 0 "$seedbed" replay out/compose/1
 says '^the same'
 ! grep changed "$folder/stdout" "$folder/stderr" || fail "a needless warning"
 expect 1 "$seedbed" run $calm --no-out -- sh check
+write_action 2 3000
+"$seedbed" replay out/compose/1 2>&1 | grep -q '0-a has changed' || fail "another output is hidden"
+write_action 1 3000
+chmod 0 ~/cache/hit
+[ -r ~/cache/hit ] || "$seedbed" replay out/compose/1 2>&1 | grep -q 'hit, .* cannot be read' ||
+    fail "an unreadable file is not named"
+chmod 644 ~/cache/hit
 echo upgraded >~/cache/hit
 "$seedbed" replay out/compose/1 2>&1 | grep -q DIFFERENT || fail "an upgrade is hidden"
 
