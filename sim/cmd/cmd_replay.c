@@ -14,6 +14,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/replay_gdb.h"
 #include "sim/cmd/replay_visit.h"
+#include "sim/nights/subfolders.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
 #include "sim/scenario/selector.h"
@@ -573,10 +574,21 @@ say_difference(const Replay *replay)
         reason = "the program of the nodes has changed";
     } else if (changed[0] != '\0') {
         reason = in_use;
-    } else if (folder->host_changed) {
-        reason = "files of this machine have changed";
     } else if (!run_folder_own_build(folder)) {
         reason = "another build made the folder; replay it with that build";
+    } else if (folder->host_changed) {
+        reason = "files of this machine have changed";
+    }
+    /* The plan of a finding misses its request if the times shift at all. */
+    if (reason != NULL && subfolders_has(folder->path, TRIES_FINDING_FILE)) {
+        g_autoptr(GString) retest = shell_word_begin(program_invocation_name);
+
+        shell_word(retest, "retest");
+        shell_word(retest, folder->path);
+        fprintf(replay->out,
+                "The likely reason: %s. To look for the finding again:\n  %s\n",
+                reason, retest->str);
+        return;
     }
     command = run_folder_command(folder, reason != NULL ? "run" : "verify",
                                  folder->plan_path);

@@ -49,6 +49,13 @@ says 'when api loses the answer to: store PUT /add/twice'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
 done
+# Another build has another kernel, too. Its plan may miss the request.
+cp -r "$finding" older
+sed -i 's/"build" : "[^"]*"/"build" : "0"/; s/"seed" : "[0-9]*"/"seed" : "99"/' older/run.json
+sed -i '1s/^[^ ]*/0/' older/host_files.txt
+expect 1 "$seedbed" replay older
+says '^The likely reason: another build'
+says ' retest older$'
 # A missing folder is made even without time.
 half=$(echo out/findings/half-done-*)
 rm -r "$half"
