@@ -5,7 +5,6 @@
 
 #include <inttypes.h>
 
-#include "nodes/probes.h"
 #include "sim/carriers/diversion.h"
 #include "sim/companion/trace_words.h"
 #include "sim/linux/mailbox.h"
@@ -28,8 +27,7 @@ typedef struct HostCost {
     uint64_t extra, extra_max; /* the bucket's level and size */
     uint64_t usual;            /* the usual steps up to the last sample */
     uint64_t calls;            /* since its kernel has started */
-    uint64_t busy_ns;          /* real time since a process of it has ended */
-    bool in_javac;             /* its last line says that Maven compiles */
+    uint64_t exited_at;        /* `steps` when its last process ended */
     /* Boyer and Moore's majority vote on the senders of the host's inputs. */
     NodeId peer;
     uint64_t votes;
@@ -40,7 +38,7 @@ struct RunCost {
     const char *activity;
     uint64_t draw_at; /* real time; 0: no progress is shown */
     uint64_t steps, calls;
-    uint64_t counted_at, busy_ns, compiling_ns; /* real time */
+    uint64_t compiling; /* steps */
     unsigned host_count;
     HostCost hosts[]; /* by id */
 };
@@ -70,6 +68,22 @@ run_cost_new(const RunOptions *options, const Scenario *scenario,
     return cost;
 }
 
+/* Returns true if a build on this machine saves the work of the process that
+ * ends with @probe. Linkers run again after each build. */
+static bool
+is_compiler(const ScenarioCommand *command, const Effect *probe)
+{
+    static const char *const names[] = {"compile", "vet",     "cgo",   "asm",
+                                        "cc1",     "cc1plus", "rustc", NULL};
+    Slice bytes = record_payload(probe);
+    g_autofree char *path =
+        g_strdup_printf("/%.*s", (int)bytes.size, bytes.data);
+
+    return command != NULL && command->lend != NULL &&
+           g_strv_contains(names, strrchr(path, '/') + 1);
+}
+
+/* The steps between two exits on a host count for the second process. */
 static void
 add_calls(RunCost *cost, HostCost *host, const Record *record)
 {
@@ -82,40 +96,14 @@ add_calls(RunCost *cost, HostCost *host, const Record *record)
 
             cost->calls += calls - (calls < host->calls ? 0 : host->calls);
             host->calls = calls;
-        }
-    }
-}
+        } else if (effect->kind == EFFECT_PROBE &&
+                   effect->probe.id == MAILBOX_PROBE_EXIT) {
+            NodeId id = event_cell(record->event);
 
-/* The time between two exits on a host counts for the second process. */
-static void
-add_time(RunCost *cost, HostCost *host, const Record *record)
-{
-    static const char *const compilers[] = {
-        "compile", "link", "vet",   "cgo",   "asm", "cc1", "cc1plus",
-        "clang",   "ld",   "rustc", "javac", "tsc", NULL};
-    uint64_t now = real_clock_now(), spent = now - (cost->counted_at ?: now);
-
-    cost->counted_at = now;
-    cost->busy_ns += spent;
-    *(host->in_javac ? &cost->compiling_ns : &host->busy_ns) += spent;
-    for (unsigned i = 0; i < record->fx->count; i++) {
-        const Effect *effect = &record->fx->items[i];
-        uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
-
-        if (probe == MAILBOX_PROBE_EXIT || probe == PROBE_PRINTED) {
-            Slice bytes = record_payload(effect);
-            g_autofree char *text =
-                g_strdup_printf("/%.*s", (int)bytes.size, bytes.data);
-
-            host->in_javac =
-                strstr(text, "] Compiling ") && strstr(text, " source file");
-            if (probe == MAILBOX_PROBE_EXIT) {
-                cost->compiling_ns +=
-                    g_strv_contains(compilers, strrchr(text, '/') + 1)
-                        ? host->busy_ns
-                        : 0;
-                host->busy_ns = 0;
+            if (is_compiler(scenario_command_of(cost->scenario, id), effect)) {
+                cost->compiling += host->steps - host->exited_at;
             }
+            host->exited_at = host->steps;
         }
     }
 }
@@ -123,7 +111,7 @@ add_time(RunCost *cost, HostCost *host, const Record *record)
 bool
 run_cost_mostly_compiles(const RunCost *cost)
 {
-    return cost->compiling_ns > cost->busy_ns / 2;
+    return cost->compiling > cost->steps / 2;
 }
 
 uint64_t
@@ -154,7 +142,6 @@ run_cost_add(RunCost *cost, const Record *record, unsigned weight,
     }
     if (cost->scenario->expect.commands) {
         add_calls(cost, host, record);
-        add_time(cost, host, record);
     }
     cost->steps += weight;
     host->steps += weight;

@@ -29,7 +29,7 @@ bool run_cost_add(RunCost *cost, const Record *record, unsigned weight,
                   uint64_t successes);
 /* Returns the number of system calls of all Linux programs so far. */
 uint64_t run_cost_calls(const RunCost *cost);
-/* Returns true if compilers and linkers have taken most of the real time. */
+/* Returns true if the compilers of this machine have taken most steps. */
 bool run_cost_mostly_compiles(const RunCost *cost);
 /* Returns "at 1.500 s of 10.000 s virtual; steps: node 1 60 %, ...". The caller
  * owns the text. */

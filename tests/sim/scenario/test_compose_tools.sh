@@ -96,8 +96,9 @@ wait
 
 # One program does nearly all work. Only its name says whether it compiles.
 cp /bin/dd ~/sdk/bin/compile
-work='if=/dev/zero of=/dev/null bs=64k count=200000'
+work='if=/dev/zero of=/dev/null bs=1 count=200000'
 expect 0 "$seedbed" run $calm --no-out -- sh -c "$HOME/sdk/bin/compile $work"
 says 'compiling took most of the run'
-expect 0 "$seedbed" run $calm --no-out -- sh -c "dd $work"
+cp /bin/dd ~/sdk/bin/link # no earlier build saves linking
+expect 0 "$seedbed" run $calm --no-out -- sh -c "$HOME/sdk/bin/link $work"
 says_not compiling
