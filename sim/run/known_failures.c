@@ -236,7 +236,8 @@ known_failures_match(const KnownFailure *entry, const char *signature,
     g_autofree char *found = normalized(signature);
     g_autofree char *kind = normalized(entry->kind ?: signature);
 
-    return signature_alike(kind, found, false) &&
+    return (signature_alike(kind, found, false) ||
+            signature_was_exit(kind, found)) &&
            all_give(entry->message, message, true);
 }
 

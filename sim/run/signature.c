@@ -104,6 +104,15 @@ signature_is_named(const char *signature, const char *check, const char *name)
 }
 
 bool
+signature_was_exit(const char *stored, const char *signature)
+{
+    return strcmp(stored,
+                  "client-exit: its command ended with status #" LAST_LINE
+                  "FAIL") == 0 &&
+           signature_is_named(signature, PROPERTIES_TEST, "the command itself");
+}
+
+bool
 signature_was(const char *stored, const char *signature, const char *message)
 {
     static const char *const renamed[] = {
@@ -114,7 +123,7 @@ signature_was(const char *stored, const char *signature, const char *message)
     const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
 
     if (rest == NULL || !signature_alike(stored, signature, true)) {
-        return false;
+        return signature_was_exit(stored, signature);
     }
     if (!g_strv_contains(renamed, check)) {
         return signature_is_named(signature, check, rest + 2);

@@ -29,6 +29,8 @@ bool signature_is_named(const char *signature, const char *check,
  * name, and a Linux program only its message. */
 bool signature_was(const char *stored, const char *signature,
                    const char *message);
+/* The part of signature_was() for a package of Go that fails outside a test. */
+bool signature_was_exit(const char *stored, const char *signature);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */
 char *signature_of_message(const char *message);

@@ -390,7 +390,7 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     Client *client = &tests->clients[id];
     const TestReport *report = &client->junit;
     bool ended = status >= 0, good;
-    uint64_t failed;
+    uint64_t failed, no_tests = 0;
 
     if (client->requests == NULL) {
         return false;
@@ -398,11 +398,16 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     judge_cases(tests, id, status);
     tests->passed += report->unnamed;
     failed = tests->failed - before.failed;
+    for (unsigned i = 0; i < report->cases->len; i++) {
+        const TestCase *one = &g_array_index(report->cases, TestCase, i);
+
+        no_tests += !one->tolerated && !strcmp(one->name, TEST_REPORT_ITSELF);
+    }
     /* A known failure leaves the run whole, and must hide nothing. */
     good = ended && (failed == 0 || checks_whole(tests->checks));
     if (good && report->cut != NULL) {
         doubt(tests, id, "has not reported all of its tests", report->cut);
-    } else if (good && failed == 0 && report->seen &&
+    } else if (good && failed <= no_tests && report->seen &&
                tests->passed == before.passed) {
         doubt_no_pass(tests, id, tests->tolerated > before.tolerated);
     } else if (good && !report->seen && is_awaited(tests, id)) {
