@@ -324,34 +324,14 @@ capsule_program(const ScenarioGroup *group, EngineIsolation isolation)
 bool
 capsule_made(const char *name)
 {
-    static const char *const stems[] = {"run.json",
-                                        "scenario.yaml",
-                                        "plan.yaml",
-                                        "history.jsonl",
-                                        "digest.ckpt",
-                                        "metrics.csv",
-                                        "operations.csv",
-                                        "faults.csv",
-                                        "roles.",
-                                        "latency.",
-                                        "rate.",
-                                        "report.html",
-                                        "trace.",
-                                        "capture.",
-                                        "last_events.txt",
-                                        "crash.txt",
-                                        "linearizability.",
-                                        "story.txt",
-                                        "clocks.csv",
-                                        "output.txt",
-                                        "groups.csv",
-                                        CHARTS_FILE,
-                                        HOST_FILES_LIST,
-                                        "jobs.csv",
-                                        "tests.jsonl",
-                                        "ties.json",
-                                        "finding.json",
-                                        HOST_FILES_NAMES};
+    static const char *const stems[] = {
+        "run.json",         "scenario.yaml", "plan.yaml",       "history.jsonl",
+        "digest.ckpt",      "metrics.csv",   "operations.csv",  "faults.csv",
+        "roles.",           "latency.",      "rate.",           "report.html",
+        "trace.",           "capture.",      "last_events.txt", "crash.txt",
+        "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
+        "groups.csv",       CHARTS_FILE,     HOST_FILES_LIST,   "jobs.csv",
+        "tests.jsonl",      "ties.json",     "finding.json"};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {
@@ -364,6 +344,7 @@ capsule_made(const char *name)
     }
     if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
         strcmp(name, GIT_IGNORE_FILE) == 0 ||
+        strcmp(name, HOST_FILES_NAMES) == 0 ||
         strcmp(name, KNOWN_FAILURES_FILE) == 0 ||
         strcmp(name, REPORT_NO_FAULTS_FILE) == 0) {
         return true;

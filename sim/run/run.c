@@ -61,7 +61,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         return RUN_BAD_ARGUMENTS;
     }
     end = scenario_waits_end_criteria(scenario);
-    host_files_find_images(scenario);
+    host_files_prepare(scenario);
     if (!stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||

@@ -100,7 +100,7 @@ run_folder_load(const char *path, const char *program, GError **error)
                     program);
         return NULL;
     }
-    folder->host_changes = host_files_changes(path, &folder->host_changed);
+    folder->host_changes = host_files_load(path, &folder->host_changed);
     /* A scenario or a companion that cannot be used is no error yet, because
      * stored traces can be read without them. Repeating the run reports it. */
     scenario = run_folder_scenario(folder, NULL);

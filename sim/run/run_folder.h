@@ -39,7 +39,7 @@ typedef struct RunFolder {
     uint64_t hashes[STORED_CODE_PARTS]; /* stored_code_sum(); 0: no file */
     StoredCode code;
     char *program;       /* of a repetition, if the run had another one */
-    char **host_changes; /* of host_files_changes(); NULL: not looked for */
+    char **host_changes; /* of host_files_load(); NULL: not looked for */
     bool host_changed;   /* a repetition uses one of those files */
     GArray *checkpoints; /* of DigestCheckpoint */
 } RunFolder;

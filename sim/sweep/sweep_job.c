@@ -618,7 +618,7 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
          i++) {
         hash = hash_bytes(script->text, strlen(script->text), hash);
     }
-    return hash + host_files_hash(scenario) + host_files_find_images(scenario);
+    return hash + host_files_hash(scenario) + host_files_prepare(scenario);
 }
 
 char **

@@ -51,16 +51,12 @@ current_settings(const CommandCarrier *host, const char *config)
         host->base.program != NULL
             ? scenario_command_find(host->command->versions, host->base.program)
             : NULL;
-    g_auto(GStrv) own = command_settings_new(
+    GPtrArray *all = command_settings_new(
         host->scenario, host->base.node,
         config ? version ?: host->command->text : "", config ?: "",
         scenario_command_find(host->command->images, host->base.program ?: ""),
         host->base.hosts ? (uint8_t)host->base.hosts[host->base.node - 1] : 0);
-    GPtrArray *all = g_ptr_array_new();
 
-    for (char **at = own; *at != NULL; at++) {
-        g_ptr_array_add(all, g_steal_pointer(at));
-    }
     if (host->base.replacements > 0) {
         kernel_settings_replacements(all, host->base.replacements);
     }

@@ -198,7 +198,7 @@ add_antithesis(GPtrArray *settings, const Scenario *scenario, NodeId id,
     return variables;
 }
 
-char **
+GPtrArray *
 command_settings_new(const Scenario *scenario, NodeId id, const char *text,
                      const char *config, const char *image, unsigned state)
 {
@@ -268,8 +268,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     for (char **variable = variables; *variable != NULL; variable++) {
         kernel_settings_variable(settings, "%s", *variable);
     }
-    g_ptr_array_add(settings, NULL);
-    return (char **)g_ptr_array_free(settings, FALSE);
+    return settings;
 }
 
 unsigned

@@ -6,12 +6,12 @@
 #include "sim/scenario/scenario.h"
 
 /* Returns the settings of host @id, which runs @text. @config has "NAME=VALUE"
- * lines that replace or add to its variables. The caller owns the list, which
- * ends with NULL. Unless @image is NULL, it replaces the host's own. @state is
+ * lines that replace or add to its variables. The caller owns the array and
+ * its texts. Unless @image is NULL, it replaces the host's own. @state is
  * the host's byte of Mailbox.hosts, or 0. */
-char **command_settings_new(const Scenario *scenario, NodeId id,
-                            const char *text, const char *config,
-                            const char *image, unsigned state);
+GPtrArray *command_settings_new(const Scenario *scenario, NodeId id,
+                                const char *text, const char *config,
+                                const char *image, unsigned state);
 unsigned command_settings_host_count(const Scenario *scenario);
 
 #endif

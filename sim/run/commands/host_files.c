@@ -136,7 +136,7 @@ differs(const char *root, const BindIndex *index, uint64_t hash)
 }
 
 uint64_t
-host_files_find_images(const Scenario *scenario)
+host_files_prepare(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
     const ScenarioCommand *command;
@@ -163,7 +163,7 @@ host_files_watch(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
 
-    host_files_find_images(scenario);
+    host_files_prepare(scenario);
     watched = watched ?: g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < roots->len; i++) {
         if (!g_hash_table_contains(watched, roots->pdata[i])) {
@@ -542,7 +542,7 @@ next_copy(const char *folder, unsigned *number, const char *source)
 }
 
 char **
-host_files_changes(const char *folder, bool *matters)
+host_files_load(const char *folder, bool *matters)
 {
     g_autoptr(GStrvBuilder) changes = g_strv_builder_new();
     g_auto(GStrv) lines = read_list(folder);

@@ -15,7 +15,7 @@
 /* Looks for the images of @scenario and lists its bind mounts, so that forked
  * processes have the same ones. Returns a hash of the images' digests, or 0 if
  * it finds none. Also starts pinned_names.h. */
-uint64_t host_files_find_images(const Scenario *scenario);
+uint64_t host_files_prepare(const Scenario *scenario);
 /* Watches the declared files of @scenario (pinned_file.h), also those below
  * declared folders. */
 void host_files_watch(const Scenario *scenario);
@@ -49,9 +49,9 @@ char *host_files_original(const char *path);
  * On an error, returns false and sets @error. */
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);
-/* Returns a sentence for each file in the list of @folder that has changed.
- * Sets *@matters if a repetition uses one of them. Otherwise later runs of this
- * process miss the files that the run missed. The caller owns the list. */
-char **host_files_changes(const char *folder, bool *matters);
+/* Replaces the pinned names with those of @folder, and returns a sentence for
+ * each file in its list that has changed; the caller owns them. If a repetition
+ * uses such a file, sets *@matters and leaves no names pinned. */
+char **host_files_load(const char *folder, bool *matters);
 
 #endif

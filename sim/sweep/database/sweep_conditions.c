@@ -35,7 +35,7 @@ sweep_conditions_note_files(GString *files, const Scenario *scenario,
                             EngineIsolation isolation)
 {
     uint64_t declared = host_files_hash(scenario);
-    uint64_t images = host_files_find_images(scenario);
+    uint64_t images = host_files_prepare(scenario);
     const Distribution *table;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
