@@ -174,8 +174,6 @@ boot(const uintptr_t *stack)
         REAL(close, fd);
     }
     share_variables();
-    /* Some machines put their vDSO among the addresses of programs. */
-    REAL(munmap, 0, BASE_KERNEL);
     stack += stack[0] + 2;
     while (*stack++ != 0) {
     }
