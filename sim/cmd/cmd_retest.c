@@ -153,7 +153,7 @@ make_out(Request *request, const GArray *plans, GError **error)
                     "--out %s: found old failures in it, expected a folder for "
                     "the results alone",
                     request->out);
-    } else if (g_mkdir_with_parents(request->out, 0777) != 0) {
+    } else if (git_ignore_mkdir(request->out) != 0) {
         g_set_error(error, RETEST_REFUSED, 0,
                     "--out %s: cannot make the folder: %s", request->out,
                     g_strerror(errno));

@@ -238,6 +238,7 @@ watch_files(const Verify *work)
         work->scenario, (const char *const *)sets,
         sets != NULL ? g_strv_length(sets) : 0, work->options.seed, NULL);
 
+    pinned_file_use(NULL); /* the runs are not forked from this process */
     pinned_file_add(self, PINNED_WATCHED);
     pinned_file_add(build_id_node_binary(), PINNED_WATCHED);
     pinned_file_add(build_id_kernel() ?: self, PINNED_WATCHED);

@@ -14,6 +14,7 @@
 #include "sim/scenario/compose/compose_build.h"
 #include "sim/sweep/database/results_owner.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/util/git_ignore.h"
 
 static bool has_folder(const char *path);
 static const char *describe_loss(const OutputGuard *guard, const char *path);
@@ -57,7 +58,7 @@ output_file_make_folder(const char *path)
 {
     g_autofree char *folder = g_path_get_dirname(path ?: "");
 
-    (void)g_mkdir_with_parents(folder, 0777);
+    (void)git_ignore_mkdir(folder);
 }
 
 void

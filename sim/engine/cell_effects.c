@@ -196,7 +196,8 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         break;
     case EFFECT_LOCAL:
         /* The world reads the packets of volumes from the record. */
-        if ((effect->local.to == MOUNT_CHANNEL && cell->carrier->has_kernel) ||
+        if ((effect->local.to == MOUNT_CHANNEL &&
+             cell->world->scenario->expect.commands) ||
             tcp_socket_effect(cell, effect)) {
             break;
         }

@@ -75,7 +75,7 @@ newest_file(const char *root, const char *path, unsigned depth)
     }
     if (is_certificate(base, facts.st_mode, (uint64_t)facts.st_size)) {
         /* Old run folders have copies of old certificates. */
-        return mount_index_mode(&bind_index_get(root, false)->table,
+        return mount_index_find(bind_index_get(root, false)->table,
                                 path + strlen(root))
                    ? valid_from(path, (int64_t)(real_clock_date() / 1000000000))
                    : 0;

@@ -514,7 +514,7 @@ typedef enum MailboxRefusal {
     MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
     MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
     MAILBOX_REFUSAL_HOST,   /* a name or an address, and why it leads nowhere */
-    MAILBOX_REFUSAL_ENGINE, /* the path of a container engine's socket */
+    MAILBOX_REFUSAL_ENGINE, /* the path of Docker's socket, or of a .git */
     MAILBOX_REFUSAL_KINDS,
 } MailboxRefusal;
 

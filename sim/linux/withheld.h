@@ -15,7 +15,7 @@
 typedef struct Withheld {
     char mark[48];
     uint64_t hash[2], size; /* of a copy, as in FileCacheKey */
-    uint64_t id;            /* build_id_bytes() of a copy */
+    uint64_t id;            /* build_id_bytes() of a copy; 0: unreadable */
     uint32_t time;          /* in the copy of a compiled Python module; or 0 */
     uint32_t is_private;
     char path[928]; /* of the original, or the end of that path */

@@ -343,7 +343,8 @@ retest_junit(const GArray *plans, const RetestOptions *options,
         count(plans, counts);
     }
     g_string_printf(xml,
-                    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+                    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+                    "<testsuites name=\"Seedbed\">\n"
                     "<testsuite name=\"retest\" tests=\"%u\" failures=\"%u\" "
                     "errors=\"%u\" skipped=\"%u\">\n",
                     plans != NULL ? plans->len : 1,

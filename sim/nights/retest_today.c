@@ -232,8 +232,8 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
 
         if (is_taken(command, inner)) {
             balance++;
-        } else if (mount_index_mode(&bind_index_get(source, true)->table,
-                                    path + strlen(source)) != 0 &&
+        } else if (mount_index_find(bind_index_get(source, true)->table,
+                                    path + strlen(source)) != NULL &&
                    g_utf8_validate(name, -1, NULL) && stat(path, &file) == 0 &&
                    !(g_str_has_prefix(run, path) && run[strlen(path)] == '/')) {
             balance -= file.st_ctime < then.st_mtime ||

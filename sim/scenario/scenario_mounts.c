@@ -129,33 +129,3 @@ scenario_mounts_volumes(const Scenario *scenario)
     }
     return names;
 }
-
-unsigned
-scenario_mounts_flags(const ScenarioCommand *command, const char *item)
-{
-    g_autoptr(GArray) mounts = scenario_mounts_parse(command->mounts, NULL);
-    g_autofree char *path = g_strndup(item, strcspn(item, "\n"));
-    unsigned flags = 0;
-
-    for (unsigned i = 0; i < mounts->len; i++) {
-        const ScenarioMount *one = &g_array_index(mounts, ScenarioMount, i);
-
-        if (one->volume == NULL ? strcmp(path, one->path) == 0
-                                : *path == '@' && scenario_mounts_below(
-                                                      path + 1, one->volume)) {
-            flags |= one->flags;
-        }
-    }
-    return flags;
-}
-
-const char *
-scenario_mounts_below(const char *path, const char *folder)
-{
-    size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
-
-    return strncmp(path, folder, length) == 0 &&
-                   (path[length] == '\0' || path[length] == '/')
-               ? path + length
-               : NULL;
-}

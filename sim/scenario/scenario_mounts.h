@@ -21,12 +21,5 @@ typedef struct ScenarioMount {
 GArray *scenario_mounts_parse(char **items, char **problem);
 /* Returns the names of all shared volumes, by number. The caller owns them. */
 GPtrArray *scenario_mounts_volumes(const Scenario *scenario);
-/* Returns the flags of the mounts for @item of the command's share, copy or
- * texts. They have MOUNT_SHARED if the item is for a shared volume. */
-unsigned scenario_mounts_flags(const ScenarioCommand *command,
-                               const char *item);
-/* Returns the rest of @path after @folder, which is empty or begins with a
- * slash. Returns NULL if @path is neither @folder nor below it. */
-const char *scenario_mounts_below(const char *path, const char *folder);
 
 #endif

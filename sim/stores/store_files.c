@@ -18,8 +18,8 @@ has_source(char **files, const char *path)
 {
     for (; files != NULL && *files != NULL; files++) {
         g_autofree char *target = g_strndup(*files, strcspn(*files, "\n"));
-        const char *rest = scenario_mounts_below(target, path);
-        const char *inner = scenario_mounts_below(path, target);
+        const char *rest = mount_path_below(target, path);
+        const char *inner = mount_path_below(path, target);
         g_autofree char *source =
             g_strconcat(*files + strlen(target) + 1, inner, NULL);
 

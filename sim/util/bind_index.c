@@ -2,7 +2,6 @@
 /* Results are known by their content, because --out can have any name. */
 #include "sim/util/bind_index.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -12,169 +11,178 @@
 #include "sim/util/git_ignore.h"
 #include "sim/util/pinned_names.h"
 
-/* The entry of this impossible path stands for BindIndex.is_project. */
-#define PROJECT "project"
-
 typedef struct Walk {
     GArray *entries;
-    GString *path;
+    GString *path, *texts;
     size_t root_length;
     const char *here;       /* the folder in which Seedbed writes */
     struct stat outputs[2]; /* standard output and error */
+    char *stored;           /* the file beside a copy, or NULL */
+    gsize stored_size;
 } Walk;
 
+/* Returns true if the first bytes of the file @path @rest have @part. */
 static bool
-encloses(const char *folder, const char *path)
+has(const char *path, const char *rest, const char *part)
 {
-    return g_str_has_prefix(path, folder) && strchr("/", path[strlen(folder)]);
-}
+    g_autofree char *whole = g_strconcat(path, rest, NULL);
+    int file = open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    char text[1 << 16];
+    ssize_t size = file >= 0 ? read(file, text, sizeof text) : -1;
 
-static bool
-has(int folder, const char *name)
-{
-    return faccessat(folder, name, F_OK, 0) == 0;
-}
-
-/* Returns true if the entry @name shows that all of @folder is a result. */
-static bool
-marks_result(int folder, const char *name)
-{
-    return g_str_equal(name, "results.lock") ||
-           g_str_equal(name, "retest.json") ||
-           (g_str_equal(name, "run.json") && has(folder, "scenario.yaml")) ||
-           (g_str_equal(name, "results.sqlite") && has(folder, "summary.json"));
-}
-
-/* Returns true for a packed run beside its folder, and Seedbed's JUnit file. */
-static bool
-is_result_file(int folder, const char *name)
-{
-    char text[NAME_MAX + sizeof "/run.json"] = "";
-    bool found;
-    int file;
-
-    if (g_str_has_suffix(name, ".tar.gz")) {
-        g_snprintf(text, sizeof text, "%.*s/run.json",
-                   (int)(strlen(name) - strlen(".tar.gz")), name);
-        return has(folder, text);
-    }
-    if (!g_str_has_suffix(name, ".xml") ||
-        (file = openat(folder, name, O_RDONLY | O_CLOEXEC)) < 0) {
-        return false;
-    }
-    found = read(file, text, sizeof text - 1) > 0 &&
-            strstr(text, "?>\n<testsuites>\n<testsuite name=") != NULL;
     close(file);
-    return found;
+    return size >= 0 && memmem(text, (size_t)size, part, strlen(part));
 }
 
-/* The owner may always write. The group may write only if everybody may, since
- * that bit tells the umask of a clone. */
-static void
-add_entry(Walk *walk, const char *path, mode_t mode)
-{
-    uint64_t entry = mount_index_key(path) | (mode & 01757) | 0600 |
-                     (mode & S_IWOTH ? S_IWGRP : 0);
-
-    g_array_append_val(walk->entries, entry);
-}
-
-static bool add(Walk *walk, int above, const char *name, bool may_be_result);
-
-/* Adds the entries of walk->path. Returns false if it has only results. */
+/* Results of older releases lack the .gitignore, and so do artifacts of CI. */
 static bool
-add_folder(Walk *walk, bool may_be_result)
+is_result(const char *path, mode_t mode)
 {
-    GString *path = walk->path;
-    size_t length = path->len, before = walk->entries->len;
-    bool is_near = encloses(path->str, walk->here);
-    bool stays = is_near || length == walk->root_length, marked = false;
-    /* An empty `out` must look as it will after the first run. */
-    bool has_results = may_be_result && g_str_has_suffix(path->str, "/out");
-    bool in_out =
-        may_be_result &&
-        (has_results || strstr(path->str + walk->root_length, "/out/"));
-    DIR *folder = opendir(path->str);
+    static const char build[] = ",\n  \"build\" : \"";
 
-    for (struct dirent *one; folder && !marked && (one = readdir(folder));) {
-        const char *name = one->d_name;
+    if (S_ISDIR(mode)) {
+        return git_ignore_is_own(path, "\n*\n") ||
+               (has(path, "/run.json", build) && has(path, "/plan.yaml", "")) ||
+               (has(path, "/summary.json", build) &&
+                has(path, "/results.sqlite", "SQLite"));
+    }
+    if (g_str_has_suffix(path, ".tar.gz")) {
+        g_autofree char *run =
+            g_strndup(path, strlen(path) - strlen(".tar.gz"));
 
-        marked = !stays && marks_result(dirfd(folder), name);
-        if (!g_str_equal(name, ".") && !g_str_equal(name, "..") &&
-            !(is_near &&
-              g_regex_match_simple("^(\\.git|seedbed-known\\.ya?ml)$", name,
-                                   G_REGEX_RAW, 0))) {
-            g_string_append(g_string_append_c(path, '/'), name);
-            has_results |= !add(walk, dirfd(folder), name, is_near || in_out);
-            g_string_truncate(path, length);
-        }
+        return is_result(run, S_IFDIR);
     }
-    g_clear_pointer(&folder, closedir);
-    if (marked) {
-        g_array_set_size(walk->entries, (guint)before);
-    }
-    return stays || walk->entries->len > before || !(marked || has_results);
-}
-
-/* Adds walk->path, which is @name in the folder @above. Returns false for a
- * result. Single files are examined only if they @may_be_result. */
-static bool
-add(Walk *walk, int above, const char *name, bool may_be_result)
-{
-    struct stat facts;
-
-    if (above != AT_FDCWD && pinned_names_is_record(walk->path->str)) {
-        return true;
-    }
-    if (fstatat(above, name, &facts,
-                above == AT_FDCWD ? 0 : AT_SYMLINK_NOFOLLOW) != 0) {
-        return false; /* another run has just renamed its folder */
-    }
-    for (unsigned i = 0; i < G_N_ELEMENTS(walk->outputs); i++) {
-        if (walk->outputs[i].st_dev == facts.st_dev &&
-            walk->outputs[i].st_ino == facts.st_ino) {
-            return !may_be_result;
-        }
-    }
-    if (S_ISDIR(facts.st_mode)
-            ? g_pattern_match_simple("*.*-*.partial", name) ||
-                  !add_folder(walk, may_be_result)
-            : (above != AT_FDCWD && git_ignore_is_own(walk->path->str)) ||
-                  (may_be_result && S_ISREG(facts.st_mode) &&
-                   is_result_file(above, name))) {
-        return false;
-    }
-    add_entry(walk, walk->path->str + walk->root_length, facts.st_mode);
-    return true;
+    return S_ISREG(mode) &&
+           (g_str_has_suffix(path, ".xml")
+                ? has(path, "", "<testsuites name=\"Seedbed\">")
+                : g_str_has_suffix(path, "/retest.json") &&
+                      has(path, "", build));
 }
 
 static int
-by_value(gconstpointer one, gconstpointer other)
+by_key(gconstpointer one, gconstpointer other)
 {
-    uint64_t left = *(const uint64_t *)one, right = *(const uint64_t *)other;
+    uint64_t left = *(const uint64_t *)one >> 12,
+             right = *(const uint64_t *)other >> 12;
 
     return (left > right) - (left < right);
 }
 
-/* Returns the entries of @root, and stores their @size in bytes. */
+/* The owner may always write. The group may write only if everybody may, since
+ * that bit tells the umask of a clone. Returns false if a copy lacked @path. */
+static bool
+add_entry(Walk *walk, const char *path, mode_t mode, off_t size)
+{
+    MountEntry entry = {mount_index_key(path), (uint64_t)size, mode & S_IFMT,
+                        (uint32_t)walk->texts->len};
+
+    if (walk->stored != NULL) {
+        const uint64_t *old =
+            bsearch(&entry, walk->stored, walk->stored_size / sizeof *old,
+                    sizeof *old, by_key);
+
+        if (old == NULL) {
+            return false;
+        }
+        mode = (mode_t)*old;
+    }
+    entry.mode |= (mode & 01757) | 0600 | (mode & S_IWOTH ? S_IWGRP : 0);
+    g_array_append_val(walk->entries, entry);
+    return true;
+}
+
+static bool add(Walk *walk, bool made);
+
+/* Adds the entries of walk->path, and appends their @names. Returns false if
+ * the folder is only there for results. */
+static bool
+add_folder(Walk *walk, GString *names, bool made)
+{
+    GString *path = walk->path;
+    size_t length = path->len;
+    bool is_near = !walk->stored && mount_path_below(walk->here, path->str);
+    bool marked = git_ignore_is_own(path->str, ""), has_results = false;
+    g_autoptr(GDir) folder = g_dir_open(path->str, 0, NULL);
+
+    made |= marked && git_ignore_is_own(path->str, GIT_IGNORE_MADE);
+    for (const char *name; folder && (name = g_dir_read_name(folder));) {
+        g_string_append(g_string_append_c(path, '/'), name);
+        if ((is_near && g_regex_match_simple("^(\\.git|seedbed-known\\.ya?ml)$",
+                                             name, G_REGEX_RAW, 0)) ||
+            (marked && git_ignore_names(path->str)) || !add(walk, made)) {
+            has_results = true;
+        } else {
+            g_string_append_len(names, name, (gssize)strlen(name) + 1);
+        }
+        g_string_truncate(path, length);
+    }
+    return names->len > 0 || !made || !has_results;
+}
+
+/* Adds walk->path, or returns false. With @made, a folder above it is marked
+ * with GIT_IGNORE_MADE. */
+static bool
+add(Walk *walk, bool made)
+{
+    const GString *path = walk->path;
+    bool is_root = path->len == walk->root_length;
+    bool stays =
+        is_root || walk->stored || mount_path_below(walk->here, path->str);
+    g_autoptr(GString) text = g_string_new(NULL);
+    struct stat facts;
+
+    if (lstat(path->str, &facts) != 0 || (is_root && S_ISLNK(facts.st_mode)) ||
+        (!stays && (pinned_names_is_record(path->str) ||
+                    is_result(path->str, facts.st_mode)))) {
+        return false;
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(walk->outputs); i++) {
+        if (walk->outputs[i].st_dev == facts.st_dev &&
+            walk->outputs[i].st_ino == facts.st_ino) {
+            return false;
+        }
+    }
+    if (S_ISLNK(facts.st_mode)) {
+        g_autofree char *target = g_file_read_link(path->str, NULL);
+
+        g_string_assign(text, target ?: "");
+    }
+    if ((S_ISDIR(facts.st_mode) && !add_folder(walk, text, made) && !stays) ||
+        !add_entry(walk, path->str + walk->root_length, facts.st_mode,
+                   facts.st_size)) {
+        return false;
+    }
+    g_string_append_len(walk->texts, text->str, (gssize)text->len + 1);
+    return true;
+}
+
+/* Returns the MountIndex of @root, and stores its @size in bytes. */
 static void *
 list(const char *root, bool is_project, gsize *size)
 {
     g_autofree char *here = realpath(".", NULL), *real = realpath(root, NULL);
+    g_autofree char *file = g_strconcat(root, BIND_INDEX_SUFFIX, NULL);
     g_autoptr(GString) path = g_string_new(real ?: root);
-    bool is_here = here != NULL && encloses(path->str, here);
-    Walk walk = {g_array_new(FALSE, FALSE, sizeof(uint64_t)), path, path->len,
+    g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(MountEntry));
+    bool is_here = here != NULL && mount_path_below(here, path->str);
+    Walk walk = {entries, path, g_string_new(NULL), path->len,
                  .here = (is_project && !is_here ? real : here) ?: ""};
 
+    (void)g_file_get_contents(file, &walk.stored, &walk.stored_size, NULL);
     (void)fstat(STDOUT_FILENO, &walk.outputs[0]);
     (void)fstat(STDERR_FILENO, &walk.outputs[1]);
-    add(&walk, AT_FDCWD, root, g_str_has_suffix(root, "/out"));
-    if (is_project || is_here) {
-        add_entry(&walk, PROJECT, 0);
+    add(&walk, false);
+    if (is_project || is_here || walk.stored) {
+        add_entry(&walk, MOUNT_PROJECT, 0, 0);
     }
-    g_array_sort(walk.entries, by_value);
-    *size = walk.entries->len * sizeof(uint64_t);
-    return g_array_free(walk.entries, FALSE);
+    g_free(walk.stored);
+    g_array_sort(entries, by_key);
+    g_string_prepend_len(walk.texts, entries->data,
+                         (gssize)(entries->len * sizeof(MountEntry)));
+    g_string_prepend_len(walk.texts, (char *)&(uint64_t){entries->len},
+                         sizeof(MountIndex));
+    *size = walk.texts->len;
+    return g_string_free(walk.texts, FALSE);
 }
 
 const BindIndex *
@@ -182,45 +190,40 @@ bind_index_get(const char *root, bool is_project)
 {
     static GData *known;
     BindIndex *index = g_datalist_get_data(&known, root);
-    char *bytes;
-    gsize size;
 
-    if (index != NULL) {
-        return index;
-    }
-    index = g_new0(BindIndex, 1);
-    index->file = g_strconcat(root, BIND_INDEX_SUFFIX, NULL);
-    /* After an error, the kernel reports that the file is missing. */
-    if (!g_file_get_contents(index->file, &bytes, &size, NULL)) {
+    if (index == NULL) {
         int file = memfd_create("bind", MFD_CLOEXEC);
+        gsize size;
 
-        bytes = list(root, is_project, &size);
-        if (write(file, bytes, size) == (ssize_t)size) {
-            g_free(index->file);
-            index->file = g_strdup_printf("/proc/%d/fd/%d", getpid(), file);
-        }
+        index = g_new0(BindIndex, 1);
+        index->table = list(root, is_project, &size);
+        /* After an error, the kernel reports that the file is missing. */
+        file = write(file, index->table, size) == (ssize_t)size ? file : -1;
+        index->file = g_strdup_printf("/proc/%d/fd/%d", getpid(), file);
+        index->is_project = mount_index_find(index->table, MOUNT_PROJECT);
+        g_datalist_set_data(&known, root, index);
     }
-    index->table = (MountIndex){(void *)bytes, size / sizeof(uint64_t)};
-    index->is_project = mount_index_mode(&index->table, PROJECT) != 0;
-    g_datalist_set_data(&known, root, index);
     return index;
 }
 
 const BindIndex *
 bind_index_stored(const char *copy)
 {
-    g_autofree char *file = g_strconcat(copy, BIND_INDEX_SUFFIX, NULL);
-
-    return has(AT_FDCWD, file) ? bind_index_get(copy, false) : NULL;
+    return has(copy, BIND_INDEX_SUFFIX, "") ? bind_index_get(copy, false)
+                                            : NULL;
 }
 
 bool
 bind_index_store(const BindIndex *index, const char *copy, GError **error)
 {
     g_autofree char *file = g_strconcat(copy, BIND_INDEX_SUFFIX, NULL);
+    const MountIndex *table = index->table;
+    g_autofree uint64_t *modes = g_new(uint64_t, table->count);
 
-    return g_file_set_contents_full(
-        file, (const char *)index->table.entries,
-        (gssize)(index->table.count * sizeof(uint64_t)),
-        G_FILE_SET_CONTENTS_NONE, 0666, error);
+    for (size_t i = 0; i < table->count; i++) {
+        modes[i] = table->entries[i].key | (table->entries[i].mode & ALLPERMS);
+    }
+    return g_file_set_contents_full(file, (char *)modes,
+                                    (gssize)(table->count * sizeof *modes),
+                                    G_FILE_SET_CONTENTS_NONE, 0666, error);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists the files that a bind mount shows, with their modes. A process makes
- * each list once, so its runs see no file that appears later, such as their own
- * results. A stored copy has lost its modes, and has the list beside it. */
+/* Lists the files that a bind mount shows, without their content. A process
+ * makes each list once, so its runs see no file come, go or grow. A stored copy
+ * has lost its modes, so a file beside it has each key plus its permissions. */
 #ifndef SEEDBED_BIND_INDEX_H
 #define SEEDBED_BIND_INDEX_H
 
@@ -12,8 +12,8 @@
 #define BIND_INDEX_SUFFIX ".seedbed-index" /* follows the name of a copy */
 
 typedef struct BindIndex {
-    MountIndex table;
-    char *file;      /* from which a kernel reads table.entries */
+    MountIndex *table;
+    char *file;      /* from which a kernel reads the table */
     bool is_project; /* the folder in which Seedbed ran, or one above it */
 } BindIndex;
 

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <glib.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #define HEADING "# Results of Seedbed, which may hold secrets.\n"
 
@@ -111,15 +112,28 @@ git_ignore_has(const char *path, bool is_folder)
     return folder != NULL;
 }
 
-/* The writer of the results reports a folder that cannot be written. */
-static void
-write_patterns(const char *folder, const char *mode, const char *text)
+bool
+git_ignore_is_own(const char *folder, const char *part)
 {
     g_autofree char *path = g_build_filename(folder, GIT_IGNORE_FILE, NULL);
-    FILE *file = fopen(path, mode);
+    g_autofree char *text = NULL;
+
+    return g_file_get_contents(path, &text, NULL, NULL) &&
+           g_str_has_prefix(text, HEADING) && strstr(text, part) != NULL;
+}
+
+/* The writer of the results reports a folder that cannot be written. */
+static void
+add_line(const char *folder, const char *line)
+{
+    g_autofree char *path = g_build_filename(folder, GIT_IGNORE_FILE, NULL);
+    bool own = git_ignore_is_own(folder, "");
+    FILE *file = git_ignore_is_own(folder, line)
+                     ? NULL
+                     : fopen(path, own ? "ae" : "wxe");
 
     if (file != NULL) {
-        fputs(text, file);
+        fprintf(file, "%s%s", own ? "" : HEADING "/\\.gitignore\n", line);
         fclose(file);
     }
 }
@@ -127,20 +141,20 @@ write_patterns(const char *folder, const char *mode, const char *text)
 void
 git_ignore_folder(const char *folder)
 {
-    write_patterns(folder, "wxe", HEADING "*\n");
+    add_line(folder, "*\n");
 }
 
-/* Returns true if Seedbed wrote the patterns of the folder @name in @folder,
- * and they have the text @part. */
-static bool
-has_own_patterns(const char *folder, const char *name, const char *part)
+int
+git_ignore_mkdir(const char *folder)
 {
-    g_autofree char *path =
-        g_build_filename(folder, name, GIT_IGNORE_FILE, NULL);
-    g_autofree char *text = NULL;
+    g_autofree char *above = g_path_get_dirname(folder);
 
-    return g_file_get_contents(path, &text, NULL, NULL) &&
-           g_str_has_prefix(text, HEADING) && strstr(text, part) != NULL;
+    if (!g_file_test(above, G_FILE_TEST_EXISTS) && strcmp(above, folder) != 0) {
+        (void)git_ignore_mkdir(above);
+    } else if (!git_ignore_is_own(above, "\n*\n") && mkdir(folder, 0777) == 0) {
+        add_line(folder, GIT_IGNORE_MADE);
+    }
+    return g_mkdir_with_parents(folder, 0777);
 }
 
 static char *
@@ -152,17 +166,11 @@ line_for(const char *path)
 }
 
 bool
-git_ignore_is_own(const char *path)
+git_ignore_names(const char *path)
 {
-    bool patterns = g_str_has_suffix(path, "/" GIT_IGNORE_FILE);
+    g_autofree char *folder = g_path_get_dirname(path), *line = line_for(path);
 
-    if (patterns || g_str_has_suffix(path, "gz")) {
-        g_autofree char *folder = g_path_get_dirname(path),
-                        *line = line_for(path);
-
-        return has_own_patterns(folder, "", patterns ? "" : line);
-    }
-    return false;
+    return git_ignore_is_own(folder, line);
 }
 
 bool
@@ -179,12 +187,15 @@ git_ignore_file(const char *path)
         git_ignore_has(whole, false)) {
         return true;
     }
-    while ((other = g_dir_read_name(entries)) != NULL &&
-           (g_str_equal(other, name) || has_own_patterns(folder, other, ""))) {
+    while ((other = g_dir_read_name(entries)) != NULL) {
+        g_autofree char *inner = g_build_filename(folder, other, NULL);
+
+        if (!g_str_equal(other, name) && !git_ignore_is_own(inner, "")) {
+            break;
+        }
     }
-    if (other == NULL || has_own_patterns(folder, "", "")) {
-        write_patterns(folder, "wxe", HEADING "/" GIT_IGNORE_FILE "\n");
-        write_patterns(folder, "ae", line);
+    if (other == NULL || git_ignore_is_own(folder, "")) {
+        add_line(folder, line);
         return true;
     }
     while (top->above != NULL) {

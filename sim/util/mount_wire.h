@@ -7,6 +7,8 @@
 #ifndef SEEDBED_MOUNT_WIRE_H
 #define SEEDBED_MOUNT_WIRE_H
 
+#include <string.h>
+
 #include "nodes/node.h"
 
 /* The flags of a mount. One that is neither a tmpfs nor shared shows the file
@@ -22,11 +24,21 @@ enum {
 };
 #define MOUNT_UNSET UINT32_MAX /* a mode or an owner that is not given */
 
-/* The files of a bind mount (bind_index.h). Run folders store the entries. */
+/* A file of a bind mount, as it was when Seedbed started. */
+typedef struct MountEntry {
+    uint64_t key, size;
+    uint32_t mode; /* with the type */
+    uint32_t text; /* for mount_index_text() */
+} MountEntry;
+
+/* The files of a bind mount (bind_index.h). Their texts follow. */
 typedef struct MountIndex {
-    const uint64_t *entries; /* ascending; mount_index_key() plus the mode */
-    size_t count;
+    uint64_t count;
+    MountEntry entries[]; /* by ascending mount_index_key() */
 } MountIndex;
+
+/* The entry of this impossible path stands for BindIndex.is_project. */
+#define MOUNT_PROJECT "project"
 
 /* @path is empty for the mount's root, and otherwise begins with a slash. */
 static inline uint64_t
@@ -41,24 +53,53 @@ mount_index_key(const char *path)
     return hash << 12;
 }
 
-/* Returns the permissions of @path, or 0 if the mount does not show it. */
-static inline unsigned
-mount_index_mode(const MountIndex *index, const char *path)
+/* Returns NULL if the mount does not show @path. */
+static inline const MountEntry *
+mount_index_find(const MountIndex *index, const char *path)
 {
     uint64_t key = mount_index_key(path);
 
     for (size_t low = 0, high = index->count; low < high;) {
         size_t middle = low + (high - low) / 2;
 
-        if (index->entries[middle] < key) {
+        if (index->entries[middle].key < key) {
             low = middle + 1;
-        } else if (index->entries[middle] - key > 07777) {
+        } else if (index->entries[middle].key > key) {
             high = middle;
         } else {
-            return (unsigned)(index->entries[middle] - key);
+            return &index->entries[middle];
         }
     }
-    return 0;
+    return NULL;
+}
+
+/* Returns a link's target, or a folder's names, which an empty string ends. */
+static inline const char *
+mount_index_text(const MountIndex *index, const MountEntry *entry)
+{
+    return (const char *)(index->entries + index->count) + entry->text;
+}
+
+/* Returns true if @path, which had @size bytes, may @now have that many. A log
+ * may grow, and runs see only its old part. */
+static inline bool
+mount_size_fits(const char *path, uint64_t size, uint64_t now)
+{
+    return strcmp(strrchr(path, '.') ?: "", ".log") == 0 ? now >= size
+                                                         : now == size;
+}
+
+/* Returns the rest of @path after @folder, which is empty or begins with a
+ * slash. Returns NULL if @path is neither @folder nor below it. */
+static inline const char *
+mount_path_below(const char *path, const char *folder)
+{
+    size_t length = strcmp(folder, "/") == 0 ? 0 : strlen(folder);
+
+    return strncmp(path, folder, length) == 0 &&
+                   (path[length] == '\0' || path[length] == '/')
+               ? path + length
+               : NULL;
 }
 
 /* An EFFECT_LOCAL to this channel has one packet. An INPUT_LOCAL from it has

@@ -18,8 +18,10 @@
 #include <unistd.h>
 
 #include "sim/util/build_id.h"
+#include "sim/util/mount_wire.h"
 
-#define PINNED_ERROR (g_quark_from_static_string("seedbed-pinned"))
+#define PINNED_ERROR  (g_quark_from_static_string("seedbed-pinned"))
+#define FLAGS_AT_ONCE 65536u
 
 typedef struct Pin {
     char *path;
@@ -29,10 +31,12 @@ typedef struct Pin {
     char *copy_name;    /* the target of that link */
     uint64_t library;   /* its hash, if it is a library; else 0 */
     uint64_t id;        /* as for pinned_file_watch() */
+    bool *used;         /* shared with forked processes; NULL: it is not lazy */
     struct Pin *next;
 } Pin;
 
 static Pin *pins;
+static bool all_used;
 static GHashTable *by_path; /* of the pins; NULL: there are none */
 
 static Pin *find(const char *path);
@@ -66,12 +70,32 @@ pinned_file_add(const char *path, PinnedUse use)
 }
 
 void
-pinned_file_watch(const char *path, const struct stat *status, uint64_t id)
+pinned_file_watch(const char *path, const struct stat *status, uint64_t id,
+                  bool lazy)
 {
-    Pin *pin = add(path, status);
+    static bool *flags;
+    static unsigned left;
+    Pin *pin = lazy && find(path) ? NULL : add(path, status);
 
+    if (lazy && left == 0) {
+        flags = mmap(NULL, FLAGS_AT_ONCE, PROT_READ | PROT_WRITE,
+                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        left = flags != MAP_FAILED ? FLAGS_AT_ONCE : 0;
+    }
     if (pin != NULL) {
         pin->id = id;
+        pin->used = lazy && left > 0 ? &flags[--left] : NULL;
+    }
+}
+
+void
+pinned_file_use(const char *path)
+{
+    const Pin *pin = path != NULL ? find(path) : NULL;
+
+    all_used |= path == NULL;
+    if (pin != NULL && pin->used != NULL) {
+        *pin->used = true;
     }
 }
 
@@ -95,6 +119,7 @@ add(const char *path, const struct stat *status)
 {
     Pin pin = {.status = *status, .next = pins};
 
+    pinned_file_use(path); /* an earlier pin may be lazy */
     if (find(path) != NULL || !S_ISREG(status->st_mode)) {
         return NULL;
     }
@@ -319,21 +344,32 @@ renew(Pin *pin)
 {
     g_autofree char *bytes = NULL;
     struct stat status;
-    gsize size;
+    gsize size, old = (gsize)pin->status.st_size;
     bool same = pin->id != 0 && stat(pin->path, &status) == 0 &&
                 S_ISREG(status.st_mode) &&
                 g_file_get_contents(pin->path, &bytes, &size, NULL) &&
-                build_id_bytes(bytes, size) == pin->id;
+                mount_size_fits(pin->path, old, size) &&
+                build_id_bytes(bytes, old) == pin->id;
 
+    status.st_size = (off_t)old;
     pin->status = same ? status : pin->status;
     return same;
+}
+
+bool
+pinned_file_is_stale(const char *path)
+{
+    Pin *pin = find(path);
+
+    return pin != NULL && pin->copy == NULL && has_changed(pin) && !renew(pin);
 }
 
 bool
 pinned_file_check(GError **error)
 {
     for (Pin *pin = pins; pin != NULL; pin = pin->next) {
-        if (pin->copy == NULL && has_changed(pin) && !renew(pin)) {
+        if ((all_used || !pin->used || *pin->used) &&
+            pinned_file_is_stale(pin->path)) {
             g_set_error(error, PINNED_ERROR, 0,
                         "%s: the file changed while it was in use, so no more "
                         "runs are made",

@@ -24,9 +24,14 @@ typedef enum PinnedUse {
  * system. Does nothing if @path is already pinned, or is no regular file. */
 void pinned_file_add(const char *path, PinnedUse use);
 /* Only watches @path, which has @status, and does not read it. Unless @id is 0,
- * the file may be written again with content of this build_id_bytes(). */
-void pinned_file_watch(const char *path, const struct stat *status,
-                       uint64_t id);
+ * the file may be written again with content of this build_id_bytes(). If
+ * @lazy, a change matters only once a process has called pinned_file_use(). */
+void pinned_file_watch(const char *path, const struct stat *status, uint64_t id,
+                       bool lazy);
+/* Notes that a run has opened @path. NULL stands for all files. */
+void pinned_file_use(const char *path);
+/* Returns true if @path is watched and has changed, even if it is unused. */
+bool pinned_file_is_stale(const char *path);
 bool pinned_file_has(const char *path);
 /* Returns the libraries that @path needs, except those of the system. The
  * caller owns the list. */

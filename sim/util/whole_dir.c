@@ -18,6 +18,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/util/git_ignore.h"
+
 #define ATTEMPTS 100u
 
 struct WholeDir {
@@ -61,15 +63,29 @@ existing(const char *path)
     return above;
 }
 
+/* Returns true if the folder @path has at most Seedbed's own .gitignore. */
+static bool
+is_empty(const char *path)
+{
+    g_autoptr(GDir) entries = g_dir_open(path, 0, NULL);
+
+    return entries != NULL &&
+           (!g_dir_read_name(entries) ||
+            (!g_dir_read_name(entries) && git_ignore_is_own(path, "")));
+}
+
 /* Removes the folders that were made for @dir, as long as they are empty. */
 static void
 remove_made(const WholeDir *dir)
 {
     char *made = g_path_get_dirname(dir->path);
 
-    while (strcmp(made, dir->above) != 0 && rmdir(made) == 0) {
+    while (strcmp(made, dir->above) != 0 && is_empty(made)) {
+        g_autofree char *mark = g_build_filename(made, GIT_IGNORE_FILE, NULL);
         char *next = g_path_get_dirname(made);
 
+        (void)unlink(mark);
+        (void)rmdir(made);
         g_free(made);
         made = next;
     }
@@ -81,12 +97,15 @@ whole_dir_new(const char *path, const char *marker, GError **error)
 {
     WholeDir *dir = g_new0(WholeDir, 1);
     g_autofree char *parent = NULL;
+    bool is_result =
+        g_str_equal(marker, "run.json") || g_str_equal(marker, "why.json");
 
     dir->lock = -1;
     dir->path = resolve(path);
     parent = g_path_get_dirname(dir->path);
     dir->above = existing(parent);
-    if (g_mkdir_with_parents(parent, 0777) != 0) {
+    if ((is_result ? git_ignore_mkdir(parent)
+                   : g_mkdir_with_parents(parent, 0777)) != 0) {
         set_error(error, parent, "cannot make the folder");
         whole_dir_free(dir);
         return NULL;
@@ -161,21 +180,16 @@ replaceable(const char *path, const char *marker, GError **error)
 {
     g_autofree char *mark = g_build_filename(path, marker, NULL);
     struct stat status;
-    GDir *entries;
-    bool empty;
 
     if (lstat(path, &status) != 0) {
         return true;
     }
-    entries = g_dir_open(path, 0, NULL);
-    if (entries == NULL) {
+    if (!S_ISDIR(status.st_mode) || access(path, R_OK) != 0) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_NOTDIR,
                     "%s: exists, but is not a readable folder", path);
         return false;
     }
-    empty = g_dir_read_name(entries) == NULL;
-    g_dir_close(entries);
-    if (!empty && access(mark, F_OK) != 0) {
+    if (!is_empty(path) && access(mark, F_OK) != 0) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_EXIST,
                     "%s: found a folder with other files (no %s), expected a "
                     "new one, an empty one or an earlier result",

@@ -22,7 +22,7 @@
 #include "sim/linux/withheld.h"
 
 typedef struct HostBind {
-    MountIndex index;
+    const MountIndex *index;
     size_t root_length; /* of each Inode.host_path */
     char *target;       /* the mount's path in the node */
 } HostBind;
@@ -101,7 +101,7 @@ set_size(Inode *inode, const struct stat *facts)
 
 static Inode *
 add(Inode *folder, const char *name, const char *path, const struct stat *facts,
-    bool declared)
+    bool declared, const char *link)
 {
     mode_t type = facts->st_mode & S_IFMT;
     bool replicated = folder->volume->operations->claim != NULL;
@@ -109,9 +109,9 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     char target[PATH_MAX] = "";
     Inode *inode;
 
-    if (type == S_IFLNK
-            ? REAL(readlinkat, AT_FDCWD, path, target, sizeof target - 1) <= 0
-            : type != S_IFREG && type != S_IFDIR) {
+    if (type == S_IFLNK ? !link && REAL(readlinkat, AT_FDCWD, path, target,
+                                        sizeof target - 1) <= 0
+                        : type != S_IFREG && type != S_IFDIR) {
         return NULL;
     }
     inode = inode_add_fixed(folder, name,
@@ -122,7 +122,7 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     inode->fixed = !replicated;
     if (type == S_IFLNK) {
         inode->mode |= ACCESSPERMS;
-        inode->target = base_strdup(target);
+        inode->target = base_strdup(link ?: target);
     } else if (type == S_IFDIR) {
         inode->refresh = refresh;
     } else {
@@ -141,25 +141,22 @@ add_bound(Inode *folder, const char *name, const char *path,
           const HostBind *bind)
 {
     const char *inner = path + bind->root_length;
-    mode_t mode = mount_index_mode(&bind->index, inner);
+    const MountEntry *entry = mount_index_find(bind->index, inner);
     char origin[PATH_MAX];
-    struct stat facts;
-    Inode *inode;
+    Inode *inode = NULL;
 
-    if (mode == 0) {
-        return NULL;
+    if (entry != NULL) {
+        struct stat facts = {.st_mode = entry->mode,
+                             .st_size = (off_t)entry->size};
+
+        inode = add(folder, name, path, &facts, true,
+                    mount_index_text(bind->index, entry));
     }
-    if (REAL(newfstatat, AT_FDCWD, path, &facts,
-             *inner != '\0' ? AT_SYMLINK_NOFOLLOW : 0) != 0) {
-        border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, path, strlen(path));
-        return NULL; /* the simulator reports that it is gone */
-    }
-    inode = add(folder, name, path, &facts, true);
     if (inode == NULL) {
         return NULL;
     }
     inode->bind = bind;
-    inode->mode = (inode->mode & S_IFMT) | mode;
+    inode->mode = entry->mode;
     inode->user = inode->group = INODE_ANYONE;
     if (inode->volume == VOLUME_SYSTEM) {
         base_format(origin, sizeof origin, "%s%s", bind->target, inner);
@@ -167,10 +164,25 @@ add_bound(Inode *folder, const char *name, const char *path,
         inode->volume = VOLUME_DISK;
         inode->original = S_ISREG(inode->mode);
         inode->fixed = *inner == '\0' && S_ISDIR(inode->mode);
-        inode->number ^=
-            1; /* a hidden file of the image may have other names */
+        /* A hidden file of the image may have other names. */
+        inode->number ^= 1;
     }
     return inode;
+}
+
+static const MountEntry *
+entry_of(const Inode *inode)
+{
+    return mount_index_find(inode->bind->index,
+                            inode->host_path + inode->bind->root_length);
+}
+
+bool
+host_view_is_project(const Inode *folder)
+{
+    return folder->bind != NULL &&
+           folder->host_path[folder->bind->root_length] == '\0' &&
+           mount_index_find(folder->bind->index, MOUNT_PROJECT) != NULL;
 }
 
 /* The user goes on working with the lent tools during a test. */
@@ -239,8 +251,9 @@ look_for(Inode *folder, const char *name)
     if (folder->volume == VOLUME_DISK
             ? overlay_shows(folder, path, &facts)
             : (facts.st_mode & S_IROTH) != 0 || folder->declared) {
-        Inode *inode = add(folder, name, path, &facts,
-                           folder->declared && folder->volume != VOLUME_DISK);
+        Inode *inode =
+            add(folder, name, path, &facts,
+                folder->declared && folder->volume != VOLUME_DISK, NULL);
 
         if (inode != NULL && folder->volume == VOLUME_DISK) {
             overlay_adopt(inode, &facts);
@@ -316,6 +329,12 @@ refresh(Inode *folder, const char *name)
     }
     if (name != NULL) {
         look_for(folder, name);
+    } else if (folder->bind != NULL) {
+        for (name = mount_index_text(folder->bind->index, entry_of(folder));
+             *name != '\0'; name += strlen(name) + 1) {
+            look_for(folder, name);
+        }
+        folder->listed = true;
     } else {
         list(folder);
         if (is_pinned(folder)) {
@@ -352,7 +371,7 @@ host_view_start(void)
     }
 }
 
-static MountIndex
+static const MountIndex *
 read_index(const char *path)
 {
     long fd = open_real(path), size = REAL(lseek, fd, 0, SEEK_END);
@@ -363,7 +382,7 @@ read_index(const char *path)
                       "cannot read %s, the list of a bind mount's files", path);
     }
     REAL(close, fd);
-    return (MountIndex){bytes, (size_t)size / sizeof(uint64_t)};
+    return bytes;
 }
 
 Inode *
@@ -377,7 +396,7 @@ host_view_share(Inode *folder, const char *name, const char *source)
 
     if (end == NULL) {
         return REAL(newfstatat, AT_FDCWD, source, &facts, 0) == 0
-                   ? add(folder, name, source, &facts, true)
+                   ? add(folder, name, source, &facts, true, NULL)
                    : NULL;
     }
     length = folder != inode_root ? inode_path(folder, path) : 0;
@@ -387,6 +406,12 @@ host_view_share(Inode *folder, const char *name, const char *source)
     bind->target = base_strdup(path);
     bind->root_length =
         base_format(path, sizeof path, "%.*s", (int)(end - source), source);
+    if (mount_index_find(bind->index, "") == NULL) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "%s is missing, or its .seedbed-index is damaged; "
+                      "restore it",
+                      path);
+    }
     return add_bound(folder, name, path, bind);
 }
 
@@ -441,11 +466,23 @@ open_content(Inode *inode, uint32_t *time)
     Withheld withheld;
     struct stat facts;
 
-    if (fd >= 0) {
+    if (fd >= 0 || inode->bind != NULL) {
         state_use(inode);
+    }
+    if (inode->bind != NULL && fd != -EACCES &&
+        (REAL(newfstatat, fd, "", &facts, AT_EMPTY_PATH) != 0 ||
+         !mount_size_fits(inode->host_path, entry_of(inode)->size,
+                          (uint64_t)facts.st_size))) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "%s changed while it was in use; run again",
+                      inode->host_path);
     }
     if (!inode->declared || !read_withheld(fd, &withheld)) {
         return fd;
+    }
+    if (withheld.id == 0) {
+        REAL(close, fd);
+        return -EACCES;
     }
     for (const char *at = withheld.path; !found; at = withheld_next(at)) {
         if (at == NULL) {

@@ -46,9 +46,10 @@ static void
 insist(bool good, const char *path)
 {
     if (!good) {
-        border_defeat(MAILBOX_DEFEAT_UNSUPPORTED, 0,
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "%s cannot be mounted: a file is in the place of a "
-                      "folder, or a folder in that of a file",
+                      "folder, or a folder in that of a file; check its "
+                      "source, which becomes a folder if it is missing",
                       path);
     }
 }

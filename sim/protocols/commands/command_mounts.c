@@ -12,6 +12,43 @@
 #include "sim/scenario/scenario_waits.h"
 #include "sim/util/bind_index.h"
 
+unsigned
+command_mounts_flags(const ScenarioCommand *command, const char *item)
+{
+    g_autoptr(GArray) mounts = scenario_mounts_parse(command->mounts, NULL);
+    g_autofree char *path = g_strndup(item, strcspn(item, "\n"));
+    g_autofree char *whole =
+        g_canonicalize_filename(path, command_image_home(command));
+    unsigned flags = 0;
+
+    for (unsigned i = 0; i < mounts->len; i++) {
+        const ScenarioMount *one = &g_array_index(mounts, ScenarioMount, i);
+
+        if (one->volume == NULL
+                ? strcmp(whole, one->path) == 0
+                : *path == '@' && mount_path_below(path + 1, one->volume)) {
+            flags |= one->flags;
+        }
+    }
+    return flags;
+}
+
+/* Compares the paths in two first lines. Docker mounts in this order, which
+ * matters if a path has a link. */
+static int
+by_depth(const void *left, const void *right)
+{
+    int deeper = 0;
+
+    for (const char *at = left; *at != '\0' && *at != '\n'; at++) {
+        deeper += *at == '/';
+    }
+    for (const char *at = right; *at != '\0' && *at != '\n'; at++) {
+        deeper -= *at == '/';
+    }
+    return deeper ?: strcmp(left, right);
+}
+
 /* Returns the number of the volume whose name begins @inner. */
 static unsigned
 number_of(GPtrArray *volumes, const char *inner)
@@ -45,7 +82,7 @@ collect(GSList *shares, const ScenarioCommand *command, const char *home,
         char **items, unsigned needed)
 {
     for (; items != NULL && *items != NULL; items++) {
-        unsigned flags = scenario_mounts_flags(command, *items);
+        unsigned flags = command_mounts_flags(command, *items);
         g_autofree char *name = g_strndup(*items, strcspn(*items, "\n"));
         g_autofree char *path = g_canonicalize_filename(name, home);
         g_autofree char *start = g_strconcat(path, "\n", NULL);
@@ -57,7 +94,7 @@ collect(GSList *shares, const ScenarioCommand *command, const char *home,
         }
         if (!taken) {
             shares = g_slist_insert_sorted(
-                shares, with_source(path, *items, flags), (GCompareFunc)strcmp);
+                shares, with_source(path, *items, flags), by_depth);
         }
     }
     return shares;
@@ -84,7 +121,7 @@ add_own_files(GPtrArray *settings, const ScenarioCommand *command)
     g_slist_free_full(shares, g_free);
     for (char **at = command->share; !image && at != NULL && *at != NULL;
          at++) {
-        if (!(scenario_mounts_flags(command, *at) &
+        if (!(command_mounts_flags(command, *at) &
               (MOUNT_SHARED | MOUNT_BIND))) {
             kernel_settings_share(settings, "%s%s",
                                   **at == '/' ? "" : COMMAND_USERS_HOME "/",
@@ -92,7 +129,7 @@ add_own_files(GPtrArray *settings, const ScenarioCommand *command)
         }
     }
     for (char **at = command->copy; at != NULL && *at != NULL; at++) {
-        if (!(scenario_mounts_flags(command, *at) & MOUNT_BIND)) {
+        if (!(command_mounts_flags(command, *at) & MOUNT_BIND)) {
             kernel_settings_copy(settings, "%s", *at);
         }
     }
@@ -108,7 +145,7 @@ add_host_files(GPtrArray *settings, const Scenario *scenario,
 
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         for (char **at = command->share; at != NULL && *at != NULL; at++) {
-            unsigned flags = scenario_mounts_flags(command, *at);
+            unsigned flags = command_mounts_flags(command, *at);
             g_autofree char *line = g_strndup(*at + 1, strcspn(*at, "\n"));
             g_autofree char *file = with_source(line, *at, flags);
 
@@ -171,7 +208,7 @@ uncover(GArray *mounts, const ScenarioCommand *command, char **items)
         for (unsigned i = 0; i < mounts->len; i++) {
             const ScenarioMount *one = &g_array_index(mounts, ScenarioMount, i);
 
-            if (scenario_mounts_below(path, one->path) != NULL &&
+            if (mount_path_below(path, one->path) != NULL &&
                 (outer == NULL || strlen(one->path) > strlen(outer->path))) {
                 outer = one;
             }
@@ -180,7 +217,7 @@ uncover(GArray *mounts, const ScenarioCommand *command, char **items)
                                  path[1] != '\0'
                            : (outer->flags & ~(unsigned)MOUNT_NO_COPY) != 0 &&
                                  strcmp(outer->path, path) != 0) &&
-            !(scenario_mounts_flags(command, *items) & MOUNT_SHARED)) {
+            !(command_mounts_flags(command, *items) & MOUNT_SHARED)) {
             ScenarioMount own = {g_steal_pointer(&path), .mode = MOUNT_UNSET,
                                  .user = MOUNT_UNSET, .group = MOUNT_UNSET};
 
@@ -192,8 +229,8 @@ uncover(GArray *mounts, const ScenarioCommand *command, char **items)
 static int
 by_path(const void *left, const void *right)
 {
-    return strcmp(((const ScenarioMount *)left)->path,
-                  ((const ScenarioMount *)right)->path);
+    return by_depth(((const ScenarioMount *)left)->path,
+                    ((const ScenarioMount *)right)->path);
 }
 
 void

@@ -7,5 +7,8 @@
 
 void command_mounts_add(GPtrArray *settings, const Scenario *scenario,
                         const ScenarioCommand *command);
+/* Returns the flags of the mounts for @item of the command's share, copy or
+ * texts. They have MOUNT_SHARED if the item is for a shared volume. */
+unsigned command_mounts_flags(const ScenarioCommand *command, const char *item);
 
 #endif

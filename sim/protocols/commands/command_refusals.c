@@ -173,11 +173,16 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text,
                  text.size - fields->refusal.name_size - 1));
     /* Tests may skip themselves without an engine, so a pass says it, too. */
     if (row.kind == MAILBOX_REFUSAL_ENGINE) {
-        checks_omit(checks,
-                    "a run has no Docker socket, so move the containers of "
-                    "Testcontainers or a similar tool into the Compose file; a "
-                    "program asked for",
-                    row.what);
+        checks_omit(
+            checks,
+            g_str_has_suffix(row.what, "/.git")
+                ? "a mount of the project lacks .git, so also mount ./.git "
+                  "where "
+                  "Git looked for it"
+                : "a run has no Docker socket, so move the containers of "
+                  "Testcontainers or a similar tool into the Compose "
+                  "file; a program asked for",
+            row.what);
         return;
     }
     if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {

@@ -102,7 +102,7 @@ add_texts(GPtrArray *settings, const ScenarioCommand *command, char **variables)
             names, text, -1, 0, 0, expand_one, variables, NULL);
 
         kernel_settings_text(settings, "%.*s%s", (int)(text - *at), *at,
-                             scenario_mounts_flags(command, *at) & MOUNT_LITERAL
+                             command_mounts_flags(command, *at) & MOUNT_LITERAL
                                  ? text
                                  : content);
     }

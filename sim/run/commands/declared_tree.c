@@ -38,7 +38,8 @@ typedef struct Item {
     bool is_private;    /* other users cannot read it, or a folder above it */
     GBytes *stand_in;   /* a Withheld to store in its place, or NULL */
     struct stat status; /* of the target of a link; all 0 if there is none */
-    unsigned mode;      /* from the index, or 0 */
+    const MountEntry *entry; /* in the index, or NULL */
+    bool changed;            /* since the index was made */
     Hashes hashes;
 } Item;
 
@@ -63,18 +64,21 @@ add_item(DeclaredTree *tree, char *path, bool is_private)
 {
     Item item = {.path = path};
 
-    if (tree->index != NULL) {
-        item.mode =
-            mount_index_mode(&tree->index->table, path + tree->root_length);
-        if (item.mode == 0 && tree->items->len > 0) {
-            g_free(path);
-            return;
-        }
+    (void)(tree->items->len == 0 ? stat : lstat)(path, &item.status);
+    if (tree->index != NULL &&
+        (item.entry =
+             mount_index_find(tree->index->table, path + tree->root_length))) {
+        item.changed =
+            S_ISREG(item.entry->mode) &&
+            (!S_ISREG(item.status.st_mode) || pinned_file_is_stale(path) ||
+             !mount_size_fits(path, item.entry->size,
+                              (uint64_t)item.status.st_size));
+        item.status.st_mode =
+            (item.entry->mode & S_IFMT) | (item.status.st_mode & ALLPERMS);
+        item.status.st_size = (off_t)item.entry->size;
     }
-    if ((tree->items->len == 0 ? stat : lstat)(path, &item.status) == 0) {
-        tree->size += (uint64_t)item.status.st_size;
-        item.is_link = S_ISLNK(item.status.st_mode);
-    }
+    tree->size += (uint64_t)item.status.st_size;
+    item.is_link = S_ISLNK(item.status.st_mode);
     if (item.is_link && stat(path, &item.status) != 0) {
         item.status = (struct stat){0};
     }
@@ -97,11 +101,17 @@ declared_tree_new(const char *root, const BindIndex *index)
     for (unsigned i = 0; i < tree->items->len; i++) {
         const Item *item = item_at(tree, i);
         const char *folder = item->path, *name;
+        bool opens = S_ISDIR(item->status.st_mode) && !item->is_link;
         g_autoptr(GDir) entries =
-            S_ISDIR(item->status.st_mode) && !item->is_link
-                ? g_dir_open(folder, 0, NULL)
-                : NULL;
+            opens && !index ? g_dir_open(folder, 0, NULL) : NULL;
 
+        name = opens && item->entry
+                   ? mount_index_text(index->table, item->entry)
+                   : "";
+        for (; *name != '\0'; name += strlen(name) + 1) {
+            add_item(tree, g_build_filename(folder, name, NULL),
+                     item_at(tree, i)->is_private);
+        }
         while (entries != NULL && (name = g_dir_read_name(entries)) != NULL) {
             add_item(tree, g_build_filename(folder, name, NULL),
                      item_at(tree, i)->is_private);
@@ -172,20 +182,6 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
     return true;
 }
 
-/* Returns true for what `tee out/log` or `--csv out/runs.csv` may write during
- * a sweep, and for its folders. They are visible, but may change. */
-static bool
-is_report(const DeclaredTree *tree, const Item *item)
-{
-    const char *name = item->path + tree->root_length;
-
-    return tree->index != NULL && tree->index->is_project &&
-           g_str_has_prefix(name, "/out") &&
-           (S_ISDIR(item->status.st_mode) || !(item->mode & S_IXUSR)) &&
-           g_regex_match_simple("^/out(/[^.]*|/.*\\.(log|txt|csv|json|html))?$",
-                                name, G_REGEX_RAW, 0);
-}
-
 void
 declared_tree_watch(DeclaredTree *tree)
 {
@@ -195,13 +191,11 @@ declared_tree_watch(DeclaredTree *tree)
     for (unsigned i = 0; i < tree->items->len; i++) {
         const Item *item = item_at(tree, i);
 
-        if (is_report(tree, item)) {
-            continue;
-        }
         /* The time of a Python source decides whether it is compiled again. */
-        pinned_file_watch(
-            item->path, &item->status,
-            g_str_has_suffix(item->path, ".py") ? 0 : item->hashes.id);
+        pinned_file_watch(item->path, &item->status,
+                          g_str_has_suffix(item->path, ".py") ? 0
+                                                              : item->hashes.id,
+                          item->entry != NULL);
     }
 }
 
@@ -247,7 +241,7 @@ read_item(const DeclaredTree *tree, Item *item, bool steady)
     bool compiled = find_source(tree, item, source, &status);
     g_autoptr(GMappedFile) file =
         steady || compiled ? NULL : g_mapped_file_new(item->path, FALSE, NULL);
-    GBytes *content;
+    g_autoptr(GBytes) content = NULL;
     const void *data;
     gsize size;
 
@@ -266,10 +260,11 @@ read_item(const DeclaredTree *tree, Item *item, bool steady)
         return NULL;
     }
     data = g_bytes_get_data(content, &size);
+    size = item->entry ? MIN(size, (gsize)item->status.st_size) : size;
     item->hashes.id = withheld_is(data, size) ? ((const Withheld *)data)->id
                                               : build_id_bytes(data, size);
     item->hashes.key = file_cache_key(data, size);
-    return content;
+    return g_bytes_new_from_bytes(content, 0, size);
 }
 
 /* Returns a number that changes with the file, or 0 if there is none. */
@@ -310,7 +305,8 @@ hash_items(DeclaredTree *tree)
         char source[PATH_MAX];
         struct stat status;
 
-        if (!S_ISREG(item->status.st_mode)) {
+        if (!S_ISREG(item->status.st_mode) || item->changed) {
+            hashes->id = item->changed; /* no content will match */
             continue;
         }
         hashes->version =
@@ -346,13 +342,11 @@ declared_tree_hash(DeclaredTree *tree, bool targets)
     for (unsigned i = 0; i < tree->items->len; i++) {
         const Item *item = item_at(tree, i);
         const char *name = item->path + tree->root_length;
+        unsigned mode = item->entry ? item->entry->mode & ALLPERMS : 0;
 
-        if (targets && is_report(tree, item)) {
-            continue;
-        }
         hash += hash_bytes(
             name, strlen(name),
-            item->mode + (targets || !item->is_link ? item->hashes.id : 0));
+            mode + (targets || !item->is_link ? item->hashes.id : 0));
     }
     return hash;
 }
@@ -449,7 +443,7 @@ make_stand_in(Item *item)
     const FileCacheKey *key = &item->hashes.key;
     Withheld self = {WITHHELD_MARK,
                      {key->hash[0], key->hash[1]},
-                     key->size,
+                     key->size ?: (uint64_t)item->status.st_size,
                      item->hashes.id,
                      (uint32_t)item->hashes.time,
                      item->is_private,
@@ -476,11 +470,13 @@ declared_tree_restore(const char *copy, GError **error)
         g_autofree char *bytes = NULL;
         gsize size;
 
-        if (stat(at, &other) != 0 || (uint64_t)other.st_size != key.size ||
-            !g_file_get_contents(at, &bytes, &size, NULL) || size != key.size ||
+        if (stat(at, &other) != 0 ||
+            !mount_size_fits(at, key.size, (uint64_t)other.st_size) ||
+            !g_file_get_contents(at, &bytes, &size, NULL) || size < key.size ||
             !withheld_matches(self, bytes) || unlink(copy) != 0) {
             continue;
         }
+        size = key.size;
         if (!self->is_private && file_cache_link(&key, runs, copy)) {
             break;
         }
@@ -514,16 +510,22 @@ declared_tree_store(DeclaredTree *tree, const char *folder, const char *name,
 
         g_string_append(g_string_assign(to, base),
                         item->path + tree->root_length);
-        if (item->withheld) {
+        if (item->changed ||
+            (item->hashes.id != 0
+                 ? item->withheld
+                 : item->entry && S_ISREG(item->entry->mode))) {
             make_stand_in(item);
         }
         if (item->is_link) {
-            g_autofree char *target = g_file_read_link(item->path, NULL);
+            g_autofree char *target =
+                item->entry ? g_strdup(mount_index_text(tree->index->table,
+                                                        item->entry))
+                            : g_file_read_link(item->path, NULL);
 
             good = target == NULL || symlink(target, to->str) == 0;
         } else if (S_ISDIR(item->status.st_mode)) {
             good = mkdir(to->str, 0777) == 0;
-        } else if (item->hashes.id != 0 &&
+        } else if ((item->hashes.id != 0 || item->stand_in != NULL) &&
                    !(tree->cached &&
                      file_cache_link(&item->hashes.key,
                                      is_executable(&item->status), to->str))) {

@@ -35,7 +35,7 @@ uint64_t declared_tree_file_id(const char *path);
 void declared_tree_watch(DeclaredTree *tree);
 /* Makes a copy with the path @name in the new run folder @folder. Its files are
  * read-only, and may be links to equal copies in the cache or in folders beside
- * @folder. A file that cannot be read is left out, because the run reports it.
+ * @folder. A file that cannot be read is left out, or in a bind mount withheld.
  * On an error, returns false and sets @error. */
 bool declared_tree_store(DeclaredTree *tree, const char *folder,
                          const char *name, GError **error);

@@ -14,9 +14,9 @@
 #include "sim/linux/go_cache.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_image.h"
+#include "sim/protocols/commands/command_mounts.h"
 #include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/scenario/scenario_mounts.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/pinned_file.h"
@@ -111,7 +111,7 @@ index_of(const Scenario *scenario, const char *root)
         for (char **at = i % 2 == 0 ? command->share : command->copy;
              at != NULL && *at != NULL; at++) {
             if (strcmp(strchr(*at, '\n') + 1, root) == 0 &&
-                (scenario_mounts_flags(command, *at) & MOUNT_BIND)) {
+                (command_mounts_flags(command, *at) & MOUNT_BIND)) {
                 return bind_index_get(root, false);
             }
         }
@@ -213,15 +213,6 @@ has_copy(const char *folder, const GPtrArray *roots, unsigned index)
 }
 
 static bool
-is_below(const char *path, const char *root)
-{
-    size_t length = strlen(root);
-
-    return strncmp(path, root, length) == 0 &&
-           (path[length] == '\0' || path[length] == '/');
-}
-
-static bool
 write_list(const char *folder, const GString *text, GError **error)
 {
     g_autofree char *list = g_build_filename(folder, HOST_FILES_LIST, NULL);
@@ -287,7 +278,7 @@ host_files_check(const Scenario *scenario, const char *folder, GError **error)
     g_autofree char *whole = g_canonicalize_filename(folder, NULL);
 
     for (unsigned i = 0; i < roots->len; i++) {
-        if ((is_below(whole, roots->pdata[i]) &&
+        if ((mount_path_below(whole, roots->pdata[i]) &&
              index_of(scenario, roots->pdata[i]) == NULL) ||
             strcmp(roots->pdata[i], "/") == 0) {
             g_set_error(
@@ -347,6 +338,7 @@ host_files_observe(GPtrArray *opened, const Record *record)
             g_ptr_array_add(
                 opened, g_strdup_printf("%.*s%s", (int)path.size, path.data,
                                         effect->probe.count > 0 ? "/" : ""));
+            pinned_file_use(opened->pdata[opened->len - 1]);
         }
     }
 }
@@ -472,7 +464,8 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
                       strchr(path, '\n') != NULL;
 
         for (unsigned k = 0; k < copied->len; k++) {
-            if (copied->pdata[k] != NULL && is_below(path, roots->pdata[k])) {
+            if (copied->pdata[k] != NULL &&
+                mount_path_below(path, roots->pdata[k])) {
                 g_autofree char *copy =
                     g_build_filename(folder, copied->pdata[k],
                                      path + strlen(roots->pdata[k]), NULL);

@@ -57,11 +57,11 @@ lend(Compose *compose, YamlNode *lent, const char *here, const char *path)
     for (unsigned i = 0; real != NULL && i < 2; i++) {
         const char *one = i == 0 ? real : plain;
         bool seen = matches(OF_KERNEL, one) ||
-                    scenario_mounts_below(one, here) != NULL ||
+                    mount_path_below(one, here) != NULL ||
                     !g_utf8_validate(one, -1, NULL);
 
         COMPOSE_EACH (other, lent) {
-            seen |= scenario_mounts_below(one, other->text) != NULL;
+            seen |= mount_path_below(one, other->text) != NULL;
         }
         if (!seen) {
             compose_tree_set(compose, lent, NULL, one);
@@ -244,7 +244,7 @@ top_of(Compose *compose, const char *here)
 {
     char *top = compose_tree_printf(compose, "%s", here);
 
-    for (; scenario_mounts_below(g_get_home_dir(), top) == NULL && *top != '\0';
+    for (; mount_path_below(g_get_home_dir(), top) == NULL && *top != '\0';
          *strrchr(top, '/') = '\0') {
         if (g_file_test(compose_tree_path(compose, top, ".git"),
                         G_FILE_TEST_EXISTS)) {

@@ -4,7 +4,9 @@
  * files, become folders of the node's own disk. */
 #include "sim/scenario/compose/compose_mounts.h"
 
+#include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "nodes/quantity.h"
 #include "sim/scenario/compose/compose_keys.h"
@@ -161,14 +163,14 @@ is_empty(const char *path)
 {
     static const char *const idle[] = {"", "/.gitkeep", "/.gitignore",
                                        "/.keep"};
-    const MountIndex *table = &bind_index_get(path, false)->table;
-    g_autoptr(GDir) entries = g_dir_open(path, 0, NULL);
+    const MountIndex *table = bind_index_get(path, false)->table;
     size_t count = table->count;
 
     for (size_t i = 0; i < G_N_ELEMENTS(idle); i++) {
-        count -= mount_index_mode(table, idle[i]) != 0;
+        count -= mount_index_find(table, idle[i]) != NULL;
     }
-    return table->count == 0 || (count == 0 && entries != NULL);
+    return table->count == 0 ||
+           (count == 0 && g_file_test(path, G_FILE_TEST_IS_DIR));
 }
 
 /* Adds a volume or a bind mount. @source has its first files, or is NULL. */
@@ -231,8 +233,16 @@ add_bind(ComposeService *service, const YamlNode *mount)
                           "to this machine, which a service cannot reach",
                           service->node->key, whole);
     } else {
-        add_volume(service, mount,
-                   is_empty(whole) ? NULL : compose_tree_text(mount, "source"));
+        const char *source = compose_tree_text(mount, "source");
+
+        if (is_empty(whole) && access(whole, R_OK) != 0 && errno == EACCES) {
+            compose_keys_note(
+                compose,
+                compose_tree_printf(
+                    compose, "the files in %s (no permission to read them)",
+                    source));
+        }
+        add_volume(service, mount, is_empty(whole) ? NULL : source);
     }
 }
 

@@ -172,11 +172,11 @@ static bool
 overlaps(const YamlNode *inner, const YamlNode *outer, bool together)
 {
     const char *rest =
-        scenario_mounts_below(text(inner, "storage"), text(outer, "storage"));
+        mount_path_below(text(inner, "storage"), text(outer, "storage"));
 
     if (rest == NULL ||
         (together &&
-         g_strcmp0(scenario_mounts_below(inner->key, outer->key), rest) == 0)) {
+         g_strcmp0(mount_path_below(inner->key, outer->key), rest) == 0)) {
         return false;
     }
     return *text(outer, "storage") != '/' ||
@@ -198,7 +198,7 @@ is_enclosed_data(const ComposeService *service, const YamlNode *all,
             compose_tree_named(service->services, mounts->key);
 
         COMPOSE_EACH (other, mounts) {
-            if (scenario_mounts_below(text(other, "storage"), storage)) {
+            if (mount_path_below(text(other, "storage"), storage)) {
                 users += compose_service_count(service->compose, node) +
                          (compose_tree_get(node, "build") != NULL);
             }
@@ -229,7 +229,7 @@ shared_name(const ComposeService *service, const YamlNode *all,
 
         COMPOSE_EACH (other, mounts) {
             const char *below =
-                scenario_mounts_below(storage, text(other, "storage"));
+                mount_path_below(storage, text(other, "storage"));
 
             if (*text(other, "storage") == '\0') {
                 continue;

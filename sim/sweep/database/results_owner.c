@@ -34,7 +34,7 @@ results_owner_new(const char *folder, GError **error)
         if (owner->file >= 0) {
             close(owner->file);
         }
-        if (g_mkdir_with_parents(folder, 0777) == 0) {
+        if (git_ignore_mkdir(folder) == 0) {
             owner->file = open(owner->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
         }
         if (owner->file < 0 || !lock(owner->file, F_WRLCK, GATE, true)) {

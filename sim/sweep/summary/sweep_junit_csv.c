@@ -243,7 +243,8 @@ write_head(FILE *stream, const char *name,
         cases += counts[i];
     }
     fprintf(stream,
-            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+            "<testsuites name=\"Seedbed\">\n"
             "<testsuite name=\"%s\" tests=\"%" PRIu64 "\" failures=\"%" PRIu64
             "\" errors=\"%" PRIu64 "\" skipped=\"%" PRIu64
             "\" time=\"%.3f\">\n",

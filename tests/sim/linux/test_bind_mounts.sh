@@ -15,6 +15,7 @@ f 644 0 app/deleted image
 f 644 0 app/modules/m image
 f 644 0 real/old image
 l 777 0 linked real
+l 777 0 via real
 l 777 0 log /dev/stdout
 END
 mkdir conf etc
@@ -79,12 +80,10 @@ for kind in ro rw 'rw .:/app'; do
         expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume --junit out/j.xml
         expect 0 "$seedbed" pack out/s/1
     done
-    echo printed >out/sweep.log
-    expect 0 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume
-    mv out/sweep.log out/main.js
+    echo '{}' >out/config.json
     expect 254 "$seedbed" sweep s.yaml --tests tests --seeds 1..1 --resume
     run 0 --tests tests
-    printed 'results out/main.js\.$'
+    printed 'results out/config.json\.$'
 
     # An artifact of a CI job loses its modes.
     cd "$folder"
@@ -101,6 +100,19 @@ services:
 END
 run 0 --tests tests
 printed_times 2 'room$'
+
+# A key may be relative, and the outer of two mounts may be at a link.
+cat >s.yaml <<'END'
+duration: 1 s
+nodes:
+  count: 1
+  image: box
+  command: echo has $(ls /app /real/b).; sleep 9
+  copy: {app: conf, /via: conf, /real/b: etc}
+  mounts: {/app: bind, /via: bind, /real/b: bind}
+END
+run 0
+printed 'has /app: inner /real/b: inner\.$'
 
 # A power loss keeps only what is synced, and no hidden file comes back.
 mkdir -p power/src/old/deep

@@ -10,6 +10,7 @@ SHELL_TESTS += %D%/test_chaos.sh
 SHELL_TESTS += %D%/test_compose.sh
 SHELL_TESTS += %D%/test_compose_faults.sh
 SHELL_TESTS += %D%/test_compose_engine.sh %D%/test_compose_results.sh
+SHELL_TESTS += %D%/test_compose_working.sh
 EXTRA_DIST += %D%/mock_engine.py
 SHELL_TESTS += %D%/test_compose_travel.sh
 SHELL_TESTS += %D%/test_compose_command.sh

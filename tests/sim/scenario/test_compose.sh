@@ -279,7 +279,7 @@ services:
     <<: *here
     environment: {TEXT: "a\nb=c"}
     volumes: [".:/srv/app:ro"]
-    command: [sh, -c, 'test -e /srv/app/.env -a ! -e /srv/app/out && echo "$$TEXT" | grep -x b=c && exit 7']
+    command: [sh, -c, 'test -e /srv/app/.env -a -d /srv/app/out -a ! -e /srv/app/out/x && echo "$$TEXT" | grep -x b=c && exit 7']
     depends_on: {server: {condition: service_healthy}}
 END
 disable_tools gnuplot

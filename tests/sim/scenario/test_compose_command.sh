@@ -75,10 +75,10 @@ for day in 260305 490101; do
 done
 expect 0 "$seedbed" translate --without ui -- true
 says '^date: "2026-03-06"'
-touch ci/retest.json
+printf '# Results of Seedbed, which may hold secrets.\n*\n' >ci/.gitignore
 expect 0 "$seedbed" translate --without ui -- true
 says_not '^date:'
-rm ci/retest.json
+rm ci/.gitignore
 echo 'services: {db: {volumes: ["./data:/data", "./up:/up"]}}' >compose.override.yaml
 mkdir true
 expect 0 env DB_TOKEN=hidden DB_URL=pg://a:hidden@example.org "$seedbed" translate -- true

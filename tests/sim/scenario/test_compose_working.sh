@@ -1,0 +1,82 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Mounts of a project in which its developer works.
+# shellcheck disable=SC2016  # the containers expand the scripts
+set -eu
+. "${srcdir:-.}/tests/sim/scenario/containers.sh"
+
+# name, mounts, script
+project() {
+    mkdir -p "$folder/$1"
+    cd "$folder/$1"
+    echo "$3" >check
+    cat >compose.yaml <<END
+x-seedbed: {compose: {tests: tests}, faults: {nemesis: null}}
+services:
+  db: {image: "box:1", command: sleep 999, volumes: [.:/app]}
+  tests: {image: "box:1", command: sh -e check, working_dir: /app, volumes: [.:/app, $2]}
+END
+}
+
+# Names make no result. Results without a .gitignore are known by content.
+project names '' 'cat a/retest.json b/run.json c/results.lock j.xml; rmdir out; test ! -e old'
+mkdir a b c out
+echo '{}' | tee a/retest.json b/run.json b/scenario.yaml b/plan.yaml >c/results.lock
+printf '<?xml version="1.0"?>\n<testsuites>\n<testsuite name="mine">' >j.xml
+expect 0 "$seedbed" run
+cp -R out/compose/1 old && rm old/.gitignore
+expect 0 "$seedbed" run
+
+: >"$(echo old/declared/1/*.seedbed-index)"
+"$seedbed" replay old 2>&1 | grep -q 'seedbed-index is damaged' || fail "damage is not named"
+project missing ./none:/etc/group true
+expect 2 "$seedbed" run
+says '/etc/group cannot be mounted: .* if it is missing'
+
+# The command $1 runs during a sweep of $3 seeds, whose exit code is $2.
+meanwhile() {
+    rm -rf ../swept
+    echo old | tee notes swap code >a.log
+    ln -sf nowhere lock
+    (
+        until [ -e ../swept/results.sqlite ]; do sleep 0.01; done
+        eval "$1"
+    ) &
+    expect "$2" "$seedbed" sweep --seeds "1..$3" --jobs 1 --out ../swept
+    wait
+}
+project edits '' 'ls -l; cat code; echo run >>a.log; echo sees $(cat a.log; stat -c %s notes swap lock); false'
+meanwhile 'echo more | tee -a notes >>a.log; rm swap lock' 1 20
+for run in ../swept/failures/*/; do
+    grep -q 'sees old run 4 4 7$' "$run/output.txt" || fail "a run saw a change"
+    expect 1 "$seedbed" replay "$run"
+    says '^the same'
+done
+for change in 'echo new >code' 'rm code' 'echo rotated >a.log'; do
+    meanwhile "$change" 254 2000
+    grep -q 'changed while it was in use' ../stderr || fail "$change: no reason"
+done
+
+project git '' './git /tmp/.git'
+printf '#!/bin/sh\ntest -e $1 || true\n' >git && chmod +x git
+expect 0 "$seedbed" run
+says_not 'lacks .git'
+project git '' './git /app/.git'
+mkdir .git && touch .git/HEAD
+expect 0 "$seedbed" run
+says 'also mount ./.git .*/app/.git'
+project git ./.git:/app/.git './git /app/.git'
+expect 0 "$seedbed" run
+says_not 'lacks .git'
+
+# Root reads all files, unless it drops these capabilities.
+set --
+[ "$(id -u)" != 0 ] || set -- setpriv --bounding-set -dac_override,-dac_read_search
+"$@" true || exit 0
+project closed ./pg:/data 'ls -l; touch /data/new; ! cat key'
+mkdir -m 0 pg && echo secret >key && chmod 0 key
+expect 0 "$@" "$seedbed" run
+says 'pg .no permission'
+expect 0 "$@" "$seedbed" replay out/compose/1
+says '^the same'
+says_not changed
