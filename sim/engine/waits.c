@@ -12,8 +12,7 @@
 /* The starts of an optional node. */
 typedef struct Starts {
     SimTime first, began; /* began is SIM_NEVER while the command is down */
-    SimTime
-        enough; /* a longer life shows that it works; 0: it is not failing */
+    SimTime enough;       /* a longer life is a success; 0: not failing */
     bool listens, unhealthy, given_up;
 } Starts;
 
@@ -70,7 +69,7 @@ follow_starts(Waits *waits, NodeId id, const Effect *probe)
     Starts *starts = &waits->starts[id];
     bool gives_up = false;
 
-    starts->enough *= waits_is_failing(waits, id);
+    starts->enough = waits_is_failing(waits, id) ? starts->enough : 0;
     if (mailbox_is_service(probe, MAILBOX_SERVICE_BEGINS)) {
         starts->began = waits->now;
         starts->first = starts->first ?: waits->now + 1;

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/tries/tries.h"
 #include "sim/util/json_read.h"
@@ -215,6 +216,11 @@ why_unknown(const Findings *findings)
                    "--for judges the failed seeds again";
         }
     }
+    if (findings->strict &&
+        strstr(json_read_text(findings->baseline, "omitted"),
+               COMMAND_CHECKS_NOT_STARTED) != NULL) {
+        return "a service failed to start; fix it, or use --without";
+    }
     return findings->struck > 0    ? NULL
            : impossible[0] != '\0' ? impossible
            : findings->tries > 0   ? "no fault struck its request; `seedbed "
@@ -252,6 +258,8 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
     }
     findings->baseline =
         json_read_parse(merge_part_value(part, TRIES_BASELINE));
+    findings->notes =
+        g_strsplit(json_read_text(findings->baseline, "omitted"), "\n", -1);
     findings->strict = g_ptr_array_find_with_equal_func(part->words, "--strict",
                                                         g_str_equal, NULL);
     findings->interrupted = outcome ? outcome->interrupted : !part->finished;
@@ -287,6 +295,7 @@ findings_free(Findings *findings)
         g_clear_pointer(&g_array_index(findings->all, Finding, i).detail,
                         json_node_unref);
     }
+    g_strfreev(findings->notes);
     g_array_unref(findings->all);
     g_array_unref(findings->requests);
     g_ptr_array_unref(findings->texts);

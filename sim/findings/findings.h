@@ -57,6 +57,7 @@ typedef struct Findings {
     MergePart *part;     /* the folder and its options */
     SweepSummary *sweep; /* the random seeds; its `known` counts tries, too */
     GPtrArray *texts;    /* owns all texts */
+    char **notes;        /* the lines of `omitted` in `baseline` */
 } Findings;
 
 /* Returns true if `seedbed test` has made the database in @folder. */

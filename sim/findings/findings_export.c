@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the result of a test as JSON and as JUnit's XML. */
 #include "sim/findings/findings.h"
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
@@ -133,6 +134,14 @@ findings_junit(const Findings *findings)
 
         g_ptr_array_add(texts, (char *)own.text);
         g_array_append_val(cases, own);
+    }
+    for (char **text = findings->notes; *text != NULL; text++) {
+        SweepCase own = {RESULTS_UNKNOWN, "test", "all services start", *text,
+                         ""};
+
+        g_array_append_vals(
+            cases, &own,
+            g_str_has_prefix(*text, COMMAND_CHECKS_NOT_STARTED) != 0);
     }
     add_requests(cases, findings->requests);
     return sweep_export_cases(findings->sweep, cases);

@@ -103,25 +103,17 @@ static void
 put_notes(GString *out, const Findings *findings)
 {
     g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
-    g_auto(GStrv) omitted =
-        g_strsplit(json_read_text(findings->baseline, "omitted"), "\n", -1);
     const SweepSummary *sweep = findings->sweep;
     const uint64_t *seeds = sweep->counts;
     int64_t early = json_read_number(findings->baseline, "early");
-    const char *not_started = json_read_text(findings->baseline, "not_started");
 
-    if (*not_started != '\0') {
-        line(out, "note", "not judged: %s", not_started);
-    }
     for (char **name = unread; *name != NULL; name++) {
         line(out, "not read", "the state of %s: %s", *name,
              json_read_text(json_read_member(findings->baseline, "unread"),
                             *name));
     }
-    for (char **text = omitted; *text != NULL; text++) {
-        if (strcmp(*text, not_started) != 0) {
-            line(out, "note", "%s", *text);
-        }
+    for (char **text = findings->notes; *text != NULL; text++) {
+        line(out, "note", "%s", *text);
     }
     if (json_read_number(findings->baseline, "own")) {
         line(out, "note",

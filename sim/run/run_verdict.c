@@ -279,8 +279,7 @@ tell_omitted(Checks *checks, RunResult *result)
     const char *end;
 
     if (keys != NULL) {
-        checks_omit(checks,
-                    "not honoured from Compose (see `seedbed list compose`)",
+        checks_omit(checks, "the simulation of this Compose project leaves out",
                     keys);
     }
     lines = checks_omitted(checks);

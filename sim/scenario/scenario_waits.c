@@ -105,7 +105,9 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
     *wait = (ScenarioWait){
         node_group_named(scenario->hosts, scenario->host_group_count, words[0]),
         SCENARIO_STAGE_STARTED, g_str_has_suffix(words[1], OR_FAILED)};
-    words[1][strlen(words[1]) - wait->or_failed * strlen(OR_FAILED)] = '\0';
+    if (wait->or_failed) {
+        *g_strrstr(words[1], OR_FAILED) = '\0';
+    }
     while (wait->stage < SCENARIO_STAGE_COUNT &&
            strcmp(words[1], stages[wait->stage]) != 0) {
         wait->stage++;
@@ -201,28 +203,6 @@ follow(ScenarioReader *reader, Scenario *scenario, const NodeGroup *waiter,
     }
     marks[waiter - scenario->hosts] = DONE;
     return true;
-}
-
-/* Takes `optional` from the groups that @waiter needs. With @all, that is each
- * group that it waits for, and those that these wait for. */
-static void
-require(Scenario *scenario, const NodeGroup *waiter, bool all, uint8_t *seen)
-{
-    ScenarioWait wait;
-
-    for (unsigned i = 0; scenario_waits_at(scenario, waiter, i, &wait); i++) {
-        ptrdiff_t index = wait.group - scenario->hosts;
-
-        if (wait.or_failed || wait.group->clients || seen[index]) {
-            continue;
-        }
-        scenario->groups[index].optional &=
-            !all && wait.stage == SCENARIO_STAGE_STARTED;
-        if (all) {
-            seen[index] = true;
-            require(scenario, wait.group, true, seen);
-        }
-    }
 }
 
 static void
@@ -394,10 +374,15 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
             return false;
         }
     }
-    memset(marks, 0, scenario->host_group_count);
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
-        require(scenario, &scenario->hosts[i], scenario->hosts[i].clients,
-                marks);
+        ScenarioWait wait;
+
+        for (unsigned k = 0;
+             scenario_waits_at(scenario, &scenario->hosts[i], k, &wait); k++) {
+            if (!wait.or_failed && !wait.group->clients) {
+                scenario->groups[wait.group - scenario->hosts].optional = false;
+            }
+        }
     }
     /* No request may come before the fault that waits for it. */
     for (unsigned i = 0; scenario->faults_wait && waits_for_request(root) &&

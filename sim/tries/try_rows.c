@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_tests.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
@@ -177,9 +176,6 @@ baseline_text(const TryRuns *runs)
     JsonNode *state = json_read_member(runs->seen, "state");
     g_auto(GStrv) tables = json_read_texts(state, "tables");
     g_auto(GStrv) unread = json_read_texts(state, "unread");
-    const char *line =
-        strstr(runs->baseline.omitted, COMMAND_CHECKS_NOT_STARTED) ?: "";
-    g_autofree char *not_started = g_strndup(line, strcspn(line, "\n"));
     bool own = false;
 
     for (unsigned i = 0; i < runs->requests->len; i++) {
@@ -189,7 +185,6 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "passed", (gint64)passed_of(&runs->baseline));
     json_text_number(json, "failed", runs->baseline.violation_count);
     json_text_member(json, "unknown", try_rows_obstacle(runs));
-    json_text_member(json, "not_started", not_started);
     json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);

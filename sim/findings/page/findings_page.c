@@ -262,9 +262,8 @@ put_head(GString *out, const Findings *findings)
         html_markup(out, "<p class=\"warning\">%u fault%s not judged: %s</p>\n",
                     COUNT(findings->outcomes[FINDINGS_ERROR]), findings->error);
     }
-    if (*json_read_text(findings->baseline, "not_started") != '\0') {
-        html_markup(out, "<p class=\"warning\">Not judged: %s</p>\n",
-                    json_read_text(findings->baseline, "not_started"));
+    for (char **text = findings->notes; *text != NULL; text++) {
+        html_markup(out, "<p class=\"warning\">Note: %s</p>\n", *text);
     }
     for (char **name = unread; *name != NULL; name++) {
         html_markup(

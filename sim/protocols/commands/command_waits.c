@@ -172,18 +172,14 @@ command_waits_name_failed(CommandChecks *self)
             continue;
         }
         g_free(item);
-        item =
-            g_strdup_printf("%s (%s)", scenario_node_group(scenario, id)->name,
-                            exits ? "exits with an error" : "never healthy");
-        checks_omit(self->checks, COMMAND_CHECKS_NOT_STARTED, item);
-        if ((exits ? host->error : host->health) != NULL) {
-            g_autofree char *text =
-                g_strconcat(scenario_node_group(scenario, id)->name,
-                            exits ? ": " : ": its last health check ",
-                            exits ? host->error : host->health, NULL);
-
-            checks_tell(self->checks, text);
-        }
+        item = g_strdup_printf(
+            "%s (%s%s)", scenario_node_group(scenario, id)->name,
+            exits || !host->health ? "" : "its last health check ",
+            (exits ? host->error : host->health)
+                ?: exits ? "it has exited"
+                         : "never healthy");
+        checks_omit(self->checks, COMMAND_CHECKS_NOT_STARTED,
+                    g_strdelimit(item, "\n", ' '));
     }
     if (item != NULL && !some_work && checks_whole(self->checks)) {
         g_autofree char *why =

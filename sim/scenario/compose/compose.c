@@ -260,6 +260,24 @@ suggest_without(const ComposeService *service)
     }
 }
 
+/* Returns true if the project builds the image, or runs its tests in it. */
+static bool
+has_own_image(const ComposeService *service)
+{
+    const char *image = compose_tree_text(service->group, "image");
+
+    COMPOSE_EACH (node, service->services) {
+        if ((compose_tree_get(node, "build") != NULL ||
+             g_strcmp0(node->key, service->tests_name) == 0) &&
+            g_strcmp0(image,
+                      compose_tree_text(compose_service_image(service, node),
+                                        "")) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Adds the groups and the duration to @scenario. */
 static void
 add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
@@ -284,7 +302,8 @@ add_groups(ComposeService service, const YamlNode *tests, YamlNode *scenario)
         compose_service_translate(&service);
         suggest_without(&service);
         seconds += compose_service_wait(&service) / SIM_S;
-        if (!service.tests && tests != NULL) {
+        if (tests != NULL && !has_own_image(&service) &&
+            !compose_mounts_have_code(&service)) {
             compose_tree_put(compose, service.group, "optional",
                              compose_tree_yaml(compose, node, "true"));
         }

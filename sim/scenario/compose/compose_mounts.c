@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "nodes/quantity.h"
+#include "sim/image/image.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_storage.h"
 #include "sim/scenario/compose/compose_variables.h"
@@ -192,8 +193,7 @@ add_volume(ComposeService *service, const YamlNode *mount, const char *source)
     if (shared != NULL && is_written(mount) && !service->tests) {
         compose_keys_note(
             compose,
-            compose_tree_printf(compose,
-                                "disk faults and power losses on the shared %s",
+            compose_tree_printf(compose, "disk faults in %s (a shared mount)",
                                 mount->key));
     }
     if (shared != NULL) {
@@ -380,6 +380,49 @@ compose_mounts_persist(const ComposeService *service)
     COMPOSE_EACH (mount, compose_storage_mounts(service)) {
         if (!is_type(mount, "tmpfs") && is_written(mount) &&
             compose_tree_get(mount, "named") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_code(const ComposeService *service, const char *target)
+{
+    const YamlNode *group = service->group;
+    const Image *image =
+        image_get(compose_tree_text(group, "image") ?: "", NULL);
+    const char *home = compose_tree_text(group, "workdir")
+                           ?: (image != NULL ? image->workdir : target);
+    const char *name = strrchr(target, '/') + 1;
+    g_autofree char *inner = g_build_filename("/", home, "/", NULL);
+    g_autofree char *outer = g_strconcat(target, "/", NULL);
+    bool found = g_str_has_prefix(inner, outer) ||
+                 (inner[1] != '\0' && g_str_has_prefix(outer, inner));
+
+    for (unsigned i = 0; i < 2; i++) {
+        const YamlNode *own =
+            compose_tree_get(group, i ? "command" : "entrypoint");
+        g_autofree char *usual =
+            own || !image
+                ? NULL
+                : g_strjoinv(" ", i ? image->command : image->entrypoint);
+        const char *text = usual ?: compose_tree_text(own, "");
+
+        found |= strstr(text ?: "", name) != NULL;
+        COMPOSE_EACH (word, own) {
+            found |= strstr(word->text ?: "", name) != NULL;
+        }
+    }
+    return found;
+}
+
+bool
+compose_mounts_have_code(const ComposeService *service)
+{
+    COMPOSE_EACH (mount, compose_tree_get(service->group, "mounts")) {
+        if (g_regex_match_simple("^(ro,)?bind", mount->text, G_REGEX_RAW, 0) &&
+            is_code(service, mount->key)) {
             return true;
         }
     }

@@ -244,11 +244,10 @@ shared_name(const ComposeService *service, const YamlNode *all,
         }
     }
     if (shared && is_enclosed_data(service, all, mount)) {
-        compose_keys_note(
-            service->compose,
-            compose_tree_printf(service->compose,
-                                "that others see what %s writes to %s",
-                                service->node->key, mount->key));
+        compose_keys_note(service->compose,
+                          compose_tree_printf(service->compose,
+                                              "sharing of %s's folder %s",
+                                              service->node->key, mount->key));
         return NULL;
     }
     return !shared ? NULL

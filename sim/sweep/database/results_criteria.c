@@ -49,7 +49,13 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
     g_auto(GStrv) lines = g_strsplit(row->omitted, "\n", -1);
 
     for (char **line = lines; *line != NULL; line++) {
-        if (!add_idle(results, *line, error)) {
+        /* A service's last line may differ in each seed. */
+        g_auto(GStrv) parts = g_regex_split_simple(
+            "(?:; its last line| and printed): .*?(?=\\)(?:, \\S+ \\(|$)|$)",
+            *line, G_REGEX_RAW, 0);
+        g_autofree char *text = g_strjoinv("", parts);
+
+        if (!add_idle(results, text, error)) {
             return false;
         }
     }

@@ -246,7 +246,7 @@ says 'stop: 10 s'
 echo 'services: {a: {scale: 2, volumes: ["./inbox:/in"]}}' >named/compose.override.yaml
 expect 0 "$seedbed" translate named/compose.yaml
 says '/in: "bind,nocopy,volume=bind.1"'
-says 'without_effect: .*power losses on the shared /in'
+says 'without_effect: .*disk faults in /in'
 # Files that one container has, or that nobody writes, are not shared.
 cat >x.yaml <<'END'
 services:

@@ -82,7 +82,7 @@ rm ci/.gitignore
 echo 'services: {db: {volumes: ["./data:/data", "./up:/up"]}}' >compose.override.yaml
 mkdir true
 expect 0 env DB_TOKEN=hidden DB_URL=pg://a:hidden@example.org "$seedbed" translate -- true
-says '/up"?: "[a-z,]*volume=' && says_not '/data"?: "[a-z,]*volume=|hidden' && says 'what db writes to /data'
+says '/up"?: "[a-z,]*volume=' && says_not '/data"?: "[a-z,]*volume=|hidden' && says 'sharing of db.s folder /data'
 echo 'services: {api: {x-seedbed: {log: {violation: PANIC, leader: x}}}}' >compose.override.yaml
 expect 0 "$seedbed" translate --exec api -- true
 says PANIC && says 'x-seedbed.log.leader'

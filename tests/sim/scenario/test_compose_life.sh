@@ -91,7 +91,7 @@ for tests in idle a; do
     printed ' 50 60 3 0 8 99 7 CapEff: 0000000000000020 NoNewPrivs: 1'
     printed 'chown.*not permitted'
     printed_times 2 forked
-    says 'not honoured .*: services.platform$'
+    says 'project leaves out: services.platform$'
     says 'sysctls that cannot be set: net.ipv4.ip_forward, no.such$'
 done
 expect 0 "$seedbed" replay run

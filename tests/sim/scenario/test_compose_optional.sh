@@ -4,12 +4,13 @@
 set -eu
 . "${srcdir:-.}/tests/sim/scenario/containers.sh"
 
-# script of the service `side`, its keys, keys of the tests, keys of `web`
+# script of the service `side`, its keys, keys of the tests, keys of `web`.
+# The image of `side` has another name than that of the tests.
 project() {
     cat >s.yaml <<END
 services:
   web: {image: "box:1", command: busybox httpd -f -h /etc, ${4:-}}
-  side: {image: "box:1", command: [sh, -c, '$1'], ${2:-}}
+  side: {image: "library/box:1", command: [sh, -c, '$1'], ${2:-}}
   tests: {image: "box:1", command: sh -c 'busybox wget -O- web/group; sleep 30; echo tested', ${3:-}}
 x-seedbed: {compose: {tests: tests}}
 END
@@ -17,20 +18,23 @@ END
 export services_may_fail=yes
 calm=--set=faults.nemesis=null
 ill='healthcheck: {test: "exit 1", interval: 1s}'
-named() { says "not judged:? +services that failed to start: side \($1"; }
+named() { says "(not judged|note) +services that failed to start: side \($1"; }
 
 for keys in '' 'restart: always' "restart: always, $ill" "$ill"; do
     project 'echo no licence; exit 127' "$keys"
     run 0 $calm
-    printed tested && named exits && says 'no licence'
+    printed tested && named '.*status 127.*no licence'
 done
 project 'sleep 999' "$ill"
 run 0 $calm
-printed tested && named 'never healthy'
-project 'exit 1' 'restart: always'
+printed tested && named 'its last health check .*status 1'
+project 'cat /proc/sys/kernel/random/uuid; exit 1' 'restart: always'
 expect 0 "$seedbed" sweep s.yaml --seeds 1..10 --jobs 1 --no-out
-"$seedbed" test s.yaml --repeat 0 --jobs 1 --out tried >stdout || true
-named exits && says_not 'side exits|without faults'
+[ "$(grep -c 'failed to start' stdout)" = 1 ] || fail "$(cat stdout)"
+expect 2 "$seedbed" test s.yaml --repeat 0 --jobs 1 --out tried --strict --junit j.xml
+says 'a service failed to start'
+grep -q 'failed to start: side' j.xml || fail "not in JUnit"
+named 'its command .*status 1' && says_not 'side exits|without faults'
 grep -q 'failed to start: side' tried/report.html || fail "not in the report"
 run 2 $calm --without web
 says 'no service has started'
@@ -38,14 +42,24 @@ says 'no service has started'
 # Needed services
 project 'exit 1'
 run 1 $calm --set nodes.groups.side.optional=false
-project 'exit 1' '' 'depends_on: [web]' 'depends_on: [side]'
+sed -i s,library/,, s.yaml
+run 1 $calm
+mkdir code && echo 'exit 1' >code/work
+for keys in 'build: .' 'volumes: ["./code:/app"], working_dir: /app' \
+    'volumes: ["./code:/app/src:ro"], working_dir: /app' 'volumes: ["./code:/job"]'; do
+    project '. /job/work' "$keys"
+    run 1 $calm
+done
+project 'exit 1' 'volumes: ["./code:/settings"]'
+run 0 $calm
+project 'exit 1' '' '' 'depends_on: [side]'
 run 1 $calm
 project 'sleep 999' "$ill" '' 'depends_on: {side: {condition: service_healthy}}'
 run 2 $calm
 for condition in healthy completed_successfully; do
     project 'exit 1' "$ill" "depends_on: {side: {condition: service_$condition, required: false}}"
     run 0 $calm
-    printed tested && named exits
+    printed tested && named 'its command .*status 1'
 done
 
 # A service that has started is judged, even if its first attempt failed.
