@@ -8,11 +8,9 @@
 #include "sim/image/certificate_date.h"
 #include "sim/image/image_cache.h"
 #include "sim/image/image_engine.h"
-#include "sim/util/json_read.h"
-#include "sim/util/shell_word.h"
 
-#define VARIABLE   "SEEDBED_IMAGES"
-#define ADVICE_END "` and " VARIABLE "=images"
+#define VARIABLE "SEEDBED_IMAGES"
+#define LACKS    "this machine lacks the image"
 
 static GMutex lock;
 static GHashTable *searches; /* by reference; all are over */
@@ -64,11 +62,10 @@ has_name(const char *path, const ImageManifest *manifest, const char *name)
 }
 
 /* Returns NULL without an error if @path lacks the image @name. If that is
- * NULL, any name will do. If @created is not NULL, nothing is unpacked, and the
- * first image that is found sets *@created. */
+ * NULL, any name will do. */
 static Image *
 from_source(const char *path, GPtrArray *manifests, const char *name,
-            char **created, GError **error)
+            GError **error)
 {
     g_autoptr(GPtrArray) named = g_ptr_array_new();
     const ImageManifest *chosen;
@@ -79,12 +76,7 @@ from_source(const char *path, GPtrArray *manifests, const char *name,
         }
     }
     chosen = named->len > 0 ? image_source_choose(named, error) : NULL;
-    if (chosen != NULL && created != NULL && *created == NULL) {
-        g_autoptr(JsonNode) json = json_read_parse(chosen->configuration);
-
-        *created = g_strdup(json_read_text(json, "created"));
-    }
-    return chosen && !created ? image_cache_add(path, chosen, error) : NULL;
+    return chosen != NULL ? image_cache_add(path, chosen, error) : NULL;
 }
 
 static Image *
@@ -101,7 +93,7 @@ from_path(const char *reference, const char *digest, GError **error)
         name = reference + (colon - path) + 1;
     }
     if ((manifests = image_source_list(path, error)) != NULL) {
-        image = from_source(path, manifests, digest ?: name, NULL, error);
+        image = from_source(path, manifests, digest ?: name, error);
     }
     if (image == NULL && *error == NULL) {
         g_set_error(error, IMAGE_ERROR, 0, "%s has no image %s", path,
@@ -113,7 +105,7 @@ from_path(const char *reference, const char *digest, GError **error)
 /* Looks in the source @path, or else in the sources in this folder. */
 static Image *
 from_folder(const char *path, const char *name, bool descend, GString *answers,
-            char **created, GError **error)
+            GError **error)
 {
     g_autoptr(GError) problem = NULL;
     g_autoptr(GPtrArray) manifests = image_source_list(path, &problem);
@@ -122,7 +114,7 @@ from_folder(const char *path, const char *name, bool descend, GString *answers,
     Image *image = NULL;
 
     if (manifests != NULL) {
-        return from_source(path, manifests, name, created, error);
+        return from_source(path, manifests, name, error);
     }
     if (problem->domain == G_FILE_ERROR ||
         (dir == NULL && (descend || strstr(strrchr(path, '/'), ".tar")))) {
@@ -134,15 +126,14 @@ from_folder(const char *path, const char *name, bool descend, GString *answers,
     }
     for (const GSList *at = entries; at && image == NULL && *error == NULL;
          at = at->next) {
-        image = from_folder(at->data, name, false, answers, created, error);
+        image = from_folder(at->data, name, false, answers, error);
     }
     g_slist_free_full(entries, g_free);
     return image;
 }
 
 static Image *
-from_variable(const char *name, GString *answers, char **created,
-              GError **error)
+from_variable(const char *name, GString *answers, GError **error)
 {
     g_auto(GStrv) folders = g_strsplit(g_getenv(VARIABLE) ?: "", ":", -1);
     Image *image = NULL;
@@ -150,46 +141,19 @@ from_variable(const char *name, GString *answers, char **created,
     for (char **at = folders; *at && image == NULL && *error == NULL; at++) {
         g_autofree char *path = g_canonicalize_filename(*at, NULL);
 
-        image = **at != '\0'
-                    ? from_folder(path, name, true, answers, created, error)
-                    : NULL;
+        image =
+            **at != '\0' ? from_folder(path, name, true, answers, error) : NULL;
     }
     return image;
-}
-
-static void
-set_missing(const char *name, const char *digest, const char *answers,
-            GError **error)
-{
-    g_autoptr(GString) pull = shell_word_begin("docker");
-    g_autoptr(GString) copy = shell_word_begin("skopeo");
-    g_autofree char *from = g_strconcat("docker://", name, NULL);
-    g_autofree char *to = g_strconcat("oci:images:", name, NULL);
-
-    shell_word(g_string_append(pull, " pull"), name);
-    if (digest != NULL) {
-        g_string_append(g_string_prepend(pull, "; or try `"), "`");
-        g_set_error(error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
-                    "this machine lacks the image with this digest; use "
-                    "`seedbed pack --images` where the run was made%s%s",
-                    name[0] != '/' ? pull->str : "", answers);
-        return;
-    }
-    shell_word(g_string_append(copy, " copy"), from);
-    shell_word(copy, to);
-    g_set_error(
-        error, IMAGE_ERROR, IMAGE_ERROR_MISSING,
-        "this machine lacks it; get it with `%s`, or with `%s" ADVICE_END "%s",
-        pull->str, copy->str, answers);
 }
 
 const char *
 image_obstacles(const GError *error)
 {
-    const char *end = strstr(error->message, ADVICE_END);
+    const char *end = strstr(error->message, LACKS);
 
     g_assert(end != NULL);
-    return end + strlen(ADVICE_END);
+    return end + strlen(LACKS);
 }
 
 char *
@@ -218,9 +182,9 @@ begin(const char *reference)
             g_clear_error(&self->error);
         }
     }
-    self->image = self->image
-                      ?: from_variable(digest ?: name, self->obstacles, NULL,
-                                       &self->error);
+    self->image =
+        self->image
+            ?: from_variable(digest ?: name, self->obstacles, &self->error);
     g_hash_table_insert(searches, (char *)reference, self);
     return self;
 }
@@ -241,8 +205,8 @@ finish(ImageSearch *self)
                     "and that you may use it",
                     self->obstacles->str);
     } else if (self->error == NULL) {
-        set_missing(self->name, self->digest, self->obstacles->str,
-                    &self->error);
+        g_set_error(&self->error, IMAGE_ERROR, IMAGE_ERROR_MISSING, LACKS "%s",
+                    self->obstacles->str);
     }
     g_prefix_error(&self->error, "%s%s%s: ", self->name,
                    self->digest ? " " : "", self->digest ?: "");
@@ -306,16 +270,17 @@ newest_of(const char *const *names, bool in_engines)
     int64_t latest = INT64_MIN;
 
     for (; *names != NULL; names++) {
-        g_autofree char *text =
-            in_engines ? image_engine_created(*names) : NULL;
-        g_autoptr(GDateTime) date = NULL;
         g_autoptr(GError) error = NULL;
+        Image *image =
+            in_engines ? NULL : from_variable(*names, unused, &error);
+        g_autofree char *text = in_engines
+                                    ? image_engine_created(*names)
+                                    : g_strdup(image ? image->created : NULL);
+        g_autoptr(GDateTime) date =
+            g_date_time_new_from_iso8601(text ?: "", NULL);
         int64_t time;
 
-        if (!in_engines) {
-            from_variable(*names, unused, &text, &error);
-        }
-        date = g_date_time_new_from_iso8601(text ?: "", NULL);
+        g_clear_pointer(&image, image_cache_free);
         time = date == NULL ? 0
                             : g_date_time_to_unix(date) * G_USEC_PER_SEC +
                                   g_date_time_get_microsecond(date);

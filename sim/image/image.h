@@ -34,7 +34,7 @@ typedef struct Image {
     char **entrypoint, **command;
     char **variables; /* "NAME=VALUE" */
     char **volumes;
-    char *user, *workdir, *stop_signal;
+    char *user, *workdir, *stop_signal, *created;
     ImageHealth health;       /* HEALTHCHECK */
     int64_t certificate_date; /* see certificate_date.h */
 } Image;
@@ -47,10 +47,10 @@ const Image *image_get(const char *reference, GError **error);
  * at once. @reference may be NULL. */
 void image_expect(const char *reference);
 /* Returns the one of @names whose image was made last, or else the first. It
- * unpacks nothing. Later calls give the same text, which is never freed. */
+ * exports nothing. Later calls give the same text, which is never freed. */
 const char *image_newest(const char *const *names);
-/* After IMAGE_ERROR_MISSING for a reference without a digest: returns the
- * errors of engines and sources, each after "; ". Borrowed from @error. */
+/* After IMAGE_ERROR_MISSING: returns the errors of engines and sources,
+ * each after "; ". Borrowed from @error. */
 const char *image_obstacles(const GError *error);
 /* Returns @reference without its digest. The caller owns the text. */
 char *image_name(const char *reference);

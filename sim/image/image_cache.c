@@ -135,6 +135,7 @@ load_from(const char *cache, const char *digest)
                  .user = g_strdup(json_read_text(config, "User")),
                  .workdir = g_strdup(json_read_text(config, "WorkingDir")),
                  .stop_signal = g_strdup(json_read_text(config, "StopSignal")),
+                 .created = g_strdup(json_read_text(json, "created")),
                  .health = health_of(config)},
         sizeof(Image));
 }
@@ -208,6 +209,7 @@ image_cache_free(Image *image)
     g_strfreev(image->command);
     g_strfreev(image->variables);
     g_strfreev(image->volumes);
+    g_free(image->created);
     g_free(image->user);
     g_free(image->workdir);
     g_free(image->stop_signal);

@@ -27,7 +27,9 @@ drain(struct pollfd pipes[2], GString *texts[2], FILE *file, const char *what)
 {
     bool shows = file != NULL && !quiet, good = true;
     bool draws = shows && isatty(STDERR_FILENO);
-    uint64_t show_at = real_clock_now() + (draws ? 0 : SIM_S);
+    uint64_t show_at = real_clock_now() + (draws  ? 0
+                                           : file ? SIM_S
+                                                  : 3 * SIM_S);
     char block[1 << 16];
 
     while (good && (pipes[0].fd >= 0 || pipes[1].fd >= 0)) {
@@ -36,6 +38,9 @@ drain(struct pollfd pipes[2], GString *texts[2], FILE *file, const char *what)
                                                    what, ftell(file) / 1000000,
                                                    draws ? "" : "\n");
             show_at = real_clock_now() + (draws ? SIM_S / 5 : 10 * SIM_S);
+        } else if (!quiet && !shows && real_clock_now() >= show_at) {
+            g_printerr("waiting for %s to answer\n", what);
+            show_at += 60 * SIM_S;
         }
         if (poll(pipes, 2, 200) > 0) {
             unsigned i = pipes[0].revents == 0;
@@ -98,7 +103,7 @@ image_client_run(const char *command, char **names, const char *file,
     written =
         (file == NULL || stream != NULL) &&
         drain((struct pollfd[]){{ends[0], POLLIN, 0}, {ends[1], POLLIN, 0}},
-              (GString *[]){output, said}, stream, what);
+              (GString *[]){output, said}, stream, what ?: words[0]);
     if (!written) {
         g_string_append_printf(errors, "; %s: %s", file, g_strerror(errno));
     }

@@ -38,6 +38,7 @@ typedef struct Candidate {
     char *id;      /* a name would export all its tags; skopeo has only that */
     char *digest;  /* the id in the form of a digest */
     char *keys[2]; /* for the cache: by the id, and by the content */
+    char *promise; /* from essence(); NULL if the engine names no layers */
     bool exported;
 } Candidate;
 
@@ -50,6 +51,7 @@ free_candidate(gpointer data)
     g_free(self->digest);
     g_free(self->keys[0]);
     g_free(self->keys[1]);
+    g_free(self->promise);
     g_free(self);
 }
 
@@ -90,6 +92,29 @@ content_key(JsonNode *facts)
     return g_string_free(key, FALSE);
 }
 
+/* Returns the layers and main settings in a description or a configuration, or
+ * NULL without layers. Engines differ in how they write empty settings. */
+static char *
+essence(JsonNode *json)
+{
+    static const char *const lists[] = {"Layers", "diff_ids", "Env",
+                                        "Entrypoint", "Cmd"};
+    JsonNode *root =
+        json_read_member(json, "RootFS") ?: json_read_member(json, "rootfs");
+    JsonNode *config =
+        json_read_member(json, "Config") ?: json_read_member(json, "config");
+    GString *all = g_string_new(json_read_text(config, "User"));
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(lists); i++) {
+        g_auto(GStrv) items = json_read_texts(i < 2 ? root : config, lists[i]);
+        g_autofree char *text = g_strjoinv("\t", items);
+
+        g_string_append_printf(all, "%s%s", text, i > 0 ? "\n" : "");
+    }
+    g_string_append(all, json_read_text(config, "WorkingDir"));
+    return g_string_free(all, root == NULL);
+}
+
 static void
 remember(const Candidate *self, const char *digest)
 {
@@ -110,6 +135,7 @@ consider(ImageSearch *search, JsonNode *facts, const char *text,
                      g_strconcat(strchr(id, ':') ? "" : "sha256:", id, NULL),
                      {facts ? g_strconcat(id, "\n", NULL) : g_strdup(text),
                       facts ? content_key(facts) : g_strdup(text)},
+                     essence(facts),
                      false},
         sizeof *self);
     g_autofree char *by_id = file_cache_load(self->keys[0], &(size_t){0});
@@ -149,6 +175,15 @@ take(Candidate *self, const char *file, GPtrArray *manifests, bool alone,
     }
     one = own->len > 0 ? image_source_choose(own, wanted ? NULL : error) : NULL;
     if (one != NULL) {
+        g_autoptr(JsonNode) json = json_read_parse(one->configuration);
+        g_autofree char *found = essence(json);
+
+        if (self->promise != NULL && g_strcmp0(self->promise, found) != 0) {
+            g_set_error(error, IMAGE_ERROR, 0,
+                        "the engine exported other layers or settings than it "
+                        "described; pull or build the image again");
+            return;
+        }
         remember(self, one->digest);
         self->exported =
             (wanted != NULL && strcmp(wanted, one->digest) != 0) ||

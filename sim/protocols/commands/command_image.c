@@ -55,12 +55,17 @@ add_missing(const char *reference, const char *build, GString *names,
 {
     g_autoptr(GError) error = NULL;
     g_autofree char *name = image_name(reference);
-    g_autofree char *item = g_strconcat(" ", name, ",", NULL);
+    g_autofree char *item = g_strconcat(" ", reference, ",", NULL);
 
     if (image_get(reference, &error) == NULL &&
         g_error_matches(error, IMAGE_ERROR, IMAGE_ERROR_MISSING) &&
         strstr(names->str, item) == NULL) {
         g_string_append(names, item);
+        if (name[0] == '/') {
+            return;
+        }
+        /* A new build would not have the digest that a run folder asks for. */
+        build = strcmp(name, reference) == 0 ? build : NULL;
         g_string_append_printf(commands, "%s%s", commands->len > 0 ? "; " : "",
                                build ?: "docker pull");
         if (build == NULL) {
@@ -90,17 +95,16 @@ describe_missing(const Scenario *scenario, const ScenarioCommand *command,
     g_assert(names->len > 0);
     several =
         strchr(g_string_truncate(names, names->len - 1)->str, ',') != NULL;
-    /* A new build would not have the digest that a run folder asks for. */
-    if (strchr(command->image, ' ') != NULL ||
-        (!several && command->build == NULL)) {
-        return g_strconcat(error->message,
-                           several ? "; all missing images:" : NULL, names->str,
-                           NULL);
+    if (commands->len > 0) {
+        g_string_append(g_string_prepend(commands, "; try `"), "`");
     }
-    return g_strdup_printf("%s: this machine lacks %s with `%s`%s",
-                           names->str + 1,
-                           several ? "them; get them" : "it; make it",
-                           commands->str, image_obstacles(error));
+    return g_strdup_printf(
+        "%s: this machine lacks the image%s%s%s%s", names->str + 1,
+        several ? "s" : "",
+        strchr(command->image, ' ') != NULL
+            ? "; `seedbed pack --images` includes those of a run"
+            : "",
+        commands->str, image_obstacles(error));
 }
 
 char *

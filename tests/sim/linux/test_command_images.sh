@@ -249,7 +249,7 @@ printed 'its interpreter is missing'
 refused 'found several images' --set nodes.image=./glibc
 refused 'has no image 3' --set nodes.image=./glibc:3
 
-refused 'make it with .make it.; skopeo says: the daemon is down' \
+refused 'try .make it.; skopeo says: the daemon is down' \
     --set nodes.image=absent --set 'nodes.build=make it'
 
 # A layer may lack its padding, but no byte of a file.

@@ -4,7 +4,8 @@
 Answers as Docker with the containerd store does. STORE is an OCI layout of
 make_image.py, in which the last image with a name has that name. $BUILDS
 changes all ids. $SAVE may be "slow", "first" (only that image) or "hollow" (no
-layers). Each verb is appended to STORE.calls.
+layers). $INSPECT may be "slow", or a member to falsify.
+Each verb is appended to STORE.calls.
 """
 import hashlib
 import io
@@ -36,8 +37,10 @@ for item in json.loads((store / "index.json").read_text())["manifests"][::-1]:
     tag = item["annotations"]["org.opencontainers.image.ref.name"]
     images[own] = {"Id": own, "RepoTags": [] if tag in images else [tag],
                    "Created": config.get("created", ""), "Config": config["config"],
-                   "RootFS": config["rootfs"], "Os": "linux",
+                   "RootFS": {"Layers": config["rootfs"]["diff_ids"]}, "Os": "linux",
                    "Architecture": config["architecture"]}
+    if os.environ.get("INSPECT") in images[own]:
+        images[own][os.environ["INSPECT"]] = {"Layers": ["other"], "Cmd": ["other"]}
     images.setdefault(tag, images[own])
     layers = [] if os.environ.get("SAVE") == "hollow" else manifest["layers"]
     parts[own] = {one["digest"]: blob(one) for one in [inner, manifest["config"], *layers]}
@@ -46,6 +49,7 @@ for item in json.loads((store / "index.json").read_text())["manifests"][::-1]:
 if verb == "images":
     print(*parts, sep="\n")
 elif verb == "inspect":
+    time.sleep(4 * (os.environ.get("INSPECT") == "slow"))
     print(json.dumps([images.get(name) or images.get(name + ":latest") or
                       sys.exit("No such image: " + name) for name in names]))
 else:

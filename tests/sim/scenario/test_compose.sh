@@ -264,7 +264,7 @@ if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'
 fi
 printf 'services: {a: {build: .}}' >x.yaml
 expect 254 env PATH=/nowhere "$seedbed" sweep x.yaml --quiet
-complains 'seedbed sweep: x.yaml:1:23: nodes.groups.0.image: myapp-a: this machine lacks it; make it with `docker compose -f x.yaml build a`'
+complains 'seedbed sweep: x.yaml:1:23: nodes.groups.0.image: myapp-a: this machine lacks the image; try `docker compose -f x.yaml build a`'
 
 # A sweep in the mounted folder, with this machine's programs in place of images.
 # The tests need a variable with two lines, and see no results of Seedbed.

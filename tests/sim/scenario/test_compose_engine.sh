@@ -28,7 +28,7 @@ services:
 END
 make_image docker db:7 seven 2020
 run 254
-warns ': db, p-tests: this machine lacks them; get them with `docker pull db; docker compose -f s.yaml build tests`'
+warns ': db, p-tests: this machine lacks the images; try `docker pull db; docker compose -f s.yaml build tests`'
 
 make_image docker db:latest latest 2020
 make_image docker p_tests:latest first 2021
@@ -55,6 +55,10 @@ rm -r cache
 expect 0 "$seedbed" replay earlier
 
 rm -r cache
+for member in RootFS Config Config; do
+    expect 254 env INSPECT=$member "$seedbed" run s.yaml
+    warns 'db: the engine exported other layers or settings'
+done
 expect 254 env SAVE=hollow "$seedbed" run s.yaml
 warns 'db: it was exported without its layer'
 expect 0 env SAVE=first "$seedbed" run s.yaml --out run
@@ -62,8 +66,9 @@ printed '\| third$'
 
 rm -r cache
 echo '{duration: 1 ms, nodes: {count: 1, image: db, command: [sleep, "9"]}}' >plain.yaml
-expect 0 env SAVE=slow "$seedbed" sweep plain.yaml --for 3s --repeat 2 --jobs 1
+expect 0 env SAVE=slow INSPECT=slow "$seedbed" sweep plain.yaml --for 3s --repeat 2 --jobs 1
 says '2 passed'
+warns '^waiting for docker to answer$'
 warns '^exporting db: 0 MB$'
 
 make_image podman localhost/p_tests:latest fourth 2024
