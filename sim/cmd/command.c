@@ -15,6 +15,8 @@
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose.h"
 #include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/util/arguments.h"
@@ -23,6 +25,7 @@
 #define WORKERS_MOST  64u
 
 static char *take_compose(int *argc, char ***argv, bool has_plan);
+static void restore_plan(CommandOptions *options, const char *scenario);
 static bool open_archive(const char *verb, char **operand);
 static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
@@ -97,6 +100,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     g_autofree char *program = g_strdup_printf("seedbed %s", verb);
     GError *error = NULL;
     char *file = NULL;
+    bool has_p = g_strv_contains((const char *const *)*argv, "-p");
 
     g_option_context_set_summary(context, summary);
     if (options != NULL) {
@@ -158,6 +162,9 @@ command_parse(int *argc, char ***argv, const char *synopsis,
             return false;
         }
     }
+    if (has_p && o->plan == NULL && o->sets != NULL && *argc > 1) {
+        restore_plan(o, operands[0]);
+    }
     o->verb = verb;
     if (o->beyond_budget) {
         command_add_set(o, "faults.beyond_budget=true");
@@ -166,6 +173,24 @@ command_parse(int *argc, char ***argv, const char *synopsis,
         command_add_set(o, PLAN_DRAW_GUIDED_SET);
     }
     return true;
+}
+
+/* Only in a Compose project can -p stand for --project-name. */
+static void
+restore_plan(CommandOptions *options, const char *scenario)
+{
+    g_autofree char *path = catalogue_find(scenario);
+    YamlTree *tree = g_file_test(path, G_FILE_TEST_IS_REGULAR)
+                         ? yaml_tree_load(path, NULL)
+                         : NULL;
+    char **last = options->sets + g_strv_length(options->sets) - 1;
+
+    if (tree != NULL && !compose_is_in(tree) &&
+        g_str_has_prefix(*last, "compose.project_name=")) {
+        options->plan = g_strdup(strchr(*last, '=') + 1);
+        g_clear_pointer(last, g_free);
+    }
+    g_clear_pointer(&tree, yaml_tree_free);
 }
 
 /* If @verb reads run folders, replaces an archive by its folder. */

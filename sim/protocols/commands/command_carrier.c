@@ -19,6 +19,7 @@
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/protocols/commands/sdk_line.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_networks.h"
 #include "sim/scenario/scenario_waits.h"
 
 typedef struct CommandCarrier {
@@ -422,6 +423,19 @@ check_scenario(const Scenario *scenario, NodeId id, GError **error)
     const ScenarioCommand *command = scenario_command_of(scenario, id);
     const char *model = scenario->expect.model;
 
+    for (char **at = command->networks; at != NULL && *at != NULL; at++) {
+        if (g_str_has_prefix(*at, SCENARIO_NETWORKS_SERVICE) &&
+            !node_group_named(scenario->hosts, scenario->host_group_count,
+                              strchr(*at, ':') + 1)) {
+            g_autofree char *key = place_of(scenario, id, "networks");
+
+            g_set_error(
+                error, CARRIER_ERROR, 0,
+                "%s: found %s, expected the name of a group after the colon",
+                key, *at);
+            return false;
+        }
+    }
     if (cluster_linux_obstacle() != NULL) {
         g_set_error(error, CARRIER_ERROR, 0, "%s: cannot run commands: %s",
                     scenario->path, cluster_linux_obstacle());

@@ -434,7 +434,7 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         host->open[output].failure = mailbox_fields(probe)->open_line.failure;
         break;
     default:
-        command_refusals_probe(&host->refusals, probe, self->checks);
+        command_refusals_probe(&host->refusals, probe, self->checks, id);
         break;
     }
 }

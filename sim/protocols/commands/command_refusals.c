@@ -153,7 +153,7 @@ entry_for(CommandRefusals *self, const CommandRefusal *row)
 
 static void
 add(CommandRefusals *self, const MailboxFields *fields, Slice text,
-    Checks *checks)
+    Checks *checks, NodeId id)
 {
     SimTime now = checks_now(checks);
     CommandRefusal row = {.kind = (unsigned)fields->refusal.kind, .at = now};
@@ -173,16 +173,22 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text,
                  text.size - fields->refusal.name_size - 1));
     /* Tests may skip themselves without an engine, so a pass says it, too. */
     if (row.kind == MAILBOX_REFUSAL_ENGINE) {
+        const Scenario *scenario = checks_scenario(checks);
+        const NodeGroup *group =
+            node_group_of(scenario->hosts, scenario->host_group_count, id);
+        g_autofree char *item =
+            g_strconcat(row.what, " in ",
+                        group && group->name ? group->name : "a node", NULL);
+
         checks_omit(
             checks,
             g_str_has_suffix(row.what, "/.git")
                 ? "a mount of the project lacks .git, so also mount ./.git "
-                  "where "
-                  "Git looked for it"
+                  "where Git looked for it"
                 : "a run has no Docker socket, so move the containers of "
-                  "Testcontainers or a similar tool into the Compose "
-                  "file; a program asked for",
-            row.what);
+                  "Testcontainers or a similar tool into the Compose file; "
+                  "requested",
+            item);
         return;
     }
     if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {
@@ -209,12 +215,12 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text,
 
 void
 command_refusals_probe(CommandRefusals *self, const Effect *probe,
-                       Checks *checks)
+                       Checks *checks, NodeId id)
 {
     if (probe->probe.id == MAILBOX_PROBE_CALLS) {
         self->calls = mailbox_fields(probe)->calls.count;
     } else if (probe->probe.id == MAILBOX_PROBE_REFUSAL) {
-        add(self, mailbox_fields(probe), record_payload(probe), checks);
+        add(self, mailbox_fields(probe), record_payload(probe), checks, id);
         self->has_suspects = true;
     }
 }

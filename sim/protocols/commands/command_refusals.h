@@ -30,7 +30,7 @@ typedef struct CommandRefusals {
 void command_refusals_clear(CommandRefusals *self);
 /* Takes MAILBOX_PROBE_REFUSAL and MAILBOX_PROBE_CALLS, and ignores others. */
 void command_refusals_probe(CommandRefusals *self, const Effect *probe,
-                            Checks *checks);
+                            Checks *checks, NodeId id);
 /* Takes MAILBOX_PROBE_EXIT, after the exit has been judged. */
 void command_refusals_exit(CommandRefusals *self, const Effect *probe,
                            SimTime now);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules are in Docker's manuals "Build context" and "Dockerfile reference".
- * Variables in a Dockerfile are not resolved. */
+ * A source with a variable may be any path. */
 #include "sim/scenario/compose/compose_build.h"
 
 #include <fnmatch.h>
@@ -98,7 +98,8 @@ copies(char **words, const char *path)
              covers(strchr(*words, '=') + 1, path))) {
             return false;
         }
-        found |= covers(*words, path);
+        found |= covers(*words, path) ||
+                 (**words != '-' && strchr(*words, '$') != NULL);
     }
     return found;
 }

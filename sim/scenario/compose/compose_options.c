@@ -103,6 +103,22 @@ compose_options_take_command(GPtrArray *words)
     g_ptr_array_insert(words, MIN(1, (int)at), set);
 }
 
+/* A program often has its project's name. On some disks, all files are
+ * executable. */
+static bool
+is_plan(const char *word)
+{
+    bool found = g_file_test(word, G_FILE_TEST_IS_REGULAR);
+
+    if (found && g_file_test(word, G_FILE_TEST_IS_EXECUTABLE)) {
+        YamlTree *tree = yaml_tree_load(word, NULL);
+
+        found = tree != NULL && yaml_tree_root(tree)->text == NULL;
+        g_clear_pointer(&tree, yaml_tree_free);
+    }
+    return found || !compose_project_is_name(word);
+}
+
 char *
 compose_options_take(GPtrArray *words, bool has_plan)
 {
@@ -113,9 +129,7 @@ compose_options_take(GPtrArray *words, bool has_plan)
     for (unsigned i = 1; i < words->len; i++) {
         char **word = (char **)&words->pdata[i - 1];
 
-        if (strcmp(*word, "-p") == 0 &&
-            (!has_plan || (compose_project_is_name(word[1]) &&
-                           !g_file_test(word[1], G_FILE_TEST_IS_REGULAR)))) {
+        if (strcmp(*word, "-p") == 0 && (!has_plan || !is_plan(word[1]))) {
             g_free(*word);
             *word = g_strdup("--project-name");
         }

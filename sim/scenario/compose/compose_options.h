@@ -14,7 +14,7 @@ void compose_options_describe(GOptionContext *context);
 void compose_options_take_command(GPtrArray *words);
 /* Replaces the other options. Returns the first file that Compose would read
  * with them in this folder, or NULL. The caller owns it. If the verb @has_plan,
- * -p stays if its value is a file, or is no name for a project. */
+ * -p stays if its value may be a plan, or is no name for a project. */
 char *compose_options_take(GPtrArray *words, bool has_plan);
 
 #endif

@@ -47,6 +47,14 @@ for plan in shop none.yaml; do
     expect 254 "$seedbed" run -p $plan
     grep -qE "$plan(:|.: No such)" "$folder/stderr" || fail "no plan: $(cat "$folder/stderr")"
 done
+chmod +x shop && echo 'echo shop' >shop
+expect 254 "$seedbed" run -p shop
+grep -q shop-api "$folder/stderr" || fail "no project: $(cat "$folder/stderr")"
+echo '{duration: 1 s, nodes: {count: 1, command: sleep 9}}' >plain.yaml
+expect 254 "$seedbed" run plain.yaml -p none
+grep -q 'none: no such file' "$folder/stderr" || fail "no plan: $(cat "$folder/stderr")"
+expect 254 "$seedbed" run plain.yaml --set 'nodes.networks=["service:none"]'
+grep -q 'networks: found service:none' "$folder/stderr" || fail "$(cat "$folder/stderr")"
 expect 0 "$seedbed" translate -- compose.yaml
 says_not '^clients'
 expect 0 "$seedbed" translate --run api --without db -- pytest -f --json 'a, "b"'

@@ -87,7 +87,7 @@ for verb in run 'sweep --repeat 1' 'test --repeat 0'; do
     # shellcheck disable=SC2086
     "$seedbed" $verb --tests t >stdout || :
     says 'a run has no Docker socket'
-    says /run/user/1/docker.sock
+    says '/run/user/1/docker.sock in t$'
 done
 expect 1 "$seedbed" run -- perl -e 'socket S, 1, 1, 0; connect S, "\1\0/nowhere/podman.sock" or die'
 says 'a run has no Docker socket.*/nowhere/podman.sock'

@@ -51,6 +51,8 @@ expect 1 "$seedbed" test --repeat 0 --jobs 1
 grep -q '`out/compose`' ../stderr || fail "test does not warn"
 advises out/compose 'add --chown=1 \\\r\n ["a", "o*", "/app/"]' '*\n!out'
 advises api/one 'COPY ./api/ .' out --out api/one
+advises out/compose "COPY \${SRC} /app" ''
+advises '' "COPY --chown=\$U api \$HOME" ''
 advises '' 'COPY . .' out/compose
 advises '' 'COPY . .' '/out/\r'
 advises '' 'COPY . .' '**/out'
