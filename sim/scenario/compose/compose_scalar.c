@@ -70,8 +70,8 @@ date_text(const char *text)
     for (unsigned i = 0; parts != NULL && i < G_N_ELEMENTS(n); i++) {
         n[i] = (int)g_ascii_strtoll(parts[i + 1], NULL, 10);
     }
-    if (parts == NULL ||
-        !(date = g_date_time_new_utc(n[0], n[1], n[2], n[3], n[4], n[5]))) {
+    date = g_date_time_new_utc(n[0], n[1], n[2], n[3], n[4], n[5]);
+    if (parts == NULL || date == NULL) {
         return NULL;
     }
     return g_strdup_printf("%04d-%02d-%02d %02d:%02d:%02d%s %s%s %s%s", n[0],
