@@ -400,6 +400,10 @@ is_code(const ComposeService *service, const char *target)
     bool found = g_str_has_prefix(inner, outer) ||
                  (inner[1] != '\0' && g_str_has_prefix(outer, inner));
 
+    COMPOSE_EACH (variable, compose_tree_get(group, "variables")) {
+        found |= g_str_has_suffix(variable->key, "PATH") &&
+                 strstr(variable->text ?: "", target) != NULL;
+    }
     for (unsigned i = 0; i < 2; i++) {
         const YamlNode *own =
             compose_tree_get(group, i ? "command" : "entrypoint");
@@ -422,6 +426,8 @@ compose_mounts_have_code(const ComposeService *service)
 {
     COMPOSE_EACH (mount, compose_tree_get(service->group, "mounts")) {
         if (g_regex_match_simple("^(ro,)?bind", mount->text, G_REGEX_RAW, 0) &&
+            !g_regex_match_simple("\\.(ya?ml|json|toml|ini|conf|cfg|xml)$",
+                                  mount->key, G_REGEX_RAW, 0) &&
             is_code(service, mount->key)) {
             return true;
         }

@@ -52,6 +52,10 @@ for keys in 'build: .' 'volumes: ["./code:/app"], working_dir: /app' \
 done
 project 'exit 1' 'volumes: ["./code:/settings"]'
 run 0 $calm
+project 'exit 1' 'volumes: ["./code:/job"], environment: [PYTHONPATH=/job]'
+run 1 $calm
+project 'cat /side.yml; exit 1' 'volumes: ["./code/work:/side.yml"]'
+run 0 $calm
 project 'exit 1' '' '' 'depends_on: [side]'
 run 1 $calm
 project 'sleep 999' "$ill" '' 'depends_on: {side: {condition: service_healthy}}'
