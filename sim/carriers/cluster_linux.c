@@ -330,6 +330,15 @@ take_effects(Mailbox *mailbox, Effects *fx)
         if (wrong != NULL) {
             return wrong;
         }
+        /* No observer sees the files that a discarded branch opens. */
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == MAILBOX_PROBE_HOST_FILE &&
+            effect->part_count == 1) {
+            g_autofree char *path = g_strndup(
+                (const char *)effect->parts[0].data, effect->parts[0].size);
+
+            pinned_file_use(path);
+        }
     }
     return NULL;
 }

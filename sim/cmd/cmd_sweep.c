@@ -389,9 +389,9 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     status = sweep_run(&options, &outcome, &error);
     sweep_progress_clear(&view);
     if (outcome.kept[0] != '\0' && !given->shared.quiet) {
-        command_complain(verb,
-                         "the earlier sweep is of another scenario, "
-                         "so it is kept as %s",
+        command_complain(verb, "the earlier sweep %s, so it is kept as %s",
+                         outcome.kept_other ? "is of another scenario"
+                                            : "also held other files",
                          outcome.kept);
     }
     if (status == 0 && outcome.done > 0 && !given->shared.quiet) {

@@ -201,7 +201,8 @@ why_unknown(const Findings *findings)
         return "the merge is incomplete; finish all shards, and merge them";
     }
     if (strstr(part->build, MERGE_PART_BUILDS) != NULL) {
-        return "the parts come from different builds; run them with one";
+        return "the parts come from different builds or files; run them with "
+               "the same";
     }
     if (findings->interrupted) {
         return "the test was interrupted; continue it with --resume";

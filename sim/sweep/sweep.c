@@ -18,6 +18,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
+#include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
 /* How long to wait for results before checking the time limit. */
@@ -65,6 +66,7 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
         bool complete = false;
 
         g_strlcpy(outcome->kept, sweep.folder.kept, sizeof(outcome->kept));
+        outcome->kept_other = sweep.folder.kept_other;
         run_all(&sweep);
         if (sweep.error != NULL) {
             g_propagate_error(error, g_steal_pointer(&sweep.error));
@@ -193,6 +195,7 @@ run_test(Sweep *sweep)
         !results_value(results, RESULTS_WITHOUT_FAULTS, &verdict, &error) ||
         (interrupts == 0 &&
          !results_set_value(results, shard, "yes", &error))) {
+        status = pinned_file_check(NULL) ? status : RUN_BAD_ARGUMENTS;
         sweep_fail(sweep, status ?: RUN_INTERNAL, error);
     }
     /* The time that was left for folders is not spare. */

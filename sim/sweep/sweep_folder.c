@@ -307,22 +307,41 @@ set_aside(const char *folder, char **aside, GError **error)
     return 0;
 }
 
+/* Returns true if @folder has an entry that no verb writes into a sweep. */
+static bool
+has_other_files(const char *folder)
+{
+    static const char own[] =
+        "^(results\\..*|summary\\.json|report\\..*|\\.gitignore|"
+        "failures|findings|storm|.*\\.(partial|xml|csv|svg|png))$";
+    g_autoptr(GDir) entries = g_dir_open(folder, 0, NULL);
+    const char *name = NULL;
+
+    while (entries != NULL && (name = g_dir_read_name(entries)) != NULL &&
+           g_regex_match_simple(own, name, G_REGEX_RAW, 0)) {
+    }
+    return name != NULL;
+}
+
 /* Removes the old folder. Keeps it if a user added something, such as the
  * result of `seedbed shrink`, or if another scenario has the same name. */
 static void
 let_go(SweepFolder *folder, const SweepWork *work, char *aside)
 {
     bool other = aside != NULL && is_other(aside, work);
+    bool added = aside != NULL && has_other_files(aside);
 
-    if (other || (aside != NULL && (worked_in(aside, "failures") ||
-                                    worked_in(aside, SWEEP_FINDINGS_FOLDER)))) {
+    if (other || added ||
+        (aside != NULL && (worked_in(aside, "failures") ||
+                           worked_in(aside, SWEEP_FINDINGS_FOLDER)))) {
         g_autofree char *plain = g_strdup(aside);
         g_autofree char *kept = NULL;
 
         plain[strlen(plain) - strlen(OLD)] = '\0';
         /* If it cannot get its numbered name, it keeps this one. */
         kept = whole_dir_number(aside, plain);
-        if (other) {
+        folder->kept_other = other;
+        if (other || added) {
             g_strlcpy(folder->kept, kept != NULL ? kept : aside,
                       sizeof(folder->kept));
         }

@@ -12,6 +12,7 @@ typedef struct SweepFolder {
     Results *results;
     uint64_t number; /* see results_owner_enter() */
     char kept[1024]; /* see SweepOutcome */
+    bool kept_other; /* as in SweepOutcome */
 } SweepFolder;
 
 /* Enters SweepOptions.out. A finished sweep is replaced, an unfinished one only

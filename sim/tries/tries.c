@@ -11,6 +11,7 @@
 #include "sim/tries/try_judge.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"
+#include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
 #define BATCH_MAX 8u
@@ -108,6 +109,9 @@ take(Tries *self, const PoolAnswer *answer)
         g_set_error(&self->error, SWEEP_ERROR, 0,
                     "a worker has died (status %d); go on with --resume",
                     answer->status);
+    } else if (self->example == NULL) {
+        /* Tries must not mix two versions of a file. */
+        (void)pinned_file_check(&self->error);
     }
     for (size_t at = 0; self->error == NULL && at < answer->reply->len;
          at += strlen(text + at) + 1) {

@@ -338,7 +338,6 @@ host_files_observe(GPtrArray *opened, const Record *record)
             g_ptr_array_add(
                 opened, g_strdup_printf("%.*s%s", (int)path.size, path.data,
                                         effect->probe.count > 0 ? "/" : ""));
-            pinned_file_use(opened->pdata[opened->len - 1]);
         }
     }
 }

@@ -57,6 +57,21 @@ for change in 'echo new >code' 'rm code' 'echo rotated >a.log'; do
     grep -q 'changed while it was in use' ../stderr || fail "$change: no reason"
 done
 
+# That also holds for a file that only a try of `seedbed test` opens.
+project late '' 'busybox wget -O- api/cgi-bin/x'
+mkdir cgi-bin && echo hello | tee index.html >late
+printf '#!/bin/sh\necho; busybox timeout 2 busybox wget -qO- db || cat ../late\n' >cgi-bin/x
+chmod +x cgi-bin/x
+sed -i '/^  db:/{s,sleep 999,busybox httpd -f -h /app,;p;s/db/api/}' compose.yaml
+expect 0 "$seedbed" test --repeat 0 --jobs 1 --out ../calm
+(
+    until [ -e ../tried/results.sqlite ]; do :; done
+    echo HELLO >late
+) &
+expect 254 "$seedbed" test --repeat 0 --jobs 1 --out ../tried
+wait
+grep -q 'late: the file changed' ../stderr || fail "no reason: $(cat ../stderr)"
+
 project git '' './git /tmp/.git'
 printf '#!/bin/sh\ntest -e $1 || true\n' >git && chmod +x git
 expect 0 "$seedbed" run

@@ -525,6 +525,12 @@ capsule=$(cd worked && echo failures/*)
 mkdir "worked/$capsule/shrunk"
 expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 [ -d "worked.~1~/$capsule/shrunk" ] || fail "work on a failure is lost: $(ls)"
+for _ in 1 2; do
+    expect 0 "$seedbed" sweep raft-steady --seeds 1..1 --out noted
+    touch noted/notes.txt
+done
+[ -e noted.~1~/notes.txt ] || fail "a user's file is lost"
+grep -q 'other files, so it is kept as' "$folder/stderr" || fail "the kept folder is not named"
 [ ! -e "worked/$capsule/shrunk" ] || fail "the sweep was not replaced"
 expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 [ ! -e worked.~2~ ] || fail "a sweep that nobody touched is kept"
