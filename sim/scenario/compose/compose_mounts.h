@@ -10,8 +10,8 @@ void compose_mounts_translate(ComposeService *service);
 /* Returns true if the service writes to a named volume. */
 bool compose_mounts_persist(const ComposeService *service);
 /* Returns true if a bind mount overlaps the working folder of the translated
- * service, or if its command or a search path names one. A file of settings does
- * not count. */
+ * service, or if its command or a search path names one. A file of settings
+ * does not count. */
 bool compose_mounts_have_code(const ComposeService *service);
 
 #endif
