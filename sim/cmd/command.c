@@ -100,7 +100,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     g_autofree char *program = g_strdup_printf("seedbed %s", verb);
     GError *error = NULL;
     char *file = NULL;
-    bool has_p = g_strv_contains((const char *const *)*argv, "-p");
+    bool has_p = false;
 
     g_option_context_set_summary(context, summary);
     if (options != NULL) {
@@ -111,6 +111,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     if (command_takes_compose(verb)) {
         compose_options_describe(context);
+        has_p = g_strv_contains((const char *const *)*argv, "-p");
         file = take_compose(argc, argv, options != NULL);
     }
     g_option_context_set_help_enabled(context, FALSE);
