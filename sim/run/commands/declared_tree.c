@@ -105,7 +105,7 @@ declared_tree_new(const char *root, const BindIndex *index)
         g_autoptr(GDir) entries =
             opens && !index ? g_dir_open(folder, 0, NULL) : NULL;
 
-        name = opens && item->entry
+        name = opens && index && item->entry
                    ? mount_index_text(index->table, item->entry)
                    : "";
         for (; *name != '\0'; name += strlen(name) + 1) {
