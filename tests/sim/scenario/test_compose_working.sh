@@ -87,7 +87,7 @@ says_not 'lacks .git'
 # Root reads all files, unless it drops these capabilities.
 set --
 [ "$(id -u)" != 0 ] || set -- setpriv --bounding-set -dac_override,-dac_read_search
-"$@" true || exit 0
+"$@" true || exit 77
 project closed ./pg:/data 'ls -l; touch /data/new; ! cat key'
 mkdir -m 0 pg && echo secret >key && chmod 0 key
 expect 0 "$@" "$seedbed" run
