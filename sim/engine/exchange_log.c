@@ -25,6 +25,7 @@ typedef struct Connection {
 typedef struct Host {
     GHashTable *connections; /* those that it has opened */
     GQueue serving; /* of Exchange; some may have ended, but not the last */
+    size_t used;    /* of EXCHANGE_LOG_ROOM */
 } Host;
 
 struct ExchangeLog {
@@ -32,6 +33,8 @@ struct ExchangeLog {
     void *data;
     GPtrArray *all;
     GStringChunk *texts;
+    GHashTable *long_texts; /* a set of those among the texts */
+    size_t used;
     SimTime now;
     const Exchange *trigger; /* its answer is the input of this step; or NULL */
     unsigned host_count;
@@ -45,6 +48,39 @@ keep(ExchangeLog *log, const char *text)
 
     g_strlcpy(cut, text, sizeof cut);
     return g_string_chunk_insert_const(log->texts, cut);
+}
+
+/* Returns a lasting copy of @bytes with a NUL, or none if there is no room. */
+static Slice
+keep_bytes(Connection *connection, const char *bytes, size_t size)
+{
+    ExchangeLog *log = connection->log;
+    size_t *own = &log->hosts[connection->caller].used;
+
+    if (MAX(log->used + size, 2 * (*own + size)) > EXCHANGE_LOG_ROOM) {
+        return (Slice){0};
+    }
+    log->used += size;
+    *own += size;
+    return slice_of(g_string_chunk_insert_len(log->texts, bytes, (gssize)size),
+                    size);
+}
+
+/* Keeps @whole, or @text if that is NULL. Clears *@fits if it cuts them. */
+static const char *
+keep_long(Connection *connection, const GString *whole, const char *text,
+          bool *fits)
+{
+    ExchangeLog *log = connection->log;
+    char *kept = NULL;
+
+    text = whole != NULL ? whole->str : text;
+    if (strlen(text) >= CONTENT_SIZE &&
+        (kept = g_hash_table_lookup(log->long_texts, text)) == NULL) {
+        kept = (char *)keep_bytes(connection, text, strlen(text)).data;
+        *fits &= kept != NULL && g_hash_table_add(log->long_texts, kept);
+    }
+    return kept ?: keep(log, text);
 }
 
 /* A request that leaves in the step in which an answer arrives goes on with the
@@ -79,7 +115,14 @@ add(Connection *connection, const ReaderMessage *message, ExchangeEnd end)
                    .end = end,
                    .protocol = conversation_protocol(connection->conversation),
                    .name = keep(log, message->name),
-                   .content = keep(log, message->content),
+                   .name_was = keep(log, message->name_was),
+                   .target = keep(log, message->target),
+                   .content = keep_long(connection, message->whole,
+                                        message->content, &(bool){true}),
+                   .location = "",
+                   .answer_headers = "",
+                   .encrypted = message->encrypted,
+                   .replaces = message->idempotent,
                    .answer = "",
                    .answer_content = "",
                    .role = message->role,
@@ -87,6 +130,10 @@ add(Connection *connection, const ReaderMessage *message, ExchangeEnd end)
                    .hash = message->hash,
                    .once = message->once,
                    .publishes = message->publishes};
+    if (message->bytes != NULL) {
+        exchange->request =
+            keep_bytes(connection, message->bytes->str, message->bytes->len);
+    }
     g_ptr_array_add(log->all, exchange);
     return exchange;
 }
@@ -129,6 +176,7 @@ on_answer(Connection *connection, const ReaderMessage *message)
 {
     ExchangeLog *log = connection->log;
     GList *at = connection->waiting.head;
+    g_autofree char *location = reader_header(message, "location");
     Exchange *exchange;
 
     while (at != NULL && message->status != READER_UNKNOWN &&
@@ -150,7 +198,13 @@ on_answer(Connection *connection, const ReaderMessage *message)
     }
     connection->answered = exchange;
     exchange->answer = keep(log, message->title);
-    exchange->answer_content = keep(log, message->content);
+    exchange->readable = message->status != READER_UNKNOWN && !message->cut;
+    exchange->answer_content = keep_long(connection, message->whole,
+                                         message->content, &exchange->readable);
+    exchange->answer_headers =
+        keep_long(connection, message->headers, "", &exchange->readable);
+    exchange->location =
+        keep_long(connection, NULL, location, &exchange->readable);
     exchange->answer_hash = message->hash;
     exchange->answer_shape = message->shape;
     exchange->status = message->status;
@@ -251,6 +305,7 @@ static void
 on_link(Connection *connection, LinkState state)
 {
     static const ReaderMessage refused = {.name = "a connection",
+                                          .name_was = "a connection",
                                           .role = READER_PREPARES};
 
     if (state != LINK_UP) {
@@ -316,8 +371,12 @@ exchange_log_new(unsigned host_count, ExchangeEach function, void *data)
 {
     ExchangeLog *log = g_malloc0(sizeof *log + (host_count + 1) * sizeof(Host));
 
-    *log = (ExchangeLog){function, data, g_ptr_array_new_with_free_func(g_free),
-                         g_string_chunk_new(4096), .host_count = host_count};
+    *log = (ExchangeLog){function,
+                         data,
+                         g_ptr_array_new_with_free_func(g_free),
+                         g_string_chunk_new(4096),
+                         g_hash_table_new(g_str_hash, g_str_equal),
+                         .host_count = host_count};
     for (NodeId id = 0; id <= host_count; id++) {
         log->hosts[id].connections = g_hash_table_new_full(
             g_int64_hash, g_int64_equal, NULL, free_connection);
@@ -331,6 +390,7 @@ exchange_log_free(ExchangeLog *log)
     for (NodeId id = 0; id <= log->host_count; id++) {
         g_hash_table_unref(log->hosts[id].connections);
     }
+    g_hash_table_unref(log->long_texts);
     g_string_chunk_free(log->texts);
     g_ptr_array_unref(log->all);
     g_free(log);

@@ -10,6 +10,9 @@
 
 /* Later exchanges are not read. */
 #define EXCHANGE_LOG_MAX 1000000u
+/* The bytes for long texts and requests, of which one caller may use half.
+ * Later texts are cut to 400 bytes, and later requests are not kept. */
+#define EXCHANGE_LOG_ROOM (256u << 20)
 
 typedef enum ExchangeEnd {
     EXCHANGE_WAITS,
@@ -33,7 +36,15 @@ typedef struct Exchange {
     SimTime began, ended; /* when request and answer left; or SIM_NEVER */
     ExchangeEnd end;
     const char *protocol; /* "" if it is unknown */
-    const char *name, *content, *answer, *answer_content;
+    const char *name, *name_was, *target, *answer;
+    /* ASCII of up to READER_WHOLE_SIZE bytes, so cut it before you show it. An
+     * HTTP request has its method and URL before its body. */
+    const char *content, *answer_content;
+    const char *location, *answer_headers; /* or "" */
+    Slice request; /* all bytes of a request of HTTP/1, or none */
+    bool readable; /* `answer_content` is the whole answer */
+    bool encrypted;
+    bool replaces; /* ReaderMessage.idempotent: PUT, DELETE or PATCH */
     ReaderRole role;
     ReaderStatus status;
     uint64_t id, hash, once, answer_hash, answer_shape;

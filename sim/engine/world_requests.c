@@ -25,16 +25,16 @@ matches(const World *world, const Active *active, ExchangeNews news,
         const Exchange *exchange)
 {
     const Fault *fault = active->fault;
+    const char *service =
+        exchange_log_host(world->shared->scenario, exchange->service);
 
     return active->watched != NULL && active->reached_by == 0 &&
            active->watched[exchange->caller] && plan_point_is_request(fault) &&
            news == (fault->before != NULL ? EXCHANGE_ASKS : EXCHANGE_ANSWERS) &&
            (fault->kind != FAULT_REQUEST_503 ||
             strcmp(exchange->protocol, reader_http.name) == 0) &&
-           plan_point_names(
-               fault,
-               exchange_log_host(world->shared->scenario, exchange->service),
-               exchange->name);
+           (plan_point_names(fault, service, exchange->name) ||
+            plan_point_names(fault, service, exchange->name_was));
 }
 
 static void

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "sim/requests/reader_http.h"
+
 /* A reader that needs more bytes at once is given up. */
 #define UNREAD_MAX (4u << 20)
 /* Later requests of an unknown protocol are named by their size. */
@@ -58,9 +60,16 @@ pass_on(Conversation *conversation, bool from_server)
 
     g_assert(message->name[0] != '\0' || (from_server && !message->one_way));
     hide_passwords(message->content);
+    if (message->whole != NULL) {
+        hide_passwords(message->whole->str);
+    }
+    if (message->name_was[0] == '\0') {
+        reader_name_was(strcpy(message->name_was, message->name));
+    }
+    message->encrypted = conversation->tls;
     conversation->function(conversation->data, from_server, message);
     conversation->asked = !from_server && !message->one_way;
-    memset(message, 0, sizeof *message);
+    reader_clear(message);
 }
 
 static void
@@ -71,7 +80,8 @@ drop_reader(Conversation *conversation)
     }
     conversation->reader = NULL;
     g_clear_pointer(&conversation->state, g_free);
-    memset(conversation->messages, 0, sizeof conversation->messages);
+    reader_clear(&conversation->messages[0]);
+    reader_clear(&conversation->messages[1]);
 }
 
 static void
@@ -189,6 +199,7 @@ void
 conversation_end(Conversation *conversation)
 {
     if (conversation->messages[true].ends_with_close) {
+        reader_http_end(&conversation->messages[true]);
         pass_on(conversation, true);
     }
 }

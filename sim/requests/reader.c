@@ -8,6 +8,48 @@
 #define FNV_PRIME UINT64_C(0x100000001b3)
 
 void
+reader_clear(ReaderMessage *message)
+{
+    GString *strings[] = {message->whole, message->headers, message->bytes,
+                          message->coded};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(strings); i++) {
+        if (strings[i] != NULL) {
+            g_string_free(strings[i], TRUE);
+        }
+    }
+    memset(message, 0, sizeof *message);
+}
+
+Slice
+reader_keep(GString **string, Slice bytes)
+{
+    Slice part;
+
+    *string = *string ?: g_string_new(NULL);
+    g_assert((*string)->len <= READER_WHOLE_SIZE);
+    part = reader_take(&bytes, READER_WHOLE_SIZE - (*string)->len);
+    g_string_append_len(*string, (const char *)part.data, (gssize)part.size);
+    return bytes;
+}
+
+char *
+reader_header(const ReaderMessage *message, const char *name)
+{
+    const char *at = message->headers != NULL ? message->headers->str : "",
+               *end;
+    size_t size = strlen(name);
+
+    for (; (end = strchr(at, '\n')) != NULL; at = end + 1) {
+        if (strncmp(at, name, size) == 0 && at[size] == ':') {
+            at += size + 1;
+            return g_strstrip(g_strndup(at, (size_t)(end - at)));
+        }
+    }
+    return g_strdup("");
+}
+
+void
 reader_append(char *text, size_t size, Slice bytes)
 {
     size_t used = strlen(text);
@@ -68,6 +110,17 @@ void
 reader_add(ReaderMessage *message, Slice bytes)
 {
     g_assert(!message->complete);
+    if (message->whole != NULL) {
+        size_t used = message->whole->len;
+
+        message->cut |= reader_keep(&message->whole, bytes).size > 0;
+        message->whole->str[used] = '\0';
+        reader_append(message->whole->str + used,
+                      message->whole->len - used + 1, bytes);
+    } else {
+        message->cut |=
+            strlen(message->content) + bytes.size >= sizeof message->content;
+    }
     reader_append(message->content, sizeof message->content, bytes);
     reader_add_hidden(message, bytes);
     for (size_t i = 0; i < bytes.size; i++) {
@@ -165,6 +218,7 @@ reader_append_masked(char name[READER_NAME_SIZE], Slice key)
     reader_append(text, sizeof text, key);
     for (char *part = text, *end; *part != '\0'; part = end + (*gap != '\0')) {
         size_t kept = 0, size;
+        const char *after;
 
         end = part + strcspn(part, "/:{}|");
         *gap = *end;
@@ -178,10 +232,31 @@ reader_append_masked(char name[READER_NAME_SIZE], Slice key)
                    part[kept + size + 1] != '\0') {
                 kept += size + 1;
             }
+            /* So does a word with a number, unless it may be a token. */
+            size = strspn(part + kept, G_CSET_a_2_z);
+            after =
+                part + kept + size + strspn(part + kept + size, G_CSET_DIGITS);
+            if (key.data[0] != '/' && strchr(part, '@') == NULL && size >= 3 &&
+                strspn(part + kept, "abcdef") < size &&
+                after > part + kept + size &&
+                (*after != '\0' ? strchr("-_.", *after) != NULL
+                                : part + kept == text)) {
+                kept += size;
+            }
             memcpy(part + kept, "#", 2);
         }
         g_strlcat(name, part, READER_NAME_SIZE);
         g_strlcat(name, gap, READER_NAME_SIZE);
+    }
+}
+
+void
+reader_name_was(char *name)
+{
+    for (char *at = name; (at = strchr(at, '#')) != NULL; at++) {
+        for (; at > name && g_ascii_islower(at[-1]); at--) {
+            memmove(at - 1, at, strlen(at) + 1);
+        }
     }
 }
 

@@ -11,6 +11,9 @@
 #define READER_TITLE_SIZE   120u
 #define READER_NAME_SIZE    240u
 #define READER_CONTENT_SIZE 1024u
+/* So much is kept of each message, and of one of HTTP or a mail. */
+#define READER_START_SIZE 4096u
+#define READER_WHOLE_SIZE (1u << 20)
 /* The result of Reader.read() for bytes that are not of its protocol. */
 #define READER_STRANGE SIZE_MAX
 
@@ -45,12 +48,12 @@ typedef struct ReaderTransaction {
 
 /* A request or an answer. Its texts are printable ASCII, and may be cut. */
 typedef struct ReaderMessage {
-    char title[READER_TITLE_SIZE];     /* "POST /orders", "503", "LOADING" */
-    char target[READER_TITLE_SIZE];    /* a request's path, key or table */
-    char content[READER_CONTENT_SIZE]; /* without headers and framing */
-    uint64_t hash;                     /* of all of the content */
-    bool writes;                       /* the request may change data */
-    bool commits;                      /* it ends a transaction */
+    char title[READER_TITLE_SIZE];   /* "POST /orders", "503", "LOADING" */
+    char target[READER_TITLE_SIZE];  /* a request's path, key or table */
+    char content[READER_START_SIZE]; /* without headers and framing */
+    uint64_t hash;                   /* of all of the content */
+    bool writes;                     /* the request may change data */
+    bool commits;                    /* it ends a transaction */
     bool replaces;        /* its success alone decides what the target holds */
     ReaderStatus status;  /* of an answer */
     bool ends_with_close; /* the answer has no length */
@@ -58,6 +61,9 @@ typedef struct ReaderMessage {
     /* The whole request without its values, such as "GET /orders/#". It is
      * the same in every seed. */
     char name[READER_NAME_SIZE];
+    /* The name in plans and findings of 37f04878. A reader leaves it empty if
+     * reader_name_was() finds it. */
+    char name_was[READER_NAME_SIZE];
     ReaderRole role;
     /* An answer belongs to the oldest open request with the same id. */
     uint64_t id;
@@ -67,13 +73,21 @@ typedef struct ReaderMessage {
     /* Each repetition of the request has an effect of its own that others
      * may consume, as with POST and PUBLISH. */
     bool publishes;
-    uint64_t once;  /* a hash of the request's idempotency key, or 0 */
-    uint64_t shape; /* like `hash`, without times, tokens and long numbers */
-    bool idle;      /* an answer says that nothing was found or changed */
-    bool cancels;   /* no request: the client gives up the one with this id */
+    bool idempotent; /* an effect, but its repetition is none: HTTP's PUT */
+    uint64_t once;   /* a hash of its idempotency key or message id, or 0 */
+    uint64_t shape;  /* like `hash`, without times, tokens and long numbers */
+    bool idle;       /* an answer says that nothing was found or changed */
+    bool cancels;    /* no request: the client gives up the one with this id */
+    bool cut;        /* a part of the content is missing, or was not decoded */
+    bool encrypted;
+    /* The message owns its strings, and each may be NULL. */
+    GString *whole;   /* the content, of which `content` is the start */
+    GString *headers; /* lines of "name: value", with names in lower case */
+    GString *bytes;   /* a request of HTTP/1 as it was sent */
     /* The rest is only for the readers. */
-    bool compressed;
-    ReaderWord word; /* the last one of the content */
+    char codings[32]; /* as in Content-Encoding */
+    GString *coded;   /* the body, while it is compressed */
+    ReaderWord word;  /* the last one of the content */
     uint64_t shape_before_word;
 } ReaderMessage;
 
@@ -91,8 +105,16 @@ typedef struct Reader {
 } Reader;
 
 extern const Reader reader_amqp, reader_http, reader_http2, reader_mongodb,
-    reader_mysql, reader_postgres, reader_redis;
+    reader_mysql, reader_postgres, reader_redis, reader_smtp;
 
+/* Frees the strings of @message, and fills it with zeros. */
+void reader_clear(ReaderMessage *message);
+/* Appends @bytes to *@string, which may be NULL, up to READER_WHOLE_SIZE.
+ * Returns those that do not fit. */
+Slice reader_keep(GString **string, Slice bytes);
+/* Returns the value of the first header with this lower-case @name, or "". The
+ * caller owns it. */
+char *reader_header(const ReaderMessage *message, const char *name);
 /* Appends @bytes to the text in the @size bytes of @text, as far as they fit.
  * Bytes that are not printable become spaces. */
 void reader_append(char *text, size_t size, Slice bytes);
@@ -111,6 +133,8 @@ void reader_name(ReaderMessage *message, ReaderRole role, const char *format,
                  ...) G_GNUC_PRINTF(3, 4);
 /* Appends a path or a key to @name, with "#" for each part like an id. */
 void reader_append_masked(char name[READER_NAME_SIZE], Slice key);
+/* Masks the keys in @name as 37f04878 did: "incoming#" becomes "#". */
+void reader_name_was(char *name);
 /* Notes a request that would have @role in a transaction that has written.
  * Returns the role that it has in @transaction. */
 ReaderRole reader_role(ReaderTransaction *transaction, ReaderRole role);

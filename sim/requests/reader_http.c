@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads HTTP/1 (RFC 9112) with http-parser. Headers are left out, because a
+/* Reads HTTP/1 (RFC 9112) with http-parser. Headers are not hashed, because a
  * retry may have other ones. */
 #include "sim/requests/reader_http.h"
 
@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/requests/body_coding.h"
 
 #define NAME_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_."
 /* The first words of procedures that only read. */
@@ -15,7 +16,7 @@
     "range has is"
 
 typedef struct Header {
-    char name[64], value[256];
+    char name[64], value[READER_START_SIZE];
     bool has_value;
 } Header;
 
@@ -57,10 +58,19 @@ on_url(http_parser *parser, const char *data, size_t size)
 void
 reader_http_header(ReaderMessage *message, const char *name, const char *value)
 {
+    g_autofree char *lower = g_ascii_strdown(name, -1);
+    g_autofree char *line = g_strconcat(lower, ": ", value, "\n", NULL);
+
+    if (name[0] != ':') {
+        message->cut |=
+            reader_keep(&message->headers, slice_text(line)).size > 0;
+    }
     if (strcasestr(name, "idempoten") != NULL && value[0] != '\0') {
         message->once = hash_bytes(value, strlen(value), 0) | 1;
-    } else if (reader_is_among(name, "content-encoding")) {
-        message->compressed = !reader_is_among(value, "identity");
+    } else if (reader_is_among(name, "content-encoding transfer-encoding") &&
+               !reader_is_among(value, "identity chunked")) {
+        g_strlcat(message->codings, value, sizeof message->codings);
+        g_strlcat(message->codings, " ", sizeof message->codings);
     }
 }
 
@@ -93,10 +103,11 @@ on_value(http_parser *parser, const char *data, size_t size)
 void
 reader_http_body(ReaderMessage *message, Slice bytes)
 {
-    if (message->compressed && bytes.size > 0 && message->word.size == 0) {
-        reader_add(message, slice_text("compressed"));
+    if (message->codings[0] == '\0') {
+        reader_add(message, bytes);
+    } else if (bytes.size > 0) {
+        reader_add_hidden(message, reader_keep(&message->coded, bytes));
     }
-    (message->compressed ? reader_add_hidden : reader_add)(message, bytes);
 }
 
 static int
@@ -122,6 +133,7 @@ reader_http_request(ReaderMessage *message, const char *method)
     message->target[strcspn(message->target, "?")] = '\0';
     message->writes = !reader_is_among(method, "GET HEAD OPTIONS PROPFIND");
     message->replaces = reader_is_among(method, "PUT");
+    message->idempotent = reader_is_among(method, "PUT DELETE PATCH");
     message->publishes = reader_is_among(method, "POST");
     g_snprintf(message->title, sizeof message->title, "%s %s", method,
                message->target);
@@ -140,6 +152,7 @@ reader_http_answer(ReaderMessage *message, unsigned code)
     reader_add(message, slice_text(message->title));
     reader_add(message, slice_text(" "));
     message->content[0] = '\0';
+    g_string_truncate(message->whole, 0);
 }
 
 void
@@ -205,6 +218,16 @@ name_operation(ReaderMessage *message)
 void
 reader_http_end(ReaderMessage *message)
 {
+    GString *body = message->coded;
+
+    if (body != NULL) {
+        message->cut |=
+            !body_coding_undo(message->codings, body, &message->hash);
+        reader_add(message, message->cut && body->len == 0
+                                ? slice_text("compressed")
+                                : slice_of(body->str, body->len));
+    }
+    g_string_truncate(message->whole, strlen(g_strchomp(message->whole->str)));
     if (message->publishes) {
         name_operation(message);
     }
@@ -243,7 +266,10 @@ on_complete(http_parser *parser)
 
     if (parser->type == HTTP_REQUEST || parser->status_code >= 200 ||
         http->upgraded) {
+        (void)on_name(parser, "", 0); /* the last trailer */
         reader_http_end(http->message);
+    } else if (http->message->headers != NULL) {
+        g_string_truncate(http->message->headers, 0);
     }
     http_parser_pause(parser, 1);
     return 0;
@@ -271,9 +297,15 @@ read_part(void *state, bool from_server, Slice bytes, ReaderMessage *message)
         parser->data = http;
     }
     http->message = message;
+    message->whole = message->whole ?: g_string_new(NULL);
     http_parser_pause(parser, 0);
     size = http_parser_execute(parser, &settings, (const char *)bytes.data,
                                bytes.size);
+    if (!from_server &&
+        reader_keep(&message->bytes, slice_sub(bytes, 0, size)).size > 0 &&
+        message->complete) {
+        g_string_truncate(message->bytes, 0);
+    }
     return parser->http_errno == HPE_OK || parser->http_errno == HPE_PAUSED
                ? size
                : READER_STRANGE;

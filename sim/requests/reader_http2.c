@@ -5,6 +5,7 @@
 #include <nghttp2/nghttp2.h>
 #include <string.h>
 
+#include "sim/requests/body_coding.h"
 #include "sim/requests/reader_http.h"
 
 #define HEAD_SIZE   9u
@@ -12,12 +13,12 @@
 #define TABLE_SIZE  (1u << 20) /* the most that SETTINGS may grant to HPACK */
 #define PREFIX_SIZE                                                            \
     5u /* of a message of gRPC: compressed or not, and its size */
-#define KEPT_SIZE 65536u /* a longer message is only hashed */
 
 /* One direction of a stream. */
 typedef struct Half {
     ReaderMessage message;
-    GByteArray *kept; /* the start of a message of gRPC */
+    char coding[16];  /* of gRPC's compressed messages */
+    GString *kept;    /* the start of a message of gRPC */
     uint64_t missing; /* bytes of that message */
     unsigned count;   /* of such messages */
     bool passed;      /* the request or the answer is complete */
@@ -25,7 +26,7 @@ typedef struct Half {
 
 typedef struct Stream {
     Half halves[2];
-    char method[16], path[READER_CONTENT_SIZE];
+    char method[16], path[READER_START_SIZE];
     bool grpc;
 } Stream;
 
@@ -99,26 +100,31 @@ add_fields(Slice bytes, unsigned depth, ReaderMessage *message)
 static bool
 take_call(Half *half, Slice *data)
 {
-    GByteArray *kept = half->kept = half->kept ?: g_byte_array_new();
-    bool prefix = kept->len < PREFIX_SIZE;
-    Slice part = reader_take(data,
-                             prefix ? PREFIX_SIZE - kept->len : half->missing),
-          all;
+    GString *kept = half->kept;
+    bool prefix = kept->len < PREFIX_SIZE, compressed;
+    Slice part =
+        reader_take(data, prefix ? PREFIX_SIZE - kept->len : half->missing);
+    Slice rest = reader_keep(&kept, part), all;
 
-    g_byte_array_append(kept, part.data,
-                        (guint)MIN(part.size, KEPT_SIZE - kept->len));
-    reader_add_hidden(&half->message, part);
-    all = slice_of(kept->data + 1, kept->len - 1);
+    reader_add_hidden(&half->message, rest);
+    half->message.cut |= rest.size > 0;
+    all = slice_of(kept->str + 1, kept->len - 1);
     half->missing =
         prefix ? reader_take_big(&all, 4) : half->missing - part.size;
     if (kept->len < PREFIX_SIZE || half->missing > 0) {
         return false;
     }
-    all = slice_of(kept->data + PREFIX_SIZE, kept->len - PREFIX_SIZE);
-    if (kept->data[0] != 0 || !add_fields(all, 0, &half->message)) {
+    compressed = kept->str[0] != 0;
+    g_string_erase(kept, 0, PREFIX_SIZE);
+    half->message.cut |= compressed && !body_coding_undo(half->coding, kept,
+                                                         &half->message.hash);
+    all = slice_of(kept->str, kept->len);
+    reader_add_hidden(&half->message, all);
+    if (!add_fields(all, 0, &half->message) || half->message.cut) {
         reader_add_value(&half->message, " ", slice_text("..."));
+        half->message.cut = true;
     }
-    g_byte_array_set_size(kept, 0);
+    g_string_truncate(kept, 0);
     half->count++;
     return true;
 }
@@ -144,7 +150,7 @@ note_header(Stream *stream, bool from_server, const nghttp2_nv *header)
                                         "DATA_LOSS",
                                         "UNAUTHENTICATED"};
     ReaderMessage *message = &stream->halves[from_server].message;
-    char name[64] = "", value[READER_CONTENT_SIZE] = "";
+    char name[64] = "", value[READER_START_SIZE] = "";
     unsigned code;
 
     reader_append(name, sizeof name, slice_of(header->name, header->namelen));
@@ -160,6 +166,9 @@ note_header(Stream *stream, bool from_server, const nghttp2_nv *header)
         reader_http_answer(message, code);
     } else if (strcmp(name, "content-type") == 0 && !from_server) {
         stream->grpc = g_str_has_prefix(value, "application/grpc");
+    } else if (strcmp(name, "grpc-encoding") == 0) {
+        g_strlcpy(stream->halves[from_server].coding, value,
+                  sizeof stream->halves->coding);
     } else if (strcmp(name, "grpc-message") == 0 && value[0] != '\0') {
         reader_add_value(message, " ", slice_text(value));
     } else if (strcmp(name, "grpc-status") == 0) {
@@ -225,7 +234,8 @@ pass(Stream *stream, bool from_server, ReaderMessage *message)
 
     *message = half->message;
     reader_http_end(message);
-    half->message = (ReaderMessage){.id = message->id, .one_way = true};
+    half->message = (ReaderMessage){
+        .id = message->id, .one_way = true, .whole = g_string_new(NULL)};
     half->passed = true;
     name_message(stream, &half->message);
 }
@@ -263,8 +273,10 @@ free_stream(void *data)
 {
     Stream *stream = data;
 
-    g_clear_pointer(&stream->halves[0].kept, g_byte_array_unref);
-    g_clear_pointer(&stream->halves[1].kept, g_byte_array_unref);
+    for (unsigned i = 0; i < 2; i++) {
+        reader_clear(&stream->halves[i].message);
+        g_string_free(stream->halves[i].kept, TRUE);
+    }
     g_free(stream);
 }
 
@@ -312,8 +324,11 @@ read_frame(Http2 *http, bool from_server, Slice bytes, ReaderMessage *message)
     }
     if (headers && !from_server && id > http->last_id) {
         stream = g_new0(Stream, 1);
-        stream->halves[0].message.id = stream->halves[1].message.id =
-            http->last_id = id;
+        for (unsigned i = 0; i < 2; i++) {
+            stream->halves[i].message.id = http->last_id = id;
+            stream->halves[i].message.whole = g_string_new(NULL);
+            stream->halves[i].kept = g_string_new(NULL);
+        }
         g_hash_table_insert(http->streams, GUINT_TO_POINTER(id), stream);
     }
     if (type == NGHTTP2_PUSH_PROMISE ||

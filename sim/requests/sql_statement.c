@@ -248,6 +248,7 @@ put_masked(Writer *writer, Token token, const char *word, bool gap)
         put(writer, "", "#", gap);
     } else if (is_generated(writer, word)) {
         reader_append_masked(masked, slice_text(word));
+        reader_name_was(masked); /* a long name must be cut where it was */
         put(writer, "", masked, gap);
     } else {
         put(writer, keyword, word, gap);
