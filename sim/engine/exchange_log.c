@@ -353,6 +353,23 @@ exchange_log_all(const ExchangeLog *log)
     return log->all;
 }
 
+Answer
+exchange_log_answer(const Exchange *exchange)
+{
+    bool trouble = exchange->end == EXCHANGE_ANSWERED
+                       ? exchange->status == READER_UNAVAILABLE ||
+                             strcmp(exchange->answer, "429") == 0
+                       : exchange->end != EXCHANGE_SENT &&
+                             exchange->end != EXCHANGE_PUSHED;
+
+    return (Answer){exchange->answer,
+                    exchange->location,
+                    exchange->answer_content,
+                    exchange->answer_shape,
+                    trouble,
+                    exchange->readable};
+}
+
 const char *
 exchange_log_host(const Scenario *scenario, NodeId id)
 {

@@ -5,6 +5,7 @@
 #define SEEDBED_EXCHANGE_LOG_H
 
 #include "sim/engine/record.h"
+#include "sim/requests/answer.h"
 #include "sim/requests/reader.h"
 #include "sim/scenario/scenario.h"
 
@@ -69,6 +70,7 @@ void exchange_log_free(ExchangeLog *log);
 void exchange_log_observe(ExchangeLog *log, const Record *record);
 /* Returns the Exchange pointers, sorted by `began`. They are borrowed. */
 const GPtrArray *exchange_log_all(const ExchangeLog *log);
+Answer exchange_log_answer(const Exchange *exchange);
 /* Returns the name of the group of host @id, or one such as "n2". Static. */
 const char *exchange_log_host(const Scenario *scenario, NodeId id);
 

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/answer.c %D%/answer.h
 libsim_a_SOURCES += %D%/body_coding.c %D%/body_coding.h
 libsim_a_SOURCES += %D%/conversation.c %D%/conversation.h
 libsim_a_SOURCES += %D%/reader.c %D%/reader.h
