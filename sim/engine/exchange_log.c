@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "nodes/ports.h"
 #include "sim/requests/conversation.h"
 
 #define CONTENT_SIZE 400u
@@ -16,6 +15,7 @@ typedef struct Connection {
     NodeId caller;
     ExchangeLog *log;
     Conversation *conversation;
+    PortsOpening opening;
     bool up;
     GQueue waiting; /* of Exchange, the oldest first */
     const Exchange *write;
@@ -109,6 +109,7 @@ add(Connection *connection, const ReaderMessage *message, ExchangeEnd end)
                    .caller = connection->caller,
                    .service = link_peer(connection->link),
                    .link = connection->link,
+                   .opening = connection->opening,
                    .parent = parent_of(log, connection->caller),
                    .began = log->now,
                    .ended = end == EXCHANGE_WAITS ? SIM_NEVER : log->now,
@@ -223,7 +224,7 @@ hang_up(Connection *connection)
 {
     while (connection->waiting.length > 0) {
         finish(connection->log, g_queue_pop_head(&connection->waiting),
-               EXCHANGE_BROKEN);
+               connection->up ? EXCHANGE_BROKEN : EXCHANGE_REFUSED);
     }
 }
 
@@ -250,7 +251,7 @@ find(ExchangeLog *log, NodeId id, LinkId link)
 }
 
 static void
-on_open(ExchangeLog *log, NodeId id, LinkId link)
+on_open(ExchangeLog *log, NodeId id, LinkId link, PortsOpening addresses)
 {
     Exchange opening = {.caller = id, .service = link_peer(link), .link = link};
     Connection *connection;
@@ -261,7 +262,7 @@ on_open(ExchangeLog *log, NodeId id, LinkId link)
     }
     connection = g_new(Connection, 1);
     *connection =
-        (Connection){link, id, log,
+        (Connection){link, id, log, .opening = addresses,
                      .conversation = conversation_new(on_message, connection)};
     g_hash_table_replace(log->hosts[id].connections, &connection->link,
                          connection);
@@ -275,12 +276,12 @@ on_effect(ExchangeLog *log, NodeId id, const Effect *effect)
     PortsOpening opening;
 
     if (effect->kind == EFFECT_OPEN) {
-        on_open(log, id, effect->stream.link);
+        on_open(log, id, effect->stream.link, (PortsOpening){0});
     } else if (effect->kind == EFFECT_LOCAL &&
                effect->local.to == CHANNEL_TCP &&
                effects_parts_size(effect) == sizeof opening) {
         effects_parts_gather(effect, (uint8_t *)&opening);
-        on_open(log, id, opening.link);
+        on_open(log, id, opening.link, opening);
     } else if (effect->kind == EFFECT_SEND &&
                (connection = find(log, id, effect->send.link)) != NULL) {
         for (unsigned i = 0; i < effect->part_count; i++) {
@@ -308,10 +309,9 @@ on_link(Connection *connection, LinkState state)
                                           .name_was = "a connection",
                                           .role = READER_PREPARES};
 
-    if (state != LINK_UP) {
+    if (state != LINK_UP && connection->waiting.length > 0) {
         hang_up(connection);
-    }
-    if (state != LINK_UP && !connection->up) {
+    } else if (state != LINK_UP && !connection->up) {
         (void)add(connection, &refused, EXCHANGE_REFUSED);
     }
     connection->up = true;

@@ -4,6 +4,7 @@
 #ifndef SEEDBED_EXCHANGE_LOG_H
 #define SEEDBED_EXCHANGE_LOG_H
 
+#include "nodes/ports.h"
 #include "sim/engine/record.h"
 #include "sim/requests/answer.h"
 #include "sim/requests/reader.h"
@@ -19,7 +20,7 @@ typedef enum ExchangeEnd {
     EXCHANGE_WAITS,
     EXCHANGE_ANSWERED,
     EXCHANGE_BROKEN,  /* its connection has ended first */
-    EXCHANGE_REFUSED, /* no connection was made; there is no request */
+    EXCHANGE_REFUSED, /* no connection was made; a request only if resent */
     EXCHANGE_SENT,    /* it needs no answer */
     EXCHANGE_PUSHED,  /* the service has spoken unasked */
 } ExchangeEnd;
@@ -29,6 +30,8 @@ typedef struct Exchange {
     unsigned number;        /* its index in the log */
     NodeId caller, service; /* the caller has opened the connection */
     LinkId link;            /* at the caller */
+    PortsOpening opening;   /* its link is 0 between first addresses */
+    bool resent;            /* by world_sender_send() */
     /* The request to the caller that has probably led to it, or NULL. That one
      * may have its answer already. */
     const struct Exchange *parent;

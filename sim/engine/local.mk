@@ -48,6 +48,7 @@ libsim_a_SOURCES += %D%/world_points.c
 libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_replace.c
 libsim_a_SOURCES += %D%/world_requests.c
+libsim_a_SOURCES += %D%/world_sender.c %D%/world_sender.h
 libsim_a_SOURCES += %D%/world_setup.c
 libsim_a_SOURCES += %D%/template_rounds.c %D%/template_rounds.h
 libsim_a_SOURCES += %D%/world_state.c

@@ -3,7 +3,9 @@
 #include "sim/engine/world_visit.h"
 
 #include "sim/engine/world_private.h"
+#include "sim/engine/world_sender.h"
 #include "sim/linux/mailbox.h"
+#include "sim/util/streams.h"
 
 struct WorldVisit {
     World *world;
@@ -60,6 +62,7 @@ world_visit_next(WorldVisit *visit, SimTime until)
             world_handle(world, &visit->event, &visit->record);
             return &visit->record;
         }
+        cell = world_sender_cell(world, cell, &event);
         if (cell != NULL && cell_handle(cell, &event)) {
             world_observe(world, &cell->out->record); /* for orders */
             return &cell->out->record;
@@ -143,6 +146,16 @@ world_visit_heal(World *world)
 {
     for (unsigned i = 0; i < world->plan->count; i++) {
         world_end_line(world, i, world_visit_now(world) + 1);
+    }
+}
+
+void
+world_visit_shift(World *world)
+{
+    for (NodeId id = 1; id <= world->shared->scenario->node_count; id++) {
+        Cell *cell = world->shared->cells[id];
+
+        cell->dice_key = streams_key(cell->dice_key, "shift", id, 0);
     }
 }
 

@@ -25,6 +25,9 @@ SimTime world_visit_now(const World *world);
 void world_visit_hold_clients(World *world, bool held);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);
+/* Gives all nodes other random numbers from now on. A generator that a program
+ * has seeded earlier goes on as before. Clients and links keep theirs. */
+void world_visit_shift(World *world);
 
 /* Returns true if the program of @host has started and not ended. */
 bool world_visit_runs(const World *world, NodeId host);

@@ -16,6 +16,8 @@ SHELL_TESTS += %D%/test_guided.sh
 SHELL_TESTS += %D%/test_guided_linux.sh
 SHELL_TESTS += %D%/test_points.sh
 SHELL_TESTS += %D%/test_orders.sh
+SHELL_TESTS += %D%/test_sender.sh
+check_PROGRAMS += %D%/sender
 SHELL_TESTS += %D%/test_upgrade_fault.sh
 
 TEST_MODULES += %D%/orderer.so

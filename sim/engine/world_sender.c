@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each request has a cell of its own with the caller's id. That cell gets the
+ * events of one connection, and its carrier is the program below. */
+#include "sim/engine/world_sender.h"
+
+#include "sim/engine/tcp_flow.h"
+#include "sim/engine/world_private.h"
+#include "sim/engine/world_visit.h"
+#include "sim/requests/conversation.h"
+
+/* Linux chooses lower ports. */
+#define FIRST_PORT 61000u
+
+typedef struct Sender {
+    Carrier carrier;
+    LinkId link;
+    PortsOpening opening;
+    Conversation *conversation;
+    bool answered;
+} Sender;
+
+static void
+on_message(void *data, bool from_server, const ReaderMessage *message)
+{
+    ((Sender *)data)->answered |= from_server && !message->one_way;
+}
+
+static unsigned
+step(Carrier *carrier, const Input *input, unsigned count, Effects *fx,
+     G_GNUC_UNUSED unsigned *done, G_GNUC_UNUSED CarrierDeath *death)
+{
+    Sender *self = (Sender *)carrier;
+
+    g_assert(count == 1 && !self->answered);
+    if (input->kind == INPUT_LOCAL) {
+        if (self->opening.link != 0) {
+            self->opening.link = self->link;
+            effects_local(fx, CHANNEL_TCP,
+                          slice_of(&self->opening, sizeof self->opening));
+        } else {
+            effects_open(fx, self->link);
+        }
+        effects_send(fx, self->link, CHANNEL_TCP, &input->local.bytes, 1);
+        conversation_feed(self->conversation, false, input->local.bytes);
+    } else if (input->kind == INPUT_MESSAGE) {
+        conversation_feed(self->conversation, true, input->message.bytes);
+    }
+    if (self->answered ||
+        (input->kind == INPUT_LINK && input->link.state != LINK_UP)) {
+        effects_close(fx, self->link);
+    }
+    return 1;
+}
+
+static void
+free_sender(Carrier *carrier)
+{
+    conversation_free(((Sender *)carrier)->conversation);
+    g_free(carrier);
+}
+
+void
+world_sender_send(World *world, const Exchange *like, Slice bytes)
+{
+    static const CarrierOps ops = {"sender", .step = step, .free = free_sender};
+    const GPtrArray *all = world_requests_all(world);
+    unsigned first = all->len, number = g_slist_length(world->senders);
+    Sender *self = g_new(Sender, 1);
+    Event event = event_key(world_visit_now(world), like->caller,
+                            EVENT_CLASS_LINK, 0, 0, 0);
+    Cell *cell;
+    Flow *flow;
+
+    g_assert(ports_is_tcp(like->link) && bytes.size > 0);
+    g_assert(FIRST_PORT + number <= UINT16_MAX);
+    *self = (Sender){{.ops = &ops},
+                     ports_stream(like->service, ports_target(like->link),
+                                  (uint16_t)(FIRST_PORT + number)),
+                     like->opening,
+                     .conversation = conversation_new(on_message, self)};
+    cell = cell_new(world->shared, like->caller, &self->carrier, NULL, true);
+    cell->up = cell->powered = true;
+    cell->queue = world->queue;
+    /* No other cell with this id gives its events these numbers. */
+    cell->next_seq = (uint64_t)(FIRST_PORT + number) << 24;
+    world->senders = g_slist_prepend(world->senders, cell);
+
+    event.kind = EVENT_VISIT;
+    event.data = bytes_copy(bytes.data, bytes.size);
+    cell_forget(cell);
+    (void)cell_handle(cell, &event);
+    if ((flow = tcp_find(cell, self->link)->flow) != NULL) {
+        flow->is_linux = false; /* it reads all bytes at once */
+    }
+    world_observe(world, &cell->out->record);
+    cell_forget(cell);
+    for (unsigned i = first; i < all->len; i++) {
+        ((Exchange *)all->pdata[i])->resent = true;
+    }
+}
+
+Cell *
+world_sender_cell(const World *world, Cell *cell, const Event *event)
+{
+    LinkId link = event->kind == EVENT_SEGMENT || event->kind == EVENT_CHUNK
+                      ? ((const Chunk *)event->data)->link
+                  : event->kind == EVENT_STREAM_RETRY ||
+                          event->kind == EVENT_STREAM_RESET ||
+                          event->kind == EVENT_STREAM_ROOM
+                      ? event->a
+                      : 0;
+
+    for (const GSList *at = world->senders; at != NULL; at = at->next) {
+        Cell *own = at->data;
+
+        if (((Sender *)own->carrier)->link == link && own->id == cell->id) {
+            cell->now = MAX(cell->now, event_at(event));
+            cell_links_changed(own);
+            return own;
+        }
+    }
+    return cell;
+}

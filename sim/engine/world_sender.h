@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends requests from the address of a host, during a visit (world_visit.h).
+ * That host notices nothing. It may run, be paused, or have ended. */
+#ifndef SEEDBED_WORLD_SENDER_H
+#define SEEDBED_WORLD_SENDER_H
+
+#include "sim/engine/exchange_log.h"
+#include "sim/engine/world.h"
+
+/* Opens a new connection with the addresses and the port of @like, and sends a
+ * copy of @bytes, an HTTP/1 request. The connection is closed after the answer.
+ * Requests may overlap. Only world_visit_next() lets them go on.
+ *
+ * On return, the request is the last of world_requests_all(), with `resent`,
+ * unless it is incomplete or the log is full. A borrowed record is invalid. */
+void world_sender_send(World *world, const Exchange *like, Slice bytes);
+
+/* Returns the sender's cell if @event is for its connection, or else @cell. */
+Cell *world_sender_cell(const World *world, Cell *cell, const Event *event);
+
+#endif
