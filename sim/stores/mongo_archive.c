@@ -115,12 +115,16 @@ append_scalar(GString *out, uint8_t type, Slice value)
     }
 }
 
+/* With a @prefix for their names, the fields are columns. Without one, they are
+ * parts of an array's value. */
 static bool
-append_fields(GString *out, Slice document, bool named, unsigned depth)
+append_fields(GString *out, Slice document, const char *prefix, bool named,
+              unsigned depth)
 {
     Slice rest = after(document, 4);
 
     while (rest.size > 1 && depth < DEPTH_MAX) {
+        size_t start = out->len;
         uint8_t type = rest.data[0];
         Slice name = slice_of(rest.data + 1, text_size(after(rest, 1))), value;
 
@@ -130,51 +134,62 @@ append_fields(GString *out, Slice document, bool named, unsigned depth)
             return false;
         }
         if (named) {
-            append_text(out, name);
+            append_text(g_string_append(out, prefix ?: ""), name);
             g_string_append_c(out, '=');
         }
         if (type != OBJECT && type != ARRAY) {
             append_scalar(out, type, value);
+        } else if (type == OBJECT && prefix != NULL && value.size > 5) {
+            g_autofree char *inner = g_strdup(out->str + start);
+
+            inner[out->len - start - 1] = '.';
+            if (!append_fields(g_string_truncate(out, start), value, inner,
+                               true, depth + 1)) {
+                return false;
+            }
         } else if (append_fields(
                        g_string_append(out, type == ARRAY ? "[" : "{"), value,
-                       type == OBJECT, depth + 1)) {
+                       NULL, type == OBJECT, depth + 1)) {
             g_string_append(out, type == ARRAY ? "]" : "}");
         } else {
             return false;
         }
         rest = after(rest, value.size);
-        g_string_append(out, rest.size == 1 ? "" : depth > 0 ? ", " : "\t");
+        g_string_append(out, rest.size == 1 ? "" : prefix ? "\t" : ", ");
     }
     return rest.size == 1;
 }
 
-bool
-mongo_archive_lines(Slice archive, GString *lines)
+size_t
+mongo_archive_take(MongoArchive *archive, Slice bytes, StoreRows *rows)
 {
-    g_autoptr(GRegex) header =
-        g_regex_new("^db=(?!(?:config|local)\t)(.*?)\tcollection=(?!system\\.(?"
-                    "!buckets))(.*?)\t",
-                    G_REGEX_RAW, 0, NULL);
     g_autoptr(GString) row = g_string_new(NULL);
-    g_auto(GStrv) names = NULL; /* of the block: "", database, collection */
+    Slice rest = bytes;
 
-    for (Slice rest = after(archive, 4); rest.size > 0;) {
+    while (rest.size >= 4) {
         size_t size = number(rest, 4);
+        char **names = archive->names;
 
-        if (size == UINT32_MAX) {
-            g_clear_pointer(&names, g_strfreev);
+        if (size == (archive->begun ? UINT32_MAX : MAGIC)) {
+            g_strfreev(names);
+            *archive = (MongoArchive){.begun = true};
             size = 4;
-        } else if (size > rest.size ||
+        } else if (!archive->begun || size > rest.size ||
                    !append_fields(g_string_truncate(row, 0),
-                                  slice_of(rest.data, size), true, 0)) {
-            return false;
+                                  slice_of(rest.data, size), "", true, 0)) {
+            break;
         } else if (names == NULL) {
-            names = g_regex_split(header, row->str, 0);
+            archive->names = g_regex_split_simple(
+                "^db=(?!(?:config|local)\t)(.*?)\t"
+                "collection=(?!system\\.(?!buckets))(.*?)\t",
+                row->str, G_REGEX_RAW, 0);
         } else if (g_strv_length(names) > 2) {
-            g_string_append_printf(lines, "%s.%s\t%s\n", names[1], names[2],
-                                   row->str);
+            g_autofree char *line =
+                g_strconcat(names[1], ".", names[2], "\t", row->str, NULL);
+
+            store_rows_add(rows, line);
         }
         rest = after(rest, size);
     }
-    return number(archive, 4) == MAGIC && names == NULL;
+    return bytes.size - rest.size;
 }

@@ -7,9 +7,16 @@
 #include <stdbool.h>
 
 #include "nodes/bytes.h"
+#include "sim/stores/store_rows.h"
 
-/* Appends a line for store_rows_add() for each document of a user's collection.
- * Returns false if @archive is malformed. */
-bool mongo_archive_lines(Slice archive, GString *lines);
+/* Begins as zeros. The caller frees `names`. */
+typedef struct MongoArchive {
+    bool begun;
+    char **names; /* "", database and collection; NULL between two blocks */
+} MongoArchive;
+
+/* Adds a row for each document of a user's collection in the next @bytes.
+ * Returns how many it has used: it stops before a partial or malformed one. */
+size_t mongo_archive_take(MongoArchive *archive, Slice bytes, StoreRows *rows);
 
 #endif

@@ -16,19 +16,25 @@ fi
 [ $((attempt % 2)) = 0 ] || set -- -h 127.0.0.1 ${port:+-P "$port"}
 case $main in *[\'\\]*) main= ;; esac
 own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
+field="CONCAT(IF(data_type LIKE '%time%', 'IF(', 'IFNULL(CAST('), '\`', REPLACE(column_name, '\`', '\`\`'), '\`',
+  IF(data_type LIKE '%time%', ' IS NULL,', ' AS BINARY),'), IF(HEX(LEFT(column_name, 4)) = HEX('last'), '''TIME''', '''NULL'''),
+  IF(data_type LIKE '%time%', ',''TIME'')', ')'))"
+order="ORDER BY column_key <> 'PRI', ordinal_position SEPARATOR ''"
+# MySQL 5 cannot replace a pattern, and MySQL 8 gives up on a long text.
+masked="IF(@@version LIKE '5.%', $field, CONCAT('IF(LENGTH(', $field, ') BETWEEN 10 AND 20000,
+  CAST(REGEXP_REPLACE(CONVERT(', $field, ' USING latin1),@times,''TIME'') AS BINARY),', $field, ')'))"
 MYSQL_PWD=$value exec "$client" -u "$user" "$@" -BNn --default-character-set=utf8mb4 -e "SELECT 'begin';
-SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1;
+SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1, @times = _latin1'$times';
 SELECT GROUP_CONCAT(HEX(table_schema), '.', HEX(table_name)) INTO @views
   FROM information_schema.tables WHERE $own AND table_type IN ('VIEW', 'SEQUENCE');
-SELECT GROUP_CONCAT(' UNION ALL SELECT IF(COUNT(*) > $most, CONCAT(''CONCAT(0x1f,', name, ',0x1f,'', COUNT(*), '')''), 0x',
-  HEX(CONCAT('CONCAT(', name, fields, ')', source)), ')', source, ' HAVING COUNT(*) > 0' SEPARATOR '')
+SELECT GROUP_CONCAT(' UNION ALL SELECT CONCAT_WS('' UNION ALL SELECT '', IF(COUNT(*) > $most, NULL, 0x',
+  HEX(CONCAT('CONCAT(', name, fields, ')', source)), '), IF(COUNT(*) <= $most / 2, NULL, 0x',
+  HEX(CONCAT('CONCAT(0x1f,', name, ',0x1f,COUNT(*)', sums, ')', source)), '))', source, ' HAVING COUNT(*) > 0' SEPARATOR '')
 INTO @tables FROM (
   SELECT CONCAT('0x', HEX(CONCAT_WS('.', NULLIF(MIN(table_schema), '$main'), MIN(table_name)))) name,
     CONCAT(' FROM \`', REPLACE(MIN(table_schema), '\`', '\`\`'), '\`.\`', REPLACE(MIN(table_name), '\`', '\`\`'), '\`') source,
-    GROUP_CONCAT(',0x1f', HEX(column_name), '3d,', IF(data_type LIKE '%time%', 'IF(', 'IFNULL(CAST('),
-      '\`', REPLACE(column_name, '\`', '\`\`'), '\`',
-      IF(data_type LIKE '%time%', ' IS NULL,''NULL'',''TIME'')', ' AS BINARY),''NULL'')')
-      ORDER BY ordinal_position SEPARATOR '') fields
+    GROUP_CONCAT(',0x1f', HEX(column_name), '3d,REPLACE(', $field, ',0x1f,''^_'')' $order) fields,
+    GROUP_CONCAT(',0x1f', HEX(column_name), '3d,SUM(CRC32(', $masked, '))' $order) sums
   FROM information_schema.columns WHERE $own
     AND NOT FIND_IN_SET(CONCAT(HEX(table_schema), '.', HEX(table_name)), IFNULL(@views, ''))
   GROUP BY HEX(table_schema), HEX(table_name)) t;

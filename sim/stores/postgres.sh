@@ -15,16 +15,21 @@ export PGPORT="${port:-${POSTGRESQL_PORT_NUMBER:-$PGPORT}}" PGSSLMODE=allow PGGS
 [ "$attempt" = 0 ] || export PGHOST=127.0.0.1
 [ "$attempt" != 2 ] || unset PGUSER
 
-# Makes a statement for each table that has a page. Only large ones are counted.
-tables="SELECT format(CASE WHEN pg_relation_size(c.oid) < 200000
+# Makes a statement for each table that has a page. Only large ones are counted: a row takes at least 28 bytes.
+tables="SELECT (SELECT format(CASE WHEN pg_relation_size(c.oid) < $most / 2 * 28
     THEN 'COPY (SELECT %L, %s FROM ONLY %s) TO STDOUT'
-    ELSE 'COPY (SELECT %L, %s FROM ONLY %s WHERE (SELECT count(*) FROM ONLY %3\$s) <= $most) TO STDOUT;
-      COPY (SELECT '''', %1\$L, count(*) FROM ONLY %3\$s HAVING count(*) > $most) TO STDOUT' END,
+    ELSE 'COPY (SELECT %L, %s FROM ONLY %s WHERE NOT EXISTS (SELECT FROM ONLY %3\$s OFFSET $most)) TO STDOUT;
+      COPY (SELECT '''', %1\$L, count(*) %4\$s FROM ONLY %3\$s
+        WHERE EXISTS (SELECT FROM ONLY %3\$s OFFSET $most / 2) HAVING count(*) > 0) TO STDOUT' END,
   concat_ws('.', nullif(current_database(), :'main'), nullif(nspname, 'public'), relname),
-  coalesce((SELECT string_agg(format(CASE WHEN atttypid IN (1083, 1114, 1184, 1266) -- the types of times
-        THEN 'concat(%L, CASE WHEN %I IS NULL THEN ''NULL'' ELSE ''TIME'' END)'
-        ELSE 'concat(%L, coalesce(%I::text, ''NULL''))' END, attname || '=', attname), ',' ORDER BY attnum)
-    FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped), ''''''), c.oid::regclass)
+  coalesce(string_agg(format('concat(%L, %s)', name, value), ','), ''''''), c.oid::regclass,
+  string_agg(format(', concat(%L, sum(hashtext(CASE WHEN octet_length(%s) > 9 AND %2\$s ~ ''[0-9]{10}|:[0-9]{2}''
+    THEN regexp_replace(%2\$s, ''$times'', ''TIME'', ''g'') ELSE %2\$s END)))', name, value || ' COLLATE \"C\"'), ''))
+  FROM (SELECT attname || '=' AS name, format(CASE WHEN atttypid IN (1083, 1114, 1184, 1266) -- the types of times
+        THEN 'CASE WHEN %I IS NULL THEN %L ELSE ''TIME'' END' ELSE 'coalesce(%I::text, %L)' END,
+      attname, CASE WHEN attname LIKE 'last%' THEN 'TIME' ELSE 'NULL' END) AS value
+    FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+    ORDER BY attnum <> ALL ((SELECT indkey FROM pg_index WHERE indrelid = c.oid AND indisprimary)::int2[]), attnum) a)
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE CASE WHEN c.oid >= 12000 AND nspname NOT IN ('pg_catalog', 'information_schema')
   AND relkind IN ('r', 'm') AND relpersistence <> 't' THEN pg_relation_size(c.oid) > 0

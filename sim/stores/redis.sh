@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # store_client.c sets the variables
 # SPDX-License-Identifier: Apache-2.0
-# One Lua script in the server reads all databases.
+# One Lua script in the server reads all databases. It prints all rows, because Lua is slow at checksums.
 choose valkey-cli redis-cli
 if [ -r "$conf" ]; then
     while read -r name value || [ -n "$name" ]; do
@@ -15,14 +15,24 @@ first requirepass REDIS_PASSWORD VALKEY_PASSWORD && set -- -a "$value"
 [ "$attempt" = 0 ] || set -- "$@" --tls --insecure ${tls_cert_file:+--cert "$tls_cert_file" --key "$tls_key_file"}
 first port tls_port REDIS_PORT_NUMBER VALKEY_PORT_NUMBER
 exec "$client" -p "${value:-6379}" "$@" --raw EVAL '
-local call, lines, keys, counts, most = redis.call, {"begin"}, {}, {}, tonumber(ARGV[1])
-local sizes = {list = "LLEN", set = "SCARD", hash = "HLEN", zset = "ZCARD", stream = "XLEN"}
+local call, lines, names = redis.call, {"begin"}, {}
 local function text(value)
   return (value:gsub("%c", function(c) return ("\\x%02x"):format(c:byte()) end))
 end
 local function mask(word) return (word:find("%d") or #word >= 20) and "#" end
+-- Keeps the word of job17, but no part of an id such as fade17 or xkqz17.
+local function keep(word)
+  local stem = #word < 32 and word:match("^(%a%l%l%a*)%d+$")
+  return stem and stem:find("%X") and stem:lower():find("[aeiouy]") and not (stem .. "A"):find("%u%l?%u")
+    and not stem:find(("[^aeiouy%u]"):rep(4)) and stem .. "#" or mask(word)
+end
+local function describe(name, fields)
+  local line = "\t" .. name .. "\t" .. fields
+  if not names[line] then names[line], lines[#lines + 1] = true, line end
+end
 local function read(name, key, kind)
-  local function row(fields) lines[#lines + 1] = name .. "\tkey=" .. text(key) .. "\t" .. fields end
+  local head = name .. "\tkey=" .. text(key) .. "\t"
+  local function row(fields) lines[#lines + 1] = head .. fields end
   local function fields(all, between)
     local result = {}
     for i = 1, #all, 2 do result[#result + 1] = text(all[i]) .. between .. text(all[i + 1]) end
@@ -44,13 +54,13 @@ for db in call("INFO", "keyspace"):gmatch("db(%d+):") do
   for _, key in ipairs(call("KEYS", "*")) do
     if call("PTTL", key) == -1 then
       local kind = call("TYPE", key).ok
-      local name = (db == "0" and "" or db .. ".") .. text(key):gsub("%x+%-%x+%-%x+%-%x+%-%x+", "0"):gsub("%w+", mask)
-      counts[name] = (counts[name] or 0) + (sizes[kind] and call(sizes[kind], key) or 1)
-      keys[#keys + 1] = {name, key, kind}
+      local prefix = db ~= "0" and db .. "." or key == "" and "state" or ""
+      local words = text(key):gsub("%x+%-%x+%-%x+%-%x+%-%x+", "0")
+      local name, was = prefix .. words:gsub("%w+", keep), prefix .. words:gsub("%w+", mask)
+      if name ~= was then describe(name, "was\t" .. was) end
+      if kind == "list" or kind == "zset" or kind == "stream" then describe(name, "queue") end
+      read(name, key, kind)
     end
   end
-  for _, key in ipairs(keys) do if counts[key[1]] <= most then read(unpack(key)) end end
-  keys = {}
 end
-for name, count in pairs(counts) do if count > most then lines[#lines + 1] = "\t" .. name .. "\t" .. count end end
-return table.concat(lines, "\n") .. "\nend"' 0 "$most"
+return table.concat(lines, "\n") .. "\nend"' 0

@@ -12,7 +12,7 @@ typedef struct StoreClient {
     /* Prints a line "begin", lines for store_rows_add(), and a line "end". */
     const char *script;
     unsigned attempts; /* the script's ways to log in, by $attempt from 0 */
-    bool dumps;        /* the script prints input for mongo_archive_lines() */
+    bool dumps;        /* the script prints input for mongo_archive_take() */
 } StoreClient;
 
 extern const StoreClient store_clients[4];

@@ -81,16 +81,20 @@ store_files_command(const char *folder)
 }
 
 void
-store_files_lines(const char *folder, const GString *list, GString *lines)
+store_files_add(const char *folder, const GString *list, StoreRows *rows)
 {
     g_autoptr(GRegex) noise = g_regex_new(
         FOLDERS "/|" FILES, G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
+    g_autoptr(GString) line = g_string_new(NULL);
 
+    g_string_printf(line, "\tfiles %s\tfiles", folder);
+    store_rows_add(rows, line->str);
     for (char *at = list->str; at < list->str + list->len;
          at += strlen(at) + 1) {
         if (*at == '/' && !g_regex_match(noise, at, 0, NULL)) {
-            g_string_append_printf(lines, "files %s\t%s\n", folder,
-                                   g_strdelimit(at + 1, "\n", ' '));
+            g_string_printf(line, "files %s\tpath=%s", folder,
+                            g_strdelimit(at + 1, "\t\n", ' '));
+            store_rows_add(rows, line->str);
         }
     }
 }

@@ -2,149 +2,275 @@
 /* Times are masked before a field is cut, so they do not change its hash. */
 #include "sim/stores/store_rows.h"
 
-#define SEPARATORS "\t\x1f"
-#define FIELD_MAX  80                     /* characters */
-#define NEAR_S     (INT64_C(400) * 86400) /* most tokens expire sooner */
-/* An ISO time, or a number whose first group may be seconds since 1970. */
-#define TIMES                                                                  \
-    "\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?"            \
-    "(?:Z|[+-]\\d\\d(?::?\\d\\d)?)?|"                                          \
-    "(?<![[:alnum:]])(\\d{10})(?:\\d{3}){0,3}(?:\\.\\d+)?(?![[:alnum:]])"
+#include <inttypes.h>
 
-static gboolean
-mask(const GMatchInfo *match, GString *out, void *date)
-{
-    g_autofree char *all = g_match_info_fetch(match, 0);
-    g_autofree char *seconds = g_match_info_fetch(match, 1);
-    int64_t distance = g_ascii_strtoll(seconds ?: "", NULL, 10) -
-                       (int64_t)(*(SimTime *)date / SIM_S);
+#include "nodes/hash.h"
 
-    g_string_append(out,
-                    all[4] == '-' || ABS(distance) < NEAR_S ? "TIME" : all);
-    return FALSE;
-}
-
-/* Returns @fields as a readable text, which the caller owns. */
-static char *
-row_text(const GRegex *times, const char *fields, SimTime date)
-{
-    g_autofree char *masked =
-        g_regex_replace_eval(times, fields, -1, 0, 0, mask, &date, NULL);
-    GString *row = g_string_new(NULL);
-
-    for (char *rest = masked; rest != NULL;) {
-        const char *field = strsep(&rest, SEPARATORS), *at = field;
-
-        /* Nobody minds whether the first use of something was noted. */
-        if (g_str_has_prefix(field, "last") &&
-            (g_str_has_suffix(field, "=NULL") ||
-             g_str_has_suffix(field, "=TIME"))) {
-            continue;
-        }
-
-        g_string_append(row, row->len > 0 ? ", " : "");
-        for (unsigned i = 0; *at != '\0' && i < FIELD_MAX; i++) {
-            gunichar letter = g_utf8_get_char_validated(at, -1);
-
-            if (letter >= ' ' && g_unichar_validate(letter)) {
-                g_string_append_unichar(row, letter);
-                at = g_utf8_next_char(at);
-            } else {
-                g_string_append_printf(row, "\\x%02x", (uint8_t)*at++);
-            }
-        }
-        if (*at != '\0') {
-            g_autofree char *hash =
-                g_compute_checksum_for_string(G_CHECKSUM_MD5, field, -1);
-
-            g_string_append_printf(row, "...#%.8s", hash);
-        }
-    }
-    return g_string_free(row, FALSE);
-}
+#define FIELD_MAX 400                    /* characters */
+#define NEAR_S    (INT64_C(400) * 86400) /* most tokens expire sooner */
+#define STEP_S    10000000               /* a time's last seven digits */
 
 typedef struct Table {
-    uint64_t count;
-    GSList *rows; /* texts, borrowed from the lines */
+    uint64_t count, server_count;
+    GSList *rows; /* the texts of the first STORE_ROWS_MAX */
+    GTree *sums;  /* column -> uint64_t */
+    char *was;
+    JsonObject *json;
 } Table;
 
-static JsonObject *
-table_json(Table *table, const GRegex *times, SimTime date)
+struct StoreRows {
+    GTree *tables; /* name -> Table */
+    const GRegex *times;
+    bool plain;
+};
+
+/* An ISO time, or a number that begins with the seconds since 1970. */
+GRegex *
+store_rows_times(SimTime date)
 {
-    JsonObject *json = json_object_new();
+    int64_t now = (int64_t)(date / SIM_S);
+    g_autoptr(GString) text = g_string_new(
+        "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}"
+        "(?::[0-9]{2}(?:[.][0-9]+)?)?(?:Z|[-+][0-9]{2}(?::?[0-9]{2})?)?|"
+        "(?<![0-9A-Za-z])(?:");
 
-    json_object_set_int_member(json, "count", (int64_t)table->count);
-    if (table->count <= STORE_ROWS_MAX) {
-        JsonArray *rows = json_array_new();
-
-        for (GSList *at = table->rows; at != NULL; at = at->next) {
-            at->data = row_text(times, at->data, date);
-        }
-        table->rows = g_slist_sort(table->rows, (GCompareFunc)strcmp);
-        for (GSList *at = table->rows; at != NULL; at = at->next) {
-            json_array_add_string_element(rows, at->data);
-            g_free(at->data);
-        }
-        json_object_set_array_member(json, "rows", rows);
+    for (int64_t i = (now - NEAR_S) / STEP_S; i * STEP_S < now + NEAR_S; i++) {
+        g_string_append_printf(text, "%03d|", (int)i);
     }
-    return json;
+    g_string_append(g_string_truncate(text, text->len - 1),
+                    ")[0-9]{7}(?:[0-9]{3}){0,3}(?:[.][0-9]+)?(?![0-9A-Za-z])");
+    return g_regex_new(text->str, G_REGEX_RAW, 0, NULL);
+}
+
+static int
+by_name(const void *one, const void *other, G_GNUC_UNUSED void *unused)
+{
+    return strcmp(one, other);
 }
 
 static void
-add_line(GTree *found, char *line)
+table_free(void *data)
 {
-    char *name = strpbrk(line, SEPARATORS) ? strsep(&line, SEPARATORS) : NULL;
-    const char *last =
-        name != NULL && *name == '\0' ? strpbrk(line, SEPARATORS) : NULL;
-    guint64 count = 1;
-    Table *table;
+    g_autofree Table *table = data;
 
-    if (last != NULL &&
-        g_ascii_string_to_unsigned(last + 1, 10, STORE_ROWS_MAX + 1, UINT32_MAX,
-                                   &count, NULL)) {
-        name = strsep(&line, SEPARATORS);
-    }
-    name = name != NULL && *name != '\0' ? name : (char *)"state";
-    table = g_tree_lookup(found, name);
-    if (table == NULL) {
-        table = g_new0(Table, 1);
-        g_tree_insert(found, name, table);
-    }
-    table->count += count;
-    table->rows = g_slist_prepend(table->rows, line);
+    g_slist_free_full(table->rows, g_free);
+    g_tree_unref(table->sums);
+    g_free(table->was);
+    json_object_unref(table->json);
+}
+
+StoreRows *
+store_rows_new(const GRegex *times, bool plain)
+{
+    StoreRows rows = {g_tree_new_full(by_name, NULL, g_free, table_free), times,
+                      plain};
+
+    g_assert(times != NULL);
+    return g_memdup2(&rows, sizeof rows);
 }
 
 void
-store_rows_add(JsonObject *tables, const char *service, char *lines,
-               char **ignore, SimTime date)
+store_rows_free(StoreRows *rows)
 {
-    g_autoptr(GRegex) times =
-        g_regex_new(TIMES, G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
-    g_autoptr(GTree) found = g_tree_new((GCompareFunc)strcmp);
+    g_tree_unref(rows->tables);
+    g_free(rows);
+}
 
-    for (char *line; (line = strsep(&lines, "\n")) != NULL;) {
-        if (*line != '\0') {
-            add_line(found, line);
+static GString *
+append_readable(GString *row, const char *text)
+{
+    const char *at = text;
+
+    for (unsigned i = 0; *at != '\0' && i < FIELD_MAX; i++) {
+        gunichar letter = g_utf8_get_char_validated(at, -1);
+
+        if (letter >= ' ' && g_unichar_validate(letter)) {
+            g_string_append_unichar(row, letter);
+            at = g_utf8_next_char(at);
+        } else {
+            g_string_append_printf(row, "\\x%02x", (uint8_t)*at++);
         }
     }
-    for (GTreeNode *at = g_tree_node_first(found); at != NULL;
-         at = g_tree_node_next(at)) {
-        g_autofree Table *table = g_tree_node_value(at);
-        const char *key = g_tree_node_key(at);
-        g_autofree char *name = g_utf8_validate(key, -1, NULL)
-                                    ? g_strdup(key)
-                                    : g_strescape(key, NULL);
-        g_autofree char *whole = g_strjoin(" ", service, name, NULL);
-        bool ignored = false;
+    if (*at != '\0') {
+        g_autofree char *hash =
+            g_compute_checksum_for_string(G_CHECKSUM_MD5, text, -1);
 
-        for (char **pattern = ignore; pattern != NULL && *pattern != NULL;
-             pattern++) {
-            ignored |= g_pattern_match_simple(*pattern, name);
+        g_string_append_printf(row, "...#%.8s", hash);
+    }
+    return row;
+}
+
+/* Begins a field, and returns @row. */
+static GString *
+append_column(GString *row, const char *column)
+{
+    g_string_append(row, row->len > 0 ? "\t" : "");
+    return g_string_append(append_readable(row, column), "=");
+}
+
+/* Returns the value of @name in @tree. A new one has @size zero bytes. */
+static void *
+entry_of(GTree *tree, const char *name, size_t size)
+{
+    void *value = g_tree_lookup(tree, name);
+
+    if (value == NULL) {
+        value = g_malloc0(size);
+        g_tree_insert(tree, g_strdup(name), value);
+    }
+    return value;
+}
+
+static void
+add_row(const StoreRows *rows, Table *table, const char *fields,
+        const char *separator)
+{
+    g_autofree char *masked =
+        g_regex_replace_literal(rows->times, fields, -1, 0, "TIME", 0, NULL);
+    GString *row = ++table->count <= STORE_ROWS_MAX ? g_string_new(NULL) : NULL;
+    unsigned unnamed = 0;
+
+    for (char *rest = masked, *value; (value = strsep(&rest, separator));) {
+        char number[20] = "value", *column = number;
+
+        if (value[strcspn(value, rows->plain ? "= ,|\"'(/" : "=")] == '=') {
+            column = strsep(&value, "=");
+        } else if (++unnamed > 1) {
+            g_snprintf(number, sizeof number, "value%u", unnamed);
         }
-        if (!ignored) {
-            json_object_set_object_member(tables, whole,
-                                          table_json(table, times, date));
+        /* Nobody minds whether the first use of something was noted. */
+        if (g_str_has_prefix(column, "last") &&
+            (strcmp(value, "NULL") == 0 || strcmp(value, "TIME") == 0)) {
+            continue;
         }
-        g_slist_free(table->rows);
+        *(uint64_t *)entry_of(table->sums, column, sizeof(uint64_t)) +=
+            hash_bytes(value, strlen(value), g_str_hash(column));
+        if (row != NULL) {
+            append_readable(append_column(row, column), value);
+        }
+    }
+    if (row != NULL) {
+        table->rows = g_slist_prepend(table->rows, g_string_free(row, FALSE));
+    }
+}
+
+static void
+describe(Table *table, char *fields, const char *separator)
+{
+    const char *word = strsep(&fields, separator);
+
+    if (strcmp(word, "was") == 0) {
+        table->was = table->was ?: g_strdup(fields);
+    } else if (!g_ascii_isdigit(*word)) {
+        json_object_set_int_member(table->json, word, 1);
+    } else {
+        g_autoptr(GString) sums = g_string_new(NULL);
+
+        while (fields != NULL) {
+            append_readable(sums, strsep(&fields, separator));
+            g_string_append(sums, fields != NULL ? "\t" : "");
+        }
+        table->server_count = g_ascii_strtoull(word, NULL, 10);
+        json_object_set_string_member(table->json, "sums", sums->str);
+    }
+}
+
+void
+store_rows_add(StoreRows *rows, char *line)
+{
+    char separator[2] = {line[strcspn(line, "\t\x1f")]};
+    bool describes = !rows->plain && *line == *separator;
+    const char *name;
+    Table *table;
+
+    if (*line == '\0') {
+        return;
+    }
+    line += describes;
+    name = strpbrk(line, separator) != NULL ? strsep(&line, separator) : "";
+    table = entry_of(rows->tables, *name ? name : "state", sizeof *table);
+    if (table->json == NULL) {
+        table->json = json_object_new();
+        table->sums = g_tree_new_full(by_name, NULL, g_free, g_free);
+    }
+    if (describes) {
+        describe(table, line, separator);
+    } else {
+        add_row(rows, table, line, separator);
+    }
+}
+
+/* A large hash of Redis has as many columns as rows. They get one sum. */
+static void
+put_sums(Table *table)
+{
+    g_autoptr(GString) sums = g_string_new(NULL);
+    bool each = g_tree_nnodes(table->sums) <= (int)STORE_ROWS_MAX / 2;
+    uint64_t sum = 0;
+
+    for (GTreeNode *at = g_tree_node_first(table->sums); at != NULL;
+         at = g_tree_node_next(at)) {
+        sum = (each ? 0 : sum) + *(uint64_t *)g_tree_node_value(at);
+        if (each || g_tree_node_next(at) == NULL) {
+            append_column(sums, each ? g_tree_node_key(at) : "*");
+            g_string_append_printf(sums, "%" PRIu64, sum);
+        }
+    }
+    json_object_set_string_member(table->json, "sums", sums->str);
+}
+
+static JsonObject *
+table_json(Table *table)
+{
+    json_object_set_int_member(table->json, "count",
+                               (int64_t)(table->count ?: table->server_count));
+    if (table->count > STORE_ROWS_MAX / 2 && table->server_count == 0) {
+        put_sums(table);
+    }
+    if (table->count > 0 && table->count <= STORE_ROWS_MAX) {
+        JsonArray *rows = json_array_new();
+
+        table->rows = g_slist_sort(table->rows, (GCompareFunc)strcmp);
+        for (GSList *at = table->rows; at != NULL; at = at->next) {
+            json_array_add_string_element(rows, at->data);
+        }
+        json_object_set_array_member(table->json, "rows", rows);
+    }
+    return json_object_ref(table->json);
+}
+
+/* Returns the whole name of the table @key, or NULL if it is ignored. */
+static char *
+whole_name(const char *service, const char *key, char **ignore)
+{
+    g_autofree char *name =
+        g_utf8_validate(key, -1, NULL) ? g_strdup(key) : g_strescape(key, NULL);
+
+    for (; ignore != NULL && *ignore != NULL; ignore++) {
+        if (g_pattern_match_simple(*ignore, name)) {
+            return NULL;
+        }
+    }
+    return g_strjoin(" ", service, name, NULL);
+}
+
+void
+store_rows_put(StoreRows *rows, JsonObject *tables, const char *service,
+               char **ignore)
+{
+    for (GTreeNode *at = g_tree_node_first(rows->tables); at != NULL;
+         at = g_tree_node_next(at)) {
+        Table *table = g_tree_node_value(at);
+        const char *key = g_tree_node_key(at);
+        g_autofree char *name = whole_name(service, key, ignore);
+        g_autofree char *was = whole_name(service, table->was ?: key, ignore);
+
+        if (name != NULL && was != NULL &&
+            table->count + table->server_count > 0) {
+            if (table->was != NULL) {
+                json_object_set_string_member(table->json, "was", was);
+            }
+            json_object_set_object_member(tables, name, table_json(table));
+        }
     }
 }

@@ -7,16 +7,30 @@
 
 #include "nodes/node.h"
 
-/* A table with more rows has only its count. */
+/* A table with more rows has only its count and its sums. The sums begin at
+ * half of this, so that a growing table can still be compared. */
 #define STORE_ROWS_MAX 2000u
 
-/* Adds the tables of @service to @tables, except those that match a pattern of
- * @ignore, which may be NULL. @date is that of the run. It overwrites @lines.
+typedef struct StoreRows StoreRows;
+
+/* Returns the pattern of times in a run at @date, which the caller owns. It has
+ * no quote or backslash, and PostgreSQL and MySQL understand it. */
+GRegex *store_rows_times(SimTime date);
+/* Borrows @times until the end. If the lines are @plain, a user prints them. */
+StoreRows *store_rows_new(const GRegex *times, bool plain);
+void store_rows_free(StoreRows *rows);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(StoreRows, store_rows_free)
+
+/* Adds a row, and overwrites @line. It has the table, and then each field after
+ * a tab, or each after the byte 0x1f. Without either, the table is "state".
  *
- * Each line is a row: its table, and then each field after a tab or the byte
- * 0x1f. A line without either is a row of the table "state". If the table is
- * empty, the fields are the name and the count of a table that is too large. */
-void store_rows_add(JsonObject *tables, const char *service, char *lines,
-                    char **ignore, SimTime date);
+ * Unless the lines are plain, one that begins with a separator describes a
+ * table. After the table's name come the fields "queue"; or "files"; or "was"
+ * and the old name; or the count, and the sums of the server. */
+void store_rows_add(StoreRows *rows, char *line);
+/* Adds the tables of @service to @tables, except those that match a pattern of
+ * @ignore, which may be NULL. */
+void store_rows_put(StoreRows *rows, JsonObject *tables, const char *service,
+                    char **ignore);
 
 #endif

@@ -15,13 +15,50 @@
 #define LIMIT      (5 * SIM_S)
 #define OUTPUT_MIB 64u
 
+/* How much of a client's output has arrived. */
+typedef enum Progress { NOTHING, BEGUN, COMPLETE, DAMAGED } Progress;
+
 typedef struct Service {
     World *world;
     NodeId host;
-    GString *out, *errors; /* of the latest visit */
-    GString *lines;        /* for store_rows_add() */
-    char *problem;         /* the first one, or NULL */
+    GString *out, *errors; /* of the latest visit, unless they are rows now */
+    StoreRows *rows;
+    const GRegex *times;
+    char *problem;             /* the first one, or NULL */
+    const StoreClient *client; /* NULL unless the service is a database */
+    Progress progress;
+    MongoArchive archive;
 } Service;
+
+/* Makes rows of a client's output so far. Returns the bytes that it used. */
+static size_t
+take_rows(Service *self)
+{
+    char *line = self->out->str;
+
+    if (self->client->dumps) {
+        size_t used = mongo_archive_take(
+            &self->archive, slice_of(line, self->out->len), self->rows);
+
+        self->progress = self->archive.names != NULL ? BEGUN : COMPLETE;
+        return used;
+    }
+    if (self->progress == NOTHING && g_str_has_prefix(line, "begin\n")) {
+        self->progress = BEGUN;
+        line += strlen("begin\n");
+    }
+    for (char *end; self->progress == BEGUN && (end = strchr(line, '\n'));
+         line = end + 1) {
+        *end = '\0';
+        /* MySQL prints NULL for a row that is too long. */
+        if (strcmp(line, "end") == 0 || strcmp(line, "NULL") == 0) {
+            self->progress = *line == 'e' ? COMPLETE : DAMAGED;
+        } else {
+            store_rows_add(self->rows, line);
+        }
+    }
+    return (size_t)(line - self->out->str);
+}
 
 static bool
 on_output(void *user, int fd, Slice bytes, GError **error)
@@ -35,6 +72,9 @@ on_output(void *user, int fd, Slice bytes, GError **error)
         return false;
     }
     g_string_append_len(text, (const char *)bytes.data, (gssize)bytes.size);
+    if (fd == 1 && self->client != NULL) {
+        g_string_erase(text, 0, (gssize)take_rows(self));
+    }
     return true;
 }
 
@@ -77,42 +117,23 @@ fail(Service *self, const GString *text)
     }
 }
 
-/* Takes the output of a client's script. Returns false if it is incomplete. */
-static bool
-take_lines(Service *self)
-{
-    const char *text = self->out->str;
-
-    /* MySQL prints NULL for a row that is too long. */
-    if (!g_str_has_prefix(text, "begin\n") ||
-        !g_str_has_suffix(text, "\nend\n") ||
-        strstr(text, "\nNULL\n") != NULL) {
-        return false;
-    }
-    g_string_append_len(self->lines, text + strlen("begin\n"),
-                        (gssize)(strlen(text) - strlen("begin\nend\n")));
-    return true;
-}
-
 static void
 read_database(Service *self, const StoreClient *client, const char *script)
 {
     g_assert(self->problem == NULL);
+    self->client = client;
+    self->progress = NOTHING;
     for (unsigned i = 0; i < client->attempts; i++) {
-        g_autofree char *command = g_strdup_printf("attempt=%u\n%s", i, script);
+        g_autofree char *command =
+            g_strdup_printf("attempt=%u times='%s'\n%s", i,
+                            g_regex_get_pattern(self->times), script);
         int status = visit(self, command);
-        bool logged_in = client->dumps
-                             ? self->out->len > 0
-                             : g_str_has_prefix(self->out->str, "begin\n");
+        bool logged_in = self->progress != NOTHING;
 
         if (logged_in) {
             g_clear_pointer(&self->problem, g_free);
         }
-        if (status == 0 &&
-            (client->dumps
-                 ? mongo_archive_lines(slice_of(self->out->str, self->out->len),
-                                       self->lines)
-                 : take_lines(self))) {
+        if (status == 0 && self->progress == COMPLETE && self->out->len == 0) {
             return;
         }
         if (status == 0 && logged_in) {
@@ -133,7 +154,10 @@ read_command(Service *self, const char *command)
         fail(self, self->errors);
     }
     for (size_t i = 0; i < self->out->len; i++) {
-        g_string_append_c(self->lines, self->out->str[i] ?: ' ');
+        self->out->str[i] = self->out->str[i] ?: ' ';
+    }
+    for (char *rest = self->out->str; self->problem == NULL && rest != NULL;) {
+        store_rows_add(self->rows, strsep(&rest, "\n"));
     }
 }
 
@@ -142,7 +166,6 @@ read_service(Service *self, const Scenario *scenario,
              const ScenarioGroup *group, GHashTable *volumes)
 {
     g_auto(GStrv) folders = NULL;
-    bool is_database = false;
 
     for (size_t i = 0; i < G_N_ELEMENTS(store_clients) && self->problem == NULL;
          i++) {
@@ -150,19 +173,18 @@ read_service(Service *self, const Scenario *scenario,
             &store_clients[i], group, world_requests_all(self->world));
 
         if (script != NULL) {
-            is_database = true;
             read_database(self, &store_clients[i], script);
         }
     }
     folders = store_files_folders(scenario, &group->command, volumes);
-    for (char **at = folders; !is_database && *at != NULL; at++) {
+    for (char **at = folders; self->client == NULL && *at != NULL; at++) {
         g_autofree char *command = store_files_command(*at);
 
         if (visit(self, command) != 0) {
             fail(self, self->errors);
             return;
         }
-        store_files_lines(*at, self->out, self->lines);
+        store_files_add(*at, self->out, self->rows);
     }
 }
 
@@ -171,6 +193,7 @@ stores_read(World *world, const Scenario *scenario)
 {
     g_autoptr(JsonObject) all = json_object_new();
     JsonObject *tables = json_object_new(), *unread = json_object_new();
+    g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
     g_autoptr(GHashTable) volumes =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
@@ -178,9 +201,10 @@ stores_read(World *world, const Scenario *scenario)
         const ScenarioGroup *group = &scenario->groups[i];
         const char *name = exchange_log_host(scenario, group->first);
         g_autoptr(GString) out = g_string_new(NULL),
-                           errors = g_string_new(NULL),
-                           lines = g_string_new(NULL);
-        Service self = {world, group->first, out, errors, lines, NULL};
+                           errors = g_string_new(NULL);
+        g_autoptr(StoreRows) rows =
+            store_rows_new(times, group->state_command != NULL);
+        Service self = {world, group->first, out, errors, rows, .times = times};
 
         if (group->state_ignore != NULL &&
             g_strv_contains((const char *const *)group->state_ignore, "*")) {
@@ -195,10 +219,10 @@ stores_read(World *world, const Scenario *scenario)
         }
         if (self.problem != NULL) {
             json_object_set_string_member(unread, name, self.problem);
-        } else if (lines->len > 0) {
-            store_rows_add(tables, name, lines->str, group->state_ignore,
-                           scenario_command_date(scenario));
+        } else {
+            store_rows_put(rows, tables, name, group->state_ignore);
         }
+        g_strfreev(self.archive.names);
         g_free(self.problem);
     }
     json_object_set_object_member(all, "tables", tables);

@@ -11,11 +11,18 @@
  * requests. The world goes on meanwhile, and may be read again later. Returns
  * an object that the caller owns:
  *
- *   {"tables": {"db orders": {"count": 2, "rows": ["id=1, paid=TIME", ...]}},
+ *   {"tables": {"db orders": {"count": 2, "rows": ["id=1\tpaid=TIME", ...]}},
  *    "unread": {"search": "why it could not be read"}}
  *
- * A table's name begins with its service and a space. Its rows are sorted, and
- * are missing if there are too many. An empty table may be left out. */
+ * A table's name begins with its service and a space. An empty table is left
+ * out. The rows are sorted, and are missing above STORE_ROWS_MAX. Each field is
+ * COLUMN=VALUE, and the key comes first. Rows of one table may have different
+ * columns. A table may also have these members:
+ *
+ *   "sums"   above STORE_ROWS_MAX / 2: a row with a checksum of each column
+ *   "was"    its name in known failures of earlier releases
+ *   "queue"  1 for lists, streams and sorted sets of Redis
+ *   "files"  1 if its rows are paths */
 JsonNode *stores_read(World *world, const Scenario *scenario);
 
 #endif

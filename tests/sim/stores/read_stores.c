@@ -13,6 +13,25 @@
 
 static int out, costs; /* a run diverts the standard descriptors */
 
+/* Prints the columns whose sums are new, or differ from the last read's. */
+static void
+print_sums(const char *at, const char *name, const char *text)
+{
+    static GData *last;
+    g_auto(GStrv) sums = g_strsplit(text, "\t", -1);
+    const char *const *old = g_datalist_get_data(&last, name);
+
+    dprintf(out, "%s %s has new sums:", at, name);
+    for (char **sum = sums; *sum != NULL; sum++) {
+        if (old == NULL || !g_strv_contains(old, *sum)) {
+            dprintf(out, " %.*s", (int)strcspn(*sum, "="), *sum);
+        }
+    }
+    dprintf(out, "\n");
+    g_datalist_set_data_full(&last, name, g_steal_pointer(&sums),
+                             (GDestroyNotify)g_strfreev);
+}
+
 static void
 print(const char *at, JsonNode *state)
 {
@@ -28,6 +47,18 @@ print(const char *at, JsonNode *state)
         if (count != g_strv_length(rows)) {
             dprintf(out, "%s %s has %d rows\n", at, *name, (int)count);
         }
+        if (json_read_member(table, "sums") != NULL) {
+            print_sums(at, *name, json_read_text(table, "sums"));
+        }
+        if (json_read_member(table, "was") != NULL) {
+            dprintf(out, "%s %s was %s\n", at, *name,
+                    json_read_text(table, "was"));
+        }
+        if (json_read_number(table, "queue")) {
+            dprintf(out, "%s %s is a queue\n", at, *name);
+        }
+        g_assert(json_read_number(table, "files") ==
+                 (strstr(*name, " files /") != NULL));
         for (char **row = rows; *row != NULL; row++) {
             dprintf(out, "%s %s: %s\n", at, *name, *row);
         }

@@ -40,34 +40,47 @@ if has redis-server redis-cli; then
     ZADD z 1767225600.5 m
     XADD s * f 1 g 2
     EVAL "for i = 1, 2001 do redis.call('SADD', 'big' .. ':' .. i % 2, i) end" 0
+    MSET incoming128-17 a id:fade17 b id:xkqz17 c
     SELECT 3
     SADD tags x
     .
-    sleep 2; redis-cli -p 7000 -a "$SECRET" CONFIG SET requirepass other; wait
+    sleep 1.5; redis-cli -p 7000 -a "$SECRET" SMOVE big:1 big:0 1
+    sleep 1; redis-cli -p 7000 -a "$SECRET" CONFIG SET requirepass other; wait
 END
-    reads 2 4 <<'END'
-2 n1 3.tags: key=tags, value=x
+    only='^[24]|sums' reads 2 3 4 <<'END'
+2 n1 3.tags: key=tags | value=x
 2 n1 big:# has 2001 rows
-2 n1 h: key=h, f=1
-2 n1 h: key=h, g=2
-2 n1 jobs: key=jobs, value=a
-2 n1 jobs: key=jobs, value=a
-2 n1 s: key=s, id=TIME, f=1, g=2
-2 n1 user:#: key=user:17, value=a\x0ab
-2 n1 user:#: key=user:abcdefab-1111-abcd-2222-333333333333, value=c
-2 n1 z: key=z, value=m, score=TIME
+2 n1 big:# has new sums: key value
+2 n1 h: key=h | f=1
+2 n1 h: key=h | g=2
+2 n1 id:#: key=id:fade17 | value=b
+2 n1 id:#: key=id:xkqz17 | value=c
+2 n1 incoming#-# was n1 #-#
+2 n1 incoming#-#: key=incoming128-17 | value=a
+2 n1 jobs is a queue
+2 n1 jobs: key=jobs | value=a
+2 n1 jobs: key=jobs | value=a
+2 n1 s is a queue
+2 n1 s: key=s | id=TIME | f=1 | g=2
+2 n1 user:#: key=user:17 | value=a\x0ab
+2 n1 user:#: key=user:abcdefab-1111-abcd-2222-333333333333 | value=c
+2 n1 z is a queue
+2 n1 z: key=z | value=m | score=TIME
+3 n1 big:# has new sums: key
 4 n1 is unread
 END
     says NOAUTH
 
-    # Only a request shows this server and its port.
+    # Only a request shows this server and its port. A pattern may have a table's old name.
     has redis-server redis-cli
     cat >>s.yaml <<'END'
     SERVER: redis-server --port 7001 --protected-mode no
   command: $SERVER
-clients: [{count: 1, command: sleep 1; redis-cli -h n1 -p 7001 SET a b; sleep 9}]
+  groups: [{name: db, count: 1, state: {ignore: ["#/#"]}}]
+clients: [{count: 1, command: sleep 1; redis-cli -h n1 -p 7001 MSET a b old1/2 c; sleep 9}]
 END
-    echo '2 n1 a: key=a, value=b' | reads 2
+    sed -i '/^  count/d' s.yaml
+    echo '2 db a: key=a | value=b' | reads 2
 fi
 
 if has /usr/lib/postgresql/*/bin/postgres; then
@@ -87,23 +100,31 @@ if has /usr/lib/postgresql/*/bin/postgres; then
     CREATE SCHEMA s CREATE TABLE "t""; %s'" ("c'%I" int);
     INSERT INTO s."t""; %s'" VALUES (1);
     \c shop
-    CREATE TABLE orders (id int, note text, paid time);
-    INSERT INTO orders VALUES (2, E'a\nb', now()), (1, NULL, NULL);
+    CREATE TABLE orders (note text, id int PRIMARY KEY, paid time);
+    INSERT INTO orders VALUES (E'a\nb', 2, now()), (NULL, 1, NULL);
     CREATE VIEW v AS TABLE orders;
     CREATE TEMP TABLE scratch AS SELECT 1;
-    CREATE TABLE big AS SELECT generate_series(1, 9000) n;
-    CREATE TABLE emptied AS TABLE big;
+    CREATE TABLE big AS SELECT generate_series(1, 9000) n, 'a' v, now() t, now() paid, now() last_use, 'at ' || now() note, 1767225600 s;
+    CREATE TABLE mid AS SELECT generate_series(1, 1001) n;
+    CREATE TABLE emptied AS SELECT n FROM big;
     DELETE FROM emptied WHERE n > 1;
+    SELECT pg_sleep_until('2026-01-01 00:00:09.5');
+    UPDATE big SET v = 'b', t = now(), paid = NULL, last_use = NULL, note = 'at ' || now(), s = s + 1 WHERE n = 7;
+    UPDATE mid SET n = n;
     SELECT pg_sleep_until('2026-01-01 00:00:11');
     BEGIN; LOCK orders; SELECT pg_sleep(50);
     .
 END
-    reads 10 12 <<'END'
+    only='^1. n1 [^m]|sums|mid has' reads 9 10 12 <<'END'
+9 n1 big has new sums: n v t paid last_use note s
+9 n1 mid has new sums: n
 10 n1 big has 9000 rows
+10 n1 big has new sums: v paid
 10 n1 emptied: n=1
+10 n1 mid has new sums:
 10 n1 o'; `x` \\q.s.t"; %s': c'%I=1
-10 n1 orders: id=1, note=NULL, paid=NULL
-10 n1 orders: id=2, note=a\nb, paid=TIME
+10 n1 orders: id=1 | note=NULL | paid=NULL
+10 n1 orders: id=2 | note=a\nb | paid=TIME
 12 n1 is unread
 END
     says 'lock timeout'
@@ -128,18 +149,26 @@ if [ -n "$night" ] && has mysqld mysql; then
     CREATE DATABASE other; CREATE TABLE other.`t``; '` AS SELECT 1 `c'```;
     CREATE DATABASE shop;
     USE shop
-    CREATE TABLE orders (id int, note text, paid time, raw blob);
-    INSERT INTO orders VALUES (2, 'a\nb', now(), 0xff00), (1, NULL, NULL, '');
+    CREATE TABLE orders (note text, id int PRIMARY KEY, paid time, raw blob);
+    INSERT INTO orders VALUES ('a\nb', 2, now(), 0xff001f), (NULL, 1, NULL, '');
     CREATE VIEW v AS SELECT * FROM orders;
-    CREATE TABLE big AS WITH RECURSIVE r AS (SELECT 1 n UNION SELECT n + 1 FROM r WHERE n < 50) SELECT r.n FROM r, r s;
+    CREATE TABLE big (paid time, last_use time) AS WITH RECURSIVE r AS (SELECT 1 n UNION SELECT n + 1 FROM r WHERE n < 50)
+      SELECT r.n, 'a' v, now() t, CONCAT('at ', now()) note, 1767225600 s FROM r, r s;
+    CREATE TABLE mid AS SELECT n FROM big LIMIT 1001;
+    SET @rest = 1767225638 - UNIX_TIMESTAMP(); DO SLEEP(@rest);
+    UPDATE big SET v = 'b', t = now(), paid = now(), last_use = now(), note = CONCAT('at ', now()), s = s + 1 LIMIT 1;
     SET @rest = 1767225641 - UNIX_TIMESTAMP(); DO SLEEP(@rest);
     LOCK TABLES orders WRITE; DO SLEEP(50);
     .
 END
-    reads 40 43 <<'END'
+    only='^4. n1 [^m]|sums|mid has' reads 36 40 43 <<'END'
+36 n1 big has new sums: paid last_use n v t note s
+36 n1 mid has new sums: n
 40 n1 big has 2500 rows
-40 n1 orders: id=1, note=NULL, paid=NULL, raw=
-40 n1 orders: id=2, note=a\nb, paid=TIME, raw=\xff\0
+40 n1 big has new sums: paid v
+40 n1 mid has new sums:
+40 n1 orders: id=1 | note=NULL | paid=NULL | raw=
+40 n1 orders: id=2 | note=a\nb | paid=TIME | raw=\xff\0^_
 40 n1 other.t`; ': c'`=1
 43 n1 is unread
 END
@@ -156,15 +185,18 @@ if [ -n "$night" ] && has mongod mongo mongodump; then
     mongo admin --eval '
       db.createUser({user: "boss", pwd: "a b", roles: ["root"]}); db.auth("boss", "a b");
       db = db.getSiblingDB("shop");
-      db.orders.insert({_id: ObjectId("0123456789abcdef01234567"), paid: new Date(), r: /a/i,
+      db.orders.insert({_id: ObjectId("0123456789abcdef01234567"), paid: new Date(), r: /a/i, to: {a: {b: 1}, c: {}},
         items: [{n: NumberInt(-1)}, 1.5, null, true, NumberLong(7)], note: "a\nb", raw: HexData(0, "ff")});
       db.createView("v", "orders", []);
-      db.big.insert(Array.from(Array(2001), () => ({})))'
-    sleep 10; kill -STOP $!; sleep 99
+      db.big.insert(Array.from(Array(2001), () => ({n: 1, t: new Date(), text: "x".repeat(34000)})));
+      sleep(1767225618000 - Date.now()); db.big.update({}, {$set: {n: 2, t: new Date()}})'
+    sleep 6; kill -STOP $!; sleep 99
 END
-    reads 12 25 <<'END'
+    only='^(12|25)|sums' reads 12 20 25 <<'END'
 12 n1 shop.big has 2001 rows
-12 n1 shop.orders: _id=TIME89abcdef01234567, paid=TIME, r=0x61006900, items=[{n=-1}, 1.5, NULL, true, 7], note=a\x0ab, raw=0xff
+12 n1 shop.big has new sums: _id n t text
+12 n1 shop.orders: _id=TIME89abcdef01234567 | paid=TIME | r=0x61006900 | to.a.b=1 | to.c={} | items=[{n=-1}, 1.5, NULL, true, 7] | note=a\x0ab | raw=0xff
+20 n1 shop.big has new sums: n
 25 n1 is unread
 END
 fi

@@ -18,7 +18,7 @@ nodes:
           cat; echo z; printf 'b\377\0c\n'; printf 'cache 1\tx\n'
           printf 'times\t%s\t%s\n' $(date '+%s %s%3N %s%N %s.%N %FT%T.%NZ %FT%T+01:00')
           printf 'times\t1234567890 17672256001 x1767225600 2026-01-01\n'
-          printf 'long\t%090d %s\n' 1 1767225600 1 1767225601 2 1767225600
+          printf 'long\t%0410d %s\n' 1 1767225600 1 1767225601 2 1767225600
           seq 2001 | sed 's/^/many\t/'
     - {name: fails, count: 1, state: {command: echo half; exit 3}}
     - {name: down, count: 1, state: {command: echo row}}
@@ -32,23 +32,47 @@ nodes:
     - {name: worker, count: 1, mounts: {/up: volume=up}}
 faults: {timed: [{at: 0.5 s, kind: crash, nodes: down, for: 50 s}]}
 END
-long() { printf '%080d...#%.8s' 0 "$(printf '%090d TIME' "$1" | md5sum)"; }
+long() { printf 'value=%0400d...#%.8s' 0 "$(printf '%0410d TIME' "$1" | md5sum)"; }
 reads 1 <<END
 $(printf '1 a long: %s\n' "$(long 1)" "$(long 1)" "$(long 2)" | sort)
 1 a many has 2001 rows
-1 a state: b\xff c
-1 a state: z
-1 a times: 1234567890 17672256001 x1767225600 2026-01-01
-1 a times: TIME, TIME
-1 a times: TIME, TIME
-1 a times: TIME, TIME
-1 web files /up[1]: .c
-1 web files /up[1]: a/b
+1 a many has new sums: value
+1 a state: value=b\xff c
+1 a state: value=z
+1 a times: value=1234567890 17672256001 x1767225600 2026-01-01
+1 a times: value=TIME | value2=TIME
+1 a times: value=TIME | value2=TIME
+1 a times: value=TIME | value2=TIME
+1 web files /up[1]: path=.c
+1 web files /up[1]: path=a/b
 1 down is unread
 1 fails is unread
 END
 says 'down is unread: the service is down'
 says 'fails is unread: the command ended with status 3'
+
+# Sums ignore the order of rows and times. They begin above 1,000 rows.
+cat >s.yaml <<'END'
+duration: 60 s
+nodes:
+  command: sleep 99
+  groups:
+    - name: a
+      count: 1
+      state:
+        command: |
+          seq 1000 | sed 's/^/small\t/'
+          seq 1001 | shuf | sed "s/.*/t\tid=&\tat=$(date +%s%N)\tn=0/; /=7\t/s/0$/$(echo >>reads; wc -l <reads)/"
+          seq 3000 | sed 's/.*/wide\tc&=1/'
+END
+only=' has ' reads 1 2 <<'END'
+1 a t has new sums: at id n
+1 a wide has 3000 rows
+1 a wide has new sums: *
+2 a t has new sums: n
+2 a wide has 3000 rows
+2 a wide has new sums:
+END
 
 # A command that takes too long is killed, and the service goes on.
 cat >s.yaml <<'END'
@@ -62,9 +86,9 @@ nodes:
 END
 reads 1 10 20 <<'END'
 1 a is unread
-10 a state: 1
-20 a state: 1
-20 a state: 2
+10 a state: value=1
+20 a state: value=1
+20 a state: value=2
 END
 says 'has not ended after 5 s'
 
