@@ -142,6 +142,23 @@ world_visit_hold_clients(World *world, bool held)
 }
 
 void
+world_visit_suspend(World *world, bool suspended)
+{
+    SimTime now = world_visit_now(world);
+
+    for (NodeId id = 1; id <= world->shared->scenario->node_count; id++) {
+        world->shared->cells[id]->now = now;
+        cell_pause(world->shared->cells[id], suspended, now);
+    }
+}
+
+void
+world_visit_pass(World *world, SimTime until)
+{
+    world->now = MAX(world->now, until - 1);
+}
+
+void
 world_visit_heal(World *world)
 {
     for (unsigned i = 0; i < world->plan->count; i++) {

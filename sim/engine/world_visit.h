@@ -23,6 +23,10 @@ WorldVisit *world_visit_watch(World *world);
 SimTime world_visit_now(const World *world);
 /* Pauses the processes and clocks of all clients, or lets them go on. */
 void world_visit_hold_clients(World *world, bool held);
+/* Likewise for the processes of all nodes, whose clocks go on. */
+void world_visit_suspend(World *world, bool suspended);
+/* Moves the time to @until, before which no event is left. */
+void world_visit_pass(World *world, SimTime until);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);
 /* Gives all nodes other random numbers from now on. A generator that a program

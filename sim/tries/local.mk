@@ -7,6 +7,17 @@ libsim_a_SOURCES += %D%/try_requests.c %D%/try_requests.h
 libsim_a_SOURCES += %D%/try_rows.c %D%/try_rows.h
 libsim_a_SOURCES += %D%/try_runs.c %D%/try_runs.h
 libsim_a_SOURCES += %D%/try_state.c %D%/try_state.h
-libsim_a_SOURCES += %D%/try_symptom.c %D%/try_symptom.h
+libsim_a_SOURCES += %D%/try_case.c %D%/try_case.h
+libsim_a_SOURCES += %D%/try_damage.c %D%/try_damage.h
+libsim_a_SOURCES += %D%/try_experiments.c %D%/try_experiments.h
+libsim_a_SOURCES += %D%/try_record.c %D%/try_record.h
+libsim_a_SOURCES += %D%/try_rules.c %D%/try_rules.h
+libsim_a_SOURCES += %D%/try_tables.c %D%/try_tables.h
+libsim_a_SOURCES += %D%/try_watch.c %D%/try_watch.h
+
+nodist_libsim_a_SOURCES = %D%/try_record.pb-c.c
+BUILT_SOURCES += %D%/try_record.pb-c.h
+CLEANFILES += %D%/try_record.pb-c.c %D%/try_record.pb-c.h
+EXTRA_DIST += %D%/try_record.proto
 
 EXTRA_DIST += %D%/README.md

@@ -58,9 +58,7 @@ nearness_of(const TryRuns *runs, const Try *try, JsonNode *finding)
 static const char *
 blindness(const TryRuns *runs, JsonNode *finding)
 {
-    JsonNode *unread = json_read_member(json_read_member(runs->seen, "state"),
-                                        "unread"),
-             *one;
+    JsonNode *unread = runs->unread, *one;
     JsonNode *test = json_read_item(json_read_member(finding, "tests"), 0);
 
     for (unsigned i = 0;

@@ -1,411 +1,334 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The steps of a try, and its finding. */
+/* The memory saves the long looks of tries that repeat a finding. */
 #include "sim/tries/try_judge.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/protocols/commands/test_wording.h"
-#include "sim/run/signature.h"
-#include "sim/tries/try_symptom.h"
+#include "sim/tries/try_rules.h"
 #include "sim/util/json_read.h"
-#include "sim/util/json_text.h"
 #include "sim/util/real_clock.h"
 
-/* A test may run out of time because of an answer that comes this much
- * later. */
-#define SLOW (500 * SIM_MS)
-/* The application has passed the error of its driver on to the test. */
-#define PASSED_ON                                                              \
-    "(?i)connect|socket|internal "                                             \
-    "server|(Operational|Interface|Database|SQL|PDO|Mongo|Redis)\\w*(Error|"   \
-    "Exception)"
+#define LATER_SHOWN 100u
 
 typedef struct Trial {
+    Arena *arena;
     TryRuns *runs;
     const Try *try;
-    JsonNode *without, *with;
-    TrySymptom symptom;
-    SimTime duration;
-    GPtrArray *failures; /* of RunViolation; NULL until the tests have run on */
-    char memo[1024];     /* the key in the memory, or "" */
-    bool remembered;
+    TryEvidence evidence;
+    TryRuling ruling;
+    const char *cause;
+    /* Of the run of WHOLE. */
+    char digest[DIGEST_TEXT_SIZE];
     GError *error;
 } Trial;
 
-static void
-forget_looks(Trial *self)
+static TryEvidence
+evidence_of(const TryRuns *runs, const Try *try)
 {
-    g_clear_pointer(&self->without, json_node_unref);
-    g_clear_pointer(&self->with, json_node_unref);
-    g_clear_pointer(&self->symptom.tables, json_node_unref);
+    TryEvidence evidence = TRY_EVIDENCE__INIT;
+    const TryRequest *request = try->request;
+    const TryMoment *moment = try->moment;
+    const TryObservation *baseline = runs->seen;
+
+    evidence.caller =
+        (char *)exchange_log_host(runs->scenario, request->caller);
+    evidence.service =
+        (char *)exchange_log_host(runs->scenario, request->service);
+    evidence.route = (char *)moment->cause;
+    evidence.route_was = (char *)moment->cause_was;
+    evidence.waited = moment->asked == moment->from;
+    evidence.background = request->test_request[0] == '\0';
+    evidence.alone = moment->alone;
+    evidence.own = request->caller > runs->scenario->node_count;
+    evidence.after = try->fault->after;
+    evidence.kills = try->fault->kind == FAULT_KILL;
+    evidence.outage = try->fault->kind == FAULT_REQUEST_OUTAGE;
+    evidence.usual_wait_ns = moment->wait;
+    for (size_t i = 0; i < baseline->n_later; i++) {
+        if (baseline->later[i]->number == (moment->asked != TRY_REQUESTS_NONE
+                                               ? moment->asked
+                                               : moment->from)) {
+            evidence.usual = baseline->later[i];
+        }
+    }
+    evidence.restless = baseline->restless;
+    evidence.n_restless = baseline->n_restless;
+    evidence.unread = baseline->state->unread;
+    evidence.n_unread = baseline->state->n_unread;
+    evidence.routine = runs->routine;
+    return evidence;
 }
 
-/* Returns true and sets the error if a look lacks a store that the baseline
- * has. */
-static bool
-is_blind(Trial *self, JsonNode *before)
+static TryObservation *
+shown_side(const Trial *self, TrySide side)
 {
-    JsonNode *looks[] = {self->with, self->without, before};
-    JsonNode *usual =
-        json_read_member(json_read_member(self->runs->seen, "state"), "unread");
+    return try_record_find(&self->evidence, self->ruling.depth, side);
+}
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(looks); i++) {
-        JsonNode *state = json_read_member(looks[i], "state");
-        g_auto(GStrv) names = json_read_texts(state, "unread");
+/* A plan cannot heal a fault at an answer, so it has the time that this
+ * took. */
+static SimTime
+duration_of(const Trial *self)
+{
+    return self->evidence.own ? self->try->fault->duration
+                              : shown_side(self, TRY_SIDE__TRIED)->lasted_ns;
+}
 
-        for (char **name = names; *name != NULL; name++) {
-            if (json_read_member(usual, *name) == NULL) {
-                g_set_error(
-                    &self->error, RUN_ERROR, 0,
-                    "the state of %s could not be read: %s", *name,
-                    json_read_text(json_read_member(state, "unread"), *name));
-                return true;
+/* Returns a key in the memory. Equal signs at one route are one finding. To
+ * share a ruling that the signs do not explain, tries must be @closely
+ * alike. */
+static const char *
+key_of(const Trial *self, bool closely)
+{
+    const Try *try = self->try;
+
+    return try_record_text(
+        self->arena, "%s\n%s %d %d %d\n%" PRIx64 " %d %d", self->ruling.signs,
+        try->moment->cause, self->evidence.waited, try->fault->duration > 0,
+        self->evidence.thorough, closely ? try->request->key : 0,
+        closely && try->fault->after, self->evidence.kills);
+}
+
+/* Returns the row of a try that was alike, or NULL after a ruling. */
+static JsonNode *
+investigate(Trial *self, JsonObject *memory)
+{
+    TryRuling *ruling = &self->ruling;
+
+    while ((*ruling = try_rules_judge(self->arena, &self->evidence)).wants) {
+        bool whole = ruling->experiment == TRY_EXPERIMENT__WHOLE &&
+                     ruling->side == TRY_SIDE__TRIED;
+        TryObservation *seen;
+
+        if (ruling->signs != NULL) {
+            JsonNode *alike =
+                json_object_get_member(memory, key_of(self, false))
+                    ?: json_object_get_member(memory, key_of(self, true));
+
+            if (alike != NULL) {
+                return alike;
+            }
+            if (ruling->experiment > TRY_EXPERIMENT__THOROUGH &&
+                !self->evidence.lasting &&
+                shown_side(self, TRY_SIDE__TRIED) != NULL &&
+                json_object_has_member(memory, ruling->signs)) {
+                self->evidence.lasting = true;
+                continue;
             }
         }
-    }
-    return false;
-}
-
-/* Returns an outcome, or NULL if there is a symptom or a doubt. The state
- * before must be exact only if it is a right result. */
-static const char *
-look(Trial *self, TryDepth depth)
-{
-    const TryMoment *moment = self->try->moment;
-    g_autoptr(JsonNode) before = try_runs_without(
-        self->runs, self->try,
-        self->symptom.admitted || depth == TRY_THOROUGH ? TRY_PATIENT
-                                                        : TRY_QUICK,
-        moment->before, &self->error);
-
-    forget_looks(self);
-    if (before == NULL ||
-        !(self->without = try_runs_without(self->runs, self->try, depth,
-                                           moment->after, &self->error)) ||
-        !(self->with = try_runs_with(self->runs, self->try, depth,
-                                     self->duration, &self->error))) {
-        return "error";
-    }
-    if (!json_read_number(self->with, "struck")) {
-        return "missed";
-    }
-    self->symptom = try_symptom_find(self->runs, self->try, depth, before,
-                                     self->without, self->with);
-    if (self->symptom.kind[0] == '\0' && is_blind(self, before)) {
-        if (depth != TRY_QUICK) {
-            return "error";
+        seen = try_runs_look(
+            self->runs, self->arena, self->try,
+            try_experiments_script(ruling->experiment, ruling->side),
+            whole ? duration_of(self) : self->try->fault->duration,
+            &self->error);
+        if (seen == NULL) {
+            *ruling =
+                (TryRuling){.outcome = "error", .error = self->error->message};
+            break;
         }
-        g_clear_error(&self->error);
-        return NULL;
-    }
-    return self->symptom.kind[0] != '\0' ? NULL
-           : self->symptom.admitted      ? "admitted"
-                                         : "survived";
-}
-
-static bool
-is_new(const RunResult *baseline, const RunViolation *one)
-{
-    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
-         i++) {
-        if (strcmp(one->check, baseline->violations[i].check) == 0 &&
-            strcmp(one->name, baseline->violations[i].name) == 0) {
-            return false;
+        if (whole) {
+            digest_text(self->runs->result.digest, self->digest);
         }
+        seen->experiment = ruling->experiment;
+        seen->side = ruling->side;
+        TRY_RECORD_ADD(self->arena, &self->evidence, observations, seen);
     }
-    return true;
+    return NULL;
 }
 
-/* Lets the tests run to their end. Returns the look, or NULL. */
+static JsonArray *
+add_array(JsonObject *object, const char *name)
+{
+    JsonArray *array = json_array_new();
+
+    json_object_set_array_member(object, name, array);
+    return array;
+}
+
 static JsonNode *
-run_on(Trial *self)
+story_of(const Trial *self, const TryObservation *seen)
 {
-    JsonNode *seen = try_runs_with(self->runs, self->try, TRY_WHOLE,
-                                   self->duration, &self->error);
-    RunResult *result = &self->runs->result;
+    JsonNode *story = json_read_parse(seen != NULL ? seen->story : "{}");
+    JsonArray *later = add_array(json_node_get_object(story), "later");
 
-    self->failures = g_ptr_array_new();
-    for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
+    for (size_t i = 0;
+         seen && !self->evidence.own && i < MIN(seen->n_later, LATER_SHOWN);
          i++) {
-        if (is_new(&self->runs->baseline, &result->violations[i])) {
-            g_ptr_array_add(self->failures, &result->violations[i]);
-        }
+        TryAsked one = *seen->later[i];
+
+        one.content = try_record_text(self->arena, "%.400s", one.content);
+        json_array_add_element(later, try_record_json(&one));
     }
-    return seen;
+    return story;
 }
 
-static bool
-is_proved(const Trial *self, JsonNode *whole)
-{
-    const RunViolation *first;
-    TestWording says;
-
-    if (self->failures->len == 0 || self->symptom.proof == TRY_PROOF_FAILURE) {
-        return self->failures->len > 0;
-    }
-    first = self->failures->pdata[0];
-    says = test_wording_read(first->message);
-    /* The delay may fail the test, while the lost row is of no interest. */
-    if ((says.gave_up || g_str_has_prefix(self->symptom.kind, "lost")) &&
-        (SimTime)json_read_number(self->with, "waited") >
-            self->try->moment->wait + SLOW) {
-        return false;
-    }
-    return json_read_number(whole, "troubles") <=
-               json_read_number(self->runs->seen, "troubles") ||
-           (self->symptom.proof == TRY_PROOF_ANSWER && !says.wrapped &&
-            !says.status);
-}
-
-/* Returns the outcome that the same symptom had before, or NULL. */
-static const char *
-recall(Trial *self, JsonObject *memory)
-{
-    const TrySymptom *symptom = &self->symptom;
-    JsonNode *answer = json_read_member(self->with, "answer");
-    const char *outcome;
-
-    g_snprintf(self->memo, sizeof self->memo, "%s\n%d %u %d %s %" PRId64,
-               symptom->kind, symptom->rank, symptom->proof, self->duration > 0,
-               symptom->proof == TRY_PROOF_FAILURE ? ""
-               : symptom->rank == 0 ? self->try->request->statement
-                                    : self->try->moment->cause,
-               symptom->proof == TRY_PROOF_SILENT
-                   ? json_read_number(answer, "shape")
-                   : 0);
-    outcome =
-        json_object_get_string_member_with_default(memory, self->memo, NULL);
-    self->remembered = outcome != NULL;
-    return outcome;
-}
-
-/* Returns true unless the state is right at once. If it is repaired later, a
- * test may fail only because it waits too briefly. */
-static bool
-is_late(const Trial *self)
-{
-    Trial quick = {self->runs, self->try, .duration = self->duration};
-    bool late;
-
-    look(&quick, TRY_QUICK);
-    late = quick.error != NULL || quick.symptom.rank > 0;
-    g_clear_error(&quick.error);
-    forget_looks(&quick);
-    return late;
-}
-
-static const char *
-judge_service(Trial *self, bool thorough, JsonObject *memory)
-{
-    const TrySymptom *symptom = &self->symptom;
-    g_autoptr(JsonNode) whole = NULL;
-
-    for (TryDepth depth = thorough ? TRY_THOROUGH : TRY_QUICK;
-         depth <= (thorough ? TRY_THOROUGH : TRY_PATIENT); depth++) {
-        const char *outcome;
-
-        self->memo[0] = '\0';
-        outcome = look(self, depth)
-                      ?: !symptom->guessed ? recall(self, memory)
-                     : is_late(self)       ? "survived"
-                                           : NULL;
-        if (outcome != NULL) {
-            return outcome;
-        }
-    }
-    self->duration = (SimTime)json_read_number(self->with, "lasted");
-    if (symptom->proof == TRY_PROOF_NONE) {
-        return "suspect";
-    }
-    whole = run_on(self);
-    return whole == NULL            ? "error"
-           : is_proved(self, whole) ? "bug"
-           : symptom->rank > 0      ? "suspect"
-                                    : "survived";
-}
-
-/* With the application in the tests' process, only their messages show whether
- * it has admitted its trouble. */
-static const char *
-judge_own(Trial *self)
-{
-    const RunViolation *first;
-
-    self->with = run_on(self);
-    if (!json_read_number(self->with, "struck")) {
-        return self->with == NULL ? "error" : "missed";
-    }
-    for (unsigned i = 0; i < self->failures->len; i++) {
-        const RunViolation *one = self->failures->pdata[i];
-        TestWording says = test_wording_read(one->message);
-
-        if ((strcmp(one->check, PROPERTIES_TEST) != 0 &&
-             !test_wording_matches(one->message, "(?i)assert")) ||
-            says.connection || says.wrapped || says.status || says.gave_up ||
-            test_wording_matches(one->message, PASSED_ON)) {
-            return "admitted";
-        }
-    }
-    if (self->failures->len == 0) {
-        return self->runs->result.verdict == RUN_UNKNOWN ? "admitted"
-                                                         : "survived";
-    }
-    first = self->failures->pdata[0];
-    self->symptom.rank = 40;
-    g_snprintf(self->symptom.kind, sizeof self->symptom.kind,
-               "hidden-error: %s", first->name);
-    g_snprintf(self->symptom.what, sizeof self->symptom.what,
-               "%s fails, and not with the error that it met",
-               strcmp(first->check, PROPERTIES_TEST) == 0 ? first->name
-                                                          : "the test command");
-    return "suspect";
-}
-
+/* The run of a finding ends with the tests if they show it. Otherwise it is cut
+ * after the request. */
 static void
-add_copy(JsonBuilder *json, const char *name, JsonNode *node)
+add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
 {
-    json_builder_add_value(json_builder_set_member_name(json, name),
-                           node != NULL ? json_node_copy(node)
-                                        : json_read_parse("[]"));
-}
-
-static void
-add_side(JsonBuilder *json, const char *name, JsonNode *seen)
-{
-    json_builder_begin_object(json_builder_set_member_name(json, name));
-    add_copy(json, "exchanges", json_read_member(seen, "exchanges"));
-    add_copy(json, "lines", json_read_member(seen, "lines"));
-    add_copy(json, "later", json_read_member(seen, "later"));
-    json_builder_end_object(json);
-}
-
-static void
-add_words(const Trial *self, JsonBuilder *json)
-{
-    const TryRequest *request = self->try->request;
-    const Scenario *scenario = self->runs->scenario;
-    g_autofree char *cause = g_strconcat(
-        "when ", exchange_log_host(scenario, request->caller), " ",
-        self->try->fault->words, ": ",
-        exchange_log_host(scenario, request->service), " ", request->statement,
-        request->write[0] != '\0' ? " of " : "", request->write, NULL);
-
-    json_text_member(json, "kind", self->symptom.kind);
-    json_text_number(json, "rank", self->symptom.rank);
-    json_text_member(json, "what", self->symptom.what);
-    json_text_member(json, "cause", cause);
-}
-
-static void
-add_failures(const Trial *self, JsonBuilder *json)
-{
-    char digest[DIGEST_TEXT_SIZE], signature[SIGNATURE_SIZE] = "";
-
-    json_builder_begin_array(json_builder_set_member_name(json, "tests"));
-    for (unsigned i = 0; i < self->failures->len; i++) {
-        const RunViolation *one = self->failures->pdata[i];
-        bool is_test = strcmp(one->check, PROPERTIES_TEST) == 0;
-        const char *text =
-            one->message + (is_test && g_str_has_prefix(one->message, one->name)
-                                ? strlen(one->name)
-                                : 0);
-
-        if (i == 0) {
-            signature_of_violation(one, signature);
-        }
-        json_builder_begin_object(json);
-        json_text_member(
-            json, "name",
-            is_test ? one->name
-                    : exchange_log_host(self->runs->scenario, one->node));
-        json_text_member(json, "message", text + strspn(text, ": "));
-        json_builder_end_object(json);
-    }
-    json_builder_end_array(json);
-    digest_text(self->runs->result.digest, digest);
-    json_text_member(json, "digest", digest);
-    json_text_member(json, "signature", signature);
-}
-
-/* Returns the text of the finding, which the caller owns. */
-static char *
-detail_of(Trial *self, const char *level)
-{
-    g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
+    const TryObservation *whole = try_record_find(
+        &self->evidence, TRY_EXPERIMENT__WHOLE, TRY_SIDE__TRIED);
     g_autofree char *plan =
-        try_runs_plan(self->runs, self->try, self->duration);
-    const TryRequest *request = self->try->request;
-    g_autoptr(JsonNode) root = NULL;
+        try_runs_plan(self->runs, self->try, duration_of(self));
+    JsonArray *tests = add_array(detail, "tests");
 
-    add_words(self, json);
-    json_text_member(json, "level", level);
-    json_text_member(json, "fault", self->try->fault->name);
-    json_text_number(json, "at_ns", (gint64)self->try->moment->at);
-    json_text_member(json, "plan", plan);
-    if (strcmp(level, "suspect") == 0 && self->without != NULL) {
-        json_text_number(json, "cut_ns",
-                         json_read_number(self->with, "calm_ns"));
+    json_object_set_string_member(detail, "fault", self->try->fault->name);
+    json_object_set_int_member(detail, "at_ns", (gint64)self->try->moment->at);
+    json_object_set_string_member(detail, "plan", plan);
+    if (!symptom->fails_tests) {
+        json_object_set_int_member(
+            detail, "cut_ns",
+            (gint64)shown_side(self, TRY_SIDE__TRIED)->calm_ns);
+        return;
     }
-    json_builder_begin_object(json_builder_set_member_name(json, "request"));
-    json_text_member(json, "test_request", request->test_request);
-    json_text_member(json, "caller",
-                     exchange_log_host(self->runs->scenario, request->caller));
-    json_text_member(json, "service",
-                     exchange_log_host(self->runs->scenario, request->service));
-    json_text_member(json, "statement", request->statement);
-    json_builder_end_object(json);
-    if (self->failures != NULL) {
-        add_failures(self, json);
+    g_assert(whole != NULL && whole->n_failures > 0);
+    json_object_set_string_member(detail, "digest", self->digest);
+    json_object_set_string_member(detail, "signature",
+                                  whole->failures[0]->signature);
+    for (size_t i = 0; i < whole->n_failures; i++) {
+        json_array_add_element(tests, try_record_json(whole->failures[i]));
     }
-    if (self->without == NULL) {
-        self->without =
-            try_runs_without(self->runs, self->try, TRY_WHOLE,
-                             self->try->moment->at + 100 * SIM_MS, NULL);
+}
+
+/* Returns the text of finding.json, which the caller owns. */
+static char *
+detail_of(Trial *self, const TrySymptom *symptom)
+{
+    g_autoptr(JsonNode) root = try_record_json(symptom);
+    JsonObject *detail = json_node_get_object(root),
+               *request = json_object_new();
+    const TryObservation *without =
+        self->evidence.own
+            ? try_runs_look(self->runs, self->arena, self->try,
+                            (TryScript){TRY_CUT_AFTER, {TRY_TELL}}, 0, NULL)
+            : shown_side(self, TRY_SIDE__AFTER);
+    JsonArray *tables;
+
+    json_object_set_member(detail, "symptom", try_record_json(symptom));
+    json_object_set_string_member(detail, "cause", self->cause);
+    json_object_set_string_member(request, "test_request",
+                                  self->try->request->test_request);
+    json_object_set_string_member(request, "caller", self->evidence.caller);
+    json_object_set_string_member(request, "service", self->evidence.service);
+    json_object_set_string_member(request, "statement",
+                                  self->try->request->statement);
+    json_object_set_object_member(detail, "request", request);
+    add_run(self, detail, symptom);
+    json_object_set_member(detail, "without", story_of(self, without));
+    json_object_set_member(detail, "with",
+                           story_of(self, shown_side(self, TRY_SIDE__TRIED)));
+    tables = add_array(detail, "tables");
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryShown *shown = &self->ruling.tables.all[i]->shown;
+
+        if (shown->verdict[0] != '\0') {
+            json_array_add_element(tables, try_record_json(shown));
+        }
     }
-    add_side(json, "without", self->without);
-    add_side(json, "with", self->with);
-    add_copy(json, "tables", self->symptom.tables);
-    root = json_builder_get_root(json_builder_end_object(json));
+    json_object_set_member(
+        detail, "evidence",
+        try_record_json(try_record_pruned(self->arena, &self->evidence)));
     return json_to_string(root, FALSE);
+}
+
+/* Returns the part of the row that alike tries share. */
+static JsonNode *
+shared_of(const Trial *self)
+{
+    const TryRuling *ruling = &self->ruling;
+    const TryObservation *tried = shown_side(self, TRY_SIDE__TRIED);
+    g_autoptr(JsonObject) row = json_object_new();
+    JsonArray *symptoms = add_array(row, "symptoms");
+
+    for (size_t i = 0; i < ruling->n_symptoms; i++) {
+        json_array_add_element(symptoms, try_record_json(ruling->symptoms[i]));
+    }
+    json_object_set_string_member(row, "outcome", ruling->outcome);
+    json_object_set_string_member(row, "what", ruling->error ?: "");
+    json_object_set_int_member(row, "back", tried != NULL && tried->back);
+    return json_node_init_object(json_node_alloc(), row);
+}
+
+static void
+add_memo(const Trial *self, JsonObject *row, const char *text)
+{
+    const TryRuling *ruling = &self->ruling;
+    JsonObject *memo = json_object_new();
+
+    if (ruling->signs != NULL && ruling->error == NULL &&
+        ruling->depth != TRY_EXPERIMENT__QUICK) {
+        json_object_set_string_member(
+            memo,
+            key_of(self, ruling->n_symptoms == 0 ||
+                             reader_is_among(ruling->symptoms[0]->class_,
+                                             "wrong-content wrong-later")),
+            text);
+        if (ruling->lasting) {
+            json_object_set_string_member(memo, ruling->signs, "");
+        }
+    }
+    json_object_set_object_member(row, "memo", memo);
 }
 
 JsonNode *
 try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
 {
-    g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
-    Trial self = {runs, try, .duration = try->fault->duration};
+    static const char *const highest[] = {"kind", "rank", "what", "cause",
+                                          "detail"};
+    const TryRequest *request = try->request;
     uint64_t cpu_ns = real_clock_used();
-    const char *outcome = try->request->caller > runs->scenario->node_count
-                              ? judge_own(&self)
-                              : judge_service(&self, thorough, memory);
+    g_auto(Arena) arena = {0};
+    Trial self = {&arena, runs, try, .evidence = evidence_of(runs, try)};
+    JsonNode *alike, *root, *one;
+    JsonObject *row;
 
-    json_text_number(json, "request", (gint64)try->request->key);
-    json_text_member(json, "fault", try->fault->name);
-    json_text_member(json, "outcome", outcome);
-    json_text_number(json, "back", json_read_number(self.with, "back"));
-    if (self.error != NULL) {
-        json_text_member(json, "what", self.error->message);
-    } else {
-        json_text_member(json, "memo", self.memo);
+    arena_init(&arena);
+    self.evidence.thorough = thorough;
+    self.cause = try_record_text(
+        &arena, "when %s %s: %s %s%s%s", self.evidence.caller,
+        try->fault->words, self.evidence.service, request->statement,
+        request->write[0] != '\0' ? " of " : "", request->write);
+    alike = investigate(&self, memory);
+    root = alike != NULL ? json_read_parse(json_node_get_string(alike))
+                         : shared_of(&self);
+    row = json_node_get_object(root);
+    if (alike == NULL) {
+        g_autofree char *text = json_to_string(root, FALSE);
+
+        add_memo(&self, row, text);
     }
-    if (reader_is_among(outcome, "bug suspect")) {
+    for (unsigned i = 0;
+         (one = json_read_item(json_read_member(root, "symptoms"), i)); i++) {
         g_autofree char *detail =
-            self.remembered ? NULL : detail_of(&self, outcome);
+            alike == NULL ? detail_of(&self, self.ruling.symptoms[i]) : NULL;
 
-        add_words(&self, json);
-        json_text_member(json, "detail", detail);
+        json_object_set_string_member(json_node_get_object(one), "cause",
+                                      self.cause);
+        json_object_set_string_member(json_node_get_object(one), "detail",
+                                      detail ?: "");
+        for (size_t k = 0; i == 0 && k < G_N_ELEMENTS(highest); k++) {
+            json_object_set_member(
+                row, highest[k],
+                json_node_copy(json_read_member(one, highest[k])));
+        }
     }
-    json_text_number(json, "cpu_ns", (gint64)(real_clock_used() - cpu_ns));
-    forget_looks(&self);
-    g_clear_pointer(&self.failures, g_ptr_array_unref);
+    json_object_set_int_member(row, "request", (gint64)request->key);
+    json_object_set_string_member(row, "fault", try->fault->name);
+    json_object_set_int_member(row, "cpu_ns",
+                               (gint64)(real_clock_used() - cpu_ns));
     g_clear_error(&self.error);
-    return json_builder_get_root(json_builder_end_object(json));
+    return root;
 }
 
 void
 try_judge_remember(JsonObject *memory, JsonNode *row)
 {
-    json_object_set_string_member(memory, json_read_text(row, "memo"),
-                                  json_read_text(row, "outcome"));
+    g_auto(GStrv) keys = json_read_texts(row, "memo");
+
+    for (char **key = keys; *key != NULL; key++) {
+        json_object_set_string_member(
+            memory, *key, json_read_text(json_read_member(row, "memo"), *key));
+    }
 }

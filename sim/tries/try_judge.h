@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes one try, in up to three runs. A quick look clears most tries. If it
- * does not, a patient one gives the system time to recover. If a symptom
- * remains, the tests run to their end, and decide between a bug and a
- * suspect. */
+/* Makes one try: it carries out the runs that the judge of try_rules.h asks
+ * for, and writes down the ruling. */
 #ifndef SEEDBED_TRY_JUDGE_H
 #define SEEDBED_TRY_JUDGE_H
 
 #include "sim/tries/try_runs.h"
 
 /* Returns an object with the columns of `request_tries`, which the caller owns.
- * A symptom that is in @memory gets the same outcome again, without a
- * detail. If it is @thorough, one look of that depth replaces the first two. */
+ * Its `symptoms` are those of try_record.proto, each with its `cause` and its
+ * `detail`, the text of finding.json. A try that looks like one in @memory gets
+ * the same symptoms, without details. A @thorough one watches all later
+ * requests of the tests. */
 JsonNode *try_judge_one(TryRuns *runs, const Try *try, bool thorough,
                         JsonObject *memory);
 /* Adds such a @row to @memory. */

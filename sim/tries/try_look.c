@@ -1,129 +1,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The members of the object are for try_judge.c. */
+/* One function for each action. They record, and judge nothing. */
 #include "sim/tries/try_look.h"
 
 #include <string.h>
 
+#include "sim/engine/world_sender.h"
 #include "sim/engine/world_visit.h"
-#include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_faults.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/tries/try_state.h"
-#include "sim/util/json_read.h"
-#include "sim/util/json_text.h"
+#include "sim/tries/try_tables.h"
+#include "sim/tries/try_watch.h"
 
 #define MOMENT      SIM_S
 #define ANSWER_TIME (120 * SIM_S)
-/* How many later requests of the tests are watched: in a quick look, in a
- * patient one, and there while the caller has not reached the service again. */
-#define LATER_QUICK   2u
-#define LATER_PATIENT 5u
-#define LATER_MAX     20u
+#define MINUTES     (130 * SIM_S)
+#define HOUR        (3600 * SIM_S)
+/* How many later requests of the tests are watched: a few, some, and as many
+ * while the caller has not reached the service again. */
+#define LATER_FEW     2u
+#define LATER_SOME    5u
+#define LATER_AWAY    20u
 #define EXCHANGES_MAX 1000u
-#define LINES_MAX     200u
+#define PROBES_MAX    3u /* on each side of the request */
 
-typedef struct Watch {
-    World *world;
-    const Scenario *scenario;
-    const TryLook *look;
-    const GPtrArray *all;
-    const Exchange *struck, *asked; /* may be NULL */
-    JsonBuilder *json, *lines;
-    unsigned line_count;
-    JsonObject *exits; /* a service -> how it has ended */
-    SimTime now;
-    SimTime calm_at; /* the fault has had its first consequences */
-    unsigned later_at, later_count; /* the next exchange; those of the tests */
-    bool tests_ended, handled;
-} Watch;
+typedef struct Look {
+    TryWatch watch;
+    const TryObservation *baseline;
+    TryAction action;
+    const Exchange *asked; /* may be NULL */
+    SimTime calm_at;       /* waiting counts from then */
+    unsigned at, count;    /* the next exchange; those of the tests before it */
+    const char *awaited;   /* the name of a request; NULL: one that is resent */
+    bool handled;
+} Look;
+
+static const Exchange *
+exchange_at(const Look *self, unsigned index)
+{
+    return index < self->watch.all->len ? self->watch.all->pdata[index] : NULL;
+}
 
 static const char *
-name_of(const Watch *self, NodeId id)
+name_of(const Look *self, NodeId id)
 {
-    return exchange_log_host(self->scenario, id);
-}
-
-static void
-put(JsonBuilder *json, const char *name, JsonNode *taken)
-{
-    json_builder_add_value(json_builder_set_member_name(json, name), taken);
-}
-
-static void
-add_line(Watch *self, NodeId id, Slice text)
-{
-    char line[400];
-    g_autoptr(GRegex) colours =
-        g_regex_new("\\x1b\\[[\\d;]*m", G_REGEX_RAW, 0, NULL);
-    g_autofree char *own = g_strdup_printf("%.*s", (int)text.size, text.data);
-    g_autofree char *plain =
-        g_regex_replace_literal(colours, own, -1, 0, "", 0, NULL);
-
-    commands_companion_copy(line, sizeof line, slice_text(plain));
-    json_builder_begin_object(self->lines);
-    json_text_number(self->lines, "at_ns", (gint64)self->now);
-    json_text_member(self->lines, "host", name_of(self, id));
-    json_text_member(self->lines, "text", line);
-    json_builder_end_object(self->lines);
-}
-
-static void
-on_probe(Watch *self, NodeId id, const Effect *probe)
-{
-    const MailboxFields *fields = mailbox_fields(probe);
-    bool ends = probe->probe.id == MAILBOX_PROBE_EXIT &&
-                fields->exit.is_command != 0 &&
-                fields->exit.end != MAILBOX_END_STOPPED;
-
-    if (probe->probe.id == MAILBOX_PROBE_DEFEAT) {
-        g_autofree char *why = commands_companion_clean(record_payload(probe));
-
-        json_text_member(self->json, "defeat", why);
-    } else if (id > self->scenario->node_count) {
-        self->tests_ended |= ends;
-    } else if (ends && !world_visit_is_failing(self->world, id)) {
-        g_autoptr(GString) text = g_string_new("its command ");
-
-        commands_companion_ending(text, fields->exit.status);
-        add_line(self, id, slice_text(text->str));
-        self->calm_at = MAX(self->calm_at, self->now);
-        json_object_set_string_member(
-            self->exits, name_of(self, id),
-            fields->exit.end == MAILBOX_END_STAYS ? "stays" : "again");
-    } else if (probe->probe.id == PROBE_PRINTED &&
-               self->look->depth != TRY_QUICK &&
-               self->line_count++ < LINES_MAX) {
-        add_line(self, id, record_payload(probe));
-    }
-}
-
-/* Lets the world go on to @until, or until @is_done, which may be NULL. */
-static void
-watch(Watch *self, SimTime until, bool (*is_done)(Watch *self))
-{
-    g_autoptr(WorldVisit) visit = world_visit_watch(self->world);
-
-    while (is_done == NULL || !is_done(self)) {
-        const Record *record = world_visit_next(visit, until);
-
-        if (record == NULL) {
-            self->now = MAX(self->now, until);
-            return;
-        }
-        self->now = event_at(record->event);
-        for (unsigned i = 0; record->input != NULL && i < record->fx->count;
-             i++) {
-            if (record->fx->items[i].kind == EFFECT_PROBE) {
-                on_probe(self, event_cell(record->event),
-                         &record->fx->items[i]);
-            }
-        }
-    }
+    return exchange_log_host(self->watch.scenario, id);
 }
 
 static bool
-is_answered(Watch *self)
+is_test(const Look *self, const Exchange *exchange)
 {
-    return self->asked == NULL || self->asked->end != EXCHANGE_WAITS;
+    return !exchange->resent &&
+           try_requests_is_test(exchange, self->watch.scenario);
 }
 
 static bool
@@ -132,17 +60,228 @@ has_worked(const Exchange *exchange)
     return !try_requests_has_failed(exchange) && exchange->fault == FAULT_NONE;
 }
 
-/* Returns true if the caller has reached the service since the fault. */
-static bool
-is_back(const Watch *self)
+static SimTime
+recovery_of(const Look *self)
 {
-    const Exchange *struck = self->struck;
+    const Scenario *scenario = self->watch.scenario;
+    SimTime recovery = TEST_FAULTS_RECOVERY;
+
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        recovery = MAX(recovery, scenario->clients[i].command.recovery);
+    }
+    return 3 * recovery + self->watch.look->duration;
+}
+
+static void
+wait_for(Look *self, SimTime time)
+{
+    try_watch_until(&self->watch, MAX(self->watch.now, self->calm_at) + time,
+                    NULL, NULL);
+}
+
+/* An hour of polls and health checks would cost more than all tries. So the
+ * services sleep like a laptop, and wake up just before a full hour. */
+static void
+skip_hour(Look *self)
+{
+    SimTime date =
+        scenario_command_date(self->watch.scenario) + self->watch.now;
+
+    world_visit_suspend(self->watch.world, true);
+    wait_for(self, 2 * HOUR - (date + MINUTES / 2) % HOUR);
+    world_visit_suspend(self->watch.world, false);
+}
+
+static bool
+is_answered(void *user)
+{
+    const Look *self = user;
+
+    return self->asked == NULL || self->asked->end != EXCHANGE_WAITS;
+}
+
+static void
+await_answer(Look *self)
+{
+    TryWatch *watch = &self->watch;
+    const TryLook *look = watch->look;
+    TryObservation *seen = watch->seen;
+    SimTime began = watch->now;
+
+    self->asked = exchange_at(self, look->asked);
+    if (self->asked != NULL && !is_test(self, self->asked)) {
+        self->asked = NULL; /* the run has not repeated */
+    }
+    try_watch_until(watch, began + ANSWER_TIME, is_answered, self);
+    seen->waited_ns = watch->now - began;
+    seen->lasted_ns = look->duration;
+    if (look->heals && seen->waited_ns < look->duration) {
+        seen->lasted_ns = seen->waited_ns + 1;
+        world_visit_heal(watch->world);
+    }
+    seen->resendable = self->asked != NULL && look->asked == look->from &&
+                       self->asked->request.size > 0;
+    seen->calm_ns = MAX(watch->now, began + seen->lasted_ns) +
+                    (look->asked == look->from ? 0 : MOMENT);
+    self->calm_at = MAX(self->calm_at, began + seen->lasted_ns);
+}
+
+static bool
+has_arrived(void *user)
+{
+    Look *self = user;
+
+    for (const Exchange *one; (one = exchange_at(self, self->at)); self->at++) {
+        if (self->awaited != NULL
+                ? is_test(self, one) && strcmp(one->name, self->awaited) == 0
+                : one->resent) {
+            return one->end != EXCHANGE_WAITS;
+        }
+    }
+    return false;
+}
+
+/* Returns the next request with @name once it has ended, or NULL. */
+static const Exchange *
+await_request(Look *self, unsigned first, const char *name)
+{
+    self->at = first;
+    self->awaited = name;
+    try_watch_until(&self->watch, self->watch.now + ANSWER_TIME, has_arrived,
+                    self);
+    return exchange_at(self, self->at);
+}
+
+static TryAsked *
+send_bytes(Look *self, Slice bytes)
+{
+    unsigned first = self->watch.all->len;
+    const Exchange *sent;
+    TryAsked *none = TRY_RECORD_NEW(self->watch.arena, try_asked);
+
+    g_assert(self->watch.seen->resendable && bytes.size > 0);
+    world_sender_send(self->watch.world, self->asked, bytes);
+    sent = await_request(self, first, NULL);
+    none->trouble = none->waits = true;
+    return sent != NULL ? try_watch_asked(&self->watch, sent) : none;
+}
+
+/* Each stale connection of a pool may fail one more request. */
+static void
+resend(Look *self)
+{
+    TryObservation *seen = self->watch.seen;
+
+    for (unsigned i = 0; seen->resendable && i < self->watch.look->sends; i++) {
+        seen->retry = send_bytes(self, self->asked->request);
+        if (!seen->retry->trouble || seen->retry->waits) {
+            break;
+        }
+        wait_for(self, MOMENT / 10);
+    }
+}
+
+static void
+retry(Look *self)
+{
+    if (self->asked != NULL && is_answered(self)) {
+        Answer answer = exchange_log_answer(self->asked);
+
+        if (answer_admits(&answer, NULL)) {
+            resend(self);
+        }
+    }
+}
+
+/* Returns the index of TryLook.from among the requests of the baseline. */
+static size_t
+place_of(const Look *self)
+{
+    size_t place = 0;
+
+    g_assert(self->baseline != NULL);
+    while (place < self->baseline->n_later &&
+           self->baseline->later[place]->number != self->watch.look->from) {
+        place++;
+    }
+    return place;
+}
+
+static void
+release(Look *self)
+{
+    World *world = self->watch.world;
+    size_t place = place_of(self);
+    unsigned first = self->watch.all->len;
+
+    world_visit_shift(world);
+    wait_for(self, MOMENT + MOMENT / 7);
+    if (place < self->baseline->n_later) {
+        world_visit_hold_clients(world, false);
+        self->asked =
+            await_request(self, first, self->baseline->later[place]->name);
+        world_visit_hold_clients(world, true);
+    }
+    self->watch.seen->resendable =
+        self->asked != NULL && self->asked->request.size > 0;
+}
+
+/* Returns a GET with the URL and the headers of @request. */
+static Slice
+as_get(Arena *arena, Slice request)
+{
+    char *head =
+        try_record_text(arena, "%.*s", (int)request.size, request.data);
+    g_autoptr(GRegex) other =
+        g_regex_new("^\\S+|(?s)\r?\n\r?\n.*|\r?\n(content-|transfer-enc|expect|"
+                    "if-)[^\r\n]*",
+                    G_REGEX_RAW | G_REGEX_CASELESS, 0, NULL);
+    g_autofree char *rest =
+        g_regex_replace_literal(other, head, -1, 0, "", 0, NULL);
+
+    return slice_text(try_record_text(arena, "GET%s\r\n\r\n", rest));
+}
+
+static void
+probe(Look *self)
+{
+    TryWatch *watch = &self->watch;
+    size_t place = place_of(self);
+
+    if (!watch->seen->resendable) {
+        return;
+    }
+    TRY_RECORD_ADD(
+        watch->arena, watch->seen, probes,
+        send_bytes(self, as_get(watch->arena, self->asked->request)));
+    for (int step = 1; step >= -1; step -= 2) {
+        for (size_t i = place + (size_t)step, count = 0;
+             i < self->baseline->n_later && count < PROBES_MAX;
+             i += (size_t)step) {
+            const TryAsked *one = self->baseline->later[i];
+
+            if (one->request.len > 0 &&
+                strcmp(one->service, name_of(self, self->asked->service)) ==
+                    0) {
+                TRY_RECORD_ADD(watch->arena, watch->seen, probes,
+                               send_bytes(self, slice_of(one->request.data,
+                                                         one->request.len)));
+                count++;
+            }
+        }
+    }
+}
+
+/* Returns true if the caller has reached the service since the fault, with the
+ * @same request or with any. */
+static bool
+is_back(const Look *self, bool same)
+{
+    const Exchange *struck = self->watch.struck, *one;
 
     for (unsigned i = struck != NULL ? struck->number : UINT_MAX;
-         i < self->all->len; i++) {
-        const Exchange *one = self->all->pdata[i];
-
-        if (has_worked(one) &&
+         (one = exchange_at(self, i)) != NULL; i++) {
+        if (has_worked(one) && (!same || one->hash == struck->hash) &&
             name_of(self, one->caller) == name_of(self, struck->caller) &&
             name_of(self, one->service) == name_of(self, struck->service)) {
             return true;
@@ -151,286 +290,206 @@ is_back(const Watch *self)
     return struck == NULL;
 }
 
-/* Returns true if later answers can only show whether the caller is back: it
- * has reported the fault, or has repeated a request that never arrived. */
 static bool
-is_handled(const Watch *self)
+has_seen_enough(void *user)
 {
-    const Exchange *struck = self->struck;
+    Look *self = user;
 
-    if (struck == NULL || (self->asked != NULL && !has_worked(self->asked))) {
-        return struck != NULL;
-    }
-    for (unsigned i = struck->number;
-         struck->fault_before && i < self->all->len; i++) {
-        const Exchange *one = self->all->pdata[i];
-
-        if (has_worked(one) && one->hash == struck->hash) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-has_seen_enough(Watch *self)
-{
-    if (self->handled && is_back(self)) {
+    if (self->handled && is_back(self, false)) {
         return true;
     }
-    for (; self->later_at < self->all->len; self->later_at++) {
-        const Exchange *one = self->all->pdata[self->later_at];
-
-        if (!try_requests_is_test(one, self->scenario)) {
+    for (const Exchange *one; (one = exchange_at(self, self->at)); self->at++) {
+        if (!is_test(self, one)) {
             continue;
         }
         if (one->end == EXCHANGE_WAITS) {
             break;
         }
-        if (++self->later_count >= (self->look->depth == TRY_QUICK ? LATER_QUICK
-                                    : self->look->depth == TRY_THOROUGH
-                                        ? EXCHANGES_MAX
-                                    : is_back(self) ? LATER_PATIENT
-                                                    : LATER_MAX)) {
+        if (++self->count >= (self->action == TRY_NEXT_FEW   ? LATER_FEW
+                              : self->handled                ? LATER_AWAY
+                              : self->action == TRY_NEXT_ALL ? EXCHANGES_MAX
+                              : is_back(self, false)         ? LATER_SOME
+                                                             : LATER_AWAY)) {
             return true;
         }
     }
-    return self->tests_ended;
+    return self->watch.seen->tests_passed || self->watch.seen->tests_failed;
 }
 
+/* Notes the answers to the tests from exchange @first on, and who calls
+ * whom. */
 static void
-add_answer(JsonBuilder *json, const Exchange *exchange)
+list(Look *self, unsigned first)
 {
-    TryAnswer answer = try_requests_answer(exchange);
+    TryWatch *watch = &self->watch;
+    TryObservation *seen = watch->seen;
 
-    json_builder_begin_object(json);
-    json_text_member(json, "name", exchange->name);
-    json_text_member(json, "status", answer.status);
-    json_text_member(json, "content", exchange->answer_content);
-    json_text_number(json, "service", exchange->service);
-    json_text_number(json, "shape", (gint64)(answer.shape >> 1));
-    json_text_number(json, "trouble", answer.trouble);
-    json_text_number(json, "regrets", answer.regrets);
-    json_text_number(json, "unread", exchange->protocol[0] == '\0');
-    json_text_number(json, "waits", exchange->end == EXCHANGE_WAITS);
-    json_builder_end_object(json);
-}
+    for (const Exchange *one; (one = exchange_at(self, first)); first++) {
+        g_autofree char *call = g_strjoin(" ", name_of(self, one->caller),
+                                          name_of(self, one->service), NULL);
 
-static void
-add_exchange(const Watch *self, const Exchange *one)
-{
-    static const char *const ends[] = {"waits",   "answered", "broken",
-                                       "refused", "sent",     "pushed"};
-    static const char *const roles[] = {"commits", "writes", "reads",
-                                        "prepares"};
-    JsonBuilder *json = json_builder_begin_object(self->json);
-    bool of_test = one->caller > self->scenario->node_count;
+        if (is_test(self, one)) {
+            TryAsked *asked = try_watch_asked(watch, one);
 
-    json_text_number(json, "number", one->number);
-    json_text_member(json, "caller", name_of(self, one->caller));
-    json_text_member(json, "service", name_of(self, one->service));
-    json_text_number(json, "of_test", of_test);
-    json_text_member(json, "protocol", one->protocol);
-    json_text_member(json, "name", one->name);
-    json_text_member(json, "content", one->content);
-    json_text_member(json, "answer", one->answer);
-    json_text_member(json, "answer_content", one->answer_content);
-    json_text_member(json, "end", ends[one->end]);
-    json_text_number(json, "trouble", try_requests_has_failed(one));
-    json_text_member(json, "role", roles[one->role]);
-    json_text_number(json, "idle", (one->write ?: one)->idle);
-    json_text_number(json, "background",
-                     !of_test && !try_requests_root(one, self->scenario));
-    json_text_number(json, "began_ns", (gint64)one->began);
-    json_text_number(json, "ended_ns",
-                     one->ended == SIM_NEVER ? -1 : (gint64)one->ended);
-    json_text_member(json, "fault",
-                     one->fault != FAULT_NONE ? fault_kind_name(one->fault)
-                                              : "");
-    json_text_number(json, "fault_before", one->fault_before);
-    json_text_number(json, "once", (uint32_t)one->once);
-    json_builder_end_object(json);
-}
-
-static void
-add_exchanges(const Watch *self, unsigned most)
-{
-    json_builder_begin_array(
-        json_builder_set_member_name(self->json, "exchanges"));
-    for (unsigned i = self->look->from; i < self->all->len; i++) {
-        if (i - self->look->from < most ||
-            self->all->pdata[i] == self->struck) {
-            add_exchange(self, self->all->pdata[i]);
+            if (watch->look->script.cut == TRY_CUT_BASELINE &&
+                one->role == READER_READS) {
+                asked->request = (ProtobufCBinaryData){
+                    one->request.size, (uint8_t *)one->request.data};
+            }
+            TRY_RECORD_ADD(watch->arena, seen, later, asked);
         }
-    }
-    json_builder_end_array(self->json);
-}
-
-static SimTime
-time_to_settle(const Watch *self)
-{
-    SimTime recovery = TEST_FAULTS_RECOVERY;
-
-    for (unsigned i = 0; i < self->scenario->client_group_count; i++) {
-        recovery = MAX(recovery, self->scenario->clients[i].command.recovery);
-    }
-    return self->look->depth == TRY_QUICK ? MOMENT
-                                          : 3 * recovery + self->look->duration;
-}
-
-/* Lets the tests go on. Notes their answers, and who calls whom. */
-static void
-add_later(Watch *self)
-{
-    unsigned first = self->later_at = self->all->len;
-
-    self->handled = is_handled(self);
-    world_visit_hold_clients(self->world, false);
-    watch(self, world_visit_now(self->world) + 2 * time_to_settle(self),
-          has_seen_enough);
-    json_builder_begin_array(json_builder_set_member_name(self->json, "later"));
-    for (unsigned i = first; i < self->all->len; i++) {
-        if (try_requests_is_test(self->all->pdata[i], self->scenario)) {
-            add_answer(self->json, self->all->pdata[i]);
-        }
-    }
-    json_builder_end_array(self->json);
-    json_text_number(self->json, "back", is_back(self));
-    for (unsigned i = first; i < self->all->len; i++) {
-        const Exchange *one = self->all->pdata[i];
-        g_autofree char *pair =
-            g_strconcat(name_of(self, one->caller), " calls ",
-                        name_of(self, one->service), NULL);
-
-        if (has_worked(one)) {
-            json_text_number(self->json, pair, 1);
+        if (has_worked(one) &&
+            !try_record_has(seen->calls, seen->n_calls, call)) {
+            TRY_RECORD_ADD(watch->arena, seen, calls,
+                           try_record_text(watch->arena, "%s", call));
         }
     }
 }
 
-/* Returns true if a service has committed something for the tests' request. */
-static bool
-has_committed(const Watch *self)
-{
-    for (unsigned i = self->asked->number; i < self->all->len; i++) {
-        const Exchange *one = self->all->pdata[i];
-
-        if (one->role == READER_COMMITS && !one->fault_before &&
-            try_requests_root(one, self->scenario) == self->asked) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns true if a request has failed for which the tests waited at @at. */
-static bool
-has_any_failed(const Watch *self, SimTime at)
-{
-    for (unsigned i = 0; i < self->all->len; i++) {
-        const Exchange *one = self->all->pdata[i];
-
-        if (try_requests_is_test(one, self->scenario) && one->ended >= at &&
-            one->end != EXCHANGE_WAITS && try_requests_has_failed(one)) {
-            return true;
-        }
-    }
-    return false;
-}
-
+/* If the fault was reported, or a request that never arrived was repeated,
+ * later answers can only show whether the caller is back. */
 static void
-settle(Watch *self)
+go_on(Look *self)
 {
-    const TryLook *look = self->look;
-    SimTime began = self->now, lasted = look->duration;
+    const Exchange *struck = self->watch.struck;
+    unsigned first = self->at = self->watch.all->len;
 
-    world_visit_hold_clients(self->world, true);
-    watch(self, began + ANSWER_TIME, is_answered);
-    json_text_number(self->json, "waited", (gint64)(self->now - began));
-    if (look->heals && self->now - began < lasted) {
-        lasted = self->now - began + 1;
-        world_visit_heal(self->world);
-    }
-    json_text_number(self->json, "lasted", (gint64)lasted);
-    self->calm_at =
-        MAX(self->now, began + lasted) +
-        (self->asked != NULL && self->asked->number == look->from ? 0 : MOMENT);
-    watch(self,
-          MAX(MAX(self->now, began + lasted), look->until) +
-              time_to_settle(self),
-          NULL);
-    if (self->asked != NULL) {
-        add_answer(json_builder_set_member_name(self->json, "answer"),
-                   self->asked);
-        json_text_number(self->json, "committed", has_committed(self));
-        json_text_number(self->json, "others_failed",
-                         has_any_failed(self, began));
-    }
-    add_exchanges(self, look->depth != TRY_QUICK ? EXCHANGES_MAX : 0);
-    put(self->json, "state", try_state_read(self->world, self->scenario));
-    json_text_number(self->json, "calm_ns",
-                     (gint64)(self->calm_at + world_lookahead(self->world)));
-    add_later(self);
+    self->handled =
+        struck != NULL && ((self->asked != NULL && !has_worked(self->asked)) ||
+                           (self->action != TRY_NEXT_ALL &&
+                            struck->fault_before && is_back(self, true)));
+    world_visit_hold_clients(self->watch.world, false);
+    try_watch_until(&self->watch,
+                    self->watch.now +
+                        2 * (self->action == TRY_NEXT_FEW ? MOMENT
+                             : self->action == TRY_NEXT_ALL && !self->handled
+                                 ? MINUTES
+                                 : recovery_of(self)),
+                    has_seen_enough, self);
+    list(self, first);
+}
+
+static TryState *
+read_state(Look *self)
+{
+    TryWatch *watch = &self->watch;
+    TryState *state =
+        try_tables_read(watch->arena, watch->world, watch->scenario);
+
+    watch->now = MAX(watch->now, world_visit_now(watch->world));
+    return state;
 }
 
 /* A table is restless if it changes twice while the system is left alone. */
 static void
-add_restless(Watch *self)
+idle(Look *self)
 {
-    JsonNode *states[3];
-    g_auto(GStrv) names = NULL;
+    TryState *states[3];
 
     for (unsigned i = 0; i < G_N_ELEMENTS(states); i++) {
-        watch(self,
-              self->now + (i == 0 ? WORLD_REQUESTS_LATE : time_to_settle(self)),
-              NULL);
-        states[i] = try_state_read(self->world, self->scenario);
+        wait_for(self, i == 0 ? WORLD_REQUESTS_LATE
+                              : MAX(recovery_of(self), MINUTES / 2));
+        states[i] = read_state(self);
     }
-    names = json_read_texts(states[2], "tables");
-    json_builder_begin_array(
-        json_builder_set_member_name(self->json, "restless"));
-    for (char **name = names; *name != NULL; name++) {
-        if (try_state_differs(states[0], states[1], *name) &&
-            try_state_differs(states[1], states[2], *name)) {
-            json_builder_add_string_value(self->json, *name);
+    for (size_t i = 0; i < states[2]->n_tables; i++) {
+        const char *name = states[2]->tables[i]->name;
+
+        if (try_state_differs(states[0], states[1], name) &&
+            try_state_differs(states[1], states[2], name)) {
+            TRY_RECORD_ADD(self->watch.arena, self->watch.seen, restless, name);
         }
     }
-    json_builder_end_array(self->json);
-    put(self->json, "state", states[0]);
-    json_node_unref(states[1]);
-    json_node_unref(states[2]);
+    self->watch.seen->state = states[0];
 }
 
-JsonNode *
-try_look_at(World *world, const Scenario *scenario, const TryLook *look)
+/* Notes the answers for which the tests waited at the cut, at the time
+ * @began. */
+static void
+note_answers(Look *self, SimTime began)
 {
-    g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
-    g_autoptr(JsonBuilder) lines = json_builder_begin_array(json_builder_new());
-    g_autoptr(JsonObject) exits = json_object_new();
-    Watch self = {world,          scenario,
-                  look,           world_requests_all(world),
-                  .json = json,   .lines = lines,
-                  .exits = exits, .now = world_visit_now(world)};
-    unsigned troubles = 0;
+    TryObservation *seen = self->watch.seen;
+    const Exchange *one;
 
-    for (unsigned i = 0; i < self.all->len; i++) {
-        const Exchange *one = self.all->pdata[i];
+    for (unsigned i = 0; self->asked && (one = exchange_at(self, i)); i++) {
+        seen->others_failed |= is_test(self, one) && one->ended >= began &&
+                               one->end != EXCHANGE_WAITS &&
+                               try_requests_has_failed(one);
+    }
+    seen->answer =
+        self->asked ? try_watch_asked(&self->watch, self->asked) : NULL;
+}
 
-        self.struck = one->fault != FAULT_NONE ? one : self.struck;
-        self.asked = i == look->asked ? one : self.asked;
-        troubles +=
-            try_requests_is_test(one, scenario) && try_requests_has_failed(one);
+static void
+act(Look *self, SimTime began)
+{
+    switch (self->action) {
+    case TRY_MOMENT:
+        wait_for(self, MOMENT);
+        break;
+    case TRY_RECOVER:
+        wait_for(self, recovery_of(self));
+        break;
+    case TRY_MINUTES:
+        wait_for(self, MAX(MINUTES, recovery_of(self)));
+        break;
+    case TRY_HOUR:
+        skip_hour(self);
+        break;
+    case TRY_READ:
+        note_answers(self, began);
+        self->watch.seen->state = read_state(self);
+        break;
+    case TRY_TELL:
+        try_watch_tell(&self->watch, try_look_does(self->watch.look, TRY_READ)
+                                         ? EXCHANGES_MAX
+                                         : LATER_AWAY);
+        break;
+    case TRY_RELEASE:
+        release(self);
+        break;
+    case TRY_RESEND:
+        resend(self);
+        break;
+    case TRY_RETRY:
+        retry(self);
+        break;
+    case TRY_PROBE:
+        probe(self);
+        break;
+    case TRY_NEXT_FEW:
+    case TRY_NEXT_SOME:
+    case TRY_NEXT_ALL:
+        go_on(self);
+        break;
+    case TRY_LIST:
+        list(self, self->watch.look->from);
+        break;
+    case TRY_IDLE:
+        idle(self);
+        break;
+    case TRY_STOP:
+        break;
     }
-    json_text_number(json, "struck", self.struck != NULL);
-    json_text_number(json, "troubles", troubles);
-    if (look->depth == TRY_BASELINE) {
-        add_restless(&self);
-    } else if (look->depth == TRY_WHOLE) {
-        add_exchanges(&self, LATER_MAX);
-    } else {
-        settle(&self);
+}
+
+TryObservation *
+try_look_at(Arena *arena, World *world, const Scenario *scenario,
+            const TryLook *look, const TryObservation *baseline)
+{
+    Look self = {try_watch_begin(arena, world, scenario, look), baseline,
+                 .calm_at = look->until};
+    SimTime began = self.watch.now;
+
+    if (look->script.cut < TRY_CUT_END) {
+        world_visit_hold_clients(world, true);
     }
-    put(json, "lines", json_builder_get_root(json_builder_end_array(lines)));
-    put(json, "exits", json_node_init_object(json_node_alloc(), exits));
-    return json_builder_get_root(json_builder_end_object(json));
+    if (look->script.cut == TRY_CUT_FAULT) {
+        await_answer(&self);
+    }
+    for (size_t i = 0; i < sizeof look->script.actions; i++) {
+        self.action = look->script.actions[i];
+        act(&self, began);
+    }
+    self.watch.seen->back = is_back(&self, false);
+    return try_watch_end(&self.watch);
 }

@@ -3,30 +3,31 @@
 #ifndef SEEDBED_TRY_LOOK_H
 #define SEEDBED_TRY_LOOK_H
 
-#include <json-glib/json-glib.h>
+#include <string.h>
 
+#include "sim/tries/try_experiments.h"
 #include "sim/tries/try_requests.h"
 
-typedef enum TryDepth {
-    /* The tests are held while the system settles for a moment. Then the state
-     * is read, and the tests send a few more requests. */
-    TRY_QUICK,
-    TRY_PATIENT,  /* likewise with time to recover, and all that a page needs */
-    TRY_THOROUGH, /* likewise, and the tests send all their requests */
-    TRY_WHOLE, /* the tests have run to their end, and the world stays still */
-    TRY_BASELINE, /* likewise, to find the tables that change by themselves */
-} TryDepth;
-
 typedef struct TryLook {
-    TryDepth depth;
+    TryScript script;
     unsigned from, asked; /* as in TryMoment */
     unsigned heals;   /* not 0: the fault ends when `asked` has its answer */
+    unsigned sends;   /* how often a request is sent again while it fails */
     SimTime duration; /* of the fault */
     SimTime until;    /* the time for settling counts from then or later */
 } TryLook;
 
-/* Returns what was seen, as an object that the caller owns. */
-JsonNode *try_look_at(World *world, const Scenario *scenario,
-                      const TryLook *look);
+/* Carries out the actions of @look. TRY_RELEASE and TRY_PROBE need the
+ * @baseline. The result may point into @world. */
+TryObservation *try_look_at(Arena *arena, World *world,
+                            const Scenario *scenario, const TryLook *look,
+                            const TryObservation *baseline);
+
+static inline bool
+try_look_does(const TryLook *look, TryAction action)
+{
+    return memchr(look->script.actions, (int)action,
+                  sizeof look->script.actions) != NULL;
+}
 
 #endif

@@ -7,21 +7,13 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/protocols/commands/test_wording.h"
+#include "nodes/ports.h"
 #include "sim/scenario/scenario_command.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
 /* With fewer different requests of the tests, nothing counts as routine. */
 #define ROUTES_MIN 8u
-
-/* A member such as "error": null speaks of no error. */
-#define NO_EMPTY "(?i)\"\\w+\": ?(null|false|0|\"\"|\\[]|{})(*SKIP)(*FAIL)|"
-
-static const char *const regrets[] = {
-    "\"(ok|success)\": ?false", NO_EMPTY "\"errors?\":",
-    NO_EMPTY "error",           NO_EMPTY "exception",
-    NO_EMPTY "fail(ed|ure)",    NO_EMPTY "unavailable|try again"};
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
@@ -71,26 +63,7 @@ try_requests_root(const Exchange *exchange, const Scenario *scenario)
 bool
 try_requests_has_failed(const Exchange *exchange)
 {
-    return exchange->end == EXCHANGE_ANSWERED
-               ? exchange->status == READER_UNAVAILABLE ||
-                     strcmp(exchange->answer, "429") == 0
-               : exchange->end != EXCHANGE_SENT &&
-                     exchange->end != EXCHANGE_PUSHED;
-}
-
-TryAnswer
-try_requests_answer(const Exchange *exchange)
-{
-    TryAnswer answer = {.shape = exchange->answer_shape,
-                        .trouble = try_requests_has_failed(exchange)};
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(regrets); i++) {
-        answer.regrets |=
-            (unsigned)test_wording_matches(exchange->answer_content, regrets[i])
-            << i;
-    }
-    g_strlcpy(answer.status, exchange->answer, sizeof answer.status);
-    return answer;
+    return exchange_log_answer(exchange).trouble;
 }
 
 static uint64_t
@@ -139,13 +112,13 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
     moment.before = MIN(
         MAX(MIN(cause->began, at), world_origin(self->world) + 1), self->end);
     moment.alone = write == NULL || write->number <= cause->number;
-    moment.answer = try_requests_answer(asked ?: cause);
     if (asked != NULL) {
         moment.asked = asked->number;
         moment.wait = asked->ended - at;
     }
     if (cause != exchange) {
         g_strlcpy(moment.cause, cause->name, sizeof moment.cause);
+        g_strlcpy(moment.cause_was, cause->name_was, sizeof moment.cause_was);
     }
     return moment;
 }
@@ -190,6 +163,9 @@ add(Listing *self, const Exchange *exchange)
     request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
     g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);
+    g_strlcpy(request.test_request_was, root ? root->name_was : "",
+              READER_NAME_SIZE);
+    g_strlcpy(request.statement_was, exchange->name_was, READER_NAME_SIZE);
     g_strlcpy(request.write, write ? write->name : "", READER_NAME_SIZE);
     if (exchange->end != EXCHANGE_PUSHED &&
         exchange->began > world_origin(self->world)) {
@@ -225,6 +201,42 @@ is_own(const Listing *self, const GPtrArray *all)
                       !g_str_has_prefix(exchange->protocol, "http");
     }
     return uses_store && !passed_on;
+}
+
+static uint64_t
+statement_of(const Exchange *exchange)
+{
+    return hash_text(exchange->name,
+                     hash_pair(exchange->caller, exchange->service));
+}
+
+/* Periodic work goes on while the system is idle after the tests. Its last turn
+ * before their end gets the faults, unless another one does. */
+static void
+add_periodic(Listing *self, const GPtrArray *all, SimTime start)
+{
+    g_autoptr(GHashTable) turns = g_hash_table_new(NULL, NULL);
+
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *one = all->pdata[i];
+        void *key = GSIZE_TO_POINTER(statement_of(one));
+        Exchange *last = g_hash_table_lookup(turns, key);
+
+        if (one->parent != NULL || try_requests_has_failed(one) ||
+            MAX(one->caller, one->service) > self->scenario->node_count) {
+            continue;
+        }
+        if (one->ended <= self->end + WORLD_REQUESTS_LATE) {
+            if (one->role != READER_PREPARES &&
+                one->began > world_origin(self->world) &&
+                (one->ended <= self->end || start != SIM_NEVER)) {
+                g_hash_table_insert(turns, key, one);
+            }
+        } else if (last != NULL && g_hash_table_remove(turns, key) &&
+                   last->ended < start) {
+            add(self, last);
+        }
+    }
 }
 
 GArray *
@@ -267,7 +279,35 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
             add(&self, exchange);
         }
     }
+    add_periodic(&self, all, start);
     return self.found;
+}
+
+GArray *
+try_requests_unseen(const World *world, const Scenario *scenario)
+{
+    const GPtrArray *all = world_requests_all(world);
+    g_autoptr(GHashTable) counts = g_hash_table_new(NULL, NULL);
+    Listing self = {.counts = counts};
+    GArray *found = g_array_new(FALSE, FALSE, sizeof(TryUnseen));
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+        TryUnseen unseen = {one->caller, one->service, ports_target(one->link),
+                            one->encrypted};
+
+        if (one->end == EXCHANGE_ANSWERED && one->ended > world_origin(world) &&
+            (one->protocol[0] == '\0' ||
+             (!one->readable && one->caller > scenario->node_count &&
+              g_str_has_prefix(one->protocol, "http"))) &&
+            count(&self,
+                  hash_text(exchange_log_host(scenario, one->caller),
+                            hash_text(exchange_log_host(scenario, one->service),
+                                      unseen.port))) == 1) {
+            g_array_append_val(found, unseen);
+        }
+    }
+    return found;
 }
 
 char *

@@ -11,27 +11,25 @@
 #define TRY_REQUESTS_FIRST_ROUNDS 4
 #define TRY_REQUESTS_NONE         UINT_MAX /* in place of an Exchange.number */
 
-/* What a request of the tests has got. */
-typedef struct TryAnswer {
-    char status[READER_TITLE_SIZE];
-    uint64_t shape;
-    bool trouble;     /* a 5xx, a reset or nothing */
-    unsigned regrets; /* a bit for each way in which it speaks of an error */
-} TryAnswer;
+/* Two hosts whose traffic could not be read. */
+typedef struct TryUnseen {
+    NodeId caller, service;
+    unsigned port;
+    bool encrypted;
+} TryUnseen;
 
 /* The moment at which a request or its answer leaves. */
 typedef struct TryMoment {
     SimTime at;     /* 0: there is no such message */
     SimTime struck; /* a fault there has begun before this time */
     /* The request of the tests that has led to it, and when that left. */
-    char cause[READER_NAME_SIZE];
+    char cause[READER_NAME_SIZE], cause_was[READER_NAME_SIZE];
     unsigned from;
     SimTime before;
-    SimTime after;    /* the tests' next request, or their end */
-    bool alone;       /* they have sent no other write since `before` */
-    unsigned asked;   /* the request for which they wait */
-    SimTime wait;     /* from `at` to its answer */
-    TryAnswer answer; /* to that one, or else to `cause` */
+    SimTime after;  /* the tests' next request, or their end */
+    bool alone;     /* they have sent no other write since `before` */
+    unsigned asked; /* the request for which they wait */
+    SimTime wait;   /* from `at` to its answer */
 } TryMoment;
 
 /* Plain data, because it comes from the process of the run. */
@@ -40,6 +38,8 @@ typedef struct TryRequest {
     NodeId caller, service;
     char test_request[READER_NAME_SIZE]; /* "" in the background */
     char statement[READER_NAME_SIZE];
+    /* Their names in older builds. */
+    char test_request_was[READER_NAME_SIZE], statement_was[READER_NAME_SIZE];
     char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
     ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
     unsigned times;
@@ -80,6 +80,7 @@ bool try_requests_is_test(const Exchange *exchange, const Scenario *scenario);
 const Exchange *try_requests_root(const Exchange *exchange,
                                   const Scenario *scenario);
 bool try_requests_has_failed(const Exchange *exchange);
-TryAnswer try_requests_answer(const Exchange *exchange);
+/* Returns an array of TryUnseen, which the caller owns. */
+GArray *try_requests_unseen(const World *world, const Scenario *scenario);
 
 #endif

@@ -173,9 +173,8 @@ static char *
 baseline_text(const TryRuns *runs)
 {
     JsonBuilder *json = json_builder_begin_object(json_builder_new());
-    JsonNode *state = json_read_member(runs->seen, "state");
-    g_auto(GStrv) tables = json_read_texts(state, "tables");
-    g_auto(GStrv) unread = json_read_texts(state, "unread");
+    const TryState *state = runs->seen->state;
+    char **tables = runs->tables;
     bool own = false;
 
     for (unsigned i = 0; i < runs->requests->len; i++) {
@@ -188,14 +187,12 @@ baseline_text(const TryRuns *runs)
     json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);
-    json_text_number(json, "early", json_read_number(runs->seen, "early"));
+    json_text_number(json, "early", runs->early);
     json_text_number(json, "tables", g_strv_length(tables));
     json_builder_begin_object(json_builder_set_member_name(json, "unread"));
     add_unknown_services(json, runs, tables);
-    for (char **name = unread; *name != NULL; name++) {
-        json_text_member(
-            json, *name,
-            json_read_text(json_read_member(state, "unread"), *name));
+    for (size_t i = 0; i < state->n_unread; i++) {
+        json_text_member(json, state->unread[i], state->reasons[i]);
     }
     for (char **name = runs->restless; *name != NULL; name++) {
         json_text_member(json, *name, "it changes all the time");

@@ -12,13 +12,19 @@
 
 #include "nodes/hash.h"
 #include "sim/run/run_snapshots.h"
+#include "sim/run/signature.h"
 #include "sim/scenario/scenario_text.h"
 #include "sim/tries/tries.h"
 #include "sim/util/json_read.h"
 #include "sim/util/whole_file.h"
 
-/* The key of the array of TryRequest. */
-#define REQUESTS_KEY 1u
+/* How often a failed request is sent again. After an outage, each connection
+ * of a pool may be stale. */
+#define SENDS        3u
+#define SENDS_OUTAGE 12u
+
+/* The keys of what the baseline leaves in the cache. */
+enum { BASELINE_KEY = 1, REQUESTS_KEY, UNSEEN_KEY };
 
 /* In RunStops.note. */
 typedef struct Order {
@@ -71,31 +77,64 @@ fetch(const TryRuns *runs, uint64_t key, bool stays, size_t *size)
     return NULL;
 }
 
+static TryObservation *
+fetch_look(const TryRuns *runs, Arena *arena, uint64_t key, bool stays)
+{
+    size_t size;
+    g_autofree char *bytes = fetch(runs, key, stays, &size);
+
+    return bytes != NULL ? arena_unpack(arena, &try_observation__descriptor,
+                                        slice_of(bytes, size))
+                         : NULL;
+}
+
+static GArray *
+fetch_array(const TryRuns *runs, uint64_t key, guint item_size)
+{
+    size_t size = 0;
+    g_autofree char *bytes = fetch(runs, key, false, &size);
+
+    return g_array_append_vals(g_array_new(FALSE, FALSE, item_size), bytes,
+                               (guint)(size / item_size));
+}
+
+/* Takes @array. */
+static void
+store_array(const TryRuns *runs, uint64_t key, GArray *array)
+{
+    store(runs, key, array->data,
+          (size_t)array->len * g_array_get_element_size(array));
+    g_array_unref(array);
+}
+
 static void
 visit(const RunOptions *options, World *world, const RunResult *result)
 {
     const TryRuns *runs = options->visit_user;
-    g_autoptr(JsonNode) seen = NULL;
-    g_autofree char *text = NULL;
+    g_auto(Arena) arena = {0};
+    TryObservation *seen;
     Order order;
+    Slice bytes;
 
+    arena_init(&arena);
     memcpy(&order, options->stops.note, sizeof order);
-    if (order.look.depth == TRY_BASELINE && result->verdict == RUN_UNKNOWN) {
-        store(runs, order.key, (char[]){"{}"}, 2);
+    if (order.key == BASELINE_KEY && result->verdict == RUN_UNKNOWN) {
+        store(runs, order.key, &order, 0);
         return;
     }
-    seen = try_look_at(world, runs->scenario, &order.look);
-    if (order.look.depth == TRY_BASELINE) {
-        unsigned early;
-        g_autoptr(GArray) requests = try_requests_list(
-            world, runs->scenario, result->virtual_ns, &early);
-
-        store(runs, REQUESTS_KEY, requests->data,
-              requests->len * sizeof(TryRequest));
-        json_object_set_int_member(json_node_get_object(seen), "early", early);
+    seen = try_look_at(&arena, world, runs->scenario, &order.look,
+                       try_look_does(&order.look, TRY_PROBE)
+                           ? fetch_look(runs, &arena, BASELINE_KEY, true)
+                           : NULL);
+    if (order.key == BASELINE_KEY) {
+        store_array(runs, REQUESTS_KEY,
+                    try_requests_list(world, runs->scenario, result->virtual_ns,
+                                      &seen->early));
+        store_array(runs, UNSEEN_KEY,
+                    try_requests_unseen(world, runs->scenario));
     }
-    text = json_to_string(seen, FALSE);
-    store(runs, order.key, text, strlen(text));
+    bytes = arena_pack(&arena, &try_observation__descriptor, seen);
+    store(runs, order.key, (void *)bytes.data, bytes.size);
 }
 
 static int
@@ -114,36 +153,35 @@ run_plan(TryRuns *runs, RunOptions *options, const char *text, GError **error)
     return status;
 }
 
-static JsonNode *
-look_at(TryRuns *runs, const char *plan, RunStops stops, const TryLook *look,
-        GError **error)
+static TryObservation *
+look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
+        const TryLook *look, GError **error)
 {
     RunOptions options = runs->options;
-    Order order = {hash_bytes(plan, strlen(plan),
-                              hash_bytes(look, sizeof *look, stops.end)),
+    Order order = {look->script.cut == TRY_CUT_BASELINE
+                       ? BASELINE_KEY
+                       : hash_bytes(plan, strlen(plan),
+                                    hash_bytes(look, sizeof *look, stops.end)),
                    *look};
     bool stays = plan[0] == '\0';
-    size_t size;
-    g_autofree char *text = stays ? fetch(runs, order.key, true, &size) : NULL;
-    g_autoptr(JsonNode) seen = NULL;
+    TryObservation *seen =
+        stays ? fetch_look(runs, arena, order.key, true) : NULL;
 
     options.stops = stops;
     memcpy(options.stops.note, &order, sizeof order);
     options.no_folder = true;
-    if (text == NULL) {
+    if (seen == NULL) {
         if (run_plan(runs, &options, plan, error) >= RUN_BAD_ARGUMENTS) {
             return NULL;
         }
-        text = fetch(runs, order.key, stays, &size);
+        seen = fetch_look(runs, arena, order.key, stays);
     }
-    seen = text != NULL ? json_from_string(text, NULL) : NULL;
-    if (seen == NULL || json_read_member(seen, "defeat") != NULL) {
+    if (seen == NULL || seen->defeat[0] != '\0') {
         g_set_error(error, RUN_ERROR, 0, "the run could not go on: %s",
-                    seen != NULL ? json_read_text(seen, "defeat")
-                                 : runs->result.unknown);
+                    seen != NULL ? seen->defeat : runs->result.unknown);
         return NULL;
     }
-    return g_steal_pointer(&seen);
+    return seen;
 }
 
 char *
@@ -182,34 +220,106 @@ stops_of(const TryRuns *runs, const Try *try, SimTime end)
     return (RunStops){runs->base, before, MAX(before, close), .end = end};
 }
 
-JsonNode *
-try_runs_with(TryRuns *runs, const Try *try, TryDepth depth, SimTime duration,
-              GError **error)
+static bool
+is_new(const RunResult *baseline, const RunViolation *one)
 {
-    const TryMoment *moment = try->moment;
-    g_autofree char *plan = try_runs_plan(runs, try, duration);
-    TryLook look = {depth,
-                    moment->from,
-                    moment->asked,
-                    moment->asked == moment->from &&
-                        try->request->test_request[0] != '\0' &&
-                        try->fault->kind != FAULT_KILL,
-                    duration,
-                    until_of(runs, moment->after)};
-
-    return look_at(runs, plan,
-                   stops_of(runs, try, depth == TRY_WHOLE ? 0 : moment->struck),
-                   &look, error);
+    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        if (strcmp(one->check, baseline->violations[i].check) == 0 &&
+            strcmp(one->name, baseline->violations[i].name) == 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
-JsonNode *
-try_runs_without(TryRuns *runs, const Try *try, TryDepth depth, SimTime at,
-                 GError **error)
+static void
+add_failures(const TryRuns *runs, Arena *arena, TryObservation *seen)
 {
-    TryLook look = {depth, depth != TRY_QUICK ? try->moment->from : 0,
-                    TRY_REQUESTS_NONE, .until = until_of(runs, at)};
+    const RunResult *result = &runs->result;
 
-    return look_at(runs, "", stops_of(runs, try, at), &look, error);
+    seen->no_verdict = result->verdict == RUN_UNKNOWN;
+    for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        const RunViolation *one = &result->violations[i];
+        TryFailure *failure = TRY_RECORD_NEW(arena, try_failure);
+        const char *text = one->message;
+
+        failure->is_test = strcmp(one->check, PROPERTIES_TEST) == 0;
+        text += failure->is_test && g_str_has_prefix(text, one->name)
+                    ? strlen(one->name)
+                    : 0;
+        failure->kind = try_record_text(arena, "%s", one->name);
+        failure->name =
+            failure->is_test
+                ? failure->kind
+                : (char *)exchange_log_host(runs->scenario, one->node);
+        failure->message =
+            try_record_text(arena, "%s", text + strspn(text, ": "));
+        failure->signature = arena_alloc(arena, SIGNATURE_SIZE);
+        signature_of_violation(one, failure->signature);
+        if (is_new(&runs->baseline, one)) {
+            TRY_RECORD_ADD(arena, seen, failures, failure);
+        }
+    }
+}
+
+static TryObservation *
+look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
+          GError **error)
+{
+    const TryMoment *moment = try->moment;
+    g_autofree char *plan = try_runs_plan(runs, try, look.duration);
+    bool whole = look.script.cut == TRY_CUT_END;
+    TryObservation *seen;
+
+    look.asked = moment->asked;
+    look.heals = moment->asked == moment->from &&
+                 try->request->test_request[0] != '\0' &&
+                 try->fault->kind != FAULT_KILL;
+    look.sends =
+        try->fault->kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
+    look.until = until_of(runs, moment->after);
+    seen =
+        look_at(runs, arena, plan,
+                stops_of(runs, try, whole ? 0 : moment->struck), &look, error);
+    if (seen != NULL && whole) {
+        add_failures(runs, arena, seen);
+    }
+    return seen;
+}
+
+TryObservation *
+try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
+              SimTime duration, GError **error)
+{
+    const TryMoment *moment = try->moment;
+    TryLook look = {script, moment->from, TRY_REQUESTS_NONE, .sends = 1};
+    SimTime at = script.cut == TRY_CUT_BEFORE ? moment->before
+                 : try->request->caller > runs->scenario->node_count
+                     ? moment->at + 100 * SIM_MS
+                     : moment->after;
+    TryObservation *rest;
+
+    if (script.cut == TRY_CUT_FAULT || script.cut == TRY_CUT_END) {
+        look.duration = duration;
+        return look_with(runs, arena, try, look, error);
+    }
+    if (script.cut != TRY_CUT_BASELINE) {
+        /* What does not matter must not keep tries from sharing the look. */
+        look.script.cut = TRY_CUT_BEFORE;
+        look.from *=
+            try_look_does(&look, TRY_TELL) || try_look_does(&look, TRY_PROBE);
+        look.until = until_of(runs, at);
+        return look_at(runs, arena, "", stops_of(runs, try, at), &look, error);
+    }
+    rest = TRY_RECORD_NEW(arena, try_observation);
+    for (size_t i = 0; i < runs->seen->n_later; i++) {
+        if (runs->seen->later[i]->number >= moment->from) {
+            TRY_RECORD_ADD(arena, rest, later, runs->seen->later[i]);
+        }
+    }
+    return rest;
 }
 
 /* Marks @finding if the latest run lacks the digest @expected. */
@@ -314,9 +424,10 @@ TryRuns *
 try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
 {
     g_autoptr(TryRuns) runs = g_new0(TryRuns, 1);
-    g_autofree char *requests = NULL;
-    size_t size = 0;
+    TryLook look = {.script = try_experiments_script(TRY_EXPERIMENT__WHOLE,
+                                                     TRY_SIDE__AFTER)};
 
+    arena_init(&runs->arena);
     *status = RUN_INTERNAL;
     runs->options = *run;
     runs->options.snapshots = NULL;
@@ -337,18 +448,33 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
     }
     runs->options.snapshots =
         run_snapshots_new(runs->scenario, &runs->options, jobs, 1);
-    runs->seen =
-        look_at(runs, "", (RunStops){0},
-                &(TryLook){TRY_BASELINE, .asked = TRY_REQUESTS_NONE}, error);
+    runs->seen = look_at(runs, &runs->arena, "", (RunStops){0}, &look, error);
     if (runs->seen == NULL) {
         return NULL;
     }
     runs->baseline = runs->result;
-    runs->restless = json_read_texts(runs->seen, "restless");
-    requests = fetch(runs, REQUESTS_KEY, false, &size);
-    runs->requests =
-        g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(TryRequest)),
-                            requests, (guint)(size / sizeof(TryRequest)));
+    runs->seen->state =
+        runs->seen->state ?: TRY_RECORD_NEW(&runs->arena, try_state);
+
+    runs->unread = json_read_parse("{}");
+    runs->early = runs->seen->early;
+    runs->tables =
+        arena_alloc(&runs->arena, 8 * (runs->seen->state->n_tables + 1));
+    runs->restless =
+        arena_alloc(&runs->arena, 8 * (runs->seen->n_restless + 1));
+    for (size_t i = 0; i < runs->seen->state->n_tables; i++) {
+        runs->tables[i] = runs->seen->state->tables[i]->name;
+    }
+    for (size_t i = 0; i < runs->seen->n_restless; i++) {
+        runs->restless[i] = runs->seen->restless[i];
+    }
+    for (size_t i = 0; i < runs->seen->state->n_unread; i++) {
+        json_object_set_string_member(json_node_get_object(runs->unread),
+                                      runs->seen->state->unread[i],
+                                      runs->seen->state->reasons[i]);
+    }
+    runs->requests = fetch_array(runs, REQUESTS_KEY, sizeof(TryRequest));
+    runs->unseen = fetch_array(runs, UNSEEN_KEY, sizeof(TryUnseen));
     runs->tries = try_requests_order(runs->requests, runs->scenario);
     runs->routine = try_requests_routine(runs->requests);
     runs->base = SIM_NEVER;
@@ -364,10 +490,11 @@ void
 try_runs_free(TryRuns *runs)
 {
     run_snapshots_free(runs->options.snapshots);
-    g_clear_pointer(&runs->seen, json_node_unref);
+    g_clear_pointer(&runs->unread, json_node_unref);
+    g_clear_pointer(&runs->unseen, g_array_unref);
     g_clear_pointer(&runs->requests, g_array_unref);
     g_clear_pointer(&runs->tries, g_array_unref);
-    g_strfreev(runs->restless);
+    arena_clear(&runs->arena);
     g_free(runs->routine);
     scenario_free(runs->scenario);
     close(runs->cache);

@@ -12,12 +12,17 @@ typedef struct TryRuns {
     Scenario *scenario;
     int cache; /* a file in memory with the looks of all processes */
     RunResult baseline;
-    JsonNode *seen;            /* the look at the baseline */
-    char **restless, *routine; /* as in TryStates */
-    GArray *requests;          /* of TryRequest */
-    GArray *tries;             /* of Try */
-    SimTime base;              /* the earliest TryMoment.before */
-    RunResult result;          /* of the latest run */
+    Arena arena;
+    TryObservation *seen;      /* the look at the baseline */
+    JsonNode *unread;          /* its services, each with the reason */
+    char **tables, **restless; /* names */
+    unsigned early;            /* from try_requests_list() */
+    char *routine;
+    GArray *unseen;   /* of TryUnseen */
+    GArray *requests; /* of TryRequest */
+    GArray *tries;    /* of Try */
+    SimTime base;     /* the earliest TryMoment.before */
+    RunResult result; /* of the latest run */
 } TryRuns;
 
 /* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL
@@ -27,13 +32,11 @@ TryRuns *try_runs_new(const RunOptions *run, unsigned jobs, int *status,
 void try_runs_free(TryRuns *runs);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TryRuns, try_runs_free)
 
-/* These return a look that the caller owns, or NULL. The first is at the run
- * with the fault, which lasts for @duration. The second is at the run without
- * it, with the tests held from @at on. */
-JsonNode *try_runs_with(TryRuns *runs, const Try *try, TryDepth depth,
-                        SimTime duration, GError **error);
-JsonNode *try_runs_without(TryRuns *runs, const Try *try, TryDepth depth,
-                           SimTime at, GError **error);
+/* Carries out one run of an experiment. The fault lasts for @duration. Returns
+ * NULL on an error. */
+TryObservation *try_runs_look(TryRuns *runs, Arena *arena, const Try *try,
+                              TryScript script, SimTime duration,
+                              GError **error);
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
 /* Makes the run folder @out. @root is a finding, or NULL for the failure of the

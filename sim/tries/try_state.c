@@ -1,358 +1,452 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A retry takes another number from a sequence, and other random numbers. So
- * values cannot be compared between two runs. What can be compared is how many
- * rows each run has added and removed. */
+ * rows cannot be matched between two runs. What is compared is the number of
+ * rows, and the values that each column gains and loses, without ids. */
 #include "sim/tries/try_state.h"
 
 #include <string.h>
 
-#include "nodes/hash.h"
-#include "sim/engine/exchange_log.h"
-#include "sim/stores/stores.h"
-#include "sim/util/json_read.h"
-#include "sim/util/json_text.h"
+#include "sim/requests/reader.h"
 
-#define ROWS_SHOWN   20u
-#define DOUBT_MAX    40
-#define MESSAGES_MAX 2000u /* of a table; further ones are only counted */
-/* Applications often write such tables on a best-effort basis. */
+#define ROWS_SHOWN 20u
+
+/* These are about names of tables. */
+#define WORDS(words) "(?i)(?<![a-z])(" words ")s?(?![a-z])"
 #define INCIDENTAL                                                             \
-    "(?i)(?<![a-z])(log|login|event|audit|histor(y|ie)|feed|action|activit(y|" \
-    "ie)|notice|"                                                              \
-    "notification|cache|session|metric|stat|statistic|trace|span|analytic)s?(" \
-    "?![a-z])"
+    WORDS("log|logging|login|event|audit|histor(y|ie)|feed|action|activit(y|"  \
+          "ie)|"                                                               \
+          "notice|notification|session|metric|stat|statistic|trace|span|"      \
+          "analytic|attempt|error|failure")
+#define CACHE    "(?i)cache"
+#define SEQUENCE "(?i)(?<![a-z])(next|seq|sequences?|id$)(?![a-z])"
+#define QUEUE    "(?i)job|queue|outbox|task|pending|retr(y|ies)"
+#define GIVEN_UP "(?i)dead|fail"
+/* Columns in which an application counts its own attempts. */
+#define BOOKKEEPING                                                            \
+    "(?i)attempt|retry|tries\\b|error|fail|version|revision|serial|^__v$|"     \
+    "duration|elapsed"
+#define CONFESSION "(?i)=[^\t]*(fail|error|cancel|abort)"
+/* A token or a measured time, or else any word. */
+#define TOKEN_LETTER "[\\w+/$.-]"
+#define TOKEN                                                                  \
+    "((?<!" TOKEN_LETTER ")(?=" TOKEN_LETTER                                   \
+    "*(?:\\d[a-zA-Z]|(?:[a-z][A-Z]\\w*){4}))" TOKEN_LETTER                     \
+    "{8,}|\\d+\\.\\d{4,})|[[:alnum:]]+"
 
-/* How a table has changed since the state before. */
+/* How a table has changed. One that is too large has its sums as its row. */
 typedef struct Change {
     int64_t gain;
-    unsigned size; /* rows that were added or removed; an update is both */
-    bool repeats;  /* it has added the same row twice */
-    JsonArray *rows;
+    size_t size; /* rows that were added or removed; an update is both */
+    size_t n_rows;
+    char **rows; /* each begins with "+ " or "- " */
+    bool summed;
 } Change;
 
-static JsonNode *
-table_of(JsonNode *state, const char *name)
+typedef struct Comparison {
+    Arena *arena;
+    const TryEvidence *evidence;
+    const TryStates *states;
+    GRegex *token;
+    GTree *ids; /* words of keys that only one run has made */
+    bool shifted;
+} Comparison;
+
+static bool
+matches(const char *pattern, const char *text)
 {
-    return json_read_member(json_read_member(state, "tables"), name);
+    return g_regex_match_simple(pattern, text, G_REGEX_RAW, 0);
 }
 
-static void
-add_message(JsonObject *tables, const char *name, const Exchange *exchange)
+static const TryTable *
+table_of(const TryState *state, const char *name)
 {
-    g_autofree char *row =
-        g_strconcat(exchange->content, " -> ", exchange->answer_content, NULL);
-    JsonObject *table;
-    int64_t count;
+    static const TryTable empty = {.listed = true, .sums = (char *)""};
 
-    if (!json_object_has_member(tables, name)) {
-        json_object_set_member(
-            tables, name,
-            json_read_parse("{\"messages\": 1, \"count\": 0, \"rows\": []}"));
-    }
-    table = json_object_get_object_member(tables, name);
-    count = json_object_get_int_member(table, "count");
-    json_object_set_int_member(table, "count", count + 1);
-    json_object_set_int_member(table, "posts",
-                               g_str_has_prefix(exchange->protocol, "http"));
-    if (count < MESSAGES_MAX) {
-        json_array_add_string_element(
-            json_object_get_array_member(table, "rows"), row);
-    }
+    return try_record_table(state, name) ?: &empty;
 }
 
-/* A service that passes a request on is judged by what comes of that. */
-JsonNode *
-try_state_read(World *world, const Scenario *scenario)
+bool
+try_state_differs(const TryState *one, const TryState *other, const char *table)
 {
-    JsonNode *state = stores_read(world, scenario);
-    JsonObject *tables =
-        json_node_get_object(json_read_member(state, "tables"));
-    const GPtrArray *all = world_requests_all(world);
-    g_autoptr(GHashTable) keys = g_hash_table_new(NULL, NULL);
-    g_autofree bool *passed_on = g_new0(bool, all->len + 1);
+    const TryTable *a = table_of(one, table), *b = table_of(other, table);
+    bool differs = a->count != b->count || a->n_rows != b->n_rows ||
+                   (!a->listed && strcmp(a->sums, b->sums) != 0);
 
-    for (unsigned i = 0; i < all->len; i++) {
-        const Exchange *parent = ((Exchange *)all->pdata[i])->parent;
-
-        passed_on[parent != NULL ? parent->number : all->len] = true;
+    for (size_t i = 0; !differs && !a->messages && i < a->n_rows; i++) {
+        differs = strcmp(a->rows[i], b->rows[i]) != 0;
     }
-    for (unsigned i = 0; i < all->len; i++) {
-        const Exchange *one = all->pdata[i];
+    return differs;
+}
 
-        if (one->publishes && one->caller <= scenario->node_count &&
-            !passed_on[i] && !one->fault_before &&
-            (one->end == EXCHANGE_SENT ||
-             (one->end == EXCHANGE_ANSWERED && one->status <= READER_LATER)) &&
-            (one->once == 0 ||
-             g_hash_table_add(
-                 keys, GSIZE_TO_POINTER(hash_pair(one->once, one->hash))))) {
-            g_autofree char *name =
-                g_strconcat(exchange_log_host(scenario, one->service), " ",
-                            one->name, NULL);
+static Change
+change_of(const Comparison *self, const TryState *state, const char *name)
+{
+    const TryStates *states = self->states;
+    TryTable old = *table_of(states->before, name),
+             now = *table_of(state, name);
+    Change change = {now.count - old.count,
+                     .summed = !old.listed ||
+                               !table_of(states->without, name)->listed ||
+                               !table_of(states->with, name)->listed};
 
-            add_message(tables, name, one);
+    if (change.summed) {
+        old.rows = &old.sums;
+        now.rows = &now.sums;
+        old.n_rows = now.n_rows = 1;
+    }
+    for (size_t a = 0, b = 0; a < old.n_rows || b < now.n_rows;) {
+        int order = a == old.n_rows   ? 1
+                    : b == now.n_rows ? -1
+                                      : strcmp(old.rows[a], now.rows[b]);
+
+        if (order != 0) {
+            TRY_RECORD_ADD(
+                self->arena, &change, rows,
+                try_record_text(self->arena, "%c %s", order < 0 ? '-' : '+',
+                                order < 0 ? old.rows[a] : now.rows[b]));
         }
+        a += order <= 0;
+        b += order >= 0;
     }
-    return state;
+    change.size = now.messages || (change.summed && change.gain != 0)
+                      ? (size_t)ABS(change.gain)
+                      : change.n_rows;
+    return change;
 }
 
 static int
 by_text(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer unused)
 {
-    return strcmp(*(char *const *)one, *(char *const *)other);
+    return strcmp(one, other);
 }
 
-/* Takes @texts, and returns them. */
-static char **
-sorted(char **texts)
+/* A tally counts texts, and has none whose count is 0. */
+static GTree *
+tally_new(void)
 {
-    g_qsort_with_data(texts, (int)g_strv_length(texts), sizeof *texts, by_text,
-                      NULL);
-    return texts;
-}
-
-static bool
-has_rows(JsonNode *table)
-{
-    return table == NULL || json_read_member(table, "rows") != NULL;
-}
-
-/* The caller owns Change.rows. */
-static Change
-change_of(JsonNode *before, JsonNode *after)
-{
-    g_auto(GStrv) old = sorted(json_read_texts(before, "rows"));
-    g_auto(GStrv) new = sorted(json_read_texts(after, "rows"));
-    Change change = {json_read_number(after, "count") -
-                         json_read_number(before, "count"),
-                     .rows = json_array_new()};
-    bool listed = has_rows(before) && has_rows(after);
-
-    for (char **a = old, **b = new; listed && (*a != NULL || *b != NULL);) {
-        int order = *a == NULL ? 1 : *b == NULL ? -1 : strcmp(*a, *b);
-
-        if (order != 0 && change.size++ < ROWS_SHOWN) {
-            g_autofree char *row =
-                g_strconcat(order < 0 ? "- " : "+ ", order < 0 ? *a : *b, NULL);
-
-            json_array_add_string_element(change.rows, row);
-        }
-        change.repeats |= order > 0 && b != new &&strcmp(*b, b[-1]) == 0;
-        a += order <= 0;
-        b += order >= 0;
-    }
-    if (!listed || json_read_number(after, "messages")) {
-        change.size = (unsigned)ABS(change.gain);
-    }
-    return change;
-}
-
-bool
-try_state_differs(JsonNode *one, JsonNode *other, const char *table)
-{
-    Change change = change_of(table_of(one, table), table_of(other, table));
-
-    json_array_unref(change.rows);
-    return change.size != 0;
-}
-
-/* Returns NULL if the table is of no interest. An application may note a
- * failure in a table that it does not touch otherwise. */
-static const char *
-verdict_of(const Change *wanted, const Change *got, bool failed)
-{
-    if (wanted->gain > 0 && got->gain > wanted->gain) {
-        return "doubled";
-    }
-    if (got->gain == wanted->gain && got->size >= wanted->size) {
-        return failed && wanted->size > 0 ? "done" : NULL;
-    }
-    if (failed) {
-        return wanted->size == 0 ? NULL : got->size == 0 ? "undone" : "other";
-    }
-    return got->size < wanted->size ||
-                   (wanted->gain >= 0 && got->gain < wanted->gain)
-               ? "lost"
-               : "other";
-}
-
-/* Returns 0 to DOUBT_MAX: how unlikely it is that anybody minds the difference.
- * Queues may deliver twice, and a POST that gets the same answer twice may only
- * read. */
-static int
-doubt_of(const TryStates *states, const char *name, JsonNode *table,
-         const Change *wanted, const Change *got)
-{
-    const char *last = strrchr(name, '.') ?: strrchr(name, ' ');
-
-    if (g_regex_match_simple(INCIDENTAL, name, 0, 0) ||
-        (last != NULL && reader_is_among(last + 1, states->routine))) {
-        return DOUBT_MAX;
-    }
-    if (json_read_number(table, "messages") && got->gain > wanted->gain) {
-        return got->repeats || !json_read_number(table, "posts") ? DOUBT_MAX
-                                                                 : 0;
-    }
-    return wanted->gain == 0 && got->gain == 0 ? 15 : 0;
+    return g_tree_new_full(by_text, NULL, g_free, NULL);
 }
 
 static void
-add_table(JsonArray *details, const TryStates *states, const char *name,
-          bool failed)
+tally_add(GTree *tally, const char *text, int count)
 {
-    JsonNode *before = table_of(states->before, name);
-    JsonNode *without = table_of(states->without, name);
-    JsonNode *with = table_of(states->with, name);
-    Change wanted = change_of(before, without), got = change_of(before, with);
-    const char *verdict = verdict_of(&wanted, &got, failed);
-    g_autoptr(JsonObject) one = json_object_new();
-
-    json_object_set_array_member(one, "without_rows", wanted.rows);
-    json_object_set_array_member(one, "with_rows", got.rows);
-    if (verdict != NULL) {
-        json_object_set_string_member(one, "table", name);
-        json_object_set_string_member(one, "verdict", verdict);
-        json_object_set_int_member(
-            one, "messages", json_read_number(without ?: with, "messages"));
-        json_object_set_int_member(one, "doubt",
-                                   doubt_of(states, name, with, &wanted, &got));
-        json_object_set_int_member(one, "before",
-                                   json_read_number(before, "count"));
-        json_object_set_int_member(one, "without",
-                                   json_read_number(without, "count"));
-        json_object_set_int_member(one, "with",
-                                   json_read_number(with, "count"));
-        json_array_add_object_element(details, g_steal_pointer(&one));
+    count += GPOINTER_TO_INT(g_tree_lookup(tally, text));
+    if (count == 0) {
+        g_tree_remove(tally, text);
+    } else {
+        g_tree_insert(tally, g_strdup(text), GINT_TO_POINTER(count));
     }
 }
 
-static JsonNode *
-compare_tables(const TryStates *states, bool failed)
+#define EACH(at, tree)                                                         \
+    for (GTreeNode * (at) = g_tree_node_first(tree); (at) != NULL;             \
+         (at) = g_tree_node_next(at))
+
+/* The first field of a row is its key. */
+static void
+find_ids(Comparison *self, const char *name)
 {
-    JsonNode *all[] = {states->before, states->without, states->with};
-    g_autoptr(JsonArray) details = json_array_new();
-    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
-    g_auto(GStrv) names = NULL;
+    Change pair[] = {change_of(self, self->states->without, name),
+                     change_of(self, self->states->with, name)};
+    bool counts = matches(SEQUENCE, name);
+    g_autoptr(GTree) words = tally_new();
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(all); i++) {
-        g_auto(GStrv) some = json_read_texts(all[i], "tables");
+    if (pair[0].gain != pair[1].gain || (pair[0].gain <= 0 && !counts) ||
+        table_of(self->states->with, name)->messages) {
+        return;
+    }
+    for (size_t k = 0; k < G_N_ELEMENTS(pair); k++) {
+        for (size_t i = 0; i < pair[k].n_rows; i++) {
+            const char *row = pair[k].rows[i];
+            g_autofree char *key =
+                g_strndup(row, strcspn(row, counts ? "" : "\t"));
+            g_auto(GStrv) parts =
+                g_regex_split_simple("[^[:alnum:]]+", key, G_REGEX_RAW, 0);
 
-        for (char **name = some; *name != NULL; name++) {
-            g_strv_builder_add(builder, *name);
+            for (char **part = parts; *part != NULL; part++) {
+                tally_add(words, *part, (row[0] == '+') == k ? 1 : -1);
+            }
         }
     }
-    names = sorted(g_strv_builder_end(builder));
-    for (char **name = names; *name != NULL; name++) {
-        g_autofree char *service = g_strndup(*name, strcspn(*name, " "));
-        bool unread = false, messages = false;
-
-        for (unsigned i = 0; i < G_N_ELEMENTS(all); i++) {
-            unread |= json_read_member(json_read_member(all[i], "unread"),
-                                       service) != NULL;
-            messages |=
-                json_read_number(table_of(all[i], *name), "messages") != 0;
-        }
-        if ((messages || !unread) && g_strcmp0(*name, name[1]) != 0 &&
-            !g_strv_contains((const char *const *)states->restless, *name)) {
-            add_table(details, states, *name, failed);
-        }
+    EACH (at, words) {
+        tally_add(self->ids, g_tree_node_key(at), 1);
+        self->shifted = true;
     }
-    return json_node_init_array(json_node_alloc(), details);
 }
 
-/* Returns the least doubtful table with one of the @verdicts, or NULL. */
-static JsonNode *
-clearest(JsonNode *details, const char *verdicts)
+static gboolean
+mask(const GMatchInfo *match, GString *out, void *ids)
 {
-    JsonNode *best = NULL, *one;
+    g_autofree char *word = g_match_info_fetch(match, 0);
 
-    for (unsigned i = 0; (one = json_read_item(details, i)) != NULL; i++) {
-        if (reader_is_among(json_read_text(one, "verdict"), verdicts) &&
-            (best == NULL || json_read_number(one, "doubt") <
-                                 json_read_number(best, "doubt"))) {
+    g_string_append(out, g_match_info_get_match_count(match) > 1 ||
+                                 g_tree_lookup(ids, word)
+                             ? "#"
+                             : word);
+    return FALSE;
+}
+
+/* Adds the fields that @change adds and removes to @tally, @sign times. The
+ * fields that an update leaves alone cancel out. */
+static void
+count_fields(const Comparison *self, const Change *change, GTree *tally,
+             int sign)
+{
+    g_autoptr(GTree) raw = tally_new();
+
+    for (size_t i = 0; i < change->n_rows; i++) {
+        g_auto(GStrv) fields = g_strsplit(change->rows[i] + 2, "\t", -1);
+
+        for (char **field = fields; *field != NULL; field++) {
+            tally_add(raw, *field, change->rows[i][0] == '+' ? 1 : -1);
+        }
+    }
+    EACH (at, raw) {
+        const char *field = g_tree_node_key(at);
+        g_autofree char *masked =
+            change->summed ? g_strdup(field)
+                           : g_regex_replace_eval(self->token, field, -1, 0, 0,
+                                                  mask, self->ids, NULL);
+
+        tally_add(tally, masked, sign * GPOINTER_TO_INT(g_tree_node_value(at)));
+    }
+}
+
+/* Returns a tally of the columns in which two changes differ. */
+static GTree *
+columns_of(const Comparison *self, Change one, Change other)
+{
+    g_autoptr(GTree) fields = tally_new();
+    GTree *columns = tally_new();
+
+    count_fields(self, &one, fields, 1);
+    count_fields(self, &other, fields, -1);
+    EACH (at, fields) {
+        const char *field = g_tree_node_key(at);
+        g_autofree char *column = g_strndup(field, strcspn(field, "="));
+
+        tally_add(columns, strchr(field, '=') != NULL ? column : "value", 1);
+    }
+    return columns;
+}
+
+static void
+add_columns(const Comparison *self, TryShown *shown, Change wanted, Change got)
+{
+    const TryState *const *references = self->states->references;
+    g_autoptr(GTree) columns = columns_of(self, wanted, got);
+    g_autoptr(GTree) varying =
+        references[1] != NULL
+            ? columns_of(self, change_of(self, references[0], shown->table),
+                         change_of(self, references[1], shown->table))
+            : tally_new();
+
+    EACH (at, columns) {
+        const char *column = g_tree_node_key(at);
+
+        if (!g_tree_lookup(varying, column) && !matches(BOOKKEEPING, column)) {
+            TRY_RECORD_ADD(self->arena, shown, columns,
+                           try_record_text(self->arena, "%s", column));
+        }
+    }
+}
+
+static TryFate
+fate_of(const Change *wanted, const Change *got, bool values)
+{
+    if (wanted->size == 0 || got->size == 0) {
+        return got->size == 0 ? TRY_UNDONE : TRY_EXTRA;
+    }
+    if (wanted->gain > 0 && got->gain > wanted->gain) {
+        return TRY_DOUBLED;
+    }
+    if (got->size < wanted->size ||
+        (wanted->gain >= 0 && got->gain < wanted->gain)) {
+        return TRY_FEWER;
+    }
+    return got->gain != wanted->gain ? TRY_OTHER
+           : values                  ? TRY_VALUES
+                                     : TRY_DONE;
+}
+
+static unsigned
+confessions_of(const Change *change)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < MIN(change->n_rows, ROWS_SHOWN); i++) {
+        count +=
+            change->rows[i][0] == '+' && matches(CONFESSION, change->rows[i]);
+    }
+    return count;
+}
+
+/* Says how unlikely it is that anybody minds the difference. A table is not
+ * incidental to a route of its name, and queues may deliver twice. */
+static void
+weigh(const Comparison *self, TryDifference *one, const TryTable *table)
+{
+    const char *name = strchr(table->name, ' ') + 1;
+    const char *last =
+        strrchr(name, '.') != NULL ? strrchr(name, '.') + 1 : name;
+    bool named = strcasestr(self->evidence->route, last) != NULL;
+    bool cache = !named && matches(CACHE, name);
+    bool routine = !named && reader_is_among(last, self->evidence->routine);
+    bool incidental = cache || routine || (!named && matches(INCIDENTAL, last));
+
+    one->queue = !table->messages && (table->queue || matches(QUEUE, last)) &&
+                 !matches(GIVEN_UP, name);
+    one->harmless = (cache && (one->wanted > 0 || one->got < one->wanted)) ||
+                    (routine && one->wanted == 0) || matches(SEQUENCE, name) ||
+                    (incidental && (one->fate & (TRY_EXTRA | TRY_VALUES)) != 0);
+    one->shown.doubt = one->harmless ? TRY_STATE_INCIDENTAL + 1
+                       : incidental || (table->messages && table->queue &&
+                                        one->got > one->wanted)
+                           ? TRY_STATE_INCIDENTAL
+                       : one->wanted == 0 && one->got == 0 ? 15
+                                                           : 0;
+}
+
+static size_t
+shown_rows(Arena *arena, const Change *change, char ***rows)
+{
+    size_t count = 0;
+
+    while (!change->summed && count < MIN(change->n_rows, ROWS_SHOWN)) {
+        g_autoptr(GString) row = g_string_new(change->rows[count]);
+
+        g_string_replace(row, "\t", ", ", 0);
+        *rows = try_record_add(arena, (void *)*rows, &count,
+                               try_record_text(arena, "%s", row->str));
+    }
+    return count;
+}
+
+/* Returns NULL if the table is of no interest. Sums cannot leave out ids. */
+static TryDifference *
+compare_table(const Comparison *self, const TryTable *table)
+{
+    const TryStates *states = self->states;
+    Change wanted = change_of(self, states->without, table->name);
+    Change got = change_of(self, states->with, table->name);
+    TryDifference *one = arena_alloc(self->arena, sizeof *one);
+    TryShown *shown = &one->shown;
+
+    try_shown__init(shown);
+    shown->table = table->name;
+    if (!table->messages && wanted.gain == got.gain &&
+        !(got.summed && self->shifted)) {
+        add_columns(self, shown, wanted, got);
+    }
+    if (wanted.size == 0 && got.gain == 0 && shown->n_columns == 0) {
+        return NULL;
+    }
+    shown->messages = table->messages != 0;
+    shown->before = table_of(states->before, table->name)->count;
+    shown->without = shown->before + wanted.gain;
+    shown->with = shown->before + got.gain;
+    shown->n_without_rows =
+        shown_rows(self->arena, &wanted, &shown->without_rows);
+    shown->n_with_rows = shown_rows(self->arena, &got, &shown->with_rows);
+    one->was = table->was[0] != '\0' ? table->was : table->name;
+    one->fate = fate_of(&wanted, &got, shown->n_columns > 0);
+    one->wanted = wanted.gain;
+    one->got = got.gain;
+    one->confesses = confessions_of(&got) > confessions_of(&wanted);
+    weigh(self, one, table);
+    return one;
+}
+
+static bool
+is_unread(const TryState *state, const TryTable *table)
+{
+    g_autofree char *service =
+        g_strndup(table->name, strcspn(table->name, " "));
+
+    return state != NULL && !table->messages &&
+           try_record_has(state->unread, state->n_unread, service);
+}
+
+TryDifferences
+try_state_compare(Arena *arena, const TryEvidence *evidence,
+                  const TryStates *states)
+{
+    const TryState *all[] = {states->before, states->without, states->with};
+    g_autoptr(GTree) changed = g_tree_new((GCompareFunc)strcmp);
+    g_autoptr(GTree) ids = tally_new();
+    g_autoptr(GRegex) token = g_regex_new(TOKEN, G_REGEX_RAW, 0, NULL);
+    Comparison self = {arena, evidence, states, token, ids, false};
+    TryDifferences found = {0};
+
+    g_assert(token != NULL &&
+             (!states->references[1] || states->references[0]));
+    for (size_t k = 0; k < G_N_ELEMENTS(all); k++) {
+        for (size_t i = 0; all[k] != NULL && i < all[k]->n_tables; i++) {
+            TryTable *table = all[k]->tables[i];
+
+            g_assert(strchr(table->name, ' ') != NULL);
+            if ((try_state_differs(all[0], all[1], table->name) ||
+                 try_state_differs(all[0], all[2], table->name)) &&
+                !is_unread(all[0], table) && !is_unread(all[1], table) &&
+                !is_unread(all[2], table) &&
+                !try_record_has(evidence->restless, evidence->n_restless,
+                                table->name)) {
+                g_tree_insert(changed, table->name, table);
+            }
+        }
+    }
+    EACH (at, changed) {
+        find_ids(&self, g_tree_node_key(at));
+    }
+    EACH (at, changed) {
+        TryDifference *one = compare_table(&self, g_tree_node_value(at));
+
+        if (one != NULL) {
+            TRY_RECORD_ADD(arena, &found, all, one);
+        }
+    }
+    found.shifted = self.shifted;
+    return found;
+}
+
+TryDifference *
+try_state_clearest(const TryDifferences *found, unsigned fates)
+{
+    TryDifference *best = NULL;
+
+    for (size_t i = 0; i < found->n_all; i++) {
+        TryDifference *one = found->all[i];
+
+        if ((one->fate & fates) != 0 && !one->harmless &&
+            (best == NULL || one->shown.doubt < best->shown.doubt)) {
             best = one;
         }
     }
     return best;
 }
 
-static void
-put_words(TryDifference *found, JsonNode *table)
+char *
+try_state_words(Arena *arena, const TryDifference *one)
 {
-    long before = json_read_number(table, "before");
-    long wanted = json_read_number(table, "without") - before;
-    long got = json_read_number(table, "with") - before;
-    bool sent = json_read_number(table, "messages");
+    const TryShown *shown = &one->shown;
+    long wanted = one->wanted, got = one->got;
     bool shrinks = got < 0 || (got == 0 && wanted < 0);
     const char *opposite = shrinks ? "gaining " : "losing ";
 
-    g_snprintf(found->words, sizeof found->words,
-               got == wanted ? "%s misses an update"
-                             : "%s %s %ld %s%s instead of %s%ld",
-               json_read_text(table, "table"),
-               sent      ? "arrives"
-               : shrinks ? "loses"
-                         : "gains",
-               ABS(got), sent ? "time" : "row", ABS(got) == 1 ? "" : "s",
-               got * wanted < 0 ? opposite : "", ABS(wanted));
-}
-
-/* Takes the tables with @verdict as the difference, if they rank higher. The
- * more doubtful ones among them would only split one cause into several. */
-static void
-offer(TryDifference *found, const char *verdict, int rank)
-{
-    JsonNode *best = clearest(found->details, verdict), *one;
-    int doubt = (int)json_read_number(best, "doubt");
-
-    if (best == NULL || rank - doubt <= found->rank) {
-        return;
+    g_assert(one->fate != TRY_DONE);
+    if (got == wanted && (one->fate & (TRY_VALUES | TRY_EXTRA)) != 0) {
+        g_assert(shown->n_columns > 0);
+        return try_record_text(arena, "%s has another `%s`", shown->table,
+                               shown->columns[0]);
     }
-    *found = (TryDifference){verdict, rank - doubt, .details = found->details};
-    put_words(found, best);
-    for (unsigned i = 0; (one = json_read_item(found->details, i)); i++) {
-        if (strcmp(json_read_text(one, "verdict"), verdict) == 0 &&
-            json_read_number(one, "doubt") == doubt) {
-            g_strlcat(found->tables, one != best ? ", " : "",
-                      sizeof found->tables);
-            g_strlcat(found->tables, json_read_text(one, "table"),
-                      sizeof found->tables);
-        }
-    }
-}
-
-TryDifference
-try_state_compare(const TryStates *states, bool failed)
-{
-    TryDifference found = {.details = compare_tables(states, failed)};
-    JsonNode *done = clearest(found.details, "done other");
-    JsonNode *undone = clearest(found.details, "undone other");
-
-    if (failed && done != NULL && undone != NULL) {
-        found.verdict = "half-done";
-        found.rank = 60 - (int)MAX(json_read_number(done, "doubt"),
-                                   json_read_number(undone, "doubt"));
-        g_snprintf(found.words, sizeof found.words,
-                   done == undone ? "leaves only a part of its changes in %s"
-                   : strcmp(json_read_text(undone, "verdict"), "other") == 0
-                       ? "takes effect in %s, but not fully in %s"
-                       : "takes effect in %s, but not in %s",
-                   json_read_text(done, "table"),
-                   json_read_text(undone, "table"));
-        /* Such a table is one cause, whatever the request. */
-        if (found.rank == 60 - DOUBT_MAX) {
-            g_strlcpy(found.tables,
-                      json_read_text(
-                          json_read_number(done, "doubt") == DOUBT_MAX ? done
-                                                                       : undone,
-                          "table"),
-                      sizeof found.tables);
-        }
-    }
-    offer(&found, "doubled", 85);
-    if (!failed) {
-        offer(&found, "lost", 75);
-        offer(&found, "other", 45);
-    }
-    return found;
+    return try_record_text(arena,
+                           got == wanted ? "%s misses an update"
+                                         : "%s %s %ld %s%s instead of %s%ld",
+                           shown->table,
+                           shown->messages ? "arrives"
+                           : shrinks       ? "loses"
+                                           : "gains",
+                           ABS(got), shown->messages ? "time" : "row",
+                           ABS(got) == 1 ? "" : "s",
+                           got * wanted < 0 ? opposite : "", ABS(wanted));
 }

@@ -1,34 +1,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of a system, and how that of a try differs from the states before
- * and after the same request without the fault. */
+/* Compares what a run with the fault and one without it have changed. */
 #ifndef SEEDBED_TRY_STATE_H
 #define SEEDBED_TRY_STATE_H
 
-#include <json-glib/json-glib.h>
+#include "sim/tries/try_record.h"
 
-#include "sim/engine/world.h"
+/* The TryShown.doubt of a table that is often written on a best-effort
+ * basis. */
+#define TRY_STATE_INCIDENTAL 40
 
+/* NULL is an empty state. */
 typedef struct TryStates {
-    JsonNode *before, *without, *with;
-    char **restless;     /* tables that change by themselves */
-    const char *routine; /* from try_requests_routine() */
+    const TryState *before, *without, *with;
+    /* Two runs without the fault, or NULL. Columns in which they differ are
+     * left out. */
+    const TryState *references[2];
 } TryStates;
 
+/* What has become of the change that a table has without the fault. */
+typedef enum TryFate {
+    TRY_DONE = 1,
+    TRY_UNDONE = 2,
+    TRY_FEWER = 4, /* a part is missing */
+    TRY_DOUBLED = 8,
+    TRY_OTHER = 16,  /* another number of rows */
+    TRY_VALUES = 32, /* only columns differ */
+    TRY_EXTRA = 64,  /* it has none, but one with the fault */
+    TRY_WRONG = 126, /* all but the first */
+} TryFate;
+
 typedef struct TryDifference {
-    const char
-        *verdict; /* "doubled", "lost", "other" or "half-done"; or NULL */
-    int rank;
-    char tables[400]; /* their names */
-    char words[600];
-    JsonNode *details; /* "tables" of a finding; owned */
+    TryShown shown;
+    const char *was; /* its name in older builds */
+    TryFate fate;
+    int64_t wanted, got; /* the rows that it gains */
+    bool queue;          /* work may wait in it */
+    bool harmless;       /* only a failed test can show that it matters */
+    bool confesses;      /* a new value says that something has failed */
 } TryDifference;
 
-/* Like stores_read(), with a table for each kind of message that a service has
- * published or posted. */
-JsonNode *try_state_read(World *world, const Scenario *scenario);
-/* Returns true if @table differs between the two states. */
-bool try_state_differs(JsonNode *one, JsonNode *other, const char *table);
-/* If the request has @failed, the state before it is right, too. */
-TryDifference try_state_compare(const TryStates *states, bool failed);
+typedef struct TryDifferences {
+    size_t n_all;
+    TryDifference **all; /* each table that either run has changed, by name */
+    bool shifted;        /* new rows have other ids */
+} TryDifferences;
+
+TryDifferences try_state_compare(Arena *arena, const TryEvidence *evidence,
+                                 const TryStates *states);
+/* Returns the least doubtful table with one of the @fates, or NULL. */
+TryDifference *try_state_clearest(const TryDifferences *found, unsigned fates);
+/* Returns words such as "db orders gains 2 rows instead of 1". */
+char *try_state_words(Arena *arena, const TryDifference *one);
+bool try_state_differs(const TryState *one, const TryState *other,
+                       const char *table);
 
 #endif

@@ -38,7 +38,7 @@ bug no-recovery: api, if store fails
 bug wrong-status: api answers 401, if store fails
 suspect doubled: store twice
 suspect doubled: store POST /count/pay
-suspect half-done: POST /half
+suspect needs-retry: api
 bug lost: store swallow
 bug lost: store ship
 suspect no-answer: api, if store fails
@@ -57,7 +57,7 @@ expect 1 "$seedbed" replay older
 says '^The likely reason: another build'
 says ' retest older$'
 # A missing folder is made even without time.
-half=$(echo out/findings/half-done-*)
+half=$(echo out/findings/needs-retry-*)
 rm -r "$half"
 expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set "clients.0.variables.ROUTES=$all"
 expect 0 "$seedbed" replay "$half"
@@ -101,9 +101,9 @@ suspect lost: store wipe
 END
 says 'store wipe loses 1 row instead of gaining 1'
 
-# An error in the body is admitted. One later error proves little. A crash may come late.
+# An error in the body is admitted. Failed retries need no failed test. A crash may come late.
 finds 1 'regret stuck late' <<'END'
-suspect no-recovery: api, if store fails
+bug no-recovery: api, if store fails
 bug exit: api, if store fails
 END
 

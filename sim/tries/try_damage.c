@@ -1,0 +1,496 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A difference is only a question. The system answers it: by its periodic jobs,
+ * by what a retry gets, and by what the tests then read. */
+#include "sim/tries/try_damage.h"
+
+#include <string.h>
+
+#include "sim/requests/reader.h"
+
+#define MISSING (TRY_UNDONE | TRY_FEWER)
+#define PARTLY  (TRY_FEWER | TRY_OTHER | TRY_VALUES)
+
+/* What a failed request has left. Each member may be NULL. */
+typedef struct Remains {
+    const TryDifference *done, *undone, *extra;
+    const TryDifference *vanished; /* it has lost rows that should stay */
+    bool half;
+} Remains;
+
+static TryDifferences
+compare(TryCase *self, const TryObservation *without,
+        const TryObservation *with)
+{
+    TryStates states = self->states;
+
+    states.without = without->state;
+    states.with = with->state;
+    return try_state_compare(self->arena, self->evidence, &states);
+}
+
+static const TryDifference *
+weighty(const TryDifferences *found, unsigned fates)
+{
+    const TryDifference *one = try_state_clearest(found, fates);
+
+    return one != NULL && one->shown.doubt < TRY_STATE_INCIDENTAL ? one : NULL;
+}
+
+/* Returns true if after the long wait, the @table is as on the given @side. */
+static bool
+is_mended(TryCase *self, const TryDifference *table, TrySide side)
+{
+    const TryObservation *reference =
+        try_case_see(self, TRY_EXPERIMENT__LONG, side);
+    TryDifferences late =
+        compare(self, reference, TRY_CASE_SEE(self, LONG, TRIED));
+    bool mended = !try_case_is_blind(self, reference);
+
+    for (size_t i = 0; i < late.n_all; i++) {
+        mended &= late.all[i]->fate == TRY_DONE ||
+                  strcmp(late.all[i]->shown.table, table->shown.table) != 0;
+    }
+    return mended;
+}
+
+/* Returns true unless time makes both tables right. */
+static bool
+lasts(TryCase *self, const TryDifference *one, const TryDifference *other)
+{
+    const TryObservation *late;
+
+    if (self->evidence->lasting) {
+        return true;
+    }
+    late = TRY_CASE_SEE(self, LONG, TRIED);
+    if (try_case_is_blind(self, late) ||
+        !(try_state_differs(self->states.with, late->state, one->shown.table) ||
+          try_state_differs(self->states.with, late->state,
+                            other->shown.table))) {
+        return true;
+    }
+    for (TrySide side = TRY_SIDE__AFTER;
+         side >= (self->failed ? TRY_SIDE__BEFORE : TRY_SIDE__AFTER); side--) {
+        if (is_mended(self, one, side) && is_mended(self, other, side)) {
+            self->ruling.lasting = false;
+            return false;
+        }
+    }
+    return true;
+}
+
+static char *
+sentence(TryCase *self, const char *words)
+{
+    const TryEvidence *evidence = self->evidence;
+    const TryAsked *answer = self->tried->answer;
+
+    if (!evidence->waited || answer == NULL ||
+        self->claim == ANSWER_UNREADABLE) {
+        return TRY_CASE_TEXT(
+            self, "after %s, %s",
+            evidence->route[0] != '\0' ? evidence->route : "the start", words);
+    }
+    return self->failed
+               ? TRY_CASE_TEXT(self, "%s fails, and %s", answer->name, words)
+               : TRY_CASE_TEXT(self, "%s answers %s, but %s", answer->name,
+                               answer->status, words);
+}
+
+/* Adds a symptom for the tables with the @fates that stay wrong, or returns
+ * NULL. The more doubtful ones would only split one cause into several. */
+static TrySymptom *
+add_tables(TryCase *self, const char *class, unsigned fates, int rank)
+{
+    const TryDifferences *found = &self->ruling.tables;
+    g_autoptr(GString) names = g_string_new(NULL), was = g_string_new(NULL);
+    const TryDifference *best, *first = try_state_clearest(found, fates);
+    TryDifferences left = {0};
+    TrySymptom *symptom;
+
+    for (size_t i = 0; i < found->n_all; i++) {
+        const TryDifference *one = found->all[i];
+
+        if ((one->fate & fates) != 0 && !one->harmless) {
+            if (one->shown.doubt == first->shown.doubt) {
+                g_string_append_printf(was, ", %s", one->was);
+            }
+            if (lasts(self, one, one)) {
+                TRY_RECORD_ADD(self->arena, &left, all, one);
+            }
+        }
+    }
+    if (left.n_all == 0) {
+        return NULL;
+    }
+    best = try_state_clearest(&left, fates);
+    symptom = try_case_add(self, class, "", MAX(rank - best->shown.doubt, 2));
+    for (size_t i = 0; i < left.n_all; i++) {
+        if (left.all[i]->shown.doubt == best->shown.doubt) {
+            g_string_append_printf(names, ", %s", left.all[i]->shown.table);
+            TRY_RECORD_ADD(self->arena, symptom, tables,
+                           left.all[i]->shown.table);
+        }
+    }
+    symptom->kind = TRY_CASE_TEXT(self, "%s:%.400s", class, names->str + 1);
+    symptom->what = sentence(self, try_state_words(self->arena, best));
+    TRY_CASE_ADD(self, symptom, was, "%s:%.400s", class, was->str + 1);
+    if (best->shown.messages || best->got == best->wanted) {
+        TRY_CASE_ADD(self, symptom, was, "wrong-later: %s",
+                     self->evidence->route_was);
+        TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
+                     self->evidence->route_was);
+    }
+    return symptom;
+}
+
+/* Returns true if the requests behind @answer name a table of @symptom. */
+static bool
+touches(const TryAsked *answer, const TrySymptom *symptom)
+{
+    for (size_t i = 0; answer != NULL && i < symptom->n_tables; i++) {
+        const char *name = strrchr(symptom->tables[i], ' ') + 1;
+        const char *last =
+            strrchr(name, '.') != NULL ? strrchr(name, '.') + 1 : name;
+        g_autofree char *word = g_strndup(last, strcspn(last, "#"));
+
+        if (strcasestr(answer->touches, word) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A failed test has met the damage if its answer is also wrong after the system
+ * has settled. It proves the symptoms from @first on whose tables it has read,
+ * or else the highest. */
+static void
+ask_tests(TryCase *self, size_t first)
+{
+    const TryRuling *ruling = &self->ruling;
+    TrySymptom *highest = NULL;
+    bool read = false;
+    TryWrong held;
+
+    if (first == ruling->n_symptoms ||
+        TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures == 0) {
+        return;
+    }
+    held = try_case_wrong(self, ruling->depth);
+    if (held.answer == NULL && !held.spoilt) {
+        held = try_case_wrong(self, TRY_EXPERIMENT__THOROUGH);
+    }
+    if (held.answer == NULL && (held.spoilt || self->claim != ANSWER_SAME)) {
+        held = try_case_wrong(self, TRY_EXPERIMENT__WHOLE);
+    }
+    for (size_t i = first; i < ruling->n_symptoms; i++) {
+        TrySymptom *one = ruling->symptoms[i];
+
+        read |= touches(held.answer, one);
+        highest = highest == NULL || one->rank > highest->rank ? one : highest;
+    }
+    for (size_t i = first;
+         (held.answer || held.fails) && i < ruling->n_symptoms; i++) {
+        TrySymptom *one = ruling->symptoms[i];
+        bool lost = strcmp(one->class_, "lost") == 0;
+
+        /* An effect in the background that comes twice may also come late. */
+        if (read ? touches(held.answer, one) : one == highest) {
+            try_case_prove(
+                self, one,
+                lost ? self->claim > ANSWER_ALIKE
+                     : self->evidence->background &&
+                           !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)
+                                .fails);
+        }
+    }
+}
+
+/* Returns a queue that keeps more work than without the fault, or NULL. */
+static const TryDifference *
+backlog(TryCase *self)
+{
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+
+        if (one->queue && one->fate == TRY_EXTRA && one->got > 0 &&
+            lasts(self, one, one)) {
+            return one;
+        }
+    }
+    return NULL;
+}
+
+static void
+after_success(TryCase *self, size_t first)
+{
+    TrySymptom *lost =
+        add_tables(self, "lost", MISSING, self->claim > ANSWER_ALIKE ? 50 : 75);
+    const TryDifference *queue = lost != NULL ? backlog(self) : NULL;
+
+    if (queue != NULL) {
+        lost->class_ = (char *)"pending";
+        lost->kind = TRY_CASE_TEXT(self, "pending: %s", queue->shown.table);
+        lost->rank = 30;
+        lost->what = sentence(
+            self,
+            TRY_CASE_TEXT(self, "its work still waits in %s an hour later",
+                          queue->shown.table));
+        return;
+    }
+    (void)add_tables(self, "wrong-value", TRY_VALUES, 65);
+    (void)add_tables(self, "other", TRY_OTHER | TRY_EXTRA, 45);
+    ask_tests(self, first);
+}
+
+static Remains
+remains_of(const TryCase *self)
+{
+    const TryDifferences *found = &self->ruling.tables;
+    Remains remains = {weighty(found, TRY_DONE | TRY_DOUBLED | PARTLY),
+                       try_state_clearest(found, TRY_UNDONE | PARTLY),
+                       .extra = weighty(found, TRY_EXTRA)};
+
+    for (size_t i = 0; i < found->n_all; i++) {
+        const TryDifference *one = found->all[i];
+
+        if (one->got < MIN(one->wanted, 0) && one->shown.doubt == 0) {
+            remains.vanished = one;
+        }
+    }
+    remains.half = remains.done != NULL && remains.undone != NULL &&
+                   self->tried->answer->commits > 0;
+    return remains;
+}
+
+/* After a lost answer, a half-done request is harder to avoid. An incidental
+ * table is one cause, whatever the request. */
+static TrySymptom *
+add_half(TryCase *self, const Remains *remains, int rank)
+{
+    const TryDifference *done = remains->done, *undone = remains->undone;
+    int doubt = MAX(done->shown.doubt, undone->shown.doubt);
+    bool incidental = doubt == TRY_STATE_INCIDENTAL;
+    TrySymptom *symptom =
+        try_case_add(self, "half-done",
+                     incidental ? undone->shown.table : self->evidence->route,
+                     rank - doubt - (self->evidence->after ? 10 : 0));
+
+    TRY_CASE_ADD(self, symptom, was, "half-done: %s",
+                 incidental ? undone->was : self->evidence->route_was);
+    TRY_RECORD_ADD(self->arena, symptom, tables, undone->shown.table);
+    symptom->what = sentence(
+        self,
+        TRY_CASE_TEXT(self,
+                      done == undone ? "leaves only a part of its changes in %s"
+                      : undone->fate != TRY_UNDONE
+                          ? "takes effect in %s, but not fully in %s"
+                          : "takes effect in %s, but not in %s",
+                      done->shown.table, undone->shown.table));
+    return symptom;
+}
+
+/* Returns NULL if time clears the @remains away. */
+static TrySymptom *
+add_remains(TryCase *self, const Remains *remains, int rank)
+{
+    TrySymptom *symptom = !remains->half
+                              ? add_tables(self, "left-behind", TRY_EXTRA, rank)
+                          : lasts(self, remains->done, remains->undone)
+                              ? add_half(self, remains, rank)
+                              : NULL;
+
+    if (symptom != NULL && remains->vanished != NULL) {
+        TRY_CASE_ADD(self, symptom, notes, "old rows of %s are gone",
+                     remains->vanished->shown.table);
+    }
+    return symptom;
+}
+
+/* Returns what is wrong after the retry if the state is neither that of one
+ * request nor that of two, or NULL. An application may note each attempt. */
+static const TryDifference *
+still_wrong(TryCase *self, bool refused)
+{
+    const TryDifference *wrong = NULL;
+
+    self->states.references[0] = self->after->state;
+    self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
+    for (TrySide side = TRY_SIDE__BEFORE; side <= TRY_SIDE__AFTER; side++) {
+        TryDifferences found =
+            compare(self, try_case_see(self, TRY_EXPERIMENT__RETRY, side),
+                    TRY_CASE_SEE(self, RETRY, TRIED));
+        const TryDifference *one;
+
+        for (size_t i = 0; !refused && i < found.n_all; i++) {
+            found.all[i]->harmless |=
+                found.all[i]->confesses || found.all[i]->fate == TRY_EXTRA;
+        }
+        one = weighty(&found, TRY_WRONG) ?: try_state_clearest(&found, MISSING);
+        if (one == NULL) {
+            return NULL;
+        }
+        wrong = wrong ?: one;
+    }
+    return wrong;
+}
+
+/* Returns a GET that shows the difference after the retry, or NULL. */
+static const TryAsked *
+witness(TryCase *self)
+{
+    const TryObservation *again = TRY_CASE_SEE(self, RETRY, TRIED);
+    const TryObservation *once = TRY_CASE_SEE(self, RETRY, BEFORE);
+    const TryObservation *twice = TRY_CASE_SEE(self, RETRY, AFTER);
+
+    for (size_t i = 0;
+         i < MIN(again->n_probes, MIN(once->n_probes, twice->n_probes)); i++) {
+        if (try_record_claim(again->probes[i], once->probes[i]) >
+                try_record_claim(twice->probes[i], once->probes[i]) &&
+            try_record_claim(again->probes[i], twice->probes[i]) !=
+                ANSWER_SAME) {
+            return again->probes[i];
+        }
+    }
+    return NULL;
+}
+
+static const char *
+status_of(const TryAsked *asked)
+{
+    return asked->status[0] != '\0' ? asked->status : "no answer";
+}
+
+/* The retry has not helped. It is @blocked if it gets a refusal that a second
+ * request never gets. */
+static void
+add_unrepaired(TryCase *self, const Remains *remains,
+               const TryDifference *wrong, bool blocked)
+{
+    const TryAsked *retry = TRY_CASE_SEE(self, RETRY, TRIED)->retry;
+    const TryAsked *shows = wrong != NULL ? witness(self) : NULL;
+    bool refused = try_case_is_refused(self, retry);
+    Remains cause = *remains;
+    TrySymptom *symptom;
+
+    if (refused && !self->evidence->lasting &&
+        !try_case_is_refused(self, TRY_CASE_SEE(self, LONG, TRIED)->retry)) {
+        self->ruling.lasting = false;
+        return; /* a lease has run out */
+    }
+    cause.half &= !(blocked && remains->extra != NULL);
+    if (cause.half || cause.extra != NULL) {
+        symptom =
+            add_remains(self, &cause, 60 + 10 * refused + 10 * (shows != NULL));
+    } else {
+        symptom = try_case_add(self, "no-retry", self->evidence->route, 65);
+        symptom->what = sentence(self, "cannot be repeated");
+    }
+    if (symptom == NULL) {
+        return;
+    }
+    if (remains->half && !cause.half) {
+        TRY_CASE_ADD(self, symptom, was, "half-done: %s",
+                     self->evidence->route_was);
+    }
+    TRY_CASE_ADD(self, symptom, notes, "sent again, it gets %s%s%s%s",
+                 status_of(retry),
+                 refused && retry->status[0] == '2' ? " with an error" : "",
+                 wrong != NULL ? ", and " : "",
+                 wrong != NULL ? try_state_words(self->arena, wrong) : "");
+    if (shows != NULL) {
+        TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
+                     shows->name);
+    }
+    if (blocked || (refused && shows != NULL &&
+                    wrong->shown.doubt < TRY_STATE_INCIDENTAL)) {
+        symptom->level = (char *)"bug";
+    }
+}
+
+/* Returns true if the first retry makes an untouched or complete request look
+ * wrong. After completed work, a refusal is right. */
+static bool
+is_retry_odd(const TryCase *self, const Remains *remains)
+{
+    const TryAsked *retry = self->tried->retry;
+
+    if (retry == NULL || retry->trouble || remains->done != NULL) {
+        return retry != NULL && retry->trouble;
+    }
+    return try_case_is_refused(self, retry) ||
+           (remains->undone != NULL &&
+            retry->commits < self->evidence->usual->commits);
+}
+
+static void
+after_failure(TryCase *self)
+{
+    Remains remains = remains_of(self);
+    const TryObservation *again;
+    const TryAsked *second;
+    const TryDifference *wrong;
+    bool refused, blocked;
+
+    if (!remains.half && !remains.extra && !is_retry_odd(self, &remains)) {
+        return;
+    }
+    again = self->tried->resendable ? TRY_CASE_SEE(self, RETRY, TRIED) : NULL;
+    refused = again != NULL && try_case_is_refused(self, again->retry);
+    second = refused ? TRY_CASE_SEE(self, RETRY, AFTER)->retry : NULL;
+    /* A request with a token for one use cannot be sent again. */
+    if (again == NULL || again->retry == NULL ||
+        !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
+        try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||
+        (try_case_is_refused(self, second) &&
+         reader_is_among(second->status, "401 403 419")) ||
+        (try_case_is_blind(self, again) && !refused)) {
+        if (remains.half || remains.vanished != NULL) {
+            (void)add_remains(self, &remains, 60);
+        }
+        return;
+    }
+    wrong = still_wrong(self, refused);
+    blocked = second != NULL && (!try_case_is_refused(self, second) ||
+                                 (again->retry->trouble && !second->trouble));
+    if (wrong != NULL ||
+        (blocked && (again->retry->trouble || remains.done == NULL))) {
+        add_unrepaired(self, &remains, wrong, blocked);
+    } else if (remains.vanished != NULL) {
+        (void)add_remains(self, &remains, 60);
+    } else if (remains.half && !remains.undone->confesses &&
+               !remains.done->confesses &&
+               lasts(self, remains.done, remains.undone)) {
+        TrySymptom *symptom = add_half(self, &remains, 60);
+
+        symptom->class_ = (char *)"needs-retry";
+        symptom->kind =
+            TRY_CASE_TEXT(self, "needs-retry: %s", self->evidence->caller);
+        symptom->rank = 1;
+        TRY_CASE_ADD(self, symptom, notes,
+                     "sent again, it gets %s, and the state is then right",
+                     status_of(again->retry));
+    }
+}
+
+void
+try_damage_judge(TryCase *self, bool down)
+{
+    size_t first = self->ruling.n_symptoms;
+
+    (void)add_tables(self, "doubled", TRY_DOUBLED, 85);
+    if (down) {
+        return;
+    }
+    /* Only the tests can read this answer. If they pass, it was a success. */
+    if (self->claim == ANSWER_UNREADABLE &&
+        try_state_clearest(&self->ruling.tables, TRY_WRONG) != NULL) {
+        self->failed &= TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0;
+    }
+    if (!self->failed) {
+        after_success(self, first);
+    } else if (self->evidence->waited && self->evidence->alone &&
+               self->tried->answer != NULL && self->evidence->usual != NULL) {
+        after_failure(self);
+    }
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Equal scripts at one time share their run. So in QUICK, the reference after
+ * one request of the tests is that before the next. */
+#include "sim/tries/try_experiments.h"
+
+#define LONG_WAIT TRY_MINUTES, TRY_HOUR, TRY_MINUTES, TRY_READ
+#define SETTLE    TRY_RECOVER, TRY_TELL, TRY_READ
+#define EXAMINE   TRY_RECOVER, TRY_READ, TRY_PROBE
+
+static const TryScript scripts[][3] = {
+    /* Is anything unusual? */
+    [TRY_EXPERIMENT__QUICK] =
+        {
+            {TRY_CUT_FAULT, {TRY_MOMENT, TRY_READ, TRY_RETRY, TRY_NEXT_FEW}},
+            {TRY_CUT_BEFORE, {TRY_MOMENT, TRY_READ, TRY_NEXT_FEW}},
+            {TRY_CUT_AFTER, {TRY_MOMENT, TRY_READ, TRY_NEXT_FEW}},
+        },
+    /* Is it so after the time to recover? */
+    [TRY_EXPERIMENT__PATIENT] =
+        {
+            {TRY_CUT_FAULT, {SETTLE, TRY_RETRY, TRY_NEXT_SOME}},
+            {TRY_CUT_BEFORE, {TRY_RECOVER, TRY_READ}},
+            {TRY_CUT_AFTER, {SETTLE, TRY_NEXT_SOME}},
+        },
+    /* Does any later request meet it? */
+    [TRY_EXPERIMENT__THOROUGH] =
+        {
+            {TRY_CUT_FAULT, {SETTLE, TRY_RETRY, TRY_NEXT_ALL}},
+            {TRY_CUT_BEFORE, {TRY_RECOVER, TRY_READ}},
+            {TRY_CUT_AFTER, {SETTLE, TRY_NEXT_ALL}},
+        },
+    /* Does a retry give what one or two requests give? */
+    [TRY_EXPERIMENT__RETRY] =
+        {
+            {TRY_CUT_FAULT, {TRY_RECOVER, TRY_RESEND, EXAMINE}},
+            {TRY_CUT_BEFORE, {TRY_RELEASE, TRY_RECOVER, EXAMINE}},
+            {TRY_CUT_BEFORE, {TRY_RELEASE, TRY_RECOVER, TRY_RESEND, EXAMINE}},
+        },
+    /* Are the answers right after some minutes? */
+    [TRY_EXPERIMENT__REST] =
+        {
+            {TRY_CUT_FAULT, {TRY_MINUTES, TRY_RETRY, TRY_NEXT_ALL}},
+            {TRY_CUT_NONE, {TRY_STOP}},
+            {TRY_CUT_AFTER, {TRY_MINUTES, TRY_NEXT_ALL}},
+        },
+    /* Does a periodic job repair the state? */
+    [TRY_EXPERIMENT__LONG] =
+        {
+            {TRY_CUT_FAULT, {LONG_WAIT, TRY_RESEND}},
+            {TRY_CUT_BEFORE, {LONG_WAIT}},
+            {TRY_CUT_AFTER, {LONG_WAIT}},
+        },
+    /* Does a test fail if nobody holds it? */
+    [TRY_EXPERIMENT__WHOLE] =
+        {
+            {TRY_CUT_END, {TRY_LIST, TRY_TELL}},
+            {TRY_CUT_NONE, {TRY_STOP}},
+            {TRY_CUT_BASELINE, {TRY_LIST, TRY_IDLE}},
+        },
+};
+
+TryScript
+try_experiments_script(TryExperiment experiment, TrySide side)
+{
+    g_assert(experiment < G_N_ELEMENTS(scripts) && side <= TRY_SIDE__AFTER);
+    g_assert(scripts[experiment][side].cut != TRY_CUT_NONE);
+    return scripts[experiment][side];
+}

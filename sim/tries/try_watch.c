@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Exits go into the observation. Lines and exchanges are only for the page. */
+#include "sim/tries/try_watch.h"
+
+#include <string.h>
+
+#include "sim/engine/world_visit.h"
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/crash_report.h"
+#include "sim/util/json_text.h"
+
+#define LINES_MAX    200u
+#define EXITS_MAX    20u
+#define OUTPUT_SIZE  32768u
+#define TOUCHES_SIZE 1000u
+
+static char *
+name_of(const TryWatch *self, NodeId id)
+{
+    return (char *)exchange_log_host(self->scenario, id);
+}
+
+static void
+add_line(TryWatch *self, NodeId id, const char *text)
+{
+    g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
+
+    json_text_number(json, "at_ns", (gint64)self->now);
+    json_text_member(json, "host", name_of(self, id));
+    json_text_member(json, "text",
+                     try_record_text(self->arena, "%.400s", text));
+    json_array_add_element(
+        self->lines, json_builder_get_root(json_builder_end_object(json)));
+}
+
+static void
+on_line(TryWatch *self, NodeId id, Slice bytes)
+{
+    GString *output = self->outputs->pdata[id];
+    g_autofree char *line = commands_companion_clean(bytes);
+
+    if (output->len > OUTPUT_SIZE) {
+        g_string_erase(output, 0, OUTPUT_SIZE / 2);
+    }
+    g_string_append_printf(output, "%s\n", line);
+    if (try_look_does(self->look, TRY_TELL) &&
+        json_array_get_length(self->lines) < LINES_MAX) {
+        add_line(self, id, line);
+    }
+}
+
+static void
+on_end(TryWatch *self, NodeId id, const MailboxFields *fields)
+{
+    GString *output = self->outputs->pdata[id];
+    g_autoptr(GString) text = g_string_new("its command ");
+    CrashCause cause = {0};
+    bool crashed = fields->exit.status != 0 && output->len > 0 &&
+                   crash_report_read(output->str, CRASH_AT_EXIT, &cause);
+    TryExit *one;
+
+    if (fields->exit.is_command == 0 &&
+        (!crashed || self->seen->n_exits >= EXITS_MAX)) {
+        return;
+    }
+    one = TRY_RECORD_NEW(self->arena, try_exit);
+    one->service = name_of(self, id);
+    one->child = fields->exit.is_command == 0;
+    one->stays = !one->child && fields->exit.end == MAILBOX_END_STAYS;
+    one->what = try_record_text(self->arena, "%s", cause.what);
+    one->error = try_record_text(self->arena, "%s", cause.plain);
+    one->frame = try_record_text(self->arena, "%s", cause.frame);
+    TRY_RECORD_ADD(self->arena, self->seen, exits, one);
+    g_string_truncate(output, 0);
+    if (!one->child) {
+        commands_companion_ending(text, fields->exit.status);
+        add_line(self, id, text->str);
+        if (self->seen->state == NULL) {
+            self->seen->calm_ns = MAX(self->seen->calm_ns, self->now);
+        }
+    }
+}
+
+static void
+on_probe(TryWatch *self, NodeId id, const Effect *probe)
+{
+    const MailboxFields *fields = mailbox_fields(probe);
+    bool ends = probe->probe.id == MAILBOX_PROBE_EXIT &&
+                (fields->exit.is_command == 0 ||
+                 fields->exit.end != MAILBOX_END_STOPPED);
+
+    if (probe->probe.id == MAILBOX_PROBE_DEFEAT) {
+        g_autofree char *why = commands_companion_clean(record_payload(probe));
+
+        self->seen->defeat = try_record_text(self->arena, "%s", why);
+    } else if (id > self->scenario->node_count) {
+        ends = ends && fields->exit.is_command != 0;
+        self->seen->tests_passed |= ends && fields->exit.status == 0;
+        self->seen->tests_failed |= ends && fields->exit.status != 0;
+    } else if (ends && !world_visit_is_failing(self->world, id)) {
+        on_end(self, id, fields);
+    } else if (probe->probe.id == PROBE_PRINTED) {
+        on_line(self, id, record_payload(probe));
+    }
+}
+
+void
+try_watch_until(TryWatch *watch, SimTime until, bool (*is_done)(void *user),
+                void *user)
+{
+    g_autoptr(WorldVisit) visit = world_visit_watch(watch->world);
+
+    while (is_done == NULL || !is_done(user)) {
+        const Record *record = world_visit_next(visit, until);
+
+        if (record == NULL) {
+            watch->now = MAX(watch->now, until);
+            world_visit_pass(watch->world, until);
+            return;
+        }
+        watch->now = MAX(watch->now, event_at(record->event));
+        for (unsigned i = 0; record->input != NULL && i < record->fx->count;
+             i++) {
+            if (record->fx->items[i].kind == EFFECT_PROBE) {
+                on_probe(watch, event_cell(record->event),
+                         &record->fx->items[i]);
+            }
+        }
+    }
+}
+
+static void
+add_exchange(const TryWatch *self, const Exchange *one)
+{
+    static const char *const ends[] = {"waits",   "answered", "broken",
+                                       "refused", "sent",     "pushed"};
+    static const char *const roles[] = {"commits", "writes", "reads",
+                                        "prepares"};
+    g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
+    bool of_test = one->caller > self->scenario->node_count;
+
+    json_text_number(json, "number", one->number);
+    json_text_member(json, "caller", name_of(self, one->caller));
+    json_text_member(json, "service", name_of(self, one->service));
+    json_text_number(json, "of_test", of_test);
+    json_text_member(json, "protocol", one->protocol);
+    json_text_member(json, "name", one->name);
+    json_text_member(json, "content",
+                     try_record_text(self->arena, "%.400s", one->content));
+    json_text_member(json, "answer", one->answer);
+    json_text_member(
+        json, "answer_content",
+        try_record_text(self->arena, "%.400s", one->answer_content));
+    json_text_member(json, "end", ends[one->end]);
+    json_text_number(json, "trouble", try_requests_has_failed(one));
+    json_text_member(json, "role", roles[one->role]);
+    json_text_number(json, "idle", (one->write ?: one)->idle);
+    json_text_number(json, "background",
+                     !of_test && !try_requests_root(one, self->scenario));
+    json_text_number(json, "began_ns", (gint64)one->began);
+    json_text_number(json, "ended_ns",
+                     one->ended == SIM_NEVER ? -1 : (gint64)one->ended);
+    json_text_member(json, "fault",
+                     one->fault != FAULT_NONE ? fault_kind_name(one->fault)
+                                              : "");
+    json_text_number(json, "fault_before", one->fault_before);
+    json_text_number(json, "once", (uint32_t)one->once);
+    json_array_add_element(
+        self->exchanges, json_builder_get_root(json_builder_end_object(json)));
+}
+
+void
+try_watch_tell(TryWatch *watch, unsigned most)
+{
+    for (unsigned i = watch->look->from; i < watch->all->len; i++) {
+        if (i - watch->look->from < most ||
+            watch->all->pdata[i] == watch->struck) {
+            add_exchange(watch, watch->all->pdata[i]);
+        }
+    }
+}
+
+TryAsked *
+try_watch_asked(const TryWatch *watch, const Exchange *exchange)
+{
+    TryAsked *asked = TRY_RECORD_NEW(watch->arena, try_asked);
+    Answer answer = exchange_log_answer(exchange);
+    char touches[TOUCHES_SIZE] = "";
+
+    g_assert(exchange->caller > watch->scenario->node_count);
+    asked->number = exchange->number;
+    asked->name = (char *)exchange->name;
+    asked->service = name_of(watch, exchange->service);
+    asked->status = (char *)answer.status;
+    asked->location = (char *)answer.location;
+    asked->content = (char *)answer.content;
+    asked->shape = answer.shape >> 11; /* JSON's numbers have 53 bits */
+    asked->trouble = answer.trouble;
+    asked->readable = answer.readable;
+    asked->encrypted = exchange->encrypted;
+    asked->waits = exchange->end == EXCHANGE_WAITS;
+    asked->writes = exchange->role == READER_COMMITS;
+    for (unsigned i = exchange->number; i < watch->all->len; i++) {
+        const Exchange *one = watch->all->pdata[i];
+        char line[READER_NAME_SIZE];
+
+        if (one->began > exchange->ended) {
+            break;
+        }
+        if (one == exchange ||
+            try_requests_root(one, watch->scenario) == exchange) {
+            asked->commits += one != exchange && one->role == READER_COMMITS &&
+                              !one->fault_before;
+            g_snprintf(line, sizeof line, "%s %s\n",
+                       name_of(watch, one->service), one->target);
+            g_strlcat(touches, strstr(touches, line) ? "" : line,
+                      sizeof touches);
+        }
+    }
+    asked->touches = try_record_text(watch->arena, "%s", touches);
+    return asked;
+}
+
+TryWatch
+try_watch_begin(Arena *arena, World *world, const Scenario *scenario,
+                const TryLook *look)
+{
+    TryWatch watch = {arena,
+                      world,
+                      scenario,
+                      look,
+                      world_requests_all(world),
+                      TRY_RECORD_NEW(arena, try_observation),
+                      .now = world_visit_now(world),
+                      .lines = json_array_new(),
+                      .exchanges = json_array_new(),
+                      .outputs = g_ptr_array_new()};
+
+    for (NodeId id = 0; id <= scenario->node_count; id++) {
+        g_ptr_array_add(watch.outputs, g_string_new(NULL));
+    }
+    for (unsigned i = 0; i < watch.all->len; i++) {
+        const Exchange *one = watch.all->pdata[i];
+
+        watch.struck = one->fault != FAULT_NONE ? one : watch.struck;
+    }
+    watch.seen->struck = watch.struck != NULL;
+    return watch;
+}
+
+TryObservation *
+try_watch_end(TryWatch *watch)
+{
+    g_autoptr(JsonObject) story = json_object_new();
+    g_autoptr(JsonNode) root = json_node_init_object(json_node_alloc(), story);
+    g_autofree char *text = NULL;
+
+    json_object_set_array_member(story, "exchanges", watch->exchanges);
+    json_object_set_array_member(story, "lines", watch->lines);
+    text = json_to_string(root, FALSE);
+    watch->seen->story = try_record_text(watch->arena, "%s", text);
+    watch->seen->calm_ns += world_lookahead(watch->world);
+    for (unsigned i = 0; i < watch->outputs->len; i++) {
+        g_string_free(watch->outputs->pdata[i], TRUE);
+    }
+    g_ptr_array_unref(watch->outputs);
+    return watch->seen;
+}

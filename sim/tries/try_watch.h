@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets the world of a look go on, and notes what its programs do. */
+#ifndef SEEDBED_TRY_WATCH_H
+#define SEEDBED_TRY_WATCH_H
+
+#include "sim/tries/try_look.h"
+
+typedef struct TryWatch {
+    Arena *arena;
+    World *world;
+    const Scenario *scenario;
+    const TryLook *look;
+    const GPtrArray *all; /* of Exchange */
+    TryObservation *seen;
+    const Exchange *struck; /* may be NULL */
+    SimTime now;
+    JsonArray *lines, *exchanges; /* of the story */
+    GPtrArray *outputs;           /* a GString for each node */
+} TryWatch;
+
+TryWatch try_watch_begin(Arena *arena, World *world, const Scenario *scenario,
+                         const TryLook *look);
+/* Goes on to @until, or until @is_done, which may be NULL. */
+void try_watch_until(TryWatch *watch, SimTime until,
+                     bool (*is_done)(void *user), void *user);
+/* Adds the @most exchanges from TryLook.from on to the story. */
+void try_watch_tell(TryWatch *watch, unsigned most);
+/* Returns the record of a request of the tests. */
+TryAsked *try_watch_asked(const TryWatch *watch, const Exchange *exchange);
+TryObservation *try_watch_end(TryWatch *watch);
+
+#endif
