@@ -17,7 +17,7 @@ enum { TLS_CHANGE_CIPHER = 20, TLS_ALERT, TLS_HANDSHAKE, TLS_DATA };
 
 static const Reader *const readers[] = {
     &reader_http2, &reader_http,    &reader_redis, &reader_postgres,
-    &reader_mysql, &reader_mongodb, &reader_amqp};
+    &reader_mysql, &reader_mongodb, &reader_amqp,  &reader_smtp};
 
 struct Conversation {
     ConversationEach function;
@@ -28,6 +28,7 @@ struct Conversation {
     bool asked; /* the last message was a request */
     bool tls;
     unsigned turns; /* the requests that no reader has read */
+    char turn[48];  /* the name of the client's turn in SMTP, or "" */
     /* These two are indexed by from_server. */
     GByteArray *unread[2];
     ReaderMessage messages[2];
@@ -64,7 +65,9 @@ pass_on(Conversation *conversation, bool from_server)
         hide_passwords(message->whole->str);
     }
     if (message->name_was[0] == '\0') {
-        reader_name_was(strcpy(message->name_was, message->name));
+        reader_name_was(strcpy(message->name_was, conversation->turn[0] != '\0'
+                                                      ? conversation->turn
+                                                      : message->name));
     }
     message->encrypted = conversation->tls;
     conversation->function(conversation->data, from_server, message);
@@ -165,6 +168,7 @@ void
 conversation_feed(Conversation *conversation, bool from_server, Slice bytes)
 {
     ReaderMessage *message = &conversation->messages[from_server];
+    unsigned turns = conversation->turns;
 
     if (bytes.size == 0) {
         return;
@@ -172,8 +176,19 @@ conversation_feed(Conversation *conversation, bool from_server, Slice bytes)
     if (!conversation->begun) {
         choose_reader(conversation, from_server, bytes);
     }
+    /* 37f04878 did not know SMTP, so its plans count the turns. */
+    if (from_server) {
+        conversation->turn[0] = '\0';
+    } else if (conversation->reader == &reader_smtp &&
+               conversation->turn[0] == '\0') {
+        ReaderMessage unknown = {0};
+
+        (void)name_unknown(conversation, bytes, &unknown);
+        g_strlcpy(conversation->turn, unknown.name, sizeof conversation->turn);
+    }
     if (conversation->reader != NULL &&
         !read_known(conversation, from_server, &bytes)) {
+        conversation->turns = turns;
         drop_reader(conversation);
     }
     if (conversation->reader == NULL &&

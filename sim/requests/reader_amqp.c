@@ -3,6 +3,7 @@
  * broker confirms also has its number there. */
 #include <string.h>
 
+#include "nodes/hash.h"
 #include "sim/requests/reader.h"
 
 #define GREETING        "AMQP\0\0\11\1"
@@ -201,6 +202,24 @@ free_channel(void *data)
     g_free(data);
 }
 
+/* Returns a hash of the ninth of the @properties, message-id, or 0. */
+static uint64_t
+identity_of(Slice properties)
+{
+    static const uint8_t length_sizes[] = {1, 1, 4, 0, 0, 1, 1, 1, 1};
+    uint64_t flags = reader_take_big(&properties, 2);
+    Slice value = {0};
+
+    for (unsigned i = 0; i < sizeof length_sizes; i++) {
+        value = reader_take(
+            &properties, (flags & 0x8000u >> i) == 0 ? 0
+                         : length_sizes[i] == 0
+                             ? 1
+                             : reader_take_big(&properties, length_sizes[i]));
+    }
+    return value.size > 0 ? hash_slice(&value) | 1 : 0;
+}
+
 /* Returns true if the frame has to be read again. */
 static bool
 read_frame(AmqpChannel *channel, bool from_server, uint64_t type, Slice body,
@@ -227,6 +246,7 @@ read_frame(AmqpChannel *channel, bool from_server, uint64_t type, Slice body,
     } else if (waiting->begun && (type == FRAME_HEADER || type == FRAME_BODY)) {
         if (type == FRAME_HEADER) {
             *missing = reader_take_big(&body, 12); /* the last 8 bytes count */
+            waiting->once = identity_of(body);
         } else {
             reader_add(waiting, body);
             *missing -= MIN(*missing, body.size);

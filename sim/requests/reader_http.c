@@ -8,12 +8,7 @@
 
 #include "nodes/hash.h"
 #include "sim/requests/body_coding.h"
-
-#define NAME_LETTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_."
-/* The first words of procedures that only read. */
-#define READS                                                                  \
-    "get list read find search query fetch lookup describe count check watch " \
-    "range has is"
+#include "sim/requests/http_operation.h"
 
 typedef struct Header {
     char name[64], value[READER_START_SIZE];
@@ -65,7 +60,9 @@ reader_http_header(ReaderMessage *message, const char *name, const char *value)
         message->cut |=
             reader_keep(&message->headers, slice_text(line)).size > 0;
     }
-    if (strcasestr(name, "idempoten") != NULL && value[0] != '\0') {
+    if ((strcasestr(name, "idempoten") != NULL ||
+         reader_is_among(name, "ce-id webhook-id")) &&
+        value[0] != '\0') {
         message->once = hash_bytes(value, strlen(value), 0) | 1;
     } else if (reader_is_among(name, "content-encoding transfer-encoding") &&
                !reader_is_among(value, "identity chunked")) {
@@ -156,66 +153,6 @@ reader_http_answer(ReaderMessage *message, unsigned code)
 }
 
 void
-reader_http_call(ReaderMessage *message, const char *procedure)
-{
-    g_autofree char *verb = g_strndup(
-        procedure,
-        procedure[0] != '\0' ? 1 + strspn(procedure + 1, G_CSET_a_2_z) : 0);
-
-    message->writes = message->publishes = !reader_is_among(verb, READS);
-    message->role = message->writes ? READER_COMMITS : READER_READS;
-}
-
-/* Returns the start of the string that follows @key in @json, or "". */
-static const char *
-find_string(const char *json, const char *key)
-{
-    const char *at = strstr(json, key);
-
-    at = at != NULL ? at + strlen(key) + strspn(at + strlen(key), " :") : "";
-    return *at == '"' ? at + 1 : "";
-}
-
-/* Takes the next name from the JSON string at @text. The caller owns it. */
-static char *
-take_name(const char **text)
-{
-    const char *at = *text;
-
-    while (*at != '\0' && *at != '"' && strchr(NAME_LETTERS, *at) == NULL) {
-        at += *at == '('                     ? strcspn(at, ")")
-              : *at == '\\' && at[1] != '\0' ? 2
-                                             : 1;
-    }
-    *text = at + strspn(at, NAME_LETTERS);
-    return g_strndup(at, (size_t)(*text - at));
-}
-
-/* GraphQL and JSON-RPC have one path, and the operation in the body. */
-static void
-name_operation(ReaderMessage *message)
-{
-    bool rpc = strstr(message->content, "\"jsonrpc\"") != NULL;
-    const char *start = find_string(message->content,
-                                    rpc ? "\"method\"" : "\"query\""),
-               *at = start;
-    g_autofree char *first = take_name(&at), *second = take_name(&at);
-    size_t used = strlen(message->name), room = READER_NAME_SIZE - used;
-
-    if (rpc && first[0] != '\0') {
-        g_snprintf(message->name + used, room, " %s", first);
-        reader_http_call(message, first);
-    } else if (start[strspn(start, " \\nt")] == '{') {
-        g_snprintf(message->name + used, room, " query %s", first);
-        reader_http_call(message, "query");
-    } else if (reader_is_among(first, "query mutation") &&
-               start[strcspn(start, "{\"")] == '{') {
-        g_snprintf(message->name + used, room, " %s %s", first, second);
-        reader_http_call(message, first);
-    }
-}
-
-void
 reader_http_end(ReaderMessage *message)
 {
     GString *body = message->coded;
@@ -228,8 +165,8 @@ reader_http_end(ReaderMessage *message)
                                 : slice_of(body->str, body->len));
     }
     g_string_truncate(message->whole, strlen(g_strchomp(message->whole->str)));
-    if (message->publishes) {
-        name_operation(message);
+    if (message->name[0] != '\0') {
+        http_operation_name(message);
     }
     message->idle |= strcmp(g_strchomp(message->content), "[]") == 0;
     message->complete = true;

@@ -13,7 +13,5 @@ void reader_http_answer(ReaderMessage *message, unsigned code);
 void reader_http_body(ReaderMessage *message, Slice bytes);
 /* Completes @message after its body. */
 void reader_http_end(ReaderMessage *message);
-/* Takes the role of a request from the name of the @procedure that it calls. */
-void reader_http_call(ReaderMessage *message, const char *procedure);
 
 #endif

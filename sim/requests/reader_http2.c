@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/requests/body_coding.h"
+#include "sim/requests/http_operation.h"
 #include "sim/requests/reader_http.h"
 
 #define HEAD_SIZE   9u
@@ -217,8 +218,10 @@ name_message(const Stream *stream, ReaderMessage *message)
     g_strlcpy(message->target, stream->path, sizeof message->target);
     if (stream->grpc) {
         g_strlcpy(message->title, stream->path, sizeof message->title);
-        reader_name(message, READER_COMMITS, "gRPC %s", stream->path);
-        reader_http_call(message, (strrchr(stream->path, '/') ?: "/") + 1);
+        message->writes = message->publishes =
+            http_operation_writes(stream->path);
+        reader_name(message, message->writes ? READER_COMMITS : READER_READS,
+                    "gRPC %s", stream->path);
         reader_add(message, slice_text(stream->path));
     } else {
         reader_add(message, slice_text(stream->method));

@@ -18,6 +18,38 @@
     "SELECT version database schema current_schema current_database "          \
     "current_setting set_config now cast convert_tz timediff connection_id "   \
     "pg_backend_pid pg_is_in_recovery pg_advisory_unlock_all"
+/* These words before a parenthesis are syntax, or functions that only read. */
+#define READS                                                                  \
+    "FROM JOIN ON USING WHERE AND OR XOR NOT IN EXISTS ANY ALL SOME AS BY "    \
+    "HAVING LIMIT OFFSET FIRST NEXT UNION EXCEPT INTERSECT DISTINCT VALUES "   \
+    "CASE WHEN THEN ELSE BETWEEN LIKE ILIKE RLIKE ESCAPE TO FOR OF DIV OVER "  \
+    "FILTER GROUP LATERAL MATERIALIZED ROW INTERVAL ZONE INDEX KEY "           \
+    "PARTITION MATCH AGAINST ROLLUP CUBE SETS OPERATOR OVERLAPS COLUMNS "      \
+    "BINARY varchar varying decimal numeric datetime count sum min max avg "   \
+    "every stddev variance mode rank dense_rank percent_rank cume_dist "       \
+    "ntile lag lead first_value last_value nth_value any_value group_concat "  \
+    "grouping row_number row_to_json coalesce nullif if ifnull isnull "        \
+    "greatest least lower upper lcase ucase initcap length octet_length "      \
+    "character_length substr left right trim ltrim rtrim btrim lpad rpad "     \
+    "replace translate reverse repeat position strpos instr locate field "     \
+    "find_in_set split_part starts_with format ascii chr encode decode hex "   \
+    "unhex md5 sha1 sha2 sha256 crc32 crypt digest hashtext unaccent "         \
+    "similarity word_similarity abs ceil ceiling floor round trunc truncate "  \
+    "mod pow power sqrt exp ln log sign sin cos tan asin acos atan atan2 "     \
+    "radians pi rand random extract age year quarter month week weekday day "  \
+    "dayofweek dayofmonth hour minute second timezone curdate sysdate "        \
+    "datediff timestampdiff timestampadd unix_timestamp from_unixtime "        \
+    "str_to_date clock_timestamp statement_timestamp make_interval "           \
+    "make_date unnest cardinality generate_series generate_subscripts "        \
+    "daterange tsrange tstzrange setweight plainto_tsquery phraseto_tsquery "  \
+    "websearch_to_tsquery gen_random_uuid bin_to_uuid nextval currval "        \
+    "lastval last_insert_id found_rows row_count user sleep get_lock "         \
+    "release_lock obj_description col_description convert"
+/* So are these, alone or before an underscore. */
+#define FAMILIES                                                               \
+    "pg st ts to json jsonb array string substring concat char regexp bit "    \
+    "bool date time timestamp utc current percentile stddev var uuid inet "    \
+    "txid has"
 
 typedef enum Token {
     TOKEN_GAP,
@@ -38,8 +70,11 @@ typedef struct Writer {
     char verb[16], last[64]; /* the first word, and the previous token */
     Level levels[DEPTH_MAX];
     size_t depth, where;
-    bool names; /* a table comes next */
-    bool calls; /* the statement calls a function that is not HARMLESS */
+    bool names;   /* a table comes next */
+    bool calls;   /* the statement calls a function that is not HARMLESS */
+    bool selects; /* the outermost SELECT has begun */
+    bool unknown; /* the previous token may name a function that writes */
+    bool may_write;
 } Writer;
 
 static int
@@ -115,11 +150,35 @@ ends_with(const GString *out, const char *end)
            strcmp(out->str + out->len - strlen(end), end) == 0;
 }
 
+/* Notes calls of unknown functions, and SELECT INTO. Types, aliases and the
+ * tables of a WITH also have parentheses. */
+static void
+note_call(Writer *writer, Token token, const char *word)
+{
+    if (writer->unknown && token == TOKEN_SIGN && word[0] == '(') {
+        g_autofree char *family =
+            g_strndup(writer->last, strcspn(writer->last, "_"));
+
+        writer->may_write |=
+            !reader_is_among(writer->last, HARMLESS " " READS) &&
+            !reader_is_among(family, FAMILIES);
+    }
+    writer->may_write |=
+        token != TOKEN_SIGN && reader_is_among(writer->last, "INTO");
+    writer->selects |= writer->depth == 0 && reader_is_among(word, "SELECT");
+    writer->unknown =
+        (token == TOKEN_WORD || token == TOKEN_QUOTED) &&
+        (writer->selects || writer->depth > 0) &&
+        !reader_is_among(writer->last,
+                         "AS WITH RECURSIVE ORDINALITY TABLESAMPLE ) :");
+}
+
 static void
 classify(Writer *writer, Token token, const char *word, SqlStatement *statement)
 {
     const char *keyword = token == TOKEN_QUOTED ? "" : word;
 
+    note_call(writer, token, word);
     if (writer->verb[0] == '\0' && token == TOKEN_WORD) {
         g_strlcpy(writer->verb, word, sizeof writer->verb);
         statement->begins = reader_is_among(word, "BEGIN START");
@@ -315,6 +374,9 @@ sql_statement_take(SqlStatement *statement, Slice *sql, bool mysql)
          (table[0] == '\0' && !writer.calls &&
           reader_is_among(writer.verb, "SELECT")))) {
         statement->role = READER_PREPARES;
+    } else if (writer.may_write &&
+               reader_is_among(writer.verb, "SELECT WITH VALUES")) {
+        statement->role = READER_WRITES;
     }
 }
 
@@ -334,6 +396,12 @@ sql_statement_add(const SqlStatement *statement, ReaderTransaction *transaction,
         g_strlcpy(message->title, statement->text, sizeof message->title);
     } else if (role != READER_PREPARES &&
                strstr(message->name, statement->name) == NULL) {
+        /* For 37f04878, the COMMIT of a SELECT did not matter. */
+        if (statement->role == READER_COMMITS &&
+            strchr(message->name, ';') == NULL &&
+            g_ascii_strncasecmp(message->name, "SELECT", 6) == 0) {
+            strcpy(message->name_was, message->name);
+        }
         g_strlcat(message->name, "; ", sizeof message->name);
         g_strlcat(message->name, statement->name, sizeof message->name);
     }

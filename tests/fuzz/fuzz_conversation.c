@@ -12,10 +12,11 @@ static void
 hear(void *data, bool from_server, const ReaderMessage *message)
 {
     const char *texts[] = {message->name, message->title, message->target,
-                           message->content};
+                           message->content,
+                           message->whole != NULL ? message->whole->str : ""};
     uint64_t words[] = {from_server,     message->id,   message->hash,
                         message->shape,  message->once, message->role,
-                        message->status, message->idle};
+                        message->status, message->idle, message->cut};
     uint64_t *sum = data;
 
     *sum = hash_words(words, G_N_ELEMENTS(words), *sum);

@@ -71,6 +71,15 @@ static const struct {
     {1,
      {ASK("\26\3\1"), ASK("more"), ANSWER("\26"), ASK("\27")},
      "writes ;unknown ;writes ;"},
+    {1,
+     {ANSWER("220 a\r\n"), ASK("EHLO b\r\n"), ANSWER("250 a\r\n"),
+      ASK("DATA\r\n"), ANSWER("354\r\n"), ASK("hi\r\n.\r\nSTARTTLS\r\n"),
+      ANSWER("452 full\r\n220 go\r\n"), ASK("\26\3\1"), ANSWER("\26")},
+     "ok 220;reads ;ok 250;reads ;ok 354;writes ;reads ;unavailable 452;ok "
+     "220;writes ;unknown ;"},
+    {1,
+     {ANSWER("220 FTP\r\n"), ASK("USER a\r\n"), ANSWER("3")},
+     "ok 220;writes ;unknown ;"},
 };
 
 typedef struct Heard {
@@ -152,11 +161,19 @@ transcribe(void *data, bool from_server, const ReaderMessage *message)
         : answers        ? statuses[message->status]
                          : roles[message->role],
         message->one_way ? " one-way" : "",
-        message->publishes ? " publishes" : "",
-        message->once != 0 ? " once" : "", message->idle ? " idle" : "",
+        message->publishes    ? " publishes"
+        : message->idempotent ? " replaces"
+                              : "",
+        message->once != 0 ? " once" : "",
+        message->idle  ? " idle"
+        : message->cut ? " cut"
+                       : "",
         answers ? message->title : message->name, message->content);
 
     g_string_append_printf(heard->text, "%s\n", g_strchomp(line));
+    if (strcmp(message->name, message->name_was) != 0) {
+        g_string_append_printf(heard->text, "  was %s\n", message->name_was);
+    }
     heard->hashes += message->hash ^ message->shape;
 }
 
@@ -183,10 +200,24 @@ replay(Slice bytes, GRand *cuts, Heard *heard)
     conversation_free(conversation);
 }
 
-/* All but "http" are the bytes of real clients and servers. */
-static const char *const recordings[] = {
-    "amqp",  "grpc",       "http",     "http2", "mariadb",         "mongodb",
-    "mysql", "mysql-text", "postgres", "redis", "redis-subscribe", "tls"};
+/* Up to "tls", all but "http" are the bytes of real clients and servers. */
+static const char *const recordings[] = {"amqp",
+                                         "grpc",
+                                         "http",
+                                         "http2",
+                                         "mariadb",
+                                         "mongodb",
+                                         "mysql",
+                                         "mysql-text",
+                                         "postgres",
+                                         "redis",
+                                         "redis-subscribe",
+                                         "tls",
+                                         "amqp-ids",
+                                         "grpc-gzip",
+                                         "http-codings",
+                                         "http-operations",
+                                         "smtp"};
 
 static char *
 read_source(const char *folder, const char *name, size_t *size)
@@ -230,6 +261,116 @@ START_TEST(test_recordings)
         replay(slice_of(damaged, size), NULL, &cut);
         ck_assert(g_str_is_ascii(again->str));
     }
+}
+END_TEST
+
+static void
+check_bomb(void *data, bool from_server, const ReaderMessage *message)
+{
+    unsigned *count = data;
+
+    if (from_server) {
+        ck_assert_uint_eq(strlen(message->whole->str), READER_WHOLE_SIZE);
+        ck_assert_int_eq(message->cut, ++*count > 4);
+        ck_assert(message->cut || g_str_has_suffix(message->whole->str, "end"));
+    }
+}
+
+/* Each coding has an answer that just fits, and one that is far too long. */
+START_TEST(test_bombs)
+{
+    unsigned count = 0;
+    size_t size;
+    g_autofree char *file =
+        read_source("fuzz/seeds/fuzz_conversation", "http-bombs", &size);
+    Conversation *conversation = conversation_new(check_bomb, &count);
+
+    for (Slice bytes = slice_of(file, size); bytes.size > 0;) {
+        uint64_t head = reader_take_big(&bytes, 2);
+
+        conversation_feed(conversation, head > 0x7fff,
+                          reader_take(&bytes, head & 0x7fff));
+    }
+    ck_assert_uint_eq(count, 8);
+    conversation_free(conversation);
+}
+END_TEST
+
+#define CHUNKED                                                                \
+    "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n"
+static const struct {
+    Piece pieces[8];
+    const char *want;
+} details[] = {
+    {{ASK(CHUNKED CHUNKED),
+      ANSWER("HTTP/1.1 103 X\r\nLink: a\r\n\r\nHTTP/1.1 302 X\r\nLoca"),
+      ANSWER("tion: /Error\r\nA: b\r\n\r\n")},
+     CHUNKED CHUNKED "location: /Error\na: b\n"},
+    {{ASK("\0\0\0\10\4\322\26\57"), ANSWER("S"), ASK("\26\3\1")},
+     "the TLS handshake;"},
+    {{ANSWER("\2\0\0\0\n8"), ASK("\4\0\0\1\0\12\0\0\26\3\1")},
+     "the TLS handshake;"},
+    {{ANSWER("220 a\r\n"), ASK("EHLO b\r\n"), ANSWER("250 a\r\n"),
+      ASK("STARTTLS\r\n"), ANSWER("220 go\r\n"), ASK("\26\3\1"), ANSWER("\26"),
+      ASK("\27")},
+     "the TLS handshake;message 3;"},
+};
+
+static void
+hear_details(void *text, bool from_server, const ReaderMessage *message)
+{
+    const GString *kept = from_server ? message->headers : message->bytes;
+
+    g_string_append(text, kept != NULL ? kept->str : "");
+    if (message->encrypted && !from_server) {
+        g_string_append_printf(text, "%s;", message->name_was);
+    }
+}
+
+START_TEST(test_details)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    Conversation *conversation = conversation_new(hear_details, text);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(details->pieces); i++) {
+        const Piece *piece = &details[_i].pieces[i];
+
+        conversation_feed(conversation, piece->from_server,
+                          slice_of(piece->bytes, piece->size));
+    }
+    conversation_end(conversation);
+    conversation_free(conversation);
+    ck_assert_str_eq(text->str, details[_i].want);
+}
+END_TEST
+
+static const char *const selects[][2] = {
+    {"SELECT add_note('a')", "commits"},
+    {"SELECT count(*) FROM app.\"Pay\" (1)", "commits"},
+    {"BEGIN; SELECT lower(pay(a)) FROM t", "writes"},
+    {"BEGIN; SELECT pay(); COMMIT", "commits"},
+    {"CALL pay()", "commits"},
+    {"SELECT a INTO u FROM t", "commits"},
+    {"WITH a AS (DELETE FROM t RETURNING b) SELECT count(*) FROM a", "commits"},
+    {"WITH a AS (SELECT pay()) TABLE a", "commits"},
+    {"WITH a(b) AS (VALUES (1)), c(d) AS (TABLE t) SELECT (b) FROM a", "reads"},
+    {"SELECT COUNT(*) OVER (), coalesce(json_agg(lower(a)), 'f()') FROM t",
+     "reads"},
+    {"SELECT a::vector(3) FROM unnest($1) u(a) JOIN t AS v(a) USING (a)",
+     "reads"},
+    {"SELECT a FROM t WHERE (a = ANY($1)) AND NOT EXISTS (SELECT 1)", "reads"},
+    {"SELECT a INTO @b FROM t", "reads"},
+    {"EXPLAIN SELECT pay()", "reads"},
+    {"SELECT format_type(a, b) FROM pg_attribute", "prepares"},
+};
+
+START_TEST(test_selects)
+{
+    ReaderMessage message = {0};
+
+    sql_statement_add_all(slice_text(selects[_i][0]), false,
+                          &(ReaderTransaction){0}, &message);
+    ck_assert_str_eq(roles[message.role], selects[_i][1]);
 }
 END_TEST
 
@@ -309,6 +450,9 @@ main(void)
     tcase_add_loop_test(readers, test_recordings, 0, G_N_ELEMENTS(recordings));
     tcase_add_loop_test(readers, test_statements, 0, G_N_ELEMENTS(statements));
     tcase_add_loop_test(readers, test_shapes, 0, G_N_ELEMENTS(shapes));
+    tcase_add_test(readers, test_bombs);
+    tcase_add_loop_test(readers, test_details, 0, G_N_ELEMENTS(details));
+    tcase_add_loop_test(readers, test_selects, 0, G_N_ELEMENTS(selects));
     suite_add_tcase(suite, readers);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);
