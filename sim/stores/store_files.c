@@ -1,49 +1,52 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A volume that begins with files of this machine counts as source code. */
+/* The kernel lists only how a bind mount differs from its first files. */
 #include "sim/stores/store_files.h"
 
-#include "sim/scenario/scenario_command.h"
+#include "nodes/ports.h"
+#include "sim/engine/exchange_log.h"
 #include "sim/scenario/scenario_mounts.h"
 #include "sim/util/command_words.h"
 
-/* Folders and files of logs, temporary data and installed packages. */
-#define FOLDERS "/(logs?|\\.?te?mp|\\.?cache|__pycache__|node_modules|\\.?venv)"
+/* Logs, temporary data, packages, compiled files, reports, search indexes. */
+#define FOLDERS                                                                \
+    "/(logs?|\\.?te?mp|([^/]*[-_.])?caches?|sessions?|__pycache__|"            \
+    "node_modules|\\.?venv|\\.(git|next|nuxt)|framework/views|"                \
+    "test-results|coverage|translog|_state)"
 #define FILES                                                                  \
-    "(\\.(log([-.]\\d[^/]*)?|te?mp|pid|lock|swp)|~|-(journal|wal|shm))$"
+    "(\\.(log([-.]\\d[^/]*)?|te?mp|pid|lock|swp|cache|pyc|class|o|sst)|~|"     \
+    "-(journal|wal|shm)|/(sess_|index/(segments)?_)[^/]*)$"
 
-/* Returns true if one of @files is at @path, above it, or directly in it. Only
- * shared volumes, whose paths begin with @, show the files from above. */
-static bool
-has_source(char **files, const char *path)
+bool
+store_files_are_opaque(const ScenarioGroup *group, bool runs,
+                       const GPtrArray *exchanges)
 {
-    for (; files != NULL && *files != NULL; files++) {
-        g_autofree char *target = g_strndup(*files, strcspn(*files, "\n"));
-        const char *rest = mount_path_below(target, path);
-        const char *inner = mount_path_below(path, target);
-        g_autofree char *source =
-            g_strconcat(*files + strlen(target) + 1, inner, NULL);
+    bool opaque = !runs;
 
-        if (rest != NULL ? *rest == '\0' || strchr(rest + 1, '/') == NULL
-                         : *path == '@' && inner != NULL &&
-                               g_file_test(source, G_FILE_TEST_EXISTS)) {
-            return true;
+    for (unsigned i = 0; i < exchanges->len; i++) {
+        const Exchange *one = exchanges->pdata[i];
+        bool serves = one->service - group->first < group->count;
+
+        if (!runs ? serves
+                  : !serves && one->caller - group->first < group->count) {
+            return false;
         }
+        /* With TLS, only a port such as 443 or 8443 tells HTTP. */
+        opaque |= serves && one->end != EXCHANGE_REFUSED &&
+                  !g_str_has_prefix(one->protocol, "http") &&
+                  ports_target(one->link) % 1000 != 443;
     }
-    return false;
+    return opaque;
 }
 
 static bool
-has_data(const ScenarioCommand *command, const char *path)
+has_data(const char *path)
 {
-    return !has_source(command->share, path) &&
-           !has_source(command->copy, path) &&
-           !g_regex_match_simple("^/var/log/|" FOLDERS "$", path, G_REGEX_RAW,
+    return !g_regex_match_simple("^/var/log/|" FOLDERS "$", path, G_REGEX_RAW,
                                  0);
 }
 
 char **
-store_files_folders(const Scenario *scenario, const ScenarioCommand *command,
-                    GHashTable *seen)
+store_files_folders(const ScenarioCommand *command, GHashTable *seen)
 {
     g_autoptr(GArray) mounts = scenario_mounts_parse(command->mounts, NULL);
     g_autoptr(GStrvBuilder) folders = g_strv_builder_new();
@@ -51,23 +54,21 @@ store_files_folders(const Scenario *scenario, const ScenarioCommand *command,
 
     for (unsigned i = 0; i < mounts->len; i++) {
         const ScenarioMount *mount = &g_array_index(mounts, ScenarioMount, i);
-        g_autofree char *name = g_strconcat("@", mount->inner, NULL);
-        bool wanted =
-            (mount->flags & (MOUNT_SHARED | MOUNT_READ_ONLY)) == MOUNT_SHARED &&
-            has_data(command, mount->path);
+        unsigned kind = mount->flags & (MOUNT_SHARED | MOUNT_BIND |
+                                        MOUNT_READ_ONLY | MOUNT_TMPFS);
 
-        for (unsigned k = 0; wanted && scenario_command_at(scenario, k); k++) {
-            wanted = !has_source(scenario_command_at(scenario, k)->share, name);
-        }
-        if (wanted && g_hash_table_add(seen, g_steal_pointer(&name))) {
+        if (has_data(mount->path) &&
+            (kind == MOUNT_BIND ||
+             ((kind | MOUNT_BIND) == (MOUNT_SHARED | MOUNT_BIND) &&
+              (!seen || g_hash_table_add(seen, g_strdup(mount->inner)))))) {
             g_strv_builder_add(folders, mount->path);
         }
-        if (mount->flags & (MOUNT_SHARED | MOUNT_READ_ONLY | MOUNT_TMPFS)) {
+        if (kind != 0) {
             g_hash_table_add(others, mount->path);
         }
     }
     for (char **at = command->volumes; at != NULL && *at != NULL; at++) {
-        if (has_data(command, *at) && g_hash_table_add(others, *at)) {
+        if (has_data(*at) && g_hash_table_add(others, *at)) {
             g_strv_builder_add(folders, *at);
         }
     }
@@ -81,19 +82,29 @@ store_files_command(const char *folder)
 }
 
 void
-store_files_add(const char *folder, const GString *list, StoreRows *rows)
+store_files_add(const char *folder, char **folders, const GString *list,
+                StoreRows *rows)
 {
-    g_autoptr(GRegex) noise = g_regex_new(
-        FOLDERS "/|" FILES, G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
+    g_autoptr(GRegex) noise =
+        g_regex_new(FOLDERS "/|^-.*" FOLDERS "$|" FILES,
+                    G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
     g_autoptr(GString) line = g_string_new(NULL);
 
     g_string_printf(line, "\tfiles %s\tfiles", folder);
     store_rows_add(rows, line->str);
     for (char *at = list->str; at < list->str + list->len;
          at += strlen(at) + 1) {
-        if (*at == '/' && !g_regex_match(noise, at, 0, NULL)) {
-            g_string_printf(line, "files %s\tpath=%s", folder,
-                            g_strdelimit(at + 1, "\t\n", ' '));
+        bool own = *at != '\0';
+
+        for (char **other = folders; own && *other != NULL; other++) {
+            const char *inner = mount_path_below(*other, folder) ?: "";
+
+            own = *inner == '\0' || !mount_path_below(strchr(at, '/'), inner);
+        }
+        if (own && !g_regex_match(noise, at, 0, NULL)) {
+            g_string_printf(line, "files %s\t%s=%s", folder,
+                            *at == '-' ? "removed" : "path",
+                            g_strdelimit(strchr(at, '/') + 1, "\t\n", ' '));
             store_rows_add(rows, line->str);
         }
     }

@@ -162,10 +162,11 @@ read_command(Service *self, const char *command)
 }
 
 static void
-read_service(Service *self, const Scenario *scenario,
-             const ScenarioGroup *group, GHashTable *volumes)
+read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
+             const char *name, JsonObject *skipped)
 {
-    g_auto(GStrv) folders = NULL;
+    g_auto(GStrv) all = store_files_folders(&group->command, NULL),
+                  folders = NULL;
 
     for (size_t i = 0; i < G_N_ELEMENTS(store_clients) && self->problem == NULL;
          i++) {
@@ -176,15 +177,26 @@ read_service(Service *self, const Scenario *scenario,
             read_database(self, &store_clients[i], script);
         }
     }
-    folders = store_files_folders(scenario, &group->command, volumes);
-    for (char **at = folders; self->client == NULL && *at != NULL; at++) {
+    if (self->client != NULL ||
+        (*all != NULL && !store_files_are_opaque(
+                             group, world_visit_runs(self->world, self->host),
+                             world_requests_all(self->world)))) {
+        folders = store_files_folders(&group->command, volumes);
+    }
+    for (char **at = all; *at != NULL; at++) {
         g_autofree char *command = store_files_command(*at);
+        g_autofree char *table = g_strconcat(name, " files ", *at, NULL);
 
+        if (self->client != NULL || folders == NULL ||
+            !g_strv_contains((const char *const *)folders, *at)) {
+            json_object_set_int_member(skipped, table, 1);
+            continue;
+        }
         if (visit(self, command) != 0) {
             fail(self, self->errors);
             return;
         }
-        store_files_add(*at, self->out, self->rows);
+        store_files_add(*at, all, self->out, self->rows);
     }
 }
 
@@ -192,7 +204,8 @@ JsonNode *
 stores_read(World *world, const Scenario *scenario)
 {
     g_autoptr(JsonObject) all = json_object_new();
-    JsonObject *tables = json_object_new(), *unread = json_object_new();
+    JsonObject *tables = json_object_new(), *unread = json_object_new(),
+               *skipped = json_object_new();
     g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
     g_autoptr(GHashTable) volumes =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -215,7 +228,7 @@ stores_read(World *world, const Scenario *scenario)
         } else if (group->state_command != NULL) {
             read_command(&self, group->state_command);
         } else if (group->command.text != NULL && !group->command.job) {
-            read_service(&self, scenario, group, volumes);
+            read_service(&self, group, volumes, name, skipped);
         }
         if (self.problem != NULL) {
             json_object_set_string_member(unread, name, self.problem);
@@ -227,5 +240,6 @@ stores_read(World *world, const Scenario *scenario)
     }
     json_object_set_object_member(all, "tables", tables);
     json_object_set_object_member(all, "unread", unread);
+    json_object_set_object_member(all, "skipped", skipped);
     return json_node_init_object(json_node_alloc(), all);
 }

@@ -12,7 +12,11 @@
  * an object that the caller owns:
  *
  *   {"tables": {"db orders": {"count": 2, "rows": ["id=1\tpaid=TIME", ...]}},
- *    "unread": {"search": "why it could not be read"}}
+ *    "unread": {"search": "why it could not be read"},
+ *    "skipped": {"mail files /data": 1}}
+ *
+ * A skipped table is missing here, but another read may have it, such as one
+ * before the first mail. It must not be compared.
  *
  * A table's name begins with its service and a space. An empty table is left
  * out. The rows are sorted, and are missing above STORE_ROWS_MAX. Each field is

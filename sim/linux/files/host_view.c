@@ -185,6 +185,23 @@ host_view_is_project(const Inode *folder)
            mount_index_find(folder->bind->index, MOUNT_PROJECT) != NULL;
 }
 
+const char *
+host_view_first_names(const Inode *folder, const char *path)
+{
+    const HostBind *bind = folder->bind;
+    const MountEntry *entry = NULL;
+    char inner[PATH_MAX];
+
+    if (bind != NULL) {
+        base_format(inner, sizeof inner, "%s%s",
+                    folder->host_path + bind->root_length, path);
+        entry = mount_index_find(bind->index, inner);
+    }
+    return entry == NULL          ? NULL
+           : S_ISDIR(entry->mode) ? mount_index_text(bind->index, entry)
+                                  : "";
+}
+
 /* The user goes on working with the lent tools during a test. */
 static bool
 is_pinned(const Inode *folder)

@@ -12,6 +12,9 @@ void host_view_start(void);
 Inode *host_view_share(Inode *folder, const char *name, const char *source);
 /* Returns true if @folder is the root of a bind mount that leaves out .git. */
 bool host_view_is_project(const Inode *folder);
+/* Returns NULL unless @folder is of a bind mount that began with @path below
+ * it. For a folder, the result has its first names, up to an empty one. */
+const char *host_view_first_names(const Inode *folder, const char *path);
 /* Gives the new file @inode of the disk the original content of @origin. That
  * is the number of a setting "copy", from 1, and then any path below it. */
 void host_view_copy(Inode *inode, const char *origin);

@@ -8,6 +8,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/content.h"
+#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/lookup.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/procfs.h"
@@ -22,7 +23,6 @@ enum { MODE = 100, SIZE = 124, TYPE = 156 };
 static char path[PATH_MAX]; /* of the current file; "" is the root */
 static Fifo pending;
 static int status;
-static bool lists;
 
 static void
 flush(int fd, Fifo *bytes)
@@ -167,11 +167,7 @@ put_tree(Inode *inode, const char *pattern)
     size_t length = strlen(path);
     bool all = *pattern == '\0', found = all;
 
-    if (lists) {
-        if (S_ISREG(inode->mode) || S_ISLNK(inode->mode)) {
-            fifo_push(&pending, path, length + 1);
-        }
-    } else if (all && S_ISREG(inode->mode)) {
+    if (all && S_ISREG(inode->mode)) {
         put_regular(inode);
     } else if (all && (S_ISDIR(inode->mode) || S_ISLNK(inode->mode))) {
         put_text('L', path + (path[0] == '/'));
@@ -183,7 +179,7 @@ put_tree(Inode *inode, const char *pattern)
     if (inode == NULL || !S_ISDIR(inode->mode)) {
         return found;
     }
-    if (!lists && inode_permits(inode, all ? R_OK | X_OK : X_OK) != 0) {
+    if (inode_permits(inode, all ? R_OK | X_OK : X_OK) != 0) {
         complain(path, "Cannot open: Permission denied");
         return true;
     }
@@ -205,9 +201,49 @@ put_tree(Inode *inode, const char *pattern)
     return found;
 }
 
+/* A folder of the host has only the entries that the run has used, unless it is
+ * listed. To remove an entry, the kernel lists it first. */
+static void
+put_list(const Inode *top, Inode *inode)
+{
+    size_t length = strlen(path);
+    const char *first = host_view_first_names(top, path);
+    bool is_new = first == NULL &&
+                  (!inode->declared || (top->bind && inode->bind == top->bind));
+
+    if (is_new && (S_ISREG(inode->mode) || S_ISLNK(inode->mode))) {
+        fifo_push(&pending, path, length + 1);
+    } else if (is_new) {
+        inode_list(inode);
+    }
+    for (; first != NULL && *first != '\0' && (inode->listed || !inode->bind);
+         first += strlen(first) + 1) {
+        if (inode_entry(inode, first) == NULL) {
+            fifo_push(&pending, "-", 1);
+            fifo_push(&pending, path, length);
+            fifo_push(&pending, "/", 1);
+            fifo_push(&pending, first, strlen(first) + 1);
+        }
+    }
+    for (unsigned i = 0; i < inode->entry_count; i++) {
+        const char *name = inode->entries[i].name;
+        Inode *entry = inode_ref(inode_visible(inode->entries[i].inode));
+
+        if (length + strlen(name) + 1 < sizeof path &&
+            strcmp(name, "node_modules") != 0 &&
+            (top->bind == NULL || entry->mount == NULL)) {
+            base_format(path + length, sizeof path - length, "/%s", name);
+            put_list(top, entry);
+        }
+        inode_unref(entry);
+    }
+}
+
 void
 packer_run(char *const *patterns)
 {
+    bool lists;
+
     if (__builtin_setjmp(thread_current->escape) != 0) {
         border_defeat(MAILBOX_DEFEAT_BUG, 0, "its files cannot be copied");
     }
@@ -218,8 +254,10 @@ packer_run(char *const *patterns)
     if (lists) {
         Inode *folder = follow(inode_root, patterns[1]);
 
-        if (folder == NULL || !put_tree(folder, "")) {
+        if (folder == NULL) {
             complain(patterns[1], "Cannot open the folder");
+        } else {
+            put_list(folder, folder);
         }
     }
     for (; !lists && *patterns != NULL; patterns++) {

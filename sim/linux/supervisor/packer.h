@@ -8,7 +8,8 @@
  * line for each problem to 2. Then ends its process, with status 2 after a
  * problem. The patterns are absolute paths with *, ? and [...], and end with
  * NULL. If they are the word "list" and a folder, it writes only the path of
- * each file within that folder, and a NUL after each. */
+ * each file within that folder, and a NUL after each. Files of the host are
+ * left out, but one that a bind mount has lost is written after a "-". */
 _Noreturn void packer_run(char *const *patterns);
 
 #endif

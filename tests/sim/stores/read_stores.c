@@ -37,6 +37,7 @@ print(const char *at, JsonNode *state)
 {
     g_auto(GStrv) tables = json_read_texts(state, "tables");
     g_auto(GStrv) unread = json_read_texts(state, "unread");
+    g_auto(GStrv) skipped = json_read_texts(state, "skipped");
 
     for (char **name = tables; *name != NULL; name++) {
         JsonNode *table =
@@ -62,6 +63,9 @@ print(const char *at, JsonNode *state)
         for (char **row = rows; *row != NULL; row++) {
             dprintf(out, "%s %s: %s\n", at, *name, *row);
         }
+    }
+    for (char **name = skipped; *name != NULL; name++) {
+        dprintf(costs, "%s is skipped\n", *name);
     }
     for (char **name = unread; *name != NULL; name++) {
         dprintf(out, "%s %s is unread: %s\n", at, *name,
