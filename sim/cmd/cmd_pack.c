@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed pack`: writes an archive of a run, or of each failure of a sweep. */
+#include <sys/stat.h>
+
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
 #include "sim/nights/subfolders.h"
@@ -30,6 +32,7 @@ pack(const char *path, bool images, const char *file, const char *into)
     g_autofree char *usual =
         g_strconcat(into ?: "", into ? strrchr(whole, '/') : whole,
                     RUN_ARCHIVE_SUFFIX, NULL);
+    struct stat status;
 
     file = file ?: usual;
     if (folder != NULL && !may_write(file, whole)) {
@@ -50,6 +53,12 @@ pack(const char *path, bool images, const char *file, const char *into)
         command_complain("pack",
                          "warning: Git does not ignore %s, which holds the "
                          "values of your variables",
+                         file);
+    }
+    if (stat(file, &status) == 0 && status.st_mode == (S_IFREG | 0600)) {
+        command_complain("pack",
+                         "%s is private (mode 600): it may hold values "
+                         "of private files, such as .env",
                          file);
     }
     return puts(file) >= 0;

@@ -20,7 +20,7 @@
 
 typedef struct Packing {
     struct archive *tar;
-    int file;
+    mode_t mode;
     GHashTable *names; /* of the entries so far; images share layers */
     GError **error;
 } Packing;
@@ -54,8 +54,8 @@ add(Packing *self, const char *path, const char *above)
          !(file = g_mapped_file_new(path, FALSE, NULL)))) {
         return fail(self, path);
     }
-    if ((status.st_mode & S_IROTH) == 0 && self->file >= 0) {
-        (void)fchmod(self->file, 0600);
+    if ((status.st_mode & S_IROTH) == 0) {
+        self->mode = 0600;
     }
     entry = IMAGE_ARCHIVE(entry_new)();
     IMAGE_ARCHIVE(entry_copy_stat)(entry, &status);
@@ -121,29 +121,32 @@ run_archive_write(const RunFolder *folder, bool images, const char *path,
     g_autofree char *real = realpath(folder->path, NULL);
     g_autoptr(GHashTable) names =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    mode_t usual = umask(077); /* until all files are known to be public */
     WholeFile *file =
         image_archive_load(error) ? whole_file_new(path, error) : NULL;
-    Packing self = {.names = names, .error = error};
+    Packing self = {.mode = 0666 & ~usual, .names = names, .error = error};
     struct stat status;
     bool good;
+    int fd;
 
+    umask(usual);
     if (file == NULL) {
         return false;
     }
     g_assert(real != NULL);
-    self.file = fileno(whole_file_stream(file));
+    fd = fileno(whole_file_stream(file));
     self.tar = IMAGE_ARCHIVE(write_new)();
     IMAGE_ARCHIVE(write_set_format_gnutar)(self.tar);
     IMAGE_ARCHIVE(write_add_filter_gzip)(self.tar);
     IMAGE_ARCHIVE(write_set_options)(self.tar, "compression-level=3");
-    IMAGE_ARCHIVE(write_open_fd)(self.tar, self.file);
-    if (fstat(self.file, &status) != 0 || !S_ISREG(status.st_mode)) {
-        self.file = -1; /* a device keeps its mode */
-    }
+    IMAGE_ARCHIVE(write_open_fd)(self.tar, fd);
     good = add(&self, real, "") &&
            (!images || add_images(&self, folder, strrchr(real, '/') + 1)) &&
            (IMAGE_ARCHIVE(write_close)(self.tar) == 0 || fail(&self, real));
     IMAGE_ARCHIVE(write_free)(self.tar);
+    if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) {
+        (void)fchmod(fd, self.mode); /* a device keeps its mode */
+    }
     if (!good) {
         whole_file_free(file);
     }

@@ -15,6 +15,7 @@
 #include "sim/run/stored_files.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
+#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 
 #define RUN_FOLDER_ERROR (g_quark_from_static_string("seedbed-run-folder"))
@@ -74,6 +75,7 @@ run_folder_read(const char *path, GError **error)
                              error)) {
         return NULL;
     }
+    mask_note_source(path);
     folder->checkpoints = digest_checkpoints_load(checkpoints, error);
     if (folder->checkpoints == NULL) {
         return NULL;

@@ -4,8 +4,26 @@
 
 #include <glib.h>
 #include <stdbool.h>
+#include <sys/stat.h>
 
 static GSList *masks; /* each is a text, a NUL, and its replacement */
+static bool is_private;
+
+void
+mask_note_source(const char *path)
+{
+    struct stat status;
+
+    is_private |= stat(path, &status) == 0 && (status.st_mode & S_IROTH) == 0;
+}
+
+void
+mask_protect(const char *folder)
+{
+    if (is_private) {
+        (void)chmod(folder, 0700); /* some file systems have no modes */
+    }
+}
 
 static int
 by_length(gconstpointer one, gconstpointer other)
@@ -24,19 +42,68 @@ mask_add(const char *before, const char *secret, const char *after)
     }
 }
 
+/* If @text begins with an escape for the next character of *@secret, moves past
+ * that character and returns the escape's length. Otherwise returns 0. */
+static size_t
+take_escape(const char *text, const char **secret)
+{
+    gunichar letter = g_utf8_get_char_validated(*secret, -1);
+    size_t at = strspn(text, "\\"); /* JSON may be inside JSON */
+    char code[32];
+
+    if (*text == '%') {
+        sprintf(code, "%%%02x", (unsigned char)**secret);
+    } else if (text[at] == '&' && g_ascii_ispunct(**secret)) {
+        g_autofree char *entity = g_markup_escape_text(*secret, 1);
+
+        strcpy(code, entity);
+    } else if (at == 0 || !g_unichar_validate(letter)) {
+        return 0;
+    } else if (text[at] != 'u') {
+        sprintf(code, "%c",
+                strchr("/\"'", **secret) ? **secret
+                : letter == '\t'         ? 't'
+                                         : 'u');
+    } else if (letter > 0xffff) {
+        sprintf(code, "u%04x%.*su%04x", 0xd7c0 + (letter >> 10),
+                (int)MIN(at, 8), text, 0xdc00 + letter % 1024);
+    } else {
+        sprintf(code, "u%04x", letter);
+    }
+    /* The secret itself may contain %25 or &amp;. */
+    if (g_ascii_strncasecmp(text + at, code, strlen(code)) != 0 ||
+        (at == 0 && g_str_has_prefix(*secret, code) &&
+         !g_str_has_prefix(text + strlen(code), code + 1))) {
+        return 0;
+    }
+    *secret = at > 0 ? g_utf8_next_char(*secret) : *secret + 1;
+    return at + strlen(code);
+}
+
 /* Returns the length of @secret at the start of @text, or 0. A message may have
  * only its beginning, and the kind of a failure has '#' for its numbers. */
 static size_t
 length_at(const char *text, const char *secret, bool may_be_cut)
 {
+    const char *start = secret;
     size_t at = 0;
 
-    for (; *secret != '\0' && (text[at] == *secret ||
-                               (text[at] == '#' && g_ascii_isdigit(*secret)));
-         at++) {
-        secret += text[at] == *secret ? 1 : strspn(secret, G_CSET_DIGITS);
+    for (size_t escape; *secret != '\0'; at += MAX(escape, 1)) {
+        if ((escape = take_escape(text + at, &secret)) > 0) {
+            continue;
+        }
+        if (text[at] == *secret || (text[at] == '+' && *secret == ' ')) {
+            secret++;
+        } else if (text[at] == '#' && g_ascii_isdigit(*secret)) {
+            secret += strspn(secret, G_CSET_DIGITS);
+        } else {
+            break;
+        }
     }
-    return (*secret == '\0' ? at >= 3 : may_be_cut && at >= 16) ? at : 0;
+    return (*secret == '\0' ? at >= 3
+                            : may_be_cut && at >= 16 && secret - start >= 16)
+               ? at
+               : 0;
 }
 
 char *
@@ -49,11 +116,22 @@ mask_text(char *text)
         GString *out = g_string_new(NULL);
 
         for (const char *at = old; *at != '\0'; at += MAX(length, 1)) {
-            length = length_at(at, mask->data, *stars == '*');
+            length = *at == *(char *)mask->data || strchr("%\\#&", *at)
+                         ? length_at(at, mask->data, *stars == '*')
+                         : 0;
             out = length > 0 ? g_string_append(out, stars)
                              : g_string_append_c(out, *at);
         }
         text = g_string_free(out, FALSE);
+    }
+    /* A program may have the password of a URL from elsewhere. */
+    if (strchr(text, '@') != NULL) {
+        g_auto(GStrv) parts = g_regex_split_simple(
+            ":(?:\\\\*/){2}[-\\w.%]*:\\K[^\\s/@\"'<>\\\\]+(?=@)", text,
+            G_REGEX_RAW, 0);
+
+        g_free(text);
+        text = g_strjoinv("***", parts);
     }
     return text;
 }
@@ -71,7 +149,7 @@ mask_stdout(void)
 {
     static FILE *stream;
 
-    if (stream == NULL && masks != NULL) {
+    if (stream == NULL) {
         stream = fopencookie(stdout, "w",
                              (cookie_io_functions_t){.write = write_masked});
         setlinebuf(stream);

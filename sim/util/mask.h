@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The texts that this process keeps out of pages, summaries and JUnit files. */
+/* The texts that this process keeps out of pages, summaries and JUnit files.
+ * Its other results have them, and so may have to be private. */
 #ifndef SEEDBED_MASK_H
 #define SEEDBED_MASK_H
 
 #include <stdio.h>
 
-/* Hides @secret from now on, where it stands between @before and @after. */
+/* Hides @secret from now on, where it stands between @before and @after. Any
+ * of its characters may be escaped as in URLs, JSON or HTML. */
 void mask_add(const char *before, const char *secret, const char *after);
 /* Takes @text, and returns it with stars for secrets. The caller owns that. */
 char *mask_text(char *text);
 /* Returns a stream to standard output that masks each line. Borrowed. */
 FILE *mask_stdout(void);
+/* If others cannot read @path, this process has private values from now on. */
+void mask_note_source(const char *path);
+/* If it has such values, closes @folder to others. Call it before writing. */
+void mask_protect(const char *folder);
 
 #endif

@@ -43,13 +43,13 @@ number(const char *field, size_t size)
 
 /* Takes @parent. Returns its folder @name, which may be new, or -1. */
 static int
-enter(int parent, const char *name)
+enter(int parent, const char *name, mode_t mode)
 {
     int folder = -1;
 
     errno = EINVAL;
     if (strcmp(name, "..") != 0 &&
-        (mkdirat(parent, name, 0777) == 0 || errno == EEXIST)) {
+        (mkdirat(parent, name, mode) == 0 || errno == EEXIST)) {
         folder =
             openat(parent, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     }
@@ -69,7 +69,13 @@ create(Untar *self, const Header *header)
     for (; folder >= 0 && *name != NULL &&
            (name[1] != NULL || header->type == '5');
          name++) {
-        folder = **name != '\0' ? enter(folder, *name) : folder;
+        folder = **name != '\0'
+                     ? enter(folder, *name,
+                             header->type == '5' &&
+                                     (name[1] == NULL || *name[1] == '\0')
+                                 ? mode | 0700
+                                 : 0777)
+                     : folder;
     }
     good = folder >= 0;
     if (good && *name != NULL) {

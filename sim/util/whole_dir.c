@@ -4,6 +4,7 @@
  * the process dies in this moment, the next whole_dir_new() restores it. */
 #include "config.h"
 
+#include "sim/util/mask.h"
 #include "sim/util/whole_dir.h"
 
 #include <dirent.h>
@@ -114,6 +115,9 @@ whole_dir_new(const char *path, const char *marker, GError **error)
     if (!replaceable(dir->path, marker, error) || !make_partial(dir, error)) {
         whole_dir_free(dir);
         return NULL;
+    }
+    if (is_result) {
+        mask_protect(dir->partial);
     }
     return dir;
 }

@@ -13,6 +13,7 @@
 #define OPTION       "--(?:require)?pass(?:word)?"
 #define IN_TEXT                                                                \
     "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
+    "://([-\\w]{20,})@|[?&][-\\w]*(?:token|secret|key|sig)=([^\\s&'\"$]+)|"    \
     "(?:pass(?:word)?=|" OPTION " +['\"]?(?!-))([^\\s&;'\"$]+))"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
@@ -30,6 +31,30 @@ is_name(const YamlNode *node, const char *value)
     return found;
 }
 
+/* Base64 has three alignments and two alphabets. The letters at both ends also
+ * depend on the neighbours. A @common value must follow a user's name. */
+static void
+add_encoded(const char *value, bool common)
+{
+    g_autofree char *text = g_strconcat(common ? "  :" : "  ", value, NULL);
+    g_autoptr(GString) hex = g_string_new(NULL);
+
+    for (size_t i = 0, size = strlen(text) - 2; i < 3 && size >= 5; i++) {
+        g_autofree char *code =
+            g_base64_encode((guchar *)text + 2 - i, size + i);
+        char *own = code + (i * 4 + 2) / 3;
+
+        code[(size + i) * 4 / 3] = '\0';
+        mask_add("", own, "");
+        mask_add("", g_strdelimit(g_strdelimit(own, "+", '-'), "/", '_'), "");
+    }
+    for (; !common && *value != '\0'; value++) {
+        g_string_append_printf(hex, "%02x", (guchar)*value);
+    }
+    mask_add("", hex->str, "");
+    mask_add("", g_string_ascii_up(hex)->str, "");
+}
+
 static void
 add(const YamlNode *root, const char *name, const char *value)
 {
@@ -39,14 +64,13 @@ add(const YamlNode *root, const char *name, const char *value)
         bool common =
             MATCHES(COMMON_VALUE, g_strstrip(*line)) || is_name(root, *line);
         g_autoptr(GString) quoted = g_string_new(*line);
-        g_autofree char *markup = g_markup_escape_text(*line, -1);
 
-        mask_add(common ? ":" : "", markup, common ? "@" : "");
+        add_encoded(*line, common);
+        mask_add(common ? ":" : "", *line, common ? "@" : "");
         /* JSON may quote YAML that quotes the value. */
-        for (unsigned i = 0; i < 3; i++) {
+        for (unsigned i = 0; i < 4; i++) {
             mask_add(common ? "password=" : "", quoted->str, "");
             g_string_replace(quoted, "\\", "\\\\", 0);
-            g_string_replace(quoted, "\"", "\\\"", 0);
         }
         for (unsigned i = 0; common && i < 4; i++) {
             g_autofree char *before = g_strconcat(
@@ -95,12 +119,16 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                    (*previous == '-' && *text != '-' &&
                     MATCHES("^" OPTION "$", previous))) {
             add(root, "password", text);
-        } else if (strchr(text, '@') != NULL || strcasestr(text, "pass")) {
+        } else if (strpbrk(text, "@?") != NULL || strcasestr(text, "pass")) {
             g_auto(GStrv) parts =
                 g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
 
             for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
+                g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
+
                 add(root, "PASSWORD", parts[k]);
+                add(root, "PASSWORD",
+                    plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
             }
         }
         previous = text ?: "";
@@ -112,7 +140,11 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
 {
     g_autofree char *file = g_canonicalize_filename(path, NULL);
     g_autofree char *folder = g_path_get_dirname(file);
+    g_autofree char *run = g_build_filename(folder, "run.json", NULL);
 
+    if (g_file_test(run, G_FILE_TEST_EXISTS)) {
+        mask_note_source(folder);
+    }
     if (tree != NULL) {
         walk(yaml_tree_root(tree), yaml_tree_root(tree), folder, "");
     }

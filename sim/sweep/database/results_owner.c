@@ -11,6 +11,7 @@
 
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/git_ignore.h"
+#include "sim/util/mask.h"
 
 #define GATE 0
 
@@ -49,6 +50,7 @@ results_owner_new(const char *folder, GError **error)
         /* Another process may have replaced the folder while this one
          * waited. */
     } while (!results_owner_has_folder(owner));
+    mask_protect(folder);
     git_ignore_folder(folder);
     return owner;
 }

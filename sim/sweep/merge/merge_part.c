@@ -13,6 +13,7 @@
 #include "sim/util/arguments.h"
 #include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
+#include "sim/util/mask.h"
 
 const char *const merge_part_build_values[] = {"build", "files_hash", "against",
                                                NULL};
@@ -73,6 +74,7 @@ merge_part_open(const MergePart *part, GError **error)
                     part->folder);
         return NULL;
     }
+    mask_note_source(part->folder);
     return results_open(path, false, error);
 }
 
