@@ -1,14 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows the effects of both ends of each connection (nodes/ports.h). */
+/* Follows the inputs and effects of each connection (nodes/ports.h). */
 #include "sim/engine/exchange_log.h"
 
 #include <string.h>
 
+#include "nodes/hash.h"
+#include "sim/linux/mailbox.h"
 #include "sim/requests/conversation.h"
 
 #define CONTENT_SIZE 400u
 /* Work may go on for this long after its request has been answered. */
 #define SEQUEL SIM_S
+/* A connection that is first used later than this was opened for a pool. A
+ * client that closes sooner than this has not waited for an answer. */
+#define MOMENT (10 * SIM_MS)
+/* A program learns no sooner than this that a look-up has failed. */
+#define LOOKUP_TIME (500 * SIM_US)
+/* A client's notes wait unread until they take so many bytes, or until a piece
+ * is so large that keeping it costs more than reading it. */
+#define BACKLOG_MAX (16u << 20)
+#define PIECE_MAX   (8u << 10)
+
+enum { NOTE_BYTES, NOTE_LINK, NOTE_LOOKUP, NOTE_OPEN, NOTE_CLOSE };
+
+/* A part of a step. In ExchangeLog.backlog, its bytes follow it. */
+typedef struct Note {
+    SimTime at;
+    LinkId link;
+    uint32_t size;
+    uint16_t kind;
+    uint16_t detail; /* 1 for bytes that arrive; a LinkState; a MailboxLookup */
+} Note;
 
 typedef struct Connection {
     LinkId link; /* the key in Host.connections */
@@ -16,16 +38,21 @@ typedef struct Connection {
     ExchangeLog *log;
     Conversation *conversation;
     PortsOpening opening;
-    bool up;
-    GQueue waiting; /* of Exchange, the oldest first */
+    SimTime opened, heard; /* the second is of the server's last bytes */
+    bool up, closed;
+    GQueue waiting;    /* of Exchange, the oldest first */
+    Exchange *sending; /* the waiting one that is not complete, or NULL */
+    Exchange *one_way; /* the waiting one that any bytes answer, or NULL */
+    Exchange *latest;  /* the last one that has ended, or NULL */
     const Exchange *write;
     const Exchange *answered; /* the latest one, or NULL */
 } Connection;
 
 typedef struct Host {
     GHashTable *connections; /* those that it has opened */
-    GQueue serving; /* of Exchange; some may have ended, but not the last */
-    size_t used;    /* of EXCHANGE_LOG_ROOM */
+    GQueue serving;    /* of Exchange; some may have ended, but not the last */
+    GQueue unresolved; /* of Exchange, since its name was last found */
+    size_t used;       /* of EXCHANGE_LOG_ROOM */
 } Host;
 
 struct ExchangeLog {
@@ -37,6 +64,8 @@ struct ExchangeLog {
     size_t used;
     SimTime now;
     const Exchange *trigger; /* its answer is the input of this step; or NULL */
+    NodeId client;           /* 0 in the world's log */
+    GByteArray *backlog;
     unsigned host_count;
     Host hosts[];
 };
@@ -99,54 +128,109 @@ parent_of(ExchangeLog *log, NodeId caller)
 }
 
 static Exchange *
-add(Connection *connection, const ReaderMessage *message, ExchangeEnd end)
+add(const Connection *connection, ExchangeEnd end)
 {
     ExchangeLog *log = connection->log;
-    Exchange *exchange = g_new(Exchange, 1);
+    Exchange *one = g_new(Exchange, 1);
 
-    *exchange =
-        (Exchange){.number = log->all->len,
-                   .caller = connection->caller,
-                   .service = link_peer(connection->link),
-                   .link = connection->link,
-                   .opening = connection->opening,
-                   .parent = parent_of(log, connection->caller),
-                   .began = log->now,
-                   .ended = end == EXCHANGE_WAITS ? SIM_NEVER : log->now,
-                   .end = end,
-                   .protocol = conversation_protocol(connection->conversation),
-                   .name = keep(log, message->name),
-                   .name_was = keep(log, message->name_was),
-                   .target = keep(log, message->target),
-                   .content = keep_long(connection, message->whole,
-                                        message->content, &(bool){true}),
-                   .location = "",
-                   .answer_headers = "",
-                   .encrypted = message->encrypted,
-                   .replaces = message->idempotent,
-                   .answer = "",
-                   .answer_content = "",
-                   .role = message->role,
-                   .id = message->id,
-                   .hash = message->hash,
-                   .once = message->once,
-                   .publishes = message->publishes};
-    if (message->bytes != NULL) {
-        exchange->request =
-            keep_bytes(connection, message->bytes->str, message->bytes->len);
-    }
-    g_ptr_array_add(log->all, exchange);
-    return exchange;
+    *one = (Exchange){.number = log->all->len,
+                      .caller = connection->caller,
+                      .service = link_peer(connection->link),
+                      .link = connection->link,
+                      .opening = connection->opening,
+                      .parent = parent_of(log, connection->caller),
+                      .opened = connection->opened,
+                      .began = log->now,
+                      .ended = log->now,
+                      .repaired = SIM_NEVER,
+                      .end = end,
+                      .role = READER_PREPARES};
+    one->name = one->name_was = "a connection";
+    one->protocol = one->title = one->target = one->content = one->location =
+        one->answer = one->answer_headers = one->answer_content = "";
+    g_ptr_array_add(log->all, one);
+    return one;
 }
 
 static void
-finish(ExchangeLog *log, Exchange *exchange, ExchangeEnd end)
+describe(Connection *connection, Exchange *one, const ReaderMessage *message)
 {
-    GQueue *serving = &log->hosts[exchange->service].serving;
+    ExchangeLog *log = connection->log;
 
-    g_assert(exchange->end == EXCHANGE_WAITS);
-    exchange->end = end;
-    exchange->ended = log->now;
+    one->protocol = conversation_protocol(connection->conversation);
+    one->name = keep(log, message->name);
+    one->name_was = keep(log, message->name_was);
+    one->title = keep(log, message->title);
+    one->target = keep(log, message->target);
+    one->content = keep_long(connection, log->client ? NULL : message->whole,
+                             message->content, &(bool){true});
+    one->encrypted = message->encrypted;
+    one->replaces = message->idempotent;
+    one->stores = message->replaces;
+    one->writes = message->writes;
+    one->role = message->role;
+    one->id = message->id;
+    one->hash = message->hash;
+    one->once = message->once;
+    one->publishes = message->publishes;
+    if (message->bytes != NULL && log->client == 0) {
+        one->request =
+            keep_bytes(connection, message->bytes->str, message->bytes->len);
+    }
+}
+
+/* One entry stands for all unread traffic until the next request. */
+static void
+add_unknown(ExchangeLog *log)
+{
+    Exchange *last = log->all->len ? log->all->pdata[log->all->len - 1] : NULL;
+
+    if (last == NULL || last->service != 0) {
+        last =
+            add(&(Connection){0, log->client, .log = log}, EXCHANGE_ANSWERED);
+        last->status = READER_UNKNOWN;
+    }
+    last->ended = log->now;
+}
+
+static bool
+has_just_connected(const Connection *connection)
+{
+    const Exchange *latest = connection->latest;
+
+    return latest != NULL && latest->end == EXCHANGE_CONNECTED &&
+           connection->log->now - latest->ended < MOMENT;
+}
+
+/* Returns the request that is being sent, which may be a new one. */
+static Exchange *
+current(Connection *connection)
+{
+    Exchange *one = connection->sending;
+
+    if (one == NULL) {
+        one = has_just_connected(connection) ? connection->latest
+                                             : add(connection, EXCHANGE_WAITS);
+        one->end = EXCHANGE_WAITS;
+        one->ended = SIM_NEVER;
+        g_queue_push_tail(&connection->waiting, one);
+        g_queue_push_tail(&connection->log->hosts[one->service].serving, one);
+    }
+    return connection->sending = one;
+}
+
+static void
+finish(Connection *connection, Exchange *one, ExchangeEnd end)
+{
+    GQueue *serving = &connection->log->hosts[one->service].serving;
+    bool waited = g_queue_remove(&connection->waiting, one);
+
+    g_assert(waited && one->end == EXCHANGE_WAITS);
+    one->end = end;
+    one->ended = connection->log->now;
+    connection->latest = one;
+    connection->sending = connection->sending != one ? connection->sending : 0;
+    connection->one_way = connection->one_way != one ? connection->one_way : 0;
     while (serving->length > 0 &&
            ((Exchange *)serving->tail->data)->end != EXCHANGE_WAITS) {
         g_queue_pop_tail(serving);
@@ -157,44 +241,69 @@ static void
 on_request(Connection *connection, const ReaderMessage *message)
 {
     ExchangeLog *log = connection->log;
-    Exchange *exchange = add(connection, message,
-                             message->one_way ? EXCHANGE_SENT : EXCHANGE_WAITS);
+    Exchange *exchange = current(connection);
 
+    describe(connection, g_steal_pointer(&connection->sending), message);
     if (message->commits && message->role == READER_COMMITS) {
         exchange->write = g_steal_pointer(&connection->write);
     } else if (message->role == READER_WRITES) {
         connection->write = exchange;
     }
-    if (!message->one_way) {
-        g_queue_push_tail(&connection->waiting, exchange);
-        g_queue_push_tail(&log->hosts[exchange->service].serving, exchange);
+    if (log->client != 0) {
+        /* Nothing tells whether a one-way request has had its effect. */
+        exchange->status = message->one_way ? READER_UNKNOWN : message->status;
+        connection->one_way = message->one_way ? exchange : connection->one_way;
+        return;
+    }
+    if (message->one_way) {
+        finish(connection, exchange, EXCHANGE_SENT);
     }
     log->function(log->data, EXCHANGE_ASKS, exchange);
+}
+
+/* Ends and returns the exchange that @message answers, or returns NULL. */
+static Exchange *
+take_asked(Connection *connection, const ReaderMessage *message)
+{
+    bool of_client = connection->log->client != 0;
+    bool trouble = message->status == READER_UNAVAILABLE;
+    GList *at = message->one_way ? NULL : connection->waiting.head;
+    Exchange *one = NULL;
+
+    while (at != NULL && message->status != READER_UNKNOWN &&
+           ((Exchange *)at->data)->id != message->id) {
+        at = at->next;
+    }
+    if (message->cancels && (at == NULL || trouble || !of_client)) {
+        if (at != NULL) {
+            finish(connection, at->data,
+                   of_client ? EXCHANGE_GIVEN_UP : EXCHANGE_BROKEN);
+        }
+    } else if (at != NULL || (of_client && trouble)) {
+        one = at != NULL ? at->data : current(connection);
+        finish(connection, one, EXCHANGE_ANSWERED);
+    } else if (of_client) {
+        g_assert(connection->latest != NULL);
+        connection->latest->answer_hash =
+            hash_pair(connection->latest->answer_hash, message->hash);
+        if (message->status == READER_UNKNOWN) {
+            add_unknown(connection->log);
+        }
+    } else if (message->one_way) {
+        one = add(connection, EXCHANGE_PUSHED);
+        describe(connection, one, message);
+    }
+    return one;
 }
 
 static void
 on_answer(Connection *connection, const ReaderMessage *message)
 {
     ExchangeLog *log = connection->log;
-    GList *at = connection->waiting.head;
     g_autofree char *location = reader_header(message, "location");
-    Exchange *exchange;
+    Exchange *exchange = take_asked(connection, message);
 
-    while (at != NULL && message->status != READER_UNKNOWN &&
-           ((Exchange *)at->data)->id != message->id) {
-        at = at->next;
-    }
-    if (message->one_way) {
-        exchange = add(connection, message, EXCHANGE_PUSHED);
-    } else if (at != NULL) {
-        exchange = at->data;
-        g_queue_delete_link(&connection->waiting, at);
-        if (message->cancels) {
-            finish(log, exchange, EXCHANGE_BROKEN);
-            return;
-        }
-        finish(log, exchange, EXCHANGE_ANSWERED);
-    } else {
+    if (exchange == NULL) {
         return;
     }
     connection->answered = exchange;
@@ -210,21 +319,38 @@ on_answer(Connection *connection, const ReaderMessage *message)
     exchange->answer_shape = message->shape;
     exchange->status = message->status;
     exchange->idle = message->idle;
-    log->function(log->data, EXCHANGE_ANSWERS, exchange);
+    if (log->client == 0) {
+        log->function(log->data, EXCHANGE_ANSWERS, exchange);
+    }
 }
 
 static void
 on_message(void *data, bool from_server, const ReaderMessage *message)
 {
-    (from_server || message->cancels ? on_answer : on_request)(data, message);
+    if (from_server || message->cancels) {
+        on_answer(data, message);
+    } else if (!message->one_way || ((Connection *)data)->one_way == NULL) {
+        on_request(data, message);
+    }
 }
 
+/* Ends all requests of @connection. A client's bytes that cannot be read may be
+ * a farewell, as in TLS, which needs no answer. */
 static void
-hang_up(Connection *connection)
+hang_up(Connection *connection, bool gives_up)
 {
-    while (connection->waiting.length > 0) {
-        finish(connection->log, g_queue_pop_head(&connection->waiting),
-               connection->up ? EXCHANGE_BROKEN : EXCHANGE_REFUSED);
+    const ExchangeLog *log = connection->log;
+
+    for (Exchange *one; (one = g_queue_peek_head(&connection->waiting));) {
+        bool farewell = (gives_up && log->now - one->began < MOMENT) ||
+                        (connection->closed && one->status == READER_UNKNOWN &&
+                         log->now - connection->heard < MOMENT);
+
+        finish(connection, one,
+               log->client != 0 && farewell   ? EXCHANGE_CONNECTED
+               : log->client != 0 && gives_up ? EXCHANGE_GIVEN_UP
+               : connection->up               ? EXCHANGE_BROKEN
+                                              : EXCHANGE_REFUSED);
     }
 }
 
@@ -233,7 +359,7 @@ free_connection(void *data)
 {
     Connection *connection = data;
 
-    hang_up(connection);
+    hang_up(connection, true);
     conversation_free(connection->conversation);
     g_free(connection);
 }
@@ -250,71 +376,203 @@ find(ExchangeLog *log, NodeId id, LinkId link)
                : NULL;
 }
 
+/* @addresses are empty, or a PortsOpening. */
 static void
-on_open(ExchangeLog *log, NodeId id, LinkId link, PortsOpening addresses)
+on_open(ExchangeLog *log, NodeId id, LinkId link, Slice addresses)
 {
     Exchange opening = {.caller = id, .service = link_peer(link), .link = link};
     Connection *connection;
 
-    if ((link & LINK_ACCEPTED) != 0 || !ports_is_tcp(link) ||
+    if ((link & LINK_ACCEPTED) != 0 || (!ports_is_tcp(link) && !log->client) ||
         opening.service - 1 >= log->host_count || opening.service == id) {
         return;
     }
     connection = g_new(Connection, 1);
     *connection =
-        (Connection){link, id, log, .opening = addresses,
+        (Connection){link, id, log, .opened = log->now,
                      .conversation = conversation_new(on_message, connection)};
+    memcpy(&connection->opening, addresses.data, addresses.size);
     g_hash_table_replace(log->hosts[id].connections, &connection->link,
                          connection);
-    log->function(log->data, EXCHANGE_CONNECTS, &opening);
+    if (log->client != 0) {
+        (void)current(connection);
+    } else {
+        log->function(log->data, EXCHANGE_CONNECTS, &opening);
+    }
 }
 
 static void
-on_effect(ExchangeLog *log, NodeId id, const Effect *effect)
+on_bytes(Connection *connection, bool from_server, Slice bytes)
 {
-    Connection *connection;
-    PortsOpening opening;
-
-    if (effect->kind == EFFECT_OPEN) {
-        on_open(log, id, effect->stream.link, (PortsOpening){0});
-    } else if (effect->kind == EFFECT_LOCAL &&
-               effect->local.to == CHANNEL_TCP &&
-               effects_parts_size(effect) == sizeof opening) {
-        effects_parts_gather(effect, (uint8_t *)&opening);
-        on_open(log, id, opening.link, opening);
-    } else if (effect->kind == EFFECT_SEND &&
-               (connection = find(log, id, effect->send.link)) != NULL) {
-        for (unsigned i = 0; i < effect->part_count; i++) {
-            conversation_feed(connection->conversation,
-                              id != connection->caller, effect->parts[i]);
-        }
-        if (id != connection->caller && effects_parts_size(effect) == 0) {
-            conversation_end(connection->conversation);
-        }
-    } else if (effect->kind == EFFECT_CLOSE &&
-               (connection = find(log, id, effect->stream.link)) != NULL) {
-        if (id == connection->caller) {
-            g_hash_table_remove(log->hosts[id].connections, &connection->link);
-        } else {
-            conversation_end(connection->conversation);
-            hang_up(connection);
-        }
+    connection->heard = from_server ? connection->log->now : connection->heard;
+    if (from_server && connection->one_way != NULL) {
+        finish(connection, connection->one_way, EXCHANGE_ANSWERED);
+    }
+    conversation_feed(connection->conversation, from_server, bytes);
+    if (from_server && bytes.size == 0) {
+        conversation_end(connection->conversation);
+    } else if (!from_server && connection->log->client != 0 &&
+               conversation_partial(connection->conversation, false) != NULL) {
+        (void)current(connection);
+    }
+    if (connection->closed) {
+        hang_up(connection, false);
     }
 }
 
 static void
 on_link(Connection *connection, LinkState state)
 {
-    static const ReaderMessage refused = {.name = "a connection",
-                                          .name_was = "a connection",
-                                          .role = READER_PREPARES};
+    const ExchangeLog *log = connection->log;
 
-    if (state != LINK_UP && connection->waiting.length > 0) {
-        hang_up(connection);
-    } else if (state != LINK_UP && !connection->up) {
-        (void)add(connection, &refused, EXCHANGE_REFUSED);
+    if (state == LINK_DOWN && log->client != 0) {
+        conversation_end(connection->conversation);
     }
+    if (state == LINK_UP) {
+        if (!connection->up && connection->sending != NULL) {
+            finish(connection, connection->sending, EXCHANGE_CONNECTED);
+        }
+    } else if (connection->waiting.length > 0) {
+        hang_up(connection, state == PORTS_TIMED_OUT);
+    } else if (!connection->up) {
+        (void)add(connection, EXCHANGE_REFUSED);
+    } else if (log->client != 0 && !connection->closed &&
+               (state != LINK_DOWN || log->now - connection->heard >= MOMENT)) {
+        (void)add(connection, EXCHANGE_DROPPED);
+    }
+    connection->closed |= state != LINK_UP && log->client != 0;
     connection->up = true;
+}
+
+/* A client may close as soon as it has read the status of an answer. */
+static void
+on_close(Connection *connection, NodeId id)
+{
+    ExchangeLog *log = connection->log;
+    const ReaderMessage *answer =
+        conversation_partial(connection->conversation, true);
+
+    if (id != connection->caller) {
+        conversation_end(connection->conversation);
+        hang_up(connection, false);
+        return;
+    }
+    if (log->client != 0 && answer != NULL && !connection->closed &&
+        log->now - connection->heard < MOMENT) {
+        on_answer(connection, answer);
+    } else if (has_just_connected(connection)) {
+        (void)current(connection); /* the handshake may have come too late */
+    }
+    g_hash_table_remove(log->hosts[id].connections, &connection->link);
+}
+
+static void
+on_lookup(ExchangeLog *log, LinkId link, MailboxLookup result)
+{
+    NodeId sought = link_peer(link) <= log->host_count ? link_peer(link) : 0;
+    GQueue *failed = &log->hosts[sought].unresolved;
+    Exchange *one;
+
+    if (result == MAILBOX_LOOKUP_FOUND) {
+        while ((one = g_queue_pop_head(failed)) != NULL) {
+            one->repaired = log->now;
+        }
+        return;
+    }
+    one = add(&(Connection){link, log->client, .log = log}, EXCHANGE_STALE);
+    one->ended += LOOKUP_TIME;
+    if (result != MAILBOX_LOOKUP_STALE) {
+        one->end = EXCHANGE_UNRESOLVED;
+        g_queue_push_tail(failed, one);
+    }
+}
+
+static void
+read_note(ExchangeLog *log, NodeId id, Note note, const uint8_t *data)
+{
+    Connection *connection = find(log, id, note.link);
+    bool accepted = (note.link & LINK_ACCEPTED) != 0;
+    Slice bytes = slice_of(data, note.size);
+
+    log->now = note.at;
+    if (log->client != 0 && (log->all->len >= EXCHANGE_LOG_CLIENT_MAX ||
+                             (note.kind == NOTE_BYTES &&
+                              (accepted || !link_is_stream(note.link))))) {
+        add_unknown(log);
+    } else if (note.kind == NOTE_LOOKUP) {
+        on_lookup(log, note.link, note.detail);
+    } else if (note.kind == NOTE_OPEN) {
+        on_open(log, id, note.link, bytes);
+    } else if (connection != NULL && note.kind == NOTE_BYTES) {
+        on_bytes(connection, accepted || note.detail, bytes);
+    } else if (connection != NULL && note.kind == NOTE_CLOSE) {
+        on_close(connection, id);
+    } else if (connection != NULL && !accepted) {
+        on_link(connection, note.detail);
+    }
+}
+
+const GPtrArray *
+exchange_log_all(ExchangeLog *log)
+{
+    Note note;
+
+    for (size_t at = 0; at < log->backlog->len; at += sizeof note + note.size) {
+        memcpy(&note, log->backlog->data + at, sizeof note);
+        read_note(log, log->client, note,
+                  log->backlog->data + at + sizeof note);
+    }
+    g_byte_array_set_size(log->backlog, 0);
+    return log->all;
+}
+
+static void
+add_note(ExchangeLog *log, const Event *event, uint16_t kind, LinkId link,
+         uint64_t detail, Slice bytes)
+{
+    Note note = {event_at(event), link, (uint32_t)bytes.size, kind,
+                 (uint16_t)detail};
+
+    if (log->client == 0 || bytes.size > PIECE_MAX ||
+        log->backlog->len > BACKLOG_MAX) {
+        (void)exchange_log_all(log);
+        read_note(log, event_cell(event), note, bytes.data);
+    } else {
+        g_byte_array_append(log->backlog, (const uint8_t *)&note, sizeof note);
+        g_byte_array_append(log->backlog, bytes.data, note.size);
+    }
+}
+
+static void
+on_effect(ExchangeLog *log, const Event *event, const Effect *effect)
+{
+    Slice none = slice_text("");
+    PortsOpening opening;
+
+    if (effect->kind == EFFECT_OPEN || effect->kind == EFFECT_CLOSE) {
+        add_note(log, event,
+                 effect->kind == EFFECT_OPEN ? NOTE_OPEN : NOTE_CLOSE,
+                 effect->stream.link, 0, none);
+    } else if (effect->kind == EFFECT_LOCAL &&
+               effect->local.to == CHANNEL_TCP &&
+               effects_parts_size(effect) == sizeof opening) {
+        effects_parts_gather(effect, (uint8_t *)&opening);
+        add_note(log, event, NOTE_OPEN, opening.link, 0,
+                 slice_of(&opening, sizeof opening));
+    } else if (effect->kind == EFFECT_SEND) {
+        for (unsigned i = 0; i < MAX(effect->part_count, 1); i++) {
+            add_note(log, event, NOTE_BYTES, effect->send.link, false,
+                     i < effect->part_count ? effect->parts[i] : none);
+        }
+    } else if (effect->kind == EFFECT_PROBE && log->client != 0 &&
+               effect->probe.id == MAILBOX_PROBE_LOOKUP) {
+        const MailboxFields *fields = mailbox_fields(effect);
+
+        add_note(log, event, NOTE_LOOKUP,
+                 ports_stream((NodeId)fields->lookup.host,
+                              (uint16_t)fields->lookup.port, 0),
+                 fields->lookup.result, none);
+    }
 }
 
 void
@@ -322,45 +580,46 @@ exchange_log_observe(ExchangeLog *log, const Record *record)
 {
     NodeId id = event_cell(record->event);
     const Input *input = record->input;
-    Connection *connection;
+    const Connection *connection;
 
     if (input == NULL || log->all->len >= EXCHANGE_LOG_MAX) {
         return;
     }
-    g_assert(id >= 1 && id <= log->host_count);
+    g_assert(id >= 1 && id <= log->host_count && id == (log->client ?: id));
     log->now = event_at(record->event);
-    connection = input->kind == INPUT_MESSAGE
-                     ? find(log, id, input->message.link)
-                     : NULL;
-    log->trigger = connection != NULL && id == connection->caller
-                       ? connection->answered
-                       : NULL;
-    if (input->kind == INPUT_START) {
+    log->trigger = NULL;
+    if (input->kind == INPUT_START && log->client == 0) {
         g_hash_table_remove_all(log->hosts[id].connections);
-    } else if (input->kind == INPUT_LINK &&
-               (connection = find(log, id, input->link.link)) != NULL &&
-               id == connection->caller) {
-        on_link(connection, input->link.state);
+    } else if (input->kind == INPUT_LINK) {
+        add_note(log, record->event, NOTE_LINK, input->link.link,
+                 input->link.state, (Slice){0});
+    } else if (input->kind == INPUT_MESSAGE && log->client != 0) {
+        add_note(log, record->event, NOTE_BYTES, input->message.link, true,
+                 input->message.bytes);
+    } else if (input->kind == INPUT_MESSAGE &&
+               (connection = find(log, id, input->message.link)) != NULL) {
+        log->trigger = connection->answered;
     }
     for (unsigned i = 0; i < record->fx->count; i++) {
-        on_effect(log, id, &record->fx->items[i]);
+        on_effect(log, record->event, &record->fx->items[i]);
     }
 }
 
-const GPtrArray *
-exchange_log_all(const ExchangeLog *log)
+bool
+exchange_log_failed(const Exchange *exchange)
 {
-    return log->all;
+    return exchange->end == EXCHANGE_ANSWERED
+               ? exchange->status == READER_UNAVAILABLE
+               : exchange->end != EXCHANGE_SENT &&
+                     exchange->end != EXCHANGE_PUSHED &&
+                     exchange->end < EXCHANGE_CONNECTED;
 }
 
 Answer
 exchange_log_answer(const Exchange *exchange)
 {
-    bool trouble = exchange->end == EXCHANGE_ANSWERED
-                       ? exchange->status == READER_UNAVAILABLE ||
-                             strcmp(exchange->answer, "429") == 0
-                       : exchange->end != EXCHANGE_SENT &&
-                             exchange->end != EXCHANGE_PUSHED;
+    bool trouble =
+        exchange_log_failed(exchange) || strcmp(exchange->answer, "429") == 0;
 
     return (Answer){exchange->answer,
                     exchange->location,
@@ -393,6 +652,7 @@ exchange_log_new(unsigned host_count, ExchangeEach function, void *data)
                          g_ptr_array_new_with_free_func(g_free),
                          g_string_chunk_new(4096),
                          g_hash_table_new(g_str_hash, g_str_equal),
+                         .backlog = g_byte_array_new(),
                          .host_count = host_count};
     for (NodeId id = 0; id <= host_count; id++) {
         log->hosts[id].connections = g_hash_table_new_full(
@@ -401,12 +661,25 @@ exchange_log_new(unsigned host_count, ExchangeEach function, void *data)
     return log;
 }
 
+ExchangeLog *
+exchange_log_of_client(unsigned host_count, NodeId client)
+{
+    ExchangeLog *log = exchange_log_new(host_count, NULL, NULL);
+
+    log->client = client;
+    log->used =
+        EXCHANGE_LOG_ROOM / 8 * 7; /* each client of each seed has one */
+    return log;
+}
+
 void
 exchange_log_free(ExchangeLog *log)
 {
     for (NodeId id = 0; id <= log->host_count; id++) {
         g_hash_table_unref(log->hosts[id].connections);
+        g_queue_clear(&log->hosts[id].unresolved);
     }
+    g_byte_array_unref(log->backlog);
     g_hash_table_unref(log->long_texts);
     g_string_chunk_free(log->texts);
     g_ptr_array_unref(log->all);

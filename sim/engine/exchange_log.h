@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The requests between all hosts of a run, each with its answer. Messages are
- * read when they are sent, so a fault can still come before they arrive. */
+/* The requests of a run, each with its answer, from one of two points of view.
+ * The world reads the messages of all hosts when they leave, so a fault can
+ * still come before they arrive. A client's log has only what reaches it. */
 #ifndef SEEDBED_EXCHANGE_LOG_H
 #define SEEDBED_EXCHANGE_LOG_H
 
@@ -11,7 +12,8 @@
 #include "sim/scenario/scenario.h"
 
 /* Later exchanges are not read. */
-#define EXCHANGE_LOG_MAX 1000000u
+#define EXCHANGE_LOG_MAX        1000000u
+#define EXCHANGE_LOG_CLIENT_MAX 200000u
 /* The bytes for long texts and requests, of which one caller may use half.
  * Later texts are cut to 400 bytes, and later requests are not kept. */
 #define EXCHANGE_LOG_ROOM (256u << 20)
@@ -23,6 +25,12 @@ typedef enum ExchangeEnd {
     EXCHANGE_REFUSED, /* no connection was made; a request only if resent */
     EXCHANGE_SENT,    /* it needs no answer */
     EXCHANGE_PUSHED,  /* the service has spoken unasked */
+    /* The rest is only in a client's log. */
+    EXCHANGE_GIVEN_UP,
+    EXCHANGE_UNRESOLVED, /* a look-up has failed; the port is 0 */
+    EXCHANGE_STALE,      /* it went to an address that the service has left */
+    EXCHANGE_CONNECTED,  /* a connection without a request */
+    EXCHANGE_DROPPED,    /* the service has ended an idle connection */
 } ExchangeEnd;
 
 /* Its texts and flags are those of ReaderMessage. */
@@ -37,10 +45,11 @@ typedef struct Exchange {
     const struct Exchange *parent;
     /* The latest write of the transaction that this one commits, or NULL. */
     const struct Exchange *write;
-    SimTime began, ended; /* when request and answer left; or SIM_NEVER */
+    SimTime opened;       /* its connection */
+    SimTime began, ended; /* of request and answer; or SIM_NEVER */
     ExchangeEnd end;
     const char *protocol; /* "" if it is unknown */
-    const char *name, *name_was, *target, *answer;
+    const char *name, *name_was, *title, *target, *answer;
     /* ASCII of up to READER_WHOLE_SIZE bytes, so cut it before you show it. An
      * HTTP request has its method and URL before its body. */
     const char *content, *answer_content;
@@ -52,9 +61,15 @@ typedef struct Exchange {
     ReaderRole role;
     ReaderStatus status;
     uint64_t id, hash, once, answer_hash, answer_shape;
-    bool publishes, idle;
+    bool writes, publishes, idle;
+    bool stores;       /* ReaderMessage.replaces */
     FaultKind fault;   /* the one that has struck here, or FAULT_NONE */
     bool fault_before; /* it came before the request arrived */
+    /* test_requests_mark() fills in the rest. */
+    bool known;       /* earlier successes have had all words of its target */
+    SimTime repaired; /* when a retry succeeded, or SIM_NEVER */
+    /* The last earlier write to its target, if that one `stores`; or NULL. */
+    const struct Exchange *stored;
 } Exchange;
 
 typedef enum ExchangeNews {
@@ -68,11 +83,18 @@ typedef void (*ExchangeEach)(void *data, ExchangeNews news, Exchange *exchange);
 
 ExchangeLog *exchange_log_new(unsigned host_count, ExchangeEach function,
                               void *data);
+/* A log that takes only the records of @client. The first request of a
+ * connection begins with the handshake. Datagrams and accepted connections are
+ * answers of service 0 with READER_UNKNOWN. */
+ExchangeLog *exchange_log_of_client(unsigned host_count, NodeId client);
 void exchange_log_free(ExchangeLog *log);
 /* Takes each record, from the beginning of the run. */
 void exchange_log_observe(ExchangeLog *log, const Record *record);
-/* Returns the Exchange pointers, sorted by `began`. They are borrowed. */
-const GPtrArray *exchange_log_all(const ExchangeLog *log);
+/* Returns the Exchange pointers, sorted by `began`. They are borrowed. A
+ * client's log reads most bytes only now, so call it only if they matter. */
+const GPtrArray *exchange_log_all(ExchangeLog *log);
+/* Returns true if @exchange has ended with an error, or has not ended. */
+bool exchange_log_failed(const Exchange *exchange);
 Answer exchange_log_answer(const Exchange *exchange);
 /* Returns the name of the group of host @id, or one such as "n2". Static. */
 const char *exchange_log_host(const Scenario *scenario, NodeId id);

@@ -16,9 +16,9 @@
 typedef struct Client {
     TestOutput *output; /* NULL before the first line */
     TestReport junit;
-    char *cut_path;       /* the file that junit.cut is about */
-    RequestLog *requests; /* NULL before its first step */
-    SimTime began;        /* that step */
+    char *cut_path;        /* the file that junit.cut is about */
+    ExchangeLog *requests; /* NULL before its first step */
+    SimTime began;         /* that step */
 } Client;
 
 typedef struct Judged {
@@ -101,10 +101,10 @@ command_tests_step(CommandTests *tests, NodeId id, const Record *record)
         return;
     }
     if (client->requests == NULL) {
-        client->requests = request_log_new();
+        client->requests = exchange_log_of_client(tests->host_count, id);
         client->began = now;
     }
-    request_log_observe(client->requests, record);
+    exchange_log_observe(client->requests, record);
     for (unsigned i = 0; i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
         uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
@@ -243,9 +243,9 @@ note_meeting(CommandTests *tests, NodeId id)
         scenario_client_group(scenario, id)->after_faults > 0) {
         return;
     }
-    all = request_log_all(tests->clients[id].requests);
+    all = exchange_log_all(tests->clients[id].requests);
     for (unsigned i = 0; i < all->len; i++) {
-        const LoggedRequest *request = all->pdata[i];
+        const Exchange *request = all->pdata[i];
 
         tests->first_request = MIN(tests->first_request ?: now, request->began);
         tests->last_request =
@@ -265,13 +265,16 @@ static void
 excuse_command(CommandTests *tests, NodeId id)
 {
     Client *client = &tests->clients[id];
-    const GPtrArray *all = request_log_all(client->requests);
-    const LoggedRequest *last = all->len > 0 ? all->pdata[all->len - 1] : NULL;
+    const Scenario *scenario = checks_scenario(tests->checks);
+    const GPtrArray *all = test_requests_mark(
+        client->requests, tests->faults,
+        scenario_client_group(scenario, id)->command.recovery);
+    const Exchange *last = all->len > 0 ? all->pdata[all->len - 1] : NULL;
     TestReport *report = &client->junit;
     TestCase *one;
 
     g_assert(report->cases->len == 0);
-    if (last == NULL || !request_log_failed(last)) {
+    if (last == NULL || !exchange_log_failed(last)) {
         return;
     }
     one = test_report_add(report, TEST_REPORT_ITSELF, TEST_FAILED,
@@ -279,8 +282,8 @@ excuse_command(CommandTests *tests, NodeId id)
     one->message = g_strdup("it has failed, and named no test");
     one->timing = TEST_TIMING_EXACT;
     one->began = last->began;
-    test_tolerance_judge(report->cases, checks_scenario(tests->checks), id,
-                         client->requests, tests->faults);
+    test_tolerance_judge(report->cases, scenario, id, client->requests,
+                         tests->faults);
     report->seen |= one->tolerated;
     g_array_set_size(report->cases, one->tolerated);
 }
@@ -317,7 +320,7 @@ clear_client(Client *client)
 {
     g_clear_pointer(&client->output, test_output_free);
     g_clear_pointer(&client->cut_path, g_free);
-    g_clear_pointer(&client->requests, request_log_free);
+    g_clear_pointer(&client->requests, exchange_log_free);
     test_report_clear(&client->junit);
 }
 

@@ -37,24 +37,24 @@ typedef struct Judging {
 } Judging;
 
 static bool
-is_during(const LoggedRequest *request, const TestCase *test)
+is_during(const Exchange *request, const TestCase *test)
 {
     return request->began < test->ended && request->ended > test->began &&
-           (request->began + LAG >= test->began || request->peer == 0);
+           (request->began + LAG >= test->began || request->service == 0);
 }
 
 static bool
-is_abandoned(const LoggedRequest *request, const TestCase *test)
+is_abandoned(const Exchange *request, const TestCase *test)
 {
-    return request->peer != 0 &&
+    return request->service != 0 &&
            request->ended >
-               test->ended - (request->end == REQUEST_CONNECTED ? LAG : 0) &&
+               test->ended - (request->end == EXCHANGE_CONNECTED ? LAG : 0) &&
            request->began + SILENCE_MIN <= test->ended;
 }
 
 /* Returns true if @request was an error for @test, and no retry repaired it. */
 static bool
-is_unrepaired(const LoggedRequest *request, const TestCase *test)
+is_unrepaired(const Exchange *request, const TestCase *test)
 {
     /* What looks like a retry at the very end may be the next test. */
     bool at_end =
@@ -63,25 +63,26 @@ is_unrepaired(const LoggedRequest *request, const TestCase *test)
 
     return (request->repaired > test->ended || at_end) &&
            (is_abandoned(request, test) ||
-            (request->ended <= test->ended && request_log_failed(request)));
+            (request->ended <= test->ended && exchange_log_failed(request)));
 }
 
 /* Returns the fault that explains trouble with @request, or NULL. A host may
  * learn only much later that a fault has broken its connection. A message of an
  * unknown protocol may need no answer, so a fault has to be in force. */
 static const TestFault *
-cause_of(const Judging *judging, const LoggedRequest *request)
+cause_of(const Judging *judging, const Exchange *request)
 {
     bool broke =
-        request->end == REQUEST_RESET || request->end == REQUEST_DROPPED;
+        request->end == EXCHANGE_BROKEN || request->end == EXCHANGE_DROPPED;
     bool one_way =
-        request->end == REQUEST_SILENCE && request->status == READER_UNKNOWN;
+        (request->end == EXCHANGE_WAITS || request->end == EXCHANGE_GIVEN_UP) &&
+        request->status == READER_UNKNOWN;
 
     return test_faults_near(
         judging->faults, broke ? request->opened : request->began,
         MAX(request->began, MIN(request->ended, judging->test->ended)),
         one_way ? TEST_FAULTS_IN_FORCE : judging->command->recovery,
-        request->peer);
+        request->service);
 }
 
 static const TestFault *
@@ -98,42 +99,52 @@ group_of(const Judging *judging, NodeId id)
                          judging->scenario->host_group_count, id);
 }
 
+static bool
+has_error_inside(const Exchange *request)
+{
+    return request->status == READER_UNAVAILABLE &&
+           strlen(request->answer) == 3 && request->answer[0] < '4';
+}
+
 /* Appends "POST /orders to api:80 got 503 at 1.500 s". */
 static void
-describe(const Judging *judging, const LoggedRequest *request, GString *out)
+describe(const Judging *judging, const Exchange *request, GString *out)
 {
-    static const char *const ends[] = {"got no answer",
-                                       "was refused",
-                                       "lost its connection",
-                                       "failed at the look-up of the name",
-                                       "went to an old address",
-                                       "was answered",
-                                       "was slow",
-                                       "was closed"};
-    const NodeGroup *group = group_of(judging, request->peer);
-    RequestEnd end =
-        request->ended > judging->test->ended ? REQUEST_SILENCE : request->end;
+    static const char *const ends[] = {
+        [EXCHANGE_GIVEN_UP] = "got no answer",
+        [EXCHANGE_REFUSED] = "was refused",
+        [EXCHANGE_BROKEN] = "lost its connection",
+        [EXCHANGE_UNRESOLVED] = "failed at the look-up of the name",
+        [EXCHANGE_STALE] = "went to an old address",
+        [EXCHANGE_ANSWERED] = "was answered",
+        [EXCHANGE_CONNECTED] = "was slow",
+        [EXCHANGE_DROPPED] = "was closed"};
+    const NodeGroup *group = group_of(judging, request->service);
+    ExchangeEnd end = request->ended > judging->test->ended ? EXCHANGE_GIVEN_UP
+                                                            : request->end;
 
     g_string_append_printf(out, "%.60s to ",
                            request->title[0] != '\0' ? request->title
-                           : request->hash != 0 || end == REQUEST_RESET
+                           : request->hash != 0 || end == EXCHANGE_BROKEN
                                ? "a request"
                                : "a connection");
     if (group != NULL && group->name[0] != '\0') {
         g_string_append(out, group->name);
     } else {
-        g_string_append_printf(out, "n%u", request->peer);
+        g_string_append_printf(out, "n%u", request->service);
     }
-    if (request->end != REQUEST_UNRESOLVED) {
-        g_string_append_printf(out, ":%u", request->port);
+    if (request->end != EXCHANGE_UNRESOLVED) {
+        g_string_append_printf(out, ":%u", ports_target(request->link));
     }
     g_string_append_printf(out, " at %.3f s ", (double)request->began / 1e9);
-    if (end == REQUEST_ANSWERED && request->answer[0] != '\0') {
-        g_string_append_printf(out, "got %s", request->answer);
+    if (end == EXCHANGE_ANSWERED && request->answer[0] != '\0') {
+        g_string_append_printf(
+            out, "got %s%s", request->answer,
+            has_error_inside(request) ? " with an error in its body" : "");
     } else {
         g_string_append(out, ends[end]);
     }
-    if (end == REQUEST_ANSWERED &&
+    if (end == EXCHANGE_ANSWERED &&
         request->ended >= request->began + SILENCE_MIN) {
         g_string_append_printf(out, " after %.3f s",
                                (double)(request->ended - request->began) / 1e9);
@@ -144,7 +155,7 @@ describe(const Judging *judging, const LoggedRequest *request, GString *out)
  * true. */
 static bool
 decide(const Judging *judging, const TestFault *fault, const char *text,
-       const LoggedRequest *request)
+       const Exchange *request)
 {
     GString *reason = g_string_new(text);
 
@@ -164,7 +175,7 @@ decide(const Judging *judging, const TestFault *fault, const char *text,
 
 /* Decides only if a fault explains @request. */
 static bool
-excuse(const Judging *judging, const char *text, const LoggedRequest *request)
+excuse(const Judging *judging, const char *text, const Exchange *request)
 {
     const TestFault *fault = cause_of(judging, request);
 
@@ -195,13 +206,13 @@ by_users_pattern(const Judging *judging)
 
 /* Returns true if @read asks for what a server has confirmed to hold. */
 static bool
-is_confirmed(const LoggedRequest *read)
+is_confirmed(const Exchange *read)
 {
-    const LoggedRequest *write = read->stored;
+    const Exchange *write = read->stored;
 
     return !read->writes && write != NULL && write->ended <= read->began &&
-           write->port == read->port && write->end == REQUEST_ANSWERED &&
-           write->status == READER_OK;
+           ports_target(write->link) == ports_target(read->link) &&
+           write->end == EXCHANGE_ANSWERED && write->status == READER_OK;
 }
 
 /* A test of durability catches errors, and then reads what was confirmed. Its
@@ -209,11 +220,11 @@ is_confirmed(const LoggedRequest *read)
 static bool
 by_lost_write(const Judging *judging)
 {
-    const LoggedRequest *lost = NULL;
+    const Exchange *lost = NULL;
     bool errors = false;
 
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *request = judging->own->pdata[i];
+        const Exchange *request = judging->own->pdata[i];
 
         if (lost != NULL && request->hash == lost->hash) {
             return false; /* it polls */
@@ -236,7 +247,7 @@ static bool
 by_last_error(const Judging *judging)
 {
     const GPtrArray *own = judging->own;
-    const LoggedRequest *last = own->len > 0 ? own->pdata[own->len - 1] : NULL;
+    const Exchange *last = own->len > 0 ? own->pdata[own->len - 1] : NULL;
 
     return last != NULL && is_unrepaired(last, judging->test) &&
            cause_of(judging, last) == NULL &&
@@ -256,12 +267,12 @@ is_free(const Judging *judging, unsigned index)
 
 /* Returns true if @test has waited, but not as long as @request. */
 static bool
-outlasts(const LoggedRequest *request, const TestCase *test)
+outlasts(const Exchange *request, const TestCase *test)
 {
     SimTime length = test->ended - test->began;
 
-    return request->peer != 0 &&
-           length >= (request_log_failed(request) ? SILENCE_MIN : SIM_S) &&
+    return request->service != 0 &&
+           length >= (exchange_log_failed(request) ? SILENCE_MIN : SIM_S) &&
            request->ended - request->began >= length - 2 * TEST_TIMES_ROUNDING;
 }
 
@@ -274,7 +285,7 @@ take_error(const Judging *judging, const TestCase *span, bool stray)
 {
     for (unsigned turn = 2 * judging->all->len; turn-- > 0;) {
         unsigned i = turn % judging->all->len;
-        const LoggedRequest *request = judging->all->pdata[i];
+        const Exchange *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
         const TestCase *other = owners->youngest;
         bool yields = turn != i && other != NULL &&
@@ -319,21 +330,21 @@ by_quoted_error(const Judging *judging)
     bool exact = test->timing == TEST_TIMING_EXACT;
 
     for (unsigned i = judging->all->len; i-- > 0;) {
-        const LoggedRequest *request = judging->all->pdata[i];
-        bool failed = request_log_failed(request);
-        bool lost = failed || request->end == REQUEST_DROPPED;
+        const Exchange *request = judging->all->pdata[i];
+        bool failed = exchange_log_failed(request);
+        bool lost = failed || request->end == EXCHANGE_DROPPED;
         bool slow = request->ended - request->began >= SILENCE_MIN;
         /* A reset can fail a test within the same step. */
-        SimTime until = test->ended + (request->end == REQUEST_DROPPED);
+        SimTime until = test->ended + (request->end == EXCHANGE_DROPPED);
 
-        if (request->peer == 0 || !is_free(judging, i) ||
+        if (request->service == 0 || !is_free(judging, i) ||
             (exact ? request->began >= until || request->ended <= test->began
                    : request->began > test->latest)) {
             continue;
         }
         if (((lost && says->connection) ||
              (slow && says->connection && (says->usual || says->gave_up)) ||
-             (failed &&
+             (failed && !has_error_inside(request) &&
               test_wording_quotes(judging->message, request->answer)) ||
              (failed && says->wrapped && (!exact || request->hash == 0)) ||
              (failed && says->status && !exact)) &&
@@ -354,7 +365,7 @@ by_count(const Judging *judging)
     for (unsigned i = 0;
          i < judging->own->len && judging->test->timing == TEST_TIMING_UNKNOWN;
          i++) {
-        const LoggedRequest *request = judging->own->pdata[i];
+        const Exchange *request = judging->own->pdata[i];
 
         if (request->status == READER_UNAVAILABLE &&
             is_unrepaired(request, judging->test) &&
@@ -370,10 +381,10 @@ by_count(const Judging *judging)
 /* Returns true if the test has read what the failed @write was to change, or a
  * collection that contains it. */
 static bool
-reads_target(const Judging *judging, const LoggedRequest *write)
+reads_target(const Judging *judging, const Exchange *write)
 {
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *read = judging->own->pdata[i];
+        const Exchange *read = judging->own->pdata[i];
         size_t size = strlen(read->target);
 
         if (size > 0 && !read->writes &&
@@ -401,10 +412,10 @@ needs_of(const Judging *judging)
     Needs needs = {.asks = !timed};
 
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *request = judging->own->pdata[i];
+        const Exchange *request = judging->own->pdata[i];
         bool reads = !request->writes && request->target[0] != '\0';
 
-        needs.asks |= request->end == REQUEST_ANSWERED;
+        needs.asks |= request->end == EXCHANGE_ANSWERED;
         needs.reads |= reads;
         needs.writes |= request->writes;
         needs.lost |= request->status == READER_MISSING && request->known;
@@ -422,15 +433,15 @@ needs_of(const Judging *judging)
 /* Returns true if the test has used the server of @failed. With @denied, its
  * target must have answered with 401; so @failed was no login. */
 static bool
-uses(const Judging *judging, const LoggedRequest *failed, bool denied)
+uses(const Judging *judging, const Exchange *failed, bool denied)
 {
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *own = judging->own->pdata[i];
+        const Exchange *own = judging->own->pdata[i];
 
-        if ((failed->end == REQUEST_UNRESOLVED
-                 ? group_of(judging, own->peer) ==
-                       group_of(judging, failed->peer)
-                 : own->port == failed->port) &&
+        if ((failed->end == EXCHANGE_UNRESOLVED
+                 ? group_of(judging, own->service) ==
+                       group_of(judging, failed->service)
+                 : ports_target(own->link) == ports_target(failed->link)) &&
             (!denied || (strcmp(own->target, failed->target) == 0 &&
                          strcmp(own->answer, "401") == 0))) {
             return true;
@@ -440,8 +451,8 @@ uses(const Judging *judging, const LoggedRequest *failed, bool denied)
 }
 
 static bool
-depends_on(const Judging *judging, const Needs *needs,
-           const LoggedRequest *failed, const Owners *owners)
+depends_on(const Judging *judging, const Needs *needs, const Exchange *failed,
+           const Owners *owners)
 {
     const TestCase *test = judging->test;
 
@@ -470,13 +481,13 @@ by_fixture(const Judging *judging)
     Needs needs = needs_of(judging);
 
     for (unsigned i = judging->all->len; i-- > 0;) {
-        const LoggedRequest *request = judging->all->pdata[i];
+        const Exchange *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
-        bool failed = request_log_failed(request) || owners->abandoned;
+        bool failed = exchange_log_failed(request) || owners->abandoned;
         bool spoils =
             (failed &&
              (request->repaired > test->began || owners->excused != NULL)) ||
-            (request->end == REQUEST_DROPPED && judging->wording.connection);
+            (request->end == EXCHANGE_DROPPED && judging->wording.connection);
 
         if (request->began < test->ended && spoils &&
             depends_on(judging, &needs, request, owners) &&
@@ -490,7 +501,7 @@ by_fixture(const Judging *judging)
 
 static bool
 decide_wait(const Judging *judging, const TestFault *fault,
-            const LoggedRequest *last)
+            const Exchange *last)
 {
     g_autofree char *text = g_strconcat(
         fault != NULL ? "it gave up waiting before the system could recover"
@@ -509,7 +520,7 @@ by_polling(const Judging *judging)
         test->timing == TEST_TIMING_EXACT ? test->ended : 0);
 
     for (unsigned i = polls->len; i-- > 0;) {
-        const LoggedRequest *last = polls->pdata[i];
+        const Exchange *last = polls->pdata[i];
         const TestFault *fault = fault_at(judging, last->ended);
         guint index = 0;
 
@@ -529,7 +540,7 @@ by_polling(const Judging *judging)
 /* Returns a fault that hinders a service behind the one that answered @read,
  * such as a worker, or NULL. */
 static const TestFault *
-fault_behind(const Judging *judging, const LoggedRequest *read)
+fault_behind(const Judging *judging, const Exchange *read)
 {
     for (unsigned i = 0; i < judging->faults->len; i++) {
         const TestFault *fault = &g_array_index(judging->faults, TestFault, i);
@@ -539,7 +550,7 @@ fault_behind(const Judging *judging, const LoggedRequest *read)
              id <= judging->scenario->node_count;
              id++) {
             if (fault->hosts[id] != 0 &&
-                group_of(judging, id) != group_of(judging, read->peer)) {
+                group_of(judging, id) != group_of(judging, read->service)) {
                 return fault;
             }
         }
@@ -551,8 +562,8 @@ static bool
 by_other_wait(const Judging *judging)
 {
     const TestCase *test = judging->test;
-    const LoggedRequest *promised = test_waiting_promised(judging->own);
-    const LoggedRequest *slept = test_waiting_slept(judging->own);
+    const Exchange *promised = test_waiting_promised(judging->own);
+    const Exchange *slept = test_waiting_slept(judging->own);
 
     if (test->timing == TEST_TIMING_UNKNOWN) {
         return judging->wording.gave_up && judging->own->len > 0 &&
@@ -582,17 +593,18 @@ by_default(const Judging *judging)
     bool unsent = false;
 
     for (unsigned i = 0; i < judging->all->len; i++) {
-        const LoggedRequest *request = judging->all->pdata[i];
+        const Exchange *request = judging->all->pdata[i];
 
         unsent |= judging->owners[i].excused != NULL && request->hash == 0;
     }
     for (unsigned i = 0; i < judging->own->len; i++) {
-        const LoggedRequest *request = judging->own->pdata[i];
+        const Exchange *request = judging->own->pdata[i];
 
-        answers |= request->end == REQUEST_ANSWERED;
+        answers |= request->end == EXCHANGE_ANSWERED;
         unread |= request->status == READER_UNKNOWN;
         errors |= is_unrepaired(request, test);
-        retried |= request_log_failed(request) && request->ended <= test->ended;
+        retried |=
+            exchange_log_failed(request) && request->ended <= test->ended;
     }
     if (answers && !unread && !errors) {
         return decide(judging, NULL,
@@ -621,7 +633,7 @@ static void
 note_owner(Judging *judging, const TestCase *test)
 {
     for (unsigned i = 0; i < judging->all->len; i++) {
-        const LoggedRequest *request = judging->all->pdata[i];
+        const Exchange *request = judging->all->pdata[i];
         Owners *owners = &judging->owners[i];
 
         if (is_during(request, test)) {
@@ -662,10 +674,12 @@ judge_test(Judging *judging, TestCase *test, const GPtrArray *unworded)
 }
 
 static void
-judge_all(GArray *cases, const Scenario *scenario, NodeId id,
-          const GPtrArray *all, const GArray *faults)
+judge_all(GArray *cases, const Scenario *scenario, NodeId id, ExchangeLog *log,
+          const GArray *faults)
 {
     const ClientGroup *group = scenario_client_group(scenario, id);
+    const GPtrArray *all =
+        test_requests_mark(log, faults, group->command.recovery);
     g_autofree Owners *owners = g_new0(Owners, all->len + 1);
     g_autoptr(GPtrArray) failed = g_ptr_array_new();
     g_autoptr(GPtrArray) unworded = g_ptr_array_new();
@@ -702,11 +716,11 @@ judge_all(GArray *cases, const Scenario *scenario, NodeId id,
 
 void
 test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
-                     RequestLog *log, const GArray *faults)
+                     ExchangeLog *log, const GArray *faults)
 {
     for (unsigned i = 0; i < cases->len && faults->len > 0; i++) {
         if (g_array_index(cases, TestCase, i).outcome == TEST_FAILED) {
-            judge_all(cases, scenario, id, request_log_all(log), faults);
+            judge_all(cases, scenario, id, log, faults);
             return;
         }
     }

@@ -6,12 +6,12 @@
 
 #include "sim/protocols/commands/test_faults.h"
 #include "sim/protocols/commands/test_report.h"
-#include "sim/protocols/commands/request_log.h"
+#include "sim/protocols/commands/test_requests.h"
 #include "sim/scenario/scenario.h"
 
 /* Sets `tolerated`, `unclear`, `reason` and `fault` of the failed ones among
  * the @cases of client @id. */
 void test_tolerance_judge(GArray *cases, const Scenario *scenario, NodeId id,
-                          RequestLog *log, const GArray *faults);
+                          ExchangeLog *log, const GArray *faults);
 
 #endif

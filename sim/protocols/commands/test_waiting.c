@@ -9,7 +9,7 @@
 #define DELAY_MIN (500 * SIM_MS)
 
 typedef struct Series {
-    const LoggedRequest *first, *last;
+    const Exchange *first, *last;
     unsigned last_index;
     unsigned count;
     unsigned changes; /* of the answer */
@@ -18,9 +18,9 @@ typedef struct Series {
 } Series;
 
 static bool
-is_success(const LoggedRequest *request)
+is_success(const Exchange *request)
 {
-    return request->end == REQUEST_ANSWERED && !request_log_failed(request) &&
+    return request->end == EXCHANGE_ANSWERED && !exchange_log_failed(request) &&
            (request->target[0] != '\0' ||
             (request->status == READER_UNKNOWN && request->hash != 0));
 }
@@ -47,12 +47,12 @@ test_waiting_polls(const GPtrArray *requests, SimTime ended)
     unsigned trouble = 0; /* that of the last one that failed or was slow */
 
     for (unsigned i = 0; i < requests->len; i++) {
-        const LoggedRequest *request = requests->pdata[i];
+        const Exchange *request = requests->pdata[i];
         void *key = GSIZE_TO_POINTER(request->hash);
         Series *series = g_hash_table_lookup(latest, key);
         bool is_new = series == NULL;
 
-        if (request_log_failed(request) ||
+        if (exchange_log_failed(request) ||
             request->ended - request->began >= DELAY_MIN) {
             trouble = i;
         }
@@ -84,14 +84,14 @@ test_waiting_polls(const GPtrArray *requests, SimTime ended)
     return found;
 }
 
-const LoggedRequest *
+const Exchange *
 test_waiting_promised(const GPtrArray *requests)
 {
-    const LoggedRequest *found = NULL;
+    const Exchange *found = NULL;
     unsigned reads = 0;
 
     for (unsigned i = 0; i < requests->len; i++) {
-        const LoggedRequest *request = requests->pdata[i];
+        const Exchange *request = requests->pdata[i];
 
         if (request->status == READER_LATER) {
             found = request;
@@ -103,13 +103,13 @@ test_waiting_promised(const GPtrArray *requests)
     return found;
 }
 
-const LoggedRequest *
+const Exchange *
 test_waiting_slept(const GPtrArray *requests)
 {
-    const LoggedRequest *found = NULL, *previous = NULL;
+    const Exchange *found = NULL, *previous = NULL;
 
     for (unsigned i = 0; i < requests->len; i++) {
-        const LoggedRequest *request = requests->pdata[i];
+        const Exchange *request = requests->pdata[i];
 
         if (is_success(request) && !request->writes) {
             bool slept = previous != NULL && previous->writes &&

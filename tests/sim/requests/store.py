@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A store on HTTP that forgets all when it restarts. The path /status/N answers with N."""
+"""A store on HTTP that forgets all when it restarts. The path /status/N answers with N, and its query as the body."""
 import socket
 
 listener = socket.create_server(("", 8000))
@@ -14,4 +14,4 @@ while True:
         if method == "PUT":
             paths.add(path)
         status = path[8:11] if path.startswith("/status/") else 200 if path in paths else 404
-        peer.sendall(f"HTTP/1.0 {status} X\r\n\r\n".encode())
+        peer.sendall(f"HTTP/1.0 {status} X\r\n\r\n{path.partition('?')[2]}".encode())

@@ -75,6 +75,19 @@ echo 'at(5); ask("PUT /status/500"); assert ask("GET /old") == 0' | judged toler
 echo 'at(2.5); assert retry("PUT /status/409") == 200' | judged tolerated $pause
 echo 'at(2.5); retry("PUT /status/409"); assert ask("GET /old") == 0' | judged failed $pause
 
+# A 429 or an error in the body is admitted near a fault, unless that body is usual.
+judged 'passed failed failed failed tolerated tolerated failed' $worker <<'END'
+ask('GET /status/200?{"errors":["usual"]}')
+at(2.2); ask('GET /status/200?{"errors":["usual"]}'); assert False  # a
+at(2.4); ask('GET /status/200?{"error":null}'); assert False  # b
+at(2.6); ask('GET /status/400?{"error":"yours"}'); assert False  # c
+at(2.8); ask('GET /status/200?{"errors":["down"]}'); assert False  # d
+at(3); assert ask("GET /status/429") == 200  # e
+at(40); ask('GET /status/200?{"errors":["late"]}'); assert False  # f
+END
+says 'got 200 with an error in its body \(fault 1: kill\)'
+echo 'at(40); assert ask("GET /status/429") == 200' | judged failed $worker
+
 # Answers may come in any order, and a client may give up one request.
 for cancel in False True; do
     echo "at(5); streams('/a', '/b', cancel=$cancel); assert False" | judged tolerated
