@@ -8,6 +8,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
 #include "sim/report/report.h"
+#include "sim/run/run_expect.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_output.h"
 #include "sim/util/shell_word.h"
@@ -53,6 +54,14 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     }
     if (result->unknown[0] != '\0') {
         fprintf(stream, "  %s\n\n", result->unknown);
+    }
+    for (unsigned i = 0; i < result->criterion_count; i++) {
+        const CriterionResult *one = &result->criteria[i];
+
+        if (result->verdict == RUN_PASS && !one->judged &&
+            strcmp(one->check, RUN_EXPECT_PLACE) == 0) {
+            fprintf(stream, "  never struck, so not tested: %s\n\n", one->text);
+        }
     }
     for (const char *at = result->explanation, *end;
          (end = strchr(at, '\n')) != NULL; at = end + 1) {
