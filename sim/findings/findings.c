@@ -7,6 +7,7 @@
 
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
 #include "sim/util/json_read.h"
 
@@ -24,12 +25,37 @@ keep(Findings *findings, char *text)
 #define TEXT(at)   keep(findings, g_strdup(results_column(row, at)))
 #define NUMBER(at) ((uint64_t)sqlite3_column_int64(row, at))
 
+static bool
+has_text(GPtrArray *texts, const char *text)
+{
+    return g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL);
+}
+
+Finding *
+findings_of_kind(const Findings *findings, const char *kind)
+{
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        Finding *one = &g_array_index(findings->all, Finding, i);
+
+        if (!one->random &&
+            (g_str_equal(one->kind, kind) || has_text(one->kinds, kind))) {
+            return one;
+        }
+    }
+    return NULL;
+}
+
 static void
 add_finding(Findings *findings, Finding one)
 {
     const char *folder, *path;
     char slug[SIGNATURE_SLUG_SIZE];
 
+    one.kinds = g_ptr_array_new();
+    one.signatures = g_ptr_array_new();
+    one.entries = g_string_new(
+        one.random ? keep(findings, known_failures_entry(one.kind, one.seed))
+                   : "");
     one.unrepeated = json_read_text(one.detail, TRIES_UNREPEATED);
     signature_slug(one.kind, slug);
     folder = keep(findings, g_build_filename(one.random ? "failures"
@@ -50,7 +76,7 @@ add_finding(Findings *findings, Finding one)
 }
 
 static void
-take_kind(Findings *findings, sqlite3_stmt *row)
+take_example(Findings *findings, sqlite3_stmt *row)
 {
     Finding one = {NUMBER(0) ? FINDINGS_BUG : FINDINGS_SUSPECT,
                    TEXT(1),
@@ -68,6 +94,35 @@ take_kind(Findings *findings, sqlite3_stmt *row)
         one.known = known->entry == NUMBER(7) ? known : one.known;
     }
     add_finding(findings, one);
+}
+
+/* A service that ends, or never connects again, has one mistake whichever route
+ * meets it. A failure without faults has no route. */
+static void
+take_kind(Findings *findings, sqlite3_stmt *row)
+{
+    static const char *const anywhere[] = {"exit", "restart", "no-recovery", "",
+                                           NULL};
+    Finding *one = findings_of_kind(findings, results_column(row, 0));
+    g_autofree char *text = g_utf8_make_valid(results_column(row, 3), -1);
+    g_autoptr(JsonNode) open = json_read_parse(text);
+    g_auto(GStrv) routes = json_read_texts(open, "routes");
+    g_autofree char *entry = known_failures_entry_at(
+        results_column(row, 1),
+        g_strv_contains(anywhere, results_column(row, 2)) ? NULL : routes,
+        findings->part->run.seed);
+
+    g_assert(one != NULL);
+    g_ptr_array_add(one->kinds, (char *)TEXT(1));
+    g_string_append(one->entries, entry && routes[0] ? entry : "");
+}
+
+static void
+take_signature(Findings *findings, sqlite3_stmt *row)
+{
+    g_ptr_array_add(
+        findings_of_kind(findings, results_column(row, 0))->signatures,
+        (char *)TEXT(1));
 }
 
 static void
@@ -122,16 +177,34 @@ take_unrepeated(Findings *findings, sqlite3_stmt *row)
     }
 }
 
-static const struct {
+/* SQL. A finding that is not known leaves out its accepted symptoms. */
+#define COUNTS "(symptoms.entry = 0 OR examples.entry <> 0)"
+
+typedef struct Query {
     void (*take)(Findings *findings, sqlite3_stmt *row);
     const char *text;
-} queries[] = {
-    {take_kind,
-     "SELECT outcome = 'bug', kind, what, cause, rank, tries, detail,"
-     "  min(entry) FROM " RESULTS_EXAMPLES
-     "  LEFT JOIN known_tries USING(request, fault)"
-     "  GROUP BY kind ORDER BY rank DESC, request, fault"},
-    {take_unrepeated, "SELECT seed FROM runs WHERE recheck = 'differs'"},
+} Query;
+
+static const Query unrepeated = {
+    take_unrepeated, "SELECT seed FROM runs WHERE recheck = 'differs'"};
+static const Query queries[] = {
+    {take_example, RESULTS_SYMPTOMS
+     "SELECT level = 'bug', kind, what, cause, rank, (SELECT"
+     "  count(DISTINCT request || ' ' || fault) FROM symptoms"
+     "  WHERE finding = examples.finding AND " COUNTS "), detail, entry"
+     "  FROM examples ORDER BY entry <> 0, level, rank DESC, request, fault, "
+     "kind"},
+    {take_kind, RESULTS_SYMPTOMS
+     "SELECT example, kind, class, json_object('routes',"
+     "  json_group_array(route) FILTER (WHERE counts)) FROM (SELECT DISTINCT"
+     "  examples.kind AS example, symptoms.kind, symptoms.class, "
+     "symptoms.route,"
+     "  " COUNTS " AS counts FROM symptoms JOIN examples USING(finding)"
+     "  ORDER BY 2, 4) GROUP BY kind ORDER BY kind"},
+    {take_signature, "SELECT DISTINCT kind, value FROM try_symptoms, json_tree("
+                     "  iif(json_valid(detail), json_extract(detail, "
+                     "'$.signature', '$.tests'), '[]'))"
+                     "  WHERE fullkey = '$[0]' OR key = 'signature'"},
     {take_entry, "SELECT entry FROM known_tries"},
     {take_request,
      "SELECT request, test_request, caller, service, statement, faults,"
@@ -142,21 +215,14 @@ static const struct {
                    "  WHERE request > 0 GROUP BY 1, 2 ORDER BY 3 DESC, 2"}};
 
 static bool
-read_tries(Findings *findings, GError **error)
+ask(Findings *findings, Results *results, const Query *query, GError **error)
 {
-    Results *results = merge_part_open(findings->part, error);
-    bool good = results != NULL && results_execute(results, "BEGIN", error);
+    sqlite3_stmt *row = results_prepare(results, query->text, error);
 
-    for (unsigned i = 0; good && i < G_N_ELEMENTS(queries); i++) {
-        sqlite3_stmt *row = results_prepare(results, queries[i].text, error);
-
-        while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
-            queries[i].take(findings, row);
-        }
-        good = results_end(results, row, error);
+    while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
+        query->take(findings, row);
     }
-    results_close(results);
-    return good;
+    return results_end(results, row, error);
 }
 
 /* Under several faults, a test may fail because an earlier one met an error. No
@@ -169,13 +235,39 @@ add_random(Findings *findings, const ResultsGroup *group)
                   signature_alike(group->signature, "client-exit", true) ||
                   signature_alike(group->signature, "determinism", true);
     uint64_t seed = group->fastest_seed;
-    char *cause =
-        g_strdup_printf("when random faults strike, seed %" PRIu64, seed);
+    char *cause;
 
+    for (unsigned i = 0; unsure && i < findings->all->len; i++) {
+        Finding *one = &g_array_index(findings->all, Finding, i);
+
+        if (has_text(one->signatures, group->signature)) {
+            one->seeds += group->count;
+            return;
+        }
+    }
+    cause = g_strdup_printf("when random faults strike, seed %" PRIu64, seed);
     add_finding(findings, (Finding){unsure ? FINDINGS_SUSPECT : FINDINGS_BUG,
                                     group->signature, group->message,
                                     keep(findings, cause), .random = true,
                                     .tries = group->count, .seed = seed});
+}
+
+static bool
+read_tables(Findings *findings, GError **error)
+{
+    Results *results = merge_part_open(findings->part, error);
+    bool good = results != NULL && results_execute(results, "BEGIN", error);
+
+    for (unsigned i = 0; good && i < G_N_ELEMENTS(queries); i++) {
+        good = ask(findings, results, &queries[i], error);
+    }
+    for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
+        add_random(findings,
+                   &g_array_index(findings->sweep->groups, ResultsGroup, i));
+    }
+    good = good && ask(findings, results, &unrepeated, error);
+    results_close(results);
+    return good;
 }
 
 static gint
@@ -261,19 +353,14 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
         json_read_parse(merge_part_value(part, TRIES_BASELINE));
     findings->notes =
         g_strsplit(json_read_text(findings->baseline, "omitted"), "\n", -1);
-    findings->strict = g_ptr_array_find_with_equal_func(part->words, "--strict",
-                                                        g_str_equal, NULL);
+    findings->strict = has_text(part->words, "--strict");
     findings->interrupted = outcome ? outcome->interrupted : !part->finished;
     findings->sweep = sweep_summary_new(
         &part->options, outcome ?: &(SweepOutcome){0}, NULL, error);
     if (findings->sweep == NULL) {
         return NULL;
     }
-    for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
-        add_random(findings,
-                   &g_array_index(findings->sweep->groups, ResultsGroup, i));
-    }
-    if (!read_tries(findings, error)) {
+    if (!read_tables(findings, error)) {
         return NULL;
     }
     g_array_sort(findings->all, by_level); /* it is stable */
@@ -293,8 +380,12 @@ findings_free(Findings *findings)
         return;
     }
     for (unsigned i = 0; i < findings->all->len; i++) {
-        g_clear_pointer(&g_array_index(findings->all, Finding, i).detail,
-                        json_node_unref);
+        Finding *one = &g_array_index(findings->all, Finding, i);
+
+        g_clear_pointer(&one->detail, json_node_unref);
+        g_ptr_array_unref(one->kinds);
+        g_ptr_array_unref(one->signatures);
+        g_string_free(one->entries, TRUE);
     }
     g_strfreev(findings->notes);
     g_array_unref(findings->all);

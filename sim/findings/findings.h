@@ -20,7 +20,8 @@ typedef enum FindingsOutcome {
 /* The words of the table request_tries: "bug" and so on. */
 extern const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT];
 
-/* All tries, or all random seeds, that have one kind. */
+/* The symptoms of tries that have one cause (results_symptoms.h), or all random
+ * seeds that have one kind. The texts are those of one example. */
 typedef struct Finding {
     FindingsOutcome level; /* FINDINGS_BUG or FINDINGS_SUSPECT */
     const char *kind, *what, *cause;
@@ -33,6 +34,10 @@ typedef struct Finding {
     JsonNode *detail;   /* as in finding.json, or NULL */
     const ResultsKnown *known; /* the entry that accepts it, or NULL */
     const char *unrepeated;    /* says that its run did not repeat; else "" */
+    GPtrArray *kinds;          /* of its symptoms; empty if it is random */
+    GString *entries;          /* the lines that would accept it */
+    GPtrArray *signatures;     /* of the failures in the runs of its tries */
+    uint64_t seeds; /* random seeds that are counted with these tries */
 } Finding;
 
 typedef struct FindingsRequest {
@@ -45,7 +50,7 @@ typedef struct FindingsRequest {
 typedef struct Findings {
     /* Of Finding: bugs, suspects, and then the known ones, each by rank. */
     GArray *all;
-    unsigned bugs, suspects; /* kinds that are not known */
+    unsigned bugs, suspects; /* findings that are not known */
     GArray *requests;        /* of FindingsRequest */
     uint64_t reached;        /* requests at which a fault struck */
     uint64_t tries, struck, left, outcomes[FINDINGS_OUTCOME_COUNT];
@@ -69,6 +74,9 @@ Findings *findings_read(const char *folder, const SweepOutcome *outcome,
 /* NULL is allowed. */
 void findings_free(Findings *findings);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(Findings, findings_free)
+
+/* Returns the finding of the tries that has a symptom of @kind, or NULL. */
+Finding *findings_of_kind(const Findings *findings, const char *kind);
 
 void findings_print(FILE *stream, const Findings *findings);
 /* These return texts that the caller owns: the lines of the summary about

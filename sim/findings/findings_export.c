@@ -19,8 +19,6 @@ add_copy(JsonBuilder *json, const char *name, JsonNode *node)
 static void
 add_finding(JsonBuilder *json, const Finding *one)
 {
-    g_autofree char *entry = known_failures_entry(one->kind, one->seed);
-
     json_builder_begin_object(json);
     json_text_member(json, "level", findings_outcomes[one->level]);
     json_text_member(json, "kind", one->kind);
@@ -32,7 +30,16 @@ add_finding(JsonBuilder *json, const Finding *one)
     json_text_member(json, "unrepeated", one->unrepeated);
     json_text_member(json, "folder", one->path);
     json_text_member(json, "known", one->known ? one->known->name : NULL);
-    json_text_member(json, "entry", entry);
+    json_text_member(json, "entry", one->entries->str);
+    json_text_number(json, "seeds", (gint64)one->seeds);
+    json_builder_begin_array(NAMED("kinds"));
+    for (unsigned i = 0; i < one->kinds->len; i++) {
+        g_autofree char *kind = g_utf8_make_valid(one->kinds->pdata[i], -1);
+
+        json_builder_add_string_value(json, kind);
+    }
+    json_builder_end_array(json);
+    add_copy(json, "notes", json_read_member(one->detail, "notes"));
     add_copy(json, "request", json_read_member(one->detail, "request"));
     add_copy(json, "tests", json_read_member(one->detail, "tests"));
     json_builder_end_object(json);

@@ -39,14 +39,22 @@ findings_describe(const Finding *finding)
                                             {"seeds", "seed"}};
     JsonNode *test =
         json_read_item(json_read_member(finding->detail, "tests"), 0);
+    g_auto(GStrv) notes = json_read_texts(finding->detail, "notes");
     GString *out = g_string_new(NULL);
 
     line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.300s",
          finding->what);
     line(out, "", "%.200s", finding->cause);
+    for (char **note = notes; *note != NULL; note++) {
+        line(out, "", "%.200s", *note);
+    }
     if (test != NULL) {
         line(out, "", "%s: %.200s", json_read_text(test, "name"),
              json_read_text(test, "message"));
+    }
+    if (finding->seeds > 0) {
+        line(out, "", "%" PRIu64 " random seed%s failed in the same way",
+             COUNT(finding->seeds));
     }
     if (finding->unrepeated[0] != '\0') {
         line(out, "", "%s", finding->unrepeated);
@@ -173,11 +181,10 @@ put_next(GString *out, const Findings *findings)
 
     for (unsigned i = 0; i < findings->bugs + findings->suspects; i++) {
         const Finding *one = &g_array_index(findings->all, Finding, i);
-        g_autofree char *entry = known_failures_entry(one->kind, one->seed);
 
         first = first ?: one->path;
         random = random ?: one->random ? one->path : NULL;
-        g_string_append(entries, one->fails && entry != NULL ? entry : "");
+        g_string_append(entries, one->fails ? one->entries->str : "");
     }
     line(out, "page", "%s", page);
     put_command(out, "replay", first);

@@ -62,6 +62,37 @@ read_patterns(KnownFailures *known, const YamlNode *node, GPtrArray *patterns,
     return true;
 }
 
+/* A signature may be cut inside a character, and an editor may change spaces or
+ * compose accents in another way. The caller owns the result. */
+static char *
+normalized(const char *kind)
+{
+    g_autofree char *valid = g_utf8_make_valid(kind, -1);
+
+    return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFKC));
+}
+
+/* Reads one route, or a list of them. A route may be "". */
+static bool
+read_routes(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
+            GError **error)
+{
+    bool list = node->kind == YAML_KIND_LIST && node->count > 0;
+
+    entry->routes = g_ptr_array_new_with_free_func(g_free);
+    for (unsigned i = 0; i < (list ? node->count : 1); i++) {
+        const YamlNode *item = list ? node->items[i] : node;
+
+        if (item->kind != YAML_KIND_SCALAR || yaml_tree_is_null(item)) {
+            return refuse(item, "a route such as \"POST /orders\"", error);
+        }
+        known->hash =
+            hash_bytes(item->text, strlen(item->text) + 1, known->hash);
+        g_ptr_array_add(entry->routes, normalized(item->text));
+    }
+    return true;
+}
+
 static bool
 read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
          GError **error)
@@ -73,20 +104,22 @@ read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
         {"kind", &entry->kind, NULL},      {"reason", &entry->reason, NULL},
         {"name", &entry->name, NULL},      {"scenario", &entry->scenario, NULL},
         {"message", NULL, entry->message}, {"log", NULL, entry->log},
-        {"unless", NULL, entry->unless}};
+        {"unless", NULL, entry->unless},   {"routes", NULL, NULL}};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         if (g_str_equal(node->key, keys[i].key)) {
             known->hash = hash_pair(known->hash, known->count << 8 | i);
             return keys[i].text != NULL
                        ? read_text(known, node, keys[i].text, error)
-                       : read_patterns(known, node, keys[i].patterns, error);
+                   : keys[i].patterns != NULL
+                       ? read_patterns(known, node, keys[i].patterns, error)
+                       : read_routes(known, node, entry, error);
         }
     }
-    return refuse(
-        node,
-        "only the keys kind, reason, name, scenario, message, log and unless",
-        error);
+    return refuse(node,
+                  "only the keys kind, reason, name, scenario, routes, "
+                  "message, log and unless",
+                  error);
 }
 
 static bool
@@ -190,6 +223,7 @@ known_failures_free(KnownFailures *known)
         g_ptr_array_unref(known->entries[i].message);
         g_ptr_array_unref(known->entries[i].log);
         g_ptr_array_unref(known->entries[i].unless);
+        g_clear_pointer(&known->entries[i].routes, g_ptr_array_unref);
     }
     yaml_tree_free(known->tree);
     g_free(known->entries);
@@ -213,16 +247,6 @@ all_give(const GPtrArray *patterns, const char *text, bool wanted)
     return true;
 }
 
-/* A signature may be cut inside a character, and an editor may change spaces or
- * compose accents in another way. The caller owns the result. */
-static char *
-normalized(const char *kind)
-{
-    g_autofree char *valid = g_utf8_make_valid(kind, -1);
-
-    return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFKC));
-}
-
 bool
 known_failures_apply(const KnownFailure *entry, const char *scenario)
 {
@@ -231,13 +255,17 @@ known_failures_apply(const KnownFailure *entry, const char *scenario)
 
 bool
 known_failures_match(const KnownFailure *entry, const char *signature,
-                     const char *message)
+                     const char *message, const char *route)
 {
+    g_autofree char *place = route != NULL ? normalized(route) : NULL;
     g_autofree char *found = normalized(signature);
     g_autofree char *kind = normalized(entry->kind ?: signature);
 
     return (signature_alike(kind, found, false) ||
             signature_was_exit(kind, found)) &&
+           (entry->routes == NULL ||
+            (place != NULL && g_ptr_array_find_with_equal_func(
+                                  entry->routes, place, g_str_equal, NULL))) &&
            all_give(entry->message, message, true);
 }
 
@@ -251,6 +279,12 @@ known_failures_match_log(const KnownFailure *entry, const char *log)
 char *
 known_failures_entry(const char *signature, uint64_t seed)
 {
+    return known_failures_entry_at(signature, NULL, seed);
+}
+
+char *
+known_failures_entry_at(const char *signature, char **routes, uint64_t seed)
+{
     g_autofree char *kind = normalized(signature);
     GString *text;
 
@@ -259,6 +293,11 @@ known_failures_entry(const char *signature, uint64_t seed)
     }
     text = g_string_new("- kind: ");
     yaml_tree_quote(text, kind);
+    for (char **at = routes; at != NULL && *at != NULL; at++) {
+        g_string_append(text, at == routes ? "\n  routes: [" : "");
+        yaml_tree_quote(text, *at);
+        g_string_append(text, at[1] != NULL ? ", " : "]");
+    }
     g_string_append_printf(
         text, "\n  reason: \"not fixed yet; found with seed %" PRIu64 "\"\n",
         seed);

@@ -17,6 +17,7 @@ typedef struct KnownFailure {
     const char *name, *reason;
     const char *kind, *scenario;       /* NULL: any */
     GPtrArray *message, *log, *unless; /* of GRegex; may be empty */
+    GPtrArray *routes;                 /* of texts; NULL: any */
 } KnownFailure;
 
 typedef struct KnownFailures {
@@ -38,13 +39,17 @@ bool known_failures_load(const char *path, const char *scenario,
 void known_failures_free(KnownFailures *known);
 /* Returns true if @entry is for the scenario with the name @scenario. */
 bool known_failures_apply(const KnownFailure *entry, const char *scenario);
-/* Returns true if a failure fits the keys `kind` and `message` of @entry. */
+/* Returns true if a failure fits the keys `kind`, `message` and `routes` of
+ * @entry. Only the symptom of a try has a @route; otherwise it is NULL. */
 bool known_failures_match(const KnownFailure *entry, const char *signature,
-                          const char *message);
+                          const char *message, const char *route);
 /* Returns true if @log fits the keys `log` and `unless` of @entry. */
 bool known_failures_match_log(const KnownFailure *entry, const char *log);
 /* Returns the lines that accept @signature, which @seed has shown. Returns NULL
  * if no entry can accept that kind. The caller owns the text. */
 char *known_failures_entry(const char *signature, uint64_t seed);
+/* Like known_failures_entry(), but only for @routes, unless that is NULL. */
+char *known_failures_entry_at(const char *signature, char **routes,
+                              uint64_t seed);
 
 #endif

@@ -14,6 +14,7 @@
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
+#include "sim/protocols/commands/command_outcome.h"
 #include "sim/protocols/commands/command_refusals.h"
 #include "sim/run/commands/last_words.h"
 #include "sim/run/known_failures.h"
@@ -256,8 +257,10 @@ typedef struct RunResult {
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
     char omitted[RUN_OMITTED_SIZE];   /* see checks_omitted() */
-    char explanation[2048];           /* lines, see explanation.h */
-    unsigned explaining_fault;        /* the first fault that they name, or 0 */
+    char left_out[RUN_OMITTED_SIZE];  /* `omitted` without commands.troubles */
+    CommandOutcome commands;
+    char explanation[2048];    /* lines, see explanation.h */
+    unsigned explaining_fault; /* the first fault that they name, or 0 */
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];

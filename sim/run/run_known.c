@@ -118,7 +118,7 @@ accepts(const RunKnown *known, const char *signature,
         const KnownFailure *entry = &known->file->entries[i];
 
         if (!known_failures_apply(entry, known->scenario) ||
-            !known_failures_match(entry, signature, failure->message)) {
+            !known_failures_match(entry, signature, failure->message, NULL)) {
             continue;
         }
         if (result == NULL) {

@@ -272,21 +272,35 @@ find_wanted(const GPtrArray *found, const char *signature)
 }
 
 static void
+copy_omitted(const Checks *checks, char out[RUN_OMITTED_SIZE])
+{
+    g_autofree char *lines = checks_omitted(checks);
+    const char *end;
+
+    g_utf8_validate_len(
+        lines, MIN(strlen(lines), RUN_OMITTED_SIZE - sizeof "..."), &end);
+    g_snprintf(out, RUN_OMITTED_SIZE, "%.*s%s", (int)(end - lines), lines,
+               *end != '\0' ? "..." : "");
+}
+
+static void
 tell_omitted(Checks *checks, RunResult *result)
 {
     const char *keys = checks_scenario(checks)->without_effect;
-    g_autofree char *lines = NULL;
-    const char *end;
 
     if (keys != NULL) {
         checks_omit(checks, "the simulation of this Compose project leaves out",
                     keys);
     }
-    lines = checks_omitted(checks);
-    g_utf8_validate_len(
-        lines, MIN(strlen(lines), RUN_OMITTED_SIZE - sizeof "..."), &end);
-    g_snprintf(result->omitted, RUN_OMITTED_SIZE, "%.*s%s", (int)(end - lines),
-               lines, *end != '\0' ? "..." : "");
+    copy_omitted(checks, result->left_out);
+    if (checks_expect(checks)->commands) {
+        command_checks_outcome(checks, &result->commands);
+    }
+    for (unsigned i = 0; i < result->commands.trouble_count; i++) {
+        checks_omit(checks, COMMAND_CHECKS_NOT_STARTED,
+                    result->commands.troubles[i].text);
+    }
+    copy_omitted(checks, result->omitted);
 }
 
 static void

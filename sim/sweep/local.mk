@@ -14,6 +14,7 @@ libsim_a_SOURCES += %D%/database/results_schema.c
 libsim_a_SOURCES += %D%/database/results_owner.c %D%/database/results_owner.h
 libsim_a_SOURCES += %D%/database/results_points.c %D%/database/results_points.h
 libsim_a_SOURCES += %D%/database/results_known.c %D%/database/results_known.h
+libsim_a_SOURCES += %D%/database/results_symptoms.h
 libsim_a_SOURCES += %D%/summary/sweep_known.c %D%/summary/sweep_known.h
 libsim_a_SOURCES += %D%/sweep_points.c
 libsim_a_SOURCES += %D%/database/results_private.h

@@ -7,6 +7,7 @@
 
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/tries/try_judge.h"
 #include "sim/tries/try_rows.h"
@@ -16,6 +17,8 @@
 
 #define BATCH_MAX 8u
 #define TICK_MS   100
+/* SQL. The failures without faults are of one run, and share its folder. */
+#define GETS_FOLDER "(request <> 0 OR fault = 'none-1')"
 
 typedef struct Tries {
     const SweepOptions *options;
@@ -26,6 +29,7 @@ typedef struct Tries {
     Pool *pool;
     JsonObject *memory;
     TriesProgress progress;
+    unsigned bug_folders;
     uint64_t deadline;
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
@@ -69,14 +73,44 @@ work_on(void *data, GByteArray *reply)
     }
 }
 
+/* Only the first of equal symptoms gets a detail, but an entry may accept just
+ * that one. Then this judges the try of @example again. The caller owns the
+ * detail, which is NULL if the symptom does not show. */
+static JsonNode *
+detail_of(Tries *self, JsonNode *example)
+{
+    JsonNode *detail = json_read_parse(json_read_text(example, "detail")), *one;
+    g_autoptr(JsonObject) memory = json_object_new();
+    g_autoptr(JsonNode) row = NULL;
+
+    for (unsigned i = 0; !detail && !row && i < self->runs->tries->len; i++) {
+        const Try *try = &g_array_index(self->runs->tries, Try, i);
+
+        if ((int64_t)try->request->key ==
+                json_read_number(example, "request") &&
+            g_str_equal(try->fault->name, json_read_text(example, "fault"))) {
+            row = try_judge_one(self->runs, try, true, memory);
+        }
+    }
+    for (unsigned i = 0;
+         !detail &&
+         (one = json_read_item(json_read_member(row, "symptoms"), i));
+         i++) {
+        if (g_str_equal(json_read_text(one, "kind"),
+                        json_read_text(example, "kind"))) {
+            detail = json_read_parse(json_read_text(one, "detail"));
+        }
+    }
+    return detail;
+}
+
 /* One run from the beginning vouches for the snapshots of all others. */
 static void
 work_on_folder(void *data, GByteArray *reply)
 {
     Tries *self = data;
     JsonNode *example = self->example;
-    g_autoptr(JsonNode) detail =
-        json_read_parse(json_read_text(example, "detail"));
+    g_autoptr(JsonNode) detail = NULL;
     bool hurries =
         !self->unsteady &&
         (self->replayed || real_clock_now() + self->runs->baseline.wall_ns >
@@ -85,14 +119,21 @@ work_on_folder(void *data, GByteArray *reply)
 
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
+    detail = detail_of(self, example);
+    if (detail == NULL && json_read_number(example, "request") != 0) {
+        return;
+    }
     if (!try_runs_keep(self->runs, json_read_text(example, "kind"), detail,
                        json_read_text(example, "out"), hurries, &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
         reply_with(reply, example);
-    } else if (json_read_member(detail, TRIES_UNREPEATED) != NULL) {
+    } else if (detail != NULL) {
         g_autofree char *text = json_to_string(detail, FALSE);
 
+        json_object_set_boolean_member(
+            json_node_get_object(example), TRIES_UNREPEATED,
+            json_read_member(detail, TRIES_UNREPEATED) != NULL);
         json_object_set_string_member(json_node_get_object(example), "detail",
                                       text);
         reply_with(reply, example);
@@ -103,7 +144,7 @@ static void
 take(Tries *self, const PoolAnswer *answer)
 {
     const char *text = (const char *)answer->reply->data;
-    uint64_t kinds[2] = {0};
+    uint64_t counts[3] = {0};
 
     if (!answer->good) {
         g_set_error(&self->error, SWEEP_ERROR, 0,
@@ -121,7 +162,7 @@ take(Tries *self, const PoolAnswer *answer)
             g_set_error_literal(&self->error, SWEEP_ERROR, 0,
                                 json_read_text(row, "failure"));
         } else if (json_read_member(row, "out") != NULL) {
-            self->unsteady = true;
+            self->unsteady |= json_read_number(row, TRIES_UNREPEATED) != 0;
             (void)try_rows_set_detail(self->results, row, &self->error);
         } else if ((self->thorough && json_read_member(row, "kind") == NULL) ||
                    try_rows_add(self->results, row, &self->error)) {
@@ -131,11 +172,14 @@ take(Tries *self, const PoolAnswer *answer)
     }
     (void)results_numbers(
         self->results,
-        "SELECT sum(bug), sum(NOT bug) FROM (SELECT max(outcome = 'bug') AS "
-        "bug FROM request_tries WHERE kind <> '' GROUP BY kind)",
-        kinds, 2, NULL);
-    self->progress.bugs = (unsigned)kinds[0];
-    self->progress.suspects = (unsigned)kinds[1];
+        RESULTS_SYMPTOMS
+        "SELECT sum(bug), sum(NOT bug), sum(bug AND folder) FROM (SELECT"
+        "  max(level = 'bug') AS bug, max" GETS_FOLDER " AS folder"
+        "  FROM symptoms GROUP BY finding)",
+        counts, 3, NULL);
+    self->progress.bugs = (unsigned)counts[0];
+    self->progress.suspects = (unsigned)counts[1];
+    self->bug_folders = (unsigned)counts[2];
 }
 
 /* Waits until fewer than @count jobs run. Returns false if all must stop. */
@@ -194,7 +238,7 @@ make_tries(Tries *self, uint64_t deadline)
 
     self->progress.total += open->len;
     for (unsigned next = 0; next < open->len && await_fewer(self, jobs);) {
-        unsigned turns = (self->progress.bugs + jobs - 1) / jobs +
+        unsigned turns = (self->bug_folders + jobs - 1) / jobs +
                          (self->progress.suspects > 0);
         const Try *first = open->pdata[next];
 
@@ -245,16 +289,15 @@ make_folders(Tries *self)
 {
     g_autoptr(GPtrArray) examples =
         g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
-    sqlite3_stmt *rows = results_prepare(
-        self->results,
-        "SELECT json_object('kind', kind, 'detail', detail,"
-        "  'request', request, 'fault', fault)"
-        "  FROM " RESULTS_EXAMPLES " AS example"
-        "  WHERE (request <> 0 OR fault = 'none-1') AND (request, fault)"
-        "    NOT IN (SELECT request, fault FROM known_tries)"
-        "  ORDER BY outcome = 'bug' DESC, (SELECT at_ns FROM requests"
-        "    WHERE requests.request = example.request)",
-        &self->error);
+    sqlite3_stmt *rows =
+        results_prepare(self->results,
+                        RESULTS_SYMPTOMS
+                        "SELECT json_object('kind', kind, 'detail', detail,"
+                        "  'request', request, 'fault', fault)"
+                        "  FROM examples WHERE entry = 0 AND " GETS_FOLDER
+                        "  ORDER BY level <> 'bug', (SELECT at_ns FROM requests"
+                        "    WHERE requests.request = examples.request)",
+                        &self->error);
 
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
         g_autofree char *text = g_utf8_make_valid(results_column(rows, 0), -1);

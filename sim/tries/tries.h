@@ -20,7 +20,7 @@
 
 typedef struct TriesProgress {
     uint64_t done, total;    /* tries */
-    unsigned bugs, suspects; /* kinds */
+    unsigned bugs, suspects; /* findings */
 } TriesProgress;
 
 /* Is called every 100 ms or so. Returns false to stop the tries. */

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The tables `requests` and `request_tries`. */
+/* The tables `requests`, `request_tries` and `try_symptoms`. */
 #include "sim/tries/try_rows.h"
 
 #include <string.h>
 
-#include "sim/protocols/commands/command_tests.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/tries/tries.h"
@@ -21,33 +20,92 @@ execute(Results *results, char *text, GError **error)
     return good;
 }
 
-bool
-try_rows_add(Results *results, JsonNode *row, GError **error)
+/* Commits if all was @good. */
+static bool
+end_transaction(Results *results, bool good, GError **error)
 {
+    if (good && results_commit(results, error)) {
+        return true;
+    }
+    results_rollback(results);
+    return false;
+}
+
+/* The caller owns the text. */
+static char *
+list_of(JsonNode *symptom, const char *name)
+{
+    JsonNode *list = json_read_member(symptom, name);
+
+    return list != NULL ? json_to_string(list, FALSE) : g_strdup("[]");
+}
+
+static bool
+add_symptom(Results *results, JsonNode *row, JsonNode *one, GError **error)
+{
+    g_autofree char *tables = list_of(one, "tables"),
+                    *was = list_of(one, "was");
+
+    g_assert(json_read_text(one, "kind")[0] != '\0');
     return execute(
         results,
         sqlite3_mprintf(
-            "INSERT OR REPLACE INTO request_tries VALUES (%lld, %Q, %Q, %Q, "
-            "%d, %Q, %Q, %Q, %lld)",
+            "INSERT OR IGNORE INTO try_symptoms VALUES (%lld, %Q, %Q, %Q, %Q, "
+            "%Q, %Q, %Q, %Q, %Q, %d, %Q, %Q, %Q, %Q, 0, %Q)",
             (long long)json_read_number(row, "request"),
-            json_read_text(row, "fault"), json_read_text(row, "outcome"),
-            json_read_text(row, "kind"), (int)json_read_number(row, "rank"),
-            json_read_text(row, "what"), json_read_text(row, "cause"),
-            json_read_text(row, "detail"),
-            (long long)json_read_number(row, "cpu_ns")),
+            json_read_text(row, "fault"), json_read_text(one, "level"),
+            json_read_text(one, "class"), json_read_text(one, "service"),
+            json_read_text(one, "peer"), tables, json_read_text(one, "route"),
+            json_read_text(one, "kind"), was,
+            (int)json_read_number(one, "rank"), json_read_text(one, "what"),
+            json_read_text(one, "cause"), json_read_text(one, "error"),
+            json_read_text(one, "frame"), json_read_text(one, "detail")),
         error);
+}
+
+bool
+try_rows_add(Results *results, JsonNode *row, GError **error)
+{
+    JsonNode *symptoms = json_read_member(row, "symptoms"), *one;
+    bool good =
+        results_begin(results, error) &&
+        execute(results,
+                sqlite3_mprintf(
+                    "INSERT OR REPLACE INTO request_tries VALUES (%lld, %Q, "
+                    "%Q, %Q, "
+                    "%d, %Q, %Q, %Q, %lld)",
+                    (long long)json_read_number(row, "request"),
+                    json_read_text(row, "fault"),
+                    json_read_text(row, "outcome"), json_read_text(row, "kind"),
+                    (int)json_read_number(row, "rank"),
+                    json_read_text(row, "what"), json_read_text(row, "cause"),
+                    json_read_text(row, "detail"),
+                    (long long)json_read_number(row, "cpu_ns")),
+                error);
+
+    g_assert(json_read_text(row, "kind")[0] == '\0' ||
+             json_read_item(symptoms, 0) != NULL);
+    for (unsigned i = 0; good && (one = json_read_item(symptoms, i)); i++) {
+        good = add_symptom(results, row, one, error);
+    }
+    return end_transaction(results, good, error);
 }
 
 bool
 try_rows_set_detail(Results *results, JsonNode *row, GError **error)
 {
-    return execute(results,
-                   sqlite3_mprintf("UPDATE request_tries SET detail = %Q WHERE "
-                                   "request = %lld AND fault = %Q",
-                                   json_read_text(row, "detail"),
-                                   (long long)json_read_number(row, "request"),
-                                   json_read_text(row, "fault")),
-                   error);
+    char *change = sqlite3_mprintf(
+        "SET detail = %Q WHERE request = %lld AND fault = %Q AND kind = %Q",
+        json_read_text(row, "detail"),
+        (long long)json_read_number(row, "request"),
+        json_read_text(row, "fault"), json_read_text(row, "kind"));
+
+    /* %z frees its text. */
+    return execute(
+        results,
+        sqlite3_mprintf("UPDATE request_tries %s; UPDATE try_symptoms %z",
+                        change, change),
+        error);
 }
 
 bool
@@ -64,17 +122,6 @@ try_rows_has(Results *results, const Try *try, const char *condition)
     return found != 0;
 }
 
-/* Only the summary counts the tests that have no names. */
-static uint64_t
-passed_of(const RunResult *result)
-{
-    const char *line = strstr(result->summary, COMMAND_TESTS_LABEL);
-
-    return line != NULL
-               ? g_ascii_strtoull(line + strlen(COMMAND_TESTS_LABEL), NULL, 10)
-               : 0;
-}
-
 const char *
 try_rows_obstacle(const TryRuns *runs)
 {
@@ -84,7 +131,7 @@ try_rows_obstacle(const TryRuns *runs)
          i++) {
         if (strcmp(baseline->violations[i].check, PROPERTIES_TEST) != 0 ||
             baseline->violation_count >= RUN_VIOLATIONS_MAX ||
-            passed_of(baseline) == 0) {
+            baseline->commands.tests_passed == 0) {
             return "the run fails without faults";
         }
     }
@@ -143,6 +190,13 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
             error);
     }
     return good &&
+           results_execute(
+               results,
+               "DELETE FROM try_symptoms WHERE request = 0;"
+               "INSERT INTO try_symptoms SELECT 0, fault, outcome, '', '', '',"
+               "  '[]', '', kind, '[]', rank, what, cause, '', '', 0, ''"
+               "  FROM request_tries WHERE request = 0",
+               error) &&
            results_set_value(results, RESULTS_WITHOUT_FAULTS, text->str, error);
 }
 
@@ -181,7 +235,8 @@ baseline_text(const TryRuns *runs)
         own |= g_array_index(runs->requests, TryRequest, i).caller >
                runs->scenario->node_count;
     }
-    json_text_number(json, "passed", (gint64)passed_of(&runs->baseline));
+    json_text_number(json, "passed",
+                     (gint64)runs->baseline.commands.tests_passed);
     json_text_number(json, "failed", runs->baseline.violation_count);
     json_text_member(json, "unknown", try_rows_obstacle(runs));
     json_text_member(json, "omitted", runs->baseline.omitted);
@@ -205,12 +260,10 @@ try_rows_add_baseline(Results *results, const TryRuns *runs, GError **error)
 {
     g_autofree char *text = baseline_text(runs);
 
-    if (results_begin(results, error) && add_requests(results, runs, error) &&
-        add_failures(results, &runs->baseline, error) &&
-        results_set_value(results, TRIES_BASELINE, text, error) &&
-        results_commit(results, error)) {
-        return true;
-    }
-    results_rollback(results);
-    return false;
+    return end_transaction(
+        results,
+        results_begin(results, error) && add_requests(results, runs, error) &&
+            add_failures(results, &runs->baseline, error) &&
+            results_set_value(results, TRIES_BASELINE, text, error),
+        error);
 }

@@ -13,7 +13,7 @@ bool try_rows_add_baseline(Results *results, const TryRuns *runs,
                            GError **error);
 /* @row comes from try_judge_one(). */
 bool try_rows_add(Results *results, JsonNode *row, GError **error);
-/* Replaces the detail of the try with the `request` and `fault` of @row. */
+/* Replaces the detail that has the `request`, `fault` and `kind` of @row. */
 bool try_rows_set_detail(Results *results, JsonNode *row, GError **error);
 /* Returns true if @try has a row that meets @condition, which is SQL. */
 bool try_rows_has(Results *results, const Try *try, const char *condition);

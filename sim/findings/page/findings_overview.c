@@ -65,7 +65,8 @@ put_legend(GString *out, const Findings *findings)
 static void
 put_cell(GString *out, const Findings *findings, sqlite3_stmt *try)
 {
-    unsigned at = 0;
+    g_auto(GStrv) kinds = g_strsplit(results_column(try, 1), "\n", -1);
+    unsigned at = 0, links = 0;
 
     while (at < FINDINGS_ERROR &&
            !g_str_equal(results_column(try, 0), findings_outcomes[at])) {
@@ -73,16 +74,20 @@ put_cell(GString *out, const Findings *findings, sqlite3_stmt *try)
     }
     html_markup(out, "<td class=\"%s\" title=\"%s\">", findings_outcomes[at],
                 results_column(try, *results_column(try, 2) != '\0' ? 2 : 0));
+    g_string_append(out, kinds[0] == NULL ? signs[at][0] : "");
     for (unsigned i = 0; i < findings->all->len; i++) {
         const Finding *one = &g_array_index(findings->all, Finding, i);
 
-        if (!one->random && g_str_equal(one->kind, results_column(try, 1))) {
-            html_markup(out, "<a href=\"#f%u\">%s%u</a>", i + 1, signs[at][0],
-                        i + 1);
-            return;
+        for (unsigned k = 0; k < one->kinds->len; k++) {
+            if (g_strv_contains((const char **)kinds, one->kinds->pdata[k])) {
+                html_markup(out, "%s<a href=\"#f%u\">%s%u</a>",
+                            links > 0 ? " " : "", i + 1,
+                            links > 0 ? "" : signs[at][0], i + 1);
+                links++;
+                break;
+            }
         }
     }
-    g_string_append(out, signs[at][0]);
 }
 
 static void
@@ -134,11 +139,12 @@ findings_overview(GString *out, const Findings *findings, Results *results,
                   GError **error)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
-    sqlite3_stmt *try =
-        results_prepare(results,
-                        "SELECT outcome, kind, what FROM request_tries WHERE "
-                        "request = ? AND fault = ?",
-                        error);
+    sqlite3_stmt *try = results_prepare(
+        results,
+        "SELECT outcome, (SELECT group_concat(kind, char(10)) FROM try_symptoms"
+        "  WHERE request = ?1 AND fault = ?2), what FROM request_tries"
+        "  WHERE request = ?1 AND fault = ?2",
+        error);
 
     put_legend(out, findings);
     for (unsigned i = 0; try != NULL && i < findings->requests->len; i++) {

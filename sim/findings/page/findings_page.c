@@ -9,6 +9,7 @@
 #include "sim/report/report.h"
 #include "sim/report/report_assets.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
 #include "sim/util/html.h"
 #include "sim/util/shell_word.h"
@@ -26,17 +27,20 @@ item(JsonNode *object, const char *name, unsigned index)
 }
 
 /* Marks the columns of @row that its twin among the @others lacks. The twin is
- * an equal row, or else one with the same first column. */
+ * an equal row, or else one with the same first column. Older builds put
+ * commas between columns. */
 static void
 put_columns(GString *out, const char *row, char **others)
 {
-    g_auto(GStrv) columns = g_strsplit(row, ", ", 0), twin = NULL;
+    const char *gap = strchr(row, '\t') != NULL ? "\t" : ", ";
+    g_auto(GStrv) columns = g_strsplit(row, gap, 0), twin = NULL;
     const char *like = g_strv_contains((const char **)others, row) ? row : "";
 
     for (; *like == '\0' && *others != NULL; others++) {
-        like = strncmp(*others, row, strcspn(row, ",") + 1) ? "" : *others;
+        like =
+            strncmp(*others, row, strlen(columns[0] ?: "") + 1) ? "" : *others;
     }
-    twin = g_strsplit(like, ", ", 0);
+    twin = g_strsplit(like, gap, 0);
     for (char **at = columns; *at != NULL; at++) {
         bool same = g_strv_contains((const char **)twin, *at);
 
@@ -63,6 +67,33 @@ put_rows(GString *out, JsonNode *table, bool with)
         put_columns(out, *row, others);
     }
     g_string_append(out, "</pre></div>");
+}
+
+static void
+put_table(GString *out, JsonNode *table)
+{
+    static const char *const words[][2] = {
+        {"done", "changed as without the fault"},
+        {"undone", "not changed"},
+        {"other", "changed in another way"},
+        {"wrong-value", "has other values"},
+        {"left-behind", "keeps a change that it lacks without the fault"}};
+    const char *verdict = json_read_text(table, "verdict");
+    g_auto(GStrv) names = json_read_texts(table, "columns");
+    g_autofree char *columns = g_strjoinv(", ", names);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
+        verdict = g_str_equal(verdict, words[i][0]) ? words[i][1] : verdict;
+    }
+    html_markup(out,
+                "<details class=\"rows\"%s><summary>%s: %s%s%s</summary><div "
+                "class=\"halves\">",
+                sequence_is(table, "verdict", "done") ? "" : " open",
+                json_read_text(table, "table"), verdict,
+                names[0] != NULL ? ", in " : "", columns);
+    put_rows(out, table, false);
+    put_rows(out, table, true);
+    g_string_append(out, "</div></details>\n");
 }
 
 static void
@@ -127,20 +158,7 @@ put_detail(GString *out, JsonNode *detail, unsigned folded_max)
     sequence_draw(out, detail, folded_max);
     put_later(out, json_read_member(detail, "without"), with);
     for (unsigned i = 0; (one = item(detail, "tables", i)) != NULL; i++) {
-        html_markup(out,
-                    "<details class=\"rows\"%s><summary>%s: %s</summary><div "
-                    "class=\"halves\">",
-                    sequence_is(one, "verdict", "done") ? "" : " open",
-                    json_read_text(one, "table"),
-                    sequence_is(one, "verdict", "done")
-                        ? "changed as without the fault"
-                    : sequence_is(one, "verdict", "undone") ? "not changed"
-                    : sequence_is(one, "verdict", "other")
-                        ? "changed in another way"
-                        : json_read_text(one, "verdict"));
-        put_rows(out, one, false);
-        put_rows(out, one, true);
-        g_string_append(out, "</div></details>\n");
+        put_table(out, one);
     }
     for (unsigned i = 0; (one = item(detail, "tests", i)) != NULL; i++) {
         html_markup(out,
@@ -166,10 +184,15 @@ put_badge(GString *out, const Finding *one)
 static void
 begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
 {
+    g_auto(GStrv) notes = json_read_texts(one->detail, "notes");
+
     html_markup(out, "<section class=\"finding long\" id=\"f%u\"><h2>%.0u ",
                 number, number);
     put_badge(out, one);
     html_markup(out, "%s</h2><p>%s</p>\n", one->what, one->cause);
+    for (char **note = notes; *note != NULL; note++) {
+        html_markup(out, "<p>%s</p>\n", *note);
+    }
     if (one->unrepeated[0] != '\0') {
         html_markup(out, "<p class=\"warning\">%s</p>\n", one->unrepeated);
     }
@@ -202,16 +225,21 @@ put_places(GString *out, const Finding *one, Results *results, GError **error)
 {
     sqlite3_stmt *row = results_prepare(
         results,
-        "SELECT test_request, caller, service, statement, group_concat(fault, "
-        "', ') FROM request_tries JOIN requests USING(request) WHERE kind = ? "
-        "GROUP BY request ORDER BY request",
+        RESULTS_SYMPTOMS
+        "SELECT test_request, caller, requests.service, statement,"
+        "  replace(group_concat(DISTINCT fault), ',', ', ')"
+        "  FROM try_symptoms JOIN requests USING(request) WHERE kind IN"
+        "  (SELECT other.kind FROM kinds JOIN kinds AS other USING(finding)"
+        "    WHERE kinds.kind = ?) AND (entry = 0 OR ?)"
+        "  GROUP BY request ORDER BY request",
         error);
 
     html_markup(out,
                 "<details class=\"places\"><summary>All %u tries of this "
-                "kind</summary><ul>",
+                "finding</summary><ul>",
                 (unsigned)one->tries);
     sqlite3_bind_text(row, 1, one->kind, -1, SQLITE_STATIC);
+    sqlite3_bind_int(row, 2, one->known != NULL);
     while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
         html_markup(out, "<li><b>%s</b> %s → %s <code>%s</code> (%s)\n",
                     results_column(row, 0), results_column(row, 1),
@@ -291,7 +319,8 @@ findings_page_write_to(const char *path, const Findings *findings,
         html_markup(
             out,
             "<a href=\"#f%u\">%s</a><p class=\"note\">%s; seen %u time%s</p>\n",
-            i + 1, all[i].what, all[i].cause, COUNT(all[i].tries));
+            i + 1, all[i].what, all[i].cause,
+            COUNT(all[i].tries + all[i].seeds));
     }
     g_string_append(out, "</ol>\n");
     for (unsigned i = 0; good && i < findings->all->len; i++) {

@@ -622,6 +622,17 @@ command_checks_refusals(const Checks *checks, bool passed, CommandRefusal *rows)
     }
 }
 
+void
+command_checks_outcome(const Checks *checks, CommandOutcome *outcome)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+
+    *outcome = self->outcome;
+    if (self->tests != NULL) {
+        command_tests_count(self->tests, outcome);
+    }
+}
+
 static void
 doubt_spinners(CommandChecks *self)
 {

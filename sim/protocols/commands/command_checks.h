@@ -4,9 +4,11 @@
 #define SEEDBED_COMMAND_CHECKS_H
 
 #include "sim/checks/checks.h"
+#include "sim/protocols/commands/command_outcome.h"
 #include "sim/protocols/commands/command_refusals.h"
 
-/* The topic of checks_omit() for optional nodes. */
+/* These begin the lines about a CommandTrouble. */
+#define COMMAND_CHECKS_UNHEALTHY   "services that end unhealthy"
 #define COMMAND_CHECKS_NOT_STARTED "services that failed to start"
 
 extern const CheckFamily command_checks_family;
@@ -26,5 +28,7 @@ void command_checks_judge_waits(Checks *checks);
 /* Calls command_refusals_select() for all hosts, first for a failed one. */
 void command_checks_refusals(const Checks *checks, bool passed,
                              CommandRefusal *rows);
+/* Call it after checks_finish(). */
+void command_checks_outcome(const Checks *checks, CommandOutcome *outcome);
 
 #endif

@@ -54,6 +54,7 @@ typedef struct CommandChecks {
     Checks *checks;
     CommandHost *hosts;      /* by id; NULL before the first record */
     unsigned host_count;     /* 0 until then */
+    CommandOutcome outcome;  /* without the numbers of tests */
     CommandTests *tests;     /* NULL until then */
     CommandCrashes *crashes; /* NULL until then */
     Waits *waits;            /* may be NULL */

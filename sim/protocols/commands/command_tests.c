@@ -426,6 +426,13 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
            is_status_of(status, failed + tests->tolerated - before.tolerated);
 }
 
+void
+command_tests_count(const CommandTests *tests, CommandOutcome *outcome)
+{
+    outcome->tests_passed = tests->passed;
+    outcome->tests_skipped = tests->skipped;
+}
+
 bool
 command_tests_have_passed(const CommandTests *tests)
 {
@@ -444,9 +451,8 @@ command_tests_summarise(const CommandTests *tests, GString *out)
     if (tests->passed + tests->failed + tests->tolerated + tests->skipped > 0) {
         g_string_append_printf(
             out,
-            COMMAND_TESTS_LABEL "%" PRIu64 " passed, %" PRIu64
-                                " failed, %" PRIu64 " tolerated, %" PRIu64
-                                " skipped\n",
+            "  tests       %" PRIu64 " passed, %" PRIu64 " failed, %" PRIu64
+            " tolerated, %" PRIu64 " skipped\n",
             tests->passed, tests->failed, tests->tolerated, tests->skipped);
     }
     g_string_append(out, tests->firsts->str);

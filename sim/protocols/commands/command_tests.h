@@ -6,9 +6,7 @@
 #define SEEDBED_COMMAND_TESTS_H
 
 #include "sim/checks/checks.h"
-
-/* In a summary, before the number of tests that have passed. */
-#define COMMAND_TESTS_LABEL "  tests       "
+#include "sim/protocols/commands/command_outcome.h"
 
 typedef struct CommandTests CommandTests;
 
@@ -28,6 +26,7 @@ bool command_tests_own_panic(const CommandTests *tests, NodeId id,
  * status of its command, or -1 if that has not ended by itself; then tests may
  * be missing. Returns true if failed tests explain the status. */
 bool command_tests_judge(CommandTests *tests, NodeId id, int status);
+void command_tests_count(const CommandTests *tests, CommandOutcome *outcome);
 bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */
 bool command_tests_only_status(const CommandTests *tests);

@@ -178,8 +178,14 @@ command_waits_name_failed(CommandChecks *self)
             (exits ? host->error : host->health)
                 ?: exits ? "it has exited"
                          : "never healthy");
-        checks_omit(self->checks, COMMAND_CHECKS_NOT_STARTED,
-                    g_strdelimit(item, "\n", ' '));
+        g_strdelimit(item, "\n", ' ');
+        if (self->outcome.trouble_count < SCENARIO_GROUPS_MAX) {
+            CommandTrouble *one =
+                &self->outcome.troubles[self->outcome.trouble_count++];
+
+            one->node = id;
+            g_strlcpy(one->text, item, sizeof one->text);
+        }
     }
     if (item != NULL && !some_work && checks_whole(self->checks)) {
         g_autofree char *why =

@@ -12,6 +12,7 @@ libsim_a_SOURCES += %D%/command_memory.c %D%/command_memory.h
 libsim_a_SOURCES += %D%/command_network.c %D%/command_network.h
 libsim_a_SOURCES += %D%/command_progress.c %D%/command_progress.h
 libsim_a_SOURCES += %D%/command_properties.c %D%/command_properties.h
+libsim_a_SOURCES += %D%/command_outcome.h
 libsim_a_SOURCES += %D%/command_refusals.c %D%/command_refusals.h
 libsim_a_SOURCES += %D%/command_replicas.c %D%/command_replicas.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h

@@ -28,12 +28,6 @@
 #define RESULTS_TEST_SEED "test_seed"
 /* The table `sweep` has this name for each shard that has ended its tries. */
 #define RESULTS_TEST_SHARD "test_shard %u/%u"
-/* SQL for the example of each kind in request_tries, with a column `tries`. */
-#define RESULTS_EXAMPLES                                                       \
-    "(SELECT * FROM (SELECT *, count(*) OVER (PARTITION BY kind) AS tries,"    \
-    "  row_number() OVER (PARTITION BY kind ORDER BY outcome = 'bug' DESC,"    \
-    "    detail <> '' DESC, rank DESC, request, fault) AS place"               \
-    "  FROM request_tries WHERE kind <> '') WHERE place = 1)"
 
 typedef enum ResultsVerdict {
     RESULTS_PASS = RUN_PASS,

@@ -48,7 +48,10 @@ results_known_define(Results *results, const KnownFailures *known,
         }
         good = !live && results_execute(results, outdate, error) &&
                (!results_has_table(results, "known_tries") ||
-                results_execute(results, "DELETE FROM known_tries", error));
+                results_execute(results, "DELETE FROM known_tries", error)) &&
+               (!results_has_table(results, "try_symptoms") ||
+                results_execute(results, "UPDATE try_symptoms SET entry = 0",
+                                error));
     }
     good = good &&
            results_set_value(results, RESULTS_KNOWN_HASH, hash, error) &&
@@ -88,34 +91,43 @@ results_known_add(Results *results, const ResultsRow *row,
     return good;
 }
 
-/* The SQL function accepts(entry, kind, message). A try stores no log. */
+/* The SQL function accepts(entry, kind, message, route). A try stores no log. */
 static void
 accepts(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const KnownFailures *known = sqlite3_user_data(context);
     unsigned at = (unsigned)sqlite3_value_int(values[0]) - 1;
 
-    g_assert(count == 3 && known != NULL && at < known->count);
+    g_assert(count == 4 && known != NULL && at < known->count);
     sqlite3_result_int(
         context,
         known->entries[at].log->len + known->entries[at].unless->len == 0 &&
             known_failures_match(&known->entries[at],
                                  (const char *)sqlite3_value_text(values[1]),
-                                 (const char *)sqlite3_value_text(values[2])));
+                                 (const char *)sqlite3_value_text(values[2]),
+                                 (const char *)sqlite3_value_text(values[3])));
 }
+
+/* An entry with routes is newer than the kinds in `was`, so those get none. */
+#define ACCEPTS                                                                \
+    " known_entries AS known"                                                  \
+    "  WHERE accepts(known.entry, kind, what || ' ' || cause, route)"          \
+    "  OR EXISTS(SELECT 1 FROM json_each(was)"                                 \
+    "    WHERE accepts(known.entry, value, what || ' ' || cause, NULL))"
 
 bool
 results_known_match_tries(Results *results, const KnownFailures *known,
                           GError **error)
 {
-    sqlite3_create_function(results->database, "accepts", 3,
+    sqlite3_create_function(results->database, "accepts", 4,
                             SQLITE_UTF8 | SQLITE_DIRECTONLY, (void *)known,
                             accepts, NULL, NULL);
     return results_execute(
         results,
-        "INSERT OR IGNORE INTO known_tries SELECT request, fault, entry"
-        "  FROM request_tries, known_entries"
-        "  WHERE kind <> '' AND accepts(entry, kind, what || ' ' || cause)",
+        "INSERT OR IGNORE INTO known_tries SELECT request, fault, known.entry"
+        "  FROM try_symptoms," ACCEPTS ";"
+        "UPDATE try_symptoms SET entry ="
+        "  (SELECT ifnull(min(known.entry), 0) FROM" ACCEPTS ")",
         error);
 }
 

@@ -26,7 +26,7 @@ bool results_known_define(Results *results, const KnownFailures *known,
 bool results_known_add(Results *results, const ResultsRow *row,
                        const KnownFailures *known, const uint8_t *matches,
                        GError **error);
-/* Notes the stored entries that match each try of a test. */
+/* Notes the stored entries that match each symptom of a test. */
 bool results_known_match_tries(Results *results, const KnownFailures *known,
                                GError **error);
 /* Returns the entries, the most frequent one first. The caller owns the array

@@ -63,10 +63,27 @@ static const char schema[] =
     "  outcome TEXT NOT NULL, kind TEXT NOT NULL, rank INTEGER NOT NULL,"
     "  what TEXT NOT NULL, cause TEXT NOT NULL, detail TEXT NOT NULL,"
     "  cpu_ns INTEGER NOT NULL, PRIMARY KEY(request, fault));"
+    "CREATE TABLE try_symptoms(request INTEGER NOT NULL, fault TEXT NOT NULL,"
+    "  level TEXT, class TEXT, service TEXT, peer TEXT, tables TEXT,"
+    "  route TEXT, kind TEXT, was TEXT, rank INTEGER, what TEXT, cause TEXT,"
+    "  error TEXT, frame TEXT, entry INTEGER, detail TEXT,"
+    "  PRIMARY KEY(request, fault, kind, route));"
     "CREATE TABLE owners(owner INTEGER PRIMARY KEY, process INTEGER NOT NULL,"
     "  host TEXT NOT NULL, begun TEXT NOT NULL);"
     "CREATE TABLE claims(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
     "  owner INTEGER NOT NULL, PRIMARY KEY(variant, seed)) WITHOUT ROWID;";
+
+/* Older builds stored one symptom of a try, and its class only in its kind. */
+static const char older_symptoms[] =
+    "CREATE TEMP VIEW try_symptoms AS SELECT request, fault, outcome AS level,"
+    "  iif(request, substr(kind, 1, instr(kind, ':') - 1), '') AS class,"
+    "  ifnull(caller, '') AS service, ifnull(service, '') AS peer,"
+    "  '[]' AS tables, ifnull(test_request, '') AS route, kind, '[]' AS was,"
+    "  rank, what, cause, '' AS error, '' AS frame,"
+    "  (SELECT ifnull(min(entry), 0) FROM known_tries WHERE"
+    "    request = own.request AND fault = own.fault) AS entry, detail"
+    "  FROM request_tries AS own LEFT JOIN requests USING(request)"
+    "  WHERE kind <> ''";
 
 static const char runs_columns[] =
     "CREATE TABLE runs(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
@@ -172,7 +189,10 @@ set_up(Results *results, bool create, GError **error)
         return false;
     }
     if (!choose_journal(results, create, empty, error) ||
-        (empty && !make_tables(results, error))) {
+        (empty && !make_tables(results, error)) ||
+        (results_has_table(results, "request_tries") &&
+         !results_has_table(results, "try_symptoms") &&
+         !results_execute(results, older_symptoms, error))) {
         return false;
     }
     results->find = results_prepare(

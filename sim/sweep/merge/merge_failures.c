@@ -9,6 +9,7 @@
 #include "nodes/tables/json_tokens.h"
 #include "sim/report/report.h"
 #include "sim/run/capsule.h"
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/merge/merge_private.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -85,8 +86,10 @@ copy_findings(Merge *merge, Results *all, const char *into, GError **error)
 {
     sqlite3_stmt *rows = results_prepare(
         all,
-        "SELECT kind, part FROM examples LEFT JOIN " RESULTS_EXAMPLES
-        "  USING(kind, request, fault) ORDER BY kind, tries IS NULL, part DESC",
+        RESULTS_SYMPTOMS
+        "SELECT kind, part FROM shown JOIN examples USING(kind) ORDER BY kind,"
+        "  (shown.request, shown.fault) <> (examples.request, examples.fault),"
+        "  part DESC",
         error);
     g_autofree char *done = NULL;
     bool good = rows != NULL;

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/merge/merge_private.h"
 
 /* A table, and what to do with a row whose key is already there. */
@@ -32,6 +33,7 @@ static const Table tables[] = {
     {"tries", "DO NOTHING"},
     {"requests", "DO NOTHING"},
     {"request_tries", "DO NOTHING"},
+    {"try_symptoms", "DO NOTHING"},
     {"known_tries", "DO NOTHING"},
     {"points", "(point) DO UPDATE SET tries = max(tries, excluded.tries)"},
     {"states", "(state) DO UPDATE"
@@ -88,18 +90,23 @@ static const Table bounds[] = {
 /* If a run is in several parts, any verdict replaces an error, and a violation
  * replaces other verdicts. `seen` lists the runs of each part, and
  * `run_folders` the run that each part has kept for each kind of failure.
- * `examples` has the same for the findings of a test. */
+ * `shown` has the same for the findings of a test. */
 static const char helpers[] =
     "CREATE TEMP TABLE seen(part, variant, seed, digest,"
     "  PRIMARY KEY(variant, seed, part)) WITHOUT ROWID;"
     "CREATE INDEX seen_part ON seen(part);"
     "CREATE TEMP TABLE run_folders(part, signature, variant, seed);"
-    "CREATE TEMP TABLE examples(part, kind, request, fault);"
+    "CREATE TEMP TABLE shown(part, kind, request, fault);"
     "CREATE TEMP TRIGGER better_try BEFORE INSERT ON request_tries BEGIN"
     "  DELETE FROM request_tries WHERE request = new.request"
     "  AND fault = new.fault AND (outcome = 'error' OR"
     "    (new.outcome = 'bug', new.kind <> '', new.detail <> '')"
     "    > (outcome = 'bug', kind <> '', detail <> ''));"
+    "END;"
+    "CREATE TEMP TRIGGER better_symptom BEFORE INSERT ON try_symptoms BEGIN"
+    "  DELETE FROM try_symptoms WHERE (request, fault, kind, route)"
+    "  = (new.request, new.fault, new.kind, new.route) AND"
+    "  (new.level = 'bug', new.detail <> '') > (level = 'bug', detail <> '');"
     "END;"
     "CREATE TEMP TRIGGER better BEFORE INSERT ON runs BEGIN"
     "  DELETE FROM runs WHERE variant = new.variant AND seed = new.seed"
@@ -283,11 +290,12 @@ copy_part(const Merge *merge, unsigned at, Results *all, GError **error)
     g_autofree char *offer =
         g_strdup_printf("INSERT INTO run_folders VALUES (%u, ?, ?, ?)", at);
     g_autofree char *example =
-        g_strdup_printf("INSERT INTO examples VALUES (%u, ?, ?, ?)", at);
+        g_strdup_printf("INSERT INTO shown VALUES (%u, ?, ?, ?)", at);
     bool good =
         from != NULL && results_execute(from, "BEGIN", error) &&
         (!part->is_test ||
-         copy_rows(from, "SELECT kind, request, fault FROM " RESULTS_EXAMPLES,
+         copy_rows(from,
+                   RESULTS_SYMPTOMS "SELECT kind, request, fault FROM examples",
                    all, example, error)) &&
         copy_rows(from, "SELECT signature, variant, seed FROM capsules", all,
                   offer, error) &&

@@ -26,7 +26,8 @@ const detail = JSON.stringify({
             without_rows: ["+ id=4, a=1, b=1"], with_rows: ["+ id=4, a=1, b=2", "+ id=5 " + odd]}]});
 const add = (table, ...values) => console.log(`INSERT INTO ${table} VALUES ('${values.join("','")}');`);
 
-console.log("BEGIN;");
+// As in an older database, the symptoms are those of request_tries.
+console.log("BEGIN; DROP TABLE try_symptoms;");
 for (let n = 1; n <= 3000; n++) {
   add("requests", n, n, `POST /${n % 30} ${odd}`, "api", "db", `SELECT ${n} ${odd}`, 1, 3);
   add("request_tries", n, "lost-request", n > 1 ? "survived" : "admitted", "", 0, "", "", "", 0);

@@ -69,6 +69,7 @@ ask() {
 }
 tries() {
     ask "$1" 'SELECT request, fault, outcome, kind FROM request_tries ORDER BY 1, 2'
+    ask "$1" 'SELECT request, fault, level, kind FROM try_symptoms ORDER BY 1, 2, 4'
 }
 refused() {
     grep -q -- "$1" stderr || fail "stderr does not say '$1': $(cat stderr)"
@@ -109,7 +110,7 @@ json 'verdict="violated"' "bugs=$bugs" "suspects=$suspects" tries_left=0 verdict
 tries out/s/test >whole
 
 # The verdict.
-harmless="UPDATE request_tries SET kind = '', outcome = 'survived';"
+harmless="DELETE FROM try_symptoms; UPDATE request_tries SET kind = '', outcome = 'survived';"
 changed 0 "$harmless UPDATE runs SET verdict = 'unknown';
     DELETE FROM request_tries WHERE request = (SELECT max(request) FROM requests)"
 says '1 from api to store: '
@@ -132,10 +133,40 @@ says 'no seed was run'
 try 1 --repeat 2 --out failing --set clients.0.command=false
 says 'no seed was run'
 
+# One cause is one finding. These are symptoms of a single try.
+# class, tables, route, perhaps a detail
+symptom() {
+    echo "INSERT INTO try_symptoms SELECT min(request), 'closed', 'bug', '$1', 'api', 'store',
+        '[\"' || replace('$2', ' ', '\",\"') || '\"]', '$3', '$1: $2', '[]', 9, '$1 $2', '', '', '', 0, '${4:-}'
+        FROM requests;"
+}
+chain="$(symptom lost a /x; symptom lost 'a b' /x; symptom lost b /x; symptom lost b '')"
+changed 1 "$harmless $chain"
+says ' 1 bug, 0 suspects' && says '^ +1 try;' && says 'routes: \["", "/x"\]'
+[ "$(grep -c '^- kind' stdout)" = 3 ] || fail "entries are missing: $(cat stdout)"
+changed 1 "$harmless $chain UPDATE try_symptoms SET entry = 1 WHERE route = '/x'"
+says '^BUG +lost b' && says_not '/x|lost: a'
+changed 1 "$harmless $(symptom lost a /x; symptom lost 'a b' /y; symptom lost c /x; symptom doubled a /x)"
+says ' 4 bugs'
+changed 1 "$harmless $(symptom exit a /x)"
+says_not routes:
+noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
+changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
+says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'
+for file in stdout junit.xml judged/summary.json judged/report.html; do
+    grep -q 'it gets 409' $file || fail "$file lacks the note"
+done
+changed 1 "$random $noted UPDATE runs SET signature = 'test: u' WHERE seed = 2"
+says ' 1 bug, 1 suspect'
+# An older build has stored no symptoms.
+changed 1 'DROP TABLE try_symptoms'
+says '^BUG .*POST /note' && says_not 'no folder'
+expect 0 "$seedbed" report copy
+
 # Tests and sweeps stay apart, and older sweeps lack the tables.
 expect 0 "$seedbed" sweep s.yaml --repeat 1 --out plain
 sqlite3 plain/results.sqlite "DROP TABLE requests; DROP TABLE request_tries;
-    DROP TABLE known_tries; DELETE FROM sweep WHERE name = 'test_seed'"
+    DROP TABLE try_symptoms; DROP TABLE known_tries; DELETE FROM sweep WHERE name = 'test_seed'"
 expect 0 "$seedbed" sweep s.yaml --repeat 2 --out plain --resume
 expect 0 "$seedbed" merge older plain
 try 254 --out plain
@@ -150,6 +181,26 @@ junit "$suspects" 0 "$bugs"
 try 0 --resume --known known.yaml
 says 'gone <- did not occur'
 says '<- not fixed yet'
+sed -i '/routes:/s,/note,/other,' known.yaml
+try 1 --resume --known known.yaml
+for routes in '[]' '' '[[a]]'; do
+    echo "- {kind: a, reason: b, routes: $routes}" >known.yaml
+    try 254 --known known.yaml
+    refused 'expected a route'
+done
+# An entry for one try leaves the others, and the folder is then of one of them.
+cp -r out/s/test partly
+cause=$(sed -n '/"cause"/{s/.*"cause":"\(when[^"]*\)".*/\1/p;q}' partly/findings/lost*/finding.json)
+printf -- "- {message: '%s', reason: one}\n" "$cause" >known.yaml
+sqlite3 partly/results.sqlite "UPDATE try_symptoms SET detail = '', was = '[\"old\"]'"
+try 1 --resume --known known.yaml --out partly
+says '^BUG .*POST /note' && says_not "^ +$cause|no folder"
+! grep -q "$cause" partly/findings/lost*/finding.json || fail "the folder is of the accepted try"
+# A former kind fits only entries of older builds, which have no routes.
+echo '- {kind: old, reason: renamed}' >known.yaml
+try 0 --resume --known known.yaml --out partly --strict
+echo '- {kind: old, routes: POST /note, reason: another}' >known.yaml
+try 1 --resume --known known.yaml --out partly
 echo '- {message: "POST .* when ", reason: all}' >known.yaml
 try 0 --resume --known known.yaml --strict -q
 rm known.yaml

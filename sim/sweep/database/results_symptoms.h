@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* SQL that groups the table try_symptoms into findings. */
+#ifndef SEEDBED_RESULTS_SYMPTOMS_H
+#define SEEDBED_RESULTS_SYMPTOMS_H
+
+/* Begins a query, which can then use three tables:
+ *
+ *   kinds     has the `finding` of each `kind`. Two kinds are one finding if
+ *             they do the same harm to one table at one route. A finding is
+ *             named after the first of its kinds in the alphabet.
+ *   symptoms  is try_symptoms with the column `finding`.
+ *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
+ *             0 unless all symptoms of the finding are accepted. */
+#define RESULTS_SYMPTOMS                                                       \
+    "WITH RECURSIVE harms AS (SELECT DISTINCT kind, class, route, value"       \
+    "  FROM try_symptoms, json_each(tables) WHERE class IN"                    \
+    "  ('lost', 'doubled', 'other', 'wrong-value', 'left-behind')),"           \
+    "links AS (SELECT DISTINCT harms.kind AS here, other.kind AS there"        \
+    "  FROM harms JOIN harms AS other USING(class, route, value)),"            \
+    "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms"                \
+    "  UNION SELECT kind, there FROM reach JOIN links USING(here)),"           \
+    "kinds AS (SELECT kind, min(here) AS finding FROM reach GROUP BY kind),"   \
+    "symptoms AS (SELECT * FROM try_symptoms JOIN kinds USING(kind)),"         \
+    "examples AS (SELECT * FROM (SELECT request, fault, kind, route, finding," \
+    "  row_number() OVER (PARTITION BY finding ORDER BY entry <> 0,"           \
+    "    level <> 'bug', detail = '', rank DESC, request, fault, kind, route)" \
+    "  AS place FROM try_symptoms JOIN kinds USING(kind))"                     \
+    "  JOIN try_symptoms USING(request, fault, kind, route) WHERE place = 1) "
+
+#endif
