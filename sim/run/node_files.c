@@ -60,6 +60,19 @@ node_files_copy(const Visit *where, const Scenario *scenario,
 }
 
 bool
+node_files_are_kept(const Scenario *scenario)
+{
+    for (NodeId id = 1; id <= command_settings_host_count(scenario); id++) {
+        const ScenarioCommand *command = scenario_command_of(scenario, id);
+
+        if (command != NULL && command->keep != NULL && command->keep[0]) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 node_files_keep(World *world, const Scenario *scenario, SimTime at,
                 const char *folder, GError **error)
 {

@@ -19,5 +19,7 @@ int node_files_copy(const Visit *where, const Scenario *scenario,
  * false and sets @error if the folder cannot take them. */
 bool node_files_keep(World *world, const Scenario *scenario, SimTime at,
                      const char *folder, GError **error);
+/* Returns true if node_files_keep() visits any host. */
+bool node_files_are_kept(const Scenario *scenario);
 
 #endif

@@ -12,6 +12,7 @@
 #include "sim/engine/world_bursts.h"
 #include "sim/protocols/commands/command_carrier.h"
 #include "sim/run/node_files.h"
+#include "sim/run/run_health.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/scenario/shared_start.h"
@@ -149,6 +150,15 @@ visit(const RunBody *work, Engine *engine, int status, GError **error)
                                 work->result->virtual_ns, work->folder,
                                 error)) {
         return RUN_INTERNAL;
+    }
+    /* Sweeps do not pay for this. Copying files has stopped the world. */
+    if (work->scenario->expect.commands && options->stops.end == 0 &&
+        options->stop_at == SIM_NEVER && options->stop_event == 0 &&
+        options->debugger == NULL &&
+        (options->visit != NULL
+             ? options->reads_requests
+             : work->folder != NULL && !node_files_are_kept(work->scenario))) {
+        run_health_check(engine_leave(engine), work->scenario, work->result);
     }
     return status;
 }

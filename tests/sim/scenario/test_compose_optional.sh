@@ -39,6 +39,21 @@ grep -q 'failed to start: side' tried/report.html || fail "not in the report"
 run 2 $calm --without web
 says 'no service has started'
 
+# A service that falls ill later is named. One failed check is not enough.
+project 'echo >/ok; sleep 9; busybox rm /ok; sleep 999' 'healthcheck: {test: test -e /ok, interval: 1s}'
+for workers in 1 2; do
+    run 0 $calm --workers $workers
+    says 'end unhealthy: side .*status 1'
+done
+expect 2 "$seedbed" test s.yaml --repeat 0 --jobs 1 --out tried
+says '^note .*end unhealthy: side'
+sed -i 's,test: test -e /ok,test: test -e /ok || sleep 99,' s.yaml
+run 0 $calm
+says 'end unhealthy: side .*too long'
+sed -i 's,|| sleep 99,|| ! echo >/ok,' s.yaml
+run 0 $calm
+says_not unhealthy
+
 # Needed services
 project 'exit 1'
 run 1 $calm --set nodes.groups.side.optional=false
