@@ -206,7 +206,6 @@ detail_of(Trial *self, const TrySymptom *symptom)
             : shown_side(self, TRY_SIDE__AFTER);
     JsonArray *tables;
 
-    json_object_set_member(detail, "symptom", try_record_json(symptom));
     json_object_set_string_member(detail, "cause", self->cause);
     json_object_set_string_member(request, "test_request",
                                   self->try->request->test_request);
@@ -331,4 +330,15 @@ try_judge_remember(JsonObject *memory, JsonNode *row)
         json_object_set_string_member(
             memory, *key, json_read_text(json_read_member(row, "memo"), *key));
     }
+}
+
+TryEvidence *
+try_judge_evidence(TryRuns *runs, Arena *arena, const Try *try)
+{
+    g_autoptr(JsonObject) memory = json_object_new();
+    Trial self = {arena, runs, try, .evidence = evidence_of(runs, try)};
+
+    (void)investigate(&self, memory);
+    g_clear_error(&self.error);
+    return try_record_pruned(arena, &self.evidence);
 }

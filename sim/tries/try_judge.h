@@ -15,5 +15,7 @@ JsonNode *try_judge_one(TryRuns *runs, const Try *try, bool thorough,
                         JsonObject *memory);
 /* Adds such a @row to @memory. */
 void try_judge_remember(JsonObject *memory, JsonNode *row);
+/* Makes a try without a memory. Returns what a finding stores of it. */
+TryEvidence *try_judge_evidence(TryRuns *runs, Arena *arena, const Try *try);
 
 #endif

@@ -103,7 +103,11 @@ absence_of(TryCase *self)
                     : evidence->outage ? ERRORS_MIN_OUTAGE
                                        : ERRORS_MIN;
 
-    if (tried->back || (tried->retry != NULL && tried->retry->trouble)) {
+    /* A retry may also fail early, at what the first attempt has stored. */
+    if (tried->back ||
+        (tried->retry != NULL && tried->retry->trouble &&
+         (tried->retry->served == 0 ||
+          !try_state_clearest(&self->ruling.tables, ~(unsigned)TRY_UNDONE)))) {
         return tried->back ? 0 : 95;
     }
     if (!try_record_has(after->calls, after->n_calls,

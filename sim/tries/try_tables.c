@@ -59,9 +59,9 @@ is_effect(const Exchange *one, const Scenario *scenario, GHashTable *latest)
     const ScenarioGroup *group = scenario_node_group(scenario, one->service);
     void *key = GSIZE_TO_POINTER(
         one->publishes
-            ? hash_bytes(one->name, strlen(one->name), one->once)
+            ? hash_pair(one->once, one->hash)
             : hash_bytes(one->target, strlen(one->target), one->service));
-    void *value = GSIZE_TO_POINTER(one->publishes ? 1 : one->hash | 1);
+    void *value = GSIZE_TO_POINTER(one->hash | 1);
 
     if (!(one->publishes ||
           (one->replaces && group != NULL && group->state_command == NULL)) ||

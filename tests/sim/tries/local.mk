@@ -1,3 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_tries.sh %D%/test_unrepeated.sh
 EXTRA_DIST += %D%/services.py
+
+UNIT_TESTS += %D%/test_rules
+check_PROGRAMS += %D%/record_try
+SHELL_TESTS += %D%/test_evidence.sh
+EXTRA_DIST += %D%/ledger.py %D%/ledger.yaml %D%/labels.txt %D%/evidence.jsonl
+
+# A program finds the kernel beside itself.
+check_DATA += %D%/seedbed-linux
+CLEANFILES += %D%/seedbed-linux
+%D%/seedbed-linux:
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && ln -sf ../../../seedbed-linux $@

@@ -1,0 +1,178 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An API on Redis with right and wrong ways to handle an error, and one test for the route $ROUTE."""
+import os
+import socket
+import sys
+import threading
+import time
+import zlib
+
+ROUTE = os.environ["ROUTE"]
+DONE = 201, "saved"
+memory = []
+
+
+def redis(line):
+    words = line.split()
+    with socket.create_connection(("redis", 6379), 2) as peer:
+        peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+        answer = peer.recv(999).decode()
+    if not answer:
+        raise OSError("closed")
+    return answer.split()[-1].lstrip(":+")
+
+
+def works(line):
+    try:
+        return redis(line)
+    except OSError:
+        return None
+
+
+def insist(line):
+    return works(line) or redis(line)
+
+
+def save(instead):
+    return DONE if works("SADD orders a") else instead
+
+
+def locked(take):
+    if redis(take) not in ("1", "OK"):
+        return 409, "busy"
+    redis("SADD orders a")
+    redis("DEL lock")
+    return DONE
+
+
+def guarded():
+    if memory:
+        return 409, "busy"
+    memory.append(1)
+    redis("SADD orders a")
+    memory.clear()
+    return DONE
+
+
+def remembered():
+    if not memory:
+        memory.append(1)
+        redis("SADD orders a")
+    return DONE
+
+
+def signup(strict):
+    if redis("SADD names a") == "0" and strict:
+        return 409, "taken"
+    return DONE if redis("SADD orders a") == "1" else (409, "taken")
+
+
+def both():
+    for _ in range(2):
+        redis("RPUSH receipts a")
+        new = works("SADD seen a")
+        if new:
+            return save(DONE) if new == "1" else DONE
+    raise OSError("no store")
+
+
+def steps(*lines, last=redis):
+    for line in lines[:-1]:
+        redis(line)
+    last(lines[-1])
+    return DONE
+
+
+def outbox():
+    return steps("SADD outbox a", "SMOVE outbox orders a", last=works)
+
+
+def noted():
+    if not works("SADD orders a"):
+        redis("RPUSH problems a")
+        raise OSError("no store")
+    return DONE
+
+
+def slow():
+    if not works("SADD receipts a"):
+        time.sleep(3)
+    return steps("SADD orders a")
+
+
+def stamped():
+    if not works("PING"):
+        time.sleep(0.5)
+    return steps("SADD orders a", f"HSET details age {int(time.monotonic() * 100)} pin {os.urandom(1)[0]}")
+
+
+def crash():
+    if not works("SADD receipts a"):
+        raise KeyError("no receipt")
+    return steps("SADD orders a")
+
+
+ROUTES = {
+    "swallow": lambda: save(DONE),
+    "zipped": lambda: save((201, "word " * 500 + '"errors": ["no store"]')),
+    "foreign": lambda: save((201, "nicht gespeichert")),
+    "form": lambda: (303, "") if works("SADD orders a") else memory.append(1) or (303, ""),
+    "blame": lambda: save((422, "bad name")),
+    "amount": lambda: steps("SADD orders a", "INCRBY balance 10", last=insist),
+    "number": lambda: steps("SADD orders a", f"SET bill:{insist('INCR bill:next')} open"),
+    "cache": lambda: steps("SADD orders a", "SET pagecache a", last=works),
+    "replace": lambda: steps("DEL tags", "SADD tags new", "SADD orders a"),
+    "lock": lambda: locked("SETNX lock 1"),
+    "lease": lambda: locked("SET lock 1 NX EX 600"),
+    "signup": lambda: signup(True),
+    "resume": lambda: signup(False),
+    "minutely": outbox,
+    "hourly": outbox,
+    **{one.__name__: one for one in (guarded, remembered, both, outbox, noted, slow, stamped, crash)},
+}
+
+
+def job(period):
+    while True:
+        time.sleep(period - time.time() % period)
+        works("SMOVE outbox orders a")
+
+
+def handle(method, path):
+    if path == "/page":
+        return 200, "Error: not saved" if memory else "saved"
+    return ROUTES[ROUTE]() if method == "POST" else (200, redis("SCARD orders"))
+
+
+def api():
+    while not works("SADD tags old"):
+        time.sleep(0.05)
+    if ROUTE.endswith("ly"):
+        threading.Thread(target=job, args=[60 if ROUTE == "minutely" else 3600], daemon=True).start()
+    listener = socket.create_server(("", 80))
+    while True:
+        with listener.accept()[0] as peer:
+            try:
+                status, text = handle(*peer.recv(999).decode().split()[:2])
+            except OSError:
+                status, text = 500, ""
+            body = zlib.compress(text.encode())
+            head = "Location: /page\r\n" * (status == 303) + f"Content-Length: {len(body)}\r\n"
+            peer.sendall(f"HTTP/1.1 {status} -\r\nContent-Encoding: deflate\r\n{head}\r\n".encode() + body)
+
+
+def ask(line):
+    with socket.create_connection(("api", 80)) as peer:
+        peer.sendall(f"{line} HTTP/1.1\r\n\r\n".encode())
+        head, _, body = peer.makefile("rb").read().partition(b"\r\n\r\n")
+    return ask("GET /page") if b" 303 " in head else body and zlib.decompress(body)
+
+
+def tests():
+    time.sleep(1)
+    began = time.time()
+    good = ask("POST /orders") == b"saved" and ask("GET /orders") == b"1" and time.time() < began + 2
+    print("1..1\n" + "not " * (not good) + "ok 1 - keeps the order")
+
+
+{"api": api, "tests": tests}[sys.argv[1]]()

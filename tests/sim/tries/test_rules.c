@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Usage: test_rules [EVIDENCE]
+ * The judge gives stored observations the rulings of labels.txt. If it wants
+ * one that is missing, record them again with test_evidence.sh. */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "nodes/tables/message_json.h"
+#include "sim/tries/try_rules.h"
+
+static Arena arena;
+static char **labels, **records;
+
+static char **
+lines_of(const char *name, const char *instead)
+{
+    g_autofree char *path = g_build_filename(g_getenv("srcdir") ?: "..",
+                                             "tests/sim/tries", name, NULL);
+    g_autofree char *text = NULL;
+
+    g_assert_true(g_file_get_contents(instead ?: path, &text, NULL, NULL));
+    return g_regex_split_simple("(?:\n#.*|\n)+", g_strchomp(text), 0, 0);
+}
+
+static TryEvidence *
+evidence_at(int index)
+{
+    char error[200] = "";
+    TryEvidence *evidence =
+        message_json_read(&try_evidence__descriptor, slice_text(records[index]),
+                          &arena, error, sizeof error);
+
+    ck_assert_msg(evidence != NULL, "%s", error);
+    return evidence;
+}
+
+static TryEvidence *
+evidence_of(const char *route)
+{
+    int index = 0;
+
+    while (!g_str_has_prefix(labels[index + 1], route)) {
+        index++;
+    }
+    return evidence_at(index);
+}
+
+static const char *
+ruling_of(const TryEvidence *evidence)
+{
+    TryRuling ruling = try_rules_judge(&arena, evidence);
+    const char *text = "";
+
+    for (size_t i = 0; i < ruling.n_symptoms; i++) {
+        text = try_record_text(&arena, "%s; %s %s", text,
+                               ruling.symptoms[i]->level,
+                               ruling.symptoms[i]->kind);
+    }
+    return ruling.wants      ? "look longer"
+           : text[0] != '\0' ? text + 2
+                             : ruling.outcome;
+}
+
+START_TEST(test_labels)
+{
+    TryEvidence *evidence = evidence_at(_i);
+    const char *label = labels[_i + 1], *ruling = ruling_of(evidence);
+
+    ck_assert_msg(g_str_equal(ruling, strrchr(label, '|') + 1), "%s, but: %s",
+                  label, ruling);
+    while (evidence->n_observations-- > 0) {
+        ck_assert_str_eq(ruling_of(evidence), "look longer");
+    }
+}
+END_TEST
+
+START_TEST(test_ranks)
+{
+    static const char *const falling[] = {"crash", "swallow", "replace",
+                                          "outbox", "resume"};
+    int last = INT_MAX;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(falling); i++) {
+        int rank =
+            try_rules_judge(&arena, evidence_of(falling[i])).symptoms[0]->rank;
+
+        ck_assert_int_lt(rank, last);
+        last = rank;
+    }
+}
+END_TEST
+
+START_TEST(test_crash_needs_no_test)
+{
+    TryEvidence *evidence = evidence_of("crash");
+    const TrySymptom *symptom;
+
+    try_record_find(evidence, TRY_EXPERIMENT__WHOLE, TRY_SIDE__TRIED)
+        ->n_failures = 0;
+    symptom = try_rules_judge(&arena, evidence).symptoms[0];
+    ck_assert_str_eq(symptom->level, "bug");
+    ck_assert_ptr_nonnull(
+        strstr(symptom->what, "api exits, and stays down: KeyError"));
+}
+END_TEST
+
+START_TEST(test_unreadable_answer_proves_nothing)
+{
+    TryEvidence *evidence = evidence_of("swallow");
+
+    evidence->usual->readable = false;
+    ck_assert_str_eq(ruling_of(evidence), "suspect lost: redis orders");
+}
+END_TEST
+
+START_TEST(test_unread_store_is_no_pass)
+{
+    TryEvidence *evidence = evidence_of("cache|");
+    TryState *state =
+        try_record_find(evidence, TRY_EXPERIMENT__QUICK, TRY_SIDE__TRIED)
+            ->state;
+
+    state->unread = state->reasons = &evidence->service;
+    state->n_unread = state->n_reasons = 1;
+    ck_assert_str_eq(ruling_of(evidence), "look longer");
+}
+END_TEST
+
+static const struct {
+    const char *status, *location, *content;
+    AnswerClaim claim;
+    bool plainly; /* it admits, even without the usual answer */
+} answers[] = {
+    {"200", "", "{\"id\": \"9f3a\", \"error\": null}", ANSWER_ALIKE, false},
+    {"200", "", "{\"id\": 1, \"error\": \"no\"}", ANSWER_ADMITS, true},
+    {"200", "", "{\"ok\" : false}", ANSWER_ADMITS, true},
+    {"200", "", "{\"result\": false}", ANSWER_ADMITS, false},
+    {"200", "", "{\"id\": \"rejected\"}", ANSWER_OTHER_WORDS, false},
+    {"200", "/form", "{\"id\": 1}", ANSWER_OTHER_WORDS, false},
+    {"302", "/?error=1", "", ANSWER_ADMITS, false},
+    {"404", "", "{\"error\": \"no\"}", ANSWER_OTHER_STATUS, false}};
+
+START_TEST(test_answers)
+{
+    Answer usual = {"200", "", "{\"id\": 1, \"error\": null}", 1, false, true};
+    Answer got = {answers[_i].status,
+                  answers[_i].location,
+                  answers[_i].content,
+                  2,
+                  false,
+                  true};
+
+    ck_assert_int_eq(answer_claim(&got, &usual), answers[_i].claim);
+    ck_assert_int_eq(answer_admits(&got, NULL), answers[_i].plainly);
+}
+END_TEST
+
+int
+main(int argc, char **argv)
+{
+    Suite *suite = suite_create("rules");
+    TCase *rules = tcase_create("rules");
+    SRunner *runner = srunner_create(suite);
+    int failed;
+
+    arena_init(&arena);
+    labels = lines_of("labels.txt", NULL); /* the first is a comment */
+    records = lines_of("evidence.jsonl", argc > 1 ? argv[1] : NULL);
+    g_assert(g_strv_length(labels) == g_strv_length(records) + 1);
+    tcase_add_loop_test(rules, test_labels, 0, (int)g_strv_length(records));
+    tcase_add_loop_test(rules, test_answers, 0, G_N_ELEMENTS(answers));
+    tcase_add_test(rules, test_ranks);
+    tcase_add_test(rules, test_crash_needs_no_test);
+    tcase_add_test(rules, test_unreadable_answer_proves_nothing);
+    tcase_add_test(rules, test_unread_store_is_no_pass);
+    suite_add_tcase(suite, rules);
+    srunner_run_all(runner, CK_NORMAL);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
