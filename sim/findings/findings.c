@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/protocols/commands/command_checks.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
+#include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 
 const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT] = {
@@ -280,6 +280,74 @@ by_level(gconstpointer left, gconstpointer right)
     return order ?: one->random - other->random;
 }
 
+/* Older builds stored sentences without types. */
+static void
+add_older_limits(JsonArray *limits, JsonNode *baseline)
+{
+    g_auto(GStrv) unread = json_read_texts(baseline, "unread");
+    g_auto(GStrv) lines =
+        g_strsplit(json_read_text(baseline, "omitted"), "\n", -1);
+
+    for (char **name = unread; *name != NULL; name++) {
+        try_limits_add(
+            limits, "unknown-store", "", TRY_LIMITS_STATE_OF, *name,
+            json_read_text(json_read_member(baseline, "unread"), *name));
+    }
+    for (char **line = lines; *line != NULL; line++) {
+        try_limits_add(limits,
+                       g_str_has_prefix(*line, "services that failed to start")
+                           ? TRY_LIMITS_NOT_STARTED
+                           : "left-out",
+                       "", "%s", *line);
+    }
+}
+
+/* The caller owns the array. */
+static JsonNode *
+limits_of(JsonNode *baseline)
+{
+    JsonNode *stored = json_read_member(baseline, "limits"), *one;
+    g_autoptr(JsonArray) limits = json_array_new();
+    int64_t early = json_read_number(baseline, "early");
+
+    for (unsigned i = 0; (one = json_read_item(stored, i)) != NULL; i++) {
+        json_array_add_element(limits, json_node_copy(one));
+    }
+    if (stored == NULL) {
+        add_older_limits(limits, baseline);
+    } else {
+        json_object_remove_member(json_node_get_object(baseline), "limits");
+    }
+    if (json_read_number(baseline, "own")) {
+        try_limits_add(
+            limits, "inside-tests", "",
+            "the application runs with the tests, so its answers and its "
+            "state were not compared; tests from another container find more");
+    }
+    if (early > 0) {
+        json_object_set_int_member(
+            try_limits_add(limits, "early-requests", "",
+                           "%" PRId64 " request%s of the tests came before all "
+                                      "services were ready, and got no fault",
+                           early, early == 1 ? "" : "s"),
+            "count", early);
+    }
+    return json_node_init_array(json_node_alloc(), limits);
+}
+
+const char *
+findings_limit_label(JsonNode *limit)
+{
+    const char *type = json_read_text(limit, "type");
+
+    return g_str_equal(type, "early-requests") ? "early"
+           : reader_is_among(
+                 type,
+                 "skipped-tests not-started unhealthy inside-tests left-out")
+               ? "note"
+               : "not read";
+}
+
 static const char *
 why_unknown(const Findings *findings)
 {
@@ -309,10 +377,18 @@ why_unknown(const Findings *findings)
                    "--for judges the failed seeds again";
         }
     }
-    if (findings->strict &&
-        strstr(json_read_text(findings->baseline, "omitted"),
-               COMMAND_CHECKS_NOT_STARTED) != NULL) {
-        return "a service failed to start; fix it, or use --without";
+    for (unsigned i = 0;
+         findings->strict && json_read_item(findings->limits, i); i++) {
+        const char *type =
+            json_read_text(json_read_item(findings->limits, i), "type");
+
+        if (g_str_equal(type, TRY_LIMITS_NOT_STARTED)) {
+            return "a service failed to start; fix it, or use --without";
+        }
+        if (g_str_equal(type, TRY_LIMITS_UNREAD_STORE)) {
+            return "a store could not be read; fix that, or set its "
+                   "state.command or state.ignore";
+        }
     }
     return findings->struck > 0    ? NULL
            : impossible[0] != '\0' ? impossible
@@ -351,8 +427,7 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
     }
     findings->baseline =
         json_read_parse(merge_part_value(part, TRIES_BASELINE));
-    findings->notes =
-        g_strsplit(json_read_text(findings->baseline, "omitted"), "\n", -1);
+    findings->limits = limits_of(findings->baseline);
     findings->strict = has_text(part->words, "--strict");
     findings->interrupted = outcome ? outcome->interrupted : !part->finished;
     findings->sweep = sweep_summary_new(
@@ -387,7 +462,7 @@ findings_free(Findings *findings)
         g_ptr_array_unref(one->signatures);
         g_string_free(one->entries, TRUE);
     }
-    g_strfreev(findings->notes);
+    g_clear_pointer(&findings->limits, json_node_unref);
     g_array_unref(findings->all);
     g_array_unref(findings->requests);
     g_ptr_array_unref(findings->texts);

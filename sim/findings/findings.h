@@ -62,7 +62,7 @@ typedef struct Findings {
     MergePart *part;     /* the folder and its options */
     SweepSummary *sweep; /* the random seeds; its `known` counts tries, too */
     GPtrArray *texts;    /* owns all texts */
-    char **notes;        /* the lines of `omitted` in `baseline` */
+    JsonNode *limits;    /* an array of all that a pass does not show */
 } Findings;
 
 /* Returns true if `seedbed test` has made the database in @folder. */
@@ -77,6 +77,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(Findings, findings_free)
 
 /* Returns the finding of the tries that has a symptom of @kind, or NULL. */
 Finding *findings_of_kind(const Findings *findings, const char *kind);
+/* Returns the static words that go before the text of one of the `limits`. */
+const char *findings_limit_label(JsonNode *limit);
 
 void findings_print(FILE *stream, const Findings *findings);
 /* These return texts that the caller owns: the lines of the summary about

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes the result of a test as JSON and as JUnit's XML. */
 #include "sim/findings/findings.h"
-#include "sim/protocols/commands/command_checks.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
@@ -66,6 +65,7 @@ findings_json(const Findings *findings)
     json_text_number(json, "tries", (gint64)findings->tries);
     json_text_number(json, "tries_left", (gint64)findings->left);
     json_text_member(json, "error", findings->error);
+    add_copy(json, "limits", findings->limits);
     add_copy(json, "baseline", findings->baseline);
     json_builder_begin_object(NAMED("outcomes"));
     for (unsigned i = 0; i < FINDINGS_OUTCOME_COUNT; i++) {
@@ -142,13 +142,15 @@ findings_junit(const Findings *findings)
         g_ptr_array_add(texts, (char *)own.text);
         g_array_append_val(cases, own);
     }
-    for (char **text = findings->notes; *text != NULL; text++) {
-        SweepCase own = {RESULTS_UNKNOWN, "test", "all services start", *text,
-                         ""};
+    for (unsigned i = 0; json_read_item(findings->limits, i) != NULL; i++) {
+        JsonNode *one = json_read_item(findings->limits, i);
+        char *text = g_strconcat(findings_limit_label(one), ": ",
+                                 json_read_text(one, "text"), NULL);
+        SweepCase own = {RESULTS_UNKNOWN, "limits", text,
+                         json_read_text(one, "type"), ""};
 
-        g_array_append_vals(
-            cases, &own,
-            g_str_has_prefix(*text, COMMAND_CHECKS_NOT_STARTED) != 0);
+        g_ptr_array_add(texts, text);
+        g_array_append_val(cases, own);
     }
     add_requests(cases, findings->requests);
     return sweep_export_cases(findings->sweep, cases);

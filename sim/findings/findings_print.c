@@ -110,32 +110,16 @@ put_untried(GString *out, const Findings *findings)
 static void
 put_notes(GString *out, const Findings *findings)
 {
-    g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
     const SweepSummary *sweep = findings->sweep;
     const uint64_t *seeds = sweep->counts;
-    int64_t early = json_read_number(findings->baseline, "early");
+    JsonNode *limit;
 
-    for (char **name = unread; *name != NULL; name++) {
-        line(out, "not read", "the state of %s: %s", *name,
-             json_read_text(json_read_member(findings->baseline, "unread"),
-                            *name));
-    }
-    for (char **text = findings->notes; *text != NULL; text++) {
-        line(out, "note", "%s", *text);
-    }
-    if (json_read_number(findings->baseline, "own")) {
-        line(out, "note",
-             "the application runs with the tests, so its answers and its "
-             "state were not compared; tests from another container find more");
+    for (unsigned i = 0; (limit = json_read_item(findings->limits, i)); i++) {
+        line(out, findings_limit_label(limit), "%s",
+             json_read_text(limit, "text"));
     }
     if (json_read_number(findings->baseline, "compiles")) {
         line(out, "hint", RUN_COST_COMPILES);
-    }
-    if (early > 0) {
-        line(out, "early",
-             "%" PRIu64 " request%s of the tests came before all services were "
-             "ready, and got no fault",
-             COUNT(early));
     }
     if (findings->error != NULL) {
         line(out, "errors", "in %" PRIu64 " of %" PRIu64 " tries, such as: %s",

@@ -17,13 +17,16 @@
 
 const StoreClient store_clients[] = {
     {"postgres", 5432, "postgres|pg_ctl", "postgres|postgresql|postgis",
-     STORE_SCRIPT_postgres, 3, false},
+     STORE_SCRIPT_postgres, 3, false, "with sslmode=disable in the driver"},
     {"mysql", 3306, "mysqld|mysqld_safe|mariadbd", "mysql|mariadb",
-     STORE_SCRIPT_mysql, 4, false},
+     STORE_SCRIPT_mysql, 4, false,
+     "with the server's option --tls-version= (MariaDB: --skip-ssl); JDBC then "
+     "needs allowPublicKeyRetrieval=true"},
     {"redis", 6379, "(?:redis|valkey|redis-stack)-server",
-     "redis|valkey|redis-stack(?:-server)?", STORE_SCRIPT_redis, 2, false},
-    {"mongodb", 27017, "mongod", "mongo|mongodb", STORE_SCRIPT_mongodb, 2,
-     true},
+     "redis|valkey|redis-stack(?:-server)?", STORE_SCRIPT_redis, 2, false,
+     "with redis:// and the server's plain port"},
+    {"mongodb", 27017, "mongod", "mongo|mongodb", STORE_SCRIPT_mongodb, 2, true,
+     "with tls=false in the driver, and the server's --tlsMode allowTLS"},
 };
 
 /* Returns the first group of the pattern that @format makes, or NULL. */

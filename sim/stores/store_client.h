@@ -13,6 +13,7 @@ typedef struct StoreClient {
     const char *script;
     unsigned attempts; /* the script's ways to log in, by $attempt from 0 */
     bool dumps;        /* the script prints input for mongo_archive_take() */
+    const char *without_tls; /* advice that follows "switch TLS off" */
 } StoreClient;
 
 extern const StoreClient store_clients[4];

@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/tries.c %D%/tries.h
 libsim_a_SOURCES += %D%/tries_again.c
 libsim_a_SOURCES += %D%/try_judge.c %D%/try_judge.h
+libsim_a_SOURCES += %D%/try_limits.c %D%/try_limits.h
 libsim_a_SOURCES += %D%/try_look.c %D%/try_look.h
 libsim_a_SOURCES += %D%/try_requests.c %D%/try_requests.h
 libsim_a_SOURCES += %D%/try_rows.c %D%/try_rows.h

@@ -7,6 +7,7 @@
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/tries/tries.h"
+#include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
@@ -200,35 +201,11 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
            results_set_value(results, RESULTS_WITHOUT_FAULTS, text->str, error);
 }
 
-/* Nothing shows what such a service has lost, as with a mail server. */
-static void
-add_unknown_services(JsonBuilder *json, const TryRuns *runs, char **tables)
-{
-    for (unsigned i = 0; i < runs->requests->len; i++) {
-        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
-        const char *name = exchange_log_host(runs->scenario, one->service);
-        bool seen =
-            !one->is_unknown ||
-            scenario_node_group(runs->scenario, one->service)->state_command !=
-                NULL;
-
-        for (char **at = tables; !seen && *at != NULL; at++) {
-            seen = g_str_has_prefix(*at, name) && (*at)[strlen(name)] == ' ';
-        }
-        if (!seen) {
-            json_text_member(
-                json, name, "its protocol is unknown; give it a state.command");
-        }
-    }
-}
-
 /* The caller owns the text. */
 static char *
 baseline_text(const TryRuns *runs)
 {
     JsonBuilder *json = json_builder_begin_object(json_builder_new());
-    const TryState *state = runs->seen->state;
-    char **tables = runs->tables;
     bool own = false;
 
     for (unsigned i = 0; i < runs->requests->len; i++) {
@@ -243,16 +220,9 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);
     json_text_number(json, "early", runs->early);
-    json_text_number(json, "tables", g_strv_length(tables));
-    json_builder_begin_object(json_builder_set_member_name(json, "unread"));
-    add_unknown_services(json, runs, tables);
-    for (size_t i = 0; i < state->n_unread; i++) {
-        json_text_member(json, state->unread[i], state->reasons[i]);
-    }
-    for (char **name = runs->restless; *name != NULL; name++) {
-        json_text_member(json, *name, "it changes all the time");
-    }
-    return json_text(json_builder_end_object(json_builder_end_object(json)));
+    json_text_number(json, "tables", g_strv_length(runs->tables));
+    try_limits_write(json, runs);
+    return json_text(json_builder_end_object(json));
 }
 
 bool

@@ -256,7 +256,7 @@ put_head(GString *out, const Findings *findings)
     static const char *const badges[][2] = {{"pass", "✓ PASS"},
                                             {"violated", "✗ VIOLATED"},
                                             {"unknown", "? UNKNOWN"}};
-    g_auto(GStrv) unread = json_read_texts(findings->baseline, "unread");
+    JsonNode *limit;
     g_autofree char *title = g_strdup_printf(
         "%s: %u bug%s, %u suspect%s",
         report_name(findings->sweep->scenario,
@@ -290,15 +290,9 @@ put_head(GString *out, const Findings *findings)
         html_markup(out, "<p class=\"warning\">%u fault%s not judged: %s</p>\n",
                     COUNT(findings->outcomes[FINDINGS_ERROR]), findings->error);
     }
-    for (char **text = findings->notes; *text != NULL; text++) {
-        html_markup(out, "<p class=\"warning\">Note: %s</p>\n", *text);
-    }
-    for (char **name = unread; *name != NULL; name++) {
-        html_markup(
-            out, "<p class=\"warning\">The state of %s was not read: %s</p>\n",
-            *name,
-            json_read_text(json_read_member(findings->baseline, "unread"),
-                           *name));
+    for (unsigned i = 0; (limit = json_read_item(findings->limits, i)); i++) {
+        html_markup(out, "<p class=\"warning\"><b>%s:</b> %s</p>\n",
+                    findings_limit_label(limit), json_read_text(limit, "text"));
     }
 }
 

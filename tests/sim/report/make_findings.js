@@ -15,7 +15,7 @@ const insert = more => ask("INSERT INTO label", "commits", more);
 const update = time => ask("UPDATE repo", "commits", {content: `UPDATE repo ${time} ${odd}`});
 const job = ask("DELETE FROM job", "commits", {caller: "worker", background: 1});
 const detail = JSON.stringify({
-  level: "bug", kind: odd, what: odd, cause: odd, fault: "closed", tests: [{name: odd, message: odd}],
+  level: "bug", kind: odd, what: odd, cause: odd, notes: [odd], fault: "closed", tests: [{name: odd, message: odd}],
   without: side("201 id 4", insert(), update("10:00:01"), ask("GET a", "reads"), job,
                 ask("PUBLISH news", "commits", {service: odd})),
   with: side("201 id 5", insert({fault: "request-close", once: 0xabcdef01}),

@@ -6,6 +6,7 @@ UNIT_TESTS += %D%/test_sweep_plot
 UNIT_TESTS += %D%/test_sweep_vary
 SHELL_TESTS += %D%/test_differences.sh
 SHELL_TESTS += %D%/test_findings.sh
+SHELL_TESTS += %D%/test_findings_limits.sh
 SHELL_TESTS += %D%/test_merge.sh
 SHELL_TESTS += %D%/test_network_fs.sh
 SHELL_TESTS += %D%/test_short_runs.sh

@@ -74,10 +74,11 @@ tries() {
 refused() {
     grep -q -- "$1" stderr || fail "stderr does not say '$1': $(cat stderr)"
 }
-# The numbers of failures, errors and skipped cases.
+# The numbers of failures, errors and skipped cases. One more case is skipped,
+# because the store is judged only by its requests.
 junit() {
     found=$("$build/tests/sim/sweep/check_junit" <junit.xml)
-    [ "${found#* }" = "$*" ] || fail "JUnit has $found: $(cat junit.xml)"
+    [ "${found#* }" = "$1 $2 $(($3 + 1))" ] || fail "JUnit has $found: $(cat junit.xml)"
 }
 # exit code, SQL: judges a changed copy of the first test.
 changed() {

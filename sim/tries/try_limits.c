@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* seedbed-sweep(5) lists the types. Their names never change. */
+#include "sim/tries/try_limits.h"
+
+#include "sim/protocols/commands/command_checks.h"
+#include "sim/stores/store_client.h"
+#include "sim/util/json_read.h"
+
+#define HOST(id) exchange_log_host(runs->scenario, id)
+
+JsonObject *
+try_limits_add(JsonArray *limits, const char *type, const char *service,
+               const char *format, ...)
+{
+    JsonObject *one = json_object_new();
+    g_autofree char *text = NULL, *valid = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    valid = g_utf8_make_valid(text, -1);
+    g_assert(type[0] != '\0' && service != NULL);
+    json_object_set_string_member(one, "type", type);
+    json_object_set_string_member(one, "service", service);
+    json_object_set_string_member(one, "text", valid);
+    json_array_add_object_element(limits, one);
+    return one;
+}
+
+/* Returns the client that reads a service with unread traffic, or NULL. */
+static const StoreClient *
+client_of(const TryRuns *runs, const ScenarioGroup *group)
+{
+    g_autoptr(GPtrArray) none = g_ptr_array_new();
+
+    for (size_t i = 0; group != NULL && group->command.text != NULL &&
+                       i < G_N_ELEMENTS(store_clients);
+         i++) {
+        g_autofree char *script =
+            store_client_script(&store_clients[i], group, none);
+
+        for (unsigned k = 0; k < runs->unseen->len; k++) {
+            const TryUnseen *one = &g_array_index(runs->unseen, TryUnseen, k);
+
+            if (scenario_node_group(runs->scenario, one->service) == group &&
+                (script != NULL || one->port == store_clients[i].port)) {
+                return &store_clients[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static void
+add_traffic(JsonArray *limits, const TryRuns *runs, const TryUnseen *one)
+{
+    const StoreClient *client =
+        client_of(runs, scenario_node_group(runs->scenario, one->service));
+    const char *caller = HOST(one->caller), *service = HOST(one->service);
+    JsonObject *limit =
+        one->encrypted ? try_limits_add(limits, "encrypted", service,
+                                        "the traffic from %s to %s: it is "
+                                        "encrypted; switch TLS off %s",
+                                        caller, service,
+                                        client != NULL ? client->without_tls
+                                                       : "for this test")
+        : one->caller > runs->scenario->node_count
+            ? try_limits_add(
+                  limits, "unread-answers", service,
+                  "some answers of %s to %s, so errors in them may be missed",
+                  service, caller)
+            : try_limits_add(limits, "unknown-protocol", service,
+                             "the traffic from %s to %s:%u: its protocol is "
+                             "unknown, so some requests may get no fault",
+                             caller, service, one->port);
+
+    json_object_set_string_member(limit, "caller", caller);
+}
+
+/* The files in a volume do not show what a server keeps in them. */
+static void
+add_store(JsonArray *limits, JsonObject *unread, const TryRuns *runs,
+          const ScenarioGroup *group)
+{
+    const char *name = HOST(group->first), *type = TRY_LIMITS_UNREAD_STORE;
+    const char *why = json_read_text(runs->unread, name);
+    bool unknown = false, written = false, calls = false;
+    bool settled = group->state_command != NULL ||
+                   (group->state_ignore != NULL &&
+                    g_strv_contains((const char **)group->state_ignore, "*"));
+
+    for (unsigned i = 0; !settled && i < runs->requests->len; i++) {
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+        bool asked = scenario_node_group(runs->scenario, one->service) == group;
+
+        unknown |= asked && one->is_unknown;
+        written |= asked && one->is_http && one->role == READER_COMMITS;
+        calls |=
+            !asked && scenario_node_group(runs->scenario, one->caller) == group;
+    }
+    if (json_read_member(runs->unread, name) == NULL) {
+        type =
+            unknown && client_of(runs, group) == NULL ? "unknown-store" : NULL;
+        why = "its protocol is unknown; give it a state.command";
+    }
+    if (type != NULL) {
+        try_limits_add(limits, type, name, TRY_LIMITS_STATE_OF, name, why);
+        json_object_set_string_member(unread, name, why);
+    } else if (written && !calls) {
+        try_limits_add(
+            limits, "http-store", name, TRY_LIMITS_STATE_OF, name,
+            "it is judged only by its requests; a state.command shows more");
+    }
+}
+
+static void
+add_run(JsonArray *limits, const TryRuns *runs)
+{
+    const CommandOutcome *outcome = &runs->baseline.commands;
+    g_auto(GStrv) lines = g_strsplit(runs->baseline.left_out, "\n", -1);
+    unsigned skipped = (unsigned)outcome->tests_skipped;
+
+    if (skipped > 0) {
+        json_object_set_int_member(
+            try_limits_add(limits, "skipped-tests", "", "%u test%s skipped",
+                           skipped, skipped == 1 ? " was" : "s were"),
+            "count", skipped);
+    }
+    for (unsigned i = 0; i < outcome->trouble_count; i++) {
+        const CommandTrouble *one = &outcome->troubles[i];
+
+        try_limits_add(limits,
+                       one->started ? "unhealthy" : TRY_LIMITS_NOT_STARTED,
+                       HOST(one->node), "%s: %s",
+                       one->started ? COMMAND_CHECKS_UNHEALTHY
+                                    : COMMAND_CHECKS_NOT_STARTED,
+                       one->text);
+    }
+    for (char **line = lines; *line != NULL; line++) {
+        try_limits_add(limits, "left-out", "", "%s", *line);
+    }
+}
+
+void
+try_limits_write(JsonBuilder *json, const TryRuns *runs)
+{
+    g_autoptr(JsonArray) limits = json_array_new();
+    g_autoptr(JsonObject) unread = json_object_new();
+    const char *restless = "it changes all the time";
+
+    add_run(limits, runs);
+    for (unsigned i = 0; i < runs->unseen->len; i++) {
+        add_traffic(limits, runs, &g_array_index(runs->unseen, TryUnseen, i));
+    }
+    for (unsigned i = 0; i < runs->scenario->group_count; i++) {
+        add_store(limits, unread, runs, &runs->scenario->groups[i]);
+    }
+    for (char **name = runs->restless; *name != NULL; name++) {
+        json_object_set_string_member(try_limits_add(limits, "restless-table",
+                                                     "", TRY_LIMITS_STATE_OF,
+                                                     *name, restless),
+                                      "table", *name);
+        json_object_set_string_member(unread, *name, restless);
+    }
+    json_builder_add_value(json_builder_set_member_name(json, "limits"),
+                           json_node_init_array(json_node_alloc(), limits));
+    json_builder_add_value(json_builder_set_member_name(json, "unread"),
+                           json_node_init_object(json_node_alloc(), unread));
+}
