@@ -147,6 +147,7 @@ apply(World *world, unsigned index)
     case FAULT_MEMORY:
     case FAULT_STOP:
     case FAULT_MOVE:
+    case FAULT_REPLACE:
     case FAULT_CONFIG:
     case FAULT_DROP_IDLE:
         world_apply_life(world, active);
@@ -258,6 +259,7 @@ world_heal_line(World *world, unsigned index)
         case FAULT_KILL:
         case FAULT_STOP:
         case FAULT_MOVE:
+        case FAULT_REPLACE:
             if (--world->down[id] == 0) {
                 world_account_stop(world, active, id);
                 cell->held_down = false;

@@ -281,6 +281,7 @@ world_account_cost(const World *world, const Active *active)
         case FAULT_KILL:
         case FAULT_STOP:
         case FAULT_MOVE:
+        case FAULT_REPLACE:
             cost += cell->undone_count;
             break;
         case FAULT_UPGRADE:

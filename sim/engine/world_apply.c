@@ -16,20 +16,6 @@ has_items(char *const *list)
     return list != NULL && list[0] != NULL;
 }
 
-/* Returns true if a move gives @cell a new container. The default faults
- * spare the files of one without a volume, which need not outlive it. */
-static bool
-move_replaces(const Scenario *scenario, const Cell *cell)
-{
-    const ScenarioCommand *command =
-        cell->is_client ? NULL : &cell->group->command;
-
-    return scenario->containers && command != NULL && command->like_docker &&
-           command->image != NULL &&
-           (!scenario->fault_bursts || has_items(command->volumes) ||
-            has_items(image_get(command->image, NULL)->volumes));
-}
-
 static bool is_stop(FaultKind kind);
 static const Active *latest_upgrade(const World *world, NodeId id);
 static const char *program_of(const World *world, const Fault *fault);
@@ -68,8 +54,12 @@ world_apply_life(World *world, Active *active)
             break;
         case FAULT_STOP:
         case FAULT_MOVE:
-            if (active->fault->kind == FAULT_MOVE) {
-                cell->replaced |= move_replaces(world->shared->scenario, cell);
+        case FAULT_REPLACE:
+            cell->replaced |= active->fault->kind == FAULT_REPLACE &&
+                              !cell->is_client &&
+                              cell->group->command.like_docker &&
+                              cell->group->command.image != NULL;
+            if (active->fault->kind != FAULT_STOP) {
                 world_hosts_move(world, cell);
             }
             world->down[id]++;

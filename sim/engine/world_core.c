@@ -111,6 +111,7 @@ release(World *world, Active *active, NodeId id)
     case FAULT_KILL:
     case FAULT_STOP:
     case FAULT_MOVE:
+    case FAULT_REPLACE:
         if (--world->down[id] == 0) {
             cell->held_down = false;
             if (cell->is_client) {

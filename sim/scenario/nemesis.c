@@ -197,6 +197,7 @@ nemesis_of(FaultKind kind)
         return "disk";
     case FAULT_STOP:
     case FAULT_MOVE:
+    case FAULT_REPLACE:
     case FAULT_CONFIG:
     case FAULT_UPGRADE:
         return "upkeep";

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/plan_draw.h"
+#include "sim/scenario/scenario_command.h"
 
 /* Docker waits as long for a program to stop. */
 #define LINUX_STOP_TIME ((int64_t)(10 * SIM_S))
@@ -25,12 +26,26 @@ replace(char **selector, const char *text)
     *selector = g_strdup(text);
 }
 
-/* Keeps @rate away from the groups with never_kill. */
+/* Only a volume says which data should outlive a container. */
+static bool
+has_volume(const ScenarioCommand *command)
+{
+    const Image *image = command->like_docker && command->image != NULL
+                             ? image_get(command->image, NULL)
+                             : NULL;
+
+    return image != NULL &&
+           (*image->volumes || (command->volumes && *command->volumes));
+}
+
+/* Keeps @rate away from the groups with never_kill. A move of a group with a
+ * volume becomes a replacement. */
 static bool
 spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
 {
     g_autoptr(GPtrArray) terms = g_ptr_array_new_with_free_func(g_free);
     bool all = is(rate->nodes, "all"), spared = false;
+    g_autoptr(GSList) replaced = NULL; /* some of the terms */
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
@@ -43,6 +58,10 @@ spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
         } else if (group->name != NULL) {
             g_ptr_array_add(terms,
                             g_strconcat(group->name, all ? "" : ":one", NULL));
+            if (rate->kind == FAULT_MOVE && has_volume(&group->command)) {
+                replaced =
+                    g_slist_prepend(replaced, terms->pdata[terms->len - 1]);
+            }
         } else {
             for (unsigned k = 0; k < group->count; k++) {
                 g_ptr_array_add(terms,
@@ -50,8 +69,11 @@ spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
             }
         }
     }
-    if (spared && terms->len > 0 && (!all || terms->len == 1)) {
-        replace(&rate->nodes, terms->pdata[dice_below(word, terms->len)]);
+    if ((spared || replaced) && terms->len > 0 && (!all || terms->len == 1)) {
+        const char *term = terms->pdata[dice_below(word, terms->len)];
+
+        replace(&rate->nodes, term);
+        rate->kind = g_slist_find(replaced, term) ? FAULT_REPLACE : rate->kind;
     } else if (spared && terms->len > 0) {
         g_autofree char *list = NULL;
 

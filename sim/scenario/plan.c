@@ -270,6 +270,8 @@ fault_kind_example(FaultKind kind)
             "* SELECT\", for: \"5 s\"}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
+        [FAULT_REPLACE] =
+            "{at: \"5 s\", kind: replace, nodes: one, for: \"2 s\"}",
         [FAULT_MOVE] = "{at: \"5 s\", kind: move, nodes: one, for: \"2 s\"}",
         [FAULT_DNS] = "{at: \"5 s\", kind: dns, nodes: one, for: \"2 s\"}",
         [FAULT_DROP_IDLE] = "{at: \"5 s\", kind: drop-idle, nodes: one, "

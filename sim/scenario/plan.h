@@ -146,7 +146,7 @@ fault_kind_is(FaultKind kind, unsigned flags)
 static inline bool
 fault_kind_stops(FaultKind kind)
 {
-    return kind == FAULT_STOP || kind == FAULT_MOVE;
+    return kind == FAULT_STOP || kind == FAULT_MOVE || kind == FAULT_REPLACE;
 }
 const char *fault_kind_manual(FaultKind kind);
 /* Returns an example of a plan's line with a fault of @kind, without a number.

@@ -60,7 +60,7 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
             g_memdup2(fact->hosts, command_settings_host_count(scenario) + 1),
             scenario->faults_extend,
             .lingers = kind == FAULT_DROP_IDLE ? HEARTBEAT_TIME
-                       : kind == FAULT_MOVE ||
+                       : kind == FAULT_MOVE || kind == FAULT_REPLACE ||
                                (kind == FAULT_UPGRADE && scenario->containers)
                            ? CACHE_TIME
                            : 0};

@@ -126,7 +126,7 @@ printf x | tee -a changed new/log data/log moved/log own/log bound/log single >/
 sync; exec sleep 99
 END
 echo 'sleep 6' >app/tests
-run '<<: *box' '{at: 1 s, kind: move, nodes: api, for: 0.1 s}, {at: 2 s, kind: crash, nodes: api, for: 0.1 s},
+run '<<: *box' '{at: 1 s, kind: replace, nodes: api, for: 0.1 s}, {at: 2 s, kind: crash, nodes: api, for: 0.1 s},
     {at: 3 s, kind: upgrade, nodes: api, program: new}, {at: 4 s, kind: kill, nodes: api, for: 0.1 s}' <<'END'
   api:
     image: api:1
@@ -143,13 +143,22 @@ done
 [ "$(grep -c 'hook$' run/output.txt)" = 3 ] || fail "post_start does not run once in each container"
 expect 0 "$seedbed" replay run
 
-# With bursts, a move spares the files of a service without a volume.
-for case in true:xx false:x; do
-    run '<<: *box' '{at: 1 s, kind: move, nodes: all, for: 0.1 s}' <<END
-  plain: &log {<<: *box, command: sh -c 'printf x >>/log; cat /log; echo; sleep 99'}
+# The kind alone decides which files stay.
+for case in move:xx replace:x; do
+    run '<<: *box' "{at: 1 s, kind: ${case%:*}, nodes: all, for: 0.1 s}" <<END
+  plain: &log {<<: *box, restart: always, command: sh -c 'printf x >>/log; cat /log; echo; sleep 99'}
   store: {<<: *log, volumes: [/data]}
-x-seedbed: {faults: {bursts: ${case%:*}}}
+x-seedbed: {faults: {bursts: true}}
 END
     printed "[1-9]\..*(plain:1) | ${case#*:}"
-    printed '[1-9]\..*(store:1) | x'
+    printed "[1-9]\..*(store:1) | ${case#*:}"
 done
+
+# The default faults replace only a service that has a volume.
+echo true >app/tests
+for seed in 1 2 3 4 5 6 7 8; do
+    expect 0 "$seedbed" run compose.yaml --tests tests --seed $seed --out drawn/$seed \
+        --set 'faults.nemesis=[all]' --set faults.swarm=null
+done
+drawn=$(cat drawn/*/scenario.yaml | tr -d '"\n' | grep -oP 'kind: \K(move|replace)\b.*?nodes: \w+' | sed 's/\W.* /:/' | sort -u | xargs)
+[ "$drawn" = 'move:plain replace:store' ] || fail "drawn: $drawn"
