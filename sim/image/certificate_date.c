@@ -103,7 +103,7 @@ certificate_date_of_path(const char *path)
 
 /* Looks below @parent, whose entries end before @limit in a sound @index. */
 static int64_t
-newest_entry(const char *folder, const char *index, uint64_t limit,
+newest_entry(int64_t latest, const char *index, uint64_t limit,
              const ImageEntry *parent)
 {
     uint64_t end = MIN(parent->offset + parent->size, limit);
@@ -111,22 +111,16 @@ newest_entry(const char *folder, const char *index, uint64_t limit,
 
     for (uint64_t at = parent->offset; at < end && end - at > sizeof *parent;) {
         const ImageEntry *entry = (const void *)(index + at);
-        const char *name = entry->texts;
-        int64_t own = 0;
+        int64_t own = entry->modified_seconds;
 
         if (entry->entry_size <= sizeof *entry ||
             entry->entry_size > end - at) {
             break;
         }
-        if (S_ISDIR(entry->mode) && !is_of_others(name)) {
-            own = newest_entry(folder, index, parent->offset, entry);
-        } else if (is_certificate(name, entry->mode, entry->size) &&
-                   !is_of_others(name)) {
-            g_autofree char *path =
-                g_build_filename(folder, name + strlen(name) + 1, NULL);
-
-            own = valid_from(path, entry->modified_seconds);
-        }
+        time = MAX(time, own <= latest ? own - own % DAY + DAY : 0);
+        own = S_ISDIR(entry->mode)
+                  ? newest_entry(latest, index, parent->offset, entry)
+                  : 0;
         time = MAX(time, own);
         at += entry->entry_size;
     }
@@ -141,6 +135,8 @@ certificate_date_of_image(const char *folder)
     size_t size = file != NULL ? g_mapped_file_get_length(file) : 0;
     const void *index =
         size > sizeof(ImageEntry) ? g_mapped_file_get_contents(file) : NULL;
+    /* The clock of the machine that built the image may be ahead. */
+    int64_t latest = (int64_t)(real_clock_date() / 1000000000) + DAY;
 
-    return index != NULL ? newest_entry(folder, index, size, index) : 0;
+    return index != NULL ? newest_entry(latest, index, size, index) : 0;
 }

@@ -9,8 +9,8 @@
 
 /* Looks in the file or folder @path of this machine. */
 int64_t certificate_date_of_path(const char *path);
-/* Looks in the image whose index is in @folder. Reads only the index and the
- * certificates, and the result depends on nothing else. */
+/* Returns the midnight after the newest file of the image whose index is in
+ * @folder. Then its certificates are valid, and make finds new files newer. */
 int64_t certificate_date_of_image(const char *folder);
 
 #endif

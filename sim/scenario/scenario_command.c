@@ -619,6 +619,10 @@ scenario_command_date(const Scenario *scenario)
                                  : NULL;
 
         time = MAX(time, image != NULL ? image->certificate_date : 0);
+        for (char **at = one->images; image && at && *at != NULL; at++) {
+            image = image_get(strchr(*at, '\n') + 1, NULL);
+            time = MAX(time, image != NULL ? image->certificate_date : 0);
+        }
     }
     return (SimTime)time * SIM_S;
 }

@@ -100,22 +100,21 @@ says '"not_judged".*services.platform'
 expect 0 "$seedbed" sweep s.yaml --seeds 1..3 --jobs 1 --out all --set shared_start=null
 [ "$(cat stdout all/summary.json | grep -c services.platform)" = 2 ] || fail "$(cat stdout)"
 
-# The files are of 2026-06-01. Only the project's own certificate moves the date.
-for day in 260201 260305 260401 260701; do
-    { echo '-----BEGIN CERTIFICATE-----'; printf '0\036\027\015%s174906Z' $day | base64; } >$day.crt
+# A run begins after the files of its images, unless they are dated ahead.
+{ echo '-----BEGIN CERTIFICATE-----'; printf '0\036\027\015260201174906Z' | base64; } >260201.crt
+for time in 1772732946 4000000000; do # 2026-03-05 and 2096
+    echo "c 755 0 bin/sleep $busybox" |
+        FILE_TIME=$time python3 "$srcdir/tests/sim/linux/make_image.py" oci box at:$time '{}' >/dev/null
 done
-FILE_TIME=1780272000 python3 "$srcdir/tests/sim/linux/make_image.py" oci box tls:1 '{}' >/dev/null <<END
-c 755 0 bin/sleep $busybox
-c 644 0 usr/src/app/config/tls/own.pem 260305.crt
-c 644 0 usr/src/app/node_modules/other.pem 260401.crt
-c 644 0 etc/ssl/certs/ssl-cert-snakeoil.pem 260401.crt
-c 644 0 ahead.crt 260701.crt
-END
-for mount in '' ./260201.crt:/c:ro; do
-    project '' 'busybox date +%F' '' "b: {image: 'tls:1', command: sleep 99, volumes: [$mount]}"
+dated() {
+    project '' 'busybox date +%F' '' "b: {image: 'at:$2', command: sleep 99, ${3:-}}"
     run 0
-    printed 2026-03-06
-done
+    printed "$1"
+}
+dated 2026-02-02 4000000000 'volumes: [./260201.crt:/c.crt:ro]'
+dated 2026-03-06 4000000000 'x-seedbed: {images: {new: "at:1772732946"}}'
+dated 2026-03-06 1772732946
+dated 2026-03-06 1772732946 'volumes: [./260201.crt:/c.crt:ro]'
 run 0 --without b
 printed 2026-01-01
 run 0 --set date=2026-01-05
