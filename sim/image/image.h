@@ -33,7 +33,7 @@ typedef struct Image {
     char *folder;    /* has IMAGE_INDEX_FILE, and any files passwd and group */
     char **entrypoint, **command;
     char **variables; /* "NAME=VALUE" */
-    char **volumes;
+    char **volumes, **ports;
     char *user, *workdir, *stop_signal, *created;
     ImageHealth health;       /* HEALTHCHECK */
     int64_t certificate_date; /* see certificate_date.h */

@@ -132,6 +132,7 @@ load_from(const char *cache, const char *digest)
                  .command = json_read_texts(config, "Cmd"),
                  .variables = json_read_texts(config, "Env"),
                  .volumes = json_read_texts(config, "Volumes"),
+                 .ports = json_read_texts(config, "ExposedPorts"),
                  .user = g_strdup(json_read_text(config, "User")),
                  .workdir = g_strdup(json_read_text(config, "WorkingDir")),
                  .stop_signal = g_strdup(json_read_text(config, "StopSignal")),
@@ -209,6 +210,7 @@ image_cache_free(Image *image)
     g_strfreev(image->command);
     g_strfreev(image->variables);
     g_strfreev(image->volumes);
+    g_strfreev(image->ports);
     g_free(image->created);
     g_free(image->user);
     g_free(image->workdir);

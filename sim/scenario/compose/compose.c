@@ -483,10 +483,6 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     compose_tree_set(compose, scenario, "title", own ? NULL : project.name);
-    COMPOSE_EACH (node, service.services) {
-        image_expect(
-            compose_tree_text(compose_service_image(&service, node), ""));
-    }
     compose_build_note(compose, compose_tree_get(project.root, "services"));
     add_groups(service, tests, scenario);
     compose_date_choose(compose, scenario);

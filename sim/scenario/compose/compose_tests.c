@@ -5,10 +5,17 @@
 
 #include <string.h>
 
+#include "sim/image/image.h"
 #include "sim/scenario/compose/compose_host.h"
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_networks.h"
 #include "sim/scenario/scenario_keys.h"
+
+#define SERVER                                                                 \
+    "(serve|server|httpd|nginx|corn|wsgi|puma|fpm|listen)(?![a-z])|0\\.0\\."   \
+    "0\\.0|(npm|yarn|run) (start|dev)"
+#define RUNNER                                                                 \
+    "(tests?|specs?|e2e|check|jest|mocha|unit|tox|cypress|verify)(?![a-z])"
 
 /* Returns the service that @name names, or NULL. */
 static const YamlNode *
@@ -101,6 +108,51 @@ serves(const YamlNode *services, const YamlNode *node)
     return found;
 }
 
+/* Joins the texts in @node, or without one, the @words, which may be NULL. */
+static const char *
+text_of(Compose *compose, const YamlNode *node, char **words)
+{
+    const char *text = node ? node->text
+                       : words
+                           ? compose_tree_keep(compose, g_strjoinv(" ", words))
+                           : NULL;
+
+    COMPOSE_EACH (item, node) {
+        text = compose_tree_printf(compose, "%s %s", text ?: "",
+                                   text_of(compose, item, NULL));
+    }
+    return text ?: "";
+}
+
+/* Returns true if @node seems to serve the tests' @command, although no key
+ * says so. A runner must not start, because it would change the tests' data. */
+static bool
+may_serve(const ComposeService *service, const YamlNode *node,
+          const YamlNode *command)
+{
+    Compose *compose = service->compose;
+    const char *name =
+        compose_tree_text(compose_service_image(service, node), "");
+    const Image *image = (name ? image_get(name, NULL) : NULL) ?: &(Image){0};
+    const YamlNode *own = compose_tree_get(node, "command");
+    g_autofree char *start =
+        g_strjoin(" ",
+                  text_of(compose, compose_tree_get(node, "entrypoint"),
+                          image->entrypoint),
+                  text_of(compose, own, image->command), NULL);
+    g_autofree char *host = g_regex_escape_string(node->key, -1);
+    g_autofree char *url =
+        g_strdup_printf("(://|@)%s(:\\d+)?([/ '\"]|$)", host);
+
+    return !g_regex_match_simple(RUNNER, start, G_REGEX_RAW, 0) &&
+           ((own == NULL && image->ports != NULL && *image->ports != NULL) ||
+            g_regex_match_simple(SERVER, start, G_REGEX_RAW, 0) ||
+            g_regex_match_simple(url, text_of(compose, command, NULL),
+                                 G_REGEX_RAW, 0) ||
+            g_regex_match_simple(url, text_of(compose, service->services, NULL),
+                                 G_REGEX_RAW, 0));
+}
+
 static void
 set_count(Compose *compose, YamlNode *node, unsigned count)
 {
@@ -150,7 +202,9 @@ add_tests(const ComposeService *service, YamlNode *services,
     unsigned count =
         running != NULL ? compose_service_count(compose, running) : 0;
     bool beside = exec ? count > 1
-                       : count > 0 && command != NULL && serves(services, node);
+                       : count > 0 && command != NULL &&
+                             (serves(services, node) ||
+                              may_serve(service, node, command));
     YamlNode *tests = node != NULL ? container_of(service, node, exec, beside)
                                    : compose_host_service(compose, command);
     YamlNode *keys =
@@ -176,6 +230,15 @@ add_tests(const ComposeService *service, YamlNode *services,
     }
     if (exec && beside) {
         set_count(compose, running, count - 1);
+    } else if (beside && !serves(services, node)) { /* it is only a guess */
+        compose_tree_put(compose, tests, "hostname",
+                         compose_tree_get(node, "hostname"));
+        drop(compose, running, "hostname");
+        compose_tree_put(
+            compose, running, COMPOSE_EXTENSION,
+            compose_tree_merge(
+                compose, compose_tree_yaml(compose, node, "optional: true"),
+                compose_tree_get(running, COMPOSE_EXTENSION), false));
     }
     compose_tree_put(compose, services, name,
                      compose_tree_merge(compose, tests, keys, false));
@@ -231,8 +294,16 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
         }
         leave_out(compose, services, name->text);
     }
+    COMPOSE_EACH (one, services) {
+        image_expect(
+            compose_tree_text(compose_service_image(service, one), ""));
+    }
     if (compose->error != NULL || (way == NULL && command == NULL)) {
         return;
+    }
+    if (node != NULL) { /* --without may have removed it */
+        image_expect(
+            compose_tree_text(compose_service_image(service, node), ""));
     }
     service->tests_command = way == NULL || strcmp(way->key, "tests") != 0;
     service->tests_name = service->tests_command

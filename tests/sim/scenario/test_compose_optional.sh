@@ -99,4 +99,19 @@ says 'side does not listen again'
 project "$second sleep 999" 'restart: always'
 run 2 "$kill"
 says 'has failed at every start'
+
+# With --run, a server runs beside its tests, and a test runner does not.
+project 'busybox httpd -f -h /etc'
+run 0 $calm --run side -- busybox wget -O- side/group
+project 'echo began; sleep 99' 'environment: [URL=http://side:80/]'
+run 0 $calm --run side -- true
+printed began
+project 'exit 1; serve'
+run 0 $calm --run side -- true
+named 'its command'
+for runner in ./all 'pytest server'; do
+    project "echo began; $runner" 'environment: [URL=redis://side:word@web]'
+    run 0 $calm --run side -- true side
+    printed_times 0 began
+done
 nothing_left
