@@ -2,6 +2,7 @@
 /* The world and the checks each have their own copy. */
 #include "sim/engine/waits.h"
 
+#include "sim/engine/tcp.h"
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/shared_start.h"
@@ -14,6 +15,7 @@ typedef struct Starts {
     SimTime first, began; /* began is SIM_NEVER while the command is down */
     SimTime enough;       /* a longer life is a success; 0: not failing */
     bool listens, unhealthy, given_up;
+    NodeId partner; /* leads to party_of() */
 } Starts;
 
 struct Waits {
@@ -44,6 +46,44 @@ waits_goes_without(const Waits *waits, NodeId id)
     return waits_is_failing(waits, id) ||
            (waits != NULL && id <= waits->scenario->node_count &&
             waits->starts[id].unhealthy);
+}
+
+/* Hosts that have exchanged data, also through others, have one party. That of
+ * needed hosts is 0. */
+static NodeId
+party_of(const Waits *waits, NodeId id)
+{
+    NodeId next =
+        id <= waits->scenario->node_count ? waits->starts[id].partner : 0;
+
+    g_assert(next <= id);
+    return next == id ? id : party_of(waits, next);
+}
+
+bool
+waits_is_needed(const Waits *waits, NodeId id)
+{
+    return party_of(waits, id) == 0;
+}
+
+const NodeGroup *
+waits_held_by(const Waits *waits, NodeId id)
+{
+    const Scenario *scenario = waits->scenario;
+    ScenarioWait wait;
+    NodeId other =
+        waits->stages[id] == 0 && scenario_waits_is_optional(scenario, id)
+            ? waits_blocker(
+                  waits,
+                  node_group_of(scenario->hosts, scenario->group_count, id),
+                  &wait)
+            : 0;
+
+    return other != 0 && !wait.group->clients &&
+                   (waits->starts[other].given_up ||
+                    waits_held_by(waits, other))
+               ? wait.group
+               : NULL;
 }
 
 /* If nothing tells when the start of a node is over, it lasts a second. */
@@ -114,9 +154,17 @@ waits_observe(Waits *waits, const Record *record)
     bool gives_up = false;
 
     waits->now = event_at(record->event);
-    for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
-        waits->disturbed |= record->facts[i].kind == FACT_FAULT &&
-                            record->facts[i].fault_kind != FAULT_REDRAW;
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        waits->disturbed |=
+            fact->kind == FACT_FAULT && fact->fault_kind != FAULT_REDRAW;
+        if (fact->kind == FACT_SEND && fact->value == CHUNK_DATA) {
+            NodeId one = party_of(waits, fact->node);
+            NodeId other = party_of(waits, link_peer(fact->link));
+
+            waits->starts[MAX(one, other)].partner = MIN(one, other);
+        }
     }
     if (record->input == NULL) {
         return false;
@@ -169,7 +217,7 @@ waits_blocker(const Waits *waits, const NodeGroup *waiter, ScenarioWait *wait)
         for (NodeId id = group->first; id < group->first + group->count; id++) {
             if ((waits->stages[id] >> wait->stage & 1) == 0 &&
                 (group->clients || !wait->or_failed ||
-                 !waits->starts[id].given_up)) {
+                 !(waits->starts[id].given_up || waits_held_by(waits, id)))) {
                 return id;
             }
         }
@@ -196,5 +244,9 @@ waits_new(const Scenario *scenario)
     waits =
         g_malloc0(sizeof *waits + (scenario->node_count + 1) * sizeof(Starts));
     waits->scenario = scenario;
+    for (NodeId id = 1; id <= scenario->node_count; id++) {
+        waits->starts[id].partner =
+            scenario_waits_is_optional(scenario, id) ? id : 0;
+    }
     return waits;
 }

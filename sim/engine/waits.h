@@ -24,5 +24,9 @@ bool waits_is_failing(const Waits *waits, NodeId id);
 bool waits_is_failing_at(const Waits *waits, NodeId id, SimTime now);
 /* Like waits_is_failing(), but also true if the node has not become ready. */
 bool waits_goes_without(const Waits *waits, NodeId id);
+/* Returns true if @id is not optional, or has talked with a needed host. */
+bool waits_is_needed(const Waits *waits, NodeId id);
+/* If the optional node @id waits in vain for a group, returns it; else NULL. */
+const NodeGroup *waits_held_by(const Waits *waits, NodeId id);
 
 #endif

@@ -353,6 +353,20 @@ scenario_waits_end_criteria(const Scenario *scenario)
                : *end;
 }
 
+static void
+pass_on_need(Scenario *scenario, const NodeGroup *needed)
+{
+    ScenarioWait wait;
+
+    for (unsigned i = 0; scenario_waits_at(scenario, needed, i, &wait); i++) {
+        if (!wait.or_failed &&
+            scenario_waits_is_optional(scenario, wait.group->first)) {
+            scenario->groups[wait.group - scenario->hosts].optional = false;
+            pass_on_need(scenario, wait.group);
+        }
+    }
+}
+
 bool
 scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
                     Scenario *scenario)
@@ -375,13 +389,8 @@ scenario_waits_read(ScenarioReader *reader, const YamlNode *root,
         }
     }
     for (unsigned i = 0; i < scenario->host_group_count; i++) {
-        ScenarioWait wait;
-
-        for (unsigned k = 0;
-             scenario_waits_at(scenario, &scenario->hosts[i], k, &wait); k++) {
-            if (!wait.or_failed && !wait.group->clients) {
-                scenario->groups[wait.group - scenario->hosts].optional = false;
-            }
+        if (!scenario_waits_is_optional(scenario, scenario->hosts[i].first)) {
+            pass_on_need(scenario, &scenario->hosts[i]);
         }
     }
     /* No request may come before the fault that waits for it. */

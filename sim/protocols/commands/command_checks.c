@@ -170,6 +170,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     }
     allowed |= client && judge_tests(self, id, process, status);
     allowed |= waits_is_failing(self->waits, id) && cause == NULL &&
+               !waits_is_needed(self->waits, id) &&
                !(crashed && report.sanitizer);
     host->finished = client;
     /* A pause makes a life seem long. */

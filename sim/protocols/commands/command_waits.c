@@ -123,7 +123,9 @@ command_waits_judge(CommandChecks *self)
         NodeId id = waits_blocker(self->waits, waiter_at(scenario, i), &wait);
         NodeId cause;
 
-        if (id == 0) {
+        if (id == 0 ||
+            (waiter_at(scenario, i) != NULL &&
+             waits_held_by(self->waits, waiter_at(scenario, i)->first))) {
             continue;
         }
         if (waiter_at(scenario, i) == NULL && self->finished > 0 &&
@@ -164,8 +166,10 @@ command_waits_name_failed(CommandChecks *self)
         const ScenarioCommand *command = scenario_command_of(scenario, id);
         const CommandHost *host = &self->hosts[id];
         bool exits = waits_is_failing(self->waits, id);
+        const NodeGroup *missing =
+            self->waits ? waits_held_by(self->waits, id) : NULL;
 
-        if (!waits_goes_without(self->waits, id)) {
+        if (missing == NULL && !waits_goes_without(self->waits, id)) {
             some_work |= id <= scenario->node_count
                              ? !host->quit
                              : command != NULL && command->exec != NULL;
@@ -174,8 +178,12 @@ command_waits_name_failed(CommandChecks *self)
         g_free(item);
         item = g_strdup_printf(
             "%s (%s%s)", scenario_node_group(scenario, id)->name,
-            exits || !host->health ? "" : "its last health check ",
-            (exits ? host->error : host->health)
+            missing                  ? "it waits for "
+            : exits || !host->health ? ""
+                                     : "its last health check ",
+            (missing ? missing->name
+             : exits ? host->error
+                     : host->health)
                 ?: exits ? "it has exited"
                          : "never healthy");
         g_strdelimit(item, "\n", ' ');
@@ -185,6 +193,13 @@ command_waits_name_failed(CommandChecks *self)
 
             one->node = id;
             g_strlcpy(one->text, item, sizeof one->text);
+        }
+        if (exits && waits_is_needed(self->waits, id)) {
+            g_autofree char *why = g_strconcat(
+                "a service fails after it has talked to a needed one: ", item,
+                NULL);
+
+            checks_doubt(self->checks, why);
         }
     }
     if (item != NULL && !some_work && checks_whole(self->checks)) {

@@ -81,6 +81,30 @@ for condition in healthy completed_successfully; do
     printed tested && named 'its command .*status 1'
 done
 
+# Need comes from the tests: `board` depends on `side`, and `top` on `board`.
+add() { sed -i "1a\  $1: {image: 'library/box:1', command: busybox httpd -f -h /etc, ${2:-}}" s.yaml; }
+for condition in started healthy completed_successfully; do
+    project 'exit 1' "$ill"
+    add board "depends_on: {side: {condition: service_$condition}}"
+    add top 'depends_on: [board]'
+    run 0 $calm
+    printed tested && says 'failed to start: .*side \(its command'
+    [ $condition = started ] || says 'board .it waits for side.*top .it waits for board'
+done
+expect 0 "$seedbed" sweep s.yaml --seeds 1..10 --jobs 1 --no-out
+run 1 $calm --set nodes.groups.top.optional=false
+
+# A worker is needed once it talks to a needed service.
+worker='sleep 0.2; busybox wget -O- queue/group; exit 1'
+project "$worker" && add queue
+run 0 $calm
+run 1 $calm --set nodes.groups.queue.optional=false
+sed -i s,web/group,queue/group, s.yaml
+run 2 $calm
+says 'talked to a needed one: side'
+project "$worker" 'restart: always' '' 'depends_on: [queue]' && add queue
+run 2 $calm
+
 # A service that has started is judged, even if its first attempt failed.
 project 'sleep 20; exit 1'
 run 1 $calm
@@ -101,8 +125,8 @@ run 2 "$kill"
 says 'has failed at every start'
 
 # With --run, a server runs beside its tests, and a test runner does not.
-project 'busybox httpd -f -h /etc'
-run 0 $calm --run side -- busybox wget -O- side/group
+project 'busybox httpd -f -h /etc' 'hostname: own'
+run 0 $calm --run side -- sh -c 'busybox wget -O- side/group && busybox hostname | grep -x own'
 project 'echo began; sleep 99' 'environment: [URL=http://side:80/]'
 run 0 $calm --run side -- true
 printed began
