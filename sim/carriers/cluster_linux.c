@@ -23,6 +23,7 @@
 #include "sim/carriers/scan_cache.h"
 #include "sim/disk/disk_chunk.h"
 #include "sim/util/build_id.h"
+#include "sim/util/pinned_copies.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pinned_names.h"
 
@@ -330,15 +331,6 @@ take_effects(Mailbox *mailbox, Effects *fx)
         if (wrong != NULL) {
             return wrong;
         }
-        /* No observer sees the files that a discarded branch opens. */
-        if (effect->kind == EFFECT_PROBE &&
-            effect->probe.id == MAILBOX_PROBE_HOST_FILE &&
-            effect->part_count == 1) {
-            g_autofree char *path = g_strndup(
-                (const char *)effect->parts[0].data, effect->parts[0].size);
-
-            pinned_file_use(path);
-        }
     }
     return NULL;
 }
@@ -468,6 +460,16 @@ look(Machine *self, uint32_t request, const char *core_folder)
 
         name->path[sizeof name->path - 1] = '\0';
         name->exists = pinned_names_add(name->path, name->exists != 0);
+    } else if (request == MAILBOX_REQUEST_COPY) {
+        MailboxName *name = &self->mailbox->name;
+        g_autofree char *path = g_strndup(name->path, sizeof name->path);
+        g_autofree char *copy =
+            pinned_copies_make(name->kind % MOUNT_COPY_KINDS, path);
+
+        if (copy == NULL) {
+            pinned_file_use(path);
+        }
+        g_strlcpy(name->path, copy ?: "", sizeof name->path);
     }
 }
 

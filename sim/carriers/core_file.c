@@ -18,6 +18,7 @@
 #include "sim/carriers/call_frame.h"
 #include "sim/carriers/go_symbols.h"
 #include "sim/util/backtrace.h"
+#include "sim/util/pinned_copies.h"
 
 #ifdef __x86_64__
 #define PAGE          4096u
@@ -379,7 +380,7 @@ provide(const Target *self, const Mapping *file, const char *folder,
     g_autofree char *to = g_build_filename(folder, name, NULL);
     gsize size;
 
-    return strcmp(from, file->path) == 0
+    return strcmp(from, file->path) == 0 && !strstr(from, PINNED_COPIES_NAME)
                ? symlink(from, to) == 0
                : g_file_get_contents(from, &bytes, &size, NULL) &&
                      g_file_set_contents(to, bytes, (gssize)size, NULL);

@@ -16,6 +16,7 @@
 #include "sim/scenario/compose/compose_options.h"
 #include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
+#include "sim/util/pinned_copies.h"
 #include "sim/util/pinned_file.h"
 
 /* A row without a name is a heading in the help. */
@@ -157,6 +158,7 @@ run_verb(const Command *command, char **argv)
     atexit(refuse_exit);
     status = printed(command->main((int)words->len - 1, argv));
     busy = 0;
+    pinned_copies_end();
     /* exit() would run the destructors of a shared object, and crash if that
      * was overwritten. */
     if (!pinned_file_check(NULL)) {

@@ -98,12 +98,13 @@ typedef enum MailboxRequest {
     MAILBOX_REQUEST_LEND,    /* offer the MailboxLoan to the disk */
     MAILBOX_REQUEST_RECALL,  /* its bytes are about to change */
     MAILBOX_REQUEST_NAME,    /* clear MailboxName.exists if runs must miss it */
+    MAILBOX_REQUEST_COPY,    /* replace MailboxName.path with its copy, or "" */
 } MailboxRequest;
 
-/* The arguments of pinned_names_add(). */
+/* The arguments of pinned_names_add() or pinned_copies_make(). */
 typedef struct MailboxName {
     char path[4096];
-    uint32_t exists;
+    uint32_t exists, kind;
 } MailboxName;
 
 /* DISK_NAMES_CHUNK bytes of a memory file (sim/disk/disk_chunk.h). */
@@ -514,7 +515,7 @@ typedef enum MailboxRefusal {
     MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
     MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
     MAILBOX_REFUSAL_HOST,   /* a name or an address, and why it leads nowhere */
-    MAILBOX_REFUSAL_ENGINE, /* the path of Docker's socket, or of a .git */
+    MAILBOX_REFUSAL_ENGINE, /* the path of Docker's socket */
     MAILBOX_REFUSAL_KINDS,
 } MailboxRefusal;
 

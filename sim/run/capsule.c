@@ -345,6 +345,7 @@ capsule_made(const char *name)
     if (strcmp(name, REPORT_MESSAGES_FILE) == 0 ||
         strcmp(name, GIT_IGNORE_FILE) == 0 ||
         strcmp(name, HOST_FILES_NAMES) == 0 ||
+        strcmp(name, HOST_FILES_CACHES) == 0 ||
         strcmp(name, KNOWN_FAILURES_FILE) == 0 ||
         strcmp(name, REPORT_NO_FAULTS_FILE) == 0) {
         return true;

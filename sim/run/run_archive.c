@@ -9,6 +9,7 @@
 
 #include "sim/image/image_archive.h"
 #include "sim/image/image_cache.h"
+#include "sim/run/commands/host_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
 #include "sim/util/git_ignore.h"
@@ -75,7 +76,8 @@ add(Packing *self, const char *path, const char *above)
          good && entries && (one = g_dir_read_name(entries));) {
         g_autofree char *inner = g_build_filename(path, one, NULL);
 
-        good = (*above == '\0' && g_str_equal(one, IMAGES)) ||
+        good = (*above == '\0' && (g_str_equal(one, IMAGES) ||
+                                   g_str_equal(one, HOST_FILES_CACHES))) ||
                add(self, inner, name);
     }
     return good;

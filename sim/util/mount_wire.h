@@ -24,6 +24,14 @@ enum {
 };
 #define MOUNT_UNSET UINT32_MAX /* a mode or an owner that is not given */
 
+/* The kinds of pinned_copies.h. */
+typedef enum MountCopy {
+    MOUNT_COPY_BOUND, /* a file in the index of a bind mount */
+    MOUNT_COPY_CACHE, /* a lent file in the cache of a build tool */
+    MOUNT_COPY_GIT,   /* a part of a project's .git, without secrets */
+    MOUNT_COPY_KINDS,
+} MountCopy;
+
 /* A file of a bind mount, as it was when Seedbed started. */
 typedef struct MountEntry {
     uint64_t key, size;

@@ -52,7 +52,7 @@ find(uint64_t key, uint64_t value)
     return value;
 }
 
-/* A pin would not help, because it keeps no content. */
+/* A copy would not help, because each command would get another. */
 bool
 pinned_names_is_record(const char *path)
 {

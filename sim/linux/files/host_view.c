@@ -134,14 +134,28 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     return inode;
 }
 
+/* Returns the path of the copy of @path, which is valid until the next request.
+ * Without a copy, returns @path, or for Git "". */
+static const char *
+pinned(MountCopy kind, const char *path)
+{
+    MailboxName *asked = &BORDER_MAILBOX->name;
+
+    asked->kind = kind;
+    base_format(asked->path, sizeof asked->path, "%s", path);
+    border_request(MAILBOX_REQUEST_COPY);
+    return *asked->path != '\0' || kind == MOUNT_COPY_GIT ? asked->path : path;
+}
+
 /* Like a file of an image, that of a bind mount is on the disk or in a replica,
- * which store only changes. Returns NULL if the mount lacks @path. */
+ * which store only changes. Returns NULL if the mount lacks @path. A part of
+ * .git is not in the index, and has the entry @of_git. */
 static Inode *
 add_bound(Inode *folder, const char *name, const char *path,
-          const HostBind *bind)
+          const HostBind *bind, const MountEntry *of_git)
 {
     const char *inner = path + bind->root_length;
-    const MountEntry *entry = mount_index_find(bind->index, inner);
+    const MountEntry *entry = of_git ?: mount_index_find(bind->index, inner);
     char origin[PATH_MAX];
     Inode *inode = NULL;
 
@@ -177,12 +191,11 @@ entry_of(const Inode *inode)
                             inode->host_path + inode->bind->root_length);
 }
 
-bool
-host_view_is_project(const Inode *folder)
+static bool
+is_of_git(const Inode *inode)
 {
-    return folder->bind != NULL &&
-           folder->host_path[folder->bind->root_length] == '\0' &&
-           mount_index_find(folder->bind->index, MOUNT_PROJECT) != NULL;
+    return inode->bind != NULL && inode->host_path != NULL &&
+           entry_of(inode) == NULL;
 }
 
 const char *
@@ -202,11 +215,28 @@ host_view_first_names(const Inode *folder, const char *path)
                                   : "";
 }
 
-/* The user goes on working with the lent tools during a test. */
+bool
+host_view_is_repository(const Inode *inode)
+{
+    return S_ISDIR(inode->mode) && is_of_git(inode) &&
+           strcmp(inode->name, ".git") == 0;
+}
+
+/* Returns where to read @path, which belongs to @inode or lies near it. */
+static const char *
+place_of(const Inode *inode, const char *path)
+{
+    return is_of_git(inode)      ? pinned(MOUNT_COPY_GIT, path)
+           : inode->bind != NULL ? pinned(MOUNT_COPY_BOUND, path)
+           : inode->lent         ? pinned(MOUNT_COPY_CACHE, path)
+                                 : path;
+}
+
+/* The user goes on working with Git and the lent tools during a test. */
 static bool
 is_pinned(const Inode *folder)
 {
-    return lends && !folder->declared;
+    return folder->bind != NULL || (lends && !folder->declared);
 }
 
 /* Returns @exists, unless another run has missed the entry @name. */
@@ -224,15 +254,17 @@ pin(const Inode *folder, const char *name, bool exists)
     return asked->exists != 0;
 }
 
-/* Returns true if @folder is lent, and the host has @relative from there. */
+/* Returns true if @folder is lent, and has the entry @name on the host. */
 static bool
-lends_with(const Inode *folder, const char *relative)
+lends_with(const Inode *folder, const char *name)
 {
     char path[PATH_MAX];
 
-    base_format(path, sizeof path, "%s/%s", folder->host_path, relative);
-    return folder->lent &&
-           REAL(newfstatat, AT_FDCWD, path, &(struct stat){0}, 0) == 0;
+    return folder != NULL && folder->lent &&
+           base_format(path, sizeof path, "%s/%s", folder->host_path, name) >
+               0 &&
+           REAL(newfstatat, AT_FDCWD, place_of(folder, path), &(struct stat){0},
+                0) == 0;
 }
 
 static bool
@@ -240,7 +272,8 @@ trims_go_cache(const Inode *folder, const char *name)
 {
     return name != NULL
                ? strcmp(name, GO_CACHE_TRIM) == 0 && lends_with(folder, "ff")
-               : lends_with(folder, "../ff/../" GO_CACHE_TRIM);
+               : lends_with(folder->parent, "ff") &&
+                     lends_with(folder->parent, GO_CACHE_TRIM);
 }
 
 static void
@@ -256,12 +289,22 @@ look_for(Inode *folder, const char *name)
         return;
     }
     if (folder->bind != NULL) {
-        add_bound(folder, name, path, folder->bind);
+        if (add_bound(folder, name, path, folder->bind, NULL) == NULL &&
+            (is_of_git(folder) || strcmp(name, ".git") == 0) &&
+            pin(folder, name,
+                REAL(newfstatat, AT_FDCWD, pinned(MOUNT_COPY_GIT, path), &facts,
+                     0) == 0)) {
+            MountEntry entry = {.size = (uint64_t)facts.st_size};
+
+            entry.mode =
+                S_ISDIR(facts.st_mode) ? S_IFDIR | 0755 : S_IFREG | 0644;
+            add_bound(folder, name, path, folder->bind, &entry);
+        }
         return;
     }
     if (!pin(folder, name,
-             REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) ==
-                 0)) {
+             REAL(newfstatat, AT_FDCWD, place_of(folder, path), &facts,
+                  AT_SYMLINK_NOFOLLOW) == 0)) {
         return;
     }
     /* Root must not see more of the system than other users. */
@@ -279,12 +322,11 @@ look_for(Inode *folder, const char *name)
 }
 
 static void
-list(Inode *folder)
+list(Inode *folder, const char *path)
 {
     _Alignas(struct dirent64) char buffer[4096];
-    long fd =
-        REAL(openat, AT_FDCWD, folder == inode_root ? "/" : folder->host_path,
-             O_RDONLY | O_CLOEXEC | O_DIRECTORY);
+    long fd = REAL(openat, AT_FDCWD, folder == inode_root ? "/" : path,
+                   O_RDONLY | O_CLOEXEC | O_DIRECTORY);
     long size;
 
     if (fd < 0) {
@@ -346,17 +388,20 @@ refresh(Inode *folder, const char *name)
     }
     if (name != NULL) {
         look_for(folder, name);
-    } else if (folder->bind != NULL) {
+    } else if (folder->bind != NULL && !is_of_git(folder)) {
+        look_for(folder, ".git");
         for (name = mount_index_text(folder->bind->index, entry_of(folder));
              *name != '\0'; name += strlen(name) + 1) {
             look_for(folder, name);
         }
         folder->listed = true;
     } else {
-        list(folder);
+        list(folder, folder->host_path);
         if (is_pinned(folder)) {
             pin(folder, "", true);
-            list(folder); /* another run may just have seen a new entry */
+            /* Another run may have seen an entry that is new, or is gone. */
+            list(folder, folder->host_path);
+            list(folder, place_of(folder, folder->host_path));
         }
     }
 }
@@ -429,7 +474,7 @@ host_view_share(Inode *folder, const char *name, const char *source)
                       "restore it",
                       path);
     }
-    return add_bound(folder, name, path, bind);
+    return add_bound(folder, name, path, bind, NULL);
 }
 
 void
@@ -478,7 +523,7 @@ open_real(const char *path)
 static long
 open_content(Inode *inode, uint32_t *time)
 {
-    long fd = open_real(inode->host_path), bytes;
+    long fd = open_real(place_of(inode, inode->host_path)), bytes;
     bool found = false;
     Withheld withheld;
     struct stat facts;
@@ -486,7 +531,7 @@ open_content(Inode *inode, uint32_t *time)
     if (fd >= 0 || inode->bind != NULL) {
         state_use(inode);
     }
-    if (inode->bind != NULL && fd != -EACCES &&
+    if (inode->bind != NULL && !is_of_git(inode) && fd != -EACCES &&
         (REAL(newfstatat, fd, "", &facts, AT_EMPTY_PATH) != 0 ||
          !mount_size_fits(inode->host_path, entry_of(inode)->size,
                           (uint64_t)facts.st_size))) {
@@ -570,8 +615,8 @@ show_compiled(Inode *inode, uint32_t time)
             sizeof header ||
         header.flags != 0 ||
         REAL(newfstatat, inode->real, "", &module_facts, AT_EMPTY_PATH) != 0 ||
-        REAL(newfstatat, AT_FDCWD, path, &source_facts, AT_SYMLINK_NOFOLLOW) !=
-            0 ||
+        REAL(newfstatat, AT_FDCWD, place_of(inode, path), &source_facts,
+             AT_SYMLINK_NOFOLLOW) != 0 ||
         !S_ISREG(source_facts.st_mode)) {
         return;
     }

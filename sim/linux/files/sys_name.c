@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/inotify.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
@@ -171,6 +172,8 @@ next_entry(const Opened *opened)
         index = inode_position(folder, opened->last_name) +
                 (inode_entry(folder, opened->last_name) != NULL);
     }
+    index += index < folder->entry_count &&
+             host_view_is_repository(folder->entries[index].inode);
     return index < folder->entry_count ? folder->entries[index]
                                        : (InodeEntry){0};
 }

@@ -7,9 +7,7 @@
 #include <sys/syscall.h>
 
 #include "sim/linux/base/fifo.h"
-#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/image_view.h"
-#include "sim/linux/files/lookup.h"
 
 #define BYTES_SHOWN 64u
 #define TEXT_SHOWN  256u
@@ -125,18 +123,6 @@ find_path(const Call *call, const long *arguments, char path[TEXT_SHOWN])
            (path[0] == '/' || !at || (int)arguments[0] == AT_FDCWD);
 }
 
-/* Returns true if Git has looked for the missing @path in a mounted project. */
-static bool
-misses_repository(const char *path)
-{
-    Lookup found;
-
-    return strcmp(thread_current->name, "git") == 0 && image_view_is_on() &&
-           strcmp(strrchr(path, '/') ?: "", "/.git") == 0 &&
-           lookup_walk(inode_root, path, LOOKUP_ENTRY, &found) == 0 &&
-           found.folder != NULL && host_view_is_project(found.folder);
-}
-
 /* Notes a missing file or permission. Programs see the system's folders as they
  * are, so a file that is missing there is missing on Linux, too. */
 static void
@@ -145,15 +131,12 @@ note_error(const Call *call, const long *arguments, long error)
     char path[TEXT_SHOWN];
     bool missing = error == ENOENT && find_path(call, arguments, path);
 
-    if (missing && misses_repository(path)) {
-        refusal_note(MAILBOX_REFUSAL_ENGINE, "%s", path);
-    } else if (missing && !refusal_engine(path) &&
-               (!image_view_is_on() || base_has_prefix(path, "/dev/") ||
-                base_has_prefix(path, "/proc/") ||
-                base_has_prefix(path, "/sys/")) &&
-               !base_has_prefix(path, "/lib/") &&
-               (!base_has_prefix(path, "/usr/") ||
-                base_has_prefix(path, "/usr/local/"))) {
+    if (missing && !refusal_engine(path) &&
+        (!image_view_is_on() || base_has_prefix(path, "/dev/") ||
+         base_has_prefix(path, "/proc/") || base_has_prefix(path, "/sys/")) &&
+        !base_has_prefix(path, "/lib/") &&
+        (!base_has_prefix(path, "/usr/") ||
+         base_has_prefix(path, "/usr/local/"))) {
         refusal_note(MAILBOX_REFUSAL_FILE, "%s", path);
     } else if ((error == EPERM || error == EACCES || error == EROFS) &&
                credentials_initial.user.effective != 0) {

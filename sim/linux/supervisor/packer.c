@@ -231,6 +231,7 @@ put_list(const Inode *top, Inode *inode)
 
         if (length + strlen(name) + 1 < sizeof path &&
             strcmp(name, "node_modules") != 0 &&
+            !host_view_is_repository(entry) &&
             (top->bind == NULL || entry->mount == NULL)) {
             base_format(path + length, sizeof path - length, "/%s", name);
             put_list(top, entry);

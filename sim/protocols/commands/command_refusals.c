@@ -180,15 +180,11 @@ add(CommandRefusals *self, const MailboxFields *fields, Slice text,
             g_strconcat(row.what, " in ",
                         group && group->name ? group->name : "a node", NULL);
 
-        checks_omit(
-            checks,
-            g_str_has_suffix(row.what, "/.git")
-                ? "a mount of the project lacks .git, so also mount ./.git "
-                  "where Git looked for it"
-                : "a run has no Docker socket, so move the containers of "
-                  "Testcontainers or a similar tool into the Compose file; "
-                  "requested",
-            item);
+        checks_omit(checks,
+                    "a run has no Docker socket, so move the containers of "
+                    "Testcontainers or a similar tool into the Compose file; "
+                    "requested",
+                    item);
         return;
     }
     if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {

@@ -11,6 +11,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/git_ignore.h"
+#include "sim/util/pinned_copies.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
@@ -22,6 +23,8 @@
 #define WITHHELD_SIZE_MAX ((off_t)256 << 20)
 /* A larger tree stays where it is, unless it is the project. */
 #define COPY_SIZE_MAX ((uint64_t)512 << 20)
+/* Making a file takes about as long as copying this many bytes. */
+#define PIN_COST (64 << 10)
 /* The most folders in which an equal copy is looked for. */
 #define NEIGHBOURS_MAX 16u
 
@@ -34,6 +37,7 @@ typedef struct Hashes {
 
 typedef struct Item {
     char *path;
+    char *from; /* its pinned copy, or else the same as `path` */
     bool is_link, withheld;
     bool is_private;    /* other users cannot read it, or a folder above it */
     GBytes *stand_in;   /* a Withheld to store in its place, or NULL */
@@ -58,6 +62,22 @@ item_at(const DeclaredTree *tree, unsigned index)
     return &g_array_index(tree->items, Item, index);
 }
 
+/* Returns the path from which runs read the file @path of a bind mount. If the
+ * file has changed since it was pinned, replaces its @status too. */
+static char *
+follow_pin(const char *path, struct stat *status)
+{
+    char *copy = pinned_copies_find(MOUNT_COPY_BOUND, path);
+    struct stat own;
+
+    if (copy != NULL && stat(copy, &own) == 0 &&
+        (status->st_ctime >= own.st_ctime || status->st_mtime != own.st_mtime ||
+         status->st_size != own.st_size)) {
+        *status = own;
+    }
+    return copy ?: g_strdup(path);
+}
+
 /* Takes @path. */
 static void
 add_item(DeclaredTree *tree, char *path, bool is_private)
@@ -68,15 +88,19 @@ add_item(DeclaredTree *tree, char *path, bool is_private)
     if (tree->index != NULL &&
         (item.entry =
              mount_index_find(tree->index->table, path + tree->root_length))) {
+        item.from =
+            S_ISREG(item.entry->mode) ? follow_pin(path, &item.status) : NULL;
         item.changed =
             S_ISREG(item.entry->mode) &&
-            (!S_ISREG(item.status.st_mode) || pinned_file_is_stale(path) ||
+            (!S_ISREG(item.status.st_mode) ||
+             (g_strcmp0(item.from, path) == 0 && pinned_file_is_stale(path)) ||
              !mount_size_fits(path, item.entry->size,
                               (uint64_t)item.status.st_size));
         item.status.st_mode =
             (item.entry->mode & S_IFMT) | (item.status.st_mode & ALLPERMS);
         item.status.st_size = (off_t)item.entry->size;
     }
+    item.from = item.from ?: g_strdup(path);
     tree->size += (uint64_t)item.status.st_size;
     item.is_link = S_ISLNK(item.status.st_mode);
     if (item.is_link && stat(path, &item.status) != 0) {
@@ -128,6 +152,7 @@ declared_tree_free(DeclaredTree *tree)
 {
     for (unsigned i = 0; i < tree->items->len; i++) {
         g_free(item_at(tree, i)->path);
+        g_free(item_at(tree, i)->from);
         g_bytes_unref(item_at(tree, i)->stand_in);
     }
     g_array_unref(tree->items);
@@ -182,6 +207,35 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
     return true;
 }
 
+static int
+by_age(gconstpointer one, gconstpointer other)
+{
+    time_t a = ((const Item *)one)->status.st_mtime,
+           b = ((const Item *)other)->status.st_mtime;
+
+    return (a < b) - (a > b);
+}
+
+void
+declared_tree_pin(const char *root, const BindIndex *index, int64_t room)
+{
+    g_autoptr(DeclaredTree) tree = declared_tree_new(root, index);
+
+    g_assert(index != NULL);
+    g_array_sort(tree->items, by_age);
+    for (unsigned i = 0; i < tree->items->len; i++) {
+        const Item *item = item_at(tree, i);
+
+        if (S_ISREG(item->status.st_mode) && !item->is_link && !item->changed &&
+            item->status.st_size < room &&
+            !strstr(item->path, "/node_modules/") &&
+            !strstr(item->path, "/site-packages/")) {
+            room -= item->status.st_size + PIN_COST;
+            g_free(pinned_copies_make(MOUNT_COPY_BOUND, item->path));
+        }
+    }
+}
+
 void
 declared_tree_watch(DeclaredTree *tree)
 {
@@ -205,9 +259,18 @@ static bool
 find_source(const DeclaredTree *tree, const Item *item, char path[PATH_MAX],
             struct stat *status)
 {
-    return !item->is_link &&
-           compiled_python_source(item->path, path) >= tree->root_length &&
-           lstat(path, status) == 0 && S_ISREG(status->st_mode);
+    if (item->is_link ||
+        compiled_python_source(item->path, path) < tree->root_length) {
+        return false;
+    }
+    *status = (struct stat){0};
+    (void)lstat(path, status);
+    if (tree->index != NULL) {
+        g_autofree char *from = follow_pin(path, status);
+
+        g_strlcpy(path, from, PATH_MAX);
+    }
+    return S_ISREG(status->st_mode);
 }
 
 /* Replaces the time in @header with that for a run folder. */
@@ -240,14 +303,14 @@ read_item(const DeclaredTree *tree, Item *item, bool steady)
     struct stat status;
     bool compiled = find_source(tree, item, source, &status);
     g_autoptr(GMappedFile) file =
-        steady || compiled ? NULL : g_mapped_file_new(item->path, FALSE, NULL);
+        steady || compiled ? NULL : g_mapped_file_new(item->from, FALSE, NULL);
     g_autoptr(GBytes) content = NULL;
     const void *data;
     gsize size;
 
     if (file != NULL) {
         content = g_mapped_file_get_bytes(file);
-    } else if (g_file_get_contents(item->path, &bytes, &size, NULL)) {
+    } else if (g_file_get_contents(item->from, &bytes, &size, NULL)) {
         CompiledPython *header = (void *)bytes;
 
         if (compiled && size >= sizeof(*header) && header->flags == 0) {
@@ -468,12 +531,14 @@ declared_tree_restore(const char *copy, GError **error)
         FileCacheKey key = {{self->hash[0], self->hash[1]}, self->size};
         bool runs = is_executable(&status);
         g_autofree char *bytes = NULL;
+        g_autofree char *pin = pinned_copies_find(MOUNT_COPY_BOUND, at);
         gsize size;
 
-        if (stat(at, &other) != 0 ||
+        if (stat(pin ?: at, &other) != 0 ||
             !mount_size_fits(at, key.size, (uint64_t)other.st_size) ||
-            !g_file_get_contents(at, &bytes, &size, NULL) || size < key.size ||
-            !withheld_matches(self, bytes) || unlink(copy) != 0) {
+            !g_file_get_contents(pin ?: at, &bytes, &size, NULL) ||
+            size < key.size || !withheld_matches(self, bytes) ||
+            unlink(copy) != 0) {
             continue;
         }
         size = key.size;

@@ -31,6 +31,9 @@ bool declared_tree_restore(const char *copy, GError **error);
 uint64_t declared_tree_hash(DeclaredTree *tree, bool targets);
 /* Returns build_id_file(), from the cache if the file is large. */
 uint64_t declared_tree_file_id(const char *path);
+/* Pins the newest files of a bind mount outside of packages, in @room bytes.
+ * They may be rebuilt before a run first opens them. */
+void declared_tree_pin(const char *root, const BindIndex *index, int64_t room);
 /* Watches all files with pinned_file.h. */
 void declared_tree_watch(DeclaredTree *tree);
 /* Makes a copy with the path @name in the new run folder @folder. Its files are

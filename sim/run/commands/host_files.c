@@ -19,12 +19,16 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
+#include "sim/util/pinned_copies.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pinned_names.h"
 #include "sim/util/real_clock.h"
 
 /* Copies of copies are followed this far, in case a list names itself. */
 #define COPY_DEPTH_MAX 16u
+/* For declared_tree_pin(): before a single run, and before many. */
+#define ROOM_SHORT (32 << 20)
+#define ROOM_LONG  (512 << 20)
 
 /* The trees that must stay the same, by root; NULL: there are none. */
 static GHashTable *watched;
@@ -52,29 +56,37 @@ is_listed(const char *path)
 static bool
 exists(const char *path)
 {
-    return g_file_test(path, is_listed(path) ? G_FILE_TEST_IS_DIR
-                                             : G_FILE_TEST_IS_REGULAR);
+    g_autofree char *copy = pinned_copies_find(MOUNT_COPY_CACHE, path);
+
+    return g_file_test(copy ?: path, is_listed(path) ? G_FILE_TEST_IS_DIR
+                                                     : G_FILE_TEST_IS_REGULAR);
 }
 
 /* Hashes the bytes of a file, or the names in a listed folder in any order. */
 static uint64_t
 used_hash(const char *path)
 {
-    g_autoptr(GDir) folder = is_listed(path) ? g_dir_open(path, 0, NULL) : NULL;
+    g_autofree char *copy = pinned_copies_find(MOUNT_COPY_CACHE, path);
     g_autofree char *action = NULL;
     uint64_t sum = 0;
 
     if (go_cache_has(path, "-a") &&
-        g_file_get_contents(path, &action, NULL, NULL)) {
+        g_file_get_contents(copy ?: path, &action, NULL, NULL)) {
         return hash_bytes(action, strnlen(action, GO_CACHE_DATE_AT), 0);
     }
-    for (const char *name;
-         folder != NULL && (name = g_dir_read_name(folder));) {
-        g_autofree char *entry = g_strconcat(path, name, NULL);
+    for (int i = 0; is_listed(path) && i <= (copy != NULL); i++) {
+        g_autoptr(GDir) folder = g_dir_open(i == 0 ? path : copy, 0, NULL);
 
-        sum += pinned_names_hide(entry) ? 0 : hash_bytes(name, strlen(name), 0);
+        for (const char *name; folder && (name = g_dir_read_name(folder));) {
+            g_autofree char *entry = g_strconcat(path, name, NULL);
+
+            if (!pinned_names_hide(entry) &&
+                (i == 0 || g_access(entry, F_OK) != 0)) {
+                sum += hash_bytes(name, strlen(name), 0);
+            }
+        }
     }
-    return is_listed(path) ? sum : declared_tree_file_id(path);
+    return is_listed(path) ? sum : declared_tree_file_id(copy ?: path);
 }
 
 /* Returns the host's paths of all items of share and copy, each once. They are
@@ -138,18 +150,28 @@ differs(const char *root, const BindIndex *index, uint64_t hash)
 uint64_t
 host_files_prepare(const Scenario *scenario)
 {
+    static GSList *pinned;
     g_autoptr(GPtrArray) roots = roots_of(scenario);
     const ScenarioCommand *command;
     uint64_t hash = 0;
 
     for (unsigned i = 0; i < roots->len; i++) {
-        (void)index_of(scenario, roots->pdata[i]);
+        const BindIndex *index = index_of(scenario, roots->pdata[i]);
+
+        if (index != NULL && g_slist_find(pinned, index) == NULL) {
+            pinned = g_slist_prepend(pinned, (void *)index);
+            (void)pinned_names_start();
+            pinned_copies_start();
+            declared_tree_pin(roots->pdata[i], index,
+                              watched ? ROOM_LONG : ROOM_SHORT);
+        }
     }
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         const Image *image = command_image_of(command);
 
         if (command->lend != NULL) {
             (void)pinned_names_start();
+            pinned_copies_start();
         }
         if (image != NULL) {
             hash = hash_bytes(image->digest, strlen(image->digest), hash);
@@ -163,7 +185,6 @@ host_files_watch(const Scenario *scenario)
 {
     g_autoptr(GPtrArray) roots = roots_of(scenario);
 
-    host_files_prepare(scenario);
     watched = watched ?: g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < roots->len; i++) {
         if (!g_hash_table_contains(watched, roots->pdata[i])) {
@@ -174,6 +195,7 @@ host_files_watch(const Scenario *scenario)
             g_hash_table_insert(watched, g_strdup(roots->pdata[i]), tree);
         }
     }
+    host_files_prepare(scenario);
 }
 
 uint64_t
@@ -352,6 +374,9 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
         GStatBuf status;
         uint64_t at;
 
+        if (pinned_copies_cover(opened->pdata[i])) {
+            continue;
+        }
         if (g_stat(opened->pdata[i], &status) != 0) {
             return opened->pdata[i];
         }
@@ -438,10 +463,12 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
     g_autoptr(GString) text = g_string_new(NULL);
     g_auto(GStrv) lines = read_list(folder);
     g_autofree char *names = g_build_filename(folder, HOST_FILES_NAMES, NULL);
+    g_autofree char *caches = g_build_filename(folder, HOST_FILES_CACHES, NULL);
 
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         if (scenario->clients[i].command.lend != NULL &&
-            !pinned_names_save(names, error)) {
+            !(pinned_names_save(names, error) &&
+              pinned_copies_save(MOUNT_COPY_CACHE, "", caches, error))) {
             return false;
         }
     }
@@ -453,8 +480,16 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
         }
     }
     for (unsigned i = 0; i < roots->len; i++) {
-        g_ptr_array_add(copied, has_copy(folder, roots, i) ? copy_name(roots, i)
-                                                           : NULL);
+        g_autofree char *name = copy_name(roots, i);
+
+        g_ptr_array_add(copied, has_copy(folder, roots, i)
+                                    ? g_build_filename(folder, name, NULL)
+                                    : NULL);
+        if (copied->pdata[i] != NULL && index_of(scenario, roots->pdata[i]) &&
+            !pinned_copies_save(MOUNT_COPY_GIT, roots->pdata[i],
+                                copied->pdata[i], error)) {
+            return false;
+        }
     }
     g_ptr_array_sort(opened, by_text);
     for (unsigned i = 0; i < opened->len; i++) {
@@ -465,9 +500,8 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
         for (unsigned k = 0; k < copied->len; k++) {
             if (copied->pdata[k] != NULL &&
                 mount_path_below(path, roots->pdata[k])) {
-                g_autofree char *copy =
-                    g_build_filename(folder, copied->pdata[k],
-                                     path + strlen(roots->pdata[k]), NULL);
+                g_autofree char *copy = g_build_filename(
+                    copied->pdata[k], path + strlen(roots->pdata[k]), NULL);
 
                 listed = true;
                 if (!declared_tree_restore(copy, error)) {
@@ -539,9 +573,11 @@ host_files_load(const char *folder, bool *matters)
     g_autoptr(GStrvBuilder) changes = g_strv_builder_new();
     g_auto(GStrv) lines = read_list(folder);
     g_autofree char *names = g_build_filename(folder, HOST_FILES_NAMES, NULL);
+    g_autofree char *caches = g_build_filename(folder, HOST_FILES_CACHES, NULL);
     unsigned number = 0;
 
     pinned_names_load(names);
+    pinned_copies_load(caches);
     *matters = false;
     for (char **line = lines; *line != NULL; line++) {
         g_auto(GStrv) words = g_strsplit(*line, " ", 3);
@@ -575,6 +611,7 @@ host_files_load(const char *folder, bool *matters)
     }
     if (*matters) { /* an upgraded package needs its new files */
         pinned_names_load("");
+        pinned_copies_load("");
     }
     return g_strv_builder_end(changes);
 }

@@ -10,11 +10,12 @@
 
 #define HOST_FILES_LIST   "host_files.txt"
 #define HOST_FILES_NAMES  "host_names.bin"
+#define HOST_FILES_CACHES "host_caches"
 #define HOST_FILES_FOLDER "declared"
 
 /* Looks for the images of @scenario and lists its bind mounts, so that forked
  * processes have the same ones. Returns a hash of the images' digests, or 0 if
- * it finds none. Also starts pinned_names.h. */
+ * it finds none. Also starts pinned_names.h and pinned_copies.h. */
 uint64_t host_files_prepare(const Scenario *scenario);
 /* Watches the declared files of @scenario (pinned_file.h), also those below
  * declared folders. */
@@ -49,9 +50,9 @@ char *host_files_original(const char *path);
  * On an error, returns false and sets @error. */
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);
-/* Replaces the pinned names with those of @folder, and returns a sentence for
+/* Replaces the pins with those of @folder, and returns a sentence for
  * each file in its list that has changed; the caller owns them. If a repetition
- * uses such a file, sets *@matters and leaves no names pinned. */
+ * uses such a file, sets *@matters and leaves nothing pinned. */
 char **host_files_load(const char *folder, bool *matters);
 
 #endif

@@ -93,7 +93,7 @@ while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
     linearizability.* | companion | libraries | declared | host_files.txt) ;;
-    host_names.bin | messages.txt | output_without_faults.txt) ;;
+    host_names.bin | host_caches* | messages.txt | output_without_faults.txt) ;;
     kept | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac

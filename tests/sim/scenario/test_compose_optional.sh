@@ -89,7 +89,7 @@ for condition in started healthy completed_successfully; do
     add top 'depends_on: [board]'
     run 0 $calm
     printed tested && says 'failed to start: .*side \(its command'
-    [ $condition = started ] || says 'board .it waits for side.*top .it waits for board'
+    [ $condition = started ] || { says 'board .it waits for side' && says 'top .it waits for board'; }
 done
 expect 0 "$seedbed" sweep s.yaml --seeds 1..10 --jobs 1 --no-out
 run 1 $calm --set nodes.groups.top.optional=false

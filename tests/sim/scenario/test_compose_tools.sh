@@ -7,7 +7,7 @@ unset COMPOSE_FILE GOFLAGS GOENV GOROOT GOCACHE XDG_CONFIG_HOME
 disable_tools gnuplot
 export HOME="$folder/home"
 go=$folder/built telemetry=$HOME/.config/go/telemetry/local
-mkdir -p "$HOME/app/src" "$HOME/cache" "$HOME/lib" "$HOME/sdk/bin" "$go/ff" "$telemetry"
+mkdir -p "$HOME/app/src" "$HOME/cache" "$HOME/lib" "$HOME/sdk/bin" "$go/ff" "$telemetry" ~/.m2/repository/a
 cd "$HOME/app"
 echo 'services: {db: {image: none, command: sleep 999, x-seedbed: {image: null}}}' >compose.yaml
 
@@ -35,12 +35,12 @@ action=$go/ff/ff$(printf %062d 0)-a
 # output, date
 write_action() { printf 'v1 %064d ff%062d %20d %20d\n' 0 "$1" 0 "$2" >"$action"; }
 write_action 1 1000
-for file in "${action%0-a}1-d" "$go/trim.txt" "$telemetry/count" ~/cache/hit; do
+for file in "${action%0-a}1-d" "$go/trim.txt" "$telemetry/count" ~/cache/hit ~/.m2/repository/a/a.jar; do
     echo 1 >"$file"
 done
 cat >check <<END
 set -e
-cat '$action' '${action%0-a}1-d' ~/cache/hit >/tmp/read
+cat '$action' '${action%0-a}1-d' ~/cache/hit ~/.m2/repository/*/* >/tmp/read
 cat '$go/trim.txt' '$telemetry/count' || ls '$go/ff' ~/lib src
 printf v1 1<>'$action' # as Go does after linking
 test ! -e '${action%0-a}2-d'
@@ -71,9 +71,14 @@ expect 0 "$seedbed" replay out/compose/1
 says '^the same'
 ! grep changed "$folder/stdout" "$folder/stderr" || fail "a needless warning"
 expect 1 "$seedbed" run $calm --no-out -- sh check
-write_action 2 3000
-"$seedbed" replay out/compose/1 2>&1 | grep -q '0-a has changed' || fail "another output is hidden"
-write_action 1 3000
+
+# A run folder keeps its part of the build caches.
+for change in 'write_action 2 3000' "rm -r '$go' ~/.m2"; do
+    eval "$change"
+    expect 0 "$seedbed" replay out/compose/1
+    says '^the same'
+    says_not 'changed|missing'
+done
 chmod 0 ~/cache/hit
 [ -r ~/cache/hit ] || "$seedbed" replay out/compose/1 2>&1 | grep -q 'hit, .* cannot be read' ||
     fail "an unreadable file is not named"

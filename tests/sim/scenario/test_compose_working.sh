@@ -36,7 +36,8 @@ says '/etc/group cannot be mounted: .* if it is missing'
 # The command $1 runs during a sweep of $3 seeds, whose exit code is $2.
 meanwhile() {
     rm -rf ../swept
-    echo old | tee notes swap code >a.log
+    mkdir -p built
+    echo old | tee notes swap code built/class >a.log
     ln -sf nowhere lock
     (
         until [ -e ../swept/results.sqlite ]; do sleep 0.01; done
@@ -45,44 +46,60 @@ meanwhile() {
     expect "$2" "$seedbed" sweep --seeds "1..$3" --jobs 1 --out ../swept
     wait
 }
-project edits '' 'ls -l; cat code; echo run >>a.log; echo sees $(cat a.log; stat -c %s notes swap lock); false'
-meanwhile 'echo more | tee -a notes >>a.log; rm swap lock' 1 20
-for run in ../swept/failures/*/; do
-    grep -q 'sees old run 4 4 7$' "$run/output.txt" || fail "a run saw a change"
-    expect 1 "$seedbed" replay "$run"
-    says '^the same'
-done
-for change in 'echo new >code' 'rm code' 'echo rotated >a.log'; do
-    meanwhile "$change" 254 2000
-    grep -q 'changed while it was in use' ../stderr || fail "$change: no reason"
+project edits '' 'ls -lR; echo run >>a.log; echo sees $(cat code built/* a.log; stat -c %s notes swap lock); false'
+echo built >.gitignore
+for change in 'echo more | tee -a notes >>a.log; rm swap lock' 'echo new | tee code >built/class' \
+    'rm -r code built; echo rotated >a.log'; do
+    meanwhile "$change" 1 20
+    says_not changed
+    for run in ../swept/failures/*/; do
+        grep -q 'sees old old old run 4 4 7$' "$run/output.txt" || fail "a run saw a change"
+        expect 1 "$seedbed" replay "$run"
+        says '^the same'
+    done
 done
 
 # That also holds for a file that only a try of `seedbed test` opens.
 project late '' 'busybox wget -O- api/cgi-bin/x'
-mkdir cgi-bin && echo hello | tee index.html >late
+mkdir cgi-bin node_modules && echo hello | tee index.html late >node_modules/late
 printf '#!/bin/sh\necho; busybox timeout 2 busybox wget -qO- db || cat ../late\n' >cgi-bin/x
 chmod +x cgi-bin/x
 sed -i '/^  db:/{s,sleep 999,busybox httpd -f -h /app,;p;s/db/api/}' compose.yaml
 expect 0 "$seedbed" test --repeat 0 --jobs 1 --out ../calm
-(
-    until [ -e ../tried/results.sqlite ]; do :; done
-    echo HELLO >late
-) &
-expect 254 "$seedbed" test --repeat 0 --jobs 1 --out ../tried
-wait
+tried() {
+    rm -rf ../tried
+    (
+        until [ -e ../tried/results.sqlite ]; do :; done
+        echo HELLO >"$2"
+    ) &
+    expect "$1" "$seedbed" test --repeat 0 --jobs 1 --out ../tried
+    wait
+}
+tried 0 late
+# A package is copied only when it is opened, and then it is too late.
+sed -i s,/late,/node_modules/late, cgi-bin/x
+tried 254 node_modules/late
 grep -q 'late: the file changed' ../stderr || fail "no reason: $(cat ../stderr)"
+[ -z "$(find "$XDG_CACHE_HOME" -name 'pinned-copies*')" ] || fail "copies are left"
 
-project git '' './git /tmp/.git'
-printf '#!/bin/sh\ntest -e $1 || true\n' >git && chmod +x git
-expect 0 "$seedbed" run
-says_not 'lacks .git'
-project git '' './git /app/.git'
-mkdir .git && touch .git/HEAD
-expect 0 "$seedbed" run
-says 'also mount ./.git .*/app/.git'
-project git ./.git:/app/.git './git /app/.git'
-expect 0 "$seedbed" run
-says_not 'lacks .git'
+# Git works without the clone's tokens, and a replay without the clone.
+if [ -x /usr/bin/git ]; then
+    project git '' 'cd /app; ls -a; git describe --tags --dirty; git remote -v; git tag new; grep -r . .git >/dev/null; cat .git/config'
+    sed -i 's,check. working_dir: /app,/app/check\, x-seedbed: {image: null},' compose.yaml
+    git init -q && git add . && git -c user.name=a -c user.email=a@b commit -qm one && git gc -q && git tag v7
+    git remote add origin https://me:hush@example.test/a
+    git config http.extraheader 'AUTHORIZATION: hush'
+    git config url.https://hush@example.test/.insteadOf here:
+    echo hush | tee -a .git/logs/HEAD >.git/credentials
+    expect 0 "$seedbed" run --out ../run
+    (cd .. && printed '| v7$' && printed 'origin.https://example.test/a')
+    ! grep -r hush ../run || fail "a token is stored"
+    [ "$(git tag)" = v7 ] || fail "the clone has changed"
+    expect 0 "$seedbed" pack ../run
+    rm -rf .git
+    expect 0 "$seedbed" replay ../run.tar.gz
+    says '^the same'
+fi
 
 # Root reads all files, unless it drops these capabilities.
 set --
