@@ -328,7 +328,7 @@ limits_of(JsonNode *baseline)
         json_object_set_int_member(
             try_limits_add(limits, "early-requests", "",
                            "%" PRId64 " request%s of the tests came before all "
-                                      "services were ready, and got no fault",
+                           "services were ready, and got no fault",
                            early, early == 1 ? "" : "s"),
             "count", early);
     }

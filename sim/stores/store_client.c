@@ -20,7 +20,8 @@ const StoreClient store_clients[] = {
      STORE_SCRIPT_postgres, 3, false, "with sslmode=disable in the driver"},
     {"mysql", 3306, "mysqld|mysqld_safe|mariadbd", "mysql|mariadb",
      STORE_SCRIPT_mysql, 4, false,
-     "with the server's option --tls-version= (MariaDB: --skip-ssl); JDBC then "
+     "with the server's option --tls-version='' (MariaDB: --skip-ssl); JDBC "
+     "then "
      "needs allowPublicKeyRetrieval=true"},
     {"redis", 6379, "(?:redis|valkey|redis-stack)-server",
      "redis|valkey|redis-stack(?:-server)?", STORE_SCRIPT_redis, 2, false,

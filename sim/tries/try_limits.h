@@ -15,7 +15,7 @@
 JsonObject *try_limits_add(JsonArray *limits, const char *type,
                            const char *service, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-/* Adds the members `limits` and `unread` of TRIES_BASELINE to an open object. */
+/* Adds `limits` and `unread` of TRIES_BASELINE to an open object. */
 void try_limits_write(JsonBuilder *json, const TryRuns *runs);
 
 #endif

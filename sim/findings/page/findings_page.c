@@ -215,9 +215,13 @@ end_finding(GString *out, const Finding *one)
         html_markup(out, "<div class=\"command\"><code>%s</code></div>\n",
                     command);
     }
-    html_markup(out,
-                "<p class=\"note\">Kind: <code>%s</code>%s</p></section>\n",
-                one->kind, one->path != NULL ? "" : ". It has no run folder.");
+    html_markup(
+        out, "<p class=\"note\">Kind: <code>%s</code>%s</p></section>\n",
+        one->kind,
+        one->path == NULL ? ". It has no run folder."
+        : json_read_number(one->detail, "cut_ns") != 0
+            ? ". Its stored run ends soon after the fault, and may pass."
+            : "");
 }
 
 static bool
@@ -291,8 +295,9 @@ put_head(GString *out, const Findings *findings)
                     COUNT(findings->outcomes[FINDINGS_ERROR]), findings->error);
     }
     for (unsigned i = 0; (limit = json_read_item(findings->limits, i)); i++) {
-        html_markup(out, "<p class=\"warning\"><b>%s:</b> %s</p>\n",
-                    findings_limit_label(limit), json_read_text(limit, "text"));
+        g_string_append(out, i == 0 ? "<p class=\"warning\">" : "<br>");
+        html_markup(out, "<b>%s:</b> %s\n", findings_limit_label(limit),
+                    json_read_text(limit, "text"));
     }
 }
 

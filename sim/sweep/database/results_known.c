@@ -91,7 +91,7 @@ results_known_add(Results *results, const ResultsRow *row,
     return good;
 }
 
-/* The SQL function accepts(entry, kind, message, route). A try stores no log. */
+/* The SQL function accepts(entry, kind, message, route). Tries have no log. */
 static void
 accepts(sqlite3_context *context, int count, sqlite3_value **values)
 {
