@@ -364,7 +364,8 @@ is_unread(const TryState *state, const TryTable *table)
         g_strndup(table->name, strcspn(table->name, " "));
 
     return state != NULL && !table->messages &&
-           try_record_has(state->unread, state->n_unread, service);
+           (try_record_has(state->unread, state->n_unread, service) ||
+            try_record_has(state->skipped, state->n_skipped, table->name));
 }
 
 TryDifferences

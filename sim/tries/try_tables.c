@@ -112,6 +112,7 @@ try_tables_read(Arena *arena, World *world, const Scenario *scenario)
     g_autoptr(JsonNode) json = stores_read(world, scenario);
     g_auto(GStrv) names = json_read_texts(json, "tables");
     g_auto(GStrv) unread = json_read_texts(json, "unread");
+    g_auto(GStrv) skipped = json_read_texts(json, "skipped");
     g_autoptr(GTree) tables = g_tree_new((GCompareFunc)strcmp);
     TryState *state = TRY_RECORD_NEW(arena, try_state);
 
@@ -138,6 +139,10 @@ try_tables_read(Arena *arena, World *world, const Scenario *scenario)
                        try_record_text(arena, "%s", *name));
         TRY_RECORD_ADD(arena, state, reasons,
                        try_record_text(arena, "%s", why));
+    }
+    for (char **name = skipped; *name != NULL; name++) {
+        TRY_RECORD_ADD(arena, state, skipped,
+                       try_record_text(arena, "%s", *name));
     }
     return state;
 }
