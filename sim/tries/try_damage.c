@@ -120,10 +120,11 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
             }
         }
     }
-    if (left.n_all == 0) {
+    /* Work that comes late may leave other notes about itself. */
+    best = try_state_clearest(&left, fates);
+    if (best == NULL || best->shown.doubt > first->shown.doubt) {
         return NULL;
     }
-    best = try_state_clearest(&left, fates);
     symptom = try_case_add(self, class, "", MAX(rank - best->shown.doubt, 2));
     for (size_t i = 0; i < left.n_all; i++) {
         if (left.all[i]->shown.doubt == best->shown.doubt) {
@@ -194,14 +195,16 @@ ask_tests(TryCase *self, size_t first)
         TrySymptom *one = ruling->symptoms[i];
         bool lost = strcmp(one->class_, "lost") == 0;
 
-        /* An effect in the background that comes twice may also come late. */
+        /* A test may fail only because work is late: if time has repaired a
+ * table, or if an effect in the background comes twice. */
         if (read ? touches(held.answer, one) : one == highest) {
             try_case_prove(
                 self, one,
-                lost ? self->claim > ANSWER_ALIKE
-                     : self->evidence->background &&
-                           !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)
-                                .fails);
+                !ruling->lasting ||
+                    (lost ? self->claim > ANSWER_ALIKE
+                          : self->evidence->background &&
+                                !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)
+                                     .fails));
         }
     }
 }

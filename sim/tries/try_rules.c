@@ -26,10 +26,9 @@ make_bug(TryCase *self, TrySymptom *symptom)
     symptom->fails_tests = TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0;
 }
 
-/* Returns the first end of the command of @service, or with @crash, of any of
- * its processes that has named an exception. Returns NULL if there is none. */
+/* Returns the end of @service that counts, or NULL. */
 static const TryExit *
-exit_of(const TryObservation *seen, const char *service, bool crash)
+exit_of(const TryObservation *seen, const char *service)
 {
     const TryExit *found = NULL;
 
@@ -37,8 +36,7 @@ exit_of(const TryObservation *seen, const char *service, bool crash)
         const TryExit *one = seen->exits[i];
 
         if (strcmp(one->service, service) == 0 &&
-            (crash ? one->what[0] != '\0' : !one->child) &&
-            (found == NULL || (one->stays && !crash))) {
+            (found == NULL || one->stays)) {
             found = one;
         }
     }
@@ -46,10 +44,10 @@ exit_of(const TryObservation *seen, const char *service, bool crash)
 }
 
 static TrySymptom *
-add_exit(TryCase *self, char *service, bool stays)
+add_exit(TryCase *self, const TryExit *crash, bool stays)
 {
     const TryEvidence *evidence = self->evidence;
-    const TryExit *crash = exit_of(self->tried, service, true);
+    char *service = crash->service;
     char *peer = evidence->kills ? evidence->caller : evidence->service;
     TrySymptom *symptom =
         try_case_add(self, stays ? "exit" : "restart",
@@ -60,7 +58,7 @@ add_exit(TryCase *self, char *service, bool stays)
     symptom->peer = peer;
     symptom->what = TRY_CASE_TEXT(self, "%s exits, and %s", service,
                                   stays ? "stays down" : "is restarted");
-    if (crash != NULL) {
+    if (crash->what[0] != '\0') {
         symptom->error = crash->error;
         symptom->frame = crash->frame;
         symptom->what =
@@ -82,13 +80,24 @@ by_exit(TryCase *self)
     for (size_t i = 0; i < self->tried->n_exits; i++) {
         const TryExit *one = self->tried->exits[i];
 
-        if (one == exit_of(self->tried, one->service, false) &&
-            exit_of(self->after, one->service, false) == NULL) {
-            (void)add_exit(self, one->service, one->stays);
+        if (one == exit_of(self->tried, one->service) &&
+            exit_of(self->after, one->service) == NULL) {
+            (void)add_exit(self, one, one->stays);
             down |= one->stays != 0;
         }
     }
     return down;
+}
+
+/* Returns true if the caller has refused the last connection of the tests. */
+static bool
+is_deaf(const TryCase *self, const TryObservation *seen)
+{
+    const TryAsked *last =
+        seen->n_later > 0 ? seen->later[seen->n_later - 1] : seen->retry;
+
+    return last != NULL && last->refused &&
+           strcmp(last->service, self->evidence->caller) == 0;
 }
 
 /* Returns a rank if the caller should have reached the service again, and has
@@ -103,6 +112,9 @@ absence_of(TryCase *self)
                     : evidence->outage ? ERRORS_MIN_OUTAGE
                                        : ERRORS_MIN;
 
+    if (is_deaf(self, tried) && !is_deaf(self, after)) {
+        return 95;
+    }
     /* A retry may also fail early, at what the first attempt has stored. */
     if (tried->back ||
         (tried->retry != NULL && tried->retry->trouble &&
@@ -137,24 +149,29 @@ by_no_return(TryCase *self)
     const TryEvidence *evidence = self->evidence;
     const char *subject = TRY_CASE_TEXT(self, "%s, if %s fails",
                                         evidence->caller, evidence->service);
+    const TryExit *words = self->tried->last_words;
     int rank = absence_of(self);
     TrySymptom *symptom;
 
     if (rank == 0 ||
-        (!evidence->lasting && TRY_CASE_SEE(self, REST, TRIED)->back)) {
+        (!evidence->lasting && TRY_CASE_SEE(self, REST, TRIED)->back &&
+         !is_deaf(self, TRY_CASE_SEE(self, REST, TRIED)))) {
         self->ruling.lasting &= rank == 0;
         return false;
     }
-    if (exit_of(self->tried, evidence->caller, true) != NULL &&
-        exit_of(self->tried, evidence->caller, false) == NULL &&
-        exit_of(self->after, evidence->caller, true) == NULL) {
-        symptom = add_exit(self, evidence->caller, true);
+    if (words != NULL && is_deaf(self, self->tried) &&
+        exit_of(self->tried, evidence->caller) == NULL) {
+        symptom = add_exit(self, words, true);
         TRY_CASE_ADD(self, symptom, was, "no-recovery: %s", subject);
         return true;
     }
     symptom = try_case_add(self, "no-recovery", subject, rank);
     symptom->what = TRY_CASE_TEXT(self, "%s never reaches %s again",
                                   evidence->caller, evidence->service);
+    if (words != NULL && words->what[0] != '\0') {
+        TRY_CASE_ADD(self, symptom, notes, "its last exception: %.200s",
+                     words->what);
+    }
     if (rank == 95) {
         make_bug(self, symptom);
     } else if (rank == 70) {

@@ -142,13 +142,26 @@ tally_add(GTree *tally, const char *text, int count)
     for (GTreeNode * (at) = g_tree_node_first(tree); (at) != NULL;             \
          (at) = g_tree_node_next(at))
 
+/* Returns true if the table only hands out numbers, and @change has done so. */
+static bool
+is_sequence(const char *name, const Change *change)
+{
+    bool counts =
+        change->n_rows - 1 < 2 && !change->summed && matches(SEQUENCE, name);
+
+    for (size_t i = 0; counts && i < change->n_rows; i++) {
+        counts = matches("^([^\t]*\t)?[^\t]*=\\d+$", change->rows[i]);
+    }
+    return counts;
+}
+
 /* The first field of a row is its key. */
 static void
 find_ids(Comparison *self, const char *name)
 {
     Change pair[] = {change_of(self, self->states->without, name),
                      change_of(self, self->states->with, name)};
-    bool counts = matches(SEQUENCE, name);
+    bool counts = is_sequence(name, &pair[1]);
     g_autoptr(GTree) words = tally_new();
 
     if (pair[0].gain != pair[1].gain || (pair[0].gain <= 0 && !counts) ||
@@ -296,9 +309,10 @@ weigh(const Comparison *self, TryDifference *one, const TryTable *table)
 
     one->queue = !table->messages && (table->queue || matches(QUEUE, last)) &&
                  !matches(GIVEN_UP, name);
-    one->harmless = (cache && (one->wanted > 0 || one->got < one->wanted)) ||
-                    (routine && one->wanted == 0) || matches(SEQUENCE, name) ||
-                    (incidental && (one->fate & (TRY_EXTRA | TRY_VALUES)) != 0);
+    one->harmless |=
+        (cache && (one->wanted > 0 || one->got < one->wanted)) ||
+        (routine && one->wanted == 0) ||
+        (incidental && (one->fate & (TRY_EXTRA | TRY_VALUES)) != 0);
     one->shown.doubt = one->harmless ? TRY_STATE_INCIDENTAL + 1
                        : incidental || (table->messages && table->queue &&
                                         one->got > one->wanted)
@@ -353,6 +367,7 @@ compare_table(const Comparison *self, const TryTable *table)
     one->wanted = wanted.gain;
     one->got = got.gain;
     one->confesses = confessions_of(&got) > confessions_of(&wanted);
+    one->harmless = is_sequence(table->name, &got);
     weigh(self, one, table);
     return one;
 }
@@ -419,7 +434,9 @@ try_state_clearest(const TryDifferences *found, unsigned fates)
         TryDifference *one = found->all[i];
 
         if ((one->fate & fates) != 0 && !one->harmless &&
-            (best == NULL || one->shown.doubt < best->shown.doubt)) {
+            (best == NULL || one->shown.doubt < best->shown.doubt ||
+             (one->shown.doubt == best->shown.doubt &&
+              ABS(one->wanted) > ABS(best->wanted)))) {
             best = one;
         }
     }

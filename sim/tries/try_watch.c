@@ -10,7 +10,7 @@
 #include "sim/util/json_text.h"
 
 #define LINES_MAX    200u
-#define EXITS_MAX    20u
+#define TRAILING_MAX 2u
 #define OUTPUT_SIZE  32768u
 #define TOUCHES_SIZE 1000u
 
@@ -49,35 +49,42 @@ on_line(TryWatch *self, NodeId id, Slice bytes)
     }
 }
 
-static void
-on_end(TryWatch *self, NodeId id, const MailboxFields *fields)
+/* A supervisor may print some lines after the report of its child. */
+static TryExit *
+take_words(TryWatch *self, NodeId id)
 {
     GString *output = self->outputs->pdata[id];
-    g_autoptr(GString) text = g_string_new("its command ");
+    TryExit *one = TRY_RECORD_NEW(self->arena, try_exit);
     CrashCause cause = {0};
-    bool crashed = fields->exit.status != 0 && output->len > 0 &&
-                   crash_report_read(output->str, CRASH_AT_EXIT, &cause);
-    TryExit *one;
 
-    if (fields->exit.is_command == 0 &&
-        (!crashed || self->seen->n_exits >= EXITS_MAX)) {
-        return;
+    for (unsigned i = 0; i <= TRAILING_MAX && output->len > 0 &&
+                         !crash_report_read(output->str, CRASH_AT_EXIT, &cause);
+         i++) {
+        const char *end = memrchr(output->str, '\n', output->len - 1);
+
+        g_string_truncate(output,
+                          end != NULL ? (size_t)(end + 1 - output->str) : 0);
     }
-    one = TRY_RECORD_NEW(self->arena, try_exit);
+    g_string_truncate(output, 0);
     one->service = name_of(self, id);
-    one->child = fields->exit.is_command == 0;
-    one->stays = !one->child && fields->exit.end == MAILBOX_END_STAYS;
     one->what = try_record_text(self->arena, "%s", cause.what);
     one->error = try_record_text(self->arena, "%s", cause.plain);
     one->frame = try_record_text(self->arena, "%s", cause.frame);
+    return one;
+}
+
+static void
+on_end(TryWatch *self, NodeId id, const MailboxFields *fields)
+{
+    g_autoptr(GString) text = g_string_new("its command ");
+    TryExit *one = take_words(self, id);
+
+    one->stays = fields->exit.end == MAILBOX_END_STAYS;
     TRY_RECORD_ADD(self->arena, self->seen, exits, one);
-    g_string_truncate(output, 0);
-    if (!one->child) {
-        commands_companion_ending(text, fields->exit.status);
-        add_line(self, id, text->str);
-        if (self->seen->state == NULL) {
-            self->seen->calm_ns = MAX(self->seen->calm_ns, self->now);
-        }
+    commands_companion_ending(text, fields->exit.status);
+    add_line(self, id, text->str);
+    if (self->seen->state == NULL) {
+        self->seen->calm_ns = MAX(self->seen->calm_ns, self->now);
     }
 }
 
@@ -86,15 +93,14 @@ on_probe(TryWatch *self, NodeId id, const Effect *probe)
 {
     const MailboxFields *fields = mailbox_fields(probe);
     bool ends = probe->probe.id == MAILBOX_PROBE_EXIT &&
-                (fields->exit.is_command == 0 ||
-                 fields->exit.end != MAILBOX_END_STOPPED);
+                fields->exit.is_command != 0 &&
+                fields->exit.end != MAILBOX_END_STOPPED;
 
     if (probe->probe.id == MAILBOX_PROBE_DEFEAT) {
         g_autofree char *why = commands_companion_clean(record_payload(probe));
 
         self->seen->defeat = try_record_text(self->arena, "%s", why);
     } else if (id > self->scenario->node_count) {
-        ends = ends && fields->exit.is_command != 0;
         self->seen->tests_passed |= ends && fields->exit.status == 0;
         self->seen->tests_failed |= ends && fields->exit.status != 0;
     } else if (ends && !world_visit_is_failing(self->world, id)) {
@@ -199,6 +205,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
     asked->readable = answer.readable;
     asked->encrypted = exchange->encrypted;
     asked->waits = exchange->end == EXCHANGE_WAITS;
+    asked->refused = exchange->end == EXCHANGE_REFUSED;
     asked->writes = exchange->role == READER_COMMITS;
     for (unsigned i = exchange->number; i < watch->all->len; i++) {
         const Exchange *one = watch->all->pdata[i];
@@ -260,6 +267,10 @@ try_watch_end(TryWatch *watch)
     json_object_set_array_member(story, "lines", watch->lines);
     text = json_to_string(root, FALSE);
     watch->seen->story = try_record_text(watch->arena, "%s", text);
+    if (watch->struck != NULL && watch->struck->caller < watch->outputs->len &&
+        try_look_does(watch->look, TRY_TELL)) {
+        watch->seen->last_words = take_words(watch, watch->struck->caller);
+    }
     watch->seen->calm_ns += world_lookahead(watch->world);
     for (unsigned i = 0; i < watch->outputs->len; i++) {
         g_string_free(watch->outputs->pdata[i], TRUE);

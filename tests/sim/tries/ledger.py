@@ -120,12 +120,14 @@ ROUTES = {
     "blame": lambda: save((422, "bad name")),
     "amount": lambda: steps("SADD orders a", "INCRBY balance 10", last=insist),
     "number": lambda: steps("SADD orders a", f"SET bill:{insist('INCR bill:next')} open"),
+    "badge": lambda: steps("SADD orders a", "SET badge-id gold", last=works),
     "cache": lambda: steps("SADD orders a", "SET pagecache a", last=works),
     "replace": lambda: steps("DEL tags", "SADD tags new", "SADD orders a"),
     "lock": lambda: locked("SETNX lock 1"),
     "lease": lambda: locked("SET lock 1 NX EX 600"),
     "signup": lambda: signup(True),
     "resume": lambda: signup(False),
+    "child": crash,
     "minutely": outbox,
     "hourly": outbox,
     **{one.__name__: one for one in (guarded, remembered, both, outbox, noted, slow, stamped, crash)},
@@ -145,6 +147,8 @@ def handle(method, path):
 
 
 def api():
+    if ROUTE == "child" and os.fork():
+        time.sleep(99999)
     while not works("SADD tags old"):
         time.sleep(0.05)
     if ROUTE.endswith("ly"):
