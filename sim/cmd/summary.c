@@ -11,6 +11,7 @@
 #include "sim/run/run_expect.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_output.h"
+#include "sim/run/signature.h"
 #include "sim/util/shell_word.h"
 
 /* An outage gets a line if it is this many times as long as a usual
@@ -123,7 +124,11 @@ print_violations(FILE *stream, const RunResult *result)
     for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
          i++) {
         const RunViolation *violation = &result->violations[i];
+        g_autofree char *headline = NULL;
+        char signature[SIGNATURE_SIZE];
 
+        signature_of_violation(violation, signature);
+        headline = signature_headline(signature, violation->message);
         fprintf(stream, "  %s at %.9f s", violation->check,
                 (double)violation->at / 1e9);
         if (violation->node != 0) {
@@ -131,7 +136,7 @@ print_violations(FILE *stream, const RunResult *result)
                     trace_words_host(violation->node, result->node_count),
                     violation->node, violation->member);
         }
-        fprintf(stream, ": %s\n", violation->message);
+        fprintf(stream, ": %s\n", headline);
     }
     if (result->violation_count > RUN_VIOLATIONS_MAX) {
         fprintf(stream, "  ... and %u more\n",

@@ -2,6 +2,8 @@
 /* A run of a sweep writes no output.txt, so printed lines stay in memory. */
 #include "sim/run/run_known.h"
 
+#include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/command_crashes.h"
 #include "sim/run/signature.h"
 #include "sim/trace/trace_probe.h"
 
@@ -20,6 +22,7 @@ struct RunKnown {
     const KnownFailures *file;
     const char *scenario;
     const Story *story;
+    const Checks *checks;
     bool needs_log;
     TraceLine line;
     GArray *outputs;   /* of Output */
@@ -34,10 +37,10 @@ needs_log(const KnownFailure *entry)
 
 RunKnown *
 run_known_new(const KnownFailures *file, const TraceAbout *about,
-              const Story *story)
+              const Story *story, const Checks *checks)
 {
     RunKnown known = {
-        file, about->scenario, story,
+        file, about->scenario, story, checks,
         .line = {.node_count = about->node_count, .groups = about->groups}};
     bool any = false;
 
@@ -105,6 +108,24 @@ log_of(const RunKnown *known, const RunViolation *failure)
     return g_string_free(log, FALSE);
 }
 
+static bool
+fits(const RunKnown *known, const KnownFailure *entry, const char *signature,
+     const RunViolation *failure)
+{
+    const GArray *aliases = command_checks_aliases(known->checks);
+    bool found = known_failures_match(entry, signature, failure->message, NULL);
+
+    for (unsigned i = 0; !found && aliases != NULL && i < aliases->len; i++) {
+        const CommandAlias *one = &g_array_index(aliases, CommandAlias, i);
+
+        found = one->of->node == failure->node && one->of->at == failure->at &&
+                g_str_equal(one->of->check, failure->check) &&
+                g_str_equal(one->of->name ?: "", failure->name) &&
+                known_failures_match(entry, one->kind, one->message, NULL);
+    }
+    return found;
+}
+
 /* Returns true if an entry accepts @failure. If @result is NULL, ignores the
  * log. Otherwise notes all such entries there. */
 static bool
@@ -118,7 +139,7 @@ accepts(const RunKnown *known, const char *signature,
         const KnownFailure *entry = &known->file->entries[i];
 
         if (!known_failures_apply(entry, known->scenario) ||
-            !known_failures_match(entry, signature, failure->message, NULL)) {
+            !fits(known, entry, signature, failure)) {
             continue;
         }
         if (result == NULL) {

@@ -5,15 +5,16 @@
 #ifndef SEEDBED_RUN_KNOWN_H
 #define SEEDBED_RUN_KNOWN_H
 
+#include "sim/checks/checks.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace.h"
 
 typedef struct RunKnown RunKnown;
 
-/* Returns NULL if @file is NULL, or has no entry for the scenario. @file and
- * @story are borrowed until run_known_free(). */
+/* Returns NULL if @file is NULL, or has no entry for the scenario. @file,
+ * @story and @checks are borrowed until run_known_free(). */
 RunKnown *run_known_new(const KnownFailures *file, const TraceAbout *about,
-                        const Story *story);
+                        const Story *story, const Checks *checks);
 /* NULL is allowed. */
 void run_known_free(RunKnown *known);
 /* Keeps the printed lines of @record, if an entry needs them. */

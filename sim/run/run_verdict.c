@@ -337,7 +337,7 @@ run_verdict_count_known(void *data)
 
     for (; observer->known_count < found->len; observer->known_count++) {
         const Violation *violation = found->pdata[observer->known_count];
-        RunViolation next = {0};
+        RunViolation next = {.at = violation->at};
 
         g_strlcpy(next.check, violation->check, sizeof(next.check));
         g_strlcpy(next.message, violation->message, sizeof(next.message));

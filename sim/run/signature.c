@@ -112,6 +112,37 @@ signature_was_exit(const char *stored, const char *signature)
            signature_is_named(signature, PROPERTIES_TEST, "the command itself");
 }
 
+/* Returns true if @kind is what command_crashes_kind() makes of @message without
+ * a report, for the check and the service of @signature. */
+static bool
+is_of_message(const char *kind, const char *signature, const char *message)
+{
+    g_auto(GStrv) parts = g_strsplit(signature, ": ", 3);
+    g_autofree char *plain = failure_text_plain(message);
+    g_autofree char *whole = g_strjoin(": ", parts[1] ?: "", plain, NULL);
+    g_autofree char *named = failure_text_shorten(whole, 130, 110);
+    g_autofree char *bare = failure_text_shorten(plain, 130, 110);
+
+    return signature_is_named(kind, parts[0], named) ||
+           signature_is_named(kind, parts[0], bare);
+}
+
+char *
+signature_headline(const char *signature, const char *message)
+{
+    const char *line = strstr(message, LAST_LINE);
+
+    if (!g_regex_match_simple("^((node|client)-exit|log-violation): ",
+                              signature, G_REGEX_RAW, 0) ||
+        (line == NULL && !signature_alike(signature, "log-violation", true)) ||
+        is_of_message(signature, signature, message)) {
+        return g_strdup(message);
+    }
+    return g_strdup_printf("%s%s%.*s", strchr(signature, ' ') + 1,
+                           line ? "; " : "", line ? (int)(line - message) : 0,
+                           message);
+}
+
 bool
 signature_was(const char *stored, const char *signature, const char *message)
 {
@@ -123,7 +154,11 @@ signature_was(const char *stored, const char *signature, const char *message)
     const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
 
     if (rest == NULL || !signature_alike(stored, signature, true)) {
-        return signature_was_exit(stored, signature);
+        /* The events of `go test -json` were not read. */
+        return signature_was_exit(stored, signature) ||
+               (g_str_equal(check, "client-exit") &&
+                g_str_has_suffix(stored, LAST_LINE "[#]") &&
+                signature_alike(signature, PROPERTIES_TEST, true));
     }
     if (!g_strv_contains(renamed, check)) {
         return signature_is_named(signature, check, rest + 2);
@@ -133,7 +168,8 @@ signature_was(const char *stored, const char *signature, const char *message)
                                    : (size_t)(line - message) +
                                          strlen(LAST_LINE) + LAST_LINE_SIZE);
     former = signature_of_message(start);
-    return strcmp(rest + 2, former) == 0 ||
+    return is_of_message(stored, signature, message) ||
+           strcmp(rest + 2, former) == 0 ||
            strcmp(rest + 2, g_strchomp(former)) == 0;
 }
 

@@ -29,14 +29,26 @@ violate(CommandChecks *self, const char *check, NodeId id, const char *message,
     const char *kind = command_crashes_kind(self->crashes, id, message, report);
     CommandHost *host = &self->hosts[id];
     bool first = self->last_words->len == 0;
+    bool logged = strcmp(check, "log-violation") == 0;
 
     if (!host->failed || (!self->excused && kind != host->kind &&
                           checks_now(self->checks) > host->failed_at + SIM_S)) {
         checks_violate(self->checks, check, id, "%s", message);
         ((Violation *)found->pdata[found->len - 1])->name = host->kind = kind;
         host->failed_at = checks_now(self->checks);
+        if (report != NULL && (report->fallback || logged)) {
+            command_crashes_was(self->crashes, found->len - 1, check, id,
+                                message);
+        }
+        if (report != NULL && !logged && !report->sanitizer &&
+            self->fault_at != 0) {
+            command_crashes_blame_peer(self->crashes, id,
+                                       report->what[0] != '\0' ? report->what
+                                                               : message);
+        }
     }
     host->failed = true;
+    host->in_traceback = false;
     command_last_words_note(self, id);
     if (first && report != NULL && report->what[0] != '\0') {
         g_autofree char *line = g_strconcat(
@@ -82,14 +94,24 @@ blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
 static void
 on_panic(void *self, NodeId id, const char *line, const CrashCause *report)
 {
-    blame(self, "panic", id, 0, line, report);
+    if (g_str_has_suffix(line, CRASH_REPORT_TRACEBACK)) {
+        violate(self, "log-violation", id, line, report);
+    } else {
+        blame(self, "panic", id, 0, line, report);
+    }
 }
 
 static void
 violate_by_line(CommandChecks *self, NodeId id, uint64_t probe,
                 const char *line, const Effect *effect)
 {
-    if (probe != COMMANDS_PROBE_PANIC) {
+    if (g_str_has_suffix(line, CRASH_REPORT_TRACEBACK)) {
+        command_crashes_begin(self->crashes, id, line);
+        self->hosts[id].in_traceback = true;
+    } else if (probe != COMMANDS_PROBE_PANIC) {
+        if (self->hosts[id].in_traceback) {
+            command_crashes_settle(self->crashes, id);
+        }
         violate(self, "log-violation", id, line, NULL);
     } else if (!command_tests_own_panic(self->tests, id, effect)) {
         command_crashes_begin(self->crashes, id, line);
@@ -159,6 +181,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     CrashCause report;
     bool crashed =
         command_crashes_cause(self->crashes, id, (int)status, &report);
+    unsigned earlier = checks_violations(self->checks)->len;
 
     if (crashed && !report.sanitizer && !client &&
         (allowed || host->stopping)) {
@@ -189,6 +212,10 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     if (host->line_count > 0) {
         g_string_append_printf(text, "; its last line: %s",
                                command_last_words_latest(host));
+    }
+    if (client && status != 0) {
+        command_crashes_was(self->crashes, earlier, "client-exit", id,
+                            text->str);
     }
     if (!allowed) {
         blame(self, client ? "client-exit" : "node-exit", id, process,
@@ -470,6 +497,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
         command_refusals_survive(&host->refusals, SIM_NEVER);
     }
     command_tests_step(self->tests, id, record);
+    command_crashes_input(self->crashes, id, record->input);
     for (unsigned round = 0; round < 3; round++) {
         for (unsigned i = 0; i < record->fx->count; i++) {
             const Effect *effect = &record->fx->items[i];
@@ -592,6 +620,18 @@ command_checks_excused(const Checks *checks)
     return checks_unknown(checks) != NULL &&
            ((CommandChecks *)checks_family(checks, &command_checks_family))
                ->excused;
+}
+
+const GArray *
+command_checks_aliases(const Checks *checks)
+{
+    const CommandChecks *self =
+        checks_expect(checks)->commands
+            ? checks_family(checks, &command_checks_family)
+            : NULL;
+
+    return self && self->crashes ? command_crashes_aliases(self->crashes)
+                                 : NULL;
 }
 
 bool

@@ -13,6 +13,8 @@
 
 extern const CheckFamily command_checks_family;
 
+/* Returns command_crashes_aliases(), or NULL if the run has no commands. */
+const GArray *command_checks_aliases(const Checks *checks);
 /* Returns true if a kernel cannot go on after @record. The run has to end
  * there, because the other hosts would be blamed for the missing one. */
 bool command_checks_defeated(const Record *record);

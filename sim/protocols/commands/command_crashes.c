@@ -9,7 +9,11 @@
 #include <sys/wait.h>
 
 #include "sim/checks/failure_text.h"
+#include "sim/engine/exchange_log.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/test_report.h"
+#include "sim/protocols/commands/test_wording.h"
+#include "sim/scenario/scenario_command.h"
 
 #define TEXT_KEPT ((size_t)128 * 1024) /* Java prints up to 1,024 frames */
 #define LINE_KEPT 4096u
@@ -26,6 +30,12 @@ typedef struct Output {
     char *first_line; /* of a report that has not been read, or NULL */
     size_t
         start; /* of that report in the text, or behind that of the last one */
+    bool has_events; /* of `go test -json` */
+    NodeId called;   /* the host of its latest request or connection, or 0 */
+    bool waits;      /* `called` has sent nothing since */
+    NodeId broken;   /* the last server that has ended a connection, or 0 */
+    SimTime broken_at;
+    const char *try_kind; /* of its last death, or NULL */
 } Output;
 
 struct CommandCrashes {
@@ -37,6 +47,7 @@ struct CommandCrashes {
     GStringChunk *texts;   /* equal names have one address */
     GArray *findings;      /* a Violation for each report of a sanitizer */
     GPtrArray *exceptions; /* of Property; borrowed */
+    GArray *aliases;       /* of CommandAlias */
 };
 
 static void
@@ -64,6 +75,7 @@ command_crashes_line(CommandCrashes *self, NodeId id, Slice line)
     } else if (output->text->len > 2 * TEXT_KEPT) {
         forget(self, id, TEXT_KEPT);
     }
+    output->has_events |= text[0] == '{' && strstr(text, "\"Action\":") != NULL;
     output->printed_at = checks_now(self->checks);
     g_string_append_c(g_string_append(output->text, text), '\n');
 }
@@ -93,6 +105,29 @@ command_crashes_begin(CommandCrashes *self, NodeId id, const char *line)
     output->begun_at = checks_now(self->checks);
 }
 
+static bool
+is_outgoing(LinkId link)
+{
+    return link_is_stream(link) && !(link & LINK_ACCEPTED);
+}
+
+void
+command_crashes_input(CommandCrashes *self, NodeId id, const Input *input)
+{
+    Output *output = &self->outputs[id];
+
+    if (input->kind == INPUT_START) {
+        output->try_kind = NULL;
+    } else if (input->kind == INPUT_LINK && input->link.state != LINK_UP &&
+               is_outgoing(input->link.link)) {
+        output->broken = link_peer(input->link.link);
+        output->broken_at = checks_now(self->checks);
+    } else if (input->kind == INPUT_MESSAGE &&
+               link_peer(input->message.link) == output->called) {
+        output->waits = false;
+    }
+}
+
 void
 command_crashes_step(CommandCrashes *self, NodeId id, const Record *record)
 {
@@ -101,8 +136,17 @@ command_crashes_step(CommandCrashes *self, NodeId id, const Record *record)
     bool found;
 
     for (unsigned i = 0; i < record->fx->count; i++) {
-        if (record->fx->items[i].kind == EFFECT_TIMER) {
-            output->wakes_at = record->fx->items[i].timer.at;
+        const Effect *effect = &record->fx->items[i];
+        LinkId link = effect->kind == EFFECT_SEND   ? effect->send.link
+                      : effect->kind == EFFECT_OPEN ? effect->stream.link
+                                                    : 0;
+
+        if (effect->kind == EFFECT_TIMER) {
+            output->wakes_at = effect->timer.at;
+        } else if (is_outgoing(link)) {
+            output->called = link_peer(link);
+            output->waits = true;
+            output->broken *= output->broken != output->called;
         }
     }
     if (output->first_line == NULL) {
@@ -190,6 +234,94 @@ command_crashes_kind(CommandCrashes *self, NodeId id, const char *message,
     return g_string_chunk_insert_const(self->texts, name);
 }
 
+static void
+add_alias(CommandCrashes *self, const Violation *of, const char *kind,
+          const char *message)
+{
+    CommandAlias alias = {of, g_string_chunk_insert_const(self->texts, kind),
+                          g_string_chunk_insert_const(self->texts, message)};
+
+    g_array_append_val(self->aliases, alias);
+}
+
+void
+command_crashes_was(CommandCrashes *self, unsigned first, const char *check,
+                    NodeId id, const char *message)
+{
+    const GPtrArray *found = checks_violations(self->checks);
+
+    for (unsigned i = first; i < found->len; i++) {
+        const Violation *one = found->pdata[i];
+        g_autofree char *kind = g_strconcat(
+            check, ": ", command_crashes_kind(self, id, message, NULL), NULL);
+
+        if (strcmp(one->check, check) == 0 || self->outputs[id].has_events ||
+            g_strcmp0(one->name, TEST_REPORT_ITSELF) == 0) {
+            add_alias(self, one, kind, message);
+        }
+    }
+}
+
+/* Returns the node whose failure explains the @error of node @id, or 0. A
+ * time-out or a failed look-up leaves no sign but the error's words. */
+static NodeId
+failed_peer(const CommandCrashes *self, NodeId id, const char *error)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    const Output *output = &self->outputs[id];
+    NodeId broken = checks_now(self->checks) < output->broken_at + BURST_GAP
+                        ? output->broken
+                        : 0;
+    g_autofree char *plain = failure_text_plain(error);
+    TestWording says = test_wording_read(error);
+
+    if (!says.usual && !says.status && !test_wording_read(plain).connection) {
+        return output->waits && broken == output->called ? broken : 0;
+    }
+    for (NodeId peer = 1; peer <= scenario->node_count; peer++) {
+        if (peer != id &&
+            test_wording_quotes(error, exchange_log_host(scenario, peer))) {
+            return peer;
+        }
+    }
+    return broken ?: output->called;
+}
+
+void
+command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    const GPtrArray *found = checks_violations(self->checks);
+    const Violation *last = found->pdata[found->len - 1];
+    NodeId peer = error != NULL ? failed_peer(self, id, error) : 0;
+    Output *output = &self->outputs[id];
+
+    g_assert(last->node == id);
+    if (peer != 0 && MAX(id, peer) <= scenario->node_count) {
+        g_autofree char *kind = g_strdup_printf(
+            "%s: %s, if %s fails",
+            scenario_command_of(scenario, id)->restart != 0 ? "restart"
+                                                            : "exit",
+            exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
+        g_autofree char *name =
+            g_strdup_printf(COMMAND_CRASHES_AS_TRY, g_str_hash(last->name),
+                            exchange_log_host(scenario, peer));
+
+        output->try_kind = g_string_chunk_insert_const(self->texts, kind);
+        properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
+            ->held = 1;
+    }
+    if (output->try_kind != NULL && (peer != 0 || error == NULL)) {
+        add_alias(self, last, output->try_kind, last->message);
+    }
+}
+
+const GArray *
+command_crashes_aliases(const CommandCrashes *self)
+{
+    return self->aliases;
+}
+
 void
 command_crashes_tolerate(CommandCrashes *self, NodeId id,
                          const CrashCause *report)
@@ -259,7 +391,8 @@ command_crashes_new(Checks *checks, unsigned host_count, CommandPanic on_panic,
                              user,
                              g_string_chunk_new(1024),
                              g_array_new(FALSE, FALSE, sizeof(Violation)),
-                             g_ptr_array_new()};
+                             g_ptr_array_new(),
+                             g_array_new(FALSE, FALSE, sizeof(CommandAlias))};
     for (NodeId id = 0; id <= host_count; id++) {
         self->outputs[id].text = g_string_new(NULL);
         self->outputs[id].wakes_at = SIM_NEVER;
@@ -277,6 +410,7 @@ command_crashes_free(CommandCrashes *self)
     g_string_chunk_free(self->texts);
     g_array_unref(self->findings);
     g_ptr_array_unref(self->exceptions);
+    g_array_unref(self->aliases);
     g_free(self->outputs);
     g_free(self);
 }

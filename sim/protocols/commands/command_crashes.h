@@ -7,9 +7,20 @@
 #include "sim/checks/checks.h"
 #include "sim/protocols/commands/crash_report.h"
 
+/* The name of a PROPERTIES_SUITE that holds if a peer has caused a crash. It has
+ * the g_str_hash() of the violation's name, and the peer. */
+#define COMMAND_CRASHES_AS_TRY "crash %u after %s"
+
 typedef struct CommandCrashes CommandCrashes;
 
-/* Gets each panic of host @id, with its first @line. */
+/* An entry for known failures that fits these texts also accepts the violation
+ * `of`. They are those of an older build, or of a try of `seedbed test`. */
+typedef struct CommandAlias {
+    const Violation *of;
+    const char *kind, *message;
+} CommandAlias;
+
+/* Gets each panic or traceback of host @id, with its first @line. */
 typedef void (*CommandPanic)(void *user, NodeId id, const char *line,
                              const CrashCause *report);
 
@@ -17,9 +28,11 @@ CommandCrashes *command_crashes_new(Checks *checks, unsigned host_count,
                                     CommandPanic on_panic, void *user);
 void command_crashes_free(CommandCrashes *self);
 void command_crashes_line(CommandCrashes *self, NodeId id, Slice line);
-/* Says that a panic or a sanitizer's report begins with @line, which
+/* Says that a panic, a traceback or a sanitizer's report begins with @line, which
  * command_crashes_line() has got. Its rest may come in later steps. */
 void command_crashes_begin(CommandCrashes *self, NodeId id, const char *line);
+/* Call it before the effects of each step of host @id. */
+void command_crashes_input(CommandCrashes *self, NodeId id, const Input *input);
 /* Call it after each step of host @id. Reports a panic that is complete. */
 void command_crashes_step(CommandCrashes *self, NodeId id,
                           const Record *record);
@@ -33,6 +46,18 @@ bool command_crashes_cause(CommandCrashes *self, NodeId id, int status,
  * @report is NULL or has no error. */
 const char *command_crashes_kind(CommandCrashes *self, NodeId id,
                                  const char *message, const CrashCause *report);
+/* Gives the violations from number @first on the kind that @check of host @id
+ * has with @message and no report. Of failed tests, only those get it that
+ * older builds could not read. */
+void command_crashes_was(CommandCrashes *self, unsigned first,
+                         const char *check, NodeId id, const char *message);
+/* Says that the latest violation is the death of node @id, or follows from its
+ * last death if @error is NULL. If a peer has failed the node, the violation
+ * gets the kind that a try has for this. */
+void command_crashes_blame_peer(CommandCrashes *self, NodeId id,
+                                const char *error);
+/* Returns the borrowed array of CommandAlias. */
+const GArray *command_crashes_aliases(const CommandCrashes *self);
 /* Counts a death that the key restart allows. */
 void command_crashes_tolerate(CommandCrashes *self, NodeId id,
                               const CrashCause *report);

@@ -21,9 +21,10 @@ typedef struct CommandHost {
     bool begun, stopping, finished, was_ready, has_led;
     bool quit;     /* its last exit was with 0, right after its start */
     bool released; /* a first_ command has made its own command the workload */
-    unsigned running; /* commands of a template that have not ended */
-    bool in_template; /* it has a test template that has not ended */
-    bool failed;      /* since its last start */
+    unsigned running;  /* commands of a template that have not ended */
+    bool in_template;  /* it has a test template that has not ended */
+    bool failed;       /* since its last start */
+    bool in_traceback; /* log.violation has matched the first line of one */
     SimTime failed_at;
     const char *kind; /* the name of its latest violation, or NULL */
     char frame[COMMAND_LINE_SIZE]; /* the user's function at `place`, or "" */

@@ -279,6 +279,7 @@ command_waits_not_back(Checks *checks, NodeId id)
     checks_violate(checks, "service-back", id, "%s %s again after the faults",
                    group->name ?: "the node",
                    checked ? "does not become healthy" : "does not listen");
+    command_crashes_blame_peer(self->crashes, id, NULL);
     checks_since(checks, self->fault_at);
     command_last_words_note(self, id);
     if (self->first_failed == id && host->health != NULL) {

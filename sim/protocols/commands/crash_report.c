@@ -8,8 +8,10 @@
 #include "sim/checks/failure_text.h"
 #include "sim/protocols/commands/commands_companion.h"
 
-#define EXITS    (CRASH_AT_EXIT | CRASH_AT_LATE_EXIT)
-#define ALWAYS   (CRASH_AT_START | CRASH_AT_EXIT | CRASH_AT_ABORT)
+#define EXITS  (CRASH_AT_EXIT | CRASH_AT_LATE_EXIT)
+#define ALWAYS (CRASH_AT_START | CRASH_AT_EXIT | CRASH_AT_ABORT)
+/* A second search for CRASH_AT_EXIT. It leaves the kinds of the first alone. */
+#define FALLBACK 16u
 #define INDENTED "( .*\\n)*+"
 /* A stack of Java or .NET, whose message may have several lines. */
 #define STACK     "((?! +at ).*\\n){0,20}+( .*\\n)++"
@@ -36,6 +38,11 @@ static const char python_frame[] =
 static const char ruby_frame[] =
     "^( +from )?(?!<internal|\\S*/(gems|lib/ruby)/)(?<file>\\S+):\\d+:in ."
     "(?<function>.*?)'";
+/* PHP names a function in the line of its caller. */
+static const char php_frame[] =
+    "( in |^#\\d+ )(?!\\S*/vendor/)(?<file>\\S+)(:\\d+\\nStack "
+    "trace:|\\(\\d+\\): .*)"
+    "\\n#\\d+ (.*?: )?(?<function>[^(\\n]+)";
 /* Node.js, and then Java and .NET. */
 static const char at_frame[] =
     "^ +at (?!(.*\\(|async )?node:|.*/node_modules/)(async )?"
@@ -62,13 +69,13 @@ static const struct {
     {ALWAYS, 1, native_frame,
      "^(?<file>\\S+):\\d+:\\d+: (?<what>runtime error: .*)\\n" INDENTED},
     /* Go. Other programs also print "fatal error: ", but no stack. */
-    {CRASH_AT_START, 0, go_frame,
+    {CRASH_AT_START | FALLBACK, G_MAXINT, go_frame,
      "^(panic: |fatal error: (?=(.*\\n){1,20}?(goroutine \\d+ |runtime "
      "stack:)))"
      "(?<what>.*?)( \\[recovered.*)?\\n((.*\\n){0,60}?goroutine "
      ".*\\n(.+\\n)*+)?"},
     /* Rust, before and since 1.73. */
-    {CRASH_AT_START, 0, rust_frame,
+    {CRASH_AT_START | FALLBACK, 3, rust_frame,
      "^.*?panicked at ('(?<what>.*?)(\\n.*?){0,9}?', "
      "(?<file>\\S+):\\d+:\\d+\\n|"
      "(?<file>.*):\\d+:\\d+:\\n((?<code>assertion failed: "
@@ -108,6 +115,23 @@ static const struct {
      "^(?<what>(?=\\S).*((?i)assert|check failed|fatal|panic|terminat(ing|e "
      "called)|"
      "double free|corrupt|smashing|\\w\\(\\): ).*)\\n"},
+    {CRASH_AT_START, 0, python_frame,
+     "^.*" TRACEBACK INDENTED "(?<what>.+)\\n"},
+    /* Python with a message of several lines, or a group of exceptions. */
+    {FALLBACK, 1, python_frame,
+     "^" TRACEBACK ".*in <module>\\n" INDENTED "(?<what>.+)\\n((.*\\n){0,40}?"
+     "\\(Background on .*\\n|( .*\\n|\\n)*+)"},
+    {FALLBACK, 3, python_frame,
+     "^ +\\| " TRACEBACK "( +\\|  .*\\n)++ +\\| (?<what>.+)\\n"
+     "(.*\\n){0,40}? +\\+-{9,}\\n"},
+    /* Node.js in a long line of code, or under a program that has started it. */
+    {FALLBACK, 20, at_frame,
+     "^(?<what>\\S.*)\\n +at .*\\n" INDENTED "(}?\\n)*+"
+     "(Node\\.js v|.*\\[nodemon\\] app crashed|npm (ERR!|error)|error Command "
+     "failed)"},
+    {FALLBACK, 3, php_frame,
+     "^.*?Fatal error: +Uncaught (?<what>.*?)( in \\S+:\\d+)?\\n"
+     "(.*\\n){1,400}? +thrown in .*\\n"},
 };
 
 /* Returns a borrowed regex for the static @pattern. */
@@ -237,6 +261,9 @@ crash_report_read(const char *text, CrashSearch search, CrashCause *report)
                 best = end;
             }
         }
+    }
+    if (best == 0 && search == CRASH_AT_EXIT) {
+        return report->fallback = crash_report_read(text, FALLBACK, report);
     }
     return best > 0;
 }

@@ -14,6 +14,9 @@
     "WARNING: DATA RACE$|(==\\d+== ?)?(ERROR|WARNING): \\w+Sanitizer: |"       \
     "\\S+\\.(?!go:)\\w+:\\d+:\\d+: runtime error: "
 
+/* Ends the first line of a report of Python. */
+#define CRASH_REPORT_TRACEBACK "Traceback (most recent call last):"
+
 /* Where a report is looked for. */
 typedef enum CrashSearch {
     CRASH_AT_START = 1,     /* the text begins with one of the lines above */
@@ -28,6 +31,7 @@ typedef struct CrashCause {
     char frame[160]; /* the first one of the user's own code, or "" */
     bool sanitizer;
     bool complete; /* further lines of a panic would add nothing */
+    bool fallback; /* older builds named this failure by a line of output */
 } CrashCause;
 
 /* @text has lines of commands_companion_clean(), each with a newline. Returns

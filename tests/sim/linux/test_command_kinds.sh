@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# One cause is one kind of failure. The files crashes/*.txt have output of the
-# programs beside them.
+# One cause is one kind of failure. The files crashes/*.txt have real output,
+# mostly of the programs beside them.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
@@ -46,8 +46,10 @@ fi
 
 # file, ending, check, rest: the lines come at once, and then one in each step.
 recorded() {
-    kind "cat $1.txt; $2" "$3" "$4"
-    kind "while IFS= read -r x; do echo \"\$x\"; sleep 0.001; done <$1.txt; $2" "$3" "$4"
+    file=$1.txt ending=$2
+    shift 2
+    kind "cat $file; $ending" "$@"
+    kind "while IFS= read -r x; do echo \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
 }
 recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
 if command -v go >/dev/null && go build -o p/go p/crash.go; then
@@ -69,6 +71,13 @@ if [ -x /usr/bin/ruby ]; then
     node 1 'ruby crash.rb'
     says '^  cause +ArgumentError: .*parse \(crash.rb\)$'
 fi
+recorded php 'exit 255' node-exit 'LogicException: inner in A->pay (a.php)'
+recorded nodemon 'exit 1' node-exit 'Fatal: Error: no db in Timeout.own (a.js)'
+says '^  node-exit .*: api: Fatal: Error: no db in .*; its command ended with status 1$'
+# The kind of older builds accepts only what they gave this kind.
+echo '- {kind: "node-exit: api: its command ended with status #; its last line: [#] app crashed", reason: old}' >old.yaml
+node 0 'cat nodemon.txt; exit 1' --known old.yaml
+node 1 'cat java.txt; tail -n 1 nodemon.txt; exit 1' --known old.yaml
 recorded dotnet 'kill -ABRT $$' fatal-signal \
     'System.FormatException: The input string # was not in a correct format. in Shop.Crash.Parse'
 if [ -x /usr/bin/python3 ]; then
@@ -76,12 +85,32 @@ if [ -x /usr/bin/python3 ]; then
         node 1 "python3 $how"
         says '^  cause +json.decoder.JSONDecodeError: .* in parse \(crash.py\)$'
     done
+    cat >p/more.py <<'END'
+import sys
+def query(): raise OSError("closed\n\tso\n\n[SQL: 1]\n[2]\n(Background on it)")
+try: query()
+except OSError as error:
+    if sys.argv[1:]: raise ExceptionGroup("all", [error]) from None
+    raise
+END
+    kind 'python3 more.py' node-exit 'OSError: closed in query (more.py)'
+    if /usr/bin/python3 -c ExceptionGroup; then
+        kind 'python3 more.py group' node-exit 'OSError: closed in query (more.py)'
+    fi
+    /usr/bin/python3 p/more.py 2>p/python.txt || :
+    logged=$api.log.violation=Traceback
+    recorded python 'sleep 99' log-violation 'OSError: closed in query (more.py)' --set $logged
+    echo '- {kind: "log-violation: api: Traceback (most recent call last):", reason: old}' >old.yaml
+    node 0 'python3 more.py' --set $logged --known old.yaml
 fi
 if [ -x /usr/bin/node ]; then
     kind 'node crash.js pay || { echo npm error; exit 1; }' node-exit \
         'TypeError: Cannot read properties of # (reading #) in Timeout.pay (crash.js)'
     kind 'node crash.js load' node-exit \
         'Error: ENOENT: no such file or directory, open # in Timeout.load (crash.js)'
+    says_not 'last line: Node'
+    printf '%2000s function f() { throw new Error("far") } f()' ';' >p/long.js
+    kind 'node long.js' node-exit 'Error: far in f (long.js)'
     kind 'node crash.js leave' node-exit 'its command ended with status #; its last line: no config'
     node 0 'node crash.js connect 3000' --set "$api.restart=1 s" --set $api.log.ready=^up
     says '^  exception +2 times: api: Error: connect ECONNREFUSED #$'

@@ -155,6 +155,11 @@ fail|a
 END
 says '1 passed, 2 failed, 0 tolerated, 1 skipped'
 grep -q 'b: panic: leak' run/tests.jsonl || fail "TestMain has lost its message"
+# Older builds read no such events. Their entry accepts no other failed test.
+echo 'exit 1' >>c.sh
+echo '- {kind: "client-exit: its command ended with status #; its last line: [#]", message: Action, reason: old}' >old.yaml
+run 0 --known old.yaml
+printf '%s\n' "printf -- '--- FAIL: A (0.00s)\\nFAIL m 0.1s\\n[Action]\\n'; exit 1" | client 1 --known old.yaml
 prints 1 ': adds: got 3$' <<'END'
 ok 1
     not ok 1 - adds
