@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/retest.c %D%/retest.h
+libsim_a_SOURCES += %D%/retest_checkout.c
 libsim_a_SOURCES += %D%/retest_find.c
 libsim_a_SOURCES += %D%/retest_finding.c
 libsim_a_SOURCES += %D%/retest_print.c

@@ -212,6 +212,7 @@ try_plan(void *data, GByteArray *reply)
     }
     run_folder_options(folder, &run);
     run.sets = job->plan->sets;
+    run.scenario_given = job->plan->today;
     run.bugs = job->options->bugs;
     run.keep_going = false;
     if (job->plan->finding != NULL) {

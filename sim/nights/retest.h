@@ -58,11 +58,14 @@ typedef struct RetestPlan {
     /* A failure of determinism: two runs of one seed differed. Its folder has
      * only one of them, which may have passed. */
     bool unsteady;
-    char **sets;   /* of its runs */
-    char *program; /* that its nodes run; NULL: the same built-in one */
-    char *gone;    /* a declared file whose stored copy has to do; or NULL */
-    char *project; /* the mounted folder that gives today's files; or NULL */
-    char *moved;   /* the folder that the current one stands for; or NULL */
+    char **sets;     /* of its runs */
+    char *program;   /* that its nodes run; NULL: the same built-in one */
+    char *gone;      /* a declared file whose stored copy has to do; or NULL */
+    char *project;   /* the first folder that gives today's files; or NULL */
+    char *moved;     /* the folder that the current one stands for; or NULL */
+    char *checkout;  /* today's Compose file of its project, or NULL */
+    Scenario *today; /* of that file, if it replaces the stored one; or NULL */
+    char *settings;  /* a line that says which of them runs; or NULL */
     RetestResult result;
     bool old_script;     /* its scripts are the copies in its folder */
     bool guided;         /* its faults were aimed */
@@ -90,6 +93,9 @@ bool retest_endangers(const GArray *plans, const char *out);
 /* Sets `sets` and `program` of @plan, which has a folder. If it cannot be run,
  * sets its result and returns false. */
 bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
+/* Sets `checkout`, `today` and `settings` of @plan, whose scenario @old is of a
+ * Compose project. @sets are those of the retest, and may be NULL. */
+void retest_checkout(RetestPlan *plan, const Scenario *old, char **sets);
 /* Adds the --set options that give @old the programs, companions and scripts of
  * @today. If @today lacks a group of nodes, returns false and sets @error. */
 bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,

@@ -130,6 +130,9 @@ clear_plan(void *data)
 
     g_free(plan->path);
     g_free(plan->program);
+    g_free(plan->checkout);
+    g_free(plan->settings);
+    scenario_free(plan->today);
     g_free(plan->gone);
     g_free(plan->moved);
     g_free(plan->project);
@@ -222,21 +225,23 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     }
     if (options->today != NULL) {
         retest_today_sets(sets, old ?: options->today, options->today, &error);
+    } else if (old != NULL && old->containers) {
+        retest_checkout(plan, old, options->sets);
     }
     plan->sets = g_strv_builder_end(sets);
     scenario = error == NULL ? load(plan, &error) : NULL;
-    if (scenario != NULL && scenario->expect.commands) {
+    if (scenario != NULL && scenario->expect.commands && plan->today == NULL) {
         retest_today_files(plan, scenario);
         scenario_free(scenario);
         scenario = load(plan, &error);
     }
     if (scenario != NULL) {
-        plan->old_script = options->today == NULL && old != NULL &&
-                           has_old_script(old, scenario);
+        plan->old_script = options->today == NULL && plan->today == NULL &&
+                           old != NULL && has_old_script(old, scenario);
         plan->commands = scenario->expect.commands;
         plan->guided = scenario->guided;
         chosen = note_program(plan, old, scenario);
-        stored_code_pin(scenario, plan->folder->isolation);
+        stored_code_pin(plan->today ?: scenario, plan->folder->isolation);
     }
     scenario_free(scenario);
     scenario_free(old);

@@ -18,7 +18,7 @@ retest_finding(const RetestPlan *plan, RunOptions run, const char *out,
     const char *message = again.unknown;
 
     *result = (RetestResult){RETEST_ERROR, .seed = run.seed};
-    run.scenario_given = scenario;
+    run.scenario_given = plan->today ?: scenario;
     run.plan = run.signature = NULL;
     run.passed = false;
     if (plan->folder->signature[0] == '\0') {

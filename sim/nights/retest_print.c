@@ -117,7 +117,11 @@ print_programs(FILE *stream, const GArray *plans)
         char *gone = g_array_index(plans, RetestPlan, i).gone;
         char *moved = g_array_index(plans, RetestPlan, i).moved;
         char *project = g_array_index(plans, RetestPlan, i).project;
+        char *settings = g_array_index(plans, RetestPlan, i).settings;
 
+        if (settings != NULL && g_hash_table_add(named, settings)) {
+            fprintf(stream, "  %s\n", settings);
+        }
         if (program != NULL && g_hash_table_add(named, program)) {
             fprintf(stream, "  the nodes ran %s\n", program);
         }
@@ -252,7 +256,7 @@ run_command(const RetestPlan *plan, const RetestOptions *options)
     const SweepOptions sweep = {
         .run = &run, .variants = &only, .variant_count = 1};
 
-    if (plan->finding != NULL) {
+    if (plan->finding != NULL || plan->today != NULL) {
         return shell_word_command("retest", plan->path);
     }
     run_folder_options(plan->folder, &run);
@@ -320,6 +324,7 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         json_text_member(json, "new_signature", result->signature);
         json_text_member(json, "program",
                          plan->program != NULL ? plan->program : "");
+        json_text_member(json, "project", plan->project);
         MEMBER("old_digest", string, digest);
         MEMBER("runs", int, (gint64)result->runs);
         MEMBER("violated", int, (gint64)result->violated);

@@ -10,6 +10,7 @@
 #include "sim/image/image.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_mounts.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/util/bind_index.h"
 
@@ -249,6 +250,30 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
     return balance > 0;
 }
 
+/* Takes @original, which may be NULL. If it is in another checkout of the
+ * project, returns its path in this one. */
+static char *
+follow_checkout(const RetestPlan *plan, char *original)
+{
+    g_autofree char *old = g_strdup(plan->checkout && original ? original : "");
+
+    for (; *old == '/'; *strrchr(old, '/') = '\0') {
+        g_autofree char *file =
+            g_strconcat(old, strrchr(plan->checkout, '/'), NULL);
+        g_autofree char *root = g_path_get_dirname(plan->checkout);
+        g_autofree char *today =
+            g_strconcat(root, original + strlen(old), NULL);
+
+        if (g_file_test(file, G_FILE_TEST_EXISTS) &&
+            g_file_test(today, G_FILE_TEST_EXISTS) &&
+            !mount_path_below(original, root)) {
+            g_free(original);
+            return g_steal_pointer(&today);
+        }
+    }
+    return original;
+}
+
 /* Takes @original, which may be NULL, and returns today's path of it. The run
  * may be from another machine, and its project in the current folder. */
 static char *
@@ -296,7 +321,6 @@ follow_project(RetestPlan *plan, char *original, const char *copy)
     }
     if (g_file_test(original, G_FILE_TEST_EXISTS)) {
         (void)bind_index_get(original, true);
-        plan->project = plan->project ?: g_strdup(original);
     }
     return original;
 }
@@ -316,7 +340,7 @@ add_originals(RetestPlan *plan, const char *path, const char *key,
     for (char **at = old; at != NULL && *at != NULL; at++) {
         g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
         const BindIndex *index = bind_index_stored(file[1]);
-        char *then = host_files_original(file[1]);
+        char *then = follow_checkout(plan, host_files_original(file[1]));
         g_autofree char *original =
             then != NULL && index != NULL && index->is_project
                 ? follow_project(plan, then, file[1])
@@ -331,12 +355,12 @@ add_originals(RetestPlan *plan, const char *path, const char *key,
                                 GINT_TO_POINTER(add_entries(
                                     files, plan, command, target, source)));
         }
-        if (plan->project == NULL && g_hash_table_lookup(whole, pair) != NULL) {
-            plan->project = g_strdup(source);
-        }
         replaced |= original != NULL;
         if (original != NULL && g_file_test(original, G_FILE_TEST_EXISTS)) {
             g_ptr_array_add(files, g_strconcat(file[0], "\n", original, NULL));
+            plan->project =
+                plan->project
+                    ?: g_strdup(index && index->is_project ? original : source);
         } else if (g_hash_table_lookup(whole, pair) == NULL) {
             g_ptr_array_add(files, g_strdup(*at));
             plan->gone = plan->gone ?: g_steal_pointer(&original);

@@ -9,6 +9,7 @@
 #include "sim/run/run_snapshots.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/plan_point.h"
+#include "sim/scenario/scenario_text.h"
 
 #define RUNS_MOST  48u /* of ties_find() */
 #define CANDIDATES 3u  /* for a line: so many requests, and as many calls */
@@ -50,11 +51,16 @@ TiesRunner *
 ties_runner_new(const RunOptions *run)
 {
     g_autoptr(TiesRunner) runner = g_new0(TiesRunner, 1);
+    g_autofree char *text = run->scenario_given && !run->visit_user
+                                ? scenario_text(run->scenario_given)
+                                : NULL;
 
     runner->borrows = run->visit_user != NULL;
     runner->scenario =
-        runner->borrows
-            ? (Scenario *)run->scenario_given
+        runner->borrows ? (Scenario *)run->scenario_given
+        : text != NULL
+            ? scenario_parse(text, strlen(text), run->scenario_given->path,
+                             NULL, 0, run->seed, NULL)
             : scenario_load(run->scenario, (const char *const *)run->sets,
                             run->sets != NULL ? g_strv_length(run->sets) : 0,
                             run->seed, NULL);

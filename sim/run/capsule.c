@@ -12,6 +12,7 @@
 #include "sim/run/commands/host_files.h"
 #include "sim/run/node_files.h"
 #include "sim/run/stored_code.h"
+#include "sim/scenario/compose/compose.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/scenario/yaml/yaml_tree.h"
@@ -35,6 +36,27 @@ static char *name_inside(const char *name, unsigned index);
 static void rename_file(GString *text, const char *from, const char *to);
 static bool write_text(const char *folder, const char *name, const char *text,
                        GError **error);
+
+static bool
+write_source(const RunOptions *options, const char *folder, GError **error)
+{
+    YamlTree *tree = g_file_test(options->scenario, G_FILE_TEST_IS_REGULAR)
+                         ? yaml_tree_load(options->scenario, NULL)
+                         : NULL;
+    bool is_compose = tree != NULL && compose_is_in(tree);
+    JsonBuilder *json = json_builder_begin_object(json_builder_new());
+    g_autofree char *here = g_get_current_dir(), *text = NULL;
+
+    yaml_tree_free(tree);
+    json_text_member(json, "folder", here);
+    json_text_member(json, "file", options->scenario);
+    json_builder_begin_array(json_builder_set_member_name(json, "sets"));
+    for (char **set = options->sets; set != NULL && *set != NULL; set++) {
+        json_builder_add_string_value(json, *set);
+    }
+    text = json_text(json_builder_end_object(json_builder_end_array(json)));
+    return !is_compose || write_text(folder, CAPSULE_SOURCE, text, error);
+}
 
 bool
 capsule_write(const RunOptions *options, const Scenario *scenario,
@@ -61,6 +83,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
         !write_text(folder, "plan.yaml", plan_yaml->str, error) ||
         (known != NULL &&
          !write_text(folder, KNOWN_FAILURES_FILE, known, error)) ||
+        (scenario->containers && !write_source(options, folder, error)) ||
         !write_groups(scenario, folder, error) ||
         !write_crash(folder, result, error)) {
         return false;
@@ -331,7 +354,7 @@ capsule_made(const char *name)
         "trace.",           "capture.",      "last_events.txt", "crash.txt",
         "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
         "groups.csv",       CHARTS_FILE,     HOST_FILES_LIST,   "jobs.csv",
-        "tests.jsonl",      "ties.json",     "finding.json"};
+        "tests.jsonl",      "ties.json",     "finding.json",    CAPSULE_SOURCE};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

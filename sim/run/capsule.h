@@ -6,6 +6,10 @@
 
 #include "sim/run/run.h"
 
+/* Has the `file` of a Compose project, the `sets` with which it was read, and
+ * the current `folder`. */
+#define CAPSULE_SOURCE "source.json"
+
 /* Writes scenario.yaml, plan.yaml, the data files that they name, crash.txt
  * and run.json into @folder, and fills in the hashes of @result. A failed run
  * also gets report.html. */

@@ -50,3 +50,27 @@ echo 'grep -q new /version' >test.sh
 retest 1 out/old
 build_image new
 retest 0 out/old
+
+# The checkout around the current folder counts, with its Compose file.
+first=$PWD
+mkdir -p ../second/below ../other
+cp compose.yaml ../second
+cd ../second/below
+# shellcheck disable=SC2016  # the test's shell expands it
+echo '[ -n "$FIXED" ]' >../test.sh
+retest 1 "$first/out/old"
+says 'settings came from .*/second/compose.yaml$'
+sed -i 's/tests: {/&environment: [FIXED=1], /' ../compose.yaml
+retest 0 "$first/out/old"
+# Another project is no checkout of this one.
+cd ../../other
+echo false >test.sh
+echo 'services: {web: {image: box, command: sleep 9}, tests: {image: box, command: sh -c false}}' >compose.yaml
+retest 0 "$first/out/old"
+says 'files came from .*/project\.'
+# An older folder lacks its options, but still gets this checkout's files.
+rm "$first/out/old/source.json"
+cd ../second
+retest 1 "$first/out/old"
+says 'stored settings were used'
+says 'files came from .*/second$'
