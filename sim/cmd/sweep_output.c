@@ -8,6 +8,7 @@
 #include "sim/cmd/command.h"
 #include "sim/findings/page/findings_page.h"
 #include "sim/sweep/summary/sweep_junit_csv.h"
+#include "sim/tries/tries.h"
 #include "sim/util/arguments.h"
 #include "sim/util/mask.h"
 #include "sim/util/whole_file.h"
@@ -159,6 +160,17 @@ write_test(const SweepOutput *output, const char *out,
                 write_files(output, findings->sweep, json, junit, error) &&
                 findings_page_write(out, findings, error);
 
+    /* Only now are the tries of all shards known. */
+    for (unsigned i = 0; good && i < findings->all->len; i++) {
+        const Finding *one = &g_array_index(findings->all, Finding, i);
+        g_autofree char *text = one->path && one->detail
+                                    ? tries_record_text(one->path, one->kind)
+                                    : NULL;
+        g_autofree char *path =
+            g_build_filename(one->path, TRIES_RECORD_FILE, NULL);
+
+        good = text == NULL || g_file_set_contents(path, text, -1, error);
+    }
     if (findings != NULL && output->json) {
         puts(json);
     } else if (findings != NULL && !output->quiet) {

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/protocols/commands/command_crashes.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
@@ -225,18 +226,58 @@ ask(Findings *findings, Results *results, const Query *query, GError **error)
     return results_end(results, row, error);
 }
 
+/* Returns the finding in whose tries a service crashes as in the seeds of
+ * @group, or NULL. A frame such as <module> is too wide to tell by itself. */
+static Finding *
+same_crash(Findings *findings, Results *results, const ResultsGroup *group,
+           const char *name)
+{
+    char *query = sqlite3_mprintf(
+        "SELECT kind, (SELECT total(held) FROM properties WHERE name ="
+        "  printf(%Q, %u, peer)) >= %lld AS by_peer"
+        "  FROM try_symptoms, (SELECT %Q || char(10) AS crash)"
+        "  WHERE class IN ('exit', 'restart')"
+        "  AND instr(crash, service || ': ') = 1 AND (by_peer OR frame <> ''"
+        "    AND instr(crash, iif(frame GLOB '*[<{]*', error, '') || ' in '"
+        "      || frame || char(10))) ORDER BY NOT by_peer, entry, kind",
+        COMMAND_CRASHES_AS_TRY, g_str_hash(name), (long long)group->count,
+        name);
+    sqlite3_stmt *row = results_prepare(results, query, NULL);
+    Finding *one = row != NULL && sqlite3_step(row) == SQLITE_ROW
+                       ? findings_of_kind(findings, results_column(row, 0))
+                       : NULL;
+
+    sqlite3_finalize(row);
+    sqlite3_free(query);
+    return one;
+}
+
 /* Under several faults, a test may fail because an earlier one met an error. No
  * run without the fault tells the two apart. A seed that only fails to repeat
  * shows no mistake of the application. */
 static void
-add_random(Findings *findings, const ResultsGroup *group)
+add_random(Findings *findings, Results *results, const ResultsGroup *group)
 {
     bool unsure = signature_alike(group->signature, PROPERTIES_TEST, true) ||
                   signature_alike(group->signature, "client-exit", true) ||
                   signature_alike(group->signature, "determinism", true);
     uint64_t seed = group->fastest_seed;
+    const char *crash =
+        g_regex_match_simple("^(node-exit|panic|fatal-signal): ",
+                             group->signature, G_REGEX_RAW, 0)
+            ? strchr(group->signature, ' ') + 1
+            : NULL;
+    Finding *same = crash ? same_crash(findings, results, group, crash) : NULL;
+    const char *what =
+        crash
+            ?: keep(findings,
+                    signature_headline(group->signature, group->message));
     char *cause;
 
+    if (same != NULL) {
+        same->seeds += group->count;
+        return;
+    }
     for (unsigned i = 0; unsure && i < findings->all->len; i++) {
         Finding *one = &g_array_index(findings->all, Finding, i);
 
@@ -246,10 +287,10 @@ add_random(Findings *findings, const ResultsGroup *group)
         }
     }
     cause = g_strdup_printf("when random faults strike, seed %" PRIu64, seed);
-    add_finding(findings, (Finding){unsure ? FINDINGS_SUSPECT : FINDINGS_BUG,
-                                    group->signature, group->message,
-                                    keep(findings, cause), .random = true,
-                                    .tries = group->count, .seed = seed});
+    add_finding(findings,
+                (Finding){unsure ? FINDINGS_SUSPECT : FINDINGS_BUG,
+                          group->signature, what, keep(findings, cause),
+                          .random = true, .tries = group->count, .seed = seed});
 }
 
 static bool
@@ -262,7 +303,7 @@ read_tables(Findings *findings, GError **error)
         good = ask(findings, results, &queries[i], error);
     }
     for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
-        add_random(findings,
+        add_random(findings, results,
                    &g_array_index(findings->sweep->groups, ResultsGroup, i));
     }
     good = good && ask(findings, results, &unrepeated, error);

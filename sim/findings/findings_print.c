@@ -48,7 +48,9 @@ findings_describe(const Finding *finding)
     for (char **note = notes; *note != NULL; note++) {
         line(out, "", "%.200s", *note);
     }
-    if (test != NULL) {
+    /* The first line has the exception, which says more than the exit. */
+    if (test != NULL && (json_read_number(test, "is_test") ||
+                         !*json_read_text(finding->detail, "error"))) {
         line(out, "", "%s: %.200s", json_read_text(test, "name"),
              json_read_text(test, "message"));
     }

@@ -45,8 +45,9 @@ typedef struct RetestResult {
     char message[512];
     char signature[SIGNATURE_SIZE];            /* of that run */
     char run_folder[SIGNATURE_SLUG_SIZE + 16]; /* its name in `out`, or "" */
-    uint64_t struck; /* runs in which the faults met their places in vain */
-    bool suspect;    /* it passes only because its finding is a suspect */
+    uint64_t struck;   /* runs in which the faults met their places in vain */
+    bool suspect;      /* it passes only because its finding is a suspect */
+    char others[2048]; /* as in TriesAgain */
     /* If the run that decided has followed ties: its plan and duration. */
     char plan[16384];
     SimTime duration;

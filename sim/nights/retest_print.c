@@ -192,6 +192,7 @@ print_plan(FILE *stream, const RetestPlan *plan, const RetestOptions *options)
 
         fprintf(stream, "\n  %s %s", plan->path, text);
     }
+    fputs(result->others, stream);
 }
 
 /* Returns lines about a plan that is not fixed. The caller owns the text. */
@@ -208,7 +209,7 @@ describe(const RetestPlan *plan, const RetestOptions *options)
         g_string_prepend(text, "still ");
     }
     g_string_append_printf(text, "\n    %s\n", result->message);
-    if (result->outcome == RETEST_DIFFERS) {
+    if (result->outcome == RETEST_DIFFERS && plan->finding == NULL) {
         g_string_append_printf(
             text, "    %" PRIu64 " of %" PRIu64 " seed%s failed\n",
             result->violated, result->runs, result->runs == 1 ? "" : "s");
@@ -329,6 +330,7 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         MEMBER("runs", int, (gint64)result->runs);
         MEMBER("violated", int, (gint64)result->violated);
         MEMBER("struck", int, (gint64)result->struck);
+        json_text_member(json, "others", result->others);
         MEMBER("suspect", boolean, result->suspect);
         MEMBER("seed", string, seed);
         json_text_member(json, "run", command);

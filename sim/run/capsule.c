@@ -354,7 +354,8 @@ capsule_made(const char *name)
         "trace.",           "capture.",      "last_events.txt", "crash.txt",
         "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
         "groups.csv",       CHARTS_FILE,     HOST_FILES_LIST,   "jobs.csv",
-        "tests.jsonl",      "ties.json",     "finding.json",    CAPSULE_SOURCE};
+        "tests.jsonl",      "ties.json",     "finding.json",    "tries.json",
+        CAPSULE_SOURCE};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

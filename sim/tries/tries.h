@@ -10,6 +10,7 @@
 
 /* In each run folder below SWEEP_FINDINGS_FOLDER. */
 #define TRIES_FINDING_FILE "finding.json"
+#define TRIES_RECORD_FILE  "tries.json"
 /* The member of a finding that says why its run did not repeat. */
 #define TRIES_UNREPEATED "unrepeated"
 #define TRIES_OTHER_DIGEST                                                     \
@@ -32,16 +33,25 @@ typedef bool (*TriesGoOn)(void *user, const TriesProgress *progress);
 int tries_run(const SweepWork *work, Results *results, uint64_t deadline,
               TriesGoOn go_on, void *user, GError **error);
 
+/* Returns the TRIES_RECORD_FILE for the run @folder of the finding @kind, or
+ * NULL if the database of its test is not there. The caller owns the text. */
+char *tries_record_text(const char *folder, const char *kind);
+/* Reads that file, or makes up for it in the @folder of an older build. Returns
+ * NULL if it is damaged. The caller owns the result. */
+JsonNode *tries_record_read(const char *folder, JsonNode *finding);
+
 typedef struct TriesAgain {
-    unsigned struck;   /* faults at the request, and at its neighbours */
-    char still[1024];  /* the finding, if it is still there; else "" */
-    char unknown[512]; /* why nothing can be said, or "" */
+    unsigned struck;             /* faults */
+    char still[1024], kind[512]; /* a symptom that is no fix, or "" */
+    bool differs, is_bug; /* that symptom is not the finding's; it is a bug */
+    char unknown[512];    /* why nothing can be said, or "" */
+    char others[2048];    /* a line for each symptom that does not count */
 } TriesAgain;
 
 /* Looks for @finding, the content of a TRIES_FINDING_FILE, in the code of
- * @run->scenario_given. If it is still there and @out is not NULL, makes its
+ * @run->scenario_given. If a symptom counts and @out is not NULL, makes its
  * run folder there. Returns like tries_run(). */
-int tries_again(const RunOptions *run, JsonNode *finding, const char *out,
-                TriesAgain *again, GError **error);
+int tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
+                const char *out, TriesAgain *again, GError **error);
 
 #endif

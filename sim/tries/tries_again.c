@@ -1,25 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the place of an old finding by its names, because its time may have
- * moved. A fix may also change the statement, or move the mistake to the next
- * one. So the caller's other requests for the same request of the tests get
- * faults, too. */
+/* Decides whether a finding is fixed. A fix may change the statement, or move
+ * the mistake to the next one. So each request of the finding's routes gets all
+ * its faults, and each try is compared with the same try of the old test. */
 #include <string.h>
 
+#include "sim/run/signature.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_judge.h"
 #include "sim/tries/try_rows.h"
+#include "sim/tries/try_state.h"
 #include "sim/util/json_read.h"
 
-/* For each degree of nearness. */
-#define TRIES_MAX 12u
+#define FAR_TRIES_MAX 48u
 
+#define EACH(one, list)                                                        \
+    for (unsigned one##_at = 0; ((one) = json_read_item(list, one##_at));      \
+         one##_at++)
+
+/* How near a request is to the finding. They are tried in this order. */
 typedef enum Nearness {
-    SAME_TRY,
-    SAME_PLACE,
-    SAME_STATEMENT,
-    NEIGHBOUR,
-    ELSEWHERE
+    OWN,
+    CHANGED, /* the old test did not have it */
+    SAME_ROUTE,
+    FAR, /* it only has the same caller */
+    UNRELATED
 } Nearness;
+
+typedef struct Retest {
+    TryRuns *runs;
+    JsonNode *finding, *record, *requests;
+    JsonNode **old;     /* for each of today's requests: the old one, or NULL */
+    GPtrArray *own;     /* the old requests of the finding */
+    GHashTable *struck; /* an old try -> the Try that has struck in its place */
+    JsonObject *memory;
+    JsonNode *detail; /* of TriesAgain.still, or NULL */
+    bool is_back;     /* a caller has reached its service again after a fault */
+    TriesAgain *again;
+} Retest;
 
 static bool
 has(JsonNode *node, const char *name, const char *text)
@@ -27,151 +44,472 @@ has(JsonNode *node, const char *name, const char *text)
     return strcmp(json_read_text(node, name), text) == 0;
 }
 
-static Nearness
-nearness_of(const TryRuns *runs, const Try *try, JsonNode *finding)
+static bool
+lists(JsonNode *node, const char *name, const char *text)
 {
-    JsonNode *old = json_read_member(finding, "request");
-    const TryRequest *request = try->request;
-    bool inside = has(old, "test_request", request->test_request);
-    bool fault = has(finding, "fault", try->fault->name);
+    g_auto(GStrv) texts = json_read_texts(node, name);
 
-    if (!has(old, "caller",
-             exchange_log_host(runs->scenario, request->caller)) ||
-        !has(old, "service",
-             exchange_log_host(runs->scenario, request->service))) {
-        return ELSEWHERE;
-    }
-    /* Only its write tells one COMMIT from another. */
-    if (has(old, "statement", request->statement) &&
-        g_str_has_suffix(json_read_text(finding, "cause"), request->write)) {
-        return inside  ? (fault ? SAME_TRY : SAME_PLACE)
-               : fault ? SAME_STATEMENT
-                       : ELSEWHERE;
-    }
-    return inside && (fault || request->role == READER_COMMITS) &&
-                   request->role != READER_PREPARES
-               ? NEIGHBOUR
-               : ELSEWHERE;
+    return g_strv_contains((const char *const *)texts, text);
 }
 
-/* Returns why the finding could not be seen even if it were there, or "". */
-static const char *
-blindness(const TryRuns *runs, JsonNode *finding)
+/* Keeps the first reason why there is no verdict. */
+static void
+doubt(Retest *self, const char *why, const char *more)
 {
-    JsonNode *unread = runs->unread, *one;
-    JsonNode *test = json_read_item(json_read_member(finding, "tests"), 0);
+    if (self->again->unknown[0] == '\0') {
+        g_snprintf(self->again->unknown, sizeof self->again->unknown, "%s%s",
+                   why, more);
+    }
+}
 
-    for (unsigned i = 0;
-         i < MIN(runs->baseline.violation_count, RUN_VIOLATIONS_MAX); i++) {
-        if (has(test, "name", runs->baseline.violations[i].name)) {
-            return "its test now fails without faults";
+static bool
+has_host(const Retest *self, JsonNode *old, const char *name, NodeId id)
+{
+    return has(old, name, exchange_log_host(self->runs->scenario, id));
+}
+
+static bool
+has_route(JsonNode *old, const TryRequest *request)
+{
+    return has(old, "test_request", request->test_request) ||
+           (request->test_request_was[0] != '\0' &&
+            has(old, "test_request", request->test_request_was));
+}
+
+static bool
+has_ends(const Retest *self, JsonNode *old, const TryRequest *request)
+{
+    return has_host(self, old, "caller", request->caller) &&
+           has_host(self, old, "service", request->service);
+}
+
+static bool
+is_gone(const Retest *self, JsonNode *old)
+{
+    for (unsigned i = 0; i < self->runs->requests->len; i++) {
+        if (self->old[i] == old) {
+            return false;
         }
     }
-    for (unsigned i = 0;
-         (one = json_read_item(json_read_member(finding, "tables"), i)); i++) {
+    return true;
+}
+
+/* Pairs today's requests with old ones: by their keys, or else @by_name, since
+ * an older build may have had other keys. */
+static void
+pair(Retest *self, bool by_name)
+{
+    for (unsigned i = 0; i < self->runs->requests->len; i++) {
+        const TryRequest *now =
+            &g_array_index(self->runs->requests, TryRequest, i);
+        JsonNode *old;
+
+        EACH (old, self->old[i] == NULL ? self->requests : NULL) {
+            if (!by_name
+                    ? json_read_number(old, "key") == (int64_t)now->key
+                    : (has(old, "statement", now->statement) ||
+                       has(old, "statement", now->statement_was)) &&
+                          has_route(old, now) && has_ends(self, old, now) &&
+                          (has(old, "cause", "") ||
+                           g_str_has_suffix(json_read_text(old, "cause"),
+                                            now->write)) &&
+                          (json_read_number(self->record, "partial") ||
+                           is_gone(self, old))) {
+                self->old[i] = old;
+            }
+        }
+    }
+}
+
+static Nearness
+nearness_of(const Retest *self, const Try *try, JsonNode *old)
+{
+    const TryRequest *request = try->request;
+    bool partial = json_read_number(self->record, "partial");
+    bool background = request->test_request[0] == '\0';
+    bool route = false, caller = false;
+
+    for (unsigned i = 0; i < self->own->len; i++) {
+        route |= has_route(self->own->pdata[i], request);
+        caller |=
+            has_host(self, self->own->pdata[i], "caller", request->caller);
+    }
+    return json_read_number(old, "own") ? OWN
+           : old == NULL &&
+                   (!background ? route : !partial || (route && caller))
+               ? CHANGED
+           : route && !background ? SAME_ROUTE
+           : caller && (route || (partial && has(self->finding, "fault",
+                                                 try->fault->name)))
+               ? FAR
+               : UNRELATED;
+}
+
+/* Returns the symptoms that @fault had at @old, or NULL if it was not tried. */
+static JsonNode *
+old_try(JsonNode *old, const char *fault)
+{
+    return json_read_member(json_read_member(old, "tries"), fault);
+}
+
+static bool
+is_own(JsonNode *symptoms)
+{
+    JsonNode *one;
+    bool own = false;
+
+    EACH (one, symptoms) {
+        own |= json_read_number(one, "own") != 0;
+    }
+    return own;
+}
+
+/* Returns true if @symptom is @old, or is that harm to some of its tables. */
+static bool
+is_same(const Retest *self, JsonNode *old, JsonNode *symptom)
+{
+    g_auto(GStrv) tables = json_read_texts(symptom, "tables");
+    bool within =
+        *tables != NULL && has(old, "class", json_read_text(symptom, "class"));
+
+    for (char **table = tables; *table != NULL; table++) {
+        within &= lists(old, "tables", *table);
+    }
+    return within || has(symptom, "kind", json_read_text(old, "kind")) ||
+           (json_read_number(self->record, "older") &&
+            lists(symptom, "was", json_read_text(old, "kind")));
+}
+
+/* Returns true if @symptom is the finding's, or with @loosely any harm to one
+ * of its tables. */
+static bool
+is_finding(const Retest *self, JsonNode *symptom, bool loosely)
+{
+    const char *kind = json_read_text(self->finding, "kind");
+    bool found = has(symptom, "kind", kind) ||
+                 (json_read_number(self->record, "older") &&
+                  lists(symptom, "was", kind));
+    JsonNode *table;
+
+    EACH (table, json_read_member(self->finding, "tables")) {
+        found |= lists(symptom, "tables", json_read_text(table, "table")) &&
+                 (loosely ||
+                  has(table, "verdict", json_read_text(symptom, "class")));
+    }
+    return found;
+}
+
+/* Returns true if @try had @symptom as another finding. A changed request takes
+ * the place of the finding's requests, and of those that are gone. */
+static bool
+had(const Retest *self, const Try *try, JsonNode *old, JsonNode *symptom)
+{
+    JsonNode *other, *one;
+    bool found = false;
+
+    EACH (other, self->requests) {
+        if (old != NULL ? other == old
+                        : has_route(other, try->request) &&
+                              has_ends(self, other, try->request) &&
+                              (json_read_number(other, "own") ||
+                               is_gone(self, other))) {
+            EACH (one, old_try(other, try->fault->name)) {
+                found |= !json_read_number(one, "own") &&
+                         is_same(self, one, symptom);
+            }
+        }
+    }
+    return found;
+}
+
+static bool
+is_accepted(const Retest *self, JsonNode *symptom, const char *message)
+{
+    const KnownFailures *known = self->runs->options.known;
+    g_auto(GStrv) was = json_read_texts(symptom, "was");
+
+    for (unsigned i = 0; known != NULL && i < known->count; i++) {
+        const KnownFailure *entry = &known->entries[i];
+        bool fits =
+            known_failures_match(entry, json_read_text(symptom, "kind"),
+                                 message, json_read_text(symptom, "route"));
+
+        for (char **kind = was; *kind != NULL; kind++) {
+            fits |= known_failures_match(entry, *kind, message, NULL);
+        }
+        if (fits && entry->log->len + entry->unless->len == 0 &&
+            known_failures_apply(entry, self->runs->scenario->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
+              JsonNode *symptom)
+{
+    TriesAgain *again = self->again;
+    JsonNode *then = old_try(old, try->fault->name);
+    g_autofree char *words = g_strjoin(" ", json_read_text(symptom, "what"),
+                                       json_read_text(symptom, "cause"), NULL);
+    g_autofree char *line = NULL;
+    bool same = is_finding(self, symptom, false);
+    /* Older builds kept one symptom of a try, and knew fewer classes. */
+    bool is_new = nearness == CHANGED || is_own(then) ||
+                  (then != NULL &&
+                   (!json_read_number(self->record, "older") ||
+                    (!json_read_item(then, 0) &&
+                     !reader_is_among(json_read_text(symptom, "class"),
+                                      "wrong-value left-behind needs-retry"))));
+    const char *excuse =
+        !same && is_accepted(self, symptom, words) ? "accepted"
+        : had(self, try, old, symptom)             ? "another finding"
+        : !is_new && !is_finding(self, symptom, nearness != FAR)
+            ? "not tried before"
+            : NULL;
+
+    if (excuse != NULL) {
+        line = g_strdup_printf("    %s: %s\n", excuse,
+                               json_read_text(symptom, "kind"));
+        if (strstr(again->others, line) == NULL &&
+            strlen(again->others) + strlen(line) < sizeof again->others) {
+            g_strlcat(again->others, line, sizeof again->others);
+        }
+        if (nearness == OWN && json_read_number(self->record, "partial") &&
+            !is_accepted(self, symptom, words)) {
+            doubt(self,
+                  "the folder does not tell whether this is new: ", words);
+        }
+    } else if (again->still[0] == '\0' || (same && again->differs)) {
+        g_strlcpy(again->still, words, sizeof again->still);
+        g_strlcpy(again->kind, json_read_text(symptom, "kind"),
+                  sizeof again->kind);
+        again->differs = !same;
+        again->is_bug |= has(symptom, "level", "bug");
+        g_clear_pointer(&self->detail, json_node_unref);
+        self->detail = json_read_parse(json_read_text(symptom, "detail"));
+    }
+}
+
+static void
+judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
+{
+    g_autoptr(JsonObject) empty = json_object_new();
+    bool thorough = nearness <= CHANGED;
+    g_autoptr(JsonNode) row = try_judge_one(self->runs, try, thorough,
+                                            thorough ? empty : self->memory);
+    JsonNode *symptom;
+
+    try_judge_remember(self->memory, row);
+    EACH (symptom, json_read_member(row, "symptoms")) {
+        judge_symptom(self, try, old, nearness, symptom);
+    }
+    if (has(row, "outcome", "error")) {
+        doubt(self, "", json_read_text(row, "what"));
+    } else if (!has(row, "outcome", "missed")) {
+        self->again->struck++;
+        self->is_back |= thorough && json_read_number(row, "back");
+        for (unsigned i = 0; i < self->own->len; i++) {
+            JsonNode *own = self->own->pdata[i];
+
+            if (own == old ||
+                (nearness == CHANGED && try->request->role != READER_PREPARES &&
+                 has_route(own, try->request))) {
+                g_hash_table_insert(
+                    self->struck, old_try(own, try->fault->name), (void *)try);
+            }
+        }
+    }
+}
+
+/* Doubts a fix if the run without faults does less than it did. */
+static void
+judge_baseline(Retest *self)
+{
+    const RunResult *baseline = &self->runs->baseline;
+    JsonNode *test =
+                 json_read_item(json_read_member(self->finding, "tests"), 0),
+             *one;
+    bool fewer = (int64_t)baseline->commands.tests_passed <
+                 json_read_number(self->record, "passed");
+    char kind[SIGNATURE_SIZE];
+    Property property;
+
+    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        signature_of_violation(&baseline->violations[i], kind);
+        if (!lists(self->record, "failures", kind)) {
+            doubt(self, "the run now fails without faults: ", kind);
+        }
+    }
+    doubt(self, try_rows_obstacle(self->runs), "");
+    for (const char *at = baseline->properties;
+         properties_read(&at, &property);) {
+        fewer |= has(test, "name", property.name) && property.held == 0;
+    }
+    if (fewer) {
+        doubt(self, "tests that passed are now skipped or gone", "");
+    }
+    EACH (one, json_read_member(self->finding, "tables")) {
         const char *table = json_read_text(one, "table");
         g_autofree char *service = g_strndup(table, strcspn(table, " "));
 
         if (!json_read_number(one, "messages") &&
-            json_read_member(unread, service) != NULL) {
-            return "its store can no longer be read";
+            json_read_member(self->runs->unread, service) != NULL) {
+            doubt(self, "its store can no longer be read: ", service);
         }
     }
-    return try_rows_obstacle(runs);
 }
 
-/* Returns true if both kinds are about lost or doubled rows of one table. */
-static bool
-shares_table(const char *one, const char *other)
+/* Doubts a fix if the route of @try, without a fault, no longer changes @table.
+ * A message may get another name, as when a POST becomes a PUT. */
+static void
+judge_write(Retest *self, const Try *try, const char *table)
 {
-    g_auto(GStrv) a = g_regex_split_simple("[:,] ", one, 0, 0);
-    g_auto(GStrv) b = g_regex_split_simple("[:,] ", other, 0, 0);
-    bool shares = false;
+    g_auto(Arena) arena = {0};
+    const TryObservation *sides[TRY_SIDE__AFTER + 1];
+    bool changes = false;
 
-    for (unsigned i = 1; i < g_strv_length(a); i++) {
-        shares |= g_strv_contains((const char *const *)b, a[i]);
+    arena_init(&arena);
+    for (TrySide side = TRY_SIDE__BEFORE; side <= TRY_SIDE__AFTER; side++) {
+        sides[side] = try_runs_look(
+            self->runs, &arena, try,
+            try_experiments_script(TRY_EXPERIMENT__THOROUGH, side), 0, NULL);
     }
-    return shares && reader_is_among(a[0], "lost doubled") &&
-           reader_is_among(b[0], "lost doubled");
+    for (TrySide side = TRY_SIDE__BEFORE;
+         side <= TRY_SIDE__AFTER && sides[TRY_SIDE__BEFORE] &&
+         sides[TRY_SIDE__AFTER];
+         side++) {
+        for (size_t i = 0; i < sides[side]->state->n_tables; i++) {
+            const TryTable *one = sides[side]->state->tables[i];
+
+            changes |=
+                (g_str_equal(one->name, table) ||
+                 g_str_equal(one->was, table) ||
+                 (one->messages &&
+                  !strncmp(one->name, table, strcspn(table, " ") + 1))) &&
+                try_state_differs(sides[TRY_SIDE__BEFORE]->state,
+                                  sides[TRY_SIDE__AFTER]->state, one->name);
+        }
+    }
+    if (!changes) {
+        doubt(self, "without faults, the request no longer changes ", table);
+    }
 }
 
-/* At the very place, other tables or another status are still the same mistake.
- * Nearby, so is another difference in the same tables, as when a retry doubles
- * what was lost. */
-static bool
-is_same(JsonNode *finding, JsonNode *row, Nearness nearness)
+/* @try has struck in place of an old one, which had the symptoms @then. */
+static void
+judge_writes(Retest *self, const Try *try, JsonNode *then)
 {
-    const char *kind = json_read_text(finding, "kind");
+    JsonNode *one, *table;
 
-    return has(row, "kind", kind) ||
-           (nearness != SAME_STATEMENT &&
-            shares_table(kind, json_read_text(row, "kind"))) ||
-           (nearness == SAME_TRY && (has(row, "outcome", "bug") ||
-                                     strncmp(json_read_text(row, "kind"), kind,
-                                             strcspn(kind, ":") + 1) == 0));
+    EACH (one, then) {
+        g_auto(GStrv) tables = json_read_texts(
+            reader_is_among(json_read_text(one, "class"), "lost doubled")
+                ? one
+                : NULL,
+            "tables");
+
+        for (char **name = tables; *name != NULL; name++) {
+            judge_write(self, try, *name);
+        }
+        EACH (table, json_read_number(one, "shown")
+                         ? json_read_member(self->finding, "tables")
+                         : NULL) {
+            if (json_read_item(json_read_member(table, "without_rows"), 0)) {
+                judge_write(self, try, json_read_text(table, "table"));
+            }
+        }
+    }
+}
+
+static void
+judge_strikes(Retest *self)
+{
+    bool all = self->own->len > 0 && self->again->struck > 0;
+
+    for (unsigned i = 0; i < self->own->len; i++) {
+        g_auto(GStrv) faults = json_read_texts(self->own->pdata[i], "tries");
+
+        for (char **fault = faults; *fault != NULL; fault++) {
+            JsonNode *then = old_try(self->own->pdata[i], *fault);
+            const Try *try = g_hash_table_lookup(self->struck, then);
+
+            all &= !is_own(then) || try != NULL;
+            if (is_own(then) && try != NULL && self->again->still[0] == '\0') {
+                judge_writes(self, try, then);
+            }
+        }
+    }
+    if (!all || (!self->is_back && has(self->record, "class", "no-recovery"))) {
+        doubt(self,
+              "the place is gone: the tests no longer lead to that request, or "
+              "end too soon after it",
+              "");
+    }
+}
+
+static void
+make_tries(Retest *self)
+{
+    const TryRequest *first = (const void *)self->runs->requests->data;
+    const GArray *tries = self->runs->tries;
+    unsigned far = 0;
+
+    for (Nearness nearness = OWN; nearness < UNRELATED; nearness++) {
+        for (unsigned i = 0; i < tries->len && self->again->still[0] == '\0';
+             i++) {
+            const Try *try = &g_array_index(tries, Try, i);
+            JsonNode *old = self->old[try->request - first];
+
+            if (nearness_of(self, try, old) == nearness &&
+                (nearness != FAR || far++ < FAR_TRIES_MAX)) {
+                judge_try(self, try, old, nearness);
+            }
+        }
+    }
 }
 
 int
-tries_again(const RunOptions *run, JsonNode *finding, const char *out,
-            TriesAgain *again, GError **error)
+tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
+            const char *out, TriesAgain *again, GError **error)
 {
-    g_autoptr(JsonObject) memory = json_object_new();
     int status;
     g_autoptr(TryRuns) runs = try_runs_new(run, 1, &status, error);
-    bool is_there = false, renamed = true;
+    g_autofree JsonNode **old =
+        g_new0(JsonNode *, runs ? runs->requests->len : 0);
+    g_autoptr(GPtrArray) own = g_ptr_array_new();
+    g_autoptr(GHashTable) struck = g_hash_table_new(NULL, NULL);
+    g_autoptr(JsonObject) memory = json_object_new();
+    Retest self = {
+        runs,          finding, record, json_read_member(record, "requests"),
+        old,           own,     struck, memory,
+        .again = again};
+    JsonNode *one;
 
     *again = (TriesAgain){0};
-    if (runs == NULL || g_strlcpy(again->unknown, blindness(runs, finding),
-                                  sizeof again->unknown) > 0) {
+    if (runs == NULL) {
         return status;
     }
-    for (Nearness nearness = SAME_TRY; nearness < ELSEWHERE; nearness++) {
-        for (unsigned i = 0, count = 0;
-             i < runs->tries->len && count < TRIES_MAX; i++) {
-            const Try *try = &g_array_index(runs->tries, Try, i);
-            g_autoptr(JsonNode) row = NULL;
-
-            if (nearness_of(runs, try, finding) != nearness) {
-                continue;
-            }
-            count++;
-            renamed &= nearness != SAME_TRY;
-            row = try_judge_one(runs, try, nearness == SAME_TRY, memory);
-            if (has(row, "outcome", "error")) {
-                g_strlcpy(again->unknown, json_read_text(row, "what"),
-                          sizeof again->unknown);
-            } else if (!has(row, "outcome", "missed")) {
-                again->struck++;
-                is_there |= nearness != SAME_STATEMENT &&
-                            (json_read_number(row, "back") ||
-                             !g_str_has_prefix(json_read_text(finding, "kind"),
-                                               "no-recovery"));
-            }
-            if (json_read_text(row, "kind")[0] != '\0' &&
-                is_same(finding, row,
-                        nearness == NEIGHBOUR && renamed ? SAME_TRY
-                                                         : nearness)) {
-                g_autoptr(JsonNode) detail =
-                    json_read_parse(json_read_text(row, "detail"));
-
-                again->unknown[0] = '\0';
-                g_snprintf(again->still, sizeof again->still, "%s %s",
-                           json_read_text(row, "what"),
-                           json_read_text(row, "cause"));
-                return out == NULL || try_runs_keep(runs, "", detail, out,
-                                                    json_read_number(
-                                                        detail, "cut_ns") != 0,
-                                                    error)
-                           ? 0
-                           : RUN_INTERNAL;
-            }
+    EACH (one, self.requests) {
+        if (json_read_number(one, "own")) {
+            g_ptr_array_add(own, one);
         }
     }
-    if (!is_there && again->unknown[0] == '\0') {
-        g_strlcpy(again->unknown,
-                  "the place is gone: the tests no longer lead to that "
-                  "request, or end too soon after it",
-                  sizeof again->unknown);
+    pair(&self, false);
+    pair(&self, json_read_number(record, "older"));
+    judge_baseline(&self);
+    if (try_rows_obstacle(runs)[0] == '\0') {
+        make_tries(&self);
     }
-    return 0;
+    judge_strikes(&self);
+    g_assert(again->struck > 0 || again->unknown[0] != '\0');
+    if (out != NULL && self.detail != NULL &&
+        !try_runs_keep(runs, "", self.detail, out,
+                       json_read_number(self.detail, "cut_ns") != 0, error)) {
+        status = RUN_INTERNAL;
+    }
+    g_clear_pointer(&self.detail, json_node_unref);
+    return status;
 }

@@ -49,7 +49,7 @@ recorded() {
     file=$1.txt ending=$2
     shift 2
     kind "cat $file; $ending" "$@"
-    kind "while IFS= read -r x; do echo \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
+    kind "while IFS= read -r x; do printf \"%s\\n\" \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
 }
 recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
 if command -v go >/dev/null && go build -o p/go p/crash.go; then
