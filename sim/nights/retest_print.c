@@ -201,6 +201,8 @@ describe(const RetestPlan *plan, const RetestOptions *options)
 {
     const RetestResult *result = &plan->result;
     GString *text = g_string_new(outcome_words[result->outcome]);
+    g_autofree char *headline =
+        signature_headline(result->signature, result->message);
     g_autofree char *command = NULL;
 
     if (result->suspect) {
@@ -208,7 +210,7 @@ describe(const RetestPlan *plan, const RetestOptions *options)
     } else if (result->outcome == RETEST_FAILS && plan->commands) {
         g_string_prepend(text, "still ");
     }
-    g_string_append_printf(text, "\n    %s\n", result->message);
+    g_string_append_printf(text, "\n    %s\n", headline);
     if (result->outcome == RETEST_DIFFERS && plan->finding == NULL) {
         g_string_append_printf(
             text, "    %" PRIu64 " of %" PRIu64 " seed%s failed\n",

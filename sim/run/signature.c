@@ -112,8 +112,8 @@ signature_was_exit(const char *stored, const char *signature)
            signature_is_named(signature, PROPERTIES_TEST, "the command itself");
 }
 
-/* Returns true if @kind is what command_crashes_kind() makes of @message without
- * a report, for the check and the service of @signature. */
+/* Returns true if @kind is what command_crashes_kind() makes of @message
+ * without a report, for the check and the service of @signature. */
 static bool
 is_of_message(const char *kind, const char *signature, const char *message)
 {

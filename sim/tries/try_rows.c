@@ -177,9 +177,11 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
     for (unsigned i = 0;
          good && i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX); i++) {
         const RunViolation *one = &baseline->violations[i];
+        g_autofree char *what = NULL;
         char kind[SIGNATURE_SIZE];
 
         signature_of_violation(one, kind);
+        what = signature_headline(kind, one->message);
         g_string_append_printf(text, "\n%s", kind);
         good = execute(
             results,
@@ -187,7 +189,7 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
                 "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
                 "200, '%q%s%q', 'when there is no fault at all', '', 0)",
                 i + 1, kind, one->member + strspn(one->member, " "),
-                one->member[0] != '\0' ? " " : "", one->message),
+                one->member[0] != '\0' ? " " : "", what),
             error);
     }
     return good &&

@@ -7,8 +7,8 @@
 #include "sim/checks/checks.h"
 #include "sim/protocols/commands/crash_report.h"
 
-/* The name of a PROPERTIES_SUITE that holds if a peer has caused a crash. It has
- * the g_str_hash() of the violation's name, and the peer. */
+/* The name of a PROPERTIES_SUITE that holds if a peer has caused a crash. It
+ * has the g_str_hash() of the violation's name, and the peer. */
 #define COMMAND_CRASHES_AS_TRY "crash %u after %s"
 
 typedef struct CommandCrashes CommandCrashes;
@@ -28,8 +28,8 @@ CommandCrashes *command_crashes_new(Checks *checks, unsigned host_count,
                                     CommandPanic on_panic, void *user);
 void command_crashes_free(CommandCrashes *self);
 void command_crashes_line(CommandCrashes *self, NodeId id, Slice line);
-/* Says that a panic, a traceback or a sanitizer's report begins with @line, which
- * command_crashes_line() has got. Its rest may come in later steps. */
+/* Says that a panic, a traceback or a sanitizer's report begins with @line,
+ * which command_crashes_line() has got. Its rest may come in later steps. */
 void command_crashes_begin(CommandCrashes *self, NodeId id, const char *line);
 /* Call it before the effects of each step of host @id. */
 void command_crashes_input(CommandCrashes *self, NodeId id, const Input *input);

@@ -124,7 +124,8 @@ static const struct {
     {FALLBACK, 3, python_frame,
      "^ +\\| " TRACEBACK "( +\\|  .*\\n)++ +\\| (?<what>.+)\\n"
      "(.*\\n){0,40}? +\\+-{9,}\\n"},
-    /* Node.js in a long line of code, or under a program that has started it. */
+    /* Node.js in a long line of code, or under a program that has started
+     * it. */
     {FALLBACK, 20, at_frame,
      "^(?<what>\\S.*)\\n +at .*\\n" INDENTED "(}?\\n)*+"
      "(Node\\.js v|.*\\[nodemon\\] app crashed|npm (ERR!|error)|error Command "
