@@ -36,7 +36,8 @@ weighty(const TryDifferences *found, unsigned fates)
     return one != NULL && one->shown.doubt < TRY_STATE_INCIDENTAL ? one : NULL;
 }
 
-/* Returns true if after the long wait, the @table is as on the given @side. */
+/* Returns true if after the long wait, the @table is as on the given @side. Rows
+ * that come late may have other values. */
 static bool
 is_mended(TryCase *self, const TryDifference *table, TrySide side)
 {
@@ -47,8 +48,10 @@ is_mended(TryCase *self, const TryDifference *table, TrySide side)
     bool mended = !try_case_is_blind(self, reference);
 
     for (size_t i = 0; i < late.n_all; i++) {
-        mended &= late.all[i]->fate == TRY_DONE ||
-                  strcmp(late.all[i]->shown.table, table->shown.table) != 0;
+        mended &=
+            late.all[i]->fate == TRY_DONE ||
+            (late.all[i]->fate == TRY_VALUES && table->got != table->wanted) ||
+            strcmp(late.all[i]->shown.table, table->shown.table) != 0;
     }
     return mended;
 }
@@ -373,13 +376,20 @@ add_unrepaired(TryCase *self, const Remains *remains,
     const TryAsked *retry = TRY_CASE_SEE(self, RETRY, TRIED)->retry;
     const TryAsked *shows = wrong != NULL ? witness(self) : NULL;
     bool refused = try_case_is_refused(self, retry);
+    bool certain = true;
     Remains cause = *remains;
     TrySymptom *symptom;
 
-    if (refused && !self->evidence->lasting &&
-        !try_case_is_refused(self, TRY_CASE_SEE(self, LONG, TRIED)->retry)) {
-        self->ruling.lasting = false;
-        return; /* a lease has run out */
+    if (refused && !self->evidence->lasting) {
+        const TryAsked *late = TRY_CASE_SEE(self, LONG, TRIED)->retry ?: retry;
+
+        /* A lease may run out, but so may the login of the tests. */
+        certain = strcmp(late->status, retry->status) == 0;
+        self->ruling.lasting &= certain;
+        if (!try_case_is_refused(self, late)) {
+            self->ruling.lasting = false;
+            return;
+        }
     }
     cause.half &= !(blocked && remains->extra != NULL);
     if (cause.half || cause.extra != NULL) {
@@ -405,8 +415,9 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
     }
-    if (blocked || (refused && shows != NULL &&
-                    wrong->shown.doubt < TRY_STATE_INCIDENTAL)) {
+    if (blocked ? certain
+                : refused && shows != NULL &&
+                      wrong->shown.doubt < TRY_STATE_INCIDENTAL) {
         symptom->level = (char *)"bug";
     }
 }

@@ -6,8 +6,9 @@
 /* Begins a query, which can then use three tables:
  *
  *   kinds     has the `finding` of each `kind`. Two kinds are one finding if
- *             they do the same harm to one table at one route. A finding is
- *             named after the first of its kinds in the alphabet.
+ *             they do the same harm to one table at one route. Other values
+ *             that only ever come with lost or doubled rows belong to these. A
+ *             finding is named after the first of its kinds in the alphabet.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
  *             0 unless all symptoms of the finding are accepted. */
@@ -15,7 +16,15 @@
     "WITH RECURSIVE harms AS (SELECT DISTINCT kind, class, route, value"       \
     "  FROM try_symptoms, json_each(tables) WHERE class IN"                    \
     "  ('lost', 'doubled', 'other', 'wrong-value', 'left-behind')),"           \
-    "links AS (SELECT DISTINCT harms.kind AS here, other.kind AS there"        \
+    "sequels AS (SELECT one.kind AS here, min(other.kind) AS there"            \
+    "  FROM try_symptoms AS one LEFT JOIN try_symptoms AS other"               \
+    "  ON (other.request, other.fault) = (one.request, one.fault)"             \
+    "    AND other.class IN ('lost', 'doubled')"                               \
+    "  WHERE one.class IN ('other', 'wrong-value') GROUP BY one.kind"          \
+    "  HAVING count(other.kind) = count(*)),"                                  \
+    "links AS (SELECT here, there FROM sequels"                                \
+    "  UNION SELECT there, here FROM sequels UNION SELECT harms.kind AS "      \
+    "here, other.kind AS there"                                                \
     "  FROM harms JOIN harms AS other USING(class, route, value)),"            \
     "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms"                \
     "  UNION SELECT kind, there FROM reach JOIN links USING(here)),"           \
