@@ -356,7 +356,7 @@ judge_baseline(Retest *self)
         g_autofree char *service = g_strndup(table, strcspn(table, " "));
 
         if (!json_read_number(one, "messages") &&
-            json_read_member(self->runs->unread, service) != NULL) {
+            try_record_unread(self->runs->seen->state, service) != NULL) {
             doubt(self, "its store can no longer be read: ", service);
         }
     }

@@ -4,7 +4,6 @@
 
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/stores/store_client.h"
-#include "sim/util/json_read.h"
 
 #define HOST(id) exchange_log_host(runs->scenario, id)
 
@@ -84,7 +83,7 @@ add_store(JsonArray *limits, JsonObject *unread, const TryRuns *runs,
           const ScenarioGroup *group)
 {
     const char *name = HOST(group->first), *type = TRY_LIMITS_UNREAD_STORE;
-    const char *why = json_read_text(runs->unread, name);
+    const char *why = try_record_unread(runs->seen->state, name);
     bool unknown = false, written = false, calls = false;
     bool settled = group->state_command != NULL ||
                    (group->state_ignore != NULL &&
@@ -99,7 +98,7 @@ add_store(JsonArray *limits, JsonObject *unread, const TryRuns *runs,
         calls |=
             !asked && scenario_node_group(runs->scenario, one->caller) == group;
     }
-    if (json_read_member(runs->unread, name) == NULL) {
+    if (why == NULL) {
         type =
             unknown && client_of(runs, group) == NULL ? "unknown-store" : NULL;
         why = "its protocol is unknown; give it a state.command";
@@ -156,12 +155,14 @@ try_limits_write(JsonBuilder *json, const TryRuns *runs)
     for (unsigned i = 0; i < runs->scenario->group_count; i++) {
         add_store(limits, unread, runs, &runs->scenario->groups[i]);
     }
-    for (char **name = runs->restless; *name != NULL; name++) {
+    for (size_t i = 0; i < runs->seen->n_restless; i++) {
+        const char *name = runs->seen->restless[i];
+
         json_object_set_string_member(try_limits_add(limits, "restless-table",
                                                      "", TRY_LIMITS_STATE_OF,
-                                                     *name, restless),
-                                      "table", *name);
-        json_object_set_string_member(unread, *name, restless);
+                                                     name, restless),
+                                      "table", name);
+        json_object_set_string_member(unread, name, restless);
     }
     json_builder_add_value(json_builder_set_member_name(json, "limits"),
                            json_node_init_array(json_node_alloc(), limits));

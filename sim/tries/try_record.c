@@ -98,6 +98,18 @@ try_record_table(const TryState *state, const char *name)
     return found != NULL ? *found : NULL;
 }
 
+const char *
+try_record_unread(const TryState *state, const char *service)
+{
+    g_assert(state->n_reasons == state->n_unread);
+    for (size_t i = 0; i < state->n_unread; i++) {
+        if (strcmp(state->unread[i], service) == 0) {
+            return state->reasons[i];
+        }
+    }
+    return NULL;
+}
+
 TryAsked *
 try_record_twin(const TryObservation *one, size_t index,
                 const TryObservation *other)

@@ -32,6 +32,8 @@ JsonNode *try_record_json(const void *message);
 TryObservation *try_record_find(const TryEvidence *evidence,
                                 TryExperiment experiment, TrySide side);
 TryTable *try_record_table(const TryState *state, const char *name);
+/* Returns why @service could not be read. */
+const char *try_record_unread(const TryState *state, const char *service);
 /* Returns the later request of @other that stands for number @index of @one.
  * Tests may overlap, so only requests with one name keep their order. */
 TryAsked *try_record_twin(const TryObservation *one, size_t index,

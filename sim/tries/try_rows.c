@@ -221,8 +221,8 @@ baseline_text(const TryRuns *runs)
     json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);
-    json_text_number(json, "early", runs->early);
-    json_text_number(json, "tables", g_strv_length(runs->tables));
+    json_text_number(json, "early", runs->seen->early);
+    json_text_number(json, "tables", (gint64)runs->seen->state->n_tables);
     try_limits_write(json, runs);
     return json_text(json_builder_end_object(json));
 }

@@ -456,23 +456,6 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
     runs->seen->state =
         runs->seen->state ?: TRY_RECORD_NEW(&runs->arena, try_state);
 
-    runs->unread = json_read_parse("{}");
-    runs->early = runs->seen->early;
-    runs->tables =
-        arena_alloc(&runs->arena, 8 * (runs->seen->state->n_tables + 1));
-    runs->restless =
-        arena_alloc(&runs->arena, 8 * (runs->seen->n_restless + 1));
-    for (size_t i = 0; i < runs->seen->state->n_tables; i++) {
-        runs->tables[i] = runs->seen->state->tables[i]->name;
-    }
-    for (size_t i = 0; i < runs->seen->n_restless; i++) {
-        runs->restless[i] = runs->seen->restless[i];
-    }
-    for (size_t i = 0; i < runs->seen->state->n_unread; i++) {
-        json_object_set_string_member(json_node_get_object(runs->unread),
-                                      runs->seen->state->unread[i],
-                                      runs->seen->state->reasons[i]);
-    }
     runs->requests = fetch_array(runs, REQUESTS_KEY, sizeof(TryRequest));
     runs->unseen = fetch_array(runs, UNSEEN_KEY, sizeof(TryUnseen));
     runs->tries = try_requests_order(runs->requests, runs->scenario);
@@ -490,7 +473,6 @@ void
 try_runs_free(TryRuns *runs)
 {
     run_snapshots_free(runs->options.snapshots);
-    g_clear_pointer(&runs->unread, json_node_unref);
     g_clear_pointer(&runs->unseen, g_array_unref);
     g_clear_pointer(&runs->requests, g_array_unref);
     g_clear_pointer(&runs->tries, g_array_unref);

@@ -13,10 +13,7 @@ typedef struct TryRuns {
     int cache; /* a file in memory with the looks of all processes */
     RunResult baseline;
     Arena arena;
-    TryObservation *seen;      /* the look at the baseline */
-    JsonNode *unread;          /* its services, each with the reason */
-    char **tables, **restless; /* names */
-    unsigned early;            /* from try_requests_list() */
+    TryObservation *seen; /* the look at the baseline */
     char *routine;
     GArray *unseen;   /* of TryUnseen */
     GArray *requests; /* of TryRequest */
