@@ -36,8 +36,8 @@ weighty(const TryDifferences *found, unsigned fates)
     return one != NULL && one->shown.doubt < TRY_STATE_INCIDENTAL ? one : NULL;
 }
 
-/* Returns true if after the long wait, the @table is as on the given @side. Rows
- * that come late may have other values. */
+/* Returns true if after the long wait, the @table is as on the given @side.
+ * Rows that come late may have other values. */
 static bool
 is_mended(TryCase *self, const TryDifference *table, TrySide side)
 {

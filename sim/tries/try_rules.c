@@ -493,7 +493,7 @@ by_weight(const void *left, const void *right, G_GNUC_UNUSED void *unused)
     const TrySymptom *one = *(TrySymptom *const *)left,
                      *other = *(TrySymptom *const *)right;
 
-    return strcmp(one->level, other->level) ?: other->rank - one->rank ?: strcmp(one->kind, other->kind);
+    return strcmp(one->level, other->level) ?: other->rank - one->rank;
 }
 
 TryRuling
