@@ -97,20 +97,18 @@ take_example(Findings *findings, sqlite3_stmt *row)
     add_finding(findings, one);
 }
 
-/* A service that ends, or never connects again, has one mistake whichever route
- * meets it. A failure without faults has no route. */
+/* A failure without faults has no route. */
 static void
 take_kind(Findings *findings, sqlite3_stmt *row)
 {
-    static const char *const anywhere[] = {"exit", "restart", "no-recovery", "",
-                                           NULL};
+
     Finding *one = findings_of_kind(findings, results_column(row, 0));
     g_autofree char *text = g_utf8_make_valid(results_column(row, 3), -1);
     g_autoptr(JsonNode) open = json_read_parse(text);
     g_auto(GStrv) routes = json_read_texts(open, "routes");
     g_autofree char *entry = known_failures_entry_at(
         results_column(row, 1),
-        g_strv_contains(anywhere, results_column(row, 2)) ? NULL : routes,
+        results_column(row, 2)[0] == '\0' ? NULL : routes,
         findings->part->run.seed);
 
     g_assert(one != NULL);
@@ -302,7 +300,7 @@ read_tables(Findings *findings, GError **error)
     for (unsigned i = 0; good && i < G_N_ELEMENTS(queries); i++) {
         good = ask(findings, results, &queries[i], error);
     }
-    for (unsigned i = 0; i < findings->sweep->groups->len; i++) {
+    for (unsigned i = 0; good && i < findings->sweep->groups->len; i++) {
         add_random(findings, results,
                    &g_array_index(findings->sweep->groups, ResultsGroup, i));
     }
@@ -335,11 +333,7 @@ add_older_limits(JsonArray *limits, JsonNode *baseline)
             json_read_text(json_read_member(baseline, "unread"), *name));
     }
     for (char **line = lines; *line != NULL; line++) {
-        try_limits_add(limits,
-                       g_str_has_prefix(*line, "services that failed to start")
-                           ? TRY_LIMITS_NOT_STARTED
-                           : "left-out",
-                       "", "%s", *line);
+        try_limits_add(limits, "left-out", "", "%s", *line);
     }
 }
 

@@ -261,9 +261,13 @@ known_failures_match(const KnownFailure *entry, const char *signature,
     g_autofree char *found = normalized(signature);
     g_autofree char *kind = normalized(entry->kind ?: signature);
 
+    /* A crash under random faults has no route. */
+    bool anywhere = route == NULL && (signature_alike(found, "exit", true) ||
+                                      signature_alike(found, "restart", true));
+
     return (signature_alike(kind, found, false) ||
             signature_was_exit(kind, found)) &&
-           (entry->routes == NULL ||
+           (entry->routes == NULL || anywhere ||
             (place != NULL && g_ptr_array_find_with_equal_func(
                                   entry->routes, place, g_str_equal, NULL))) &&
            all_give(entry->message, message, true);

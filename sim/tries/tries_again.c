@@ -270,6 +270,11 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
             : NULL;
 
     if (excuse != NULL) {
+        if (nearness <= CHANGED && !had(self, try, old, symptom) &&
+            reader_is_among(json_read_text(symptom, "class"),
+                            "exit no-recovery no-answer")) {
+            doubt(self, "an accepted failure now takes its place: ", words);
+        }
         line = g_strdup_printf("    %s: %s\n", excuse,
                                json_read_text(symptom, "kind"));
         if (strstr(again->others, line) == NULL &&
@@ -305,8 +310,8 @@ judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
     EACH (symptom, json_read_member(row, "symptoms")) {
         judge_symptom(self, try, old, nearness, symptom);
     }
-    if (has(row, "outcome", "error")) {
-        doubt(self, "", json_read_text(row, "what"));
+    if (!has(row, "error", "")) {
+        doubt(self, "", json_read_text(row, "error"));
     } else if (!has(row, "outcome", "missed")) {
         self->again->struck++;
         self->is_back |= thorough && json_read_number(row, "back");
@@ -358,6 +363,9 @@ judge_baseline(Retest *self)
         if (!json_read_number(one, "messages") &&
             try_record_unread(self->runs->seen->state, service) != NULL) {
             doubt(self, "its store can no longer be read: ", service);
+        } else if (try_record_has(self->runs->seen->restless,
+                                  self->runs->seen->n_restless, table)) {
+            doubt(self, "its table now changes all the time: ", table);
         }
     }
 }

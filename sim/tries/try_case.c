@@ -9,6 +9,10 @@
 /* A test may run out of time because of an answer that comes this much
  * later. */
 #define SLOW (500 * SIM_MS)
+/* Any word with a digit, but for a short number that JSON calls no id. */
+#define MAY_BE_ID                                                              \
+    "(?i)(?<!id|pk|key|number)\"\\s*:\\s*-?\\d{1,6}\\b(*SKIP)(*FAIL)|\\b\\w*"  \
+    "\\d\\w*"
 
 const TryObservation *
 try_case_see(TryCase *self, TryExperiment experiment, TrySide side)
@@ -43,7 +47,47 @@ try_case_is_blind(TryCase *self, const TryObservation *seen)
     return state == NULL;
 }
 
-/* With other ids and a right state, other numbers are no mistake. */
+bool
+try_case_reads(const TryCase *self, const TryAsked *answer, const char *table)
+{
+    for (size_t i = 0; answer != NULL && i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+
+        if (one->fate != TRY_DONE && !one->harmless &&
+            (table == NULL || strcmp(one->shown.table, table) == 0) &&
+            strcasestr(answer->touches, strrchr(one->word, ' ') ?: one->word) !=
+                NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the state is right, apart from other ids. */
+static bool
+is_shifted(const TryCase *self)
+{
+    return self->ruling.tables.shifted &&
+           !try_state_clearest(&self->ruling.tables, TRY_WRONG);
+}
+
+bool
+try_case_differs(const TryCase *self, const TryAsked *got,
+                 const TryAsked *usual)
+{
+    AnswerClaim claim = try_record_claim(got, usual);
+    g_autoptr(GRegex) ids = NULL;
+    g_autofree char *one = NULL, *other = NULL;
+
+    if (claim != ANSWER_ALIKE || !is_shifted(self)) {
+        return claim != ANSWER_SAME && claim <= ANSWER_OTHER_STATUS;
+    }
+    ids = g_regex_new(MAY_BE_ID, G_REGEX_RAW, 0, NULL);
+    one = g_regex_replace_literal(ids, got->content, -1, 0, "", 0, NULL);
+    other = g_regex_replace_literal(ids, usual->content, -1, 0, "", 0, NULL);
+    return g_strcmp0(one, other) != 0;
+}
+
 TryWrong
 try_case_wrong(TryCase *self, TryExperiment experiment)
 {
@@ -51,25 +95,21 @@ try_case_wrong(TryCase *self, TryExperiment experiment)
         try_case_see(self, experiment, TRY_SIDE__TRIED);
     const TryObservation *after =
         try_case_see(self, experiment, TRY_SIDE__AFTER);
-    bool shifted = self->ruling.tables.shifted &&
-                   !try_state_clearest(&self->ruling.tables, TRY_WRONG);
+
     TryWrong wrong = {.fails = tried->tests_failed && after->tests_passed &&
-                               !shifted};
+                               !is_shifted(self)};
 
     for (size_t i = 0; i < tried->n_later && wrong.answer == NULL; i++) {
         const TryAsked *got = tried->later[i];
         const TryAsked *usual = try_record_twin(tried, i, after);
-        AnswerClaim claim;
 
         if (usual == NULL || usual->trouble) {
             wrong.spoilt |= usual != NULL && !usual->waits;
             wrong.troubled |= usual == NULL && got->trouble;
             continue;
         }
-        claim = try_record_claim(got, usual);
-        wrong.troubled |= claim == ANSWER_ADMITS;
-        if (claim <= ANSWER_OTHER_STATUS &&
-            claim > (shifted ? ANSWER_ALIKE : ANSWER_SAME)) {
+        wrong.troubled |= try_record_claim(got, usual) == ANSWER_ADMITS;
+        if (try_case_differs(self, got, usual)) {
             wrong.answer = got;
         }
     }

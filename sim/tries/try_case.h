@@ -42,6 +42,13 @@ TryWrong try_case_wrong(TryCase *self, TryExperiment experiment);
 /* Returns true if @asked has got an error or a refusal in place of the usual
  * answer. */
 bool try_case_is_refused(const TryCase *self, const TryAsked *asked);
+/* Returns true if the requests behind @answer name the wrong @table, or any
+ * wrong table if that is NULL. @answer may be NULL. */
+bool try_case_reads(const TryCase *self, const TryAsked *answer,
+                    const char *table);
+/* Returns true if @got differs from @usual in more than new ids. */
+bool try_case_differs(const TryCase *self, const TryAsked *got,
+                      const TryAsked *usual);
 /* Adds a suspect with the kind "CLASS: SUBJECT". */
 TrySymptom *try_case_add(TryCase *self, const char *class, const char *subject,
                          int rank);

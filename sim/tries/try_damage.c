@@ -100,13 +100,47 @@ sentence(TryCase *self, const char *words)
                                answer->status, words);
 }
 
+/* Older builds weighed tables in another way. What they missed could only show
+ * in an answer. */
+static void
+add_older_kinds(TryCase *self, TrySymptom *symptom, unsigned fates)
+{
+    const TryDifferences *found = &self->ruling.tables;
+    g_autoptr(GString) was = g_string_new(NULL);
+    int least = INT_MAX;
+
+    for (size_t i = 0; i < found->n_all; i++) {
+        const TryDifference *one = found->all[i];
+
+        if ((one->fate & fates) != 0 && one->doubt_was < least) {
+            least = one->doubt_was;
+            g_string_printf(was, "%s: %s",
+                            one->fate == TRY_EXTRA && one->got < 0 &&
+                                    !self->failed
+                                ? "lost"
+                                : symptom->class_,
+                            one->was);
+        } else if ((one->fate & fates) != 0 && one->doubt_was == least) {
+            g_string_append_printf(was, ", %s", one->was);
+        }
+    }
+    if (least != INT_MAX) {
+        TRY_CASE_ADD(self, symptom, was, "%s", was->str);
+    } else if (!self->failed) {
+        TRY_CASE_ADD(self, symptom, was, "wrong-later: %s",
+                     self->evidence->route_was);
+        TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
+                     self->evidence->route_was);
+    }
+}
+
 /* Adds a symptom for the tables with the @fates that stay wrong, or returns
  * NULL. The more doubtful ones would only split one cause into several. */
 static TrySymptom *
 add_tables(TryCase *self, const char *class, unsigned fates, int rank)
 {
     const TryDifferences *found = &self->ruling.tables;
-    g_autoptr(GString) names = g_string_new(NULL), was = g_string_new(NULL);
+    g_autoptr(GString) names = g_string_new(NULL);
     const TryDifference *best, *first = try_state_clearest(found, fates);
     TryDifferences left = {0};
     TrySymptom *symptom;
@@ -114,13 +148,9 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
     for (size_t i = 0; i < found->n_all; i++) {
         const TryDifference *one = found->all[i];
 
-        if ((one->fate & fates) != 0 && !one->harmless) {
-            if (one->shown.doubt == first->shown.doubt) {
-                g_string_append_printf(was, ", %s", one->was);
-            }
-            if (lasts(self, one, one)) {
-                TRY_RECORD_ADD(self->arena, &left, all, one);
-            }
+        if ((one->fate & fates) != 0 && !one->harmless &&
+            lasts(self, one, one)) {
+            TRY_RECORD_ADD(self->arena, &left, all, one);
         }
     }
     /* Work that comes late may leave other notes about itself. */
@@ -138,42 +168,29 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
     }
     symptom->kind = TRY_CASE_TEXT(self, "%s:%.400s", class, names->str + 1);
     symptom->what = sentence(self, try_state_words(self->arena, best));
-    TRY_CASE_ADD(self, symptom, was, "%s:%.400s", class, was->str + 1);
-    if (best->shown.messages || best->got == best->wanted) {
-        TRY_CASE_ADD(self, symptom, was, "wrong-later: %s",
-                     self->evidence->route_was);
-        TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
-                     self->evidence->route_was);
-    }
+    add_older_kinds(self, symptom, fates);
     return symptom;
 }
 
-/* Returns true if the requests behind @answer name a table of @symptom. */
 static bool
-touches(const TryAsked *answer, const TrySymptom *symptom)
+touches(const TryCase *self, const TryAsked *answer, const TrySymptom *symptom)
 {
-    for (size_t i = 0; answer != NULL && i < symptom->n_tables; i++) {
-        const char *name = strrchr(symptom->tables[i], ' ') + 1;
-        const char *last =
-            strrchr(name, '.') != NULL ? strrchr(name, '.') + 1 : name;
-        g_autofree char *word = g_strndup(last, strcspn(last, "#"));
+    bool found = false;
 
-        if (strcasestr(answer->touches, word) != NULL) {
-            return true;
-        }
+    for (size_t i = 0; i < symptom->n_tables; i++) {
+        found |= try_case_reads(self, answer, symptom->tables[i]);
     }
-    return false;
+    return found;
 }
 
 /* A failed test has met the damage if its answer is also wrong after the system
  * has settled. It proves the symptoms from @first on whose tables it has read,
- * or else the highest. */
+ * or else the highest, unless that is incidental. */
 static void
 ask_tests(TryCase *self, size_t first)
 {
     const TryRuling *ruling = &self->ruling;
     TrySymptom *highest = NULL;
-    bool read = false;
     TryWrong held;
 
     if (first == ruling->n_symptoms ||
@@ -190,7 +207,6 @@ ask_tests(TryCase *self, size_t first)
     for (size_t i = first; i < ruling->n_symptoms; i++) {
         TrySymptom *one = ruling->symptoms[i];
 
-        read |= touches(held.answer, one);
         highest = highest == NULL || one->rank > highest->rank ? one : highest;
     }
     for (size_t i = first;
@@ -199,8 +215,12 @@ ask_tests(TryCase *self, size_t first)
         bool lost = strcmp(one->class_, "lost") == 0;
 
         /* A test may fail only because work is late: if time has repaired a
- * table, or if an effect in the background comes twice. */
-        if (read ? touches(held.answer, one) : one == highest) {
+         * table, or if an effect in the background comes twice. */
+        if (strcmp(one->class_, "pending") != 0 &&
+            (try_case_reads(self, held.answer, NULL)
+                 ? touches(self, held.answer, one)
+                 : one == highest &&
+                       weighty(&ruling->tables, TRY_WRONG) != NULL)) {
             try_case_prove(
                 self, one,
                 !ruling->lasting ||
@@ -242,10 +262,10 @@ after_success(TryCase *self, size_t first)
             self,
             TRY_CASE_TEXT(self, "its work still waits in %s an hour later",
                           queue->shown.table));
-        return;
+    } else {
+        (void)add_tables(self, "wrong-value", TRY_VALUES, 65);
+        (void)add_tables(self, "other", TRY_OTHER | TRY_EXTRA, 45);
     }
-    (void)add_tables(self, "wrong-value", TRY_VALUES, 65);
-    (void)add_tables(self, "other", TRY_OTHER | TRY_EXTRA, 45);
     ask_tests(self, first);
 }
 
@@ -380,13 +400,13 @@ add_unrepaired(TryCase *self, const Remains *remains,
     Remains cause = *remains;
     TrySymptom *symptom;
 
-    if (refused && !self->evidence->lasting) {
+    if (refused) {
         const TryAsked *late = TRY_CASE_SEE(self, LONG, TRIED)->retry ?: retry;
 
         /* A lease may run out, but so may the login of the tests. */
         certain = strcmp(late->status, retry->status) == 0;
         self->ruling.lasting &= certain;
-        if (!try_case_is_refused(self, late)) {
+        if (!try_case_is_refused(self, late) && remains->vanished == NULL) {
             self->ruling.lasting = false;
             return;
         }
@@ -452,15 +472,18 @@ after_failure(TryCase *self)
     again = self->tried->resendable ? TRY_CASE_SEE(self, RETRY, TRIED) : NULL;
     refused = again != NULL && try_case_is_refused(self, again->retry);
     second = refused ? TRY_CASE_SEE(self, RETRY, AFTER)->retry : NULL;
-    /* A request with a token for one use cannot be sent again. */
+    /* A token for one use, or a rate limit, allows no second request. */
     if (again == NULL || again->retry == NULL ||
+        (strcmp(again->retry->status, "429") == 0 && !remains.extra) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
         try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||
         (try_case_is_refused(self, second) &&
-         reader_is_among(second->status, "401 403 419")) ||
+         reader_is_among(second->status, "401 403 419 429")) ||
         (try_case_is_blind(self, again) && !refused)) {
-        if (remains.half || remains.vanished != NULL) {
-            (void)add_remains(self, &remains, 60);
+        if (remains.half ||
+            (remains.extra != NULL && !remains.extra->confesses)) {
+            (void)add_remains(self, &remains,
+                              remains.half || remains.vanished ? 60 : 45);
         }
         return;
     }
@@ -493,7 +516,7 @@ try_damage_judge(TryCase *self, bool down)
     size_t first = self->ruling.n_symptoms;
 
     (void)add_tables(self, "doubled", TRY_DOUBLED, 85);
-    if (down) {
+    if (down && (self->failed || !self->evidence->waited)) {
         return;
     }
     /* Only the tests can read this answer. If they pass, it was a success. */

@@ -56,6 +56,7 @@ add_exit(TryCase *self, const TryExit *crash, bool stays)
 
     symptom->service = service;
     symptom->peer = peer;
+    symptom->route = evidence->background ? (char *)"" : evidence->route;
     symptom->what = TRY_CASE_TEXT(self, "%s exits, and %s", service,
                                   stays ? "stays down" : "is restarted");
     if (crash->what[0] != '\0') {
@@ -118,6 +119,7 @@ absence_of(TryCase *self)
     /* A retry may also fail early, at what the first attempt has stored. */
     if (tried->back ||
         (tried->retry != NULL && tried->retry->trouble &&
+         strcmp(tried->retry->status, "429") != 0 &&
          (tried->retry->served == 0 ||
           !try_state_clearest(&self->ruling.tables, ~(unsigned)TRY_UNDONE)))) {
         return tried->back ? 0 : 95;
@@ -166,6 +168,7 @@ by_no_return(TryCase *self)
         return true;
     }
     symptom = try_case_add(self, "no-recovery", subject, rank);
+    symptom->route = evidence->background ? (char *)"" : evidence->route;
     symptom->what = TRY_CASE_TEXT(self, "%s never reaches %s again",
                                   evidence->caller, evidence->service);
     if (words != NULL && words->what[0] != '\0') {
@@ -269,14 +272,17 @@ is_late(TryCase *self)
 /* This finds damage in state that cannot be read. A server may close an idle
  * connection while the tests are held. Then only their verdict tells. */
 static void
-by_later_answer(TryCase *self)
+by_later_answer(TryCase *self, bool damaged)
 {
     const TryEvidence *evidence = self->evidence;
     TryWrong held = try_case_wrong(self, self->ruling.depth);
     bool shows = held.answer != NULL || held.fails;
     TrySymptom *symptom;
 
+    /* If it reads a wrong table, the rules about the state have judged it. */
     if (held.troubled ||
+        (damaged &&
+         (held.answer == NULL || try_case_reads(self, held.answer, NULL))) ||
         !(shows ||
           (held.spoilt && self->ruling.depth != TRY_EXPERIMENT__QUICK &&
            evidence->waited && !evidence->background && !is_late(self))) ||
@@ -300,7 +306,7 @@ by_later_answer(TryCase *self)
                   evidence->route);
     TRY_CASE_ADD(self, symptom, was, "wrong-later: %s", evidence->route_was);
     prove_or_drop(self, symptom,
-                  self->claim > ANSWER_ALIKE ||
+                  damaged || self->claim > ANSWER_ALIKE ||
                       try_case_wrong(self, TRY_EXPERIMENT__WHOLE).answer ==
                           NULL);
 }
@@ -310,7 +316,7 @@ apply_rules(TryCase *self)
 {
     const TryAsked *answer = self->tried->answer;
     bool down = by_exit(self) || by_no_return(self);
-    size_t count;
+    bool damaged = try_state_clearest(&self->ruling.tables, TRY_WRONG) != NULL;
 
     if (answer != NULL && answer->waits && !down) {
         by_hang(self);
@@ -319,19 +325,21 @@ apply_rules(TryCase *self)
         by_status(self);
     }
     try_damage_judge(self, down);
-    /* Other answers follow from a wrong state, even if time repairs that. */
-    if (down || self->failed ||
-        try_state_clearest(&self->ruling.tables, TRY_WRONG) != NULL) {
+    if (down || self->failed) {
         return;
     }
-    count = self->ruling.n_symptoms;
-    if (answer != NULL &&
-        (self->claim == ANSWER_OTHER_WORDS ||
-         (self->claim == ANSWER_ALIKE && !self->ruling.tables.shifted))) {
+    if (answer != NULL && self->evidence->usual != NULL && !damaged &&
+        self->claim < ANSWER_OTHER_STATUS &&
+        try_case_differs(self, answer, self->evidence->usual)) {
         by_content(self);
     }
-    if (count == self->ruling.n_symptoms && self->tried->retry == NULL) {
-        by_later_answer(self);
+    for (size_t i = 0; i < self->ruling.n_symptoms; i++) {
+        if (self->ruling.symptoms[i]->fails_tests) {
+            return;
+        }
+    }
+    if (self->tried->retry == NULL) {
+        by_later_answer(self, damaged);
     }
 }
 
@@ -516,7 +524,6 @@ try_rules_judge(Arena *arena, const TryEvidence *evidence)
     if (ruling->n_symptoms > 0) {
         g_qsort_with_data(ruling->symptoms, (int)ruling->n_symptoms,
                           sizeof(void *), by_weight, NULL);
-        ruling->error = NULL;
     }
     ruling->lasting &=
         ruling->n_symptoms > 0 &&

@@ -17,7 +17,7 @@ typedef struct TryRuling {
     bool lasting; /* the long wait has changed nothing */
 
     const char *outcome; /* as in the table request_tries */
-    const char *error;   /* the reason of the outcome "error", or NULL */
+    const char *error;   /* why symptoms may be missing, or NULL */
     TryExperiment depth; /* the experiment that shows the symptoms */
     size_t n_symptoms;
     TrySymptom **symptoms; /* bugs first, and then by rank */

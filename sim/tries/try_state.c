@@ -23,15 +23,19 @@
 #define GIVEN_UP "(?i)dead|fail"
 /* Columns in which an application counts its own attempts. */
 #define BOOKKEEPING                                                            \
-    "(?i)attempt|retry|tries\\b|error|fail|version|revision|serial|^__v$|"     \
-    "duration|elapsed"
+    "(?i)attempt|retry|(?<![a-z])(re)?tries|error|fail|duration|elapsed|"      \
+    "(?<![a-z])(version|revision|serial|_v)$"
+/* Its numbers are no ids, even if they equal one. */
+#define AMOUNT                                                                 \
+    "(?i)^[^=]*((?<!ac)count|quantity|qty|amount|total|balance|stock|price|"   \
+    "credit|point)s?(=|$)"
 #define CONFESSION "(?i)=[^\t]*(fail|error|cancel|abort)"
 /* A token or a measured time, or else any word. */
 #define TOKEN_LETTER "[\\w+/$.-]"
 #define TOKEN                                                                  \
     "((?<!" TOKEN_LETTER ")(?=" TOKEN_LETTER                                   \
     "*(?:\\d[a-zA-Z]|(?:[a-z][A-Z]\\w*){4}))" TOKEN_LETTER                     \
-    "{8,}|\\d+\\.\\d{4,})|[[:alnum:]]+"
+    "{8,}|\\d+\\.\\d{9,})|[[:alnum:]]+"
 
 /* How a table has changed. One that is too large has its sums as its row. */
 typedef struct Change {
@@ -217,9 +221,10 @@ count_fields(const Comparison *self, const Change *change, GTree *tally,
     EACH (at, raw) {
         const char *field = g_tree_node_key(at);
         g_autofree char *masked =
-            change->summed ? g_strdup(field)
-                           : g_regex_replace_eval(self->token, field, -1, 0, 0,
-                                                  mask, self->ids, NULL);
+            change->summed || matches(AMOUNT, field)
+                ? g_strdup(field)
+                : g_regex_replace_eval(self->token, field, -1, 0, 0, mask,
+                                       self->ids, NULL);
 
         tally_add(tally, masked, sign * GPOINTER_TO_INT(g_tree_node_value(at)));
     }
@@ -257,6 +262,11 @@ add_columns(const Comparison *self, TryShown *shown, Change wanted, Change got)
     EACH (at, columns) {
         const char *column = g_tree_node_key(at);
 
+        /* Sums cannot leave out new ids. */
+        if (got.summed && self->shifted && !matches(AMOUNT, column) &&
+            (got.gain != 0 || matches("(?i)id$", column))) {
+            continue;
+        }
         if (!g_tree_lookup(varying, column) && !matches(BOOKKEEPING, column)) {
             TRY_RECORD_ADD(self->arena, shown, columns,
                            try_record_text(self->arena, "%s", column));
@@ -307,6 +317,16 @@ weigh(const Comparison *self, TryDifference *one, const TryTable *table)
     bool routine = !named && reader_is_among(last, self->evidence->routine);
     bool incidental = cache || routine || (!named && matches(INCIDENTAL, last));
 
+    one->word =
+        try_record_text(self->arena, "%.*s", (int)strcspn(last, "#"), last);
+    one->doubt_was =
+        table->recent || one->fate == TRY_VALUES ||
+                (one->got == one->wanted &&
+                 (!table->listed || one->fate == TRY_EXTRA))
+            ? INT_MAX
+        : matches(INCIDENTAL "|" WORDS("cache"), one->was) || routine
+            ? TRY_STATE_INCIDENTAL
+            : one->wanted == 0 && one->got == 0;
     one->queue = !table->messages && (table->queue || matches(QUEUE, last)) &&
                  !matches(GIVEN_UP, name);
     one->harmless |=
@@ -336,7 +356,7 @@ shown_rows(Arena *arena, const Change *change, char ***rows)
     return count;
 }
 
-/* Returns NULL if the table is of no interest. Sums cannot leave out ids. */
+/* Returns NULL if the table is of no interest. */
 static TryDifference *
 compare_table(const Comparison *self, const TryTable *table)
 {
@@ -348,8 +368,7 @@ compare_table(const Comparison *self, const TryTable *table)
 
     try_shown__init(shown);
     shown->table = table->name;
-    if (!table->messages && wanted.gain == got.gain &&
-        !(got.summed && self->shifted)) {
+    if (!table->messages && wanted.gain == got.gain) {
         add_columns(self, shown, wanted, got);
     }
     if (wanted.size == 0 && got.gain == 0 && shown->n_columns == 0) {

@@ -31,7 +31,10 @@ typedef enum TryFate {
 
 typedef struct TryDifference {
     TryShown shown;
-    const char *was; /* its name in older builds */
+    const char *word; /* the last part of its name */
+    /* Its name and its doubt in older builds; INT_MAX if they missed it. */
+    const char *was;
+    int doubt_was;
     TryFate fate;
     int64_t wanted, got; /* the rows that it gains */
     bool queue;          /* work may wait in it */

@@ -40,6 +40,7 @@ add_message(Arena *arena, GTree *tables, const char *service,
         table = TRY_RECORD_NEW(arena, try_table);
         table->name = name;
         table->was = try_record_text(arena, "%s %s", service, one->name_was);
+        table->recent = !one->publishes || strcmp(one->protocol, "smtp") == 0;
         table->listed = table->messages = true;
         table->queue = !reader_is_among(one->protocol, "http http2 smtp");
         g_tree_insert(tables, name, table);

@@ -3,6 +3,7 @@
  * first. */
 #include "sim/util/json_read.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #define DEPTH_MAX 1000 /* the parser is recursive */
@@ -11,8 +12,14 @@ JsonNode *
 json_read_parse(const char *text)
 {
     int depth = 0;
+    bool quoted = false;
 
     for (const char *at = text; at != NULL && *at != '\0'; at++) {
+        quoted ^= *at == '"';
+        if (quoted) {
+            at += at[0] == '\\' && at[1] != '\0';
+            continue;
+        }
         depth += (*at == '[' || *at == '{') - (*at == ']' || *at == '}');
         if (depth > DEPTH_MAX) {
             return NULL;

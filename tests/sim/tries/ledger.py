@@ -121,6 +121,8 @@ ROUTES = {
     "amount": lambda: steps("SADD orders a", "INCRBY balance 10", last=insist),
     "number": lambda: steps("SADD orders a", f"SET bill:{insist('INCR bill:next')} open"),
     "badge": lambda: steps("SADD orders a", "SET badge-id gold", last=works),
+    "stock": lambda: steps("SADD orders a", "HINCRBY shelf entries 1", last=insist),
+    "limited": lambda: (429, "once a day") if memory else remembered(),
     "cache": lambda: steps("SADD orders a", "SET pagecache a", last=works),
     "replace": lambda: steps("DEL tags", "SADD tags new", "SADD orders a"),
     "lock": lambda: locked("SETNX lock 1"),

@@ -114,6 +114,32 @@ START_TEST(test_unreadable_answer_proves_nothing)
 }
 END_TEST
 
+START_TEST(test_lock_without_a_retry)
+{
+    TryEvidence *evidence = evidence_of("lock|closed");
+    TryObservation *tried =
+        try_record_find(evidence, TRY_EXPERIMENT__PATIENT, TRY_SIDE__TRIED);
+
+    tried->resendable = false;
+    tried->retry = NULL;
+    ck_assert_str_eq(ruling_of(evidence), "suspect left-behind: redis lock");
+}
+END_TEST
+
+START_TEST(test_brackets_are_text)
+{
+    TryEvidence *evidence = evidence_of("swallow");
+    g_autofree char *text = g_strnfill(5000, '[');
+    g_autoptr(JsonNode) json = NULL;
+
+    evidence->route = text;
+    json = try_record_json(evidence);
+    ck_assert_str_eq(
+        json_object_get_string_member(json_node_get_object(json), "route"),
+        text);
+}
+END_TEST
+
 START_TEST(test_unread_store_is_no_pass)
 {
     TryEvidence *evidence = evidence_of("cache|");
@@ -174,6 +200,8 @@ main(int argc, char **argv)
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);
     tcase_add_test(rules, test_unread_store_is_no_pass);
+    tcase_add_test(rules, test_lock_without_a_retry);
+    tcase_add_test(rules, test_brackets_are_text);
     suite_add_tcase(suite, rules);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);
