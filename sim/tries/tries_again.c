@@ -180,8 +180,8 @@ is_same(const Retest *self, JsonNode *old, JsonNode *symptom)
             lists(symptom, "was", json_read_text(old, "kind")));
 }
 
-/* Returns true if @symptom is the finding's, or with @loosely any harm to one
- * of its tables. */
+/* Returns true if @symptom is the finding's, or with @loosely a lost or
+ * doubled effect in one of its tables. */
 static bool
 is_finding(const Retest *self, JsonNode *symptom, bool loosely)
 {
@@ -191,6 +191,8 @@ is_finding(const Retest *self, JsonNode *symptom, bool loosely)
                   lists(symptom, "was", kind));
     JsonNode *table;
 
+    loosely &=
+        reader_is_among(json_read_text(symptom, "class"), "lost doubled");
     EACH (table, json_read_member(self->finding, "tables")) {
         found |= lists(symptom, "tables", json_read_text(table, "table")) &&
                  (loosely ||
@@ -371,14 +373,21 @@ judge_baseline(Retest *self)
 }
 
 /* Doubts a fix if the route of @try, without a fault, no longer changes @table.
- * A message may get another name, as when a POST becomes a PUT. */
+ * Any write to its service may replace a message, as a PUT does a POST. */
 static void
 judge_write(Retest *self, const Try *try, const char *table)
 {
     g_auto(Arena) arena = {0};
     const TryObservation *sides[TRY_SIDE__AFTER + 1];
-    bool changes = false;
+    /* The name of a message has a service, a verb and a target. */
+    bool changes = false, sent = strchr(table, ' ') != strrchr(table, ' ');
+    JsonNode *shown;
 
+    EACH (shown, json_read_member(self->finding, "tables")) {
+        sent = has(shown, "table", table)
+                   ? json_read_number(shown, "messages") != 0
+                   : sent;
+    }
     arena_init(&arena);
     for (TrySide side = TRY_SIDE__BEFORE; side <= TRY_SIDE__AFTER; side++) {
         sides[side] = try_runs_look(
@@ -395,7 +404,7 @@ judge_write(Retest *self, const Try *try, const char *table)
             changes |=
                 (g_str_equal(one->name, table) ||
                  g_str_equal(one->was, table) ||
-                 (one->messages &&
+                 (sent &&
                   !strncmp(one->name, table, strcspn(table, " ") + 1))) &&
                 try_state_differs(sides[TRY_SIDE__BEFORE]->state,
                                   sides[TRY_SIDE__AFTER]->state, one->name);
