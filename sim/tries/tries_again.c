@@ -175,6 +175,9 @@ is_same(const Retest *self, JsonNode *old, JsonNode *symptom)
     for (char **table = tables; *table != NULL; table++) {
         within &= lists(old, "tables", *table);
     }
+    /* A fix with a key lets a retry repair work that stayed half done. */
+    within |=
+        has(old, "class", "half-done") && has(symptom, "class", "needs-retry");
     return within || has(symptom, "kind", json_read_text(old, "kind")) ||
            (json_read_number(self->record, "older") &&
             lists(symptom, "was", json_read_text(old, "kind")));
