@@ -140,11 +140,22 @@ static const char *
 pinned(MountCopy kind, const char *path)
 {
     MailboxName *asked = &BORDER_MAILBOX->name;
+    static char folders[MOUNT_COPY_KINDS][PATH_MAX]; /* they save requests */
 
+    base_format(asked->path, sizeof asked->path, "%s%s", folders[kind], path);
+    if (*folders[kind] != '\0' &&
+        REAL(newfstatat, AT_FDCWD, asked->path, &(struct stat){0}, 0) == 0) {
+        return asked->path;
+    }
     asked->kind = kind;
     base_format(asked->path, sizeof asked->path, "%s", path);
     border_request(MAILBOX_REQUEST_COPY);
-    return *asked->path != '\0' || kind == MOUNT_COPY_GIT ? asked->path : path;
+    if (*asked->path == '\0') {
+        return kind == MOUNT_COPY_GIT ? "" : path;
+    }
+    base_format(folders[kind], PATH_MAX, "%.*s",
+                (int)(strlen(asked->path) - strlen(path)), asked->path);
+    return asked->path;
 }
 
 /* Like a file of an image, that of a bind mount is on the disk or in a replica,
