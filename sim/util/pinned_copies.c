@@ -22,7 +22,7 @@ static const char *const patterns[MOUNT_COPY_KINDS] = {
     [MOUNT_COPY_BOUND] = "[^/]$",
     [MOUNT_COPY_CACHE] =
         "/(\\.m2/repository|\\.gradle/caches|_cacache|go-build)/|/trim\\.txt$|"
-        "/[0-9a-f]{2}/($|[0-9a-f]{64}-[ad])|^(?!.*/lib/python).*\\.pyc$",
+        "/[0-9a-f]{2}/($|[0-9a-f]{64}-[ad])|^(?!.*/lib/python).*/__pycache__/",
     [MOUNT_COPY_GIT] =
         "/\\.git/(?!(.*/)?logs/(HEAD|refs/))(.*/"
         ")?((objects|refs|reftable|info)/|"

@@ -134,6 +134,12 @@ add(Inode *folder, const char *name, const char *path, const struct stat *facts,
     return inode;
 }
 
+static bool
+look_at(const char *path, struct stat *facts)
+{
+    return REAL(newfstatat, AT_FDCWD, path, facts, AT_SYMLINK_NOFOLLOW) == 0;
+}
+
 /* Returns the path of the copy of @path, which is valid until the next request.
  * Without a copy, returns @path, or for Git "". */
 static const char *
@@ -143,8 +149,7 @@ pinned(MountCopy kind, const char *path)
     static char folders[MOUNT_COPY_KINDS][PATH_MAX]; /* they save requests */
 
     base_format(asked->path, sizeof asked->path, "%s%s", folders[kind], path);
-    if (*folders[kind] != '\0' &&
-        REAL(newfstatat, AT_FDCWD, asked->path, &(struct stat){0}, 0) == 0) {
+    if (*folders[kind] != '\0' && look_at(asked->path, &(struct stat){0})) {
         return asked->path;
     }
     asked->kind = kind;
@@ -274,8 +279,7 @@ lends_with(const Inode *folder, const char *name)
     return folder != NULL && folder->lent &&
            base_format(path, sizeof path, "%s/%s", folder->host_path, name) >
                0 &&
-           REAL(newfstatat, AT_FDCWD, place_of(folder, path), &(struct stat){0},
-                0) == 0;
+           look_at(place_of(folder, path), &(struct stat){0});
 }
 
 static bool
@@ -291,6 +295,7 @@ static void
 look_for(Inode *folder, const char *name)
 {
     char path[PATH_MAX];
+    const char *place = path;
     struct stat facts;
 
     if (inode_entry(folder, name) != NULL || !is_shown(folder, name) ||
@@ -302,9 +307,7 @@ look_for(Inode *folder, const char *name)
     if (folder->bind != NULL) {
         if (add_bound(folder, name, path, folder->bind, NULL) == NULL &&
             (is_of_git(folder) || strcmp(name, ".git") == 0) &&
-            pin(folder, name,
-                REAL(newfstatat, AT_FDCWD, pinned(MOUNT_COPY_GIT, path), &facts,
-                     0) == 0)) {
+            pin(folder, name, look_at(pinned(MOUNT_COPY_GIT, path), &facts))) {
             MountEntry entry = {.size = (uint64_t)facts.st_size};
 
             entry.mode =
@@ -313,9 +316,12 @@ look_for(Inode *folder, const char *name)
         }
         return;
     }
-    if (!pin(folder, name,
-             REAL(newfstatat, AT_FDCWD, place_of(folder, path), &facts,
-                  AT_SYMLINK_NOFOLLOW) == 0)) {
+    /* A file has a copy only if its folder has one. */
+    if (folder->lent && (!folder->uncopied || !look_at(path, &facts) ||
+                         !S_ISREG(facts.st_mode))) {
+        place = place_of(folder, path);
+    }
+    if (!pin(folder, name, look_at(place, &facts))) {
         return;
     }
     /* Root must not see more of the system than other users. */
@@ -327,6 +333,7 @@ look_for(Inode *folder, const char *name)
                 folder->declared && folder->volume != VOLUME_DISK, NULL);
 
         if (inode != NULL && folder->volume == VOLUME_DISK) {
+            inode->uncopied = place == path;
             overlay_adopt(inode, &facts);
         }
     }
@@ -534,7 +541,9 @@ open_real(const char *path)
 static long
 open_content(Inode *inode, uint32_t *time)
 {
-    long fd = open_real(place_of(inode, inode->host_path)), bytes;
+    long fd = open_real(inode->uncopied ? inode->host_path
+                                        : place_of(inode, inode->host_path)),
+         bytes;
     bool found = false;
     Withheld withheld;
     struct stat facts;

@@ -73,6 +73,7 @@ struct Inode {
 
     /* Of the host. */
     char *host_path;
+    bool uncopied;            /* it had no pinned copy when it was found */
     const char *const *shown; /* NULL, or the only entries; see host_view.c */
     const struct HostBind *bind; /* NULL unless it is from a bind mount */
     bool declared;               /* by the scenario */
