@@ -227,6 +227,28 @@ had(const Retest *self, const Try *try, JsonNode *old, JsonNode *symptom)
     return found;
 }
 
+/* A fix that admits an error leaves the work to a retry, as the old code may
+ * have done after other faults. */
+static bool
+needed_retry(const Retest *self, const Try *try, JsonNode *symptom)
+{
+    JsonNode *other, *one;
+    bool found = false;
+
+    EACH (other, has(symptom, "class", "needs-retry") ? self->requests : NULL) {
+        g_auto(GStrv) faults = json_read_texts(other, "tries");
+
+        for (char **fault = faults; *fault != NULL; fault++) {
+            EACH (one, old_try(other, *fault)) {
+                found |= has_route(other, try->request) &&
+                         !json_read_number(one, "own") &&
+                         is_same(self, one, symptom);
+            }
+        }
+    }
+    return found;
+}
+
 static bool
 is_accepted(const Retest *self, JsonNode *symptom, const char *message)
 {
@@ -269,7 +291,9 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
                                       "wrong-value left-behind needs-retry"))));
     const char *excuse =
         !same && is_accepted(self, symptom, words) ? "accepted"
-        : had(self, try, old, symptom)             ? "another finding"
+        : had(self, try, old, symptom) ||
+                (!same && needed_retry(self, try, symptom))
+            ? "another finding"
         : !is_new && !is_finding(self, symptom, nearness != FAR)
             ? "not tried before"
             : NULL;
@@ -296,10 +320,28 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
         g_strlcpy(again->kind, json_read_text(symptom, "kind"),
                   sizeof again->kind);
         again->differs = !same;
-        again->is_bug |= has(symptom, "level", "bug");
+        again->is_bug |= has(symptom, "level", "bug") ||
+                         reader_is_among(json_read_text(symptom, "class"),
+                                         "lost doubled wrong-value no-answer");
         g_clear_pointer(&self->detail, json_node_unref);
         self->detail = json_read_parse(json_read_text(symptom, "detail"));
     }
+}
+
+/* A fix may change the request @own, move it to the background, or make it
+ * needless. */
+static bool
+takes_place(const Retest *self, const TryRequest *request, JsonNode *own,
+            Nearness nearness)
+{
+    bool near = has_ends(self, own, request) && is_gone(self, own);
+
+    return request->role != READER_PREPARES &&
+           (has_route(own, request)
+                ? nearness == CHANGED ||
+                      (near && request->role == READER_COMMITS)
+                : nearness == CHANGED && near &&
+                      has(own, "statement", request->statement));
 }
 
 static void
@@ -323,9 +365,7 @@ judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
         for (unsigned i = 0; i < self->own->len; i++) {
             JsonNode *own = self->own->pdata[i];
 
-            if (own == old ||
-                (nearness == CHANGED && try->request->role != READER_PREPARES &&
-                 has_route(own, try->request))) {
+            if (own == old || takes_place(self, try->request, own, nearness)) {
                 g_hash_table_insert(
                     self->struck, old_try(own, try->fault->name), (void *)try);
             }
@@ -465,7 +505,7 @@ judge_strikes(Retest *self)
     if (!all || (!self->is_back && has(self->record, "class", "no-recovery"))) {
         doubt(self,
               "the place is gone: the tests no longer lead to that request, or "
-              "end too soon after it",
+              "end too soon after it; run `seedbed test` again",
               "");
     }
 }

@@ -417,7 +417,8 @@ add_unrepaired(TryCase *self, const Remains *remains,
             add_remains(self, &cause, 60 + 10 * refused + 10 * (shows != NULL));
     } else {
         symptom = try_case_add(self, "no-retry", self->evidence->route, 65);
-        symptom->what = sentence(self, "cannot be repeated");
+        symptom->what = sentence(self, refused ? "each retry is refused"
+                                               : "a retry has no effect");
     }
     if (symptom == NULL) {
         return;
@@ -457,6 +458,37 @@ is_retry_odd(const TryCase *self, const Remains *remains)
             retry->commits < self->evidence->usual->commits);
 }
 
+/* A lease or a key that expires may make an early retry look done. */
+static void
+by_hasty_retry(TryCase *self, const Remains *remains)
+{
+    const TryAsked *retry =
+        remains->undone != NULL && self->tried->retry != NULL
+            ? TRY_CASE_SEE(self, QUICK, TRIED)->retry
+            : NULL;
+    const TryObservation *hasty;
+    const TryDifference *lost;
+    TryDifferences found;
+
+    if (retry == NULL || try_case_is_refused(self, retry) ||
+        retry->commits >= self->evidence->usual->commits) {
+        return;
+    }
+    hasty = TRY_CASE_SEE(self, HASTY, TRIED);
+    found = compare(self, TRY_CASE_SEE(self, HASTY, AFTER), hasty);
+    lost = weighty(&found, TRY_UNDONE);
+    if (lost != NULL && hasty->retry != NULL &&
+        try_record_claim(hasty->retry, self->evidence->usual) <= ANSWER_ALIKE) {
+        TrySymptom *symptom =
+            try_case_add(self, "no-retry", self->evidence->route, 65);
+
+        symptom->what = sentence(self, "a retry has no effect");
+        TRY_CASE_ADD(self, symptom, notes,
+                     "sent again after a second, it gets %s, and %s",
+                     hasty->retry->status, try_state_words(self->arena, lost));
+    }
+}
+
 static void
 after_failure(TryCase *self)
 {
@@ -467,6 +499,7 @@ after_failure(TryCase *self)
     bool refused, blocked;
 
     if (!remains.half && !remains.extra && !is_retry_odd(self, &remains)) {
+        by_hasty_retry(self, &remains);
         return;
     }
     again = self->tried->resendable ? TRY_CASE_SEE(self, RETRY, TRIED) : NULL;

@@ -36,6 +36,13 @@ static const TryScript scripts[][3] = {
             {TRY_CUT_BEFORE, {TRY_RELEASE, TRY_RECOVER, EXAMINE}},
             {TRY_CUT_BEFORE, {TRY_RELEASE, TRY_RECOVER, TRY_RESEND, EXAMINE}},
         },
+    /* If it comes at once and succeeds, does it have its effect? */
+    [TRY_EXPERIMENT__HASTY] =
+        {
+            {TRY_CUT_FAULT, {TRY_MOMENT, TRY_RESEND, LONG_WAIT}},
+            {TRY_CUT_NONE, {TRY_STOP}},
+            {TRY_CUT_AFTER, {LONG_WAIT}},
+        },
     /* Are the answers right after some minutes? */
     [TRY_EXPERIMENT__REST] =
         {

@@ -236,15 +236,36 @@ by_status(TryCase *self)
     }
 }
 
+/* Returns true if a read has gone on without a result, and does not say so. */
+static bool
+is_swallowed(TryCase *self)
+{
+    const TryAsked *answer = self->tried->answer,
+                   *usual = self->evidence->usual;
+    const TryAsked *again = !answer->writes && self->evidence->waited &&
+                                    self->claim == ANSWER_ALIKE &&
+                                    answer->served < usual->served
+                                ? TRY_CASE_SEE(self, RETRY, BEFORE)->answer
+                                : NULL;
+
+    return again != NULL && try_record_claim(again, usual) == ANSWER_SAME;
+}
+
 static void
 by_content(TryCase *self)
 {
     const TryAsked *answer = self->tried->answer;
-    TrySymptom *symptom = try_case_add(self, "wrong-content", answer->name, 0);
+    TrySymptom *symptom = try_case_add(self, "wrong-content", answer->name,
+                                       is_swallowed(self) ? 40 : 0);
 
     symptom->route = answer->name;
     symptom->what = TRY_CASE_TEXT(self, "%s answers %s with other content",
                                   answer->name, answer->status);
+    if (strlen(answer->content) + strlen(self->evidence->usual->content) <
+        160) {
+        TRY_CASE_ADD(self, symptom, notes, "it has `%s` instead of `%s`",
+                     answer->content, self->evidence->usual->content);
+    }
     if (self->evidence->waited) {
         TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
                      self->evidence->route_was);

@@ -356,6 +356,27 @@ shown_rows(Arena *arena, const Change *change, char ***rows)
     return count;
 }
 
+/* Returns the value of @column if only one row with @sign has it, or NULL. */
+static const char *
+value_of(Arena *arena, const Change *change, char sign, const char *column)
+{
+    const char *field = try_record_text(arena, "\t%s=", column), *value = NULL;
+    unsigned count = 0;
+
+    for (size_t i = 0; !change->summed && i < change->n_rows; i++) {
+        const char *at = strstr(change->rows[i], field);
+
+        if (at != NULL && change->rows[i][0] == sign) {
+            value = at + strlen(field);
+            count++;
+        }
+    }
+    return count == 1 && strcspn(value, "\t") <= 40
+               ? try_record_text(arena, "%.*s", (int)strcspn(value, "\t"),
+                                 value)
+               : NULL;
+}
+
 /* Returns NULL if the table is of no interest. */
 static TryDifference *
 compare_table(const Comparison *self, const TryTable *table)
@@ -383,6 +404,12 @@ compare_table(const Comparison *self, const TryTable *table)
     shown->n_with_rows = shown_rows(self->arena, &got, &shown->with_rows);
     one->was = table->was[0] != '\0' ? table->was : table->name;
     one->fate = fate_of(&wanted, &got, shown->n_columns > 0);
+    if (shown->n_columns > 0) {
+        one->values[0] =
+            value_of(self->arena, wanted.size > 0 ? &wanted : &got,
+                     wanted.size > 0 ? '+' : '-', shown->columns[0]);
+        one->values[1] = value_of(self->arena, &got, '+', shown->columns[0]);
+    }
     one->wanted = wanted.gain;
     one->got = got.gain;
     one->confesses = confessions_of(&got) > confessions_of(&wanted);
@@ -473,8 +500,12 @@ try_state_words(Arena *arena, const TryDifference *one)
     g_assert(one->fate != TRY_DONE);
     if (got == wanted && (one->fate & (TRY_VALUES | TRY_EXTRA)) != 0) {
         g_assert(shown->n_columns > 0);
-        return try_record_text(arena, "%s has another `%s`", shown->table,
-                               shown->columns[0]);
+        return one->values[0] != NULL && one->values[1] != NULL
+                   ? try_record_text(arena, "%s has %s=%s instead of %s",
+                                     shown->table, shown->columns[0],
+                                     one->values[1], one->values[0])
+                   : try_record_text(arena, "%s has another `%s`", shown->table,
+                                     shown->columns[0]);
     }
     return try_record_text(arena,
                            got == wanted ? "%s misses an update"

@@ -35,6 +35,7 @@ typedef struct TryDifference {
     /* Its name and its doubt in older builds; INT_MAX if they missed it. */
     const char *was;
     int doubt_was;
+    const char *values[2]; /* of the first column, without and with the fault */
     TryFate fate;
     int64_t wanted, got; /* the rows that it gains */
     bool queue;          /* work may wait in it */

@@ -216,7 +216,9 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
         }
         if (one == exchange ||
             try_requests_root(one, watch->scenario) == exchange) {
-            asked->served += one != exchange && one->end == EXCHANGE_ANSWERED;
+            asked->served += one != exchange && one->role != READER_PREPARES &&
+                             one->end == EXCHANGE_ANSWERED &&
+                             one->fault == FAULT_NONE;
             asked->commits += one != exchange && one->role == READER_COMMITS &&
                               !one->fault_before;
             g_snprintf(line, sizeof line, "%s %s\n",

@@ -37,9 +37,9 @@ def save(instead):
     return DONE if works("SADD orders a") else instead
 
 
-def locked(take):
+def locked(take, busy=(409, "busy")):
     if redis(take) not in ("1", "OK"):
-        return 409, "busy"
+        return busy
     redis("SADD orders a")
     redis("DEL lock")
     return DONE
@@ -127,6 +127,8 @@ ROUTES = {
     "replace": lambda: steps("DEL tags", "SADD tags new", "SADD orders a"),
     "lock": lambda: locked("SETNX lock 1"),
     "lease": lambda: locked("SET lock 1 NX EX 600"),
+    "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
+    "zero": lambda: steps("SADD orders a"),
     "signup": lambda: signup(True),
     "resume": lambda: signup(False),
     "child": crash,
@@ -145,6 +147,8 @@ def job(period):
 def handle(method, path):
     if path == "/page":
         return 200, "Error: not saved" if memory else "saved"
+    if path == "/tags":
+        return 200, works("SCARD tags") or "0"
     return ROUTES[ROUTE]() if method == "POST" else (200, redis("SCARD orders"))
 
 
@@ -178,6 +182,8 @@ def tests():
     time.sleep(1)
     began = time.time()
     good = ask("POST /orders") == b"saved" and ask("GET /orders") == b"1" and time.time() < began + 2
+    if good:
+        ask("GET /tags")
     print("1..1\n" + "not " * (not good) + "ok 1 - keeps the order")
 
 
