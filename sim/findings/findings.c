@@ -53,6 +53,7 @@ add_finding(Findings *findings, Finding one)
     char slug[SIGNATURE_SLUG_SIZE];
 
     one.kinds = g_ptr_array_new();
+    one.also = g_ptr_array_new();
     one.signatures = g_ptr_array_new();
     one.entries = g_string_new(
         one.random ? keep(findings, known_failures_entry(one.kind, one.seed))
@@ -114,6 +115,13 @@ take_kind(Findings *findings, sqlite3_stmt *row)
     g_assert(one != NULL);
     g_ptr_array_add(one->kinds, (char *)TEXT(1));
     g_string_append(one->entries, entry && routes[0] ? entry : "");
+}
+
+static void
+take_also(Findings *findings, sqlite3_stmt *row)
+{
+    g_ptr_array_add(findings_of_kind(findings, results_column(row, 0))->also,
+                    (char *)TEXT(1));
 }
 
 static void
@@ -200,6 +208,12 @@ static const Query queries[] = {
      "symptoms.route,"
      "  " COUNTS " AS counts FROM symptoms JOIN examples USING(finding)"
      "  ORDER BY 2, 4) GROUP BY kind ORDER BY kind"},
+    {take_also, RESULTS_SYMPTOMS
+     "SELECT examples.kind, min(symptoms.what)"
+     "  FROM symptoms JOIN examples USING(finding) WHERE " COUNTS
+     "  GROUP BY finding, iif(symptoms.class IN ('exit', 'restart'),"
+     "    symptoms.frame, symptoms.what)"
+     "  HAVING NOT max(symptoms.what = examples.what) ORDER BY 1, 2"},
     {take_signature, "SELECT DISTINCT kind, value FROM try_symptoms, json_tree("
                      "  iif(json_valid(detail), json_extract(detail, "
                      "'$.signature', '$.tests'), '[]'))"
@@ -494,6 +508,7 @@ findings_free(Findings *findings)
 
         g_clear_pointer(&one->detail, json_node_unref);
         g_ptr_array_unref(one->kinds);
+        g_ptr_array_unref(one->also);
         g_ptr_array_unref(one->signatures);
         g_string_free(one->entries, TRUE);
     }

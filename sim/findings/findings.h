@@ -34,6 +34,7 @@ typedef struct Finding {
     JsonNode *detail;   /* as in finding.json, or NULL */
     const ResultsKnown *known; /* the entry that accepts it, or NULL */
     const char *unrepeated;    /* says that its run did not repeat; else "" */
+    GPtrArray *also;           /* the other headlines of its symptoms */
     GPtrArray *kinds;          /* of its symptoms; empty if it is random */
     GString *entries;          /* the lines that would accept it */
     GPtrArray *signatures;     /* of the failures in the runs of its tries */

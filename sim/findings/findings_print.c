@@ -54,6 +54,11 @@ findings_describe(const Finding *finding)
         line(out, "", "%s: %.200s", json_read_text(test, "name"),
              json_read_text(test, "message"));
     }
+    for (unsigned i = 0; i < MIN(finding->also->len, GROUPS_SHOWN); i++) {
+        line(out, "", "also: %.200s%s", (char *)finding->also->pdata[i],
+             i + 1 == GROUPS_SHOWN && i + 1 < finding->also->len ? "; and more"
+                                                                 : "");
+    }
     if (finding->seeds > 0) {
         line(out, "", "%" PRIu64 " random seed%s failed in the same way",
              COUNT(finding->seeds));

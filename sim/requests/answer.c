@@ -11,7 +11,8 @@
     "(?i)\"\\w+\"\\s*:\\s*(null|false|0|\"\"|\\[\\s*]|{\\s*})(*SKIP)(*FAIL)|"
 /* Letters that are no part of an id or a token. */
 #define WORD                                                                   \
-    "(?<![\\w+=%-])([A-Z]?[a-z_\\x80-\\xff]+|[A-Z_]+)(?![\\w+%-])|[\\w+%-]+"
+    "(?<![\\w+=%-])([A-Z]?[a-z_]+(?:[A-Z][a-z]{2,})*|[A-Z_]+)"                 \
+    "(?![\\w+%-])|[\\w+%-]+"
 
 static const struct {
     bool plain;
@@ -85,6 +86,19 @@ has_new_word(const char *got, const char *usual)
     return g_hash_table_size(words) > known;
 }
 
+/* Letters of other scripts have become spaces. */
+static bool
+differs_only_in_spaces(const char *one, const char *other)
+{
+    for (;; one++, other++) {
+        one += strspn(one, " ");
+        other += strspn(other, " ");
+        if (*one == '\0' || *one != *other) {
+            return *one == *other;
+        }
+    }
+}
+
 AnswerClaim
 answer_claim(const Answer *got, const Answer *usual)
 {
@@ -103,6 +117,7 @@ answer_claim(const Answer *got, const Answer *usual)
     }
     return got->shape == usual->shape ? ANSWER_SAME
            : got->content[0] == '\0' ||
+                   differs_only_in_spaces(got->content, usual->content) ||
                    has_new_word(got->content, usual->content)
                ? ANSWER_OTHER_WORDS
                : ANSWER_ALIKE;

@@ -35,7 +35,9 @@ http_operation_writes(const char *procedure)
     verb = g_strndup(procedure, procedure[0] != '\0'
                                     ? 1 + strspn(procedure + 1, G_CSET_a_2_z)
                                     : 0);
-    return !reader_is_among(verb, READS);
+    return !reader_is_among(verb, READS) ||
+           g_regex_match_simple("^[cC]heck_?([iI]n|[oO]ut)(?![a-z])", procedure,
+                                G_REGEX_RAW, 0);
 }
 
 /* Returns the start of the string that follows @key in @json, or "". */

@@ -52,7 +52,8 @@ end
 for db in call("INFO", "keyspace"):gmatch("db(%d+):") do
   call("SELECT", db)
   for _, key in ipairs(call("KEYS", "*")) do
-    if call("PTTL", key) == -1 then
+    local life = call("TTL", key)
+    if life == -1 or life > 40 * 86400 + 43200 then
       local kind = call("TYPE", key).ok
       local prefix = db ~= "0" and db .. "." or key == "" and "state" or ""
       local words = text(key):gsub("%x+%-%x+%-%x+%-%x+%-%x+", "0")

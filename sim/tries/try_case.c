@@ -108,9 +108,14 @@ try_case_wrong(TryCase *self, TryExperiment experiment)
             wrong.troubled |= usual == NULL && got->trouble;
             continue;
         }
-        wrong.troubled |= try_record_claim(got, usual) == ANSWER_ADMITS;
-        if (try_case_differs(self, got, usual)) {
+        /* An error after reading the damage is its result, not the fault's. */
+        if (try_case_differs(self, got, usual) ||
+            (got->trouble && got->served > 0 && !self->failed &&
+             !self->evidence->outage && !self->evidence->kills &&
+             try_case_reads(self, got, NULL))) {
             wrong.answer = got;
+        } else {
+            wrong.troubled |= try_record_claim(got, usual) == ANSWER_ADMITS;
         }
     }
     return wrong;

@@ -192,6 +192,7 @@ ask_tests(TryCase *self, size_t first)
     const TryRuling *ruling = &self->ruling;
     TrySymptom *highest = NULL;
     TryWrong held;
+    bool claimed;
 
     if (first == ruling->n_symptoms ||
         TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures == 0) {
@@ -201,6 +202,9 @@ ask_tests(TryCase *self, size_t first)
     if (held.answer == NULL && !held.spoilt) {
         held = try_case_wrong(self, TRY_EXPERIMENT__THOROUGH);
     }
+    /* If the tests reject the answer itself, it may not claim success. */
+    claimed = self->claim == ANSWER_SAME ||
+              (self->claim == ANSWER_ALIKE && held.answer != NULL);
     if (held.answer == NULL && (held.spoilt || self->claim != ANSWER_SAME)) {
         held = try_case_wrong(self, TRY_EXPERIMENT__WHOLE);
     }
@@ -224,7 +228,7 @@ ask_tests(TryCase *self, size_t first)
             try_case_prove(
                 self, one,
                 !ruling->lasting ||
-                    (lost ? self->claim > ANSWER_ALIKE
+                    (lost ? !claimed
                           : self->evidence->background &&
                                 !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)
                                      .fails));

@@ -112,7 +112,9 @@ await_answer(Look *self)
     if (self->asked != NULL && !is_test(self, self->asked)) {
         self->asked = NULL; /* the run has not repeated */
     }
+    world_visit_hold_clients(watch->world, !look->large);
     try_watch_until(watch, began + ANSWER_TIME, is_answered, self);
+    world_visit_hold_clients(watch->world, true);
     seen->waited_ns = watch->now - began;
     seen->lasted_ns = look->duration;
     if (look->heals && seen->waited_ns < look->duration) {
@@ -187,7 +189,8 @@ retry(Look *self)
     if (self->asked != NULL && is_answered(self)) {
         Answer answer = exchange_log_answer(self->asked);
 
-        if (answer_admits(&answer, NULL)) {
+        if (self->watch.look->regrets ? answer.trouble
+                                      : answer_admits(&answer, NULL)) {
             resend(self);
         }
     }
@@ -480,11 +483,10 @@ try_look_at(Arena *arena, World *world, const Scenario *scenario,
                  .calm_at = look->until};
     SimTime began = self.watch.now;
 
-    if (look->script.cut < TRY_CUT_END) {
-        world_visit_hold_clients(world, true);
-    }
     if (look->script.cut == TRY_CUT_FAULT) {
         await_answer(&self);
+    } else if (look->script.cut < TRY_CUT_END) {
+        world_visit_hold_clients(world, true);
     }
     for (size_t i = 0; i < sizeof look->script.actions; i++) {
         self.action = look->script.actions[i];

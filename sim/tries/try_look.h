@@ -10,9 +10,10 @@
 
 typedef struct TryLook {
     TryScript script;
-    unsigned from, asked; /* as in TryMoment */
-    unsigned heals;   /* not 0: the fault ends when `asked` has its answer */
-    unsigned sends;   /* how often a request is sent again while it fails */
+    unsigned from, asked;    /* as in TryMoment */
+    uint16_t large, regrets; /* likewise */
+    uint16_t heals;   /* not 0: the fault ends when `asked` has its answer */
+    uint16_t sends;   /* how often a request is sent again while it fails */
     SimTime duration; /* of the fault */
     SimTime until;    /* the time for settling counts from then or later */
 } TryLook;

@@ -14,6 +14,7 @@
 #define OCCURRENCE_MAX 3u
 /* With fewer different requests of the tests, nothing counts as routine. */
 #define ROUTES_MIN 8u
+#define LARGE      65536u
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
@@ -113,6 +114,10 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
         MAX(MIN(cause->began, at), world_origin(self->world) + 1), self->end);
     moment.alone = write == NULL || write->number <= cause->number;
     if (asked != NULL) {
+        Answer usual = exchange_log_answer(asked);
+
+        moment.large = strlen(usual.content) > LARGE;
+        moment.regrets = answer_admits(&usual, NULL);
         moment.asked = asked->number;
         moment.wait = asked->ended - at;
     }

@@ -28,6 +28,8 @@ typedef struct TryMoment {
     SimTime before;
     SimTime after;  /* the tests' next request, or their end */
     bool alone;     /* they have sent no other write since `before` */
+    bool large;     /* their usual answer may not fit into their buffers */
+    bool regrets;   /* it reports an error */
     unsigned asked; /* the request for which they wait */
     SimTime wait;   /* from `at` to its answer */
 } TryMoment;

@@ -175,7 +175,12 @@ by_no_return(TryCase *self)
         TRY_CASE_ADD(self, symptom, notes, "its last exception: %.200s",
                      words->what);
     }
-    if (rank == 95) {
+    if (TRY_CASE_SEE(self, LONG, TRIED)->back && !is_deaf(self, self->tried)) {
+        symptom->rank = 45;
+        symptom->what = TRY_CASE_TEXT(
+            self, "%s needs more than two minutes to reach %s again",
+            evidence->caller, evidence->service);
+    } else if (rank == 95) {
         make_bug(self, symptom);
     } else if (rank == 70) {
         (void)try_case_prove(self, symptom, false);
@@ -270,10 +275,9 @@ by_content(TryCase *self)
         TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
                      self->evidence->route_was);
     }
-    prove_or_drop(
-        self, symptom,
-        self->claim == ANSWER_OTHER_WORDS && answer->writes &&
-            (answer->content[0] != '\0' || answer->location[0] != '\0'));
+    prove_or_drop(self, symptom,
+                  answer->writes && (answer->content[0] != '\0' ||
+                                     answer->location[0] != '\0'));
 }
 
 /* Returns true unless the state is right at once. If it is repaired later, a
@@ -342,7 +346,8 @@ apply_rules(TryCase *self)
     if (answer != NULL && answer->waits && !down) {
         by_hang(self);
         down = true;
-    } else if (answer != NULL && self->claim == ANSWER_OTHER_STATUS) {
+    } else if (answer != NULL && self->claim == ANSWER_OTHER_STATUS &&
+               strcmp(answer->status, "202") != 0) {
         by_status(self);
     }
     try_damage_judge(self, down);
@@ -376,13 +381,16 @@ read_answer(TryCase *self)
         return;
     }
     self->claim = try_record_claim(answer, usual);
-    if (tried->others_failed ||
-        (answer != usual && answer->status[0] == '3' && tried->n_later > 0 &&
-         self->after->n_later > 0 && !tried->later[0]->trouble &&
-         try_record_claim(tried->later[0], self->after->later[0]) ==
-             ANSWER_ADMITS)) {
-        self->claim = ANSWER_ADMITS;
+    if (answer != usual && answer->status[0] == '3' && tried->n_later > 0 &&
+        self->after->n_later > 0 && !tried->later[0]->trouble) {
+        AnswerClaim page =
+            try_record_claim(tried->later[0], self->after->later[0]);
+
+        self->claim = page == ANSWER_ADMITS || page == ANSWER_OTHER_WORDS
+                          ? MAX(page, self->claim)
+                          : self->claim;
     }
+    self->claim = tried->others_failed ? ANSWER_ADMITS : self->claim;
     self->failed = self->claim == ANSWER_ADMITS ||
                    try_case_is_refused(self, answer) ||
                    (self->claim == ANSWER_UNREADABLE &&

@@ -274,6 +274,8 @@ look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
     TryObservation *seen;
 
     look.asked = moment->asked;
+    look.large = moment->large;
+    look.regrets = moment->regrets;
     look.heals = moment->asked == moment->from &&
                  try->request->test_request[0] != '\0' &&
                  try->fault->kind != FAULT_KILL;

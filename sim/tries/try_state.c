@@ -329,6 +329,12 @@ weigh(const Comparison *self, TryDifference *one, const TryTable *table)
             : one->wanted == 0 && one->got == 0;
     one->queue = !table->messages && (table->queue || matches(QUEUE, last)) &&
                  !matches(GIVEN_UP, name);
+    /* A worker cannot publish and note that in one step. */
+    one->harmless |= self->evidence->background && one->fate == TRY_DOUBLED &&
+                     table->queue &&
+                     (table->messages ||
+                      (one->shown.n_with_rows > 0 &&
+                       strstr(one->shown.with_rows[0], ", id=TIME, ") != NULL));
     one->harmless |=
         (cache && (one->wanted > 0 || one->got < one->wanted)) ||
         (routine && one->wanted == 0) ||
@@ -506,6 +512,10 @@ try_state_words(Arena *arena, const TryDifference *one)
                                      one->values[1], one->values[0])
                    : try_record_text(arena, "%s has another `%s`", shown->table,
                                      shown->columns[0]);
+    }
+    if (got == wanted && shown->n_columns > 0) {
+        return try_record_text(arena, "%s misses an update of `%s`",
+                               shown->table, shown->columns[0]);
     }
     return try_record_text(arena,
                            got == wanted ? "%s misses an update"

@@ -71,7 +71,8 @@ is_effect(const Exchange *one, const Scenario *scenario, GHashTable *latest)
           (one->end == EXCHANGE_ANSWERED && one->status <= READER_LATER))) {
         return false;
     }
-    if ((one->once != 0 || !one->publishes) &&
+    if ((one->once != 0 || !one->publishes ||
+         strcasestr(one->content, "idempoten") != NULL) &&
         g_hash_table_lookup(latest, key) == value) {
         return false;
     }
@@ -79,22 +80,48 @@ is_effect(const Exchange *one, const Scenario *scenario, GHashTable *latest)
     return true;
 }
 
+/* Returns the PUT of the same work that @one takes back, or NULL. */
+static const Exchange *
+undone_by(const GPtrArray *all, const Exchange *one)
+{
+    bool deletes = one->parent != NULL && one->replaces && !one->fault_before &&
+                   one->end == EXCHANGE_ANSWERED &&
+                   one->status <= READER_LATER &&
+                   g_str_has_prefix(one->name, "DELETE ");
+
+    for (unsigned i = deletes ? one->parent->number : UINT_MAX; i < one->number;
+         i++) {
+        const Exchange *put = all->pdata[i];
+
+        if (put->parent == one->parent && put->service == one->service &&
+            g_str_has_prefix(put->name, "PUT ") &&
+            strcmp(put->target, one->target) == 0) {
+            return put;
+        }
+    }
+    return NULL;
+}
+
 static void
 add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
              const Scenario *scenario)
 {
     g_autoptr(GHashTable) latest = g_hash_table_new(NULL, NULL);
-    g_autofree bool *passed_on = g_new0(bool, all->len + 1);
+    g_autofree bool *left_out = g_new0(bool, all->len + 1);
 
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *parent = ((Exchange *)all->pdata[i])->parent;
+        const Exchange *put = undone_by(all, all->pdata[i]);
 
-        passed_on[parent != NULL ? parent->number : all->len] = true;
+        if (put != NULL) {
+            left_out[i] = left_out[put->number] = true;
+        }
+        left_out[parent != NULL ? parent->number : all->len] = true;
     }
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
 
-        if (!passed_on[i] && is_effect(one, scenario, latest)) {
+        if (!left_out[i] && is_effect(one, scenario, latest)) {
             add_message(arena, tables,
                         exchange_log_host(scenario, one->service), one);
         }

@@ -86,13 +86,14 @@ static size_t
 length_at(const char *text, const char *secret, bool may_be_cut)
 {
     const char *start = secret;
-    size_t at = 0;
+    size_t at = 0, least;
 
     for (size_t escape; *secret != '\0'; at += MAX(escape, 1)) {
         if ((escape = take_escape(text + at, &secret)) > 0) {
             continue;
         }
-        if (text[at] == *secret || (text[at] == '+' && *secret == ' ')) {
+        if (text[at] == *secret || (text[at] == '+' && *secret == ' ') ||
+            (text[at] == ' ' && !g_ascii_isprint(*secret))) {
             secret++;
         } else if (text[at] == '#' && g_ascii_isdigit(*secret)) {
             secret += strspn(secret, G_CSET_DIGITS);
@@ -100,8 +101,10 @@ length_at(const char *text, const char *secret, bool may_be_cut)
             break;
         }
     }
-    return (*secret == '\0' ? at >= 3
-                            : may_be_cut && at >= 16 && secret - start >= 16)
+    least = g_str_has_prefix(text + at, "...#") ? 4 : 16; /* a field of a row */
+    return (*secret == '\0'
+                ? at >= 3
+                : may_be_cut && MIN(at, (size_t)(secret - start)) >= least)
                ? at
                : 0;
 }

@@ -85,7 +85,7 @@ YAML
 expect 1 "$seedbed" run crash.yaml --out run --trace text --trace binary \
     --trace perfetto --trace shiviz --capture pcap --capture pcapng
 section "$page" "RUN FOLDER" | terms |
-    grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?|[a-z]+/' | tr -d / | sort >named
+    grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?|[a-z_]+/' | tr -d / | sort >named
 for file in run/*; do
     grep -qxF "${file#run/}" named || fail "seedbed(1) does not name $file"
 done

@@ -94,6 +94,7 @@ static const struct {
     {FAULT_UPGRADE, "nodes: n1, program: echo, amount: 50 ms", "n1 stop", true},
     {FAULT_RESET, "nodes: n1", NULL, false}, /* test_tcp.c has streams */
     {FAULT_MOVE, "nodes: n1, amount: 50 ms, for: 300 ms", "n1 stop", true},
+    {FAULT_REPLACE, "nodes: n1, amount: 50 ms, for: 300 ms", "n1 stop", true},
     /* The next four need Linux programs. */
     {FAULT_DNS, "nodes: n1, for: 300 ms", NULL, false},
     {FAULT_DROP_IDLE, "nodes: n1, amount: 1 ms, for: 300 ms", NULL, false},

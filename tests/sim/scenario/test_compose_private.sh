@@ -23,6 +23,7 @@ forms = [url.quote(key), url.quote_plus(key).lower(), raw.hex(), raw.hex().upper
          "p@ss-zebra", "zebra-query", "amqp://u:zebra@mq", base64.b64encode(b"u:letmein").decode()]
 for user in b"", b":", b"u:":
     forms += [code(user + raw + b"!").decode() for code in (base64.b64encode, base64.urlsafe_b64encode)]
+forms.append("".join(chr(byte) if byte < 127 else " " for byte in raw))
 open(".env", "wb").write(b"KEY='" + raw + b"'\n")
 open("forms", "w").write("".join(f"form {form}\n" for form in forms))
 open("parts", "w").write("zebra\n" + "".join(form[-14:-4] + "\n" for form in forms[2:4] + forms[9:]))

@@ -106,6 +106,13 @@ def stamped():
     return steps("SADD orders a", f"HSET details age {int(time.monotonic() * 100)} pin {os.urandom(1)[0]}")
 
 
+def trip():
+    if works("SADD orders a"):
+        return DONE
+    memory.append(time.time())
+    return 503, ""
+
+
 def crash():
     if not works("SADD receipts a"):
         raise KeyError("no receipt")
@@ -116,6 +123,9 @@ ROUTES = {
     "swallow": lambda: save(DONE),
     "zipped": lambda: save((201, "word " * 500 + '"errors": ["no store"]')),
     "foreign": lambda: save((201, "nicht gespeichert")),
+    "script": lambda: (201, "да" if works("SADD orders a") else "нет"),
+    "count": lambda: (201, f"saved {works('SADD orders a') or 0}"),
+    "breaker": lambda: (503, "") if memory and time.time() < memory[0] + 300 else trip(),
     "form": lambda: (303, "") if works("SADD orders a") else memory.append(1) or (303, ""),
     "blame": lambda: save((422, "bad name")),
     "amount": lambda: steps("SADD orders a", "INCRBY balance 10", last=insist),
@@ -181,7 +191,8 @@ def ask(line):
 def tests():
     time.sleep(1)
     began = time.time()
-    good = ask("POST /orders") == b"saved" and ask("GET /orders") == b"1" and time.time() < began + 2
+    good = ask("POST /orders").decode() in ("saved", "saved 1", "да")
+    good = good and ask("GET /orders") == b"1" and time.time() < began + 2
     if good:
         ask("GET /tags")
     print("1..1\n" + "not " * (not good) + "ok 1 - keeps the order")

@@ -73,6 +73,9 @@ def api(route, table=None):
         raise OSError("no pool")
     if route == "count":
         return ask("store", f"GET /count/{table}")
+    if route == "large":
+        insist("GET /count/large", 0.2)
+        return 200, "x" * 900_000
     if route == "twice":
         insist("PUT /set/twice" if FIXED else "PUT /add/twice", 0.2)
     elif route == "pay":
@@ -109,6 +112,11 @@ def check(route):
         with socket.create_connection(("store", 80)) as peer:
             peer.sendall(b"x /count/own")
             assert peer.recv(99), "wrong count"
+        return
+    if route == "large":
+        with socket.create_connection(("api", 80)) as peer:
+            peer.sendall(b"GET /large HTTP/1.1\r\n\r\n")
+            assert len(peer.makefile("rb").read()) > 900_000, "short answer"
         return
     if route == "kept":  # the API closes the spare connection if it stays idle
         first, spare = (socket.create_connection(("api", 80)) for _ in range(2))

@@ -45,6 +45,7 @@ suspect no-answer: api, if store fails
 bug exit: api, if store fails
 END
 says 'POST /twice answers 200, but store twice gains 2 rows instead of 1'
+says 'also: POST /[a-z]* answers 401'
 says 'when api loses the answer to: store PUT /add/twice'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
@@ -94,6 +95,9 @@ suspect lost: store ship
 END
 grep -q request-reset out/findings/lost-*/story.txt || grep -q request-503 out/findings/lost-*/story.txt ||
     fail "the fault is not in the run of its folder"
+
+# The tests must read a large answer, or it never ends.
+finds 0 large </dev/null
 
 # A table that should grow shrinks.
 finds 0 wipe --set 'nodes.groups.0.texts={rows: "wipe\told\n"}' <<'END'
