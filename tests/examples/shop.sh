@@ -32,7 +32,7 @@ job 1 0
 says '^BUG .*/charges arrives 2 times'
 says '^BUG .*shipments arrives 0 times'
 sed -n '/^# To accept a/,$p' "$folder/stdout" >"$folder/entries"
-[ "$(grep -c '^- kind:' "$folder/entries")" = 2 ] || fail "two bugs are not two kinds"
+[ "$(grep -c ^BUG "$folder/stdout")" = 2 ] || fail "two bugs are not two findings"
 
 # A failure needs no Compose file.
 mv compose.yaml "$folder"
