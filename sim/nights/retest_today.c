@@ -255,9 +255,9 @@ add_entries(GPtrArray *files, const RetestPlan *plan,
 static char *
 follow_checkout(const RetestPlan *plan, char *original)
 {
-    g_autofree char *old = g_strdup(plan->checkout && original ? original : "");
+    g_autofree char *old = g_strdup(original ?: "");
 
-    for (; *old == '/'; *strrchr(old, '/') = '\0') {
+    for (; plan->checkout != NULL && *old == '/'; *strrchr(old, '/') = '\0') {
         g_autofree char *file =
             g_strconcat(old, strrchr(plan->checkout, '/'), NULL);
         g_autofree char *root = g_path_get_dirname(plan->checkout);

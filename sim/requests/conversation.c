@@ -65,9 +65,11 @@ pass_on(Conversation *conversation, bool from_server)
         hide_passwords(message->whole->str);
     }
     if (message->name_was[0] == '\0') {
-        reader_name_was(strcpy(message->name_was, conversation->turn[0] != '\0'
-                                                      ? conversation->turn
-                                                      : message->name));
+        g_strlcpy(message->name_was,
+                  conversation->turn[0] != '\0' ? conversation->turn
+                                                : message->name,
+                  sizeof message->name_was);
+        reader_name_was(message->name_was);
     }
     message->encrypted = conversation->tls;
     conversation->function(conversation->data, from_server, message);

@@ -29,6 +29,7 @@ http_operation_writes(const char *procedure)
 {
     g_autofree char *verb = NULL;
 
+    g_assert(procedure != NULL);
     for (const char *at = procedure; (at = strpbrk(at, "./")) != NULL;) {
         procedure = ++at;
     }
@@ -217,7 +218,7 @@ read_json(Calls *calls, const char *at)
             g_autofree char *value = g_strndup(at + 1, token_size(at));
 
             /* The space keeps a cut text from ending in a backslash. */
-            strcpy(value + MAX(token_size(at), 2) - 2, " ");
+            memcpy(value + MAX(token_size(at), 2) - 2, " ", 2);
             set_field(calls, key + 1, g_strchomp(g_strcompress(value)));
         }
         key = *at == '"' ? at : key;

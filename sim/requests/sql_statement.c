@@ -400,7 +400,8 @@ sql_statement_add(const SqlStatement *statement, ReaderTransaction *transaction,
         if (statement->role == READER_COMMITS &&
             strchr(message->name, ';') == NULL &&
             g_ascii_strncasecmp(message->name, "SELECT", 6) == 0) {
-            strcpy(message->name_was, message->name);
+            g_strlcpy(message->name_was, message->name,
+                      sizeof message->name_was);
         }
         g_strlcat(message->name, "; ", sizeof message->name);
         g_strlcat(message->name, statement->name, sizeof message->name);

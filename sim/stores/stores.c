@@ -154,7 +154,7 @@ read_command(Service *self, const char *command)
         fail(self, self->errors);
     }
     for (size_t i = 0; i < self->out->len; i++) {
-        self->out->str[i] = self->out->str[i] ?: ' ';
+        self->out->str[i] = (char)(self->out->str[i] ?: ' ');
     }
     for (char *rest = self->out->str; self->problem == NULL && rest != NULL;) {
         store_rows_add(self->rows, strsep(&rest, "\n"));

@@ -514,7 +514,7 @@ after_failure(TryCase *self)
         (strcmp(again->retry->status, "429") == 0 && !remains.extra) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
         try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||
-        (try_case_is_refused(self, second) &&
+        (second != NULL && try_case_is_refused(self, second) &&
          reader_is_among(second->status, "401 403 419 429")) ||
         (try_case_is_blind(self, again) && !refused)) {
         if (remains.half ||

@@ -174,7 +174,9 @@ resend(Look *self)
 {
     TryObservation *seen = self->watch.seen;
 
-    for (unsigned i = 0; seen->resendable && i < self->watch.look->sends; i++) {
+    for (unsigned i = 0;
+         self->asked != NULL && seen->resendable && i < self->watch.look->sends;
+         i++) {
         seen->retry = send_bytes(self, self->asked->request);
         if (!seen->retry->trouble || seen->retry->waits) {
             break;
@@ -251,7 +253,7 @@ probe(Look *self)
     TryWatch *watch = &self->watch;
     size_t place = place_of(self);
 
-    if (!watch->seen->resendable) {
+    if (self->asked == NULL || !watch->seen->resendable) {
         return;
     }
     TRY_RECORD_ADD(

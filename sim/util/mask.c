@@ -56,7 +56,7 @@ take_escape(const char *text, const char **secret)
     } else if (text[at] == '&' && g_ascii_ispunct(**secret)) {
         g_autofree char *entity = g_markup_escape_text(*secret, 1);
 
-        strcpy(code, entity);
+        g_strlcpy(code, entity, sizeof code);
     } else if (at == 0 || !g_unichar_validate(letter)) {
         return 0;
     } else if (text[at] != 'u') {
