@@ -257,7 +257,8 @@ follow_checkout(const RetestPlan *plan, char *original)
 {
     g_autofree char *old = g_strdup(original ?: "");
 
-    for (; plan->checkout != NULL && *old == '/'; *strrchr(old, '/') = '\0') {
+    for (; plan->checkout != NULL && original != NULL && *old == '/';
+         *strrchr(old, '/') = '\0') {
         g_autofree char *file =
             g_strconcat(old, strrchr(plan->checkout, '/'), NULL);
         g_autofree char *root = g_path_get_dirname(plan->checkout);

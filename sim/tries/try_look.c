@@ -328,6 +328,7 @@ list(Look *self, unsigned first)
 {
     TryWatch *watch = &self->watch;
     TryObservation *seen = watch->seen;
+    uint64_t last = 0; /* the hash of the previous request, if that has read */
 
     for (const Exchange *one; (one = exchange_at(self, first)); first++) {
         g_autofree char *call = g_strjoin(" ", name_of(self, one->caller),
@@ -341,6 +342,10 @@ list(Look *self, unsigned first)
                 asked->request = (ProtobufCBinaryData){
                     one->request.size, (uint8_t *)one->request.data};
             }
+            if (last != 0 && last == one->hash) {
+                seen->later[seen->n_later - 1]->polls = true;
+            }
+            last = asked->writes || asked->trouble ? 0 : one->hash;
             TRY_RECORD_ADD(watch->arena, seen, later, asked);
         }
         if (has_worked(one) &&

@@ -118,10 +118,12 @@ try_record_twin(const TryObservation *one, size_t index,
 
     g_assert(index < one->n_later);
     for (size_t i = 0; i < index; i++) {
-        earlier += strcmp(one->later[i]->name, one->later[index]->name) == 0;
+        earlier += !one->later[i]->polls &&
+                   strcmp(one->later[i]->name, one->later[index]->name) == 0;
     }
-    for (size_t i = 0; i < other->n_later; i++) {
-        if (strcmp(other->later[i]->name, one->later[index]->name) == 0 &&
+    for (size_t i = 0; !one->later[index]->polls && i < other->n_later; i++) {
+        if (!other->later[i]->polls &&
+            strcmp(other->later[i]->name, one->later[index]->name) == 0 &&
             earlier-- == 0) {
             return other->later[i];
         }

@@ -35,7 +35,8 @@ TryTable *try_record_table(const TryState *state, const char *name);
 /* Returns why @service could not be read. */
 const char *try_record_unread(const TryState *state, const char *service);
 /* Returns the later request of @other that stands for number @index of @one.
- * Tests may overlap, so only requests with one name keep their order. */
+ * Tests may overlap, so only requests with one name keep their order. Of a
+ * poll, only the last answer counts. */
 TryAsked *try_record_twin(const TryObservation *one, size_t index,
                           const TryObservation *other);
 AnswerClaim try_record_claim(const TryAsked *got, const TryAsked *usual);

@@ -2,6 +2,7 @@
 /* A service that passes a request on is judged by what comes of that. */
 #include "sim/tries/try_tables.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "nodes/hash.h"
@@ -29,6 +30,13 @@ add_stored(Arena *arena, GTree *tables, const char *name, JsonNode *json)
     g_tree_insert(tables, table->name, table);
 }
 
+/* A PUT or a DELETE decides alone what its URL holds. */
+static bool
+is_document(const Exchange *one)
+{
+    return one->replaces && !g_str_has_prefix(one->name, "PATCH ");
+}
+
 static void
 add_message(Arena *arena, GTree *tables, const char *service,
             const Exchange *one)
@@ -41,65 +49,46 @@ add_message(Arena *arena, GTree *tables, const char *service,
         table->name = name;
         table->was = try_record_text(arena, "%s %s", service, one->name_was);
         table->recent = !one->publishes || strcmp(one->protocol, "smtp") == 0;
-        table->listed = table->messages = true;
+        table->listed = true;
+        table->messages = !is_document(one);
         table->queue = !reader_is_among(one->protocol, "http http2 smtp");
         g_tree_insert(tables, name, table);
     }
     if (table->count++ < MESSAGES_MAX) {
-        TRY_RECORD_ADD(arena, table, rows,
-                       try_record_text(arena, "%.400s -> %.400s", one->content,
-                                       one->answer_content));
+        TRY_RECORD_ADD(
+            arena, table, rows,
+            table->messages
+                ? try_record_text(arena, "%.400s -> %.400s", one->content,
+                                  one->answer_content)
+                : try_record_text(arena, "url=%s\trequest=%.400s 0x%016" PRIx64,
+                                  one->target, one->content, one->hash));
     }
 }
 
-/* @latest has each identity, and for each URL the last request that has
- * replaced it. A state.command shows such requests better. */
+/* A state.command shows better what PUT, PATCH and DELETE do. */
 static bool
-is_effect(const Exchange *one, const Scenario *scenario, GHashTable *latest)
+is_effect(const Exchange *one, const Scenario *scenario)
 {
     const ScenarioGroup *group = scenario_node_group(scenario, one->service);
-    void *key = GSIZE_TO_POINTER(
-        one->publishes
-            ? hash_pair(one->once, one->hash)
-            : hash_bytes(one->target, strlen(one->target), one->service));
-    void *value = GSIZE_TO_POINTER(one->hash | 1);
 
-    if (!(one->publishes ||
-          (one->replaces && group != NULL && group->state_command == NULL)) ||
-        one->caller > scenario->node_count || one->fault_before ||
-        !(one->end == EXCHANGE_SENT ||
-          (one->end == EXCHANGE_ANSWERED && one->status <= READER_LATER))) {
-        return false;
-    }
-    if ((one->once != 0 || !one->publishes ||
-         strcasestr(one->content, "idempoten") != NULL) &&
-        g_hash_table_lookup(latest, key) == value) {
-        return false;
-    }
-    g_hash_table_insert(latest, key, value);
-    return true;
+    return (one->publishes ||
+            (one->replaces && group != NULL && group->state_command == NULL)) &&
+           one->caller <= scenario->node_count && !one->fault_before &&
+           (one->end == EXCHANGE_SENT ||
+            (one->end == EXCHANGE_ANSWERED && one->status <= READER_LATER));
 }
 
-/* Returns the PUT of the same work that @one takes back, or NULL. */
-static const Exchange *
-undone_by(const GPtrArray *all, const Exchange *one)
+/* Of the effects with one identity, only the last counts. */
+static uint64_t
+identity_of(const Exchange *one)
 {
-    bool deletes = one->parent != NULL && one->replaces && !one->fault_before &&
-                   one->end == EXCHANGE_ANSWERED &&
-                   one->status <= READER_LATER &&
-                   g_str_has_prefix(one->name, "DELETE ");
-
-    for (unsigned i = deletes ? one->parent->number : UINT_MAX; i < one->number;
-         i++) {
-        const Exchange *put = all->pdata[i];
-
-        if (put->parent == one->parent && put->service == one->service &&
-            g_str_has_prefix(put->name, "PUT ") &&
-            strcmp(put->target, one->target) == 0) {
-            return put;
-        }
+    if (is_document(one)) {
+        return hash_bytes(one->target, strlen(one->target), one->service);
     }
-    return NULL;
+    return one->once != 0 || one->replaces ||
+                   strcasestr(one->content, "idempoten") != NULL
+               ? hash_pair(one->once, one->hash)
+               : one->number;
 }
 
 static void
@@ -110,18 +99,28 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
     g_autofree bool *left_out = g_new0(bool, all->len + 1);
 
     for (unsigned i = 0; i < all->len; i++) {
-        const Exchange *parent = ((Exchange *)all->pdata[i])->parent;
-        const Exchange *put = undone_by(all, all->pdata[i]);
+        Exchange *one = all->pdata[i], *earlier;
 
-        if (put != NULL) {
-            left_out[i] = left_out[put->number] = true;
+        left_out[one->parent != NULL ? one->parent->number : all->len] = true;
+        left_out[i] = !is_effect(one, scenario);
+        if (left_out[i]) {
+            continue;
         }
-        left_out[parent != NULL ? parent->number : all->len] = true;
+        earlier =
+            g_hash_table_lookup(latest, GSIZE_TO_POINTER(identity_of(one)));
+        g_hash_table_insert(latest, GSIZE_TO_POINTER(identity_of(one)), one);
+        if (earlier != NULL) {
+            /* The DELETE of a known document only removes its row. */
+            left_out[i] = g_str_has_prefix(one->name, "DELETE ") &&
+                          (left_out[earlier->number] ||
+                           g_str_has_prefix(earlier->name, "PUT "));
+            left_out[earlier->number] = true;
+        }
     }
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
 
-        if (!left_out[i] && is_effect(one, scenario, latest)) {
+        if (!left_out[i]) {
             add_message(arena, tables,
                         exchange_log_host(scenario, one->service), one);
         }

@@ -96,6 +96,11 @@ END
 grep -q request-reset out/findings/lost-*/story.txt || grep -q request-503 out/findings/lost-*/story.txt ||
     fail "the fault is not in the run of its folder"
 
+# Without a state.command, a lost PUT is seen, and a repeated one is no effect.
+sed -i.all 's/, state: {command: cat rows}//' s.yaml
+echo 'bug lost: store PUT /set/swallow' | finds 1 'twice swallow'
+mv s.yaml.all s.yaml
+
 # The tests must read a large answer, or it never ends.
 finds 0 large </dev/null
 
