@@ -161,6 +161,13 @@ try_case_prove(TryCase *self, TrySymptom *symptom, bool doubtful)
         return false;
     }
     wrong = try_case_wrong(self, TRY_EXPERIMENT__WHOLE);
+    /* An outage also hits the caller's next requests, unless it ends with this
+     * answer. Even then, their connections may be stale. */
+    wrong.troubled |=
+        self->evidence->outage && wrong.answer != NULL &&
+        strcmp(wrong.answer->service, self->evidence->caller) == 0 &&
+        (!self->evidence->waited || self->evidence->background ||
+         (symptom->n_tables == 0 && self->claim != ANSWER_OTHER_STATUS));
     if (wrong.troubled ||
         (test_wording_read(whole->failures[0]->message).gave_up &&
          self->tried->waited_ns > self->evidence->usual_wait_ns + SLOW)) {

@@ -288,6 +288,10 @@ remains_of(const TryCase *self)
             remains.vanished = one;
         }
     }
+    /* Rows are also missing if the fault has hit earlier work that went on. */
+    if (self->tried->answer->commits == 0 && remains.vanished != NULL) {
+        remains.extra = remains.vanished = NULL;
+    }
     remains.half = remains.done != NULL && remains.undone != NULL &&
                    self->tried->answer->commits > 0;
     return remains;

@@ -167,6 +167,18 @@ by_no_return(TryCase *self)
         TRY_CASE_ADD(self, symptom, was, "no-recovery: %s", subject);
         return true;
     }
+    for (size_t i = 0;
+         is_deaf(self, self->tried) && i < self->ruling.n_symptoms; i++) {
+        symptom = self->ruling.symptoms[i];
+        if (strcmp(symptom->service, evidence->caller) == 0) {
+            TRY_CASE_ADD(self, symptom, notes,
+                         "it does not listen again within two minutes");
+            TRY_CASE_ADD(self, symptom, was, "no-recovery: %s", subject);
+            symptom->rank = rank;
+            make_bug(self, symptom);
+            return true;
+        }
+    }
     symptom = try_case_add(self, "no-recovery", subject, rank);
     symptom->route = evidence->background ? (char *)"" : evidence->route;
     symptom->what = TRY_CASE_TEXT(self, "%s never reaches %s again",

@@ -126,6 +126,17 @@ START_TEST(test_lock_without_a_retry)
 }
 END_TEST
 
+START_TEST(test_outage_explains_the_test)
+{
+    TryEvidence *evidence = evidence_of("swallow");
+
+    evidence->outage = true;
+    ck_assert_str_eq(ruling_of(evidence), "bug lost: redis orders");
+    evidence->waited = false;
+    ck_assert_str_eq(ruling_of(evidence), "suspect lost: redis orders");
+}
+END_TEST
+
 START_TEST(test_brackets_are_text)
 {
     TryEvidence *evidence = evidence_of("swallow");
@@ -202,6 +213,7 @@ main(int argc, char **argv)
     tcase_add_test(rules, test_unread_store_is_no_pass);
     tcase_add_test(rules, test_lock_without_a_retry);
     tcase_add_test(rules, test_brackets_are_text);
+    tcase_add_test(rules, test_outage_explains_the_test);
     suite_add_tcase(suite, rules);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);
