@@ -85,6 +85,17 @@ spare(const Scenario *scenario, uint64_t word, FaultRate *rate)
     return terms->len > 0;
 }
 
+void
+nemesis_fit_move(const ScenarioGroup *group, FaultRate *rate)
+{
+    if (rate->kind == FAULT_MOVE && group->name != NULL && !group->outside &&
+        !group->never_kill && has_volume(&group->command)) {
+        g_free(rate->nodes);
+        rate->nodes = g_strconcat(group->name, ":one", NULL);
+        rate->kind = FAULT_REPLACE;
+    }
+}
+
 static bool
 may_state_leader(const Scenario *scenario)
 {

@@ -7,5 +7,7 @@
 
 /* Returns false if the entry should be left out. @word is a random number. */
 bool nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate);
+/* If @rate is a move and @group has a volume, makes @rate replace @group. */
+void nemesis_fit_move(const ScenarioGroup *group, FaultRate *rate);
 
 #endif

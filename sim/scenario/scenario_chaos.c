@@ -170,6 +170,8 @@ add_packages(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
         const Nemesis *nemesis = nemesis_find(text);
         g_autofree char *path = g_strdup_printf("faults.nemesis.%u", i);
         unsigned first = scenario->rate_count;
+        uint64_t group = dice_below(scenario_read_word(reader->seed, text, 1),
+                                    scenario->group_count);
 
         for (unsigned k = 0; k < i; k++) {
             if (strcmp(text, list->items[k]->text) == 0) {
@@ -188,6 +190,7 @@ add_packages(ScenarioReader *reader, const YamlNode *list, Scenario *scenario)
         }
         add_package(nemesis, scenario);
         for (unsigned k = first; k < scenario->rate_count; k++) {
+            nemesis_fit_move(&scenario->groups[group], &scenario->rates[k]);
             if (exceeds_budget(scenario, &scenario->rates[k])) {
                 return scenario_read_fail(reader, name, path,
                                           "a package that takes down at most a "

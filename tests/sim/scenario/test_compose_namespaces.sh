@@ -162,3 +162,8 @@ for seed in 1 2 3 4 5 6 7 8; do
 done
 drawn=$(cat drawn/*/scenario.yaml | tr -d '"\n' | grep -oP 'kind: \K(move|replace)\b.*?nodes: \w+' | sed 's/\W.* /:/' | sort -u | xargs)
 [ "$drawn" = 'move:plain replace:store' ] || fail "drawn: $drawn"
+for seed in 1 2 3 4 5 6 7 8; do
+    expect 0 "$seedbed" run compose.yaml --tests tests --seed $seed --out named/$seed --set 'faults.nemesis=[platform]'
+done
+drawn=$(cat named/*/scenario.yaml | tr -d '"\n' | grep -oP 'kind: \K(move|replace)\b.*?nodes: \w+' | sed 's/\W.* /:/' | sort -u | xargs)
+[ "$drawn" = 'move:one replace:store' ] || fail "platform has drawn: $drawn"
