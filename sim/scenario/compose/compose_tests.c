@@ -14,6 +14,7 @@
 #define SERVER                                                                 \
     "(serve|server|httpd|nginx|corn|wsgi|puma|fpm|listen)(?![a-z])|0\\.0\\."   \
     "0\\.0|(npm|yarn|run) (start|dev)"
+#define NOT_STARTED "the service %s itself (add `expose` if the tests call it)"
 #define RUNNER                                                                 \
     "(tests?|specs?|e2e|check|jest|mocha|unit|tox|cypress|verify)(?![a-z])"
 
@@ -143,14 +144,19 @@ may_serve(const ComposeService *service, const YamlNode *node,
     g_autofree char *host = g_regex_escape_string(node->key, -1);
     g_autofree char *url =
         g_strdup_printf("(://|@)%s(:\\d+)?([/ '\"]|$)", host);
+    bool is_runner = g_regex_match_simple(RUNNER, start, G_REGEX_RAW, 0);
+    g_autofree char *all =
+        g_strjoin(" ", text_of(compose, command, NULL),
+                  text_of(compose, service->services, NULL), NULL);
+    bool seems = (own == NULL && image->ports && *image->ports) ||
+                 g_regex_match_simple(SERVER, start, G_REGEX_RAW, 0) ||
+                 g_regex_match_simple(url, all, G_REGEX_RAW, 0);
 
-    return !g_regex_match_simple(RUNNER, start, G_REGEX_RAW, 0) &&
-           ((own == NULL && image->ports != NULL && *image->ports != NULL) ||
-            g_regex_match_simple(SERVER, start, G_REGEX_RAW, 0) ||
-            g_regex_match_simple(url, text_of(compose, command, NULL),
-                                 G_REGEX_RAW, 0) ||
-            g_regex_match_simple(url, text_of(compose, service->services, NULL),
-                                 G_REGEX_RAW, 0));
+    if (!is_runner && !seems) {
+        compose_keys_note(compose,
+                          compose_tree_printf(compose, NOT_STARTED, node->key));
+    }
+    return !is_runner && seems;
 }
 
 static void

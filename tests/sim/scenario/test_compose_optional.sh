@@ -138,4 +138,8 @@ for runner in ./all 'pytest server'; do
     run 0 $calm --run side -- true side
     printed_times 0 began
 done
+says_not 'side itself'
+project ./app
+run 1 $calm --run side -- false
+says 'leaves out: the service side itself .add .expose'
 nothing_left
