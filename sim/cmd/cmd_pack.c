@@ -33,6 +33,7 @@ pack(const char *path, bool images, const char *file, const char *into)
         g_strconcat(into ?: "", into ? strrchr(whole, '/') : whole,
                     RUN_ARCHIVE_SUFFIX, NULL);
     struct stat status;
+    bool history = false;
 
     file = file ?: usual;
     if (folder != NULL && !may_write(file, whole)) {
@@ -45,9 +46,13 @@ pack(const char *path, bool images, const char *file, const char *into)
     if (folder != NULL) {
         output_file_make_folder(file);
     }
-    if (folder == NULL || !run_archive_write(folder, images, file, &error)) {
+    if (folder == NULL ||
+        !run_archive_write(folder, images, file, &history, &error)) {
         command_complain("pack", "%s", error->message);
         return false;
+    }
+    if (history) {
+        command_complain("pack", "%s holds objects of your Git history", file);
     }
     if (!git_ignore_file(file)) {
         command_complain("pack",

@@ -22,6 +22,7 @@
 typedef struct Packing {
     struct archive *tar;
     mode_t mode;
+    bool *has_history;
     GHashTable *names; /* of the entries so far; images share layers */
     GError **error;
 } Packing;
@@ -58,6 +59,8 @@ add(Packing *self, const char *path, const char *above)
     if ((status.st_mode & S_IROTH) == 0) {
         self->mode = 0600;
     }
+    *self->has_history |= g_pattern_match_simple("*/objects/?\?/*", name) ||
+                          g_pattern_match_simple("*/objects/pack/*.pack", name);
     entry = IMAGE_ARCHIVE(entry_new)();
     IMAGE_ARCHIVE(entry_copy_stat)(entry, &status);
     IMAGE_ARCHIVE(entry_copy_pathname)(entry, name);
@@ -118,7 +121,7 @@ add_images(Packing *self, const RunFolder *folder, const char *top)
 
 bool
 run_archive_write(const RunFolder *folder, bool images, const char *path,
-                  GError **error)
+                  bool *has_history, GError **error)
 {
     g_autofree char *real = realpath(folder->path, NULL);
     g_autoptr(GHashTable) names =
@@ -126,7 +129,7 @@ run_archive_write(const RunFolder *folder, bool images, const char *path,
     mode_t usual = umask(077); /* until all files are known to be public */
     WholeFile *file =
         image_archive_load(error) ? whole_file_new(path, error) : NULL;
-    Packing self = {.mode = 0666 & ~usual, .names = names, .error = error};
+    Packing self = {NULL, 0666 & ~usual, has_history, names, error};
     struct stat status;
     bool good;
     int fd;

@@ -8,9 +8,9 @@
 #define RUN_ARCHIVE_SUFFIX ".tar.gz"
 
 /* Writes @folder to the file @path, which is private if one of its files is. On
- * an error, returns false and sets @error. */
+ * an error, returns false and sets @error. Git objects set @has_history. */
 bool run_archive_write(const RunFolder *folder, bool images, const char *path,
-                       GError **error);
+                       bool *has_history, GError **error);
 /* Unpacks the archive @path below out/unpacked, unless it is there. Returns its
  * run folder, which the caller owns, or NULL with @error set. */
 char *run_archive_open(const char *path, GError **error);

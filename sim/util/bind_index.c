@@ -15,6 +15,7 @@ typedef struct Walk {
     GArray *entries;
     GString *path, *texts;
     size_t root_length;
+    const char *root;       /* as the kernel names it */
     const char *here;       /* the folder in which Seedbed writes */
     struct stat outputs[2]; /* standard output and error */
     char *stored;           /* the file beside a copy, or NULL */
@@ -104,6 +105,11 @@ add_folder(Walk *walk, GString *names, bool made)
     bool marked = git_ignore_is_own(path->str, ""), has_results = false;
     g_autoptr(GDir) folder = g_dir_open(path->str, 0, NULL);
 
+    if (!walk->stored &&
+        g_str_has_suffix(length > walk->root_length ? path->str : walk->root,
+                         "/.git")) {
+        return true; /* runs get its files as MOUNT_COPY_GIT */
+    }
     made |= marked && git_ignore_is_own(path->str, GIT_IGNORE_MADE);
     for (const char *name; folder && (name = g_dir_read_name(folder));) {
         g_string_append(g_string_append_c(path, '/'), name);
@@ -165,8 +171,8 @@ list(const char *root, bool is_project, gsize *size)
     g_autoptr(GString) path = g_string_new(real ?: root);
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(MountEntry));
     bool is_here = here != NULL && mount_path_below(here, path->str);
-    Walk walk = {entries, path, g_string_new(NULL), path->len,
-                 .here = (is_project && !is_here ? real : here) ?: ""};
+    const char *top = (is_project && !is_here ? real : here) ?: "";
+    Walk walk = {entries, path, g_string_new(""), path->len, root, .here = top};
 
     (void)g_file_get_contents(file, &walk.stored, &walk.stored_size, NULL);
     (void)fstat(STDOUT_FILENO, &walk.outputs[0]);

@@ -23,14 +23,14 @@ static const char *const patterns[MOUNT_COPY_KINDS] = {
     [MOUNT_COPY_CACHE] =
         "/(\\.m2/repository|\\.gradle/caches|_cacache|go-build)/|/trim\\.txt$|"
         "/[0-9a-f]{2}/($|[0-9a-f]{64}-[ad])|^(?!.*/lib/python).*/__pycache__/",
-    [MOUNT_COPY_GIT] =
-        "/\\.git/(?!(.*/)?logs/(HEAD|refs/))(.*/"
-        ")?((objects|refs|reftable|info)/|"
-        "(HEAD|config|index|sharedindex.*|packed-refs|shallow|)$)"};
+    [MOUNT_COPY_GIT] = "/\\.git$|/\\.git/(?!(.*/)?logs/(HEAD|refs/))(.*/)?"
+                       "((objects|refs|reftable|info)/|"
+                       "(HEAD|config|index|sharedindex.*|packed-refs|shallow|"
+                       "commondir|gitdir|)$)"};
 /* The lines of Git's settings that stay, and the secret parts of a URL. */
 #define SETTING                                                                \
     "(?i)^\\s*(\\[[^]]*\\]\\s*$|(repositoryformatversion|filemode|bare|"       \
-    "worktree|autocrlf|"                                                       \
+    "worktree|autocrlf|logallrefupdates|mirror|"                               \
     "abbrev|objectformat|refstorage|url|fetch|remote|merge|active|name|email)" \
     "\\s*=)"
 #define LOGIN "(?<=://)[^\"\\s]*@|\\?[^\"\\s]*|\\s[#;].*"
@@ -86,6 +86,24 @@ write_settings(const char *from, int to)
                dprintf(to, "%s\n", line) > 0;
     }
     return good;
+}
+
+bool
+pinned_copies_has_token(const char *path, const char *copy)
+{
+    bool is_settings = g_str_has_prefix(strrchr(path, '/') ?: "", "/config");
+    g_autofree char *text = NULL, *above = g_strconcat(path, "objects", NULL);
+    bool found = false;
+
+    for (char *end; !found && (end = strrchr(above, '/')); *end = '\0') {
+        found = strcpy(end, "/HEAD") && access(above, F_OK) == 0 &&
+                strcpy(end, "/objects") && access(above, F_OK) == 0;
+    }
+    return found && !g_str_has_suffix(path, ".pack") &&
+           g_file_get_contents(copy, &text, NULL, NULL) &&
+           g_regex_match_simple(is_settings ? LOGIN "|^(?!" SETTING ")."
+                                            : "://\\S*[@?]|(?i)password=",
+                                text, G_REGEX_RAW | G_REGEX_MULTILINE, 0);
 }
 
 /* Returns true if @to is now a whole copy of @from, which @was so. Until

@@ -21,6 +21,8 @@ char *pinned_copies_find(MountCopy kind, const char *path);
 bool pinned_copies_cover(const char *path);
 /* Like pinned_copies_find(), but first copies @path if it is of that @kind. */
 char *pinned_copies_make(MountCopy kind, const char *path);
+/* Returns true if @path is in a Git folder, and its @copy may have a secret. */
+bool pinned_copies_has_token(const char *path, const char *copy);
 /* Adds the copies below @root to the folder @to. On an error, returns false
  * and sets @error. */
 bool pinned_copies_save(MountCopy kind, const char *root, const char *to,

@@ -211,7 +211,9 @@ static bool
 is_of_git(const Inode *inode)
 {
     return inode->bind != NULL && inode->host_path != NULL &&
-           entry_of(inode) == NULL;
+           (entry_of(inode) == NULL ||
+            (S_ISDIR(inode->mode) &&
+             strcmp(strrchr(inode->host_path, '/'), "/.git") == 0));
 }
 
 const char *
@@ -226,7 +228,7 @@ host_view_first_names(const Inode *folder, const char *path)
                     folder->host_path + bind->root_length, path);
         entry = mount_index_find(bind->index, inner);
     }
-    return entry == NULL          ? NULL
+    return entry == NULL          ? (is_of_git(folder) ? "" : NULL)
            : S_ISDIR(entry->mode) ? mount_index_text(bind->index, entry)
                                   : "";
 }
@@ -234,7 +236,7 @@ host_view_first_names(const Inode *folder, const char *path)
 bool
 host_view_is_repository(const Inode *inode)
 {
-    return S_ISDIR(inode->mode) && is_of_git(inode) &&
+    return is_of_git(inode) && entry_of(inode) == NULL &&
            strcmp(inode->name, ".git") == 0;
 }
 

@@ -231,7 +231,7 @@ put_list(const Inode *top, Inode *inode)
 
         if (length + strlen(name) + 1 < sizeof path &&
             strcmp(name, "node_modules") != 0 &&
-            !host_view_is_repository(entry) &&
+            (entry->bind == NULL || strcmp(name, ".git") != 0) &&
             (top->bind == NULL || entry->mount == NULL)) {
             base_format(path + length, sizeof path - length, "/%s", name);
             put_list(top, entry);

@@ -189,7 +189,8 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
                          item->status.st_size > 0 && already == NULL &&
                          (item->is_private ||
                           (ignored && (git_ignore_has(item->path, false) ||
-                                       git_ignore_has(target, false))));
+                                       git_ignore_has(target, false))) ||
+                          pinned_copies_has_token(target, item->from));
         if (item->withheld && item->status.st_size < WITHHELD_SIZE_MAX) {
             tree->size -= (uint64_t)item->status.st_size;
         }
@@ -530,7 +531,7 @@ declared_tree_restore(const char *copy, GError **error)
          at = withheld_next(at)) {
         FileCacheKey key = {{self->hash[0], self->hash[1]}, self->size};
         bool runs = is_executable(&status);
-        g_autofree char *bytes = NULL;
+        g_autofree char *bytes = NULL, *real = realpath(at, NULL);
         g_autofree char *pin = pinned_copies_find(MOUNT_COPY_BOUND, at);
         gsize size;
 
@@ -538,6 +539,7 @@ declared_tree_restore(const char *copy, GError **error)
             !mount_size_fits(at, key.size, (uint64_t)other.st_size) ||
             !g_file_get_contents(pin ?: at, &bytes, &size, NULL) ||
             size < key.size || !withheld_matches(self, bytes) ||
+            pinned_copies_has_token(real ?: at, pin ?: at) ||
             unlink(copy) != 0) {
             continue;
         }

@@ -254,6 +254,18 @@ top_of(Compose *compose, const char *here)
     return here;
 }
 
+/* Returns the path after @key in the file @name of the folder @in, or @in. */
+static const char *
+follow(Compose *compose, const char *in, const char *name, const char *key)
+{
+    char *text = NULL;
+
+    g_file_get_contents(compose_tree_path(compose, in, name), &text, 0, NULL);
+    return text && g_str_has_prefix(compose_tree_keep(compose, text), key)
+               ? compose_tree_path(compose, in, g_strchomp(text + strlen(key)))
+               : in;
+}
+
 YamlNode *
 compose_host_service(Compose *compose, const YamlNode *command)
 {
@@ -324,7 +336,11 @@ compose_host_service(Compose *compose, const YamlNode *command)
         compose_tree_put(compose, node, "command",
                          compose_stale_touch(compose, top, words));
     }
-    if (g_file_test(git, G_FILE_TEST_EXISTS)) { /* a bind mount lacks it */
+    if (g_file_test(git, G_FILE_TEST_IS_REGULAR)) { /* as in a worktree */
+        git = follow(compose, top, ".git", "gitdir: ");
+        lend(compose, lent, top, follow(compose, git, "commondir", ""));
+        lend(compose, lent, top, git);
+    } else if (g_file_test(git, G_FILE_TEST_EXISTS)) { /* with all settings */
         compose_tree_set(compose, lent, NULL, git);
         compose_tree_set(compose, compose_tree_get(node, "x-seedbed.mounts"),
                          git, "noexec");

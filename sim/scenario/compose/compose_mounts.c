@@ -171,7 +171,8 @@ is_empty(const char *path)
         count -= mount_index_find(table, idle[i]) != NULL;
     }
     return table->count == 0 ||
-           (count == 0 && g_file_test(path, G_FILE_TEST_IS_DIR));
+           (count == 0 && !g_str_has_suffix(path, "/.git") &&
+            g_file_test(path, G_FILE_TEST_IS_DIR));
 }
 
 /* Adds a volume or a bind mount. @source has its first files, or is NULL. */

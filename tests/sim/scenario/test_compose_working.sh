@@ -96,7 +96,23 @@ if [ -x /usr/bin/git ]; then
     ! grep -r hush ../run || fail "a token is stored"
     [ "$(git tag)" = v7 ] || fail "the clone has changed"
     expect 0 "$seedbed" pack ../run
-    rm -rf .git
+    grep -q 'Git history' "$folder/stderr" || fail "pack does not name the objects"
+
+    # The same holds for a repository anywhere else, and for a worktree.
+    git worktree add -q ../tree && git clone -q --bare . ../tree/bare
+    git -C ../tree/bare config http.extraheader hush
+    echo https://me:hush@example.test >../tree/bare/logins
+    project tree "../git:/beside, ../git/.git:$folder/git/.git" \
+        'for at in /app /app/bare /beside /shared; do git -c safe.directory=$at -C $at describe --tags; done; wc /app/bare/logins'
+    git clone -q ../git ../shared && git -C ../shared remote add b https://hush@example.test
+    sed -i 's|check. working_dir: /app|/app/check, x-seedbed: {image: null, share: {/shared: ../shared}}|' compose.yaml
+    expect 0 "$seedbed" run --out ../others
+    [ "$(grep -c '| v7$' ../others/output.txt)" = 4 ] || fail "a repository is missing"
+    ! grep -r hush ../others || fail "a token of another repository is stored"
+    expect 0 "$seedbed" replay ../others
+    says '^the same'
+    expect 0 "$seedbed" run --without tests -- git describe --tags
+    cd ../git && rm -rf .git
     expect 0 "$seedbed" replay ../run.tar.gz
     says '^the same'
 fi
