@@ -13,6 +13,7 @@
  * outage, each stale connection of a pool may cause one. */
 #define ERRORS_MIN        3u
 #define ERRORS_MIN_OUTAGE 12u
+#define BARE_SIZE         64u /* of an answer with an empty result */
 /* The application has passed the error of its driver on to the test. */
 #define PASSED_ON                                                              \
     "(?i)connect|socket|internal server|"                                      \
@@ -253,17 +254,20 @@ by_status(TryCase *self)
     }
 }
 
-/* Returns true if a read has gone on without a result, and does not say so. */
+/* Returns true if a read has gone on without a result, and does not say so. To
+ * leave out a small part is often meant. */
 static bool
 is_swallowed(TryCase *self)
 {
     const TryAsked *answer = self->tried->answer,
                    *usual = self->evidence->usual;
-    const TryAsked *again = !answer->writes && self->evidence->waited &&
-                                    self->claim == ANSWER_ALIKE &&
-                                    answer->served < usual->served
-                                ? TRY_CASE_SEE(self, RETRY, BEFORE)->answer
-                                : NULL;
+    const TryAsked *again =
+        !answer->writes && self->evidence->waited &&
+                self->claim == ANSWER_ALIKE && answer->served < usual->served &&
+                strlen(answer->content) <=
+                    MAX(strlen(usual->content) / 2, BARE_SIZE)
+            ? TRY_CASE_SEE(self, RETRY, BEFORE)->answer
+            : NULL;
 
     return again != NULL && try_record_claim(again, usual) == ANSWER_SAME;
 }
