@@ -7,6 +7,7 @@
 
 #include "sim/tries/try_rules.h"
 #include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
 #include "sim/util/real_clock.h"
 
 #define LATER_SHOWN 100u
@@ -155,10 +156,23 @@ story_of(const Trial *self, const TryObservation *seen)
     for (size_t i = 0;
          seen && !self->evidence.own && i < MIN(seen->n_later, LATER_SHOWN);
          i++) {
-        TryAsked one = *seen->later[i];
+        const TryAsked *one = seen->later[i];
+        Answer body = {"", "", .content = one->content};
+        g_autoptr(JsonBuilder) json =
+            json_builder_begin_object(json_builder_new());
 
-        one.content = try_record_text(self->arena, "%.400s", one.content);
-        json_array_add_element(later, try_record_json(&one));
+        json_text_member(json, "name", one->name);
+        json_text_member(json, "status", one->status);
+        json_text_member(json, "content",
+                         try_record_text(self->arena, "%.400s", one->content));
+        json_text_number(json, "service", one->host);
+        json_text_number(json, "shape", (gint64)one->shape);
+        json_text_number(json, "trouble", one->trouble);
+        json_text_number(json, "regrets", answer_admits(&body, NULL));
+        json_text_number(json, "unread", !one->readable);
+        json_text_number(json, "waits", one->waits);
+        json_array_add_element(
+            later, json_builder_get_root(json_builder_end_object(json)));
     }
     return story;
 }

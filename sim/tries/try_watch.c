@@ -197,6 +197,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
     asked->number = exchange->number;
     asked->name = (char *)exchange->name;
     asked->service = name_of(watch, exchange->service);
+    asked->host = exchange->service;
     asked->status = (char *)answer.status;
     asked->location = (char *)answer.location;
     asked->content = (char *)answer.content;
