@@ -397,8 +397,9 @@ read_answer(TryCase *self)
         return;
     }
     self->claim = try_record_claim(answer, usual);
-    if (answer != usual && answer->status[0] == '3' && tried->n_later > 0 &&
-        self->after->n_later > 0 && !tried->later[0]->trouble) {
+    if (answer != usual && usual->writes && answer->status[0] == '3' &&
+        tried->n_later > 0 && self->after->n_later > 0 &&
+        !tried->later[0]->trouble) {
         AnswerClaim page =
             try_record_claim(tried->later[0], self->after->later[0]);
 

@@ -137,6 +137,15 @@ START_TEST(test_outage_explains_the_test)
 }
 END_TEST
 
+START_TEST(test_only_forms_admit_behind_a_redirect)
+{
+    TryEvidence *evidence = evidence_of("form");
+
+    evidence->usual->writes = false;
+    ck_assert_str_eq(ruling_of(evidence), "look longer");
+}
+END_TEST
+
 START_TEST(test_brackets_are_text)
 {
     TryEvidence *evidence = evidence_of("swallow");
@@ -214,6 +223,7 @@ main(int argc, char **argv)
     tcase_add_test(rules, test_lock_without_a_retry);
     tcase_add_test(rules, test_brackets_are_text);
     tcase_add_test(rules, test_outage_explains_the_test);
+    tcase_add_test(rules, test_only_forms_admit_behind_a_redirect);
     suite_add_tcase(suite, rules);
     srunner_run_all(runner, CK_NORMAL);
     failed = srunner_ntests_failed(runner);
