@@ -299,7 +299,8 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
             : NULL;
 
     if (excuse != NULL) {
-        if (nearness <= CHANGED && !had(self, try, old, symptom) &&
+        if ((nearness == CHANGED || is_own(then)) &&
+            !had(self, try, old, symptom) &&
             reader_is_among(json_read_text(symptom, "class"),
                             "exit no-recovery no-answer")) {
             doubt(self, "an accepted failure now takes its place: ", words);

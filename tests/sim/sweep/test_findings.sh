@@ -150,7 +150,7 @@ says '^BUG +lost b' && says_not '/x|lost: a'
 changed 1 "$harmless $(symptom lost a /x; symptom lost 'a b' /y; symptom lost c /x; symptom doubled a /x)"
 says ' 4 bugs'
 changed 1 "$harmless $(symptom exit a /x)"
-says_not routes:
+says 'routes: \["/x"\]'
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'
