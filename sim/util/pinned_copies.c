@@ -96,8 +96,8 @@ pinned_copies_has_token(const char *path, const char *copy)
     bool found = false;
 
     for (char *end; !found && (end = strrchr(above, '/')); *end = '\0') {
-        found = strcpy(end, "/HEAD") && access(above, F_OK) == 0 &&
-                strcpy(end, "/objects") && access(above, F_OK) == 0;
+        found = g_stpcpy(end, "/HEAD") && access(above, F_OK) == 0 &&
+                g_stpcpy(end, "/objects") && access(above, F_OK) == 0;
     }
     return found && !g_str_has_suffix(path, ".pack") &&
            g_file_get_contents(copy, &text, NULL, NULL) &&
