@@ -11,9 +11,11 @@ LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 	$(GMODULE_LIBS) $(GLIB_LIBS)
 LIBS_NODES = libnodes.a $(LUA_LIBS) $(WEB_LIBS) -lm $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
+# The loader searches in this order, so libraries with few symbols come last.
 LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
 	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) -lZydis \
-	$(NGHTTP2_LIBS) $(ZLIB_LIBS) $(BROTLI_LIBS) $(SQLITE_LIBS) -lpthread -lm
+	$(SQLITE_LIBS) $(OPENSSL_LIBS) $(NGHTTP2_LIBS) $(ZLIB_LIBS) $(BROTLI_LIBS) \
+	-lpthread -lm
 
 # What unit tests are compiled and linked with.
 LDADD = tests/helpers/libhelpers.a liblive.a $(LIBS_SIM) $(UV_LIBS) $(OPENSSL_LIBS) \

@@ -46,6 +46,6 @@ seedbed_SOURCES += %D%/no_memory.c %D%/no_memory.h
 seedbed_SOURCES += %D%/output_file.c %D%/output_file.h
 seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
-seedbed_LDADD = liblive.a $(LIBS_SIM) $(OPENSSL_LIBS)
+seedbed_LDADD = liblive.a $(LIBS_SIM)
 
 EXTRA_DIST += %D%/README.md
