@@ -559,7 +559,9 @@ tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
         }
     }
     pair(&self, false);
-    pair(&self, json_read_number(record, "older"));
+    if (json_read_number(record, "older")) {
+        pair(&self, true);
+    }
     judge_baseline(&self);
     if (try_rows_obstacle(runs)[0] == '\0') {
         make_tries(&self);
