@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/tries_record.c
 libsim_a_SOURCES += %D%/try_judge.c %D%/try_judge.h
 libsim_a_SOURCES += %D%/try_limits.c %D%/try_limits.h
 libsim_a_SOURCES += %D%/try_look.c %D%/try_look.h
+libsim_a_SOURCES += %D%/try_order.c %D%/try_order.h
 libsim_a_SOURCES += %D%/try_requests.c %D%/try_requests.h
 libsim_a_SOURCES += %D%/try_rows.c %D%/try_rows.h
 libsim_a_SOURCES += %D%/try_runs.c %D%/try_runs.h

@@ -216,7 +216,7 @@ open_tries(Tries *self)
         if ((try->request - first) % self->options->shards + 1 ==
                 self->options->shard &&
             (self->thorough
-                 ? try->round < TRY_REQUESTS_FIRST_ROUNDS &&
+                 ? try->round < TRY_ORDER_FIRST_ROUNDS &&
                        try->request->caller <=
                            self->runs->scenario->node_count &&
                        try_rows_has(self->results, try, "kind = ''")

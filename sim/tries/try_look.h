@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/tries/try_experiments.h"
-#include "sim/tries/try_requests.h"
+#include "sim/tries/try_order.h"
 
 typedef struct TryLook {
     TryScript script;

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The distinct requests of the run without faults, and the order in which they
- * get their faults. */
+/* The distinct requests of the run without faults. */
 #ifndef SEEDBED_TRY_REQUESTS_H
 #define SEEDBED_TRY_REQUESTS_H
 
 #include "sim/engine/exchange_log.h"
 #include "sim/engine/world.h"
 
-/* After so many rounds, each statement has had its likeliest faults. */
-#define TRY_REQUESTS_FIRST_ROUNDS 4
-#define TRY_REQUESTS_NONE         UINT_MAX /* in place of an Exchange.number */
+#define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
 
 /* Two hosts whose traffic could not be read. */
 typedef struct TryUnseen {
@@ -50,29 +47,11 @@ typedef struct TryRequest {
     TryMoment moments[2];     /* of the request, and of its answer */
 } TryRequest;
 
-typedef struct TryFault {
-    const char *name;
-    FaultKind kind;
-    bool after; /* the service has acted */
-    SimTime duration;
-    const char *words; /* between the caller and the request */
-} TryFault;
-
-typedef struct Try {
-    const TryRequest *request;
-    const TryFault *fault;
-    const TryMoment *moment;
-    unsigned round;
-} Try;
-
 /* Returns an array of TryRequest, which the caller owns. The tests have ended
  * at @end. Sets *@early to the number of their requests before the plan
  * began. */
 GArray *try_requests_list(const World *world, const Scenario *scenario,
                           SimTime end, unsigned *early);
-/* Returns an array of Try, the most promising first. The caller owns it. It
- * points into @requests. */
-GArray *try_requests_order(const GArray *requests, const Scenario *scenario);
 /* Returns the writes that two thirds of the tests' requests cause, such as a
  * note of the login. The caller owns the text. */
 char *try_requests_routine(const GArray *requests);

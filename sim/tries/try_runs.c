@@ -460,7 +460,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
 
     runs->requests = fetch_array(runs, REQUESTS_KEY, sizeof(TryRequest));
     runs->unseen = fetch_array(runs, UNSEEN_KEY, sizeof(TryUnseen));
-    runs->tries = try_requests_order(runs->requests, runs->scenario);
+    runs->tries = try_order_list(runs->requests, runs->scenario);
     runs->routine = try_requests_routine(runs->requests);
     runs->base = SIM_NEVER;
     for (unsigned i = 0; i < runs->tries->len; i++) {
