@@ -9,6 +9,7 @@ include sim/image/local.mk
 include sim/scenario/local.mk
 include sim/disk/local.mk
 include sim/companion/local.mk
+include sim/hooks/local.mk
 include sim/linux/local.mk
 include sim/carriers/local.mk
 include sim/requests/local.mk

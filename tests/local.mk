@@ -34,6 +34,7 @@ check_DATA = $(TEST_MODULES)
 include tests/bench/local.mk
 include tests/conformance/local.mk
 include tests/docs/local.mk
+include tests/frameworks/local.mk
 include tests/fuzz/local.mk
 include tests/golden/local.mk
 include tests/helpers/local.mk

@@ -23,6 +23,14 @@ linux_errors.def:
 	  -e 's/^#define \(E[A-Z0-9]*\) [0-9]*$$/ERROR_NAME(\1)/p' >$@
 %D%/kernel/strace.$(OBJEXT): linux_errors.def
 
+# The files of sim/hooks, for the assembler.
+CLEANFILES += hook_files.inc
+hook_files.inc: $(HOOK_FILES) $(HOOK_BUILT) sim/hooks/local.mk
+	$(AM_V_GEN)for file in $(filter-out %.mk,$^); do \
+	  printf '.asciz "%s"; .long 2f - 1f; 1: .incbin "%s"; 2:\n' \
+	    "$${file##*/}" "$$file"; done >$@
+%D%/kernel/hook_files.$(OBJEXT): hook_files.inc
+
 if LINUX_PROGRAMS
 pkglibexec_PROGRAMS += seedbed-linux
 EXTRA_seedbed_DEPENDENCIES += seedbed-linux

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/hooks/hook_names.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_text.h"
@@ -402,7 +403,8 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
     return whole_file_write(path, text, strlen(text), error);
 }
 
-/* Returns a copy in which each failure of a test counts. */
+/* Returns a copy in which each failure of a test counts, and the tests mark
+ * their requests. */
 static Scenario *
 without_tolerance(const RunOptions *run, GError **error)
 {
@@ -417,6 +419,9 @@ without_tolerance(const RunOptions *run, GError **error)
         if (command->text != NULL && scenario->clients[i].after_faults == 0) {
             g_free(command->log[SCENARIO_LOG_TOLERATE]);
             command->log[SCENARIO_LOG_TOLERATE] = g_strdup("none");
+            command->variables.lines =
+                g_environ_setenv(command->variables.lines, "SEEDBED_MARKS",
+                                 HOOK_NAMES_MARKS_FILE, TRUE);
         }
     }
     return scenario;

@@ -3,7 +3,7 @@
 #
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
 # all Lua scripts, pyflakes on those in Python, and eslint and tsc on those in
-# JavaScript.
+# JavaScript. The hooks in Python also get mypy.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
@@ -14,7 +14,7 @@
 set -u
 export LC_ALL=C
 
-for tool in clang-tidy shellcheck luacheck pyflakes3 eslint tsc; do
+for tool in clang-tidy shellcheck luacheck pyflakes3 mypy eslint tsc; do
     package=${tool/luacheck/lua-check}
     command -v "$tool" >/dev/null || {
         echo "lint: found no $tool; install the Debian package" \
@@ -62,13 +62,15 @@ judge_lua() {
 
 judge_python() {
     sources -name '*.py' | xargs -r pyflakes3 2>&1
+    sources -path 'sim/hooks/*.py' | xargs -r mypy --strict --no-error-summary \
+        --show-column-numbers --ignore-missing-imports --cache-dir /dev/null 2>&1
 }
 
 # Only Debian's own Node.js finds the modules of Debian's eslint by itself.
 judge_javascript() {
     local files said
 
-    mapfile -t files < <(sources -name '*.js' ! -path '*/node_modules/*')
+    mapfile -t files < <(sources \( -name '*.js' -o -name '*.cjs' \) ! -path '*/node_modules/*')
     [ "${#files[@]}" -gt 0 ] || return
     said=$(NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -f unix \
         -c "$settings/eslint.json" "${files[@]}") ||

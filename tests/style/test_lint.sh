@@ -7,7 +7,7 @@ set -u
 
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
-for tool in clang-tidy shellcheck luacheck eslint tsc; do
+for tool in clang-tidy shellcheck luacheck mypy eslint tsc; do
     command -v "$tool" >/dev/null || exit 77
 done
 work=$(mktemp -d) || exit 99

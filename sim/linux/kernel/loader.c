@@ -16,6 +16,7 @@
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/hook_files.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/sys_time.h"
@@ -367,6 +368,7 @@ loader_run(const char *path, char *const *arguments, char *const *variables)
     char lines[SCRIPTS_MAX][sizeof program.start];
     const char *words[SCRIPTS_MAX][2];
     unsigned depth = 0;
+    size_t size;
     long error = open_image(&program, path, 0);
 
     for (; error == 0 && memcmp(program.start, "#!", 2) == 0; depth++) {
@@ -398,6 +400,10 @@ loader_run(const char *path, char *const *arguments, char *const *variables)
     texts.argument_count = texts.count;
     texts.arguments_size = texts.size;
     add_texts(variables, 0);
+    size = texts.size - texts.arguments_size;
+    texts.size = texts.arguments_size;
+    texts.count = texts.argument_count;
+    hook_files_load(program.path, texts.bytes + texts.size, size, add_text);
     replace(path, &program, &interpreter);
     return 0;
 }

@@ -10,6 +10,7 @@ seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h
 seedbed_linux_SOURCES += %D%/counted_code.c %D%/counted_code.h
 seedbed_linux_SOURCES += %D%/delivery.c %D%/delivery.h
 seedbed_linux_SOURCES += %D%/emulation.c %D%/emulation.h
+seedbed_linux_SOURCES += %D%/hook_files.c %D%/hook_files.h
 seedbed_linux_SOURCES += %D%/inspect.c %D%/inspect.h
 seedbed_linux_SOURCES += %D%/instruction.c %D%/instruction.h
 seedbed_linux_SOURCES += %D%/ipc.c %D%/ipc.h

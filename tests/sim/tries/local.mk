@@ -7,6 +7,8 @@ check_PROGRAMS += %D%/record_try
 SHELL_TESTS += %D%/test_evidence.sh
 EXTRA_DIST += %D%/ledger.py %D%/ledger.yaml %D%/labels.txt %D%/evidence.jsonl
 
+SHELL_TESTS += %D%/test_hooks.sh
+
 # A program finds the kernel beside itself.
 check_DATA += %D%/seedbed-linux
 CLEANFILES += %D%/seedbed-linux

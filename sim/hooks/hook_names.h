@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The variables of a host that switch marks and hooks. */
+#ifndef SEEDBED_HOOK_NAMES_H
+#define SEEDBED_HOOK_NAMES_H
+
+#define HOOK_NAMES_MARKS_FILE "/dev/seedbed-marks"
+#define HOOK_NAMES_MARKS      "SEEDBED_MARKS=" HOOK_NAMES_MARKS_FILE
+#define HOOK_NAMES_OFF        "SEEDBED_HOOKS=off"
+
+#endif

@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh disable=SC2154  # command.sh sets the variables
+# Installs packages, and runs a suite against PostgreSQL.
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+: "${FRAMEWORKS:=$PWD/packages}"
+
+# PACKAGE...
+need_debian() {
+    dpkg -s "$@" >/dev/null 2>&1 || (cd "$srcdir" && ./autogen.sh setup "$@")
+}
+
+# NAME PACKAGE...: these two install into $FRAMEWORKS/NAME, unless that is there.
+need_pip() {
+    into=$FRAMEWORKS/$1 && shift
+    [ ! -d "$into" ] || return 0
+    need_debian python3-pip
+    /usr/bin/python3 -m pip install --quiet --target "$into" "$@"
+}
+
+need_npm() {
+    into=$FRAMEWORKS/$1 && shift
+    command -v npm >/dev/null || need_debian npm
+    [ -d "$into" ] || npm install --silent --ignore-scripts --prefix "$into" "$@"
+}
+
+# COMMAND [KEYS]: writes s.yaml, whose client runs COMMAND in a copy of the
+# folder app, and sees $FRAMEWORKS. KEYS are more keys of the client. The host
+# db has the user and the database postgres, without a password.
+with_postgres() {
+    mkdir -p "$FRAMEWORKS"
+    cat >s.yaml <<END
+duration: 30 min
+end_when: [clients]
+nodes:
+  groups:
+    - name: db
+      count: 1
+      variables: {PATH: "$(printf %s: /usr/lib/postgresql/*/bin)/usr/bin:/bin"}
+      log: {ready: ready to accept connections}
+      command: |
+        initdb -D data -U postgres -E UTF8 --auth trust --no-sync >/dev/null
+        echo host all all all trust >>data/pg_hba.conf
+        exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off
+clients:
+  - command: |
+      cd app && $1
+    after_ready: true
+    copy: [app]
+    lend: [$FRAMEWORKS]
+    ${2:-}
+END
+}
+
+# STATUS [OPTION]...: runs `seedbed test` on s.yaml.
+tested() {
+    code=$1 && shift
+    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --restart --out out "$@"
+}
