@@ -200,7 +200,12 @@ fastest)
     ;;
 tarball)
     install_missing demo patchelf
-    build build-full --disable-quick tarball
+    # It ships no debug information and no static library, so machine code is made only
+    # at the link. --enable-quick supplies the precompiled headers and the list of cold code.
+    build build-tarball --enable-quick tarball LEVEL_nodes=-O3 LEVEL_sim=-O3 LEVEL_cold=-O1 \
+        LTO_CFLAGS=-flto=auto LTO_LINK=-flto=auto LTO_OFF=-flinker-output=nolto-rel
+    mkdir -p build-full
+    mv build-tarball/seedbed-*-x86_64.tar.gz build-full
     ls "$top"/build-full/seedbed-*-x86_64.tar.gz
     ;;
 -h | --help)
