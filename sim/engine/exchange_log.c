@@ -626,7 +626,8 @@ exchange_log_answer(const Exchange *exchange)
                     exchange->answer_content,
                     exchange->answer_shape,
                     trouble,
-                    exchange->readable};
+                    exchange->readable,
+                    exchange->answer_headers};
 }
 
 const char *

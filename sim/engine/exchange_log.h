@@ -17,6 +17,9 @@
 /* The bytes for long texts and requests, of which one caller may use half.
  * Later texts are cut to 400 bytes, and later requests are not kept. */
 #define EXCHANGE_LOG_ROOM (256u << 20)
+/* The only fault of a plan can wait for a request that comes this long after
+ * the tests, so a job that runs each minute has a turn. */
+#define EXCHANGE_LOG_IDLE (62 * SIM_S)
 
 typedef enum ExchangeEnd {
     EXCHANGE_WAITS,

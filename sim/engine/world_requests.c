@@ -109,7 +109,9 @@ world_requests_linger(World *world, SimTime now)
             MAX(world_line_at(world, active->fault), active->reached_at);
 
         if (plan_point_is_request(active->fault) &&
-            at <= world->tests_ended_at + WORLD_REQUESTS_LATE &&
+            at <= world->tests_ended_at + (world->plan->count == 1
+                                               ? EXCHANGE_LOG_IDLE
+                                               : WORLD_REQUESTS_LATE) &&
             now < at + active->fault->duration + AFTERMATH) {
             return true;
         }

@@ -107,9 +107,10 @@ take_kind(Findings *findings, sqlite3_stmt *row)
     g_autofree char *text = g_utf8_make_valid(results_column(row, 3), -1);
     g_autoptr(JsonNode) open = json_read_parse(text);
     g_auto(GStrv) routes = json_read_texts(open, "routes");
+    g_auto(GStrv) parts = json_read_texts(open, "parts");
     g_autofree char *entry = known_failures_entry_at(
         results_column(row, 1),
-        results_column(row, 2)[0] == '\0' ? NULL : routes,
+        results_column(row, 2)[0] == '\0' ? NULL : routes, parts,
         findings->part->run.seed);
 
     g_assert(one != NULL);
@@ -203,11 +204,12 @@ static const Query queries[] = {
      "kind"},
     {take_kind, RESULTS_SYMPTOMS
      "SELECT example, kind, class, json_object('routes',"
-     "  json_group_array(route) FILTER (WHERE counts)) FROM (SELECT DISTINCT"
+     "  json_group_array(DISTINCT route) FILTER (WHERE counts), 'parts',"
+     "  json_group_array(DISTINCT part) FILTER (WHERE counts)) FROM (SELECT"
      "  examples.kind AS example, symptoms.kind, symptoms.class, "
-     "symptoms.route,"
+     "symptoms.route, symptoms.part,"
      "  " COUNTS " AS counts FROM symptoms JOIN examples USING(finding)"
-     "  ORDER BY 2, 4) GROUP BY kind ORDER BY kind"},
+     "  ORDER BY 2, 4, 5) GROUP BY kind ORDER BY kind"},
     {take_also, RESULTS_SYMPTOMS
      "SELECT examples.kind, min(symptoms.what)"
      "  FROM symptoms JOIN examples USING(finding) WHERE " COUNTS
@@ -239,21 +241,21 @@ ask(Findings *findings, Results *results, const Query *query, GError **error)
 }
 
 /* Returns the finding in whose tries a service crashes as in the seeds of
- * @group, or NULL. A frame such as <module> is too wide to tell by itself. */
+ * @group, or NULL. */
 static Finding *
 same_crash(Findings *findings, Results *results, const ResultsGroup *group,
            const char *name)
 {
     char *query = sqlite3_mprintf(
         "SELECT kind, (SELECT total(held) FROM properties WHERE name ="
-        "  printf(%Q, %u, peer)) >= %lld AS by_peer"
-        "  FROM try_symptoms, (SELECT %Q || char(10) AS crash)"
-        "  WHERE class IN ('exit', 'restart')"
-        "  AND instr(crash, service || ': ') = 1 AND (by_peer OR frame <> ''"
-        "    AND instr(crash, iif(frame GLOB '*[<{]*', error, '') || ' in '"
-        "      || frame || char(10))) ORDER BY NOT by_peer, entry, kind",
-        COMMAND_CRASHES_AS_TRY, g_str_hash(name), (long long)group->count,
-        name);
+        "  printf(%Q, hash, service, peer)) >= %lld AS by_peer"
+        "  FROM try_symptoms, (SELECT %u AS hash)"
+        "  WHERE class IN ('exit', 'restart') AND (by_peer OR printf(%Q, hash,"
+        "    service, frame, iif(frame GLOB '*[<{]*', error, ''))"
+        "    IN (SELECT name FROM properties)) ORDER BY NOT by_peer, entry, "
+        "kind",
+        COMMAND_CRASHES_AS_TRY, (long long)group->count, g_str_hash(name),
+        COMMAND_CRASHES_IN_FRAME);
     sqlite3_stmt *row = results_prepare(results, query, NULL);
     Finding *one = row != NULL && sqlite3_step(row) == SQLITE_ROW
                        ? findings_of_kind(findings, results_column(row, 0))

@@ -51,7 +51,8 @@ static unsigned
 count_in(const Answer *answer, const char *pattern)
 {
     return answer != NULL ? find(pattern, answer->content, NULL) +
-                                find(pattern, answer->location, NULL)
+                                find(pattern, answer->location, NULL) +
+                                find(pattern, answer->headers ?: "", NULL)
                           : 0;
 }
 

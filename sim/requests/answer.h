@@ -13,6 +13,7 @@ typedef struct Answer {
     uint64_t shape; /* as in ReaderMessage */
     bool trouble;   /* a 5xx, a 429, a reset or nothing */
     bool readable;
+    const char *headers; /* may be NULL */
 } Answer;
 
 /* How an answer differs from the one without the fault. */

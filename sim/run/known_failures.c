@@ -72,23 +72,28 @@ normalized(const char *kind)
     return g_strstrip(g_utf8_normalize(valid, -1, G_NORMALIZE_NFKC));
 }
 
-/* Reads one route, or a list of them. A route may be "". */
+/* Reads one route or part, or a list of them. Each may be "". */
 static bool
 read_routes(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
             GError **error)
 {
     bool list = node->kind == YAML_KIND_LIST && node->count > 0;
+    bool routes = g_str_equal(node->key, "routes");
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
 
-    entry->routes = g_ptr_array_new_with_free_func(g_free);
+    *(routes ? &entry->routes : &entry->parts) = texts;
     for (unsigned i = 0; i < (list ? node->count : 1); i++) {
         const YamlNode *item = list ? node->items[i] : node;
 
         if (item->kind != YAML_KIND_SCALAR || yaml_tree_is_null(item)) {
-            return refuse(item, "a route such as \"POST /orders\"", error);
+            return refuse(item,
+                          routes ? "a route such as \"POST /orders\""
+                                 : "a text in quotes",
+                          error);
         }
         known->hash =
             hash_bytes(item->text, strlen(item->text) + 1, known->hash);
-        g_ptr_array_add(entry->routes, normalized(item->text));
+        g_ptr_array_add(texts, normalized(item->text));
     }
     return true;
 }
@@ -100,11 +105,15 @@ read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
     const struct {
         const char *key, **text;
         GPtrArray *patterns;
-    } keys[] = {
-        {"kind", &entry->kind, NULL},      {"reason", &entry->reason, NULL},
-        {"name", &entry->name, NULL},      {"scenario", &entry->scenario, NULL},
-        {"message", NULL, entry->message}, {"log", NULL, entry->log},
-        {"unless", NULL, entry->unless},   {"routes", NULL, NULL}};
+    } keys[] = {{"kind", &entry->kind, NULL},
+                {"reason", &entry->reason, NULL},
+                {"name", &entry->name, NULL},
+                {"scenario", &entry->scenario, NULL},
+                {"message", NULL, entry->message},
+                {"log", NULL, entry->log},
+                {"unless", NULL, entry->unless},
+                {"routes", NULL, NULL},
+                {"parts", NULL, NULL}};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         if (g_str_equal(node->key, keys[i].key)) {
@@ -118,7 +127,7 @@ read_key(KnownFailures *known, const YamlNode *node, KnownFailure *entry,
     }
     return refuse(node,
                   "only the keys kind, reason, name, scenario, routes, "
-                  "message, log and unless",
+                  "parts, message, log and unless",
                   error);
 }
 
@@ -224,6 +233,7 @@ known_failures_free(KnownFailures *known)
         g_ptr_array_unref(known->entries[i].log);
         g_ptr_array_unref(known->entries[i].unless);
         g_clear_pointer(&known->entries[i].routes, g_ptr_array_unref);
+        g_clear_pointer(&known->entries[i].parts, g_ptr_array_unref);
     }
     yaml_tree_free(known->tree);
     g_free(known->entries);
@@ -273,6 +283,17 @@ known_failures_match(const KnownFailure *entry, const char *signature,
            all_give(entry->message, message, true);
 }
 
+/* Tries have no log. */
+bool
+known_failures_match_part(const KnownFailure *entry, const char *part)
+{
+    g_autofree char *text = normalized(part);
+
+    return entry->log->len + entry->unless->len == 0 &&
+           (entry->parts == NULL || g_ptr_array_find_with_equal_func(
+                                        entry->parts, text, g_str_equal, NULL));
+}
+
 bool
 known_failures_match_log(const KnownFailure *entry, const char *log)
 {
@@ -283,11 +304,22 @@ known_failures_match_log(const KnownFailure *entry, const char *log)
 char *
 known_failures_entry(const char *signature, uint64_t seed)
 {
-    return known_failures_entry_at(signature, NULL, seed);
+    return known_failures_entry_at(signature, NULL, NULL, seed);
+}
+
+static void
+append_list(GString *text, const char *head, char **items)
+{
+    for (char **at = items; at != NULL && *at != NULL; at++) {
+        g_string_append(text, at == items ? head : "");
+        yaml_tree_quote(text, *at);
+        g_string_append(text, at[1] != NULL ? ", " : "]");
+    }
 }
 
 char *
-known_failures_entry_at(const char *signature, char **routes, uint64_t seed)
+known_failures_entry_at(const char *signature, char **routes, char **parts,
+                        uint64_t seed)
 {
     g_autofree char *kind = normalized(signature);
     GString *text;
@@ -297,10 +329,9 @@ known_failures_entry_at(const char *signature, char **routes, uint64_t seed)
     }
     text = g_string_new("- kind: ");
     yaml_tree_quote(text, kind);
-    for (char **at = routes; at != NULL && *at != NULL; at++) {
-        g_string_append(text, at == routes ? "\n  routes: [" : "");
-        yaml_tree_quote(text, *at);
-        g_string_append(text, at[1] != NULL ? ", " : "]");
+    append_list(text, "\n  routes: [", routes);
+    if (parts != NULL && parts[0] != NULL && (*parts[0] || parts[1] != NULL)) {
+        append_list(text, "\n  parts: [", parts);
     }
     g_string_append_printf(
         text, "\n  reason: \"not fixed yet; found with seed %" PRIu64 "\"\n",

@@ -17,7 +17,7 @@ typedef struct KnownFailure {
     const char *name, *reason;
     const char *kind, *scenario;       /* NULL: any */
     GPtrArray *message, *log, *unless; /* of GRegex; may be empty */
-    GPtrArray *routes;                 /* of texts; NULL: any */
+    GPtrArray *routes, *parts;         /* of texts; NULL: any */
 } KnownFailure;
 
 typedef struct KnownFailures {
@@ -43,13 +43,16 @@ bool known_failures_apply(const KnownFailure *entry, const char *scenario);
  * @entry. Only the symptom of a try has a @route; otherwise it is NULL. */
 bool known_failures_match(const KnownFailure *entry, const char *signature,
                           const char *message, const char *route);
+/* Returns true if @entry can accept a symptom of a try that has this @part. */
+bool known_failures_match_part(const KnownFailure *entry, const char *part);
 /* Returns true if @log fits the keys `log` and `unless` of @entry. */
 bool known_failures_match_log(const KnownFailure *entry, const char *log);
 /* Returns the lines that accept @signature, which @seed has shown. Returns NULL
  * if no entry can accept that kind. The caller owns the text. */
 char *known_failures_entry(const char *signature, uint64_t seed);
-/* Like known_failures_entry(), but only for @routes, unless that is NULL. */
+/* Like known_failures_entry(), but only for @routes and @parts, which may be
+ * NULL. */
 char *known_failures_entry_at(const char *signature, char **routes,
-                              uint64_t seed);
+                              char **parts, uint64_t seed);
 
 #endif

@@ -130,17 +130,12 @@ is_of_message(const char *kind, const char *signature, const char *message)
 char *
 signature_headline(const char *signature, const char *message)
 {
-    const char *line = strstr(message, LAST_LINE);
+    bool reported =
+        g_regex_match_simple("^((node|client)-exit|log-violation): ", signature,
+                             G_REGEX_RAW, 0) &&
+        !is_of_message(signature, signature, message);
 
-    if (!g_regex_match_simple("^((node|client)-exit|log-violation): ",
-                              signature, G_REGEX_RAW, 0) ||
-        (line == NULL && !signature_alike(signature, "log-violation", true)) ||
-        is_of_message(signature, signature, message)) {
-        return g_strdup(message);
-    }
-    return g_strdup_printf("%s%s%.*s", strchr(signature, ' ') + 1,
-                           line ? "; " : "", line ? (int)(line - message) : 0,
-                           message);
+    return g_strdup(reported ? strchr(signature, ' ') + 1 : message);
 }
 
 bool

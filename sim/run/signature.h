@@ -32,8 +32,8 @@ bool signature_was(const char *stored, const char *signature,
 /* The part of signature_was() for a package of Go that fails outside a test. */
 bool signature_was_exit(const char *stored, const char *signature);
 /* Returns the @message of a failure with @signature for a summary. If a program
- * has reported an exception, its service and exception come first, and its last
- * line is left out. The caller owns the text. */
+ * has reported an exception, its service and exception stand in its place. The
+ * caller owns the text. */
 char *signature_headline(const char *signature, const char *message);
 /* Returns @message with a '#' for each part that depends on the seed. The
  * caller owns it. */

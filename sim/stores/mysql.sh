@@ -23,13 +23,21 @@ order="ORDER BY column_key <> 'PRI', ordinal_position SEPARATOR ''"
 # MySQL 5 cannot replace a pattern, and MySQL 8 gives up on a long text.
 masked="IF(@@version LIKE '5.%', $field, CONCAT('IF(LENGTH(', $field, ') BETWEEN 10 AND 20000,
   CAST(REGEXP_REPLACE(CONVERT(', $field, ' USING latin1),@times,''TIME'') AS BINARY),', $field, ')'))"
+# These go around what a table's count selects. Its stamp is a checksum of its rows.
+stamp="'CONCAT(''0.'', LEFT(MD5(CONCAT_WS(''.'', $host, COUNT(*), SUM(CRC32(CONCAT(', name, fields, '))))), 12))'"
+before="''" after="')'"
+if [ -z "$known" ]; then
+    after="', CONCAT(''CONCAT(0x1f,', name, ',0x1f,''''stamp'''',0x1f,'''''', ', $stamp, ', '''''')''))'"
+elif [ "$known" != ' ' ]; then
+    before="'IF(INSTR(@known, ', $stamp, '), CONCAT(''''''same '', ', $stamp, ', ''''''''), '" after="'))'"
+fi
 MYSQL_PWD=$value exec "$client" -u "$user" "$@" -BNn --default-character-set=utf8mb4 -e "SELECT 'begin';
-SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1, @times = _latin1'$times';
+SET sql_mode = '', group_concat_max_len = 16000000, lock_wait_timeout = 1, @known = BINARY '$known', @times = _latin1'$times';
 SELECT GROUP_CONCAT(HEX(table_schema), '.', HEX(table_name)) INTO @views
   FROM information_schema.tables WHERE $own AND table_type IN ('VIEW', 'SEQUENCE');
-SELECT GROUP_CONCAT(' UNION ALL SELECT CONCAT_WS('' UNION ALL SELECT '', IF(COUNT(*) > $most, NULL, 0x',
+SELECT GROUP_CONCAT(' UNION ALL SELECT ', $before, 'CONCAT_WS('' UNION ALL SELECT '', IF(COUNT(*) > $most, NULL, 0x',
   HEX(CONCAT('CONCAT(', name, fields, ')', source)), '), IF(COUNT(*) <= $most / 2, NULL, 0x',
-  HEX(CONCAT('CONCAT(0x1f,', name, ',0x1f,COUNT(*)', sums, ')', source)), '))', source, ' HAVING COUNT(*) > 0' SEPARATOR '')
+  HEX(CONCAT('CONCAT(0x1f,', name, ',0x1f,COUNT(*)', sums, ')', source)), ')', $after, source, ' HAVING COUNT(*) > 0' SEPARATOR '')
 INTO @tables FROM (
   SELECT CONCAT('0x', HEX(CONCAT_WS('.', NULLIF(MIN(table_schema), '$main'), MIN(table_name)))) name,
     CONCAT(' FROM \`', REPLACE(MIN(table_schema), '\`', '\`\`'), '\`.\`', REPLACE(MIN(table_name), '\`', '\`\`'), '\`') source,

@@ -90,8 +90,6 @@ store_files_add(const char *folder, char **folders, const GString *list,
                     G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
     g_autoptr(GString) line = g_string_new(NULL);
 
-    g_string_printf(line, "\tfiles %s\tfiles", folder);
-    store_rows_add(rows, line->str);
     for (char *at = list->str; at < list->str + list->len;
          at += strlen(at) + 1) {
         bool own = *at != '\0';

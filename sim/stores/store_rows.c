@@ -162,6 +162,9 @@ describe(Table *table, char *fields, const char *separator)
 
     if (strcmp(word, "was") == 0) {
         table->was = table->was ?: g_strdup(fields);
+    } else if (strcmp(word, "stamp") == 0 && fields != NULL) {
+        fields[strspn(fields, STORE_ROWS_STAMP)] = '\0';
+        json_object_set_string_member(table->json, word, fields);
     } else if (!g_ascii_isdigit(*word)) {
         json_object_set_int_member(table->json, word, 1);
     } else {

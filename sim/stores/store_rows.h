@@ -10,6 +10,8 @@
 /* A table with more rows has only its count and its sums. The sums begin at
  * half of this, so that a growing table can still be compared. */
 #define STORE_ROWS_MAX 2000u
+/* The characters of a stamp. */
+#define STORE_ROWS_STAMP "0123456789abcdef."
 
 typedef struct StoreRows StoreRows;
 
@@ -25,8 +27,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(StoreRows, store_rows_free)
  * a tab, or each after the byte 0x1f. Without either, the table is "state".
  *
  * Unless the lines are plain, one that begins with a separator describes a
- * table. After the table's name come the fields "queue"; or "files"; or "was"
- * and the old name; or the count, and the sums of the server. */
+ * table. After the table's name come the fields "queue"; or "was" and the old
+ * name; or "stamp" and one; or the count, and the sums of the server. */
 void store_rows_add(StoreRows *rows, char *line);
 /* Adds the tables of @service to @tables, except those that match a pattern of
  * @ignore, which may be NULL. */

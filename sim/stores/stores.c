@@ -28,6 +28,8 @@ typedef struct Service {
     const StoreClient *client; /* NULL unless the service is a database */
     Progress progress;
     MongoArchive archive;
+    const char *known;
+    JsonObject *same;
 } Service;
 
 /* Makes rows of a client's output so far. Returns the bytes that it used. */
@@ -53,6 +55,11 @@ take_rows(Service *self)
         /* MySQL prints NULL for a row that is too long. */
         if (strcmp(line, "end") == 0 || strcmp(line, "NULL") == 0) {
             self->progress = *line == 'e' ? COMPLETE : DAMAGED;
+        } else if (g_str_has_prefix(line, "same ") &&
+                   strpbrk(line, "\t\x1f") == NULL) {
+            for (char *rest = line + strlen("same "); rest != NULL;) {
+                json_object_set_int_member(self->same, strsep(&rest, " "), 1);
+            }
         } else {
             store_rows_add(self->rows, line);
         }
@@ -124,9 +131,9 @@ read_database(Service *self, const StoreClient *client, const char *script)
     self->client = client;
     self->progress = NOTHING;
     for (unsigned i = 0; i < client->attempts; i++) {
-        g_autofree char *command =
-            g_strdup_printf("attempt=%u times='%s'\n%s", i,
-                            g_regex_get_pattern(self->times), script);
+        g_autofree char *command = g_strdup_printf(
+            "attempt=%u host=%u known='%s' times='%s'\n%s", i, self->host,
+            self->known ?: "", g_regex_get_pattern(self->times), script);
         int status = visit(self, command);
         bool logged_in = self->progress != NOTHING;
 
@@ -201,15 +208,18 @@ read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
 }
 
 JsonNode *
-stores_read(World *world, const Scenario *scenario)
+stores_read(World *world, const Scenario *scenario, const char *known)
 {
     g_autoptr(JsonObject) all = json_object_new();
     JsonObject *tables = json_object_new(), *unread = json_object_new(),
-               *skipped = json_object_new();
+               *skipped = json_object_new(), *same = json_object_new();
     g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
     g_autoptr(GHashTable) volumes =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
+    g_assert(known == NULL ||
+             (known[0] == ' ' &&
+              known[strspn(known, STORE_ROWS_STAMP " ")] == '\0'));
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
         const char *name = exchange_log_host(scenario, group->first);
@@ -217,7 +227,9 @@ stores_read(World *world, const Scenario *scenario)
                            errors = g_string_new(NULL);
         g_autoptr(StoreRows) rows =
             store_rows_new(times, group->state_command != NULL);
-        Service self = {world, group->first, out, errors, rows, .times = times};
+        Service self = {world,          group->first, out,
+                        errors,         rows,         .times = times,
+                        .known = known, .same = same};
 
         if (group->state_ignore != NULL &&
             g_strv_contains((const char *const *)group->state_ignore, "*")) {
@@ -241,5 +253,6 @@ stores_read(World *world, const Scenario *scenario)
     json_object_set_object_member(all, "tables", tables);
     json_object_set_object_member(all, "unread", unread);
     json_object_set_object_member(all, "skipped", skipped);
+    json_object_set_object_member(all, "same", same);
     return json_node_init_object(json_node_alloc(), all);
 }

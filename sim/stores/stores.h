@@ -26,7 +26,12 @@
  *   "sums"   above STORE_ROWS_MAX / 2: a row with a checksum of each column
  *   "was"    its name in known failures of earlier releases
  *   "queue"  1 for lists, streams and sorted sets of Redis
- *   "files"  1 if its rows are paths */
-JsonNode *stores_read(World *world, const Scenario *scenario);
+ *   "stamp"  a word that changes with the table, if @known is NULL
+ *
+ * @known has stamps from the past of this run, each between spaces. A table
+ * that still has such a stamp is not read. The stamp is then a member of the
+ * object "same", beside "tables". */
+JsonNode *stores_read(World *world, const Scenario *scenario,
+                      const char *known);
 
 #endif

@@ -264,7 +264,8 @@ is_accepted(const Retest *self, JsonNode *symptom, const char *message)
         for (char **kind = was; *kind != NULL; kind++) {
             fits |= known_failures_match(entry, *kind, message, NULL);
         }
-        if (fits && entry->log->len + entry->unless->len == 0 &&
+        if (fits &&
+            known_failures_match_part(entry, json_read_text(symptom, "part")) &&
             known_failures_apply(entry, self->runs->scenario->name)) {
             return true;
         }

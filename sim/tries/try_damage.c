@@ -168,6 +168,9 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
     }
     symptom->kind = TRY_CASE_TEXT(self, "%s:%.400s", class, names->str + 1);
     symptom->what = sentence(self, try_state_words(self->arena, best));
+    if (best->shown.n_columns > 0) {
+        symptom->part = best->shown.columns[0];
+    }
     add_older_kinds(self, symptom, fates);
     return symptom;
 }
@@ -252,6 +255,18 @@ backlog(TryCase *self)
 }
 
 static void
+make_pending(TryCase *self, TrySymptom *symptom, const TryDifference *queue)
+{
+    symptom->class_ = (char *)"pending";
+    symptom->kind = TRY_CASE_TEXT(self, "pending: %s", queue->shown.table);
+    symptom->part = (char *)"";
+    symptom->rank = 30;
+    symptom->what = sentence(
+        self, TRY_CASE_TEXT(self, "its work still waits in %s an hour later",
+                            queue->shown.table));
+}
+
+static void
 after_success(TryCase *self, size_t first)
 {
     TrySymptom *lost =
@@ -259,13 +274,7 @@ after_success(TryCase *self, size_t first)
     const TryDifference *queue = lost != NULL ? backlog(self) : NULL;
 
     if (queue != NULL) {
-        lost->class_ = (char *)"pending";
-        lost->kind = TRY_CASE_TEXT(self, "pending: %s", queue->shown.table);
-        lost->rank = 30;
-        lost->what = sentence(
-            self,
-            TRY_CASE_TEXT(self, "its work still waits in %s an hour later",
-                          queue->shown.table));
+        make_pending(self, lost, queue);
     } else {
         (void)add_tables(self, "wrong-value", TRY_VALUES, 65);
         (void)add_tables(self, "other", TRY_OTHER | TRY_EXTRA, 45);
@@ -313,6 +322,7 @@ add_half(TryCase *self, const Remains *remains, int rank)
     TRY_CASE_ADD(self, symptom, was, "half-done: %s",
                  incidental ? undone->was : self->evidence->route_was);
     TRY_RECORD_ADD(self->arena, symptom, tables, undone->shown.table);
+    symptom->part = undone->shown.table;
     symptom->what = sentence(
         self,
         TRY_CASE_TEXT(self,
@@ -508,6 +518,11 @@ after_failure(TryCase *self)
 
     if (!remains.half && !remains.extra && !is_retry_odd(self, &remains)) {
         by_hasty_retry(self, &remains);
+        return;
+    }
+    /* Rows that a waiting job has not made yet have not vanished. */
+    if (!remains.half && remains.vanished != NULL && backlog(self) != NULL) {
+        make_pending(self, try_case_add(self, "", "", 0), backlog(self));
         return;
     }
     again = self->tried->resendable ? TRY_CASE_SEE(self, RETRY, TRIED) : NULL;

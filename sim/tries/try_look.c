@@ -27,6 +27,7 @@
 typedef struct Look {
     TryWatch watch;
     const TryObservation *baseline;
+    const char *known;
     TryAction action;
     const Exchange *asked; /* may be NULL */
     SimTime calm_at;       /* waiting counts from then */
@@ -383,8 +384,8 @@ static TryState *
 read_state(Look *self)
 {
     TryWatch *watch = &self->watch;
-    TryState *state =
-        try_tables_read(watch->arena, watch->world, watch->scenario);
+    TryState *state = try_tables_read(watch->arena, watch->world,
+                                      watch->scenario, self->known);
 
     watch->now = MAX(watch->now, world_visit_now(watch->world));
     return state;
@@ -397,7 +398,7 @@ idle(Look *self)
     TryState *states[3];
 
     for (unsigned i = 0; i < G_N_ELEMENTS(states); i++) {
-        wait_for(self, i == 0 ? WORLD_REQUESTS_LATE
+        wait_for(self, i == 0 ? EXCHANGE_LOG_IDLE
                               : MAX(recovery_of(self), MINUTES / 2));
         states[i] = read_state(self);
     }
@@ -484,9 +485,10 @@ act(Look *self, SimTime began)
 
 TryObservation *
 try_look_at(Arena *arena, World *world, const Scenario *scenario,
-            const TryLook *look, const TryObservation *baseline)
+            const TryLook *look, const TryObservation *baseline,
+            const char *known)
 {
-    Look self = {try_watch_begin(arena, world, scenario, look), baseline,
+    Look self = {try_watch_begin(arena, world, scenario, look), baseline, known,
                  .calm_at = look->until};
     SimTime began = self.watch.now;
 

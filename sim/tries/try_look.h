@@ -19,10 +19,11 @@ typedef struct TryLook {
 } TryLook;
 
 /* Carries out the actions of @look. TRY_RELEASE and TRY_PROBE need the
- * @baseline. The result may point into @world. */
+ * @baseline, and TRY_READ the @known stamps. The result may point into
+ * @world. */
 TryObservation *try_look_at(Arena *arena, World *world,
                             const Scenario *scenario, const TryLook *look,
-                            const TryObservation *baseline);
+                            const TryObservation *baseline, const char *known);
 
 static inline bool
 try_look_does(const TryLook *look, TryAction action)

@@ -135,7 +135,8 @@ static Answer
 answer_of(const TryAsked *asked)
 {
     return (Answer){asked->status, asked->location, asked->content,
-                    asked->shape,  asked->trouble,  asked->readable};
+                    asked->shape,  asked->trouble,  asked->readable,
+                    asked->headers};
 }
 
 AnswerClaim
@@ -207,7 +208,7 @@ prune_later(TryObservation *tried, TryObservation *after)
 
             one->request.len = 0;
             if (!g_hash_table_contains(needed, one)) {
-                one->content = one->touches = (char *)"";
+                one->content = one->headers = one->touches = (char *)"";
             }
         }
     }

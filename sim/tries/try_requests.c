@@ -199,7 +199,7 @@ statement_of(const Exchange *exchange)
 }
 
 /* Periodic work goes on while the system is idle after the tests. Its last turn
- * before their end gets the faults, unless another one does. */
+ * before their end gets the faults, or else its first, unless another does. */
 static void
 add_periodic(Listing *self, const GPtrArray *all, SimTime start)
 {
@@ -220,9 +220,12 @@ add_periodic(Listing *self, const GPtrArray *all, SimTime start)
                 (one->ended <= self->end || start != SIM_NEVER)) {
                 g_hash_table_insert(turns, key, one);
             }
-        } else if (last != NULL && g_hash_table_remove(turns, key) &&
-                   last->ended < start) {
-            add(self, last);
+        } else if (count(self, statement_of(one)) == 1 &&
+                   (last != NULL
+                        ? last->ended < start
+                        : one->role != READER_PREPARES &&
+                              one->ended < self->end + EXCHANGE_LOG_IDLE)) {
+            add(self, last ?: one);
         }
     }
 }

@@ -52,7 +52,7 @@ add_symptom(Results *results, JsonNode *row, JsonNode *one, GError **error)
         results,
         sqlite3_mprintf(
             "INSERT OR IGNORE INTO try_symptoms VALUES (%lld, %Q, %Q, %Q, %Q, "
-            "%Q, %Q, %Q, %Q, %Q, %d, %Q, %Q, %Q, %Q, 0, %Q)",
+            "%Q, %Q, %Q, %Q, %Q, %d, %Q, %Q, %Q, %Q, 0, %Q, %Q)",
             (long long)json_read_number(row, "request"),
             json_read_text(row, "fault"), json_read_text(one, "level"),
             json_read_text(one, "class"), json_read_text(one, "service"),
@@ -60,7 +60,8 @@ add_symptom(Results *results, JsonNode *row, JsonNode *one, GError **error)
             json_read_text(one, "kind"), was,
             (int)json_read_number(one, "rank"), json_read_text(one, "what"),
             json_read_text(one, "cause"), json_read_text(one, "error"),
-            json_read_text(one, "frame"), json_read_text(one, "detail")),
+            json_read_text(one, "frame"), json_read_text(one, "detail"),
+            json_read_text(one, "part")),
         error);
 }
 
@@ -197,7 +198,7 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
                results,
                "DELETE FROM try_symptoms WHERE request = 0;"
                "INSERT INTO try_symptoms SELECT 0, fault, outcome, '', '', '',"
-               "  '[]', '', kind, '[]', rank, what, cause, '', '', 0, ''"
+               "  '[]', '', kind, '[]', rank, what, cause, '', '', 0, '', ''"
                "  FROM request_tries WHERE request = 0",
                error) &&
            results_set_value(results, RESULTS_WITHOUT_FAULTS, text->str, error);

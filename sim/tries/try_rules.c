@@ -62,7 +62,7 @@ add_exit(TryCase *self, const TryExit *crash, bool stays)
                                   stays ? "stays down" : "is restarted");
     if (crash->what[0] != '\0') {
         symptom->error = crash->error;
-        symptom->frame = crash->frame;
+        symptom->part = symptom->frame = crash->frame;
         symptom->what =
             TRY_CASE_TEXT(self, "%s: %.200s%s%s", symptom->what, crash->what,
                           crash->frame[0] != '\0' ? " in " : "", crash->frame);
@@ -117,22 +117,23 @@ absence_of(TryCase *self)
     if (is_deaf(self, tried) && !is_deaf(self, after)) {
         return 95;
     }
-    /* A retry may also fail early, at what the first attempt has stored. */
+    for (size_t i = 0; i < tried->n_later; i++) {
+        errors += tried->later[i]->trouble &&
+                  !(i < after->n_later && after->later[i]->trouble);
+    }
+    /* A retry may also fail early, at what the first attempt has stored. It is
+     * no proof unless a test meets the error, too. */
     if (tried->back ||
         (tried->retry != NULL && tried->retry->trouble &&
          strcmp(tried->retry->status, "429") != 0 &&
          (tried->retry->served == 0 ||
           !try_state_clearest(&self->ruling.tables, ~(unsigned)TRY_UNDONE)))) {
-        return tried->back ? 0 : 95;
+        return tried->back ? 0 : errors > 0 ? 95 : 90;
     }
     if (!try_record_has(after->calls, after->n_calls,
                         TRY_CASE_TEXT(self, "%s %s", evidence->caller,
                                       evidence->service))) {
         return 0;
-    }
-    for (size_t i = 0; i < tried->n_later; i++) {
-        errors += tried->later[i]->trouble &&
-                  !(i < after->n_later && after->later[i]->trouble);
     }
     if (errors > 0) {
         return errors >= needed                                   ? 95
@@ -247,6 +248,7 @@ by_status(TryCase *self)
 
     symptom->service = answer->service;
     symptom->route = answer->name;
+    symptom->error = answer->status;
     symptom->what = TRY_CASE_TEXT(self, "%s answers %s instead of %s",
                                   answer->name, answer->status, usual->status);
     if (mild || !names_cause) {

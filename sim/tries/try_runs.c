@@ -16,6 +16,7 @@
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_text.h"
 #include "sim/tries/tries.h"
+#include "sim/tries/try_tables.h"
 #include "sim/util/json_read.h"
 #include "sim/util/whole_file.h"
 
@@ -25,7 +26,7 @@
 #define SENDS_OUTAGE 12u
 
 /* The keys of what the baseline leaves in the cache. */
-enum { BASELINE_KEY = 1, REQUESTS_KEY, UNSEEN_KEY };
+enum { BASELINE_KEY = 1, REQUESTS_KEY, UNSEEN_KEY, STAMPS_KEY };
 
 /* In RunStops.note. */
 typedef struct Order {
@@ -114,6 +115,7 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     const TryRuns *runs = options->visit_user;
     g_auto(Arena) arena = {0};
     TryObservation *seen;
+    g_autofree char *known = fetch(runs, STAMPS_KEY, true, &(size_t){0});
     Order order;
     Slice bytes;
 
@@ -126,7 +128,7 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     seen = try_look_at(&arena, world, runs->scenario, &order.look,
                        try_look_does(&order.look, TRY_PROBE)
                            ? fetch_look(runs, &arena, BASELINE_KEY, true)
-                           : NULL);
+: NULL, order.look.script.actions[0] == TRY_READ ? NULL : known ?: " ");
     if (order.key == BASELINE_KEY) {
         store_array(runs, REQUESTS_KEY,
                     try_requests_list(world, runs->scenario, result->virtual_ns,
@@ -182,7 +184,32 @@ look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
                     seen != NULL ? seen->defeat : runs->result.unknown);
         return NULL;
     }
+    if (seen->state != NULL && seen->state->n_same > 0) {
+        g_assert(runs->origin != NULL);
+        try_tables_complete(arena, seen->state, runs->origin);
+    }
     return seen;
+}
+
+/* All tries share the run up to `base`, so later reads can leave out the tables
+ * that are as they were then. Only this look reads at once. */
+static bool
+read_origin(TryRuns *runs, GError **error)
+{
+    TryLook look = {.script = {TRY_CUT_BEFORE, {TRY_READ}}};
+    const TryObservation *seen = look_at(
+        runs, &runs->arena, "",
+        (RunStops){runs->base, runs->base, runs->base, .end = runs->base},
+        &look, error);
+    g_autofree char *stored = fetch(runs, STAMPS_KEY, true, &(size_t){0});
+
+    runs->origin = seen != NULL ? seen->state : NULL;
+    if (seen != NULL && stored == NULL) {
+        char *stamps = try_tables_stamps(&runs->arena, runs->origin);
+
+        store(runs, STAMPS_KEY, stamps, strlen(stamps));
+    }
+    return seen != NULL;
 }
 
 char *
@@ -206,9 +233,11 @@ try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration)
 
 /* Work that the last test has left behind may begin a little later. */
 static SimTime
-until_of(const TryRuns *runs, SimTime at)
+until_of(const TryRuns *runs, const Try *try, SimTime at)
 {
-    return at + (at == runs->baseline.virtual_ns ? WORLD_REQUESTS_LATE : 0);
+    return at == runs->baseline.virtual_ns
+               ? MAX(at + WORLD_REQUESTS_LATE, try->moment->struck)
+               : at;
 }
 
 static RunStops
@@ -282,7 +311,7 @@ look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
                  try->fault->kind != FAULT_KILL;
     look.sends =
         try->fault->kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
-    look.until = until_of(runs, moment->after);
+    look.until = until_of(runs, try, moment->after);
     seen =
         look_at(runs, arena, plan,
                 stops_of(runs, try, whole ? 0 : moment->struck), &look, error);
@@ -304,6 +333,10 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
                      : moment->after;
     TryObservation *rest;
 
+    if (runs->origin == NULL && try_look_does(&look, TRY_READ) &&
+        !read_origin(runs, error)) {
+        return NULL;
+    }
     if (script.cut == TRY_CUT_FAULT || script.cut == TRY_CUT_END) {
         look.duration = duration;
         return look_with(runs, arena, try, look, error);
@@ -313,7 +346,7 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
         look.script.cut = TRY_CUT_BEFORE;
         look.from *=
             try_look_does(&look, TRY_TELL) || try_look_does(&look, TRY_PROBE);
-        look.until = until_of(runs, at);
+        look.until = until_of(runs, try, at);
         return look_at(runs, arena, "", stops_of(runs, try, at), &look, error);
     }
     rest = TRY_RECORD_NEW(arena, try_observation);

@@ -14,6 +14,7 @@ typedef struct TryRuns {
     RunResult baseline;
     Arena arena;
     TryObservation *seen; /* the look at the baseline */
+    TryState *origin;     /* at `base`, once a try has needed it */
     char *routine;
     GArray *unseen;   /* of TryUnseen */
     GArray *requests; /* of TryRequest */

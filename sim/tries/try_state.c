@@ -43,7 +43,7 @@ typedef struct Change {
     size_t size; /* rows that were added or removed; an update is both */
     size_t n_rows;
     char **rows; /* each begins with "+ " or "- " */
-    bool summed;
+    bool summed, messages;
 } Change;
 
 typedef struct Comparison {
@@ -76,7 +76,8 @@ try_state_differs(const TryState *one, const TryState *other, const char *table)
     bool differs = a->count != b->count || a->n_rows != b->n_rows ||
                    (!a->listed && strcmp(a->sums, b->sums) != 0);
 
-    for (size_t i = 0; !differs && !a->messages && i < a->n_rows; i++) {
+    for (size_t i = 0; a != b && !differs && !a->messages && i < a->n_rows;
+         i++) {
         differs = strcmp(a->rows[i], b->rows[i]) != 0;
     }
     return differs;
@@ -88,7 +89,7 @@ change_of(const Comparison *self, const TryState *state, const char *name)
     const TryStates *states = self->states;
     TryTable old = *table_of(states->before, name),
              now = *table_of(state, name);
-    Change change = {now.count - old.count,
+    Change change = {now.count - old.count, .messages = now.messages,
                      .summed = !old.listed ||
                                !table_of(states->without, name)->listed ||
                                !table_of(states->with, name)->listed};
@@ -214,7 +215,8 @@ count_fields(const Comparison *self, const Change *change, GTree *tally,
     for (size_t i = 0; i < change->n_rows; i++) {
         g_auto(GStrv) fields = g_strsplit(change->rows[i] + 2, "\t", -1);
 
-        for (char **field = fields; *field != NULL; field++) {
+        for (char **field = fields + change->messages; *field != NULL;
+             field++) {
             tally_add(raw, *field, change->rows[i][0] == '+' ? 1 : -1);
         }
     }
@@ -355,6 +357,7 @@ shown_rows(Arena *arena, const Change *change, char ***rows)
     while (!change->summed && count < MIN(change->n_rows, ROWS_SHOWN)) {
         g_autoptr(GString) row = g_string_new(change->rows[count]);
 
+        g_string_truncate(row, strcspn(row->str, change->messages ? "\t" : ""));
         g_string_replace(row, "\t", ", ", 0);
         *rows = try_record_add(arena, (void *)*rows, &count,
                                try_record_text(arena, "%s", row->str));
@@ -395,7 +398,7 @@ compare_table(const Comparison *self, const TryTable *table)
 
     try_shown__init(shown);
     shown->table = table->name;
-    if (!table->messages && wanted.gain == got.gain) {
+    if (wanted.gain == got.gain) {
         add_columns(self, shown, wanted, got);
     }
     if (wanted.size == 0 && got.gain == 0 && shown->n_columns == 0) {
@@ -419,7 +422,9 @@ compare_table(const Comparison *self, const TryTable *table)
     one->wanted = wanted.gain;
     one->got = got.gain;
     one->confesses = confessions_of(&got) > confessions_of(&wanted);
-    one->harmless = is_sequence(table->name, &got);
+    one->harmless =
+        is_sequence(table->name, &got) ||
+        (table->messages && one->fate == TRY_VALUES && one->confesses);
     weigh(self, one, table);
     return one;
 }

@@ -7,10 +7,18 @@
 
 #include "nodes/hash.h"
 #include "sim/engine/exchange_log.h"
+#include "sim/scenario/scenario_command.h"
+#include "sim/stores/store_rows.h"
 #include "sim/stores/stores.h"
 #include "sim/util/json_read.h"
 
-#define MESSAGES_MAX 2000 /* of a table; further ones are only counted */
+#define MESSAGES_MAX 2000   /* of a table; further ones are only counted */
+#define STAMPS_SIZE  30000u /* they are part of a command */
+#define FIELDS_SIZE  4000u  /* of the part of a message that is compared */
+/* A value with its name, in JSON or in a form. */
+#define FIELD                                                                  \
+    "(?|\"([\\w.-]+)\"\\s*:\\s*(\"(?:[^\"\\\\]|\\\\.)*+\"|[\\w.+-]+)|(?<![^ "  \
+    "?&])([\\w.%-]+)=([^ &]*))"
 
 static void
 add_stored(Arena *arena, GTree *tables, const char *name, JsonNode *json)
@@ -21,6 +29,7 @@ add_stored(Arena *arena, GTree *tables, const char *name, JsonNode *json)
     table->name = try_record_text(arena, "%s", name);
     table->was = try_record_text(arena, "%s", json_read_text(json, "was"));
     table->sums = try_record_text(arena, "%s", json_read_text(json, "sums"));
+    table->stamp = try_record_text(arena, "%s", json_read_text(json, "stamp"));
     table->count = json_read_number(json, "count");
     table->listed = json_read_member(json, "rows") != NULL;
     table->queue = json_read_number(json, "queue") != 0;
@@ -37,9 +46,39 @@ is_document(const Exchange *one)
     return one->replaces && !g_str_has_prefix(one->name, "PATCH ");
 }
 
+/* The first field is only shown. An id may come from another service, which
+ * gives a new one to each attempt. */
+static char *
+message_row(Arena *arena, const GRegex *times, const Exchange *one)
+{
+    static GRegex *field;
+    g_autofree char *text = g_regex_replace_literal(
+        times, one->content, (gssize)strnlen(one->content, FIELDS_SIZE), 0,
+        "TIME", 0, NULL);
+    g_autoptr(GString) row = g_string_new(NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+
+    field = field ?: g_regex_new(FIELD, G_REGEX_RAW, 0, NULL);
+    g_string_printf(row, "%.400s -> %.400s", one->content, one->answer_content);
+    g_strdelimit(row->str, "\t", ' ');
+    if (!g_regex_match(field, g_strdelimit(text, "\t", ' '), 0, &match)) {
+        g_string_append_printf(row, "\ttext=%s", text);
+    }
+    for (; g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 1),
+                        *value = g_match_info_fetch(match, 2);
+
+        if (!g_str_equal(name, "id") && !g_str_has_suffix(name, "_id") &&
+            !g_str_has_suffix(name, "Id")) {
+            g_string_append_printf(row, "\t%s=%s", name, value);
+        }
+    }
+    return try_record_text(arena, "%s", row->str);
+}
+
 static void
-add_message(Arena *arena, GTree *tables, const char *service,
-            const Exchange *one)
+add_message(Arena *arena, GTree *tables, const GRegex *times,
+            const char *service, const Exchange *one)
 {
     char *name = try_record_text(arena, "%s %s", service, one->name);
     TryTable *table = g_tree_lookup(tables, name);
@@ -58,8 +97,7 @@ add_message(Arena *arena, GTree *tables, const char *service,
         TRY_RECORD_ADD(
             arena, table, rows,
             table->messages
-                ? try_record_text(arena, "%.400s -> %.400s", one->content,
-                                  one->answer_content)
+                ? message_row(arena, times, one)
                 : try_record_text(arena, "url=%s\trequest=%.400s 0x%016" PRIx64,
                                   one->target, one->content, one->hash));
     }
@@ -96,6 +134,7 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
              const Scenario *scenario)
 {
     g_autoptr(GHashTable) latest = g_hash_table_new(NULL, NULL);
+    g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
     g_autofree bool *left_out = g_new0(bool, all->len + 1);
 
     for (unsigned i = 0; i < all->len; i++) {
@@ -121,7 +160,7 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
         const Exchange *one = all->pdata[i];
 
         if (!left_out[i]) {
-            add_message(arena, tables,
+            add_message(arena, tables, times,
                         exchange_log_host(scenario, one->service), one);
         }
     }
@@ -134,9 +173,11 @@ by_text(const void *one, const void *other, G_GNUC_UNUSED void *unused)
 }
 
 TryState *
-try_tables_read(Arena *arena, World *world, const Scenario *scenario)
+try_tables_read(Arena *arena, World *world, const Scenario *scenario,
+                const char *known)
 {
-    g_autoptr(JsonNode) json = stores_read(world, scenario);
+    g_autoptr(JsonNode) json = stores_read(world, scenario, known);
+    g_auto(GStrv) same = json_read_texts(json, "same");
     g_auto(GStrv) names = json_read_texts(json, "tables");
     g_auto(GStrv) unread = json_read_texts(json, "unread");
     g_auto(GStrv) skipped = json_read_texts(json, "skipped");
@@ -171,5 +212,45 @@ try_tables_read(Arena *arena, World *world, const Scenario *scenario)
         TRY_RECORD_ADD(arena, state, skipped,
                        try_record_text(arena, "%s", *name));
     }
+    for (char **stamp = same; *stamp != NULL; stamp++) {
+        TRY_RECORD_ADD(arena, state, same,
+                       try_record_text(arena, "%s", *stamp));
+    }
     return state;
+}
+
+char *
+try_tables_stamps(Arena *arena, const TryState *origin)
+{
+    g_autoptr(GString) text = g_string_new(" ");
+
+    for (size_t i = 0; i < origin->n_tables && text->len < STAMPS_SIZE; i++) {
+        if (origin->tables[i]->stamp[0] != '\0') {
+            g_string_append_printf(text, "%s ", origin->tables[i]->stamp);
+        }
+    }
+    return try_record_text(arena, "%s", text->str);
+}
+
+void
+try_tables_complete(Arena *arena, TryState *state, const TryState *origin)
+{
+    TryState read = *state;
+    size_t next = 0;
+
+    state->tables = NULL;
+    state->n_tables = state->n_same = 0;
+    for (size_t i = 0; i <= origin->n_tables; i++) {
+        const TryTable *old = i < origin->n_tables ? origin->tables[i] : NULL;
+
+        while (
+            next < read.n_tables &&
+            (old == NULL || strcmp(read.tables[next]->name, old->name) < 0)) {
+            TRY_RECORD_ADD(arena, state, tables, read.tables[next++]);
+        }
+        if (old != NULL && old->stamp[0] != '\0' &&
+            try_record_has(read.same, read.n_same, old->stamp)) {
+            TRY_RECORD_ADD(arena, state, tables, old);
+        }
+    }
 }

@@ -201,6 +201,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
     asked->status = (char *)answer.status;
     asked->location = (char *)answer.location;
     asked->content = (char *)answer.content;
+    asked->headers = (char *)answer.headers;
     asked->shape = answer.shape >> 11; /* JSON's numbers have 53 bits */
     asked->trouble = answer.trouble;
     asked->readable = answer.readable;

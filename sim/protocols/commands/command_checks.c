@@ -42,6 +42,7 @@ violate(CommandChecks *self, const char *check, NodeId id, const char *message,
         }
         if (report != NULL && !logged && !report->sanitizer &&
             self->fault_at != 0) {
+            command_crashes_note_frame(self->crashes, id, report);
             command_crashes_blame_peer(self->crashes, id,
                                        report->what[0] != '\0' ? report->what
                                                                : message);

@@ -303,9 +303,9 @@ command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
             scenario_command_of(scenario, id)->restart != 0 ? "restart"
                                                             : "exit",
             exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
-        g_autofree char *name =
-            g_strdup_printf(COMMAND_CRASHES_AS_TRY, g_str_hash(last->name),
-                            exchange_log_host(scenario, peer));
+        g_autofree char *name = g_strdup_printf(
+            COMMAND_CRASHES_AS_TRY, g_str_hash(last->name),
+            exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
 
         output->try_kind = g_string_chunk_insert_const(self->texts, kind);
         properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
@@ -313,6 +313,22 @@ command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
     }
     if (output->try_kind != NULL && (peer != 0 || error == NULL)) {
         add_alias(self, last, output->try_kind, last->message);
+    }
+}
+
+void
+command_crashes_note_frame(CommandCrashes *self, NodeId id,
+                           const CrashCause *report)
+{
+    g_autofree char *name = g_strdup_printf(
+        COMMAND_CRASHES_IN_FRAME,
+        g_str_hash(command_crashes_kind(self, id, "", report)),
+        exchange_log_host(checks_scenario(self->checks), id), report->frame,
+        strpbrk(report->frame, "<{") != NULL ? report->plain : "");
+
+    if (report->frame[0] != '\0') {
+        properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
+            ->held = 1;
     }
 }
 

@@ -8,8 +8,11 @@
 #include "sim/protocols/commands/crash_report.h"
 
 /* The name of a PROPERTIES_SUITE that holds if a peer has caused a crash. It
- * has the g_str_hash() of the violation's name, and the peer. */
-#define COMMAND_CRASHES_AS_TRY "crash %u after %s"
+ * has the g_str_hash() of the violation's name, the service and the peer. */
+#define COMMAND_CRASHES_AS_TRY "crash %u of %s after %s"
+/* Likewise if it has a frame: the hash, the service, the frame and the error.
+ * The error is "" unless the frame is too wide to tell, such as <module>. */
+#define COMMAND_CRASHES_IN_FRAME "crash %u of %.40s in %.100s: %.60s"
 
 typedef struct CommandCrashes CommandCrashes;
 
@@ -56,6 +59,9 @@ void command_crashes_was(CommandCrashes *self, unsigned first,
  * gets the kind that a try has for this. */
 void command_crashes_blame_peer(CommandCrashes *self, NodeId id,
                                 const char *error);
+/* Notes the frame of the latest violation, which is the death of node @id. */
+void command_crashes_note_frame(CommandCrashes *self, NodeId id,
+                                const CrashCause *report);
 /* Returns the borrowed array of CommandAlias. */
 const GArray *command_crashes_aliases(const CommandCrashes *self);
 /* Counts a death that the key restart allows. */

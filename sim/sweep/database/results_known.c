@@ -91,17 +91,18 @@ results_known_add(Results *results, const ResultsRow *row,
     return good;
 }
 
-/* The SQL function accepts(entry, kind, message, route). Tries have no log. */
+/* The SQL function accepts(entry, kind, message, route, part). */
 static void
 accepts(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const KnownFailures *known = sqlite3_user_data(context);
     unsigned at = (unsigned)sqlite3_value_int(values[0]) - 1;
 
-    g_assert(count == 4 && known != NULL && at < known->count);
+    g_assert(count == 5 && known != NULL && at < known->count);
     sqlite3_result_int(
         context,
-        known->entries[at].log->len + known->entries[at].unless->len == 0 &&
+        known_failures_match_part(
+            &known->entries[at], (const char *)sqlite3_value_text(values[4])) &&
             known_failures_match(&known->entries[at],
                                  (const char *)sqlite3_value_text(values[1]),
                                  (const char *)sqlite3_value_text(values[2]),
@@ -111,15 +112,15 @@ accepts(sqlite3_context *context, int count, sqlite3_value **values)
 /* An entry with routes is newer than the kinds in `was`, so those get none. */
 #define ACCEPTS                                                                \
     " known_entries AS known"                                                  \
-    "  WHERE accepts(known.entry, kind, what || ' ' || cause, route)"          \
+    "  WHERE accepts(known.entry, kind, what || ' ' || cause, route, part)"    \
     "  OR EXISTS(SELECT 1 FROM json_each(was)"                                 \
-    "    WHERE accepts(known.entry, value, what || ' ' || cause, NULL))"
+    "    WHERE accepts(known.entry, value, what || ' ' || cause, NULL, part))"
 
 bool
 results_known_match_tries(Results *results, const KnownFailures *known,
                           GError **error)
 {
-    sqlite3_create_function(results->database, "accepts", 4,
+    sqlite3_create_function(results->database, "accepts", 5,
                             SQLITE_UTF8 | SQLITE_DIRECTONLY, (void *)known,
                             accepts, NULL, NULL);
     return results_execute(

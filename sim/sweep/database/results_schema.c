@@ -66,7 +66,7 @@ static const char schema[] =
     "CREATE TABLE try_symptoms(request INTEGER NOT NULL, fault TEXT NOT NULL,"
     "  level TEXT, class TEXT, service TEXT, peer TEXT, tables TEXT,"
     "  route TEXT, kind TEXT, was TEXT, rank INTEGER, what TEXT, cause TEXT,"
-    "  error TEXT, frame TEXT, entry INTEGER, detail TEXT,"
+    "  error TEXT, frame TEXT, entry INTEGER, detail TEXT, part TEXT,"
     "  PRIMARY KEY(request, fault, kind, route));"
     "CREATE TABLE owners(owner INTEGER PRIMARY KEY, process INTEGER NOT NULL,"
     "  host TEXT NOT NULL, begun TEXT NOT NULL);"
@@ -81,7 +81,8 @@ static const char older_symptoms[] =
     "  '[]' AS tables, ifnull(test_request, '') AS route, kind, '[]' AS was,"
     "  rank, what, cause, '' AS error, '' AS frame,"
     "  (SELECT ifnull(min(entry), 0) FROM known_tries WHERE"
-    "    request = own.request AND fault = own.fault) AS entry, detail"
+    "    request = own.request AND fault = own.fault) AS entry, detail,"
+    "  '' AS part"
     "  FROM request_tries AS own LEFT JOIN requests USING(request)"
     "  WHERE kind <> ''";
 

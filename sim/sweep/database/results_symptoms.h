@@ -7,8 +7,9 @@
  *
  *   kinds     has the `finding` of each `kind`. Two kinds are one finding if
  *             they do the same harm to one table at one route. Other values
- *             that only ever come with lost or doubled rows belong to these. A
- *             finding is named after the first of its kinds in the alphabet.
+ *             that only ever come with lost or doubled rows belong to these. So
+ *             do all ways to ask for a login after one fault. A finding is
+ *             named after the first of its kinds in the alphabet.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
  *             0 unless all symptoms of the finding are accepted. */
@@ -22,7 +23,12 @@
     "    AND other.class IN ('lost', 'doubled')"                               \
     "  WHERE one.class IN ('other', 'wrong-value') GROUP BY one.kind"          \
     "  HAVING count(other.kind) = count(*)),"                                  \
+    "logins AS (SELECT DISTINCT kind, cause FROM try_symptoms"                 \
+    "  WHERE class = 'wrong-status' AND error IN ('302', '303', '401', "       \
+    "'403')),"                                                                 \
     "links AS (SELECT here, there FROM sequels"                                \
+    "  UNION SELECT logins.kind, other.kind"                                   \
+    "  FROM logins JOIN logins AS other USING(cause)"                          \
     "  UNION SELECT there, here FROM sequels UNION SELECT harms.kind AS "      \
     "here, other.kind AS there"                                                \
     "  FROM harms JOIN harms AS other USING(class, route, value)),"            \

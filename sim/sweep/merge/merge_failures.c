@@ -87,9 +87,10 @@ copy_findings(Merge *merge, Results *all, const char *into, GError **error)
     sqlite3_stmt *rows = results_prepare(
         all,
         RESULTS_SYMPTOMS
-        "SELECT kind, part FROM shown JOIN examples USING(kind) ORDER BY kind,"
+        "SELECT kind, shown.part FROM shown JOIN examples USING(kind)"
+        "  ORDER BY kind,"
         "  (shown.request, shown.fault) <> (examples.request, examples.fault),"
-        "  part DESC",
+        "  shown.part DESC",
         error);
     g_autofree char *done = NULL;
     bool good = rows != NULL;

@@ -73,7 +73,7 @@ if [ -x /usr/bin/ruby ]; then
 fi
 recorded php 'exit 255' node-exit 'LogicException: inner in A->pay (a.php)'
 recorded nodemon 'exit 1' node-exit 'Fatal: Error: no db in Timeout.own (a.js)'
-says '^  node-exit .*: api: Fatal: Error: no db in .*; its command ended with status 1$'
+says '^  node-exit .*: api: Fatal: Error: no db in Timeout.own \(a.js\)$'
 # The kind of older builds accepts only what they gave this kind.
 echo '- {kind: "node-exit: api: its command ended with status #; its last line: [#] app crashed", reason: old}' >old.yaml
 node 0 'cat nodemon.txt; exit 1' --known old.yaml

@@ -58,8 +58,6 @@ print(const char *at, JsonNode *state)
         if (json_read_number(table, "queue")) {
             dprintf(out, "%s %s is a queue\n", at, *name);
         }
-        g_assert(json_read_number(table, "files") ==
-                 (strstr(*name, " files /") != NULL));
         for (char **row = rows; *row != NULL; row++) {
             dprintf(out, "%s %s: %s\n", at, *name, *row);
         }
@@ -73,10 +71,36 @@ print(const char *at, JsonNode *state)
     }
 }
 
+/* Prints the tables of the @first read that @state has not read again. */
+static void
+print_same(const char *at, JsonNode *state, JsonNode *first, GString *known)
+{
+    g_auto(GStrv) names = json_read_texts(first, "tables");
+    g_auto(GStrv) unread = json_read_texts(state, "unread");
+    JsonNode *tables = json_read_member(state, "tables");
+
+    for (char **name = names; *name != NULL && *unread == NULL; name++) {
+        JsonNode *table =
+            json_read_member(json_read_member(first, "tables"), *name);
+        const char *stamp = json_read_text(table, "stamp");
+
+        if (*stamp != '\0' && state == first) {
+            g_string_append_printf(known, "%s ", stamp);
+        } else if (*stamp != '\0' &&
+                   json_read_member(json_read_member(state, "same"), stamp)) {
+            g_assert(json_read_member(tables, *name) == NULL);
+            dprintf(out, "%s %s is the same\n", at, *name);
+        }
+    }
+}
+
 static void
 on_stop(const RunOptions *options, World *world,
         G_GNUC_UNUSED const RunResult *result)
 {
+    g_autoptr(GString) known = g_string_new(" ");
+    g_autoptr(JsonNode) first = NULL;
+
     world_visit_hold_clients(world, true);
     for (char **at = options->visit_user; *at != NULL; at++) {
         WorldVisit *watch = world_visit_watch(world);
@@ -89,12 +113,15 @@ on_stop(const RunOptions *options, World *world,
         world_visit_free(watch);
         began = world_visit_now(world);
         cpu_ns = process_tree_usage(getpid()).cpu_ns;
-        state = stores_read(world, options->scenario_given);
+        state = stores_read(world, options->scenario_given,
+                            first != NULL ? known->str : NULL);
+        first = first ?: json_node_ref(state);
         dprintf(
             costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
             (double)(int64_t)(process_tree_usage(getpid()).cpu_ns - cpu_ns) /
                 1e6,
             (double)(world_visit_now(world) - began) / 1e6);
+        print_same(*at, state, first, known);
         print(*at, state);
     }
 }

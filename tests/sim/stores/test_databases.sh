@@ -1,13 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Reads the real servers that are installed. MySQL and MongoDB need the argument `night`.
+# Reads Redis and PostgreSQL if they are installed. With the argument `mysqld` or `mongod`, it reads that server, or fails.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/stores/reading.sh"
-night=${1:-} tested=
+servers=${1:-redis-server postgres} tested=
 
 # PROGRAM...: fails if one is missing. Otherwise begins s.yaml with a node that has them.
 has() {
+    case " $servers " in *" ${1##*/} "*) ;; *) return 1 ;; esac
     path=/usr/bin:/bin shares=
     for program; do
         program=$(PATH=$PATH:/usr/sbin command -v "$program") || return 1
@@ -108,29 +109,44 @@ if has /usr/lib/postgresql/*/bin/postgres; then
     CREATE TABLE mid AS SELECT generate_series(1, 1001) n;
     CREATE TABLE emptied AS SELECT n FROM big;
     DELETE FROM emptied WHERE n > 1;
+    CREATE TABLE named AS SELECT 1 a;
+    CREATE TABLE parent (n int PRIMARY KEY);
+    CREATE TABLE child (n int REFERENCES parent ON UPDATE CASCADE);
+    INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1);
     SELECT pg_sleep_until('2026-01-01 00:00:09.5');
+    UPDATE parent SET n = 2; ALTER TABLE named RENAME a TO b;
     UPDATE big SET v = 'b', t = now(), paid = NULL, last_use = NULL, note = 'at ' || now(), s = s + 1 WHERE n = 7;
     UPDATE mid SET n = n;
     SELECT pg_sleep_until('2026-01-01 00:00:11');
     BEGIN; LOCK orders; SELECT pg_sleep(50);
     .
 END
-    only='^1. n1 [^m]|sums|mid has' reads 9 10 12 <<'END'
+    only='n1 [^m]|sums|mid [hi]' reads 9 10 12 <<'END'
+9 n1 big has 9000 rows
 9 n1 big has new sums: n v t paid last_use note s
+9 n1 child: n=1
+9 n1 emptied: n=1
 9 n1 mid has new sums: n
+9 n1 named: a=1
+9 n1 o'; `x` \\q.s.t"; %s': c'%I=1
+9 n1 orders: id=1 | note=NULL | paid=NULL
+9 n1 orders: id=2 | note=a\nb | paid=TIME
+9 n1 parent: n=1
+10 n1 emptied is the same
+10 n1 o'; `x` \\q.s.t"; %s' is the same
+10 n1 orders is the same
 10 n1 big has 9000 rows
 10 n1 big has new sums: v paid
-10 n1 emptied: n=1
+10 n1 child: n=2
 10 n1 mid has new sums:
-10 n1 o'; `x` \\q.s.t"; %s': c'%I=1
-10 n1 orders: id=1 | note=NULL | paid=NULL
-10 n1 orders: id=2 | note=a\nb | paid=TIME
+10 n1 named: b=1
+10 n1 parent: n=2
 12 n1 is unread
 END
     says 'lock timeout'
 fi
 
-if [ -n "$night" ] && has mysqld mysql; then
+if has mysqld mysql; then
     cat >>s.yaml <<'END'
     MYSQL_DATABASE: shop
     MYSQL_USER: app
@@ -161,21 +177,24 @@ if [ -n "$night" ] && has mysqld mysql; then
     LOCK TABLES orders WRITE; DO SLEEP(50);
     .
 END
-    only='^4. n1 [^m]|sums|mid has' reads 36 40 43 <<'END'
+    only='n1 [^m]|sums|mid [hi]' reads 36 40 43 <<'END'
+36 n1 big has 2500 rows
 36 n1 big has new sums: paid last_use n v t note s
 36 n1 mid has new sums: n
+36 n1 orders: id=1 | note=NULL | paid=NULL | raw=
+36 n1 orders: id=2 | note=a\nb | paid=TIME | raw=\xff\0^_
+36 n1 other.t`; ': c'`=1
+40 n1 mid is the same
+40 n1 orders is the same
+40 n1 other.t`; ' is the same
 40 n1 big has 2500 rows
 40 n1 big has new sums: paid v
-40 n1 mid has new sums:
-40 n1 orders: id=1 | note=NULL | paid=NULL | raw=
-40 n1 orders: id=2 | note=a\nb | paid=TIME | raw=\xff\0^_
-40 n1 other.t`; ': c'`=1
 43 n1 is unread
 END
     says 'Lock wait timeout'
 fi
 
-if [ -n "$night" ] && has mongod mongo mongodump; then
+if has mongod mongo mongodump; then
     cat >>s.yaml <<'END'
     MONGO_INITDB_ROOT_USERNAME: boss
     MONGO_INITDB_ROOT_PASSWORD: a b
@@ -200,4 +219,5 @@ END
 25 n1 is unread
 END
 fi
+[ -n "$tested" ] || [ $# = 0 ] || fail "$1 or its clients are not installed"
 [ -n "$tested" ] || exit 77

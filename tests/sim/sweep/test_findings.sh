@@ -138,7 +138,7 @@ says 'no seed was run'
 # class, tables, route, perhaps a detail
 symptom() {
     echo "INSERT INTO try_symptoms SELECT min(request), 'closed', 'bug', '$1', 'api', 'store',
-        '[\"' || replace('$2', ' ', '\",\"') || '\"]', '$3', '$1: $2', '[]', 9, '$1 $2', '', '', '', 0, '${4:-}'
+        '[\"' || replace('$2', ' ', '\",\"') || '\"]', '$3', '$1: $2', '[]', 9, '$1 $2', '', '', '', 0, '${4:-}', ''
         FROM requests;"
 }
 chain="$(symptom lost a /x; symptom lost 'a b' /x; symptom lost b /x; symptom lost b '')"
@@ -151,6 +151,11 @@ changed 1 "$harmless $(symptom lost a /x; symptom lost 'a b' /y; symptom lost c 
 says ' 4 bugs'
 changed 1 "$harmless $(symptom exit a /x)"
 says 'routes: \["/x"\]'
+changed 1 "$harmless $(symptom exit a /x) UPDATE try_symptoms SET part = 'pay (a.py)'"
+says 'parts: \["pay \(a.py\)"\]'
+changed 1 "$harmless $(for status in 302 401 404; do symptom wrong-status $status /$status; done)
+    UPDATE try_symptoms SET error = substr(route, 2)"
+says ' 2 bugs'
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'
@@ -200,6 +205,12 @@ says '^BUG .*POST /note' && says_not "^ +$cause|no folder"
 # A former kind fits only entries of older builds, which have no routes.
 echo '- {kind: old, reason: renamed}' >known.yaml
 try 0 --resume --known known.yaml --out partly --strict
+# An entry hides no other mistake with its kind and its route.
+sqlite3 partly/results.sqlite "UPDATE try_symptoms SET part = iif(rowid = (SELECT max(rowid) FROM try_symptoms), 'b', 'a')"
+echo '- {kind: old, parts: [a, b], reason: both}' >known.yaml
+try 0 --resume --known known.yaml --out partly --strict
+echo '- {kind: old, parts: a, reason: one}' >known.yaml
+try 1 --resume --known known.yaml --out partly --strict
 echo '- {kind: old, routes: POST /note, reason: another}' >known.yaml
 try 1 --resume --known known.yaml --out partly
 echo '- {message: "POST .* when ", reason: all}' >known.yaml

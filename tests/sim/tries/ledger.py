@@ -138,6 +138,11 @@ ROUTES = {
     "lock": lambda: locked("SETNX lock 1"),
     "lease": lambda: locked("SET lock 1 NX EX 600"),
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
+    "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),
+    "lucky": lambda: (works("PING") or os.urandom(9)) and steps(
+        "SADD orders a", 'PUBLISH bills {"total":1,"pin":%d}' % os.urandom(1)[0]),
+    "header": lambda: DONE if works("SADD orders a") else memory.append(1) or DONE,
+    "frail": lambda: steps("SADD orders a"),
     "zero": lambda: steps("SADD orders a"),
     "signup": lambda: signup(True),
     "resume": lambda: signup(False),
@@ -151,7 +156,7 @@ ROUTES = {
 def job(period):
     while True:
         time.sleep(period - time.time() % period)
-        works("SMOVE outbox orders a")
+        works("SMOVE outbox orders a") or ROUTE != "frail" or os._exit(1)
 
 
 def handle(method, path):
@@ -167,8 +172,8 @@ def api():
         time.sleep(99999)
     while not works("SADD tags old"):
         time.sleep(0.05)
-    if ROUTE.endswith("ly"):
-        threading.Thread(target=job, args=[60 if ROUTE == "minutely" else 3600], daemon=True).start()
+    if ROUTE.endswith("ly") or ROUTE == "frail":
+        threading.Thread(target=job, args=[3600 if ROUTE == "hourly" else 60], daemon=True).start()
     listener = socket.create_server(("", 80))
     while True:
         with listener.accept()[0] as peer:
@@ -178,6 +183,7 @@ def api():
                 status, text = 500, ""
             body = zlib.compress(text.encode())
             head = "Location: /page\r\n" * (status == 303) + f"Content-Length: {len(body)}\r\n"
+            head += "Set-Cookie: flash=failed\r\n" * (ROUTE == "header" and bool(memory))
             peer.sendall(f"HTTP/1.1 {status} -\r\nContent-Encoding: deflate\r\n{head}\r\n".encode() + body)
 
 

@@ -189,13 +189,11 @@ static const struct {
 
 START_TEST(test_answers)
 {
-    Answer usual = {"200", "", "{\"id\": 1, \"error\": null}", 1, false, true};
-    Answer got = {answers[_i].status,
-                  answers[_i].location,
-                  answers[_i].content,
-                  2,
-                  false,
-                  true};
+    Answer usual = {"200", "",    "{\"id\": 1, \"error\": null}",
+                    1,     false, .readable = true};
+    Answer got = {
+        answers[_i].status, answers[_i].location, answers[_i].content, 2, false,
+        .readable = true};
 
     ck_assert_int_eq(answer_claim(&got, &usual), answers[_i].claim);
     ck_assert_int_eq(answer_admits(&got, NULL), answers[_i].plainly);
