@@ -214,12 +214,55 @@ prune_later(TryObservation *tried, TryObservation *after)
     }
 }
 
+/* Returns true if all states have @table itself, which none has read again. */
+static bool
+is_shared(const TryEvidence *evidence, const TryTable *table)
+{
+    bool shared = table->stamp[0] != '\0';
+
+    for (size_t i = 0; shared && i < evidence->n_observations; i++) {
+        const TryState *state = evidence->observations[i]->state;
+
+        shared = state == NULL || try_record_table(state, table->name) == table;
+    }
+    return shared;
+}
+
+/* Returns a deep copy without such tables, which may be large. */
+static TryEvidence *
+copy_of(Arena *arena, const TryEvidence *evidence)
+{
+    const ProtobufCMessageDescriptor *type = &try_evidence__descriptor;
+    TryEvidence light = *evidence;
+
+    light.n_observations = 0;
+    light.observations = NULL;
+    for (size_t i = 0; i < evidence->n_observations; i++) {
+        TryObservation *one = TRY_RECORD_NEW(arena, try_observation);
+        const TryState *state = evidence->observations[i]->state;
+
+        *one = *evidence->observations[i];
+        TRY_RECORD_ADD(arena, &light, observations, one);
+        if (state == NULL) {
+            continue;
+        }
+        one->state = TRY_RECORD_NEW(arena, try_state);
+        *one->state = *state;
+        one->state->n_tables = 0;
+        one->state->tables = NULL;
+        for (size_t k = 0; k < state->n_tables; k++) {
+            if (!is_shared(evidence, state->tables[k])) {
+                TRY_RECORD_ADD(arena, one->state, tables, state->tables[k]);
+            }
+        }
+    }
+    return arena_unpack(arena, type, arena_pack(arena, type, &light));
+}
+
 TryEvidence *
 try_record_pruned(Arena *arena, TryEvidence *evidence)
 {
-    const ProtobufCMessageDescriptor *type = &try_evidence__descriptor;
-    TryEvidence *copy =
-        arena_unpack(arena, type, arena_pack(arena, type, evidence));
+    TryEvidence *copy = copy_of(arena, evidence);
     g_autoptr(GHashTable) counts =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     unsigned states = 0;
