@@ -47,6 +47,14 @@ try_case_is_blind(TryCase *self, const TryObservation *seen)
     return state == NULL;
 }
 
+TryDifferences
+try_case_compare(TryCase *self, const TryStates *states)
+{
+    return self->ruling.wants
+               ? (TryDifferences){0}
+               : try_state_compare(self->arena, self->evidence, states);
+}
+
 bool
 try_case_reads(const TryCase *self, const TryAsked *answer, const char *table)
 {

@@ -38,6 +38,8 @@ const TryObservation *try_case_see(TryCase *self, TryExperiment experiment,
                                    TrySide side);
 /* Returns true if @seen lacks a store that the baseline has. */
 bool try_case_is_blind(TryCase *self, const TryObservation *seen);
+/* Finds nothing while an observation is missing, as all rows would differ. */
+TryDifferences try_case_compare(TryCase *self, const TryStates *states);
 TryWrong try_case_wrong(TryCase *self, TryExperiment experiment);
 /* Returns true if @asked has got an error or a refusal in place of the usual
  * answer. */

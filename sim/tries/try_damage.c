@@ -25,7 +25,7 @@ compare(TryCase *self, const TryObservation *without,
 
     states.without = without->state;
     states.with = with->state;
-    return try_state_compare(self->arena, self->evidence, &states);
+    return try_case_compare(self, &states);
 }
 
 static const TryDifference *

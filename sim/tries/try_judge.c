@@ -113,7 +113,8 @@ investigate(Trial *self, JsonObject *memory)
             if (ruling->experiment > TRY_EXPERIMENT__THOROUGH &&
                 !self->evidence.lasting &&
                 shown_side(self, TRY_SIDE__TRIED) != NULL &&
-                json_object_has_member(memory, ruling->signs)) {
+                json_object_has_member(memory,
+                                       ruling->awaited ?: ruling->signs)) {
                 self->evidence.lasting = true;
                 continue;
             }
@@ -280,7 +281,7 @@ add_memo(const Trial *self, JsonObject *row, const char *text)
                                              "wrong-content wrong-later")),
             text);
         if (ruling->lasting) {
-            json_object_set_string_member(memo, ruling->signs, "");
+            json_object_set_string_member(memo, ruling->awaited, "");
         }
     }
     json_object_set_object_member(row, "memo", memo);

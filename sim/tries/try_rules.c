@@ -157,6 +157,10 @@ by_no_return(TryCase *self)
     int rank = absence_of(self);
     TrySymptom *symptom;
 
+    if (rank != 0 && self->failed) {
+        self->ruling.awaited = TRY_CASE_TEXT(self, "%s %d %d %s", subject, rank,
+                                             evidence->kills, evidence->route);
+    }
     if (rank == 0 ||
         (!evidence->lasting && TRY_CASE_SEE(self, REST, TRIED)->back &&
          !is_deaf(self, TRY_CASE_SEE(self, REST, TRIED)))) {
@@ -189,7 +193,9 @@ by_no_return(TryCase *self)
         TRY_CASE_ADD(self, symptom, notes, "its last exception: %.200s",
                      words->what);
     }
-    if (TRY_CASE_SEE(self, LONG, TRIED)->back && !is_deaf(self, self->tried)) {
+    if (!evidence->lasting && TRY_CASE_SEE(self, LONG, TRIED)->back &&
+        !is_deaf(self, self->tried)) {
+        self->ruling.lasting = false;
         symptom->rank = 45;
         symptom->what = TRY_CASE_TEXT(
             self, "%s needs more than two minutes to reach %s again",
@@ -308,7 +314,7 @@ is_late(TryCase *self)
 
     states.with = TRY_CASE_SEE(self, QUICK, TRIED)->state;
     states.without = TRY_CASE_SEE(self, QUICK, AFTER)->state;
-    quick = try_state_compare(self->arena, self->evidence, &states);
+    quick = try_case_compare(self, &states);
     return try_state_clearest(&quick, TRY_WRONG) != NULL;
 }
 
@@ -432,14 +438,12 @@ read_states(TryCase *self)
            try_case_is_blind(self, before));
     self->states = (TryStates){before->state, self->after->state,
                                .with = self->tried->state};
-    ruling->tables =
-        try_state_compare(self->arena, self->evidence, &self->states);
+    ruling->tables = try_case_compare(self, &self->states);
     if (!ruling->wants &&
         try_state_clearest(&ruling->tables, TRY_VALUES) != NULL) {
         self->states.references[0] = self->after->state;
         self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
-        ruling->tables =
-            try_state_compare(self->arena, self->evidence, &self->states);
+        ruling->tables = try_case_compare(self, &self->states);
     }
     for (size_t i = 0; i < ruling->tables.n_all; i++) {
         TryFate fate = ruling->tables.all[i]->fate;
@@ -506,7 +510,7 @@ judge_at(TryCase *self, TryExperiment depth)
     if (self->ruling.wants) {
         return false;
     }
-    self->ruling.signs = signs_of(self);
+    self->ruling.awaited = self->ruling.signs = signs_of(self);
     apply_rules(self);
     return true;
 }

@@ -8,13 +8,14 @@
 
 typedef struct TryRuling {
     /* Look longer: add this observation, and ask again. Until then, only
-     * `signs` counts. */
+     * `signs` and `awaited` count. */
     bool wants;
     TryExperiment experiment;
     TrySide side;
     /* Equal for tries that look alike so far; NULL if it is too early. */
     const char *signs;
-    bool lasting; /* the long wait has changed nothing */
+    const char *awaited; /* likewise for tries that share a long wait */
+    bool lasting;        /* the long wait has changed nothing */
 
     const char *outcome; /* as in the table request_tries */
     const char *error;   /* why symptoms may be missing, or NULL */

@@ -55,10 +55,18 @@ typedef struct Comparison {
     bool shifted;
 } Comparison;
 
+/* @pattern is a constant. */
 static bool
 matches(const char *pattern, const char *text)
 {
-    return g_regex_match_simple(pattern, text, G_REGEX_RAW, 0);
+    static GData *compiled;
+    GRegex *regex = g_datalist_get_data(&compiled, pattern);
+
+    if (regex == NULL) {
+        regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+        g_datalist_set_data(&compiled, pattern, regex);
+    }
+    return g_regex_match(regex, text, 0, NULL);
 }
 
 static const TryTable *
