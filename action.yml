@@ -13,7 +13,7 @@ inputs:
     description: The path of Seedbed's tarball. By default, it comes from the release of this action's version.
     default: ""
   artifact:
-    description: The name of the uploaded failures. Each job of a workflow needs its own.
+    description: The name of the uploaded page and failures. Each job of a workflow needs its own.
     default: seedbed
   pack-images:
     description: If true, each uploaded failure includes its images.
@@ -38,14 +38,25 @@ runs:
         tar -xz -C "$folder" --strip-components=1 <"$TARBALL"
         "$folder/bin/seedbed" --version
         echo "$folder/bin" >>"$GITHUB_PATH"
-        printf '%s\n' "folder=$folder" "week=$(date -u +%G-%V)" \
-          "images=${XDG_CACHE_HOME:-$HOME/.cache}/seedbed/images" >>"$GITHUB_OUTPUT"
+        # Containers may leave folders that the runner cannot read.
+        files=$({ find . -type f \( -name '*compose*.y*ml' -o -name 'Dockerfile*' \) \
+          -exec sha256sum {} + 2>/dev/null || true; } | sort | sha256sum)
+        printf '%s\n' "folder=$folder" "images=$(date -u +%G-%V)-${files%% *}" \
+          "cache=${XDG_CACHE_HOME:-$HOME/.cache}/seedbed" >>"$GITHUB_OUTPUT"
     # The rest of Seedbed's cache has copies of the project's files.
     - id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
-        path: ${{ steps.install.outputs.images }}
-        key: ${{ inputs.artifact }}-images-${{ steps.install.outputs.week }}-${{ hashFiles('**/*compose*.y*ml', '**/Dockerfile*') }}
+        path: ${{ steps.install.outputs.cache }}/images
+        key: ${{ inputs.artifact }}-images-${{ steps.install.outputs.images }}
+        # Branches begin anew each week, so unused images do not pile up.
+        restore-keys: ${{ github.head_ref && format('{0}-images-', inputs.artifact) || '' }}
+    - id: record
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ steps.install.outputs.cache }}/records
+        key: ${{ inputs.artifact }}-record-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ inputs.artifact }}-record-
     - id: test
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -68,15 +79,22 @@ runs:
           [ "$images" = true ] || images=
           seedbed pack "$folder/test" --out "$folder/failures" ${images:+--images} || : "${status:=$?}"
         fi
+        [ ! -f "$folder/test/report.html" ] || install -Dm600 -t "$folder/failures" "$folder/test/report.html"
         exit "${status:-0}"
     - if: always() && steps.test.outcome != 'skipped'
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.install.outputs.folder }}/failures
         if-no-files-found: ignore
     - if: always() && steps.test.outcome != 'skipped' && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
-        path: ${{ steps.install.outputs.images }}
+        path: ${{ steps.install.outputs.cache }}/images
         key: ${{ steps.cache.outputs.cache-primary-key }}
+    # A pull request saves no record, so its requests are new on each push.
+    - if: always() && steps.test.outcome != 'skipped' && github.head_ref == ''
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ steps.install.outputs.cache }}/records
+        key: ${{ steps.record.outputs.cache-primary-key }}

@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The test of upgrades builds an earlier release from the history.
           fetch-depth: 0
@@ -22,7 +22,7 @@ jobs:
   platform:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: build
         timeout-minutes: 30
         run: |
@@ -39,7 +39,7 @@ jobs:
         if: github.ref == 'refs/heads/main'
         timeout-minutes: 60
         run: make -C build platform STAGES=performance OUT=out/performance
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: platform

@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 355
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: packages
         run: ./autogen.sh setup
       - name: build
@@ -31,7 +31,7 @@ jobs:
           ../configure
           make -j"$(nproc)"
       - name: the night before
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: nightly
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
@@ -52,11 +52,11 @@ jobs:
           done
       - name: keep for the next night
         if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: nightly
           key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: nightly
@@ -69,7 +69,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 355
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The test of upgrades builds an earlier release from the history.
           fetch-depth: 0
@@ -80,7 +80,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 355
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: packages
         run: ./autogen.sh setup
       - name: build
@@ -92,7 +92,7 @@ jobs:
           make -j"$(nproc)"
       - name: measure
         run: make -C build bugs-measure BUGS_FLAGS="--shrink 1"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: bugs

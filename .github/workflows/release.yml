@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y ca-certificates gh git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: build
         run: |
           head -n 1 debian/changelog | grep -F "(${GITHUB_REF_NAME#v})" ||

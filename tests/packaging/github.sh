@@ -12,7 +12,7 @@ steps=$srcdir/tests/packaging/github_steps.py
 version=$("$seedbed" --version | cut -d ' ' -f 2)
 export STORE="$folder/store" HOME="$folder/home" RUNNER_TEMP="$folder/runner temp" \
     GITHUB_STEP_SUMMARY="$folder/summary" GITHUB_SHA=0123456789abcdef0123456789abcdef01234567
-unset XDG_CACHE_HOME
+unset XDG_CACHE_HOME GITHUB_HEAD_REF
 mkdir -p "$STORE" "$HOME" "$RUNNER_TEMP" "$folder/bin" "$folder/work/.github/workflows"
 cp -r "$1" "$folder/work/my shop"
 cd "$folder/work"
@@ -24,7 +24,7 @@ if command -v actionlint >/dev/null; then
     cp "$srcdir/action.yml" .
     cp "$srcdir"/.github/workflows/* .github/workflows
     "$steps" workflow action.yml >.github/workflows/steps.yml
-    sed -n '/^on: pull_request/,/^```/{/^```/d; s,OWNER/seedbed@v'"$version"',./,; p}' \
+    sed -n '/^on: {pull_request/,/^```/{/^```/d; s,OWNER/seedbed@v'"$version"',./,; p}' \
         "$srcdir"/docs/*.md >.github/workflows/manual.yml
     grep -q 'uses: \./' .github/workflows/manual.yml || fail "the manual does not use v$version"
     actionlint
@@ -57,6 +57,8 @@ summary_has() {
     grep -qF -- "$1" "$GITHUB_STEP_SUMMARY" || fail "the summary lacks '$1': $(cat "$GITHUB_STEP_SUMMARY")"
 }
 
+# Root can read this folder, too.
+mkdir -m 0 pgdata
 action 254
 says 'set the input tarball'
 expect 1 env -C "$srcdir" GITHUB_REF_NAME=v0.0.1 "$steps" run .github/workflows/release.yml
@@ -76,11 +78,18 @@ rm -r "$HOME/.cache"
 expect 1 env -C "$folder" -u SEEDBED_IMAGES "$RUNNER_TEMP"/*/bin/seedbed replay "$STORE"/seedbed/*doubled*.tar.gz
 says '^the same'
 
-# Suspects are uploaded, but pass. The images come from the cache of the failed job.
+# Suspects are uploaded, but pass. A pull request gets the images and the record
+# of the failed job, even with another Dockerfile, and leaves the record alone.
+export GITHUB_HEAD_REF=feature
+touch Dockerfile
+records=$(ls "$STORE"/seedbed-record-*)
 touch "$folder/before"
 action 0 "arguments=--for 5h --repeat 0 --run tests
     -- sh -c 'python3 -m pytest smoke_test.py'"
 summary_has '    SUSPECT '
-expect 0 ls "$STORE"/seedbed/*.tar.gz
+[ "$(ls "$STORE"/seedbed-record-*)" = "$records" ] || fail "a pull request has saved its record"
+[ "$(sqlite3 "$RUNNER_TEMP"/*/test/results.sqlite 'SELECT min(new) FROM request_order')" = 0 ] ||
+    fail "the record was not used"
+expect 0 ls "$STORE"/seedbed/*.tar.gz "$STORE/seedbed/report.html"
 expect 0 find "$HOME/.cache/seedbed/images" -type f -size +1M -newer "$folder/before"
 [ ! -s "$folder/stdout" ] || fail "images were unpacked again: $(ls "$STORE"; head "$folder/stdout")"

@@ -6,30 +6,26 @@
     github_steps.py workflow FILE               prints an action as a workflow
 
 Caches and artifacts go to the folder $STORE."""
-import glob
-import hashlib
 import os
 import re
 import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 import yaml
 
-context = {"github.action_repository": "team/seedbed", "github.token": "token"}
-
-
-def hash_files(*patterns):
-    paths = sorted(p for each in patterns for p in glob.glob(each, recursive=True))
-    return hashlib.sha256(b"".join(Path(p).read_bytes() for p in paths)).hexdigest()
+context = {"github.action_repository": "team/seedbed", "github.token": "token",
+           "github.head_ref": os.environ.get("GITHUB_HEAD_REF", ""),
+           "github.run_id": str(time.time_ns()), "github.run_attempt": "1"}
 
 
 def evaluate(text):
     text = re.sub(r"\b(github|inputs|steps)\.[\w.-]+", r"context['\g<0>']", text)
     return eval(text.replace("&&", "and").replace("||", "or"),
-                {"context": context, "always": lambda: True, "hashFiles": hash_files})
+                {"context": context, "always": lambda: True, "format": str.format})
 
 
 def expand(text):
@@ -40,21 +36,24 @@ def use(step):
     given = {key: expand(value) for key, value in step.get("with", {}).items()}
     stored = Path(os.environ["STORE"], given.get("key", given.get("name", "")))
     path = Path(given.get("path", ""))
-    if step["uses"] == "actions/cache/restore@v4":
-        if stored.exists():
+    if step["uses"] == "actions/cache/restore@v6":
+        prefix = given.get("restore-keys")
+        older = sorted(stored.parent.glob(prefix + "*"), key=os.path.getmtime) if prefix else []
+        found = stored if stored.exists() or not older else older[-1]
+        if found.exists():
             path.mkdir(parents=True, exist_ok=True)
-            subprocess.check_call(["tar", "-xf", stored, "-C", path])
+            subprocess.check_call(["tar", "-xf", found, "-C", path])
         return {"cache-hit": str(stored.exists()).lower(), "cache-primary-key": stored.name}
-    if step["uses"] == "actions/cache/save@v4":
+    if step["uses"] == "actions/cache/save@v6":
         assert not stored.exists()
         if path.exists():
             subprocess.check_call(["tar", "--posix", "-cf", stored, "-C", path, "."])
-    elif step["uses"] == "actions/upload-artifact@v4":
+    elif step["uses"] == "actions/upload-artifact@v7":
         if path.exists():
             shutil.copytree(path, stored, copy_function=shutil.copyfile,
                             ignore=shutil.ignore_patterns(".*"))
     else:
-        assert step["uses"] == "actions/checkout@v4"
+        assert step["uses"] == "actions/checkout@v7"
     return {}
 
 
