@@ -25,6 +25,7 @@ int cmd_list(int argc, char **argv);
 int cmd_maelstrom(int argc, char **argv);
 int cmd_merge(int argc, char **argv);
 int cmd_mutate(int argc, char **argv);
+int cmd_accept(int argc, char **argv);
 int cmd_pack(int argc, char **argv);
 int cmd_plot(int argc, char **argv);
 int cmd_report(int argc, char **argv);

@@ -10,6 +10,7 @@ clock_ahead_so_LDADD =
 clock_ahead_so_CPPFLAGS = $(BASE_CPPFLAGS)
 bin_PROGRAMS += seedbed
 seedbed_SOURCES = %D%/main.c
+seedbed_SOURCES += %D%/cmd_accept.c
 seedbed_SOURCES += %D%/cmd_bisect.c
 seedbed_SOURCES += %D%/cmd_bugs.c
 seedbed_SOURCES += %D%/check_origin.c %D%/check_origin.h

@@ -39,6 +39,8 @@ static const Command commands[] = {
      "find when a failure became likely, and which faults it needs", cmd_why},
     {"retest", "FOLDER", "check a fix: try the faults of old failures again",
      cmd_retest},
+    {"accept", "DIR", "accept all findings of a test as known failures",
+     cmd_accept},
     {"pack", "DIR", "write a failure as one archive, for another machine",
      cmd_pack},
     {.does = "Write and check a scenario"},

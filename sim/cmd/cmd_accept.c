@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* `seedbed accept`: adds all findings of a test to the known failures. */
+#include <string.h>
+
+#include "sim/cmd/command.h"
+#include "sim/findings/findings.h"
+#include "sim/util/whole_file.h"
+
+/* Appends, so that the comments in @path stay. */
+static bool
+accept_all(const Findings *findings, const char *path, GError **error)
+{
+    g_autofree char *old = NULL;
+    g_autoptr(GString) text = NULL;
+    KnownFailures *known = NULL;
+    unsigned count = 0;
+
+    if (g_file_test(path, G_FILE_TEST_EXISTS) &&
+        !g_file_get_contents(path, &old, NULL, error)) {
+        return false;
+    }
+    text = g_string_new(old);
+    g_string_append(text,
+                    text->len == 0 || g_str_has_suffix(old, "\n") ? "" : "\n");
+    for (unsigned i = 0; i < findings->bugs + findings->suspects; i++) {
+        const char *entries =
+            g_array_index(findings->all, Finding, i).entries->str;
+
+        g_string_append(text, strstr(text->str, entries) ? "" : entries);
+        count += entries[0] != '\0';
+    }
+    if (count > 0 && !whole_file_write(path, text->str, text->len, error)) {
+        return false;
+    }
+    if (count > 0 && !known_failures_load(path, NULL, &known, error)) {
+        g_prefix_error(error, "cannot append the entries: ");
+        (void)whole_file_write(path, text->str, strlen(old ?: ""), NULL);
+        return false;
+    }
+    known_failures_free(known);
+    printf("Accepted %u of %u open findings in %s.\n", count,
+           findings->bugs + findings->suspects, path);
+    if (findings->left > 0 || findings->interrupted) {
+        puts("The test was partial, so later ones may find more; continue it "
+             "with --resume.");
+    }
+    return true;
+}
+
+int
+cmd_accept(int argc, char **argv)
+{
+    g_autofree char *path = NULL;
+    const GOptionEntry entries[] = {
+        {"known", 0, 0, G_OPTION_ARG_FILENAME, &path,
+         "add them to this file (default: that of the test)", "FILE"},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    g_autoptr(Findings) findings = NULL;
+    g_autoptr(GError) error = NULL;
+    char *folder;
+    int status;
+
+    if (!command_parse(&argc, &argv, "DIR", "seedbed accept out/compose/test",
+                       entries, NULL, 1, 1, &folder, &status)) {
+        return status;
+    }
+    if (!findings_are_in(folder)) {
+        command_complain(
+            "accept",
+            "%s: found no results, expected the folder of `seedbed test`",
+            folder);
+        return RUN_BAD_ARGUMENTS;
+    }
+    findings = findings_read(folder, NULL, &error);
+    if (findings != NULL && path == NULL) {
+        const MergePart *part = findings->part;
+        const char *file = part->known ?: part->run.scenario;
+
+        if (!g_file_test(file, G_FILE_TEST_IS_REGULAR)) {
+            command_complain(
+                "accept",
+                "%s: found no such file of the test; use --known FILE", file);
+            return RUN_BAD_ARGUMENTS;
+        }
+        path = g_strdup(part->known) ?: known_failures_path(file);
+    }
+    if (findings == NULL || !accept_all(findings, path, &error)) {
+        command_complain("accept", "%s", error->message);
+        return RUN_BAD_ARGUMENTS;
+    }
+    return 0;
+}
