@@ -7,23 +7,29 @@
 
 #define VERB "test"
 
+static char *record;
+
 static bool
 go_on(void *sweep, const TriesProgress *progress)
 {
-    g_autofree char *text = g_strdup_printf(
-        "%" PRIu64 "/%" PRIu64 " tries  bugs: %u  suspects: %u", progress->done,
-        progress->total, progress->bugs, progress->suspects);
+    g_autofree char *text =
+        progress->baseline_ns > 0
+            ? g_strdup_printf("running the tests without faults for %" PRIu64
+                              "s",
+                              progress->baseline_ns / SIM_S)
+            : g_strdup_printf(
+                  "%s%" PRIu64 "/%" PRIu64 " tries  bugs: %u  suspects: %u",
+                  progress->thorough ? "second pass: " : "", progress->done,
+                  progress->total, progress->bugs, progress->suspects);
 
-    return sweep_goes_on(
-        sweep, progress->total > 0 ? text : "running the tests without faults");
+    return sweep_goes_on(sweep, text);
 }
 
 static int
 try_requests(Sweep *sweep, const SweepWork *work, Results *results,
              uint64_t deadline, GError **error)
 {
-    (void)go_on(sweep, &(TriesProgress){0});
-    return tries_run(work, results, deadline, go_on, sweep, error);
+    return tries_run(work, results, record, deadline, go_on, sweep, error);
 }
 
 int
@@ -52,6 +58,8 @@ cmd_test(int argc, char **argv)
          "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
         {"known", 0, 0, G_OPTION_ARG_FILENAME, &given.shared.known_path,
          "accept these findings (default: " KNOWN_FAILURES_FILE ")", "FILE"},
+        {"record", 0, 0, G_OPTION_ARG_FILENAME, &record,
+         "what earlier tests have tried (default: in the cache)", "FILE"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &given.shared.out,
          "the folder (default out/<scenario>/test)", "DIR"},
         {"junit", 0, 0, G_OPTION_ARG_FILENAME, &given.output.junit,
@@ -79,6 +87,7 @@ cmd_test(int argc, char **argv)
                                    "this folder, -f FILE or a scenario");
         }
     }
+    g_clear_pointer(&record, g_free);
     cmd_sweep_clear(&given);
     return status;
 }

@@ -147,11 +147,18 @@ take_entry(Findings *findings, sqlite3_stmt *row)
 static void
 take_request(Findings *findings, sqlite3_stmt *row)
 {
-    FindingsRequest one = {NUMBER(0), TEXT(1),   TEXT(2),
-                           TEXT(3),   TEXT(4),   NUMBER(5),
-                           NUMBER(6), NUMBER(7), NUMBER(8) > 0};
+    FindingsRequest one = {NUMBER(0),     TEXT(1),
+                           TEXT(2),       TEXT(3),
+                           TEXT(4),       NUMBER(5),
+                           NUMBER(6),     NUMBER(7),
+                           NUMBER(8) > 0, NUMBER(7) == 0 && NUMBER(9),
+                           NUMBER(10)};
 
     findings->reached += one.struck > 0;
+    findings->inferred += one.inferred;
+    findings->fresh += one.is_new;
+    findings->fresh_reached += one.is_new && one.struck > 0;
+    findings->unrecorded |= one.struck == 0 && NUMBER(11);
     findings->struck += one.struck;
     findings->tries += one.tries;
     findings->left += one.planned - MIN(one.tries, one.planned);
@@ -223,8 +230,11 @@ static const Query queries[] = {
     {take_entry, "SELECT entry FROM known_tries"},
     {take_request,
      "SELECT request, test_request, caller, service, statement, faults,"
-     "  count(fault), sum(outcome NOT IN ('missed', 'error')), sum(kind <> '')"
-     "  FROM requests LEFT JOIN request_tries USING(request)"
+     "  count(fault), sum(outcome NOT IN ('missed', 'error')), sum(kind <> "
+     "'')," TRIES_INFERRED ", new, new IS NULL AND (stretch IS NOT NULL"
+     "  OR NOT EXISTS(SELECT 1 FROM request_order))"
+     "  FROM requests LEFT JOIN request_order AS own USING(request)"
+     "  LEFT JOIN request_tries USING(request)"
      "  GROUP BY request ORDER BY request"},
     {take_outcome, "SELECT outcome, what, count(*) FROM request_tries"
                    "  WHERE request > 0 GROUP BY 1, 2 ORDER BY 3 DESC, 2"}};
@@ -311,7 +321,13 @@ static bool
 read_tables(Findings *findings, GError **error)
 {
     Results *results = merge_part_open(findings->part, error);
-    bool good = results != NULL && results_execute(results, "BEGIN", error);
+    bool good =
+        results != NULL && results_execute(results, "BEGIN", error) &&
+        (results_has_table(results, "request_order") ||
+         results_execute(
+             results,
+             "CREATE TEMP TABLE request_order(request, stretch, place, new)",
+             error));
 
     for (unsigned i = 0; good && i < G_N_ELEMENTS(queries); i++) {
         good = ask(findings, results, &queries[i], error);
@@ -490,6 +506,9 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
         return NULL;
     }
     g_array_sort(findings->all, by_level); /* it is stable */
+    findings->partial =
+        findings->left + findings->outcomes[FINDINGS_ERROR] > 0 ||
+        findings->reached < findings->requests->len;
     findings->unknown = why_unknown(findings);
     findings->verdict =
         findings->bugs > 0 || (findings->strict && findings->suspects > 0)

@@ -45,7 +45,7 @@ typedef struct FindingsRequest {
     uint64_t number;
     const char *test_request, *caller, *service, *statement;
     uint64_t planned, tries, struck; /* faults */
-    bool has_finding;
+    bool has_finding, inferred, is_new;
 } FindingsRequest;
 
 typedef struct Findings {
@@ -54,6 +54,10 @@ typedef struct Findings {
     unsigned bugs, suspects; /* findings that are not known */
     GArray *requests;        /* of FindingsRequest */
     uint64_t reached;        /* requests at which a fault struck */
+    uint64_t inferred;       /* other requests, whose result is inferred */
+    uint64_t fresh, fresh_reached; /* new requests */
+    bool unrecorded; /* no record tells whether some untried request is new */
+    bool partial;    /* a planned fault was not judged, or a request got none */
     uint64_t tries, struck, left, outcomes[FINDINGS_OUTCOME_COUNT];
     const char *error;  /* the most frequent reason of errors, or NULL */
     JsonNode *baseline; /* TRIES_BASELINE, or NULL */
@@ -81,6 +85,9 @@ Finding *findings_of_kind(const Findings *findings, const char *kind);
 /* Returns the static words that go before the text of one of the `limits`. */
 const char *findings_limit_label(JsonNode *limit);
 
+/* Returns the sentences about inferred and new requests and a partial pass,
+ * each behind a space. The caller owns the text. */
+char *findings_coverage(const Findings *findings);
 void findings_print(FILE *stream, const Findings *findings);
 /* These return texts that the caller owns: the lines of the summary about
  * @finding, the object for summary.json, and JUnit's XML. */

@@ -64,6 +64,9 @@ findings_json(const Findings *findings)
     json_text_number(json, "requests", findings->requests->len);
     json_text_number(json, "tries", (gint64)findings->tries);
     json_text_number(json, "tries_left", (gint64)findings->left);
+    json_builder_add_boolean_value(NAMED("partial"), findings->partial);
+    json_text_number(json, "requests_inferred", (gint64)findings->inferred);
+    json_text_number(json, "requests_new", (gint64)findings->fresh);
     json_text_member(json, "error", findings->error);
     add_copy(json, "limits", findings->limits);
     add_copy(json, "baseline", findings->baseline);
@@ -89,6 +92,8 @@ findings_json(const Findings *findings)
             json_text_member(json, "caller", one->caller);
             json_text_member(json, "service", one->service);
             json_text_member(json, "statement", one->statement);
+            json_builder_add_boolean_value(NAMED("inferred"), one->inferred);
+            json_builder_add_boolean_value(NAMED("new"), one->is_new);
             json_builder_end_object(json);
         }
     }

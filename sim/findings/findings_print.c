@@ -181,6 +181,7 @@ put_next(GString *out, const Findings *findings)
     put_command(out, "replay", first);
     put_command(out, "shrink", random);
     put_command(out, "retest", first != NULL ? part->folder : NULL);
+    put_command(out, "accept", entries->len > 0 ? part->folder : NULL);
     if (findings->interrupted ||
         (findings->left > 0 && part->own_shards == 1)) {
         g_string_append_printf(out, "continue %s --resume\n",
@@ -197,11 +198,39 @@ put_next(GString *out, const Findings *findings)
     }
 }
 
+char *
+findings_coverage(const Findings *findings)
+{
+    const char *whose = findings->part->own_shards > 1 ? " of this shard" : "";
+    GString *out = g_string_new(NULL);
+
+    if (findings->inferred > 0) {
+        g_string_append_printf(out, " Inferred %" PRIu64 " more request%s.",
+                               COUNT(findings->inferred));
+    }
+    if (findings->partial && findings->verdict == RUN_PASS) {
+        g_string_append(out, " The pass is partial.");
+    }
+    if (findings->fresh_reached < findings->fresh) {
+        g_string_append_printf(
+            out, " Tried only %" PRIu64 " of %" PRIu64 " new request%s%s.",
+            findings->fresh_reached, COUNT(findings->fresh), whose);
+    } else if (findings->unrecorded) {
+        g_string_append(out, " No record tells which requests are new.");
+    } else if (findings->fresh > 0 ||
+               findings->reached < findings->requests->len) {
+        g_string_append_printf(out, " Tried all new requests%s (%" PRIu64 ").",
+                               whose, findings->fresh);
+    }
+    return g_string_free(out, FALSE);
+}
+
 void
 findings_print(FILE *stream, const Findings *findings)
 {
     static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
     int64_t passed = json_read_number(findings->baseline, "passed");
+    g_autofree char *coverage = findings_coverage(findings);
     unsigned suspects = MIN(findings->suspects, SUSPECTS_SHOWN);
     g_autoptr(GString) out = g_string_new(NULL);
 
@@ -215,9 +244,9 @@ findings_print(FILE *stream, const Findings *findings)
     }
     g_string_append_printf(out,
                            "Tried %" PRIu64 " fault%s at %" PRIu64
-                           " of %" PRIu64 " request%s.\n\n",
+                           " of %" PRIu64 " request%s.%s\n\n",
                            COUNT(findings->struck), findings->reached,
-                           COUNT(findings->requests->len));
+                           COUNT(findings->requests->len), coverage);
     for (unsigned i = 0; i < findings->bugs + suspects; i++) {
         g_autofree char *text =
             findings_describe(&g_array_index(findings->all, Finding, i));

@@ -10,13 +10,13 @@
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/tries/try_judge.h"
+#include "sim/tries/try_queue.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
-#define BATCH_MAX 8u
-#define TICK_MS   100
+#define TICK_MS 100
 /* SQL. The failures without faults are of one run, and share its folder. */
 #define GETS_FOLDER "(request <> 0 OR fault = 'none-1')"
 
@@ -26,18 +26,20 @@ typedef struct Tries {
     TriesGoOn go_on;
     void *user;
     TryRuns *runs;
+    TryQueue *queue;
     Pool *pool;
     JsonObject *memory;
     TriesProgress progress;
     unsigned bug_folders;
-    uint64_t deadline;
+    unsigned bugs_kept, suspects_kept; /* findings that have their folders */
+    uint64_t began, deadline;
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
      * folder. */
-    const Try *batch[BATCH_MAX];
+    const Try *batch[TRY_QUEUE_BATCH];
     unsigned batch_size;
     JsonNode *example;
-    bool thorough; /* tries that have found nothing are made again */
+    bool covered;  /* each request is tried or inferred */
     bool replayed; /* a finding has been run from the beginning */
     bool unsteady; /* a run has not repeated */
     bool stopped;
@@ -64,8 +66,8 @@ work_on(void *data, GByteArray *reply)
          i < self->batch_size &&
          (i == 0 || real_clock_now() + folder_ns < self->stop_at);
          i++) {
-        g_autoptr(JsonNode) row = try_judge_one(self->runs, self->batch[i],
-                                                self->thorough, self->memory);
+        g_autoptr(JsonNode) row = try_judge_one(
+            self->runs, self->batch[i], self->progress.thorough, self->memory);
 
         try_judge_remember(self->memory, row);
         reply_with(reply, row);
@@ -144,7 +146,7 @@ static void
 take(Tries *self, const PoolAnswer *answer)
 {
     const char *text = (const char *)answer->reply->data;
-    uint64_t counts[3] = {0};
+    uint64_t counts[3] = {0}, done = self->progress.done;
 
     if (!answer->good) {
         g_set_error(&self->error, SWEEP_ERROR, 0,
@@ -164,11 +166,16 @@ take(Tries *self, const PoolAnswer *answer)
         } else if (json_read_member(row, "out") != NULL) {
             self->unsteady |= json_read_number(row, TRIES_UNREPEATED) != 0;
             (void)try_rows_set_detail(self->results, row, &self->error);
-        } else if ((self->thorough && json_read_member(row, "kind") == NULL) ||
+        } else if ((self->progress.thorough &&
+                    json_read_member(row, "kind") == NULL) ||
                    try_rows_add(self->results, row, &self->error)) {
             try_judge_remember(self->memory, row);
             self->progress.done++;
         }
+    }
+    if (self->example == NULL) {
+        try_queue_end(self->queue, answer->id,
+                      (unsigned)(self->progress.done - done));
     }
     (void)results_numbers(
         self->results,
@@ -201,59 +208,38 @@ await_fewer(Tries *self, unsigned count)
     }
 }
 
-/* Returns the tries that are left for this shard. The caller owns the array.
- * The tries of a request stay together, because they need the same looks. */
-static GPtrArray *
-open_tries(Tries *self)
-{
-    const GArray *all = self->runs->tries;
-    const TryRequest *first = (const void *)self->runs->requests->data;
-    GPtrArray *open = g_ptr_array_new();
-
-    for (unsigned i = 0; i < all->len; i++) {
-        Try *try = &g_array_index(all, Try, i);
-
-        if ((try->request - first) % self->options->shards + 1 ==
-                self->options->shard &&
-            (self->thorough
-                 ? try->round < TRY_ORDER_FIRST_ROUNDS &&
-                       try->request->caller <=
-                           self->runs->scenario->node_count &&
-                       try_rows_has(self->results, try, "kind = ''")
-                 : !try_rows_has(self->results, try, "outcome <> 'error'"))) {
-            g_ptr_array_add(open, try);
-        }
-    }
-    return open;
-}
-
-/* Leaves time for the run folders: a run for each bug, and one for all
+/* Leaves time for the missing run folders: a run for each bug, and one for all
  * suspects. */
 static void
 make_tries(Tries *self, uint64_t deadline)
 {
-    g_autoptr(GPtrArray) open = open_tries(self);
+    unsigned jobs = pool_jobs(self->pool), room = jobs;
 
-    unsigned jobs = pool_jobs(self->pool);
-
-    self->progress.total += open->len;
-    for (unsigned next = 0; next < open->len && await_fewer(self, jobs);) {
-        unsigned turns = (self->bug_folders + jobs - 1) / jobs +
-                         (self->progress.suspects > 0);
-        const Try *first = open->pdata[next];
+    self->example = NULL;
+    for (uint64_t job = 1; room > 0 && await_fewer(self, room); job++) {
+        unsigned bugs =
+            self->bug_folders - MIN(self->bug_folders, self->bugs_kept);
+        unsigned turns = (bugs + jobs - 1) / jobs +
+                         (self->progress.suspects > self->suspects_kept);
 
         self->stop_at =
             deadline - MIN(deadline, turns * self->runs->baseline.wall_ns);
         if (real_clock_now() >= self->stop_at) {
             break;
         }
-        while (self->batch_size < BATCH_MAX && next < open->len &&
-               ((Try *)open->pdata[next])->moment->before ==
-                   first->moment->before) {
-            self->batch[self->batch_size++] = open->pdata[next++];
+        self->batch_size = try_queue_next(self->queue, job, self->batch);
+        room = self->batch_size > 0 ? jobs : pool_running(self->pool);
+        if (self->batch_size > 0) {
+            pool_start(self->pool, job, work_on, self);
         }
-        pool_start(self->pool, next, work_on, self);
-        self->batch_size = 0;
+        if (!self->covered && try_queue_left(self->queue, TRY_COMMON) == 0) {
+            self->covered = results_execute(
+                self->results,
+                "INSERT OR IGNORE INTO sweep SELECT 'test_covered', "
+                "json_object("
+                "'tries', count(*), 'cpu_ns', sum(cpu_ns)) FROM request_tries",
+                &self->error);
+        }
     }
     (void)await_fewer(self, 1);
 }
@@ -312,14 +298,84 @@ make_folders(Tries *self)
     (void)await_fewer(self, 1);
 }
 
+static void
+begin_pass(Tries *self, TryQueue *queue)
+{
+    self->queue = queue;
+    self->progress.done = 0;
+    self->progress.total = try_queue_left(queue, TRY_LAST);
+}
+
+/* If the folders leave time over, the tries go on. */
+static void
+search(Tries *self, const char *record)
+{
+    const SweepOptions *options = self->options;
+    TriesProgress *progress = &self->progress;
+    g_autoptr(TryQueue) first = NULL, second = NULL;
+
+    if (try_rows_obstacle(self->runs)[0] == '\0') {
+        first = try_queue_new(self->runs, options, self->results, record, false,
+                              &self->error);
+        begin_pass(self, first);
+    }
+    do {
+        if (first != NULL) {
+            make_tries(self, self->deadline);
+        }
+        if (first != NULL && !self->stopped &&
+            progress->done == progress->total) {
+            progress->thorough = true;
+            second = try_queue_new(self->runs, options, self->results, record,
+                                   true, &self->error);
+            begin_pass(self, second);
+            /* Random faults get half of the spare time. */
+            make_tries(self, options->seed_count == 0
+                                 ? self->deadline
+                                 : real_clock_now() / 2 + self->deadline / 2);
+        }
+        if (self->error == NULL &&
+            results_known_match_tries(self->results, options->run->known,
+                                      &self->error) &&
+            !self->stopped && !options->no_capsules) {
+            make_folders(self);
+            if (self->unsteady && !self->stopped) {
+                make_folders(self); /* some may have come from a snapshot */
+            }
+        }
+        self->bugs_kept = self->bug_folders;
+        self->suspects_kept = progress->suspects;
+    } while (first != NULL && second == NULL && !self->stopped &&
+             real_clock_now() < self->deadline);
+    if (first != NULL) {
+        try_queue_save(first);
+    }
+}
+
+static bool
+baseline_goes_on(void *data)
+{
+    Tries *self = data;
+
+    self->stopped = !self->go_on(
+        self->user,
+        &(TriesProgress){.baseline_ns = real_clock_now() - self->began});
+    return !self->stopped;
+}
+
 int
-tries_run(const SweepWork *work, Results *results, uint64_t deadline,
-          TriesGoOn go_on, void *user, GError **error)
+tries_run(const SweepWork *work, Results *results, const char *record,
+          uint64_t deadline, TriesGoOn go_on, void *user, GError **error)
 {
     g_autoptr(JsonObject) memory = json_object_new();
     g_auto(GStrv) sets = sweep_job_sets(work->options, 1);
-    Tries self = {work->options, results,          go_on,
-                  user,          .memory = memory, .deadline = deadline};
+    Tries self = {work->options,
+                  results,
+                  go_on,
+                  user,
+                  .memory = memory,
+                  .began = real_clock_now(),
+                  .deadline = deadline};
     RunOptions run = *work->options->run;
     Scenario *scenario = scenario_parse(
         work->scenario_text, work->scenario_size, run.scenario,
@@ -330,29 +386,19 @@ tries_run(const SweepWork *work, Results *results, uint64_t deadline,
     run.scenario_given = scenario;
     run.files_since = work->began;
     if (scenario != NULL) {
-        self.runs = runs =
-            try_runs_new(&run, work->options->jobs, &status, error);
+        self.runs = runs = try_runs_new(
+            &run, work->options->jobs, baseline_goes_on, &self, &status, error);
         scenario_free(scenario);
+    }
+    if (self.stopped) {
+        g_clear_error(error);
+        return 0;
     }
     if (runs == NULL || !try_rows_add_baseline(results, runs, error)) {
         return status ?: RUN_INTERNAL;
     }
     self.pool = pool_new(work->options->jobs);
-    if (try_rows_obstacle(runs)[0] == '\0') {
-        make_tries(&self, deadline);
-        /* The other half of the spare time is for random faults. */
-        self.thorough = self.progress.done == self.progress.total;
-        if (self.thorough) {
-            make_tries(&self, real_clock_now() / 2 + deadline / 2);
-        }
-    }
-    if (!self.stopped && !work->options->no_capsules &&
-        results_known_match_tries(results, run.known, &self.error)) {
-        make_folders(&self);
-        if (self.unsteady && !self.stopped) {
-            make_folders(&self); /* some may have come from a snapshot */
-        }
-    }
+    search(&self, record);
     pool_free(self.pool);
     if (self.error != NULL) {
         g_propagate_error(error, self.error);

@@ -19,7 +19,22 @@
 /* In the table `sweep`: an object about the run without faults. */
 #define TRIES_BASELINE "test_baseline"
 
+/* SQL about `own`, a row of request_order: the request has no try, and losing
+ * the nearest tried requests on both sides has given equal results. */
+#define TRIES_INFERRED                                                         \
+    "NOT EXISTS(SELECT 1 FROM request_tries WHERE request = own.request"       \
+    "  AND fault = 'lost-request') AND " TRIES_BESIDE(                         \
+        "<", "DESC") " = " TRIES_BESIDE(">", "")
+#define TRIES_BESIDE(side, order)                                              \
+    "(SELECT nullif(nullif(outcome, 'missed'), 'error') || (SELECT"            \
+    "  json_group_array(kind) FROM try_symptoms WHERE request = try.request"   \
+    "  AND fault = try.fault) FROM request_order JOIN request_tries AS try"    \
+    "  USING(request) WHERE fault = 'lost-request' AND stretch = own.stretch"  \
+    "  AND place " side " own.place ORDER BY place " order " LIMIT 1)"
+
 typedef struct TriesProgress {
+    uint64_t baseline_ns;    /* its real time so far; 0 once it has ended */
+    bool thorough;           /* tries that have found nothing are made again */
     uint64_t done, total;    /* tries */
     unsigned bugs, suspects; /* findings */
 } TriesProgress;
@@ -28,10 +43,10 @@ typedef struct TriesProgress {
 typedef bool (*TriesGoOn)(void *user, const TriesProgress *progress);
 
 /* Makes the tries of this shard that @results lacks, and the folders of their
- * findings. It aims to end at @deadline, a real_clock_now(). Returns 0, or an
+ * findings. It aims to end at @deadline, a real_clock_now(). @record is a path, or NULL for the usual one. Returns 0, or an
  * exit code with one line in @error. */
-int tries_run(const SweepWork *work, Results *results, uint64_t deadline,
-              TriesGoOn go_on, void *user, GError **error);
+int tries_run(const SweepWork *work, Results *results, const char *record,
+              uint64_t deadline, TriesGoOn go_on, void *user, GError **error);
 
 /* Returns the TRIES_RECORD_FILE for the run @folder of the finding @kind, or
  * NULL if the database of its test is not there. The caller owns the text. */

@@ -538,7 +538,7 @@ tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
             const char *out, TriesAgain *again, GError **error)
 {
     int status;
-    g_autoptr(TryRuns) runs = try_runs_new(run, 1, &status, error);
+    g_autoptr(TryRuns) runs = try_runs_new(run, 1, NULL, NULL, &status, error);
     g_autofree JsonNode **old =
         g_new0(JsonNode *, runs ? runs->requests->len : 0);
     g_autoptr(GPtrArray) own = g_ptr_array_new();

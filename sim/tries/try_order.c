@@ -2,7 +2,7 @@
 /* Gives each try a round. Within a round, tries follow the tests. */
 #include "sim/tries/try_order.h"
 
-#define SHARED 3u
+#include "nodes/hash.h"
 
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
@@ -21,35 +21,90 @@ static const TryFault faults[] = {
                      "gets a reset in place of the answer to"},
 };
 
-/* Returns the round in which @request gets the fault @index, or -1. Commits
- * come first, because only they can be lost or doubled. Each statement has had
- * a turn before any gets the rarer faults. */
-static int
-round_of(const TryRequest *request, unsigned index, const Scenario *scenario)
+typedef struct Stretch {
+    unsigned size, listed;
+    bool distinct; /* one of its statements is not common */
+} Stretch;
+
+static bool
+gets(const TryRequest *request, unsigned fault, const Scenario *scenario)
 {
     const ScenarioGroup *group = scenario_node_group(scenario, request->caller);
     bool commits = request->role == READER_COMMITS;
-    bool prepares = request->role == READER_PREPARES;
     bool receives = request->moments[0].at == 0;
-    int first = prepares ? 3 : !commits + 2 * (request->forerunners > 0);
-    int second = TRY_ORDER_FIRST_ROUNDS + 2 * (request->forerunners > 0);
 
-    switch (index) {
+    switch (fault) {
     case CLOSED:
-        return commits || receives ? first : -1;
+        return commits || receives;
     case LOST_REQUEST:
-        return first;
+        return true;
     case OUTAGE:
-        return prepares ? -1 : second;
+        return request->role != READER_PREPARES;
     case REFUSED:
-        return request->is_http ? second : -1;
+        return request->is_http;
     case DEAD:
-        return (commits || receives) && group != NULL && !group->never_kill
-                   ? second + 1
-                   : -1;
+        return (commits || receives) && group != NULL && !group->never_kill;
     default:
-        return commits ? second + 1 : -1;
+        return commits;
     }
+}
+
+/* This includes a PREPARE, which nearly always fails as its statement does. */
+static bool
+is_common(const TryRequest *request)
+{
+    return request->role == READER_PREPARES ||
+           request->forerunners >= TRY_ORDER_FORERUNNERS;
+}
+
+static void
+choose_rounds(Try *try, unsigned fault, const Stretch *stretch)
+{
+    bool common = is_common(try->request);
+
+    try->round = try->postponed = common ? TRY_LAST : TRY_RARE;
+    if (fault == CLOSED || fault == LOST_REQUEST) {
+        try->round = stretch->distinct ? TRY_LIKELY : TRY_COMMON;
+        try->postponed = try->depth == 0 ? try->round
+                         : common        ? TRY_LAST
+                                         : TRY_INFERRED;
+    } else if (!common && (fault == OUTAGE || fault == REFUSED)) {
+        try->round = TRY_SECOND;
+        try->postponed = fault == OUTAGE ? TRY_RARE : TRY_SECOND;
+    }
+}
+
+static unsigned
+depth_of(unsigned place, unsigned size)
+{
+    unsigned low = 0, high = size - 1, depth = 0;
+
+    g_assert(place < size);
+    for (; place != low && place != high; depth++) {
+        unsigned middle = (low + high) / 2;
+
+        *(place < middle ? &high : &low) = middle;
+    }
+    return depth;
+}
+
+/* Numbers the stretches in @numbers. Work in the background may belong to
+ * different jobs, so each of its requests stands alone. */
+static unsigned
+stretch_of(GHashTable *numbers, const TryRequest *request)
+{
+    bool alone =
+        request->test_request[0] == '\0' || request->moments[0].at == 0;
+    const uint64_t facts[] = {request->caller, request->service,
+                              request->commits, request->moments[0].from};
+    void *key = GSIZE_TO_POINTER(alone ? request->key
+                                       : hash_bytes(facts, sizeof facts, 0));
+
+    if (!g_hash_table_contains(numbers, key)) {
+        g_hash_table_insert(numbers, key,
+                            GUINT_TO_POINTER(g_hash_table_size(numbers)));
+    }
+    return GPOINTER_TO_UINT(g_hash_table_lookup(numbers, key));
 }
 
 static int
@@ -65,23 +120,30 @@ by_round(gconstpointer one, gconstpointer other)
 GArray *
 try_order_list(const GArray *requests, const Scenario *scenario)
 {
+    const TryRequest *all = (const void *)requests->data;
+    g_autoptr(GHashTable) numbers = g_hash_table_new(NULL, NULL);
+    g_autofree Stretch *stretches = g_new0(Stretch, requests->len + 1);
     GArray *tries = g_array_new(FALSE, FALSE, sizeof(Try));
 
     for (unsigned i = 0; i < requests->len; i++) {
-        const TryRequest *request = &g_array_index(requests, TryRequest, i);
+        Stretch *stretch = &stretches[stretch_of(numbers, &all[i])];
+
+        stretch->size++;
+        stretch->distinct |= !is_common(&all[i]);
+    }
+    for (unsigned i = 0; i < requests->len; i++) {
+        unsigned number = stretch_of(numbers, &all[i]);
+        Stretch *stretch = &stretches[number];
+        unsigned depth = depth_of(stretch->listed++, stretch->size);
 
         for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
-            int round = round_of(request, k, scenario);
-            Try try = {request, &faults[k], &request->moments[faults[k].after],
-                       (unsigned)round};
+            Try try = {&all[i], &faults[k], &all[i].moments[faults[k].after],
+                       .stretch = number,
+                       .depth = k == LOST_REQUEST ? depth : 0};
 
-            if (round >= 0 && try.moment->at != 0) {
-                /* A statement that many routes share can wait. */
-                try.round += request->forerunners >= SHARED
-                                 ? 2 * TRY_ORDER_FIRST_ROUNDS
-                                 : 0;
-                g_array_append_val(tries, try);
-            }
+            choose_rounds(&try, k, stretch);
+            g_array_append_vals(
+                tries, &try, try.moment->at != 0 && gets(&all[i], k, scenario));
         }
     }
     g_array_sort(tries, by_round); /* it is stable */

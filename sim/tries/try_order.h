@@ -5,8 +5,17 @@
 
 #include "sim/tries/try_requests.h"
 
-/* After so many rounds, each statement has had its likeliest faults. */
-#define TRY_ORDER_FIRST_ROUNDS 4
+/* With so many forerunners, a statement is common. */
+#define TRY_ORDER_FORERUNNERS 3u
+
+typedef enum TryRound {
+    TRY_LIKELY,
+    TRY_COMMON, /* likely faults at statements that many routes share */
+    TRY_SECOND, /* before this round, each request is tried or inferred */
+    TRY_INFERRED,
+    TRY_RARE,
+    TRY_LAST,
+} TryRound;
 
 typedef struct TryFault {
     const char *name;
@@ -20,7 +29,12 @@ typedef struct Try {
     const TryRequest *request;
     const TryFault *fault;
     const TryMoment *moment;
-    unsigned round;
+    TryRound round;
+    TryRound postponed; /* its round if other tries predict its result */
+    /* A stretch has the requests from one caller to one service, behind one
+     * request of the tests, with no commit between them. They count from 0. */
+    unsigned stretch;
+    unsigned depth; /* in the bisection of the stretch; 0 at its ends */
 } Try;
 
 /* Returns an array of Try, the most promising first. The caller owns it. It

@@ -111,6 +111,22 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
     return moment;
 }
 
+/* A request of an unknown protocol may commit, too. */
+static unsigned
+commits_before(const GPtrArray *all, const Exchange *exchange)
+{
+    unsigned sum = 0;
+
+    for (unsigned i = 0; i < exchange->number; i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (one->role == READER_COMMITS || one->protocol[0] == '\0') {
+            sum += 1u + (one->ended <= exchange->began);
+        }
+    }
+    return sum;
+}
+
 static void
 add(Listing *self, const Exchange *exchange)
 {
@@ -148,6 +164,7 @@ add(Listing *self, const Exchange *exchange)
         return;
     }
     request.forerunners = count(self, statement) - 1;
+    request.commits = commits_before(world_requests_all(self->world), exchange);
     request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
     g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);

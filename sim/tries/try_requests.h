@@ -42,6 +42,7 @@ typedef struct TryRequest {
     char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
     ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
     unsigned times;
+    unsigned commits;         /* beginnings and ends of any commits before it */
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */
     TryMoment moments[2];     /* of the request, and of its answer */

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/uio.h>
@@ -18,6 +19,7 @@
 #include "sim/tries/tries.h"
 #include "sim/tries/try_tables.h"
 #include "sim/util/json_read.h"
+#include "sim/util/pool.h"
 #include "sim/util/whole_file.h"
 
 /* How often a failed request is sent again. After an outage, each connection
@@ -140,6 +142,47 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     store(runs, order.key, (void *)bytes.data, bytes.size);
 }
 
+/* Replies with the status, and then the result or the error. */
+static void
+work_on_run(void *options, GByteArray *reply)
+{
+    static RunResult result;
+    g_autoptr(GError) error = NULL;
+    guint8 status;
+
+    signal(SIGINT, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
+    status = (guint8)run_scenario(options, &result, &error);
+    g_byte_array_append(reply, &status, 1);
+    g_byte_array_append(reply, error ? (void *)error->message : &result,
+                        error ? (guint)strlen(error->message) + 1
+                              : sizeof result);
+}
+
+static int
+run_as_job(TryRuns *runs, RunOptions *options, GError **error)
+{
+    Pool *pool = pool_new(1);
+    PoolAnswer answer = {0};
+    int status;
+
+    pool_start(pool, 1, work_on_run, options);
+    while (runs->go_on(runs->user) && !pool_wait(pool, 100, &answer)) {
+    }
+    pool_free(pool);
+    status = answer.good ? answer.reply->data[0] : RUN_INTERNAL;
+    if (status < RUN_BAD_ARGUMENTS) {
+        g_assert(answer.reply->len == 1 + sizeof runs->result);
+        memcpy(&runs->result, answer.reply->data + 1, sizeof runs->result);
+    } else {
+        g_set_error_literal(error, RUN_ERROR, 0,
+                            answer.good ? (char *)answer.reply->data + 1
+                                        : "the run without faults was stopped");
+    }
+    g_clear_pointer(&answer.reply, g_byte_array_unref);
+    return status;
+}
+
 static int
 run_plan(TryRuns *runs, RunOptions *options, const char *text, GError **error)
 {
@@ -150,7 +193,9 @@ run_plan(TryRuns *runs, RunOptions *options, const char *text, GError **error)
 
     if (plan != NULL) {
         options->plan_given = plan;
-        status = run_scenario(options, &runs->result, error);
+        status = runs->go_on != NULL
+                     ? run_as_job(runs, options, error)
+                     : run_scenario(options, &runs->result, error);
         plan_free(plan);
     }
     return status;
@@ -461,7 +506,8 @@ without_tolerance(const RunOptions *run, GError **error)
 }
 
 TryRuns *
-try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
+try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
+             void *user, int *status, GError **error)
 {
     g_autoptr(TryRuns) runs = g_new0(TryRuns, 1);
     TryLook look = {.script = try_experiments_script(TRY_EXPERIMENT__WHOLE,
@@ -469,6 +515,8 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
 
     arena_init(&runs->arena);
     *status = RUN_INTERNAL;
+    runs->go_on = go_on;
+    runs->user = user;
     runs->options = *run;
     runs->options.snapshots = NULL;
     runs->options.workers = 1;
@@ -505,6 +553,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, int *status, GError **error)
         runs->base =
             MIN(runs->base, g_array_index(runs->tries, Try, i).moment->before);
     }
+    runs->go_on = NULL;
     *status = 0;
     return g_steal_pointer(&runs);
 }

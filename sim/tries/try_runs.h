@@ -7,7 +7,12 @@
 #include "sim/run/run.h"
 #include "sim/tries/try_look.h"
 
+/* Is called every 100 ms or so. Returns false to give up the baseline. */
+typedef bool (*TryRunsGoOn)(void *user);
+
 typedef struct TryRuns {
+    TryRunsGoOn go_on; /* only during try_runs_new(); may be NULL */
+    void *user;
     RunOptions options;
     Scenario *scenario;
     int cache; /* a file in memory with the looks of all processes */
@@ -25,8 +30,8 @@ typedef struct TryRuns {
 
 /* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL
  * on an error, and then sets *@status to an exit code. */
-TryRuns *try_runs_new(const RunOptions *run, unsigned jobs, int *status,
-                      GError **error);
+TryRuns *try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
+                      void *user, int *status, GError **error);
 void try_runs_free(TryRuns *runs);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TryRuns, try_runs_free)
 

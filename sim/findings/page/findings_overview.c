@@ -58,6 +58,8 @@ put_legend(GString *out, const Findings *findings)
                     signs[i][1]);
     }
     g_string_append(out,
+                    "<dt>≈ inferred<dd>Not tried; the requests around it have "
+                    "equal results."
                     "<dt>· not tried<dd>The fault was not planned for this "
                     "request, or there was no time for it.</dl></div>\n");
 }
@@ -116,7 +118,9 @@ put_group(GString *out, const Findings *findings, const char *name,
             if (sqlite3_step(try) == SQLITE_ROW) {
                 put_cell(rows, findings, try);
             } else {
-                g_string_append(rows, "<td title=\"not tried\">·");
+                g_string_append(rows, k == 0 && one->inferred
+                                          ? "<td title=\"inferred\">≈"
+                                          : "<td title=\"not tried\">·");
             }
             sqlite3_reset(try);
         }

@@ -261,6 +261,7 @@ put_head(GString *out, const Findings *findings)
                                             {"violated", "✗ VIOLATED"},
                                             {"unknown", "? UNKNOWN"}};
     JsonNode *limit;
+    g_autofree char *coverage = findings_coverage(findings);
     g_autofree char *title = g_strdup_printf(
         "%s: %u bug%s, %u suspect%s",
         report_name(findings->sweep->scenario,
@@ -282,10 +283,12 @@ put_head(GString *out, const Findings *findings)
     html_markup(
         out,
         "Tried <a href=\"#overview\">%u fault%s at %u of %u request%s</a>, and "
-        "%u seed%s with random faults. %u planned fault%s left.</p></header>\n",
+        "%u seed%s with random faults. %u planned fault%s "
+        "left.%s</p></header>\n",
         COUNT(findings->struck), (unsigned)findings->reached,
         COUNT(findings->requests->len),
-        COUNT(sweep_summary_runs(findings->sweep)), COUNT(findings->left));
+        COUNT(sweep_summary_runs(findings->sweep)), COUNT(findings->left),
+        coverage);
     if (findings->unknown != NULL) {
         html_markup(out, "<p class=\"warning\">Unknown: %s</p>\n",
                     findings->unknown);

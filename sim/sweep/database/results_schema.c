@@ -59,6 +59,8 @@ static const char schema[] =
     "  test_request TEXT NOT NULL, caller TEXT NOT NULL, service TEXT NOT NULL,"
     "  statement TEXT NOT NULL, times INTEGER NOT NULL,"
     "  faults INTEGER NOT NULL);"
+    "CREATE TABLE request_order(request INTEGER PRIMARY KEY, stretch INTEGER,"
+    "  place INTEGER, new INTEGER, UNIQUE(stretch, place, request));"
     "CREATE TABLE request_tries(request INTEGER NOT NULL, fault TEXT NOT NULL,"
     "  outcome TEXT NOT NULL, kind TEXT NOT NULL, rank INTEGER NOT NULL,"
     "  what TEXT NOT NULL, cause TEXT NOT NULL, detail TEXT NOT NULL,"

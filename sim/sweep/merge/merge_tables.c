@@ -32,6 +32,8 @@ static const Table tables[] = {
     {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},
     {"requests", "DO NOTHING"},
+    {"request_order", "(request) DO UPDATE SET new = excluded.new"
+                      "  WHERE new IS NULL OR excluded.new"},
     {"request_tries", "DO NOTHING"},
     {"try_symptoms", "DO NOTHING"},
     {"known_tries", "DO NOTHING"},

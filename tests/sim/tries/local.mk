@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_tries.sh %D%/test_unrepeated.sh
+SHELL_TESTS += %D%/test_tries.sh %D%/test_order.sh %D%/test_unrepeated.sh
 EXTRA_DIST += %D%/services.py
 
 UNIT_TESTS += %D%/test_rules

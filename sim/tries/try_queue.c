@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A try that can be postponed has two turns. The first is skipped if other
+ * tries predict its result. So the turns of a stretch, sorted by their depth,
+ * bisect it. */
+#include "sim/tries/try_queue.h"
+
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results_symptoms.h"
+#include "sim/tries/tries.h"
+#include "sim/tries/try_history.h"
+#include "sim/tries/try_rows.h"
+
+/* The first key of the order. */
+enum { UNSEEN, STILL_NEW, CHANGED, NEW_RARE, FINDING, OLD };
+
+typedef struct Turn {
+    const Try *try;
+    TryRound round;
+    bool skipped;
+    uint64_t job;     /* that makes it now, or 0 */
+    uint64_t keys[6]; /* of the order */
+} Turn;
+
+struct TryQueue {
+    const TryRuns *runs;
+    const SweepOptions *options;
+    Results *results;
+    const char *record;
+    bool had_record;
+    GArray *turns;
+    GHashTable *open;   /* the tries that have neither ended nor a job */
+    GHashTable *routes; /* a name -> the sum of the keys of its requests */
+    unsigned *running;  /* tries in each stretch */
+};
+
+/* The bounds of the turns. */
+#define FIRST (&g_array_index(self->turns, Turn, 0))
+#define END   (FIRST + self->turns->len)
+/* SQL, for try_rows_has(). */
+#define STRUCK "outcome NOT IN ('missed', 'error')"
+
+static uint64_t
+route_key(const TryQueue *self, const TryRequest *request)
+{
+    return GPOINTER_TO_SIZE(
+        g_hash_table_lookup(self->routes, request->test_request));
+}
+
+static uint64_t
+fault_key(uint64_t request, const char *fault)
+{
+    return hash_bytes(fault, strlen(fault), request);
+}
+
+/* Each of the two turns of a try waits on its own. */
+static TryHistoryEntry *
+entry_of(TryHistory *history, const Try *try, TryRound round)
+{
+    return try_history_entry(history,
+                             fault_key(try->request->key, try->fault->name) +
+                                 (round != try->round));
+}
+
+static bool
+is_new(const TryQueue *self, TryHistory *history, uint64_t key)
+{
+    const TryHistoryEntry *entry = try_history_entry(history, key);
+
+    return entry->urgent || (self->had_record && entry->seen == 0);
+}
+
+/* Seed 1 begins with the tests. The golden ratio spreads the next ones. */
+static SimTime
+start_of(const TryRuns *runs)
+{
+    uint64_t share = (runs->options.seed - 1) * 0x9e3779b97f4a7c15u >> 32;
+    const TryMoment *moments = g_array_index(runs->requests, TryRequest,
+                                             share * runs->requests->len >> 32)
+                                   .moments;
+
+    return share == 0 ? 0 : moments[moments[0].at == 0].before;
+}
+
+/* The turns of one rank follow the tests from the start on, and then from their
+ * beginning, because going back costs a replay. */
+static void
+add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
+{
+    uint64_t key = try->request->key;
+    unsigned rank = OLD;
+
+    if (is_new(self, history, key)) {
+        rank = round >= TRY_SECOND                          ? NEW_RARE
+               : try_history_entry(history, key)->seen == 0 ? UNSEEN
+                                                            : STILL_NEW;
+    } else if (round < TRY_SECOND &&
+               is_new(self, history, route_key(self, try->request))) {
+        rank = CHANGED;
+    } else if (round == try->postponed &&
+               entry_of(history, try, try->round)->urgent) {
+        rank = FINDING;
+    }
+    g_array_append_vals(
+        self->turns,
+        &(Turn){try, round,
+                .keys = {rank, MAX(round, TRY_COMMON),
+                         rank == OLD ? entry_of(history, try, round)->tried : 0,
+                         round, try->moment->before - start_of(self->runs),
+                         try->depth}},
+        1);
+}
+
+static int
+by_keys(gconstpointer one, gconstpointer other)
+{
+    const Turn *a = one, *b = other;
+    int order = 0;
+
+    for (unsigned i = 0; order == 0 && i < G_N_ELEMENTS(a->keys); i++) {
+        order = (a->keys[i] > b->keys[i]) - (a->keys[i] < b->keys[i]);
+    }
+    return order;
+}
+
+TryQueue *
+try_queue_new(const TryRuns *runs, const SweepOptions *options,
+              Results *results, const char *record, bool thorough,
+              GError **error)
+{
+    TryHistory history =
+        try_history_open(record, options->run->scenario, !thorough);
+    const TryRequest *all = (const void *)runs->requests->data;
+    g_autoptr(GString) rows = g_string_new("BEGIN IMMEDIATE;");
+    TryQueue *self = g_new(TryQueue, 1);
+
+    *self = (TryQueue){runs,
+                       options,
+                       results,
+                       record,
+                       history.now > 1,
+                       g_array_sized_new(FALSE, FALSE, sizeof(Turn), 1),
+                       g_hash_table_new(NULL, NULL),
+                       g_hash_table_new(g_str_hash, g_str_equal),
+                       g_new0(unsigned, runs->requests->len)};
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        if (all[i].role != READER_PREPARES && all[i].test_request[0] != '\0') {
+            g_hash_table_insert(
+                self->routes, (char *)all[i].test_request,
+                GSIZE_TO_POINTER(route_key(self, &all[i]) +
+                                 hash_bytes(&all[i].key, sizeof all->key, 0)));
+        }
+    }
+    for (unsigned i = 0; i < runs->tries->len; i++) {
+        Try *try = &g_array_index(runs->tries, Try, i);
+
+        if (try->stretch % options->shards + 1 != options->shard) {
+            continue;
+        }
+        if (thorough ? try->round < TRY_SECOND &&
+                           try->request->forerunners < TRY_ORDER_FORERUNNERS &&
+                           try->request->caller <= runs->scenario->node_count &&
+                           try_rows_has(results, try, "kind = ''")
+                     : !try_rows_has(results, try, "outcome <> 'error'")) {
+            g_hash_table_add(self->open, try);
+        }
+        add_turn(self, &history, try, try->round);
+        if (try->postponed != try->round) {
+            add_turn(self, &history, try, try->postponed);
+        }
+        g_string_append_printf(
+            rows,
+            "INSERT OR IGNORE INTO request_order VALUES (%lld, %u, %td, "
+            "nullif(%d, -1));",
+            (long long)try->request->key, try->stretch, try->request - all,
+            self->had_record ? is_new(self, &history, try->request->key) : -1);
+    }
+    try_history_close(&history, false);
+    g_array_sort(self->turns, by_keys); /* it is stable */
+    if (!results_execute(results, g_string_append(rows, "COMMIT")->str,
+                         error)) {
+        results_rollback(results);
+    }
+    return self;
+}
+
+void
+try_queue_free(TryQueue *self)
+{
+    g_array_unref(self->turns);
+    g_hash_table_unref(self->open);
+    g_hash_table_unref(self->routes);
+    g_free(self->running);
+    g_free(self);
+}
+
+/* An application that admits a lost request mostly admits an outage, too. */
+static bool
+is_predicted(const TryQueue *self, const Try *try)
+{
+    g_autofree char *query = g_strdup_printf(
+        "SELECT %s AND own.request = %lld",
+        try->fault->kind == FAULT_REQUEST_OUTAGE
+            ? "count(*) = 0 FROM request_tries AS own WHERE fault = "
+              "'lost-request' AND outcome <> 'admitted'"
+            : "1 FROM request_order AS own WHERE " TRIES_INFERRED,
+        (long long)try->request->key);
+    uint64_t found = 0;
+
+    (void)results_numbers(self->results, query, &found, 1, NULL);
+    return found != 0;
+}
+
+static bool
+is_left(const TryQueue *self, const Turn *turn)
+{
+    return turn->job != 0 ||
+           (!turn->skipped && g_hash_table_contains(self->open, turn->try));
+}
+
+unsigned
+try_queue_next(TryQueue *self, uint64_t job, const Try *batch[TRY_QUEUE_BATCH])
+{
+    const Turn *first = NULL;
+    unsigned count = 0;
+
+    g_assert(job != 0);
+    for (Turn *turn = FIRST; turn < END && count < TRY_QUEUE_BATCH; turn++) {
+        const Try *try = turn->try;
+
+        if (turn->job != 0 || !is_left(self, turn)) {
+            continue;
+        }
+        if (first != NULL &&
+            (try->moment->before != first->try->moment->before ||
+             turn->round != first->round)) {
+            break;
+        }
+        if (try->round != try->postponed && self->running[try->stretch] > 0) {
+            continue;
+        }
+        turn->skipped =
+            turn->round != try->postponed && is_predicted(self, try);
+        if (!turn->skipped) {
+            g_hash_table_remove(self->open, try);
+            self->running[try->stretch] += turn->round < TRY_SECOND;
+            turn->job = job;
+            first = first ?: turn;
+            batch[count++] = try;
+        }
+    }
+    return count;
+}
+
+void
+try_queue_end(TryQueue *self, uint64_t job, unsigned count)
+{
+    unsigned place = 0;
+
+    for (Turn *turn = FIRST; turn < END; turn++) {
+        if (turn->job == job) {
+            turn->job = 0;
+            self->running[turn->try->stretch] -= turn->round < TRY_SECOND;
+            if (place++ >= count) {
+                g_hash_table_add(self->open, (Try *)turn->try);
+            }
+        }
+    }
+    g_assert(count <= place);
+}
+
+unsigned
+try_queue_left(const TryQueue *self, TryRound round)
+{
+    unsigned count = 0;
+
+    for (const Turn *turn = FIRST; turn < END; turn++) {
+        count += turn->round <= round && is_left(self, turn) &&
+                 (turn->job != 0 || turn->round == turn->try->postponed ||
+                  turn->try->postponed > round);
+    }
+    return count;
+}
+
+static void
+see(const TryQueue *self, TryHistory *history, uint64_t key)
+{
+    TryHistoryEntry *entry = try_history_entry(history, key);
+
+    entry->urgent = is_new(self, history, key);
+    entry->seen = history->now;
+}
+
+/* Reads the record again, because another shard may have written it. A request
+ * stays new until a fault has struck it and it has had its likely tries. */
+void
+try_queue_save(TryQueue *self)
+{
+    TryHistory history =
+        try_history_open(self->record, self->options->run->scenario, false);
+    const TryRequest *all = (const void *)self->runs->requests->data;
+    g_autoptr(GHashTable) waiting = g_hash_table_new(NULL, NULL);
+    sqlite3_stmt *rows = results_prepare(
+        self->results,
+        RESULTS_SYMPTOMS "SELECT request, fault FROM examples WHERE entry = 0",
+        NULL);
+
+    for (unsigned i = 0; i < self->runs->requests->len; i++) {
+        see(self, &history, all[i].key);
+        see(self, &history, route_key(self, &all[i]));
+    }
+    for (const Turn *turn = FIRST; turn < END; turn++) {
+        const Try *try = turn->try;
+        TryHistoryEntry *entry = entry_of(&history, try, turn->round);
+
+        entry->seen = history.now;
+        if (!is_left(self, turn)) {
+            entry->tried = history.now & INT32_MAX;
+            entry->urgent =
+                entry->urgent && !try_rows_has(self->results, try, STRUCK);
+        } else if (turn->round < TRY_SECOND) {
+            g_hash_table_add(waiting,
+                             try_history_entry(&history, try->request->key));
+            g_hash_table_add(
+                waiting,
+                try_history_entry(&history, route_key(self, try->request)));
+        }
+    }
+    for (const Turn *turn = FIRST; turn < END; turn++) {
+        TryHistoryEntry *request =
+            try_history_entry(&history, turn->try->request->key);
+        TryHistoryEntry *route =
+            try_history_entry(&history, route_key(self, turn->try->request));
+
+        route->urgent = route->urgent && g_hash_table_contains(waiting, route);
+        request->urgent = request->urgent &&
+                          (g_hash_table_contains(waiting, request) ||
+                           !try_rows_has(self->results, turn->try, STRUCK));
+    }
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        try_history_entry(&history,
+                          fault_key((uint64_t)sqlite3_column_int64(rows, 0),
+                                    results_column(rows, 1)))
+            ->urgent = true;
+    }
+    sqlite3_finalize(rows);
+    try_history_close(&history, true);
+}
