@@ -321,6 +321,11 @@ add_keys(Table *table)
         {"compose.command", "list", "[npm, test]", "The test command."},
         {"compose.run", "text", "api", "As --run."},
         {"compose.exec", "text", "api", "As --exec."},
+        {"compose.entrypoint", "list", "[sh, -c]", "As --entrypoint."},
+        {"compose.setup", "list", "[api=./migrate]", "As --setup."},
+        {"compose.job", "text", "test", "As --job."},
+        {"compose.step", "text", "Test", "As --step."},
+        {"compose.matrix", "list", "[db=mysql]", "As --matrix."},
         {"compose.after_faults", "duration", "30 s",
          "The tests run again this long after the faults."}};
     unsigned count;

@@ -181,9 +181,10 @@ read_entries(KnownFailures *known, GError **error)
 char *
 known_failures_path(const char *path)
 {
-    const char *slash = strrchr(path, '/');
-    g_autofree char *folder =
-        g_strndup(path, slash != NULL ? (size_t)(slash + 1 - path) : 0);
+    /* GitHub would take the file for a workflow if it lay beside one. */
+    g_auto(GStrv) parts = g_regex_split_simple(
+        "(?<![^/])(?:\\.github/workflows/)?[^/]+$", path, G_REGEX_RAW, 0);
+    const char *folder = parts[0] ?: "";
     g_autofree char *usual = g_strconcat(folder, KNOWN_FAILURES_FILE, NULL);
     g_autofree char *other = g_strconcat(folder, "seedbed-known.yml", NULL);
 

@@ -49,6 +49,15 @@ scenario_waits_is_optional(const Scenario *scenario, NodeId id)
     return group != NULL && group->optional;
 }
 
+static ScenarioStage
+stage_when_up(const Scenario *scenario, const ScenarioCommand *command)
+{
+    return command->job                                ? SCENARIO_STAGE_ENDED
+           : scenario_command_gets_ready(command)      ? SCENARIO_STAGE_READY
+           : scenario_waits_settles(scenario, command) ? SCENARIO_STAGE_SETTLED
+                                                       : SCENARIO_STAGE_STARTED;
+}
+
 /* Stores the wait for the start of server group number @index. With @settling,
  * only groups that are optional or have to settle count. */
 static bool
@@ -61,12 +70,7 @@ start_at(const Scenario *scenario, unsigned index, bool settling,
         const ScenarioCommand *command =
             scenario_command_of(scenario, group->first)
                 ?: &(ScenarioCommand){0};
-        ScenarioStage stage = command->job ? SCENARIO_STAGE_ENDED
-                              : scenario_command_gets_ready(command)
-                                  ? SCENARIO_STAGE_READY
-                              : scenario_waits_settles(scenario, command)
-                                  ? SCENARIO_STAGE_SETTLED
-                                  : SCENARIO_STAGE_STARTED;
+        ScenarioStage stage = stage_when_up(scenario, command);
 
         if ((!group->clients || command->exec != NULL) &&
             (!settling || stage == SCENARIO_STAGE_SETTLED ||
@@ -107,6 +111,12 @@ scenario_waits_at(const Scenario *scenario, const NodeGroup *waiter,
         SCENARIO_STAGE_STARTED, g_str_has_suffix(words[1], OR_FAILED)};
     if (wait->or_failed) {
         *g_strrstr(words[1], OR_FAILED) = '\0';
+    }
+    if (wait->group != NULL && strcmp(words[1], "up") == 0) {
+        wait->stage = stage_when_up(
+            scenario, scenario_command_of(scenario, wait->group->first)
+                          ?: &(ScenarioCommand){0});
+        return true;
     }
     while (wait->stage < SCENARIO_STAGE_COUNT &&
            strcmp(words[1], stages[wait->stage]) != 0) {

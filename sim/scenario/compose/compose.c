@@ -40,6 +40,7 @@ compose_is_in(const YamlTree *tree)
 
     return compose_tree_get(root, "services") != NULL ||
            compose_tree_get(root, "include") != NULL ||
+           compose_tree_get(root, "jobs") != NULL ||
            compose_tree_get(root, "compose") != NULL;
 }
 
@@ -127,6 +128,7 @@ merge_settings(Compose *compose, YamlNode *base, const YamlNode *over)
     }
     for (unsigned i = 0; replaced && i < G_N_ELEMENTS(keys); i++) {
         compose_tree_put(compose, base, keys[i], NULL);
+        compose_tree_put(compose, base, "entrypoint", NULL);
     }
     return compose_tree_merge(compose, base, over, false);
 }
@@ -537,6 +539,7 @@ compose_translate(const YamlTree *tree, const char *path,
     key = compose_tree_get(root, "compose");
     settings = merge_settings(&compose, read_settings(&compose, key),
                               settings_of_sets(&compose, sets, set_count));
+    compose.settings = settings;
     more = compose_tree_get(settings, "more_files");
     files = compose_tree_get(settings, "files");
     if (files == NULL && key == NULL) {

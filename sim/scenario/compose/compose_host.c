@@ -267,7 +267,8 @@ follow(Compose *compose, const char *in, const char *name, const char *key)
 }
 
 YamlNode *
-compose_host_service(Compose *compose, const YamlNode *command)
+compose_host_service(Compose *compose, const YamlNode *command,
+                     const YamlNode *job)
 {
     YamlNode *node =
         compose_tree_yaml(compose, command,
@@ -290,6 +291,12 @@ compose_host_service(Compose *compose, const YamlNode *command)
             compose_tree_set(compose, variables, *name,
                              compose_variables_get(NULL, *name));
         }
+    }
+    COMPOSE_EACH (item, compose_tree_get(job, "env")) {
+        compose_tree_set(compose, variables, item->key ?: "", item->text);
+    }
+    if (compose_tree_get(job, "container")) { /* it calls services by name */
+        compose_tree_put(compose, node, "network_mode", NULL);
     }
     COMPOSE_EACH (word, command) {
         g_auto(GStrv) pair = g_strsplit(word->text, "=", 2);

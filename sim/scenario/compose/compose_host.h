@@ -5,7 +5,9 @@
 
 #include "sim/scenario/compose/compose_tree.h"
 
-/* Returns a service without an image that runs the list of words @command. */
-YamlNode *compose_host_service(Compose *compose, const YamlNode *command);
+/* Returns a service without an image that runs the list of words @command.
+ * @job is the key "x-job" of workflow_job_read(), or NULL. */
+YamlNode *compose_host_service(Compose *compose, const YamlNode *command,
+                               const YamlNode *job);
 
 #endif

@@ -9,17 +9,27 @@
 #include "sim/scenario/compose/compose_project.h"
 #include "sim/util/arguments.h"
 
-enum { FILES, ENV_FILES, LISTS = 4 }; /* the other options have one value */
+/* The options from LISTS on have one value, which is quoted before NAMES. */
+enum { FILES, ENV_FILES, LISTS = 6, NAMES = 9 };
 
 static const struct {
     const char *name, *key, *value, *help;
 } options[] = {
-    {"file", "more_files", "FILE", "read this Compose file; may be repeated"},
+    {"file", "more_files", "FILE",
+     "read this Compose file or workflow; may be repeated"},
     {"env-file", "env_files", "FILE",
      "read Compose's variables from FILE, not from .env"},
     {"profile", "profiles", "NAME", "also start the services of this profile"},
     {"without", "without", "SERVICE",
      "leave out this service; may be repeated"},
+    {"setup", "setup", "SERVICE=COMMAND",
+     "run this before the tests; may be repeated"},
+    {"matrix", "matrix", "KEY=VALUE",
+     "choose this value of a workflow's matrix"},
+    {"job", "job", "NAME", "take the services of this job of a workflow"},
+    {"step", "step", "NAME", "take the variables of this step of the job"},
+    {"entrypoint", "entrypoint", "COMMAND",
+     "replace the entry point for --run"},
     {"project-name", "project_name", "NAME",
      "the project's name, as with Compose's -p"},
     {"tests", "tests", "SERVICE",
@@ -143,8 +153,14 @@ compose_options_take(GPtrArray *words, bool has_plan)
                 sets, set_list(options[i].key, values, g_strv_length(values)));
         }
         for (char **value = values; i >= LISTS && *value != NULL; value++) {
-            g_ptr_array_add(sets, g_strdup_printf("--set=compose.%s=%s",
-                                                  options[i].key, *value));
+            GString *set = g_string_new(NULL);
+
+            g_string_printf(set, "--set=compose.%s=%s", options[i].key,
+                            i < NAMES ? "" : *value);
+            if (i < NAMES) {
+                yaml_tree_quote(set, *value);
+            }
+            g_ptr_array_add(sets, g_string_free(set, FALSE));
         }
         if (i == FILES) {
             first = g_strdup(*values);

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_variables.h"
+#include "sim/scenario/compose/workflow_job.h"
 
 #define DEPTH_MAX 32u /* of extends and include; it also ends their cycles */
 #define NAME      "COMPOSE_PROJECT_NAME"
@@ -80,8 +81,13 @@ read_file(Compose *compose, const YamlNode *file, const char *folder,
     }
     root = compose_tree_copy(compose, yaml_tree_root(tree), NULL);
     yaml_tree_free(tree);
-    name_project(compose, root, folder, variables);
-    compose_variables_replace(compose, variables, root);
+    if (compose_tree_get(root, "jobs") != NULL) {
+        root = workflow_job_read(compose, root);
+        name_project(compose, root, folder, variables);
+    } else {
+        name_project(compose, root, folder, variables);
+        compose_variables_replace(compose, variables, root);
+    }
     return compose_keys_read(compose, "", root, folder);
 }
 

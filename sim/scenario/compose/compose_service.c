@@ -316,6 +316,7 @@ add_wait(ComposeService *service, const char *name, const YamlNode *entry)
         compose_tree_text(entry, "condition") ?: "service_started";
     const char *state =
         strcmp(condition, "service_started") == 0                  ? "started"
+        : strcmp(condition, "x-up") == 0                           ? "up"
         : strcmp(condition, "service_healthy") == 0                ? "ready"
         : strcmp(condition, "service_completed_successfully") == 0 ? "ended"
                                                                    : NULL;

@@ -113,16 +113,9 @@ serves(const YamlNode *services, const YamlNode *node)
 static const char *
 text_of(Compose *compose, const YamlNode *node, char **words)
 {
-    const char *text = node ? node->text
-                       : words
-                           ? compose_tree_keep(compose, g_strjoinv(" ", words))
-                           : NULL;
-
-    COMPOSE_EACH (item, node) {
-        text = compose_tree_printf(compose, "%s %s", text ?: "",
-                                   text_of(compose, item, NULL));
-    }
-    return text ?: "";
+    return node == NULL && words != NULL
+               ? compose_tree_keep(compose, g_strjoinv(" ", words))
+               : compose_tree_join(compose, node);
 }
 
 /* Returns true if @node seems to serve the tests' @command, although no key
@@ -194,13 +187,16 @@ container_of(const ComposeService *service, const YamlNode *node, bool exec,
     return copy;
 }
 
-/* Adds the service that runs @command to @services, and returns its name. @way
+/* Adds the service that runs the tests to @services, and returns its name. @way
  * is the setting that names @node; both are NULL for this machine. */
 static const char *
 add_tests(const ComposeService *service, YamlNode *services,
-          const YamlNode *way, const YamlNode *node, const YamlNode *command)
+          const YamlNode *way, const YamlNode *node, const YamlNode *settings)
 {
     Compose *compose = service->compose;
+    const YamlNode *command = compose_tree_get(settings, "command");
+    const YamlNode *entrypoint = compose_tree_get(settings, "entrypoint");
+    const YamlNode *job = compose_tree_get(service->project->root, "x-job");
     bool exec = way != NULL && strcmp(way->key, "exec") == 0;
     YamlNode *running =
         node != NULL ? (YamlNode *)compose_tree_named(services, node->key)
@@ -208,11 +204,12 @@ add_tests(const ComposeService *service, YamlNode *services,
     unsigned count =
         running != NULL ? compose_service_count(compose, running) : 0;
     bool beside = exec ? count > 1
-                       : count > 0 && command != NULL &&
+                       : count > 0 && (command || entrypoint) &&
                              (serves(services, node) ||
                               may_serve(service, node, command));
-    YamlNode *tests = node != NULL ? container_of(service, node, exec, beside)
-                                   : compose_host_service(compose, command);
+    YamlNode *tests = node != NULL
+                          ? container_of(service, node, exec, beside)
+                          : compose_host_service(compose, command, job);
     YamlNode *keys =
         compose_tree_yaml(compose, tests, COMPOSE_EXTENSION ": {%s}",
                           exec ? "" : "after_ready: true");
@@ -221,7 +218,8 @@ add_tests(const ComposeService *service, YamlNode *services,
     while ((node == NULL || beside) && compose_tree_named(services, name)) {
         name = compose_tree_printf(compose, "own-%s", name);
     }
-    if (command != NULL && strchr(command->items[0]->text, '=') != NULL) {
+    if (command && !(entrypoint && entrypoint->count > 0) &&
+        strchr(command->items[0]->text, '=') != NULL) {
         YamlNode *words = compose_tree_yaml(compose, command, "[env]");
 
         COMPOSE_EACH (word, command) {
@@ -231,6 +229,9 @@ add_tests(const ComposeService *service, YamlNode *services,
     }
     if (exec) {
         compose_tree_put(compose, keys->items[0], "exec", command);
+    } else if (entrypoint != NULL) {
+        compose_tree_put(compose, tests, "entrypoint", entrypoint);
+        compose_tree_put(compose, tests, "command", command);
     } else if (node != NULL && command != NULL) {
         compose_tree_put(compose, tests, "command", command);
     }
@@ -249,6 +250,85 @@ add_tests(const ComposeService *service, YamlNode *services,
     compose_tree_put(compose, services, name,
                      compose_tree_merge(compose, tests, keys, false));
     return name;
+}
+
+/* Returns true if the service @node runs the tests, or starts after them. */
+static bool
+follows_tests(const ComposeService *service, const YamlNode *node,
+              YamlNode *seen)
+{
+    bool found = false;
+
+    if (node != NULL && !compose_tree_has(seen, node->key)) {
+        compose_tree_set(service->compose, seen, NULL, node->key);
+        found = strcmp(node->key, service->tests_name) == 0;
+        COMPOSE_EACH (entry, compose_tree_get(node, "depends_on")) {
+            found |= follows_tests(
+                service, compose_tree_named(service->services, entry->key),
+                seen);
+        }
+    }
+    return found;
+}
+
+/* Adds a job for @setup, which is SERVICE=COMMAND. It waits for the @services,
+ * which include earlier jobs, and the tests wait for it. */
+static void
+add_setup(const ComposeService *service, YamlNode *services,
+          const YamlNode *setup)
+{
+    Compose *compose = service->compose;
+    char *text = compose_tree_printf(compose, "%s", setup->text);
+    const YamlNode *node =
+        find(service, compose_tree_scalar(compose, setup, strsep(&text, "=")));
+    const YamlNode *tests = compose_tree_named(services, service->tests_name);
+    YamlNode *keys =
+        compose_tree_yaml(compose, setup,
+                          "{command: [/bin/sh, -c], depends_on: {}, "
+                          "entrypoint: [], "
+                          "healthcheck: {disable: true}}");
+    const char *name = "setup";
+    YamlNode *job;
+
+    if (node == NULL || text == NULL || *text == '\0') {
+        compose_tree_expect(compose, setup, "SERVICE=COMMAND");
+        return;
+    }
+    job = container_of(service, node, false, true);
+    drop(compose, job, "restart deploy post_start pre_stop depends_on");
+    compose_tree_set(compose, keys->items[0], NULL, text);
+    COMPOSE_EACH (other, services) {
+        if (!follows_tests(service, other,
+                           compose_tree_yaml(compose, job, "[]"))) {
+            compose_tree_put(
+                compose, keys->items[1], other->key,
+                compose_tree_yaml(compose, setup,
+                                  "{condition: x-up, required: false}"));
+        }
+    }
+    for (unsigned i = 2; compose_tree_named(services, name); i++) {
+        name = compose_tree_printf(compose, "setup-%u", i);
+    }
+    compose_tree_put(compose, services, name,
+                     compose_tree_merge(compose, job, keys, false));
+    keys = compose_tree_yaml(
+        compose, setup,
+        "{depends_on: {%s: {condition: service_completed_successfully}}, "
+        "x-seedbed: {%s}}",
+        name, service->tests_command ? "" : "after_ready: true");
+    compose_tree_put(compose, services, tests->key,
+                     compose_tree_merge(compose, tests, keys, false));
+}
+
+/* Refuses the setting @key unless it @fits, because it @needs something. */
+static void
+require(Compose *compose, const YamlNode *settings, const char *key, bool fits,
+        const char *needs)
+{
+    if (!fits && compose_tree_get(settings, key) != NULL) {
+        compose_tree_fail(compose, compose_tree_get(settings, key),
+                          "found --%s, expected it only with %s", key, needs);
+    }
 }
 
 /* Returns the one of tests, run and exec that @settings have, or NULL. */
@@ -284,6 +364,7 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
     const YamlNode *command = compose_tree_get(settings, "command");
     const YamlNode *way = way_of(compose, settings, command);
     const YamlNode *node = find(service, way);
+    bool has_job = compose_tree_get(service->project->root, "x-job") != NULL;
     YamlNode *services = compose_tree_copy(
         compose,
         compose_project_services(compose, service->project,
@@ -292,6 +373,12 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
 
     g_assert(service->services == NULL);
     service->services = services;
+    require(compose, settings, "entrypoint", compose_tree_get(settings, "run"),
+            "--run");
+    require(compose, settings, "setup", way || command, "tests");
+    require(compose, settings, "job", has_job, "a workflow");
+    require(compose, settings, "step", has_job, "a workflow");
+    require(compose, settings, "matrix", has_job, "a workflow");
     COMPOSE_EACH (name, compose_tree_get(settings, "without")) {
         if (find(service, name) == node && node != NULL &&
             strcmp(way->key, "run") != 0) {
@@ -312,9 +399,13 @@ compose_tests_choose(ComposeService *service, const YamlNode *settings)
             compose_tree_text(compose_service_image(service, node), ""));
     }
     service->tests_command = way == NULL || strcmp(way->key, "tests") != 0;
-    service->tests_name = service->tests_command
-                              ? add_tests(service, services, way, node, command)
-                              : node->key;
+    service->tests_name =
+        service->tests_command
+            ? add_tests(service, services, way, node, settings)
+            : node->key;
+    COMPOSE_EACH (setup, compose_tree_get(settings, "setup")) {
+        add_setup(service, services, setup);
+    }
     /* The tests are a copy of the service as the project has it. */
     COMPOSE_EACH (name, compose_tree_get(settings, "without")) {
         if (strcmp(name->text, service->tests_name) != 0) {

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/yaml/yaml_tree_private.h"
+#include "sim/util/shell_word.h"
 
 void
 compose_tree_fail(Compose *compose, const YamlNode *node, const char *format,
@@ -239,6 +240,45 @@ compose_tree_has(const YamlNode *node, const char *text)
         }
     }
     return false;
+}
+
+const char *
+compose_tree_join(Compose *compose, const YamlNode *node)
+{
+    const char *text = node != NULL ? node->text : NULL;
+
+    COMPOSE_EACH (item, node) {
+        text =
+            compose_tree_printf(compose, "%s%s%s", text ?: "", text ? " " : "",
+                                compose_tree_join(compose, item));
+    }
+    return text ?: "";
+}
+
+const YamlNode *
+compose_tree_choose(Compose *compose, const YamlNode *place,
+                    const YamlNode *choices, const char *option,
+                    const char *given)
+{
+    const char *list = NULL;
+
+    COMPOSE_EACH (item, choices) {
+        g_autoptr(GString) word = g_string_new(NULL);
+
+        if (given ? strcmp(given, item->key) == 0 : choices->count == 1) {
+            return item;
+        }
+        shell_word(word, item->key);
+        list =
+            compose_tree_printf(compose, "%s%s%s%s", list ?: "",
+                                list ? ", " : "", option, g_strchug(word->str));
+    }
+    if (list != NULL) {
+        compose_tree_fail(compose, place, "found %s%s, expected one of: %s",
+                          given ? option : "several choices", given ?: "",
+                          list);
+    }
+    return NULL;
 }
 
 const YamlNode *

@@ -12,6 +12,7 @@ typedef struct Compose {
     const char *path;   /* of the file that the user has named */
     const char *folder; /* of `path`; relative paths in values start here */
     const char *here;   /* the current folder, as such a path */
+    const YamlNode *settings; /* the key `compose` and the options; or NULL */
     GPtrArray *nodes, *texts;
     const char *without_effect; /* see compose_keys_note(); or NULL */
     GError *error;
@@ -75,6 +76,13 @@ const char *compose_tree_text(const YamlNode *node, const char *path);
 bool compose_tree_flag(const YamlNode *node, const char *path, bool fallback);
 /* Returns true if the list @node has the scalar @text. */
 bool compose_tree_has(const YamlNode *node, const char *text);
+/* Returns all texts in @node, with spaces between them. */
+const char *compose_tree_join(Compose *compose, const YamlNode *node);
+/* Returns the item @given of the map @choices, or if @given is NULL, its only
+ * item. Otherwise returns NULL, and reports any choices for @option. */
+const YamlNode *compose_tree_choose(Compose *compose, const YamlNode *place,
+                                    const YamlNode *choices, const char *option,
+                                    const char *given);
 /* For COMPOSE_EACH. */
 const YamlNode *compose_tree_next(const YamlNode *node,
                                   const YamlNode *const **at);
