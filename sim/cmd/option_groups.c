@@ -14,10 +14,9 @@ static const struct {
     const char *title, *names;
 } groups[] = {
     {"Choose the services and tests",
-     "file|env-file|profile|project-name|without|tests|run|exec entrypoint "
-     "setup job matrix step=SERVICE"},
-    {"Look inside the run", "until|exec entrypoint setup job matrix "
-                            "step|copy|limit|gdb|attach|print-trace"},
+     "file|env-file|profile|project-name|without|tests|run|exec=SERVICE|"
+     "entrypoint|setup|job|matrix|step"},
+    {"Look inside the run", "until|exec|copy|limit|gdb|attach|print-trace"},
     {"Choose the seeds and the effort",
      "seeds?|repeat|for|jobs|fail-fast|shard|resume|restart"},
     {"Change the scenario and its faults",
