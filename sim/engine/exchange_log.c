@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/engine/exchange_origin.h"
 #include "sim/linux/mailbox.h"
 #include "sim/requests/conversation.h"
 
 #define CONTENT_SIZE 400u
+#define REMARKS_MAX  100u
 /* Work may go on for this long after its request has been answered. */
 #define SEQUEL SIM_S
 /* A connection that is first used later than this was opened for a pool. A
@@ -44,8 +46,9 @@ typedef struct Connection {
     Exchange *sending; /* the waiting one that is not complete, or NULL */
     Exchange *one_way; /* the waiting one that any bytes answer, or NULL */
     Exchange *latest;  /* the last one that has ended, or NULL */
-    const Exchange *write;
+    const Exchange *write, *pending;
     const Exchange *answered; /* the latest one, or NULL */
+    TapReport from;           /* the last process that has sent */
 } Connection;
 
 typedef struct Host {
@@ -53,12 +56,14 @@ typedef struct Host {
     GQueue serving;    /* of Exchange; some may have ended, but not the last */
     GQueue unresolved; /* of Exchange, since its name was last found */
     size_t used;       /* of EXCHANGE_LOG_ROOM */
+    TapReport sender;  /* the last TAP_SENDS or TAP_WRITES */
+    ExchangeOrigin origin;
 } Host;
 
 struct ExchangeLog {
     ExchangeEach function;
     void *data;
-    GPtrArray *all;
+    GPtrArray *all, *remarks;
     GStringChunk *texts;
     GHashTable *long_texts; /* a set of those among the texts */
     size_t used;
@@ -66,7 +71,7 @@ struct ExchangeLog {
     const Exchange *trigger; /* its answer is the input of this step; or NULL */
     NodeId client;           /* 0 in the world's log */
     GByteArray *backlog;
-    unsigned host_count;
+    unsigned node_count, host_count;
     Host hosts[];
 };
 
@@ -138,6 +143,7 @@ add(const Connection *connection, ExchangeEnd end)
                       .service = link_peer(connection->link),
                       .link = connection->link,
                       .opening = connection->opening,
+                      .from = connection->from,
                       .parent = parent_of(log, connection->caller),
                       .opened = connection->opened,
                       .began = log->now,
@@ -149,6 +155,9 @@ add(const Connection *connection, ExchangeEnd end)
     one->protocol = one->title = one->target = one->content = one->location =
         one->answer = one->answer_headers = one->answer_content = "";
     g_ptr_array_add(log->all, one);
+    if (log->client == 0 && one->caller > log->node_count) {
+        exchange_origin_place(&log->hosts[one->caller].origin, one);
+    }
     return one;
 }
 
@@ -228,12 +237,30 @@ finish(Connection *connection, Exchange *one, ExchangeEnd end)
     g_assert(waited && one->end == EXCHANGE_WAITS);
     one->end = end;
     one->ended = connection->log->now;
+    if (one->from.tap != 0) {
+        exchange_origin_close(&connection->log->hosts[one->caller].origin, one,
+                              one->ended);
+    }
     connection->latest = one;
     connection->sending = connection->sending != one ? connection->sending : 0;
     connection->one_way = connection->one_way != one ? connection->one_way : 0;
     while (serving->length > 0 &&
            ((Exchange *)serving->tail->data)->end != EXCHANGE_WAITS) {
         g_queue_pop_tail(serving);
+    }
+}
+
+static void
+add_remark(ExchangeLog *log, Slice bytes)
+{
+    g_autofree char *line = g_strndup((const char *)bytes.data, bytes.size);
+    char *kept;
+
+    *strchrnul(line, '\n') = '\0';
+    kept = (char *)keep(log, line);
+    if (log->remarks->len < REMARKS_MAX &&
+        !g_ptr_array_find(log->remarks, kept, NULL)) {
+        g_ptr_array_add(log->remarks, kept);
     }
 }
 
@@ -257,6 +284,11 @@ on_request(Connection *connection, const ReaderMessage *message)
     }
     if (message->one_way) {
         finish(connection, exchange, EXCHANGE_SENT);
+    }
+    exchange_origin_compare(&log->hosts[exchange->caller].origin, exchange);
+    if (exchange->from.process != 0 &&
+        exchange_origin_follow(&connection->pending, exchange)) {
+        add_remark(log, slice_text("#transaction wire"));
     }
     log->function(log->data, EXCHANGE_ASKS, exchange);
 }
@@ -327,9 +359,17 @@ on_answer(Connection *connection, const ReaderMessage *message)
 static void
 on_message(void *data, bool from_server, const ReaderMessage *message)
 {
+    const Connection *connection = data;
+
+    if (connection->from.tap != 0 &&
+        (message->one_way ||
+         !g_str_has_prefix(conversation_protocol(connection->conversation),
+                           "http"))) {
+        return;
+    }
     if (from_server || message->cancels) {
         on_answer(data, message);
-    } else if (!message->one_way || ((Connection *)data)->one_way == NULL) {
+    } else if (!message->one_way || connection->one_way == NULL) {
         on_request(data, message);
     }
 }
@@ -376,6 +416,23 @@ find(ExchangeLog *log, NodeId id, LinkId link)
                : NULL;
 }
 
+static Connection *
+add_connection(ExchangeLog *log, NodeId id, LinkId link)
+{
+    Connection *connection = g_new(Connection, 1);
+
+    *connection =
+        (Connection){link,
+                     id,
+                     log,
+                     .opened = log->now,
+                     .from = log->hosts[id].sender,
+                     .conversation = conversation_new(on_message, connection)};
+    g_hash_table_replace(log->hosts[id].connections, &connection->link,
+                         connection);
+    return connection;
+}
+
 /* @addresses are empty, or a PortsOpening. */
 static void
 on_open(ExchangeLog *log, NodeId id, LinkId link, Slice addresses)
@@ -387,13 +444,8 @@ on_open(ExchangeLog *log, NodeId id, LinkId link, Slice addresses)
         opening.service - 1 >= log->host_count || opening.service == id) {
         return;
     }
-    connection = g_new(Connection, 1);
-    *connection =
-        (Connection){link, id, log, .opened = log->now,
-                     .conversation = conversation_new(on_message, connection)};
+    connection = add_connection(log, id, link);
     memcpy(&connection->opening, addresses.data, addresses.size);
-    g_hash_table_replace(log->hosts[id].connections, &connection->link,
-                         connection);
     if (log->client != 0) {
         (void)current(connection);
     } else {
@@ -405,6 +457,9 @@ static void
 on_bytes(Connection *connection, bool from_server, Slice bytes)
 {
     connection->heard = from_server ? connection->log->now : connection->heard;
+    if (!from_server) {
+        connection->from = connection->log->hosts[connection->caller].sender;
+    }
     if (from_server && connection->one_way != NULL) {
         finish(connection, connection->one_way, EXCHANGE_ANSWERED);
     }
@@ -543,6 +598,59 @@ add_note(ExchangeLog *log, const Event *event, uint16_t kind, LinkId link,
     }
 }
 
+const GPtrArray *
+exchange_log_remarks(const ExchangeLog *log)
+{
+    return log->remarks;
+}
+
+/* A tap is a connection of host @id with itself. */
+static void
+on_tap(ExchangeLog *log, NodeId id, TapReport report, Slice bytes)
+{
+    LinkId link =
+        ports_stream(id, (uint16_t)report.tap, (uint16_t)(report.tap >> 16));
+    Connection *connection = find(log, id, link);
+    Exchange *asked =
+        connection != NULL ? g_queue_peek_head(&connection->waiting) : NULL;
+    bool answers =
+        report.news == TAP_ANSWERS || (report.thread != 0 && asked != NULL);
+
+    if (report.news <= TAP_WRITES) {
+        log->hosts[id].sender = report;
+    }
+    if (report.thread != 0 && bytes.data[0] == '#' &&
+        (connection == NULL ||
+         conversation_partial(connection->conversation, answers) == NULL)) {
+        add_remark(log, bytes);
+    } else if (report.news == TAP_WRITES && !answers) {
+        connection = connection ?: add_connection(log, id, link);
+        connection->up = true;
+        on_bytes(connection, false, bytes);
+    } else if (connection == NULL || report.news == TAP_DEAF) {
+        return;
+    } else if (report.news == TAP_READS) {
+        for (GList *at = connection->waiting.head; at != NULL; at = at->next) {
+            ((Exchange *)at->data)->server = report.process;
+        }
+    } else if (bytes.size > 0) {
+        on_bytes(connection, true, bytes);
+        if (asked != NULL &&
+            conversation_partial(connection->conversation, true) != NULL) {
+            exchange_origin_close(&log->hosts[id].origin, asked, log->now);
+        }
+    } else {
+        connection->up = report.news != TAP_REFUSED;
+        on_close(connection, 0);
+        if (connection->latest != NULL) {
+            connection->latest->left |= !answers;
+        }
+        if (!answers) {
+            on_close(connection, id);
+        }
+    }
+}
+
 static void
 on_effect(ExchangeLog *log, const Event *event, const Effect *effect)
 {
@@ -564,6 +672,13 @@ on_effect(ExchangeLog *log, const Event *event, const Effect *effect)
             add_note(log, event, NOTE_BYTES, effect->send.link, false,
                      i < effect->part_count ? effect->parts[i] : none);
         }
+    } else if (effect->kind == EFFECT_PROBE && log->client == 0 &&
+               effect->probe.id == TAP_PROBE &&
+               event_cell(event) > log->node_count) {
+        TapReport report;
+
+        memcpy(&report, effect->probe.values, sizeof report);
+        on_tap(log, event_cell(event), report, record_payload(effect));
     } else if (effect->kind == EFFECT_PROBE && log->client != 0 &&
                effect->probe.id == MAILBOX_PROBE_LOOKUP) {
         const MailboxFields *fields = mailbox_fields(effect);
@@ -644,16 +759,19 @@ exchange_log_host(const Scenario *scenario, NodeId id)
 }
 
 ExchangeLog *
-exchange_log_new(unsigned host_count, ExchangeEach function, void *data)
+exchange_log_new(unsigned node_count, unsigned host_count,
+                 ExchangeEach function, void *data)
 {
     ExchangeLog *log = g_malloc0(sizeof *log + (host_count + 1) * sizeof(Host));
 
     *log = (ExchangeLog){function,
                          data,
                          g_ptr_array_new_with_free_func(g_free),
+                         g_ptr_array_new(),
                          g_string_chunk_new(4096),
                          g_hash_table_new(g_str_hash, g_str_equal),
                          .backlog = g_byte_array_new(),
+                         .node_count = node_count,
                          .host_count = host_count};
     for (NodeId id = 0; id <= host_count; id++) {
         log->hosts[id].connections = g_hash_table_new_full(
@@ -665,7 +783,7 @@ exchange_log_new(unsigned host_count, ExchangeEach function, void *data)
 ExchangeLog *
 exchange_log_of_client(unsigned host_count, NodeId client)
 {
-    ExchangeLog *log = exchange_log_new(host_count, NULL, NULL);
+    ExchangeLog *log = exchange_log_new(0, host_count, NULL, NULL);
 
     log->client = client;
     log->used =
@@ -684,5 +802,6 @@ exchange_log_free(ExchangeLog *log)
     g_hash_table_unref(log->long_texts);
     g_string_chunk_free(log->texts);
     g_ptr_array_unref(log->all);
+    g_ptr_array_unref(log->remarks);
     g_free(log);
 }

@@ -7,6 +7,7 @@
 
 #include "nodes/ports.h"
 #include "sim/engine/record.h"
+#include "sim/linux/tap_wire.h"
 #include "sim/requests/answer.h"
 #include "sim/requests/reader.h"
 #include "sim/scenario/scenario.h"
@@ -42,7 +43,16 @@ typedef struct Exchange {
     NodeId caller, service; /* the caller has opened the connection */
     LinkId link;            /* at the caller */
     PortsOpening opening;   /* its link is 0 between first addresses */
-    bool resent;            /* by world_sender_send() */
+    bool resent;            /* by world_sender.h */
+    bool of_tests;          /* they have sent it, and not the application */
+    /* Its sender, on a host with taps. Only a request within that host has a
+     * `tap`, and the next five members. */
+    TapReport from;
+    uint64_t server;   /* the process that has read it, or 0 */
+    SimTime answering; /* when its answer began, or SIM_NEVER */
+    bool overlapped;   /* another test has used a service meanwhile */
+    bool uncommitted;  /* it shares a transaction with its test */
+    bool left;         /* the test has closed its connection */
     /* The request to the caller that has probably led to it, or NULL. That one
      * may have its answer already. */
     const struct Exchange *parent;
@@ -84,8 +94,8 @@ typedef enum ExchangeNews {
 typedef struct ExchangeLog ExchangeLog;
 typedef void (*ExchangeEach)(void *data, ExchangeNews news, Exchange *exchange);
 
-ExchangeLog *exchange_log_new(unsigned host_count, ExchangeEach function,
-                              void *data);
+ExchangeLog *exchange_log_new(unsigned node_count, unsigned host_count,
+                              ExchangeEach function, void *data);
 /* A log that takes only the records of @client. The first request of a
  * connection begins with the handshake. Datagrams and accepted connections are
  * answers of service 0 with READER_UNKNOWN. */
@@ -96,6 +106,8 @@ void exchange_log_observe(ExchangeLog *log, const Record *record);
 /* Returns the Exchange pointers, sorted by `began`. They are borrowed. A
  * client's log reads most bytes only now, so call it only if they matter. */
 const GPtrArray *exchange_log_all(ExchangeLog *log);
+/* Returns the distinct notes of the marks file, with their "#". Borrowed. */
+const GPtrArray *exchange_log_remarks(const ExchangeLog *log);
 /* Returns true if @exchange has ended with an error, or has not ended. */
 bool exchange_log_failed(const Exchange *exchange);
 Answer exchange_log_answer(const Exchange *exchange);

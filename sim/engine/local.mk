@@ -14,6 +14,7 @@ libsim_a_SOURCES += %D%/client_program.c %D%/client_program.h
 libsim_a_SOURCES += %D%/clock.c %D%/clock.h
 libsim_a_SOURCES += %D%/engine.c %D%/engine.h
 libsim_a_SOURCES += %D%/exchange_log.c %D%/exchange_log.h
+libsim_a_SOURCES += %D%/exchange_origin.c %D%/exchange_origin.h
 libsim_a_SOURCES += %D%/queue/event.h
 libsim_a_SOURCES += %D%/pace.c %D%/pace.h
 libsim_a_SOURCES += %D%/queue/queue.c %D%/queue/queue.h

@@ -105,6 +105,7 @@ struct World {
     struct TemplateRounds *rounds;
     bool all_ready;
     bool holds_clients; /* see world_visit_hold_clients() */
+    NodeId spared;      /* see world_visit_hold_all_but() */
     SimTime origin;     /* see world_origin() */
     WorldBursts bursts;
     bool watches_clients; /* for `bursts` or `shares` */

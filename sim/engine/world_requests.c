@@ -29,7 +29,8 @@ matches(const World *world, const Active *active, ExchangeNews news,
         exchange_log_host(world->shared->scenario, exchange->service);
 
     return active->watched != NULL && active->reached_by == 0 &&
-           active->watched[exchange->caller] && plan_point_is_request(fault) &&
+           exchange->from.tap == 0 && active->watched[exchange->caller] &&
+           plan_point_is_request(fault) &&
            news == (fault->before != NULL ? EXCHANGE_ASKS : EXCHANGE_ANSWERS) &&
            (fault->kind != FAULT_REQUEST_503 ||
             strcmp(exchange->protocol, reader_http.name) == 0) &&
@@ -70,7 +71,8 @@ world_requests_read(World *world)
     world->has_points = true;
     world->exchanges =
         world->exchanges
-            ?: exchange_log_new(world->shared->host_count, on_news, world);
+            ?: exchange_log_new(world->shared->scenario->node_count,
+                                world->shared->host_count, on_news, world);
 }
 
 const GPtrArray *

@@ -99,6 +99,21 @@ world_sender_send(World *world, const Exchange *like, Slice bytes)
     }
 }
 
+void
+world_sender_order(World *world, NodeId host, TapOrder order, Slice bytes)
+{
+    g_autoptr(GByteArray) all = g_byte_array_new();
+    Cell *cell = world->shared->cells[host];
+
+    g_byte_array_append(all, (const guint8 *)&order, sizeof order);
+    g_byte_array_append(all, bytes.data, (guint)bytes.size);
+    cell_emit(cell, host, EVENT_CLASS_WORLD, world_visit_now(world) + 1,
+              cell_seq(cell), 0,
+              &(Event){.kind = EVENT_VISIT,
+                       .a = TAP_CHANNEL,
+                       .data = bytes_copy(all->data, all->len)});
+}
+
 Cell *
 world_sender_cell(const World *world, Cell *cell, const Event *event)
 {

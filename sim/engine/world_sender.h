@@ -15,6 +15,9 @@
  * unless it is incomplete or the log is full. A borrowed record is invalid. */
 void world_sender_send(World *world, const Exchange *like, Slice bytes);
 
+/* Gives @order and @bytes to the kernel of @host, before its next step. */
+void world_sender_order(World *world, NodeId host, TapOrder order, Slice bytes);
+
 /* Returns the sender's cell if @event is for its connection, or else @cell. */
 Cell *world_sender_cell(const World *world, Cell *cell, const Event *event);
 

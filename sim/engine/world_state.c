@@ -64,7 +64,7 @@ recompute_node(World *world, Cell *cell)
     cell->service_time = service;
     cell->slow_time = service - usual;
     drift = CLAMP(drift, -CLOCK_DRIFT_PPB_MAX, CLOCK_DRIFT_PPB_MAX);
-    if (world->holds_clients && cell->is_client) {
+    if (world->holds_clients && cell->is_client && cell->id != world->spared) {
         drift = CLOCK_DRIFT_HELD;
     }
     cell->fault_drift = drift - world->drift_ppb[cell->id];

@@ -126,19 +126,38 @@ world_visit_now(const World *world)
     return now;
 }
 
-void
-world_visit_hold_clients(World *world, bool held)
+static void
+hold(World *world, bool held, NodeId spared)
 {
     SimTime now = world_visit_now(world);
 
     for (NodeId id = world->shared->scenario->node_count + 1;
          id <= world->shared->host_count; id++) {
         world->shared->cells[id]->now = now;
-        cell_pause(world->shared->cells[id], held, now);
+        cell_pause(world->shared->cells[id], held && id != spared, now);
     }
     world->now = now;
     world->holds_clients = held;
+    world->spared = spared;
     world_state_recompute(world);
+}
+
+void
+world_visit_hold_clients(World *world, bool held)
+{
+    hold(world, held, 0);
+}
+
+void
+world_visit_hold_all_but(World *world, NodeId spared)
+{
+    hold(world, true, spared);
+}
+
+const GPtrArray *
+world_visit_remarks(const World *world)
+{
+    return exchange_log_remarks(world->exchanges);
 }
 
 void
@@ -146,9 +165,11 @@ world_visit_suspend(World *world, bool suspended)
 {
     SimTime now = world_visit_now(world);
 
-    for (NodeId id = 1; id <= world->shared->scenario->node_count; id++) {
-        world->shared->cells[id]->now = now;
-        cell_pause(world->shared->cells[id], suspended, now);
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        if (!world->shared->cells[id]->is_client || id == world->spared) {
+            world->shared->cells[id]->now = now;
+            cell_pause(world->shared->cells[id], suspended, now);
+        }
     }
 }
 

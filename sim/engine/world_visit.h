@@ -23,7 +23,10 @@ WorldVisit *world_visit_watch(World *world);
 SimTime world_visit_now(const World *world);
 /* Pauses the processes and clocks of all clients, or lets them go on. */
 void world_visit_hold_clients(World *world, bool held);
-/* Likewise for the processes of all nodes, whose clocks go on. */
+/* Holds all clients but @spared, which may be 0. */
+void world_visit_hold_all_but(World *world, NodeId spared);
+/* Pauses all nodes and the spared client, or lets them go on. Their clocks do
+ * not stop. */
 void world_visit_suspend(World *world, bool suspended);
 /* Moves the time to @until, before which no event is left. */
 void world_visit_pass(World *world, SimTime until);
@@ -33,6 +36,8 @@ void world_visit_heal(World *world);
  * has seeded earlier goes on as before. Clients and links keep theirs. */
 void world_visit_shift(World *world);
 
+/* Returns exchange_log_remarks(). */
+const GPtrArray *world_visit_remarks(const World *world);
 /* Returns true if the program of @host has started and not ended. */
 bool world_visit_runs(const World *world, NodeId host);
 /* Returns waits_is_failing() for @host. */

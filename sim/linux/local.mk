@@ -4,7 +4,7 @@
 
 EXTRA_DIST += %D%/compiled_python.h %D%/go_cache.h %D%/mailbox.h %D%/opcode.h \
 	%D%/README.md
-EXTRA_DIST += %D%/withheld.h
+EXTRA_DIST += %D%/tap_wire.h %D%/withheld.h
 EXTRA_DIST += %D%/settings.def
 seedbed_linux_SOURCES =
 include %D%/base/local.mk

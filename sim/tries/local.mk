@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/tries_record.c
 libsim_a_SOURCES += %D%/try_judge.c %D%/try_judge.h
 libsim_a_SOURCES += %D%/try_limits.c %D%/try_limits.h
 libsim_a_SOURCES += %D%/try_look.c %D%/try_look.h
+libsim_a_SOURCES += %D%/try_hold.c %D%/try_hold.h
 libsim_a_SOURCES += %D%/try_order.c %D%/try_order.h
 libsim_a_SOURCES += %D%/try_history.c %D%/try_history.h
 libsim_a_SOURCES += %D%/try_queue.c %D%/try_queue.h

@@ -9,6 +9,11 @@
 /* A test may run out of time because of an answer that comes this much
  * later. */
 #define SLOW (500 * SIM_MS)
+/* The application has passed the error of its driver on to the test. */
+#define PASSED_ON                                                              \
+    "(?i)connect|socket|internal server|"                                      \
+    "(Operational|Interface|Database|SQL|PDO|Mongo|Redis)\\w*(Error|"          \
+    "Exception)"
 /* Any word with a digit, but for a short number that JSON calls no id. */
 #define MAY_BE_ID                                                              \
     "(?i)(?<!id|pk|key|number)\"\\s*:\\s*-?\\d{1,6}\\b(*SKIP)(*FAIL)|\\b\\w*"  \
@@ -142,6 +147,15 @@ try_case_is_refused(const TryCase *self, const TryAsked *asked)
              self->evidence->usual->status[0] == '3'));
 }
 
+bool
+try_case_names_error(const TryFailure *failure)
+{
+    TestWording says = test_wording_read(failure->message);
+
+    return says.connection || says.wrapped || says.status || says.gave_up ||
+           test_wording_matches(failure->message, PASSED_ON);
+}
+
 TrySymptom *
 try_case_add(TryCase *self, const char *class, const char *subject, int rank)
 {
@@ -176,6 +190,9 @@ try_case_prove(TryCase *self, TrySymptom *symptom, bool doubtful)
         strcmp(wrong.answer->service, self->evidence->caller) == 0 &&
         (!self->evidence->waited || self->evidence->background ||
          (symptom->n_tables == 0 && self->claim != ANSWER_OTHER_STATUS));
+    /* A fixture or an assertion may use the connection that was broken. */
+    wrong.troubled |=
+        self->evidence->inside && try_case_names_error(whole->failures[0]);
     if (wrong.troubled ||
         (test_wording_read(whole->failures[0]->message).gave_up &&
          self->tried->waited_ns > self->evidence->usual_wait_ns + SLOW)) {

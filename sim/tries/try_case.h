@@ -23,6 +23,7 @@ typedef struct TryCase {
     TryStates states;
     AnswerClaim claim;
     bool failed; /* the tests were not told that it has worked */
+    bool moved;  /* they could not be held */
 } TryCase;
 
 /* The first later answer that differs from the reference without an error. */
@@ -51,6 +52,8 @@ bool try_case_reads(const TryCase *self, const TryAsked *answer,
 /* Returns true if @got differs from @usual in more than new ids. */
 bool try_case_differs(const TryCase *self, const TryAsked *got,
                       const TryAsked *usual);
+/* Returns true if a test fails with the error of a driver, or a time-out. */
+bool try_case_names_error(const TryFailure *failure);
 /* Adds a suspect with the kind "CLASS: SUBJECT". */
 TrySymptom *try_case_add(TryCase *self, const char *class, const char *subject,
                          int rank);

@@ -202,7 +202,11 @@ ask_tests(TryCase *self, size_t first)
         return;
     }
     held = try_case_wrong(self, ruling->depth);
-    if (held.answer == NULL && !held.spoilt) {
+    if (held.answer == NULL && self->evidence->inside) {
+        /* Such tests read the stores themselves. */
+        held = try_case_wrong(self, TRY_EXPERIMENT__WHOLE);
+        held.fails = true;
+    } else if (held.answer == NULL && !held.spoilt) {
         held = try_case_wrong(self, TRY_EXPERIMENT__THOROUGH);
     }
     /* If the tests reject the answer itself, it may not claim success. */
@@ -231,6 +235,8 @@ ask_tests(TryCase *self, size_t first)
             try_case_prove(
                 self, one,
                 !ruling->lasting ||
+                    (lost && self->evidence->timed &&
+                     !self->evidence->waited) ||
                     (lost ? !claimed
                           : self->evidence->background &&
                                 !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)
@@ -420,11 +426,16 @@ add_unrepaired(TryCase *self, const Remains *remains,
 
     if (refused) {
         const TryAsked *late = TRY_CASE_SEE(self, LONG, TRIED)->retry ?: retry;
+        bool hurried = TRY_CASE_SEE(self, LONG, TRIED)->moved;
 
         /* A lease may run out, but so may the login of the tests. */
         certain = strcmp(late->status, retry->status) == 0;
         self->ruling.lasting &= certain;
-        if (!try_case_is_refused(self, late) && remains->vanished == NULL) {
+        certain &= !hurried;
+        if ((!try_case_is_refused(self, late) ||
+             (hurried && !TRY_CASE_SEE(self, RETRY, TRIED)->back &&
+              !remains->half)) &&
+            remains->vanished == NULL) {
             self->ruling.lasting = false;
             return;
         }
@@ -495,7 +506,7 @@ by_hasty_retry(TryCase *self, const Remains *remains)
     hasty = TRY_CASE_SEE(self, HASTY, TRIED);
     found = compare(self, TRY_CASE_SEE(self, HASTY, AFTER), hasty);
     lost = weighty(&found, TRY_UNDONE);
-    if (lost != NULL && hasty->retry != NULL &&
+    if (lost != NULL && !hasty->moved && hasty->retry != NULL &&
         try_record_claim(hasty->retry, self->evidence->usual) <= ANSWER_ALIKE) {
         TrySymptom *symptom =
             try_case_add(self, "no-retry", self->evidence->route, 65);
@@ -529,7 +540,7 @@ after_failure(TryCase *self)
     refused = again != NULL && try_case_is_refused(self, again->retry);
     second = refused ? TRY_CASE_SEE(self, RETRY, AFTER)->retry : NULL;
     /* A token for one use, or a rate limit, allows no second request. */
-    if (again == NULL || again->retry == NULL ||
+    if (again == NULL || again->retry == NULL || again->moved ||
         (strcmp(again->retry->status, "429") == 0 && !remains.extra) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
         try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||

@@ -41,7 +41,9 @@ evidence_of(const TryRuns *runs, const Try *try)
     evidence.waited = moment->asked == moment->from;
     evidence.background = request->test_request[0] == '\0';
     evidence.alone = moment->alone;
-    evidence.own = request->caller > runs->scenario->node_count;
+    evidence.own = request->own;
+    evidence.inside = moment->gate.host != 0;
+    evidence.timed = moment->gate.timed;
     evidence.after = try->fault->after;
     evidence.kills = try->fault->kind == FAULT_KILL;
     evidence.outage = try->fault->kind == FAULT_REQUEST_OUTAGE;

@@ -136,6 +136,16 @@ add_run(JsonArray *limits, const TryRuns *runs)
                                     : COMMAND_CHECKS_NOT_STARTED,
                        one->text);
     }
+    if (runs->seen->overlaps > 0) {
+        json_object_set_int_member(
+            try_limits_add(limits, "parallel-tests", "",
+                           "%u request%s of the tests overlapped others; run "
+                           "the tests one by one: pytest -n 0, jest "
+                           "--runInBand, go test -p 1 -parallel 1",
+                           runs->seen->overlaps,
+                           runs->seen->overlaps == 1 ? "" : "s"),
+            "count", runs->seen->overlaps);
+    }
     for (char **line = lines; *line != NULL; line++) {
         try_limits_add(limits, "left-out", "", "%s", *line);
     }

@@ -4,13 +4,11 @@
 
 #include <string.h>
 
-#include "sim/engine/world_sender.h"
 #include "sim/engine/world_visit.h"
 #include "sim/protocols/commands/test_faults.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/tries/try_hold.h"
 #include "sim/tries/try_state.h"
-#include "sim/tries/try_tables.h"
-#include "sim/tries/try_watch.h"
 
 #define MOMENT      SIM_S
 #define ANSWER_TIME (120 * SIM_S)
@@ -27,12 +25,10 @@
 typedef struct Look {
     TryWatch watch;
     const TryObservation *baseline;
-    const char *known;
     TryAction action;
-    const Exchange *asked; /* may be NULL */
-    SimTime calm_at;       /* waiting counts from then */
-    unsigned at, count;    /* the next exchange; those of the tests before it */
-    const char *awaited;   /* the name of a request; NULL: one that is resent */
+    SimTime calm_at;     /* waiting counts from then */
+    unsigned at, count;  /* the next exchange; those of the tests before it */
+    const char *awaited; /* the name of a request; NULL: one that is resent */
     bool handled;
 } Look;
 
@@ -48,11 +44,13 @@ name_of(const Look *self, NodeId id)
     return exchange_log_host(self->watch.scenario, id);
 }
 
+/* At a gate, the statements of fixtures and assertions do not count. */
 static bool
 is_test(const Look *self, const Exchange *exchange)
 {
-    return !exchange->resent &&
-           try_requests_is_test(exchange, self->watch.scenario);
+    return !exchange->resent && try_requests_is_test(exchange) &&
+           (self->watch.look->gate.host == 0 ||
+            g_str_has_prefix(exchange->protocol, "http"));
 }
 
 static bool
@@ -76,8 +74,7 @@ recovery_of(const Look *self)
 static void
 wait_for(Look *self, SimTime time)
 {
-    try_watch_until(&self->watch, MAX(self->watch.now, self->calm_at) + time,
-                    NULL, NULL);
+    try_hold_wait(&self->watch, MAX(self->watch.now, self->calm_at) + time);
 }
 
 /* An hour of polls and health checks would cost more than all tries. So the
@@ -88,9 +85,9 @@ skip_hour(Look *self)
     SimTime date =
         scenario_command_date(self->watch.scenario) + self->watch.now;
 
-    world_visit_suspend(self->watch.world, true);
+    try_hold_suspend(&self->watch, true);
     wait_for(self, 2 * HOUR - (date + MINUTES / 2) % HOUR);
-    world_visit_suspend(self->watch.world, false);
+    try_hold_suspend(&self->watch, false);
 }
 
 static bool
@@ -98,7 +95,19 @@ is_answered(void *user)
 {
     const Look *self = user;
 
-    return self->asked == NULL || self->asked->end != EXCHANGE_WAITS;
+    return self->watch.asked == NULL ||
+           self->watch.asked->end != EXCHANGE_WAITS;
+}
+
+static bool
+can_resend(const Look *self)
+{
+    const Exchange *asked = self->watch.asked;
+
+    return asked != NULL && asked->request.size > 0 &&
+           (asked->from.tap == 0 ||
+            (asked->from.tap == self->watch.look->gate.tap &&
+             (asked->from.flags & TAP_TWO_WAYS) != 0));
 }
 
 static void
@@ -109,21 +118,29 @@ await_answer(Look *self)
     TryObservation *seen = watch->seen;
     SimTime began = watch->now;
 
-    self->asked = exchange_at(self, look->asked);
-    if (self->asked != NULL && !is_test(self, self->asked)) {
-        self->asked = NULL; /* the run has not repeated */
+    self->watch.asked = exchange_at(self, look->asked);
+    if (self->watch.asked != NULL && !is_test(self, self->watch.asked)) {
+        self->watch.asked = NULL; /* the run has not repeated */
     }
-    world_visit_hold_clients(watch->world, !look->large);
-    try_watch_until(watch, began + ANSWER_TIME, is_answered, self);
-    world_visit_hold_clients(watch->world, true);
-    seen->waited_ns = watch->now - began;
+    try_hold_tests(watch, look->large && look->gate.tap == 0 ? TAP_RELEASE
+                                                             : TAP_HOLD_ANSWER);
     seen->lasted_ns = look->duration;
-    if (look->heals && seen->waited_ns < look->duration) {
+    if (look->gate.timed && look->duration > TRY_HOLD_FAULT_MAX) {
+        try_watch_until(watch, began + TRY_HOLD_FAULT_MAX, is_answered, self);
+        seen->lasted_ns = watch->now - began + 1;
+        world_visit_heal(watch->world);
+    }
+    try_watch_until(watch, began + ANSWER_TIME, is_answered, self);
+    if (!watch->held) {
+        try_hold_tests(watch, TAP_HOLD_ANSWER);
+    }
+    seen->waited_ns = watch->now - began;
+    if (look->heals && seen->lasted_ns == look->duration &&
+        seen->waited_ns < look->duration) {
         seen->lasted_ns = seen->waited_ns + 1;
         world_visit_heal(watch->world);
     }
-    seen->resendable = self->asked != NULL && look->asked == look->from &&
-                       self->asked->request.size > 0;
+    seen->resendable = look->asked == look->from && can_resend(self);
     seen->calm_ns = MAX(watch->now, began + seen->lasted_ns) +
                     (look->asked == look->from ? 0 : MOMENT);
     self->calm_at = MAX(self->calm_at, began + seen->lasted_ns);
@@ -163,8 +180,11 @@ send_bytes(Look *self, Slice bytes)
     TryAsked *none = TRY_RECORD_NEW(self->watch.arena, try_asked);
 
     g_assert(self->watch.seen->resendable && bytes.size > 0);
-    world_sender_send(self->watch.world, self->asked, bytes);
+    try_hold_send(&self->watch, bytes);
     sent = await_request(self, first, NULL);
+    if (sent != NULL && sent->end != EXCHANGE_WAITS) {
+        try_hold_send(&self->watch, slice_text(""));
+    }
     none->trouble = none->waits = true;
     return sent != NULL ? try_watch_asked(&self->watch, sent) : none;
 }
@@ -175,10 +195,10 @@ resend(Look *self)
 {
     TryObservation *seen = self->watch.seen;
 
-    for (unsigned i = 0;
-         self->asked != NULL && seen->resendable && i < self->watch.look->sends;
+    for (unsigned i = 0; self->watch.asked != NULL && seen->resendable &&
+                         !seen->moved && i < self->watch.look->sends;
          i++) {
-        seen->retry = send_bytes(self, self->asked->request);
+        seen->retry = send_bytes(self, self->watch.asked->request);
         if (!seen->retry->trouble || seen->retry->waits) {
             break;
         }
@@ -189,8 +209,9 @@ resend(Look *self)
 static void
 retry(Look *self)
 {
-    if (self->asked != NULL && is_answered(self)) {
-        Answer answer = exchange_log_answer(self->asked);
+    if (self->watch.struck != NULL && self->watch.asked != NULL &&
+        is_answered(self)) {
+        Answer answer = exchange_log_answer(self->watch.asked);
 
         if (self->watch.look->regrets ? answer.trouble
                                       : answer_admits(&answer, NULL)) {
@@ -223,13 +244,14 @@ release(Look *self)
     world_visit_shift(world);
     wait_for(self, MOMENT + MOMENT / 7);
     if (place < self->baseline->n_later) {
-        world_visit_hold_clients(world, false);
-        self->asked =
+        try_hold_tests(&self->watch, self->watch.look->gate.tap != 0
+                                         ? TAP_HOLD_ANSWER
+                                         : TAP_RELEASE);
+        self->watch.asked =
             await_request(self, first, self->baseline->later[place]->name);
-        world_visit_hold_clients(world, true);
+        try_hold_tests(&self->watch, TAP_HOLD_ANSWER);
     }
-    self->watch.seen->resendable =
-        self->asked != NULL && self->asked->request.size > 0;
+    self->watch.seen->resendable = can_resend(self);
 }
 
 /* Returns a GET with the URL and the headers of @request. */
@@ -254,12 +276,12 @@ probe(Look *self)
     TryWatch *watch = &self->watch;
     size_t place = place_of(self);
 
-    if (self->asked == NULL || !watch->seen->resendable) {
+    if (self->watch.asked == NULL || !watch->seen->resendable) {
         return;
     }
     TRY_RECORD_ADD(
         watch->arena, watch->seen, probes,
-        send_bytes(self, as_get(watch->arena, self->asked->request)));
+        send_bytes(self, as_get(watch->arena, self->watch.asked->request)));
     for (int step = 1; step >= -1; step -= 2) {
         for (size_t i = place + (size_t)step, count = 0;
              i < self->baseline->n_later && count < PROBES_MAX;
@@ -267,8 +289,8 @@ probe(Look *self)
             const TryAsked *one = self->baseline->later[i];
 
             if (one->request.len > 0 &&
-                strcmp(one->service, name_of(self, self->asked->service)) ==
-                    0) {
+                strcmp(one->service,
+                       name_of(self, self->watch.asked->service)) == 0) {
                 TRY_RECORD_ADD(watch->arena, watch->seen, probes,
                                send_bytes(self, slice_of(one->request.data,
                                                          one->request.len)));
@@ -305,7 +327,9 @@ has_seen_enough(void *user)
         return true;
     }
     for (const Exchange *one; (one = exchange_at(self, self->at)); self->at++) {
-        if (!is_test(self, one)) {
+        if (!is_test(self, one) &&
+            !(self->action == TRY_NEXT_FEW && !one->resent &&
+              try_requests_is_test(one))) {
             continue;
         }
         if (one->end == EXCHANGE_WAITS) {
@@ -343,6 +367,7 @@ list(Look *self, unsigned first)
                 asked->request = (ProtobufCBinaryData){
                     one->request.size, (uint8_t *)one->request.data};
             }
+            seen->overlaps += one->overlapped;
             if (last != 0 && last == one->hash) {
                 seen->later[seen->n_later - 1]->polls = true;
             }
@@ -366,10 +391,14 @@ go_on(Look *self)
     unsigned first = self->at = self->watch.all->len;
 
     self->handled =
-        struck != NULL && ((self->asked != NULL && !has_worked(self->asked)) ||
-                           (self->action != TRY_NEXT_ALL &&
-                            struck->fault_before && is_back(self, true)));
-    world_visit_hold_clients(self->watch.world, false);
+        struck != NULL &&
+        ((self->watch.asked != NULL && !has_worked(self->watch.asked)) ||
+         (self->action != TRY_NEXT_ALL && struck->fault_before &&
+          is_back(self, true)));
+    if (self->watch.seen->moved) {
+        return;
+    }
+    try_hold_tests(&self->watch, TAP_RELEASE);
     try_watch_until(&self->watch,
                     self->watch.now +
                         2 * (self->action == TRY_NEXT_FEW ? MOMENT
@@ -378,17 +407,6 @@ go_on(Look *self)
                                  : recovery_of(self)),
                     has_seen_enough, self);
     list(self, first);
-}
-
-static TryState *
-read_state(Look *self)
-{
-    TryWatch *watch = &self->watch;
-    TryState *state = try_tables_read(watch->arena, watch->world,
-                                      watch->scenario, self->known);
-
-    watch->now = MAX(watch->now, world_visit_now(watch->world));
-    return state;
 }
 
 /* A table is restless if it changes twice while the system is left alone. */
@@ -400,7 +418,7 @@ idle(Look *self)
     for (unsigned i = 0; i < G_N_ELEMENTS(states); i++) {
         wait_for(self, i == 0 ? EXCHANGE_LOG_IDLE
                               : MAX(recovery_of(self), MINUTES / 2));
-        states[i] = read_state(self);
+        states[i] = try_hold_read(&self->watch);
     }
     for (size_t i = 0; i < states[2]->n_tables; i++) {
         const char *name = states[2]->tables[i]->name;
@@ -421,13 +439,15 @@ note_answers(Look *self, SimTime began)
     TryObservation *seen = self->watch.seen;
     const Exchange *one;
 
-    for (unsigned i = 0; self->asked && (one = exchange_at(self, i)); i++) {
+    for (unsigned i = 0; self->watch.asked && (one = exchange_at(self, i));
+         i++) {
         seen->others_failed |= is_test(self, one) && one->ended >= began &&
                                one->end != EXCHANGE_WAITS &&
                                try_requests_has_failed(one);
     }
-    seen->answer =
-        self->asked ? try_watch_asked(&self->watch, self->asked) : NULL;
+    seen->answer = self->watch.asked
+                       ? try_watch_asked(&self->watch, self->watch.asked)
+                       : NULL;
 }
 
 static void
@@ -448,7 +468,7 @@ act(Look *self, SimTime began)
         break;
     case TRY_READ:
         note_answers(self, began);
-        self->watch.seen->state = read_state(self);
+        self->watch.seen->state = try_hold_read(&self->watch);
         break;
     case TRY_TELL:
         try_watch_tell(&self->watch, try_look_does(self->watch.look, TRY_READ)
@@ -488,14 +508,19 @@ try_look_at(Arena *arena, World *world, const Scenario *scenario,
             const TryLook *look, const TryObservation *baseline,
             const char *known)
 {
-    Look self = {try_watch_begin(arena, world, scenario, look), baseline, known,
+    Look self = {try_watch_begin(arena, world, scenario, look), baseline,
                  .calm_at = look->until};
     SimTime began = self.watch.now;
 
-    if (look->script.cut == TRY_CUT_FAULT) {
+    self.watch.known = known;
+    if (look->script.cut == TRY_CUT_FAULT ||
+        (look->script.cut == TRY_CUT_AFTER && look->gate.tap != 0)) {
         await_answer(&self);
     } else if (look->script.cut < TRY_CUT_END) {
-        world_visit_hold_clients(world, true);
+        try_hold_tests(&self.watch, TAP_HOLD_REQUEST);
+    } else if (look->script.cut == TRY_CUT_BASELINE) {
+        self.watch.seen->notes = (char **)world_visit_remarks(world)->pdata;
+        self.watch.seen->n_notes = world_visit_remarks(world)->len;
     }
     for (size_t i = 0; i < sizeof look->script.actions; i++) {
         self.action = look->script.actions[i];

@@ -10,10 +10,11 @@
 
 typedef struct TryLook {
     TryScript script;
-    unsigned from, asked;    /* as in TryMoment */
-    uint16_t large, regrets; /* likewise */
-    uint16_t heals;   /* not 0: the fault ends when `asked` has its answer */
-    uint16_t sends;   /* how often a request is sent again while it fails */
+    unsigned from, asked;   /* as in TryMoment */
+    uint8_t large, regrets; /* likewise */
+    uint8_t heals; /* not 0: the fault ends when `asked` has its answer */
+    uint8_t sends; /* how often a request is sent again while it fails */
+    TryGate gate;
     SimTime duration; /* of the fault */
     SimTime until;    /* the time for settling counts from then or later */
 } TryLook;

@@ -45,7 +45,8 @@ gets(const TryRequest *request, unsigned fault, const Scenario *scenario)
     case DEAD:
         return (commits || receives) && group != NULL && !group->never_kill;
     default:
-        return commits;
+        /* A test would give up during the silence. */
+        return commits && !(fault == SILENCE && request->moments[1].gate.timed);
     }
 }
 
@@ -53,7 +54,7 @@ gets(const TryRequest *request, unsigned fault, const Scenario *scenario)
 static bool
 is_common(const TryRequest *request)
 {
-    return request->role == READER_PREPARES ||
+    return request->role == READER_PREPARES || request->is_setup ||
            request->forerunners >= TRY_ORDER_FORERUNNERS;
 }
 

@@ -161,7 +161,7 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
         }
         if (thorough ? try->round < TRY_SECOND &&
                            try->request->forerunners < TRY_ORDER_FORERUNNERS &&
-                           try->request->caller <= runs->scenario->node_count &&
+                           !try->request->own &&
                            try_rows_has(results, try, "kind = ''")
                      : !try_rows_has(results, try, "outcome <> 'error'")) {
             g_hash_table_add(self->open, try);

@@ -8,13 +8,16 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
-#include "sim/scenario/scenario_command.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
 /* With fewer different requests of the tests, nothing counts as routine. */
 #define ROUTES_MIN 8u
 #define LARGE      65536u
+/* So many statements before a new change of the schema are migrations, too. */
+#define MIGRATION 50u
+#define BUILDS    "CREATE ALTER createIndexes"
+#define SETS_UP   BUILDS " " TRY_REQUESTS_CLEARS
 
 typedef struct Listing {
     const World *world;
@@ -24,23 +27,24 @@ typedef struct Listing {
     GHashTable *counts; /* a hash -> how often it was seen */
     GHashTable *places; /* TryRequest.key -> its index in `found`, plus 1 */
     GArray *found;
+    bool own;          /* as in TryRequest */
+    uint64_t previous; /* the last statement with `own` */
 } Listing;
 
 bool
-try_requests_is_test(const Exchange *exchange, const Scenario *scenario)
+try_requests_is_test(const Exchange *exchange)
 {
-    return exchange->caller > scenario->node_count &&
-           exchange->end != EXCHANGE_PUSHED &&
+    return exchange->of_tests && exchange->end != EXCHANGE_PUSHED &&
            (exchange->role != READER_PREPARES ||
             exchange->end == EXCHANGE_REFUSED);
 }
 
 const Exchange *
-try_requests_root(const Exchange *exchange, const Scenario *scenario)
+try_requests_root(const Exchange *exchange)
 {
     do {
         exchange = exchange->parent;
-    } while (exchange != NULL && exchange->caller <= scenario->node_count);
+    } while (exchange != NULL && !exchange->of_tests);
     return exchange;
 }
 
@@ -48,6 +52,33 @@ bool
 try_requests_has_failed(const Exchange *exchange)
 {
     return exchange_log_answer(exchange).trouble;
+}
+
+bool
+try_requests_does(const Exchange *exchange, const char *verbs)
+{
+    g_autofree char *verb =
+        g_strndup(exchange->name, strcspn(exchange->name, " "));
+
+    return !g_str_has_prefix(exchange->protocol, "http") &&
+           reader_is_among(verb, verbs);
+}
+
+/* Returns true if @exchange serves a request within the host of the tests. */
+static bool
+is_marked(const Exchange *exchange)
+{
+    const Exchange *root = try_requests_root(exchange);
+
+    return root != NULL && root->from.tap != 0 && !root->overlapped &&
+           !root->uncommitted && root->end == EXCHANGE_ANSWERED &&
+           exchange->from.tap == 0;
+}
+
+static bool
+is_own(const Listing *self, const Exchange *exchange)
+{
+    return self->own && exchange->caller > self->scenario->node_count;
 }
 
 static uint64_t
@@ -67,10 +98,32 @@ count(Listing *self, uint64_t hash)
     return times;
 }
 
+/* Returns false if a fault at @moment cannot be judged. After its answer, an
+ * application cannot be told from the tests in its process. */
+static bool
+add_gate(TryMoment *moment, const Exchange *exchange, const Exchange *asked,
+         const Exchange *cause)
+{
+    const Exchange *near =
+        asked != NULL && asked->from.tap != 0 ? asked : cause;
+    bool alone = near->server == near->from.process;
+    bool timed = alone || (near->from.flags & TAP_LISTENS) != 0;
+
+    if (near->from.tap == 0 || (near != asked && timed)) {
+        return exchange->from.process == 0;
+    }
+    moment->gate = (TryGate){near->caller & 0xfff, 0, timed, alone};
+    if (near == asked) {
+        moment->gate.tap = asked->from.tap & 0x3ffff;
+        moment->after = asked->answering;
+    }
+    return !near->overlapped && !near->uncommitted && near->from.tap <= 0x3ffff;
+}
+
 static TryMoment
 moment_of(const Listing *self, const Exchange *exchange, SimTime at)
 {
-    const Exchange *root = try_requests_root(exchange, self->scenario);
+    const Exchange *root = try_requests_root(exchange);
     const Exchange *asked = NULL, *write = NULL, *cause;
     TryMoment moment = {at, at + world_lookahead(self->world) + 1,
                         .after = self->end, .asked = TRY_REQUESTS_NONE};
@@ -82,15 +135,19 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
             moment.after = one->began;
             break;
         }
-        if (one->ended + 1 >= moment.struck && one->end == EXCHANGE_ANSWERED &&
-            (asked == NULL || asked != root)) {
+        if ((one->from.tap != 0 ? one->answering : one->ended + 1) >=
+                moment.struck &&
+            one->end == EXCHANGE_ANSWERED && (asked == NULL || asked != root)) {
             asked = one;
         }
         write = one->role == READER_COMMITS ? one : write;
     }
     cause = root != NULL ? root : write;
-    if (cause == NULL || exchange->caller > self->scenario->node_count) {
+    if (cause == NULL || is_own(self, exchange)) {
         cause = exchange;
+    }
+    if (!is_own(self, exchange) && !add_gate(&moment, exchange, asked, cause)) {
+        return (TryMoment){0};
     }
     moment.from = MIN(cause->number, exchange->number);
     moment.before = MIN(
@@ -130,16 +187,16 @@ commits_before(const GPtrArray *all, const Exchange *exchange)
 static void
 add(Listing *self, const Exchange *exchange)
 {
-    const Exchange *root = try_requests_root(exchange, self->scenario);
+    bool own = is_own(self, exchange);
+    const Exchange *root = own ? NULL : try_requests_root(exchange);
     const Exchange *write = exchange->write;
-    bool polls = root == NULL &&
-                 exchange->caller <= self->scenario->node_count &&
-                 (write ?: exchange)->idle;
+    bool polls = root == NULL && !own && (write ?: exchange)->idle;
     TryRequest request = {
         .caller = exchange->caller,
         .service = exchange->service,
         .role = polls ? READER_PREPARES : exchange->role,
         .times = 1,
+        .own = own,
         .is_http = strcmp(exchange->protocol, reader_http.name) == 0};
     uint64_t key = hash_text(exchange->name,
                              hash_text(write ? write->name : "", request.role));
@@ -155,6 +212,14 @@ add(Listing *self, const Exchange *exchange)
         key = hash_text(
             root->name,
             hash_text(root->answer, key + MIN(occurrence, OCCURRENCE_MAX)));
+    } else if (own && request.role != READER_PREPARES) {
+        /* A fixture and a handler send one statement after different ones. */
+        if (count(self, hash_pair(key, self->previous)) == 1) {
+            unsigned earlier = count(self, ~key) - 1;
+
+            key += (uint64_t)MIN(earlier, OCCURRENCE_MAX) << 12;
+        }
+        self->previous = statement;
     }
     request.key = key >> 11 | 1; /* JSON's numbers have 53 bits */
     place = GPOINTER_TO_UINT(
@@ -163,7 +228,6 @@ add(Listing *self, const Exchange *exchange)
         g_array_index(self->found, TryRequest, place - 1).times++;
         return;
     }
-    request.forerunners = count(self, statement) - 1;
     request.commits = commits_before(world_requests_all(self->world), exchange);
     request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
@@ -179,33 +243,23 @@ add(Listing *self, const Exchange *exchange)
     if (exchange->end != EXCHANGE_SENT) {
         request.moments[1] = moment_of(self, exchange, exchange->ended);
     }
+    if (request.moments[0].at == 0 && request.moments[1].at == 0) {
+        return;
+    }
+    request.forerunners = count(self, statement) - 1;
+    request.is_setup = own && try_requests_does(write ?: exchange, SETS_UP);
+    if (own && request.forerunners == 0 &&
+        try_requests_does(exchange, BUILDS)) {
+        for (unsigned i = self->found->len; i-- > 0;) {
+            TryRequest *one = &g_array_index(self->found, TryRequest, i);
+
+            one->is_setup |=
+                one->own && one->moments[0].from + MIGRATION > exchange->number;
+        }
+    }
     g_array_append_val(self->found, request);
     g_hash_table_insert(self->places, GSIZE_TO_POINTER(request.key),
                         GUINT_TO_POINTER(self->found->len));
-}
-
-/* Returns true if the application runs on the host of its tests. Then no
- * service passes their requests on, and they use a database or a broker
- * themselves. */
-static bool
-is_own(const Listing *self, const GPtrArray *all)
-{
-    bool uses_store = false, passed_on = false;
-
-    for (unsigned i = 0; i < all->len; i++) {
-        const Exchange *exchange = all->pdata[i];
-        const ScenarioCommand *command =
-            scenario_command_of(self->scenario, exchange->caller);
-
-        if (command != NULL && command->exec != NULL) {
-            return true;
-        }
-        passed_on |= try_requests_root(exchange, self->scenario) != NULL;
-        uses_store |= exchange->caller > self->scenario->node_count &&
-                      exchange->end == EXCHANGE_ANSWERED &&
-                      !g_str_has_prefix(exchange->protocol, "http");
-    }
-    return uses_store && !passed_on;
 }
 
 static uint64_t
@@ -213,6 +267,32 @@ statement_of(const Exchange *exchange)
 {
     return hash_text(exchange->name,
                      hash_pair(exchange->caller, exchange->service));
+}
+
+/* Returns true if the tests contain the application, and no marks show it. Then
+ * they send more kinds of statements than the services that they call. */
+static bool
+lacks_marks(Listing *self, const GPtrArray *all)
+{
+    unsigned own = 0, passed_on = 0;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+        bool of_client = one->caller > self->scenario->node_count;
+
+        if (is_marked(one)) {
+            return false;
+        }
+        if (one->end == EXCHANGE_ANSWERED && one->role != READER_PREPARES &&
+            !try_requests_does(one, SETS_UP) &&
+            (of_client ? !g_str_has_prefix(one->protocol, "http") ||
+                             (!one->of_tests && one->from.tap == 0)
+                       : try_requests_root(one) != NULL) &&
+            count(self, statement_of(one)) == 1) {
+            ++*(of_client ? &own : &passed_on);
+        }
+    }
+    return own > passed_on;
 }
 
 /* Periodic work goes on while the system is idle after the tests. Its last turn
@@ -261,19 +341,21 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
                     tests,
                     counts,
                     places,
-                    g_array_new(FALSE, FALSE, sizeof(TryRequest))};
-    bool own = is_own(&self, all);
+                    .found = g_array_new(FALSE, FALSE, sizeof(TryRequest))};
     SimTime start = SIM_NEVER;
 
+    self.own = lacks_marks(&self, all);
     *early = 0;
     for (unsigned i = 0; i < all->len; i++) {
         Exchange *exchange = all->pdata[i];
 
-        if (try_requests_is_test(exchange, scenario) &&
+        if (try_requests_is_test(exchange) &&
             exchange->end != EXCHANGE_REFUSED) {
             g_ptr_array_add(tests, exchange);
             start = MIN(start, exchange->began);
             *early += exchange->began <= world_origin(world);
+        } else if (is_own(&self, exchange)) {
+            start = MIN(start, exchange->began);
         }
     }
     for (unsigned i = 0; i < all->len; i++) {
@@ -283,7 +365,7 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
             exchange->ended > world_origin(world) &&
             exchange->ended <= end + WORLD_REQUESTS_LATE &&
             exchange->service <= scenario->node_count &&
-            (own || exchange->caller <= scenario->node_count)) {
+            (self.own || !exchange->of_tests)) {
             add(&self, exchange);
         }
     }
@@ -301,12 +383,13 @@ try_requests_unseen(const World *world, const Scenario *scenario)
 
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
-        TryUnseen unseen = {one->caller, one->service, ports_target(one->link),
+        TryUnseen unseen = {one->caller, one->service,
+                            one->from.tap != 0 ? 0 : ports_target(one->link),
                             one->encrypted};
 
         if (one->end == EXCHANGE_ANSWERED && one->ended > world_origin(world) &&
             (one->protocol[0] == '\0' ||
-             (!one->readable && one->caller > scenario->node_count &&
+             (!one->readable && one->of_tests &&
               g_str_has_prefix(one->protocol, "http"))) &&
             count(&self,
                   hash_text(exchange_log_host(scenario, one->caller),

@@ -7,6 +7,8 @@
 #include "sim/engine/world.h"
 
 #define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
+/* Statements with which tests clean up. */
+#define TRY_REQUESTS_CLEARS "DROP TRUNCATE FLUSHDB FLUSHALL dropDatabase"
 
 /* Two hosts whose traffic could not be read. */
 typedef struct TryUnseen {
@@ -14,6 +16,14 @@ typedef struct TryUnseen {
     unsigned port;
     bool encrypted;
 } TryUnseen;
+
+/* Where tests are held that share their host with the application. */
+typedef struct TryGate {
+    uint32_t host : 12; /* 0: they do not, and are frozen with their host */
+    uint32_t tap : 18;  /* of their request; 0: they are frozen at once */
+    uint32_t timed : 1; /* the application needs the process of the test */
+    uint32_t alone : 1; /* it runs in that process */
+} TryGate;
 
 /* The moment at which a request or its answer leaves. */
 typedef struct TryMoment {
@@ -29,6 +39,7 @@ typedef struct TryMoment {
     bool regrets;   /* it reports an error */
     unsigned asked; /* the request for which they wait */
     SimTime wait;   /* from `at` to its answer */
+    TryGate gate;   /* with a tap, `after` is when that answer begins */
 } TryMoment;
 
 /* Plain data, because it comes from the process of the run. */
@@ -42,7 +53,9 @@ typedef struct TryRequest {
     char write[READER_NAME_SIZE]; /* the last one that it commits, or "" */
     ReaderRole role;              /* a poll in vain counts as READER_PREPARES */
     unsigned times;
-    unsigned commits;         /* beginnings and ends of any commits before it */
+    unsigned commits; /* beginnings and ends of any commits before it */
+    bool own;      /* the tests send it, and no marks show their application */
+    bool is_setup; /* it is part of a migration or a clean-up */
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */
     TryMoment moments[2];     /* of the request, and of its answer */
@@ -57,10 +70,11 @@ GArray *try_requests_list(const World *world, const Scenario *scenario,
  * note of the login. The caller owns the text. */
 char *try_requests_routine(const GArray *requests);
 /* Returns true if the tests have sent @exchange to get something done. */
-bool try_requests_is_test(const Exchange *exchange, const Scenario *scenario);
+bool try_requests_is_test(const Exchange *exchange);
+/* Returns true if the name of @exchange begins with one of the @verbs. */
+bool try_requests_does(const Exchange *exchange, const char *verbs);
 /* Returns the request of the tests that has led to @exchange, or NULL. */
-const Exchange *try_requests_root(const Exchange *exchange,
-                                  const Scenario *scenario);
+const Exchange *try_requests_root(const Exchange *exchange);
 bool try_requests_has_failed(const Exchange *exchange);
 /* Returns an array of TryUnseen, which the caller owns. */
 GArray *try_requests_unseen(const World *world, const Scenario *scenario);

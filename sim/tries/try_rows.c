@@ -212,8 +212,7 @@ baseline_text(const TryRuns *runs)
     bool own = false;
 
     for (unsigned i = 0; i < runs->requests->len; i++) {
-        own |= g_array_index(runs->requests, TryRequest, i).caller >
-               runs->scenario->node_count;
+        own |= g_array_index(runs->requests, TryRequest, i).own;
     }
     json_text_number(json, "passed",
                      (gint64)runs->baseline.commands.tests_passed);

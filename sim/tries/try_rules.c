@@ -14,11 +14,6 @@
 #define ERRORS_MIN        3u
 #define ERRORS_MIN_OUTAGE 12u
 #define BARE_SIZE         64u /* of an answer with an empty result */
-/* The application has passed the error of its driver on to the test. */
-#define PASSED_ON                                                              \
-    "(?i)connect|socket|internal server|"                                      \
-    "(Operational|Interface|Database|SQL|PDO|Mongo|Redis)\\w*(Error|"          \
-    "Exception)"
 
 static void
 make_bug(TryCase *self, TrySymptom *symptom)
@@ -162,8 +157,12 @@ by_no_return(TryCase *self)
                                              evidence->kills, evidence->route);
     }
     if (rank == 0 ||
-        (!evidence->lasting && TRY_CASE_SEE(self, REST, TRIED)->back &&
-         !is_deaf(self, TRY_CASE_SEE(self, REST, TRIED)))) {
+        (evidence->timed
+             ? TRY_CASE_SEE(self, LONG, TRIED)->back ||
+                   (TRY_CASE_SEE(self, LONG, TRIED)->moved &&
+                    TRY_CASE_SEE(self, WHOLE, TRIED)->back)
+             : !evidence->lasting && TRY_CASE_SEE(self, REST, TRIED)->back &&
+                   !is_deaf(self, TRY_CASE_SEE(self, REST, TRIED)))) {
         self->ruling.lasting &= rank == 0;
         return false;
     }
@@ -200,7 +199,7 @@ by_no_return(TryCase *self)
         symptom->what = TRY_CASE_TEXT(
             self, "%s needs more than two minutes to reach %s again",
             evidence->caller, evidence->service);
-    } else if (rank == 95) {
+    } else if (rank == 95 && !TRY_CASE_SEE(self, LONG, TRIED)->moved) {
         make_bug(self, symptom);
     } else if (rank == 70) {
         (void)try_case_prove(self, symptom, false);
@@ -219,7 +218,11 @@ by_hang(TryCase *self)
                      62);
 
     symptom->service = answer->service;
-    symptom->what = TRY_CASE_TEXT(self, "%s is never answered", answer->name);
+    symptom->what = TRY_CASE_TEXT(
+        self,
+        self->tried->moved ? "%s is not answered before the tests give up"
+                           : "%s is never answered",
+        answer->name);
 }
 
 /* A symptom without a rank is only one if a test fails because of it. */
@@ -355,7 +358,7 @@ by_later_answer(TryCase *self, bool damaged)
                   evidence->route);
     TRY_CASE_ADD(self, symptom, was, "wrong-later: %s", evidence->route_was);
     prove_or_drop(self, symptom,
-                  damaged || self->claim > ANSWER_ALIKE ||
+                  damaged || self->claim > ANSWER_ALIKE || evidence->timed ||
                       try_case_wrong(self, TRY_EXPERIMENT__WHOLE).answer ==
                           NULL);
 }
@@ -505,6 +508,18 @@ judge_at(TryCase *self, TryExperiment depth)
     if (self->ruling.wants || !self->tried->struck) {
         return false;
     }
+    /* Other tests have changed the state, so only a hang can be judged. */
+    if (self->tried->moved || self->after->moved) {
+        const TryAsked *answer = self->tried->answer;
+
+        self->moved = true;
+        if (!self->after->moved && answer != NULL &&
+            answer->status[0] == '\0' && !self->evidence->outage &&
+            self->tried->waited_ns > SIM_S) {
+            by_hang(self);
+        }
+        return true;
+    }
     read_answer(self);
     read_states(self);
     if (self->ruling.wants) {
@@ -524,17 +539,13 @@ judge_own(TryCase *self)
         TRY_CASE_SEE(self, WHOLE, TRIED);
 
     self->ruling.depth = TRY_EXPERIMENT__WHOLE;
-    self->failed = whole->n_failures == 0 && whole->no_verdict;
-    for (size_t i = 0; i < whole->n_failures; i++) {
-        const TryFailure *one = whole->failures[i];
-        TestWording says = test_wording_read(one->message);
-
-        self->failed |= (!one->is_test &&
-                         !test_wording_matches(one->message, "(?i)assert")) ||
-                        says.connection || says.wrapped || says.status ||
-                        says.gave_up ||
-                        test_wording_matches(one->message, PASSED_ON);
-    }
+    /* The first test that fails has met the fault. */
+    self->failed = whole->n_failures == 0
+                       ? whole->no_verdict
+                       : try_case_names_error(whole->failures[0]) ||
+                             (!whole->failures[0]->is_test &&
+                              !test_wording_matches(whole->failures[0]->message,
+                                                    "(?i)assert"));
     if (whole->struck && whole->n_failures > 0 && !self->failed) {
         const TryFailure *first = whole->failures[0];
         TrySymptom *symptom =
@@ -583,9 +594,9 @@ try_rules_judge(Arena *arena, const TryEvidence *evidence)
          try_record_find(evidence, TRY_EXPERIMENT__REST, TRY_SIDE__TRIED));
     ruling->outcome = ruling->n_symptoms > 0  ? ruling->symptoms[0]->level
                       : ruling->error != NULL ? "error"
-                      : !self.tried->struck   ? "missed"
-                      : self.failed           ? "admitted"
-                                              : "survived";
+                      : !self.tried->struck || self.moved ? "missed"
+                      : self.failed                       ? "admitted"
+                                                          : "survived";
     g_assert(!ruling->wants ||
              !try_record_find(evidence, ruling->experiment, ruling->side));
     return *ruling;

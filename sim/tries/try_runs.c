@@ -349,6 +349,7 @@ look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
     TryObservation *seen;
 
     look.asked = moment->asked;
+    look.gate = whole ? look.gate : moment->gate;
     look.large = moment->large;
     look.regrets = moment->regrets;
     look.heals = moment->asked == moment->from &&
@@ -373,9 +374,8 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
     const TryMoment *moment = try->moment;
     TryLook look = {script, moment->from, TRY_REQUESTS_NONE, .sends = 1};
     SimTime at = script.cut == TRY_CUT_BEFORE ? moment->before
-                 : try->request->caller > runs->scenario->node_count
-                     ? moment->at + 100 * SIM_MS
-                     : moment->after;
+                 : try->request->own          ? moment->at + 100 * SIM_MS
+                                              : moment->after;
     TryObservation *rest;
 
     if (runs->origin == NULL && try_look_does(&look, TRY_READ) &&
@@ -392,6 +392,13 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
         look.from *=
             try_look_does(&look, TRY_TELL) || try_look_does(&look, TRY_PROBE);
         look.until = until_of(runs, try, at);
+        look.gate = moment->gate;
+        if (script.cut == TRY_CUT_AFTER && look.gate.tap != 0) {
+            look.script.cut = TRY_CUT_AFTER;
+            look.asked = moment->asked;
+        } else if (moment->asked != moment->from) {
+            look.gate = (TryGate){.host = look.gate.timed ? 0 : look.gate.host};
+        }
         return look_at(runs, arena, "", stops_of(runs, try, at), &look, error);
     }
     rest = TRY_RECORD_NEW(arena, try_observation);

@@ -111,7 +111,7 @@ is_effect(const Exchange *one, const Scenario *scenario)
 
     return (one->publishes ||
             (one->replaces && group != NULL && group->state_command == NULL)) &&
-           one->caller <= scenario->node_count && !one->fault_before &&
+           !one->of_tests && one->from.tap == 0 && !one->fault_before &&
            (one->end == EXCHANGE_SENT ||
             (one->end == EXCHANGE_ANSWERED && one->status <= READER_LATER));
 }

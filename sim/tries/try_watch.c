@@ -13,6 +13,8 @@
 #define TRAILING_MAX 2u
 #define OUTPUT_SIZE  32768u
 #define TOUCHES_SIZE 1000u
+/* No usual runner gives a test less time. */
+#define TIME_OUT_MIN (1900 * SIM_MS)
 
 static char *
 name_of(const TryWatch *self, NodeId id)
@@ -74,18 +76,71 @@ take_words(TryWatch *self, NodeId id)
 }
 
 static void
-on_end(TryWatch *self, NodeId id, const MailboxFields *fields)
+on_end(TryWatch *self, NodeId id, const MailboxFields *fields, bool stays)
 {
-    g_autoptr(GString) text = g_string_new("its command ");
+    g_autoptr(GString) text =
+        g_string_new(fields->exit.is_command ? "its command " : "a process ");
     TryExit *one = take_words(self, id);
 
-    one->stays = fields->exit.end == MAILBOX_END_STAYS;
+    one->stays = stays && fields->exit.end == MAILBOX_END_STAYS;
     TRY_RECORD_ADD(self->arena, self->seen, exits, one);
     commands_companion_ending(text, fields->exit.status);
     add_line(self, id, text->str);
     if (self->seen->state == NULL) {
         self->seen->calm_ns = MAX(self->seen->calm_ns, self->now);
     }
+}
+
+/* The process that serves a held request has crashed if it exits, unless its
+ * test has given up. A server may have a process for each request. */
+static void
+on_gate_probe(TryWatch *self, NodeId id, const Effect *probe)
+{
+    const MailboxFields *fields = mailbox_fields(probe);
+    const Exchange *served = self->asked
+                                 ?: self->look->from < self->all->len
+                                    ? self->all->pdata[self->look->from]
+                                    : NULL;
+    bool alone = self->look->gate.alone;
+
+    if (probe->probe.id == PROBE_PRINTED) {
+        on_line(self, id, record_payload(probe));
+    } else if (probe->probe.id == TAP_PROBE) {
+        self->deaf |= probe->probe.values[0] == TAP_DEAF;
+    } else if (probe->probe.id == MAILBOX_PROBE_EXIT && served != NULL &&
+               fields->exit.process == served->server &&
+               (alone ? self->ran < TIME_OUT_MIN
+                      : self->deaf || fields->exit.status != 0)) {
+        on_end(self, id, fields,
+               alone || self->deaf || self->look->gate.tap == 0);
+        self->crashed = true;
+        self->seen->moved &= self->checked < self->all->len;
+    }
+}
+
+/* A test that gives up closes its connection, cleans up, or lets the next test
+ * send a request. */
+static void
+note_move(TryWatch *self)
+{
+    const Exchange *asked = self->asked;
+
+    for (; self->checked < self->all->len; self->checked++) {
+        const Exchange *one = self->all->pdata[self->checked];
+        const Exchange *root = try_requests_root(one);
+
+        if (one->caller == self->look->gate.host && asked != NULL &&
+            root != NULL && !root->resent &&
+            (root->number > asked->number ||
+             (self->ran > TIME_OUT_MIN &&
+              one->hash != (self->struck ?: asked)->hash &&
+              try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS)))) {
+            self->seen->moved = true;
+            break;
+        }
+    }
+    self->seen->moved |=
+        asked != NULL && !self->crashed && (asked->left || asked->overlapped);
 }
 
 static void
@@ -103,8 +158,11 @@ on_probe(TryWatch *self, NodeId id, const Effect *probe)
     } else if (id > self->scenario->node_count) {
         self->seen->tests_passed |= ends && fields->exit.status == 0;
         self->seen->tests_failed |= ends && fields->exit.status != 0;
+        if (id == self->look->gate.host && self->held) {
+            on_gate_probe(self, id, probe);
+        }
     } else if (ends && !world_visit_is_failing(self->world, id)) {
-        on_end(self, id, fields);
+        on_end(self, id, fields, true);
     } else if (probe->probe.id == PROBE_PRINTED) {
         on_line(self, id, record_payload(probe));
     }
@@ -118,19 +176,24 @@ try_watch_until(TryWatch *watch, SimTime until, bool (*is_done)(void *user),
 
     while (is_done == NULL || !is_done(user)) {
         const Record *record = world_visit_next(visit, until);
+        SimTime now =
+            MAX(watch->now, record != NULL ? event_at(record->event) : until);
 
+        watch->ran += watch->runs ? now - watch->now : 0;
+        watch->now = now;
         if (record == NULL) {
-            watch->now = MAX(watch->now, until);
             world_visit_pass(watch->world, until);
             return;
         }
-        watch->now = MAX(watch->now, event_at(record->event));
         for (unsigned i = 0; record->input != NULL && i < record->fx->count;
              i++) {
             if (record->fx->items[i].kind == EFFECT_PROBE) {
                 on_probe(watch, event_cell(record->event),
                          &record->fx->items[i]);
             }
+        }
+        if (watch->look->gate.timed && watch->held) {
+            note_move(watch);
         }
     }
 }
@@ -143,11 +206,17 @@ add_exchange(const TryWatch *self, const Exchange *one)
     static const char *const roles[] = {"commits", "writes", "reads",
                                         "prepares"};
     g_autoptr(JsonBuilder) json = json_builder_begin_object(json_builder_new());
-    bool of_test = one->caller > self->scenario->node_count;
+    bool of_test = one->of_tests;
 
     json_text_number(json, "number", one->number);
-    json_text_member(json, "caller", name_of(self, one->caller));
-    json_text_member(json, "service", name_of(self, one->service));
+    json_text_member(json, "caller",
+                     of_test && self->look->gate.host != 0
+                         ? "the test"
+                         : name_of(self, one->caller));
+    json_text_member(json, "service",
+                     !of_test && one->from.tap != 0
+                         ? "localhost"
+                         : name_of(self, one->service));
     json_text_number(json, "of_test", of_test);
     json_text_member(json, "protocol", one->protocol);
     json_text_member(json, "name", one->name);
@@ -161,8 +230,7 @@ add_exchange(const TryWatch *self, const Exchange *one)
     json_text_number(json, "trouble", try_requests_has_failed(one));
     json_text_member(json, "role", roles[one->role]);
     json_text_number(json, "idle", (one->write ?: one)->idle);
-    json_text_number(json, "background",
-                     !of_test && !try_requests_root(one, self->scenario));
+    json_text_number(json, "background", !of_test && !try_requests_root(one));
     json_text_number(json, "began_ns", (gint64)one->began);
     json_text_number(json, "ended_ns",
                      one->ended == SIM_NEVER ? -1 : (gint64)one->ended);
@@ -193,7 +261,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
     Answer answer = exchange_log_answer(exchange);
     char touches[TOUCHES_SIZE] = "";
 
-    g_assert(exchange->caller > watch->scenario->node_count);
+    g_assert(exchange->of_tests);
     asked->number = exchange->number;
     asked->name = (char *)exchange->name;
     asked->service = name_of(watch, exchange->service);
@@ -216,8 +284,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
         if (one->began > exchange->ended) {
             break;
         }
-        if (one == exchange ||
-            try_requests_root(one, watch->scenario) == exchange) {
+        if (one == exchange || try_requests_root(one) == exchange) {
             asked->served += one != exchange && one->role != READER_PREPARES &&
                              one->end == EXCHANGE_ANSWERED &&
                              one->fault == FAULT_NONE;
@@ -248,7 +315,8 @@ try_watch_begin(Arena *arena, World *world, const Scenario *scenario,
                       .exchanges = json_array_new(),
                       .outputs = g_ptr_array_new()};
 
-    for (NodeId id = 0; id <= scenario->node_count; id++) {
+    for (NodeId id = 0;
+         id <= MAX(scenario->node_count, (NodeId)look->gate.host); id++) {
         g_ptr_array_add(watch.outputs, g_string_new(NULL));
     }
     for (unsigned i = 0; i < watch.all->len; i++) {
@@ -256,6 +324,7 @@ try_watch_begin(Arena *arena, World *world, const Scenario *scenario,
 
         watch.struck = one->fault != FAULT_NONE ? one : watch.struck;
     }
+    watch.checked = watch.all->len;
     watch.seen->struck = watch.struck != NULL;
     return watch;
 }

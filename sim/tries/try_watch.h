@@ -15,7 +15,17 @@ typedef struct TryWatch {
     const Exchange *struck; /* may be NULL */
     SimTime now;
     JsonArray *lines, *exchanges; /* of the story */
-    GPtrArray *outputs;           /* a GString for each node */
+    GPtrArray *outputs;           /* a GString for each host */
+    const Exchange *asked;        /* the request of the tests; may be NULL */
+    const char *known;            /* for try_tables_read() */
+                                  /* The rest is about TryLook.gate. */
+    bool held, suspended;
+    bool runs;            /* the clock of its host */
+    SimTime ran;          /* so long, since the cut */
+    bool deaf, crashed;   /* the application */
+    unsigned moments;     /* that it has had to settle */
+    unsigned checked;     /* exchanges that show no move of the tests */
+    TryState *last_state; /* before they moved on, or NULL */
 } TryWatch;
 
 TryWatch try_watch_begin(Arena *arena, World *world, const Scenario *scenario,

@@ -11,6 +11,7 @@
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/files/volume_log.h"
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/hook_files.h"
 #include "sim/linux/kernel/host_check.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
@@ -21,7 +22,7 @@
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
-#include "sim/linux/network/network.h"
+#include "sim/linux/network/tap.h"
 #include "sim/linux/proc/proc.h"
 #include "sim/linux/supervisor/console.h"
 #include "sim/linux/supervisor/fault_order.h"
@@ -80,7 +81,7 @@ handle(const Input *input)
     MailboxOrder order = mailbox_order(input);
 
     sys_clock_input(input);
-    if (stall_input(input) || volume_log_input(input)) {
+    if (stall_input(input) || volume_log_input(input) || tap_input(input)) {
         return;
     }
     if (order.kind != MAILBOX_ORDER_NONE) {
@@ -156,6 +157,7 @@ run(void)
     memory_limit_start();
     filesystem_make_root(proc_machine_rows);
     fault_order_start();
+    tap_start(hook_files_marks());
     interface_start();
     filesystem_start(start);
     sdk_files_start();

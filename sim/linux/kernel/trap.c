@@ -31,6 +31,7 @@
 #include "sim/linux/kernel/timer.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/kernel/yield_point.h"
+#include "sim/linux/network/tap.h"
 
 #define CALL_TIME SIM_US
 
@@ -192,6 +193,7 @@ leave(long call)
 {
     Registers *registers;
 
+    tap_depart();
     store_watch_renew();
     timer_on_leave();
     delivery_run(call);

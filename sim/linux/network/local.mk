@@ -25,5 +25,6 @@ seedbed_linux_SOURCES += %D%/sock_urgent.c
 seedbed_linux_SOURCES += %D%/sys_message.c
 seedbed_linux_SOURCES += %D%/sys_socket.c
 seedbed_linux_SOURCES += %D%/sys_sockopt.c
+seedbed_linux_SOURCES += %D%/tap.c %D%/tap.h
 
 EXTRA_DIST += %D%/README.md

@@ -6,6 +6,8 @@
 #include <netinet/tcp.h>
 #include <sys/ioctl.h>
 
+#include "sim/linux/network/tap.h"
+
 static long on_read(File *file, UserBytes *to, off_t offset);
 static long on_write(File *file, UserBytes *from, off_t offset);
 static unsigned on_poll(File *file);
@@ -212,6 +214,7 @@ on_poll(File *file)
         events |= POLLIN;
     }
     events |= sock->urgent == SOCK_URGENT_WAITS ? POLLPRI : 0;
+    events &= tap_holds(sock) ? POLLOUT : ~0u;
     events |= (events & POLLIN) != 0 ? POLLRDNORM : 0;
     return events | ((events & POLLOUT) != 0 ? POLLWRNORM : 0);
 }

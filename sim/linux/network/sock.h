@@ -230,6 +230,10 @@ struct Sock {
     SimTime retries_end;
     LIST_ENTRY(Sock) same_hash;
 
+    unsigned tap; /* see tap.h; 0: none */
+    bool tap_serves;
+    int listening_process;
+
     unsigned backlog, waiting_count;
     STAILQ_HEAD(, Sock) waiting; /* connections for accept() */
     STAILQ_ENTRY(Sock) next_waiting;

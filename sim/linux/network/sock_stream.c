@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends and receives the bytes of TCP. */
-#include "sim/linux/network/sock.h"
+#include "sim/linux/network/tap.h"
 
 #define CORK_TIME (200 * SIM_MS)
 
@@ -50,6 +50,7 @@ push(Sock *sock, size_t rest, bool urgent)
     if (rest > 0) {
         fifo_push(&sock->corked, fifo_bytes(&held) + size, rest);
     }
+    tap_send(sock, fifo_bytes(&held), size);
     if (sock->link != 0) {
         network_send(sock, fifo_bytes(&held), size, urgent);
     } else if (sock->peer != NULL) {
@@ -123,6 +124,9 @@ sock_stream_receive(Sock *sock, SockTransfer *transfer)
     size_t hole = sock_urgent_hole(sock);
     bool peeks = (transfer->flags & MSG_PEEK) != 0;
 
+    if (tap_holds(sock)) {
+        return -EAGAIN;
+    }
     if (sock->inbox.bytes.size == hole) {
         sock_urgent_consume(sock, peeks ? 0 : hole);
         return nothing_to_receive(sock);
@@ -133,6 +137,7 @@ sock_stream_receive(Sock *sock, SockTransfer *transfer)
         (sock->shut & SOCK_SHUT_READ) == 0 && sock_blocks(sock, transfer)) {
         return -EAGAIN;
     }
+    tap_receive(sock);
     /* With MSG_TRUNC, TCP discards the bytes. */
     if ((transfer->flags & MSG_TRUNC) == 0) {
         user_give(transfer->bytes, fifo_bytes(&sock->inbox.bytes) + hole, size);

@@ -2,7 +2,7 @@
 /* How TCP connections begin and end. Within a host each step takes effect at
  * once at the other end. */
 #include "sim/linux/base/setting_readers.h"
-#include "sim/linux/network/sock.h"
+#include "sim/linux/network/tap.h"
 
 #include <netinet/tcp.h>
 
@@ -48,6 +48,7 @@ listen_tcp(Sock *sock)
             return -EADDRINUSE;
         }
         LIST_INSERT_HEAD(&listeners, sock, next_listener);
+        tap_listen(sock);
         tell_served();
     }
     sock->shut = 0;
@@ -95,8 +96,10 @@ send_syn(Sock *sock)
 
     if (host != 0 ? host != BORDER_MAILBOX->self
                   : interface_holding(sock->remote.ip) == NULL) {
+        tap_connect(sock, false);
         return network_open(sock);
     }
+    tap_connect(sock, true);
     sock->retry = (ThreadAlarm){.ring = connect_here, .owner = sock};
     sock->retries = 0;
     sock->retries_end =
@@ -293,6 +296,7 @@ shutdown_tcp(Sock *sock, unsigned how)
         if (ends && sock->link != 0) {
             network_shutdown(sock);
         } else if (ends && sock->peer != NULL) {
+            tap_end(sock, false);
             sock_on_end(sock->peer);
         }
         finish_if_both_ended(sock);
@@ -359,6 +363,8 @@ disconnect(Sock *sock, bool abort)
 {
     Sock *peer = sock->peer;
 
+    tap_end(sock, true);
+    sock->tap = 0;
     if (sock->state == SOCK_LISTENING) {
         LIST_REMOVE(sock, next_listener);
         tell_served();

@@ -342,6 +342,11 @@ judge_cases(CommandTests *tests, NodeId id, int status)
     Judged judged = {id, g_array_ref(report->cases)};
     g_autoptr(GPtrArray) timed_out = g_ptr_array_new();
     bool names_passes = false, ran = status >= 0;
+    /* In a try, the test that has met the fault must stay the first. */
+    bool in_order = g_environ_getenv(scenario_client_group(
+                                         checks_scenario(tests->checks), id)
+                                         ->command.variables.lines,
+                                     "SEEDBED_MARKS") != NULL;
 
     if (client->output != NULL) {
         test_report_join(report, test_output_end(client->output));
@@ -359,7 +364,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
         ran &= strcmp(one->name, TEST_REPORT_ITSELF) != 0;
         names_passes |= one->outcome == TEST_PASSED;
         checks_read_fact(tests->checks);
-        if (one->outcome == TEST_FAILED && !one->tolerated &&
+        if (one->outcome == TEST_FAILED && !one->tolerated && !in_order &&
             test_wording_read(one->message ?: "").gave_up) {
             g_ptr_array_add(timed_out, one);
         } else {

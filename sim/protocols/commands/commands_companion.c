@@ -2,6 +2,8 @@
 /* The probes of commands in words, and the names of their checks. */
 #include "sim/protocols/commands/commands_companion.h"
 
+#include "sim/linux/tap_wire.h"
+
 #include <inttypes.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -131,6 +133,9 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),
     SAYS(MAILBOX_PROBE_JUNIT, "JUnit file", path_words),
     {.probe = MAILBOX_PROBE_SERVICE, .name = "service", .values = "news ports"},
+    {.probe = TAP_PROBE,
+     .name = "tap",
+     .values = "news tap flags process thread"},
     {.probe = MAILBOX_PROBE_SPIN, .name = "spin", .values = "process spins"},
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),

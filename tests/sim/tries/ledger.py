@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An API on Redis with right and wrong ways to handle an error, and one test for the route $ROUTE."""
+"""An API on Redis with right and wrong ways to handle an error, and one test for the route $ROUTE.
+
+With ROUTE@WAY, the test command has the API, and calls it in that way."""
 import os
 import socket
 import sys
@@ -7,7 +9,8 @@ import threading
 import time
 import zlib
 
-ROUTE = os.environ["ROUTE"]
+ROUTE, _, WAY = os.environ["ROUTE"].partition("@")
+HOST = "::1" if WAY == "thread" else "127.0.0.1" if WAY else "api"
 DONE = 201, "saved"
 memory = []
 
@@ -119,7 +122,17 @@ def crash():
     return steps("SADD orders a")
 
 
+def later(seconds):
+    if not works("SADD orders a"):
+        threading.Timer(seconds, works, ["SADD orders a"]).start()
+    return DONE
+
+
 ROUTES = {
+    "soon": lambda: later(1),
+    "late": lambda: later(60),
+    "behind": lambda: threading.Timer(0.1, works, ["SADD receipts a"]).start() or steps("SADD orders a"),
+    "hang": lambda: DONE if works("SADD orders a") else time.sleep(999),
     "swallow": lambda: save(DONE),
     "zipped": lambda: save((201, "word " * 500 + '"errors": ["no store"]')),
     "foreign": lambda: save((201, "nicht gespeichert")),
@@ -167,6 +180,17 @@ def handle(method, path):
     return ROUTES[ROUTE]() if method == "POST" else (200, redis("SCARD orders"))
 
 
+def answer(request):
+    try:
+        status, text = handle(*request.decode().split()[:2])
+    except OSError:
+        status, text = 500, ""
+    body = zlib.compress(text.encode())
+    head = "Location: /page\r\n" * (status == 303) + f"Content-Length: {len(body)}\r\n"
+    head += "Set-Cookie: flash=failed\r\n" * (ROUTE == "header" and bool(memory))
+    return f"HTTP/1.1 {status} -\r\nContent-Encoding: deflate\r\n{head}\r\n".encode() + body
+
+
 def api():
     if ROUTE == "child" and os.fork():
         time.sleep(99999)
@@ -174,23 +198,28 @@ def api():
         time.sleep(0.05)
     if ROUTE.endswith("ly") or ROUTE == "frail":
         threading.Thread(target=job, args=[3600 if ROUTE == "hourly" else 60], daemon=True).start()
-    listener = socket.create_server(("", 80))
+    listener = socket.create_server(("", 80), family=socket.AF_INET6 if ":" in HOST else socket.AF_INET)
     while True:
         with listener.accept()[0] as peer:
-            try:
-                status, text = handle(*peer.recv(999).decode().split()[:2])
-            except OSError:
-                status, text = 500, ""
-            body = zlib.compress(text.encode())
-            head = "Location: /page\r\n" * (status == 303) + f"Content-Length: {len(body)}\r\n"
-            head += "Set-Cookie: flash=failed\r\n" * (ROUTE == "header" and bool(memory))
-            peer.sendall(f"HTTP/1.1 {status} -\r\nContent-Encoding: deflate\r\n{head}\r\n".encode() + body)
+            peer.sendall(answer(peer.recv(999)))
+
+
+def call(request):
+    if WAY in ("marks", "recorder"):
+        with open(os.environ["SEEDBED_MARKS"], "r+b" if WAY == "marks" else "wb", 0) as marks:
+            marks.write(request)
+            first = answer(request)
+            marks.write(first)
+            while marks.readable() and (request := marks.read()):
+                marks.write(answer(request))
+        return first
+    with socket.create_connection((HOST, 80), 2 if WAY in ("impatient", "process") else None) as peer:
+        peer.sendall(request)
+        return peer.makefile("rb").read()
 
 
 def ask(line):
-    with socket.create_connection(("api", 80)) as peer:
-        peer.sendall(f"{line} HTTP/1.1\r\n\r\n".encode())
-        head, _, body = peer.makefile("rb").read().partition(b"\r\n\r\n")
+    head, _, body = call(f"{line} HTTP/1.1\r\n\r\n".encode()).partition(b"\r\n\r\n")
     return ask("GET /page") if b" 303 " in head else body and zlib.decompress(body)
 
 
@@ -204,4 +233,16 @@ def tests():
     print("1..1\n" + "not " * (not good) + "ok 1 - keeps the order")
 
 
-{"api": api, "tests": tests}[sys.argv[1]]()
+def inside():
+    if WAY != "process":
+        threading.Thread(target=api, daemon=True).start()
+    elif os.fork() == 0:
+        api()
+    try:
+        tests()
+        time.sleep(ROUTE == "behind")
+    finally:
+        works("FLUSHALL")
+
+
+{"api": api, "tests": tests, "inside": inside}[sys.argv[1]]()

@@ -6,6 +6,7 @@ UNIT_TESTS += %D%/test_rules
 check_PROGRAMS += %D%/record_try
 SHELL_TESTS += %D%/test_evidence.sh
 EXTRA_DIST += %D%/ledger.py %D%/ledger.yaml %D%/labels.txt %D%/evidence.jsonl
+EXTRA_DIST += %D%/inside.yaml
 
 SHELL_TESTS += %D%/test_hooks.sh
 

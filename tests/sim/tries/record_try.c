@@ -30,7 +30,8 @@ main(int argc, char **argv)
     int status, out = dup(STDOUT_FILENO); /* a run diverts it */
 
     g_assert(argc == 5);
-    set = g_strconcat("nodes.variables.ROUTE=", argv[2], NULL);
+    set = g_strconcat(strchr(argv[2], '@') != NULL ? "clients.0" : "nodes",
+                      ".variables.ROUTE=", argv[2], NULL);
     run_options_init(&options);
     options.scenario = argv[1];
     options.scenario_given =

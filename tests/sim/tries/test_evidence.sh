@@ -8,7 +8,8 @@ programs=$PWD/tests/sim/tries
 here=$srcdir/tests/sim/tries
 
 grep '^[a-z]' "$here/labels.txt" | while IFS='|' read -r route fault statement _; do
-    "$programs/record_try" "$here/ledger.yaml" "$route" "$fault" "$statement" </dev/null
+    case $route in *@*) scenario=inside ;; *) scenario=ledger ;; esac
+    "$programs/record_try" "$here/$scenario.yaml" "$route" "$fault" "$statement" </dev/null
 done >evidence.jsonl
 [ -z "${RECORD:-}" ] || cp evidence.jsonl "$here"
 srcdir=$srcdir "$programs/test_rules" evidence.jsonl

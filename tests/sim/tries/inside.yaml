@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+# As ledger.yaml, for the routes with a way.
+duration: 10 min
+end_when: [clients]
+nodes:
+  groups:
+    - {name: redis, count: 1, command: exec redis-server --protected-mode no --hz 1 --save ""}
+clients: [{name: api, command: exec python3 -S ledger.py inside, share: [ledger.py], variables: {ROUTE: any}}]
