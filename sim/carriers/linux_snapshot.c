@@ -124,6 +124,7 @@ linux_snapshot_enter(const LinuxSnapshot *snapshot)
         Machine *machine = snapshot->saved[i].machine;
 
         machine->cpu = snapshot->cpu;
+        machine->guard = (MemoryGuard){0}; /* its measurement is stale */
         if (machine->group != 0) {
             machine->origin = &machine->mailbox->snapshots[snapshot->depth];
             machine->group = machine->origin->group;

@@ -25,9 +25,13 @@
 #include "sim/run/run_engine.h"
 #include "sim/run/run_observer.h"
 #include "sim/util/process_tree.h"
+#include "sim/util/real_clock.h"
 #include "sim/util/whole_file.h"
 
 #define TICK_MS 1000
+/* A snapshot along the stops stays if the way to it has cost so many times as
+ * much as taking it. */
+#define LONG_WAY 40u
 
 #define SWAP(a, b)                                                             \
     do {                                                                       \
@@ -53,6 +57,9 @@ typedef struct Branch {
     Scenario *scenario;
     unsigned depth; /* the number of snapshots in its past */
     SimTime resumed_at;
+    /* Real times, which decide only where snapshots are: the way from the
+     * latest one to here, and what it took to take and fork that one. */
+    uint64_t way_ns, take_ns;
     /* Observers borrow this. It is WHOLE_FILE_LATER up to the last snapshot. */
     char folder[PATH_MAX];
 } Branch;
@@ -177,10 +184,17 @@ static bool
 moves(const Branch *self, const RunHere *here, const RunSlotRequest *next)
 {
     const RunStops *stops = &next->options.stops;
+    /* The last two places are for `snapshot` and `close`. */
+    bool stays =
+        here->now == stops->base ||
+        (self->depth <= MAILBOX_SNAPSHOTS_MAX - 2 && here->now > stops->base &&
+         self->way_ns > LONG_WAY * self->take_ns);
 
     if (stops->snapshot != 0) {
-        return here->now != stops->base && here->now != stops->snapshot &&
-               here->now < stops->close;
+        return here->now < stops->snapshot
+                   ? !stays || self->slot->crowded
+                   : here->now > stops->snapshot && here->now < stops->close &&
+                         self->slot->crowded;
     }
     return self->depth == MAILBOX_SNAPSHOTS_MAX &&
            next->pause > plan_time(here) && next->pause != SIM_NEVER;
@@ -206,12 +220,22 @@ await_future(const LinuxSnapshot *snapshot, pid_t child)
                : FAILED;
 }
 
+static void
+move_to(int cpu)
+{
+    cpu_set_t cores = {0};
+
+    if (cpu >= 0) {
+        CPU_SET((size_t)cpu, &cores);
+        sched_setaffinity(0, sizeof cores, &cores);
+    }
+}
+
 /* Returns like fork(). The future gets the core of the job, which sleeps. */
 static pid_t
 fork_future(LinuxSnapshot *snapshot, int cpu)
 {
     pid_t parent = getpid(), child;
-    cpu_set_t cores = {0};
 
     if (!linux_snapshot_fork(snapshot, cpu) || (child = fork()) < 0) {
         leave(FAILED);
@@ -221,10 +245,7 @@ fork_future(LinuxSnapshot *snapshot, int cpu)
         if (getppid() != parent) {
             _exit(FAILED);
         }
-        if (cpu >= 0) {
-            CPU_SET((size_t)cpu, &cores);
-            sched_setaffinity(0, sizeof cores, &cores);
-        }
+        move_to(cpu);
         linux_snapshot_enter(snapshot);
     }
     return child;
@@ -236,13 +257,16 @@ static bool
 keep(Branch *self, RunHere *here, uint64_t bytes)
 {
     RunSlot *slot = self->slot;
+    uint64_t began = real_clock_now();
     LinuxSnapshot *snapshot = linux_snapshot_take(self->depth++);
 
     for (bool again = false; snapshot != NULL; again = true) {
         pid_t child = fork_future(snapshot, slot->request.cpu);
         Outcome outcome;
 
+        self->take_ns = again ? self->take_ns : real_clock_now() - began;
         if (child == 0) {
+            self->way_ns = 0;
             return again;
         }
         outcome = await_future(snapshot, child);
@@ -251,10 +275,12 @@ keep(Branch *self, RunHere *here, uint64_t bytes)
             break;
         }
         if (outcome == FINISHED) {
+            self->snapshots->losses += linux_snapshot_is_spoiled(snapshot);
             answer(slot);
         }
         if (linux_snapshot_is_spoiled(snapshot) || !await_request(slot) ||
             !has_past(self, here, &slot->request)) {
+            slot->crowded = false;
             leave(DROPPED);
         }
         if (moves(self, here, &slot->request)) {
@@ -269,14 +295,20 @@ keep(Branch *self, RunHere *here, uint64_t bytes)
 }
 
 /* Returns the memory that the chain needs with one more snapshot, or 0 if that
- * is too much. */
+ * is too much. Dividing the shared pages is slow, and needless while a slot is
+ * within its part anyway. */
 static uint64_t
 reserve(Branch *self)
 {
     RunSnapshots *all = self->snapshots;
     uint64_t before = self->slot->bytes, sum = 0;
+    uint64_t bytes =
+        process_tree_bytes(self->slot->server, false, self->depth + 1);
 
-    self->slot->bytes = process_tree_usage(self->slot->server).bytes + 1;
+    if (bytes > all->bytes_max / all->count) {
+        bytes = process_tree_bytes(self->slot->server, true, self->depth + 1);
+    }
+    self->slot->bytes = bytes + 1;
     __sync_synchronize();
     for (unsigned i = 0; i < all->count; i++) {
         sum += all->slots[i].bytes;
@@ -285,9 +317,7 @@ reserve(Branch *self)
         return self->slot->bytes;
     }
     self->slot->bytes = before;
-    if (self->depth == 0) {
-        all->bytes_lacking = MAX(all->bytes_lacking, sum);
-    }
+    all->bytes_lacking = MAX(all->bytes_lacking, sum);
     return 0;
 }
 
@@ -334,6 +364,15 @@ settle(Branch *self, RunHere *here)
     }
 }
 
+/* Few runs use the snapshot at `close`, so it must save more than it costs. */
+static bool
+pays(const Branch *self, const RunHere *here)
+{
+    SimTime stop = self->request.options.stops.snapshot;
+
+    return stop == 0 || here->now <= stop || self->way_ns > self->take_ns;
+}
+
 static void
 drive(RunBody *work, RunHere *here)
 {
@@ -343,16 +382,25 @@ drive(RunBody *work, RunHere *here)
     bool more;
 
     here->cancelled = &self->slot->cancelled;
-    while ((more = advance(self, here))) {
-        if (here->now <= kept_at || self->depth == MAILBOX_SNAPSHOTS_MAX ||
-            !engine_may_replace_plan(here->engine, here->now) ||
-            (bytes = reserve(self)) == 0) {
+    for (uint64_t began = real_clock_now(); (more = advance(self, here));
+         began = real_clock_now()) {
+        self->way_ns += real_clock_now() - began;
+        if (here->now <= kept_at || !pays(self, here) ||
+            !engine_may_replace_plan(here->engine, here->now)) {
+            break;
+        }
+        bytes = self->depth < MAILBOX_SNAPSHOTS_MAX ? reserve(self) : 0;
+        self->slot->crowded = bytes == 0;
+        if (bytes == 0) {
             break;
         }
         kept_at = here->now;
         if (keep(self, here, bytes)) {
             take_over(self, here);
         }
+    }
+    if (self->request.prepares) {
+        leave(FINISHED);
     }
     settle(self, here);
     if (more) {
@@ -370,6 +418,7 @@ start_run(void *data)
     char error[RUN_ENGINE_ERROR_SIZE];
 
     self->scenario = read_request(self);
+    move_to(self->request.cpu);
     self->options = self->request.options;
     self->options.scenario = self->scenario->path;
     self->work.options = &self->options;
@@ -419,6 +468,7 @@ run_branch_serve(RunSnapshots *snapshots, RunSlot *slot, pid_t parent)
         crash_box_run(box, start_run, &self, CARRIER_CPU_LIMIT * TIME_SCALE,
                       CARRIER_WAIT_LIMIT * TIME_SCALE, &report);
         slot->bytes = 0;
+        snapshots->losses += !report.returned || report.status == FAILED;
         if (!report.returned || report.status != DROPPED) {
             answer(slot);
         }

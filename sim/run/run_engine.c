@@ -99,7 +99,11 @@ run_engine_body(void *data)
             run_watch_finish(here.watch, work->result);
             status = visit(work, engine, status, &error);
         }
-        engine_free(engine);
+        /* A driven run ends with its process. To free a fork's memory would
+         * first copy it. */
+        if (work->drive == NULL) {
+            engine_free(engine);
+        }
     }
     if (error != NULL) {
         g_strlcpy(work->error, error->message, RUN_ENGINE_ERROR_SIZE);

@@ -33,6 +33,7 @@ typedef struct RunSlotRequest {
     unsigned line_count;
     SimTime pause; /* take a snapshot then; SIM_NEVER: none */
     bool sooner;   /* take one only at the end of a shared start */
+    bool prepares; /* the run ends at its last snapshot */
     int cpu;
     char folder[PATH_MAX];          /* RunBody.folder, or "" */
     char signature[SIGNATURE_SIZE]; /* RunOptions.signature, or "" */
@@ -48,7 +49,9 @@ typedef struct RunSlot {
     int texts, plan_after;
     RunSlotRequest request;
     uint64_t used_at; /* real_clock_now() of the request */
+    pid_t job;        /* has made the request */
     bool answered;
+    bool crowded; /* the latest snapshot was refused for lack of room */
     RunResult result;
     uint64_t
         cpu_ns;     /* of the server's processes, as far as jobs were charged */
@@ -60,6 +63,7 @@ struct RunSnapshots {
     uint64_t bytes_max;
     uint64_t
         bytes_lacking; /* what a refused snapshot would have needed, or 0 */
+    unsigned losses;   /* how often a chain was spoiled or has failed */
     int locks;         /* a file; a job locks the byte of its slot */
     unsigned count;
     RunSlot slots[];

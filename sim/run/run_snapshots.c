@@ -31,7 +31,10 @@
 #define SLOTS_MAX 256u
 /* A program orders a fault at most this long before it begins. */
 #define ORDER_AHEAD (100 * SIM_MS)
-#define CLOSING_MS  5000
+/* So many slots begin with the first visited run. More may never be used. */
+#define PREPARED_MAX 8u
+#define LOSSES_SHOWN 10u /* fewer cost little */
+#define CLOSING_MS   5000
 
 static bool
 read_bytes_max(uint64_t *bytes)
@@ -137,7 +140,6 @@ describe(const RunBody *work, RunSlotRequest *request)
     request->mutation = hash_text(work->scenario->mutation ?: "", 0);
     request->swarm_asked = work->scenario->swarm_asked;
     request->aimed_max = work->plan->aimed_max;
-    request->cpu = sched_getcpu();
     for (unsigned i = 0;
          i < work->plan->count && request->line_count < RUN_SLOT_LINES; i++) {
         Fault fault = work->plan->faults[i];
@@ -222,9 +224,28 @@ lock(const RunSnapshots *snapshots, const RunSlot *slot, short type)
     return fcntl(snapshots->locks, F_SETLK, &byte) == 0;
 }
 
-/* Prefers the latest slot with the key of @request whose snapshot has not moved
- * too far, and then the one that has long been unused. Returns NULL if other
- * jobs have all. */
+/* Prefers the latest slot with the key of @request, and then the one that has
+ * long been unused. A run with stops prefers the nearest snapshot in its past,
+ * but leaves another job the slot that it is moving along. */
+static uint64_t
+rank_of(const RunSlot *slot, const RunSlotRequest *request)
+{
+    SimTime has = slot->request.options.stops.snapshot;
+    SimTime wants = request->options.stops.snapshot;
+
+    if (wants != 0 && has != 0 && slot->job != getpid() &&
+        kill(slot->job, 0) == 0) {
+        return 1;
+    }
+    if (slot->request.key != request->key) {
+        return UINT64_MAX / 2 - slot->used_at;
+    }
+    return UINT64_MAX / 2 + (has > wants  ? 0
+                             : wants != 0 ? has + 1 + (slot->job == getpid())
+                                          : slot->used_at);
+}
+
+/* Returns NULL if other jobs have all slots. */
 static RunSlot *
 take_slot(RunSnapshots *snapshots, const RunSlotRequest *request)
 {
@@ -236,11 +257,7 @@ take_slot(RunSnapshots *snapshots, const RunSlotRequest *request)
 
         for (unsigned i = 0; i < snapshots->count; i++) {
             RunSlot *slot = &snapshots->slots[i];
-            bool fits = slot->request.options.stops.snapshot <=
-                        request->options.stops.snapshot;
-            uint64_t rank = slot->request.key == request->key
-                                ? UINT64_MAX / 2 + (fits ? slot->used_at : 0)
-                                : UINT64_MAX / 2 - slot->used_at;
+            uint64_t rank = rank_of(slot, request);
 
             if (!busy[i] && rank > best_rank) {
                 best = slot;
@@ -261,6 +278,27 @@ replace_file(int file, const void *bytes, size_t size)
            pwrite(file, bytes, size, 0) == (ssize_t)size;
 }
 
+/* Returns the core of this job, or a free one if another slot runs there. */
+static int
+choose_cpu(const RunSnapshots *snapshots)
+{
+    int own = sched_getcpu();
+    cpu_set_t cores = {0};
+
+    sched_getaffinity(0, sizeof cores, &cores);
+    for (unsigned i = 0; i < snapshots->count; i++) {
+        if (snapshots->slots[i].state == RUN_SLOT_ASKED) {
+            CPU_CLR((size_t)snapshots->slots[i].request.cpu, &cores);
+        }
+    }
+    for (int i = own; own >= 0 && i < own + CPU_SETSIZE; i++) {
+        if (CPU_ISSET((size_t)i % CPU_SETSIZE, &cores)) {
+            return i % CPU_SETSIZE;
+        }
+    }
+    return own;
+}
+
 static bool
 ask(RunSlot *slot, const RunBody *work, RunSlotRequest *request)
 {
@@ -271,18 +309,39 @@ ask(RunSlot *slot, const RunBody *work, RunSlotRequest *request)
     g_string_printf(texts, "%s%c%s%c%s", work->scenario->path, '\0', scenario,
                     '\0', plan);
     /* The job before this one may have been killed. */
-    slot->cancelled = true;
+    slot->cancelled = !slot->request.prepares;
     if (!run_slot_await(slot, RUN_SLOT_ASKED) ||
         !replace_file(slot->texts, texts->str, texts->len + 1) ||
         !replace_file(slot->plan_after, "", 0)) {
         return false;
     }
     choose_pause(request, &slot->request, work->plan);
+    request->cpu = choose_cpu(work->options->snapshots);
     slot->request = *request;
+    slot->job = getpid();
     slot->used_at = real_clock_now();
     slot->cancelled = slot->answered = false;
     run_slot_set(slot, RUN_SLOT_ASKED);
-    return run_slot_await(slot, RUN_SLOT_ASKED) && slot->answered;
+    return true;
+}
+
+/* The first visited run is alone, and all jobs then need its start. So the
+ * slots other than its @own run that start meanwhile. */
+static void
+prepare_others(const RunSlot *own, const RunBody *work, RunSlotRequest *request)
+{
+    RunSnapshots *snapshots = work->options->snapshots;
+
+    request->prepares = true;
+    for (unsigned i = 0; i < MIN(snapshots->count, PREPARED_MAX); i++) {
+        RunSlot *slot = &snapshots->slots[i];
+
+        if (slot != own && slot->used_at == 0 &&
+            lock(snapshots, slot, F_WRLCK)) {
+            (void)ask(slot, work, request);
+            lock(snapshots, slot, F_UNLCK);
+        }
+    }
 }
 
 static bool
@@ -318,8 +377,13 @@ run_snapshots_try(const RunBody *work, int *status)
     if (slot == NULL) {
         return false;
     }
-    good = ask(slot, work, request) && take_answer(slot, work);
-    cpu_ns = MAX(process_tree_usage(slot->server).cpu_ns, slot->cpu_ns);
+    good = ask(slot, work, request);
+    if (work->options->visit != NULL) {
+        prepare_others(slot, work, request);
+    }
+    good = good && run_slot_await(slot, RUN_SLOT_ASKED) && slot->answered &&
+           take_answer(slot, work);
+    cpu_ns = MAX(process_tree_cpu_ns(slot->server), slot->cpu_ns);
     real_clock_charge(cpu_ns - slot->cpu_ns);
     slot->cpu_ns = cpu_ns;
     lock(snapshots, slot, F_UNLCK);
@@ -420,6 +484,12 @@ run_snapshots_free(RunSnapshots *snapshots)
             " MiB and may have %" PRIu64 " MiB; use fewer jobs, or raise %s\n",
             snapshots->bytes_lacking >> 20, snapshots->bytes_max >> 20,
             RUN_SNAPSHOTS_MEMORY);
+    }
+    if (snapshots->losses >= LOSSES_SHOWN) {
+        fprintf(stderr,
+                "seedbed: %u runs were slower, because snapshots were lost: a "
+                "process was killed, or has truncated a mapped file\n",
+                snapshots->losses);
     }
     close(snapshots->locks);
     munmap(snapshots, size_of(SLOTS_MAX));

@@ -462,15 +462,12 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
     options.signature = root != NULL ? json_read_text(root, "signature") : kind;
     if ((hurries || options.stops.end != 0) && root != NULL &&
         runs->base != SIM_NEVER) {
-        options.stops.base = options.stops.snapshot = options.stops.close =
-            runs->base;
-    } else {
-        options.snapshots = NULL;
-    }
-    if (options.snapshots != NULL && options.stops.end != 0) {
+        options.stops.base = runs->base;
         options.stops.snapshot = options.stops.close =
             MAX(runs->base, MIN((SimTime)json_read_number(root, "at_ns"),
                                 runs->baseline.virtual_ns));
+    } else {
+        options.snapshots = NULL;
     }
     if (run_plan(runs, &options, json_read_text(root, "plan"), error) >=
         RUN_BAD_ARGUMENTS) {

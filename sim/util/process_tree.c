@@ -45,25 +45,22 @@ children_cpu_ns(pid_t pid)
            (1000000000u / (uint64_t)sysconf(_SC_CLK_TCK));
 }
 
-ProcessTreeUsage
-process_tree_usage(pid_t root)
+static char *
+children_of(pid_t pid)
 {
-    g_autofree char *status =
-        read_text(g_strdup_printf("/proc/%d/status", root));
-    g_autofree char *children =
-        read_text(g_strdup_printf("/proc/%d/task/%d/children", root, root));
-    ProcessTreeUsage sum = {real_clock_cpu(root) + children_cpu_ns(root),
-                            (number_after(status, "\nRssAnon:") +
-                             number_after(status, "\nRssShmem:"))
-                                << 10};
+    return read_text(g_strdup_printf("/proc/%d/task/%d/children", pid, pid));
+}
+
+uint64_t
+process_tree_cpu_ns(pid_t root)
+{
+    g_autofree char *children = children_of(root);
+    uint64_t sum = real_clock_cpu(root) + children_cpu_ns(root);
     pid_t child;
 
     for (char *at = children;
          (child = (pid_t)g_ascii_strtoull(at, &at, 10)) > 0;) {
-        ProcessTreeUsage more = process_tree_usage(child);
-
-        sum.cpu_ns += more.cpu_ns;
-        sum.bytes += more.bytes;
+        sum += process_tree_cpu_ns(child);
     }
     return sum;
 }
@@ -113,7 +110,7 @@ process_tree_memory_available(void)
 }
 
 static uint64_t
-bytes_of(pid_t pid, bool divided)
+bytes_of(pid_t pid, bool divided, unsigned copies)
 {
     static const char *const keys[2][3] = {
         {"\nRssAnon:", "\nRssShmem:", "\nVmSwap:"},
@@ -123,12 +120,27 @@ bytes_of(pid_t pid, bool divided)
     g_autofree char *shares =
         divided ? read_text(g_strdup_printf("/proc/%d/smaps_rollup", pid))
                 : NULL;
-    uint64_t sum = number_after(status, "\nVmPTE:");
+    uint64_t sum = number_after(status, "\nVmPTE:") +
+                   copies * number_after(shares ?: status, keys[divided][1]);
 
     for (unsigned i = 0; i < G_N_ELEMENTS(keys[0]); i++) {
         sum += number_after(shares ?: status, keys[divided][i]);
     }
     return sum << 10;
+}
+
+uint64_t
+process_tree_bytes(pid_t root, bool divided, unsigned copies)
+{
+    g_autofree char *children = children_of(root);
+    uint64_t sum = bytes_of(root, divided, copies);
+    pid_t child;
+
+    for (char *at = children;
+         (child = (pid_t)g_ascii_strtoull(at, &at, 10)) > 0;) {
+        sum += process_tree_bytes(child, divided, copies);
+    }
+    return sum;
 }
 
 uint64_t
@@ -141,7 +153,7 @@ process_tree_group_bytes(pid_t group, bool divided)
     for (const char *name; all != NULL && (name = g_dir_read_name(all));) {
         pid_t pid = (pid_t)number_after(name, "");
 
-        sum += pid > 0 && getpgid(pid) == group ? bytes_of(pid, divided) : 0;
+        sum += pid > 0 && getpgid(pid) == group ? bytes_of(pid, divided, 0) : 0;
     }
     return sum;
 }

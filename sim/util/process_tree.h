@@ -7,16 +7,12 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-typedef struct ProcessTreeUsage {
-    uint64_t cpu_ns; /* with that of the children which they have reaped */
-    /* Resident, without files on a disk. A page counts once for each process
-     * that has it. */
-    uint64_t bytes;
-} ProcessTreeUsage;
-
-/* Returns the sum for @root and all processes that the first threads have
- * started, and so on. */
-ProcessTreeUsage process_tree_usage(pid_t root);
+/* Returns the CPU time of @root and all processes that the first threads have
+ * started, and so on, with that of the children which they have reaped. */
+uint64_t process_tree_cpu_ns(pid_t root);
+/* Returns the memory of that tree, as process_tree_group_bytes() counts it.
+ * Mapped files in memory count once more for each of their @copies. */
+uint64_t process_tree_bytes(pid_t root, bool divided, unsigned copies);
 /* Returns the machine's memory, or less if a cgroup limits this process. */
 uint64_t process_tree_memory_max(void);
 /* Returns the bytes that the machine can give without swapping. */

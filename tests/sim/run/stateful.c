@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/shm.h>
@@ -111,6 +112,13 @@ main(void)
     pages[COPIED] = map(MAP_PRIVATE, "copied");
     pages[WIPED][0] = pages[COPIED][0] = 1;
     assert(madvise(pages[WIPED], PAGE, MADV_WIPEONFORK) == 0);
+    if (getenv("HOLDS") != NULL) {
+        int kind = *getenv("HOLDS") == 's' ? MAP_SHARED : MAP_PRIVATE;
+
+        memset(mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE,
+                    kind | MAP_ANONYMOUS, -1, 0),
+               1, 32 << 20);
+    }
     usleep(100000 + draw(100000));
     dprintf(1, "ready\n");
     for (unsigned round = 0;; round++) {

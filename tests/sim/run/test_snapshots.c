@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/carriers/cluster_linux.h"
+#include "sim/run/run_slot.h"
 #include "sim/run/run_snapshots.h"
 
 #define SCENARIO                                                               \
@@ -161,6 +162,33 @@ START_TEST(a_truncation_spoils_the_snapshot)
     begin(scenario);
     ck_assert_uint_eq(compare(scenario, NULL, 1, NULL), 0);
     ck_assert_uint_eq(compare(scenario, NULL, 2, NULL), 0);
+    ck_assert_uint_eq(options.snapshots->losses, 2);
+    run_snapshots_free(options.snapshots);
+    scenario_free(scenario);
+}
+END_TEST
+
+/* The node holds 32 MiB. Snapshots share its private memory, so all fit. Each
+ * copies its shared memory, so only one fits, and that one must move along. */
+START_TEST(a_snapshot_follows_the_stops)
+{
+    Scenario *scenario =
+        load(1, (const char *[]){"faults.random=[]", "nodes.count=1",
+                                 _i ? "nodes.variables.HOLDS=shared"
+                                    : "nodes.variables.HOLDS=private",
+                                 NULL});
+    const SimTime step = 300 * SIM_MS;
+
+    begin(scenario);
+    options.snapshots->bytes_max = 95 << 20;
+    for (SimTime at = 2 * step; at <= 3 * step; at += step) {
+        options.stops = (RunStops){step, at, at, .end = at + step};
+        (void)compare(scenario, NULL, 1, NULL);
+    }
+    ck_assert_uint_eq(compare(scenario, NULL, 1, NULL), 3 * step);
+    ck_assert_int_eq(options.snapshots->bytes_lacking != 0, _i);
+    options.stops.snapshot = options.stops.close = step;
+    ck_assert_uint_eq(compare(scenario, NULL, 1, NULL), _i ? 0 : step);
     run_snapshots_free(options.snapshots);
     scenario_free(scenario);
 }
@@ -213,6 +241,7 @@ main(void)
                         g_getenv("TEST_FULL") != NULL ? 40 : 3);
     tcase_add_loop_test(tests, seeds_share_a_start, 0, G_N_ELEMENTS(shared));
     tcase_add_test(tests, a_truncation_spoils_the_snapshot);
+    tcase_add_loop_test(tests, a_snapshot_follows_the_stops, 0, 2);
     tcase_add_test(tests, mutations_branch);
     suite_add_tcase(suite, tests);
     srunner_run_all(runner, CK_ENV);

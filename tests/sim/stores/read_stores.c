@@ -112,15 +112,13 @@ on_stop(const RunOptions *options, World *world,
         }
         world_visit_free(watch);
         began = world_visit_now(world);
-        cpu_ns = process_tree_usage(getpid()).cpu_ns;
+        cpu_ns = process_tree_cpu_ns(getpid());
         state = stores_read(world, options->scenario_given,
                             first != NULL ? known->str : NULL);
         first = first ?: json_node_ref(state);
-        dprintf(
-            costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
-            (double)(int64_t)(process_tree_usage(getpid()).cpu_ns - cpu_ns) /
-                1e6,
-            (double)(world_visit_now(world) - began) / 1e6);
+        dprintf(costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
+                (double)(int64_t)(process_tree_cpu_ns(getpid()) - cpu_ns) / 1e6,
+                (double)(world_visit_now(world) - began) / 1e6);
         print_same(*at, state, first, known);
         print(*at, state);
     }
