@@ -128,7 +128,7 @@ retest(Request *request)
         (void)write_files(request, NULL, error->message, true);
         return RUN_BAD_ARGUMENTS;
     }
-    retest_run(plans, options);
+    retest_run(plans, options, request->quiet);
     if (request->json) {
         g_autofree char *text = mask_text(retest_json(plans, options, NULL));
 

@@ -4,12 +4,14 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "sim/nights/ties.h"
 #include "sim/nights/work_signs.h"
 #include "sim/run/run_expect.h"
 #include "sim/scenario/compose/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
+#include "sim/sweep/sweep_progress.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pool.h"
@@ -31,7 +33,17 @@ typedef struct Job {
     const RetestPlan *plan;
     const RetestOptions *options;
     unsigned number;
+    TryRuns *shared;      /* the baseline of several findings, or NULL */
+    TriesProgress *tries; /* of all jobs, in shared memory */
 } Job;
+
+typedef struct Retest {
+    GArray *plans;
+    Pool *pool;
+    Job job;       /* the next one */
+    unsigned done; /* plans */
+    SweepProgressView view;
+} Retest;
 
 /* The seeds of a plan so far. */
 typedef struct Attempt {
@@ -54,7 +66,7 @@ typedef struct Attempt {
 
 G_STATIC_ASSERT(FAULT_KIND_COUNT <= 64);
 
-static void take(Pool *pool, GArray *plans);
+static void take(Retest *self);
 static void try_plan(void *job, GByteArray *reply);
 static bool wants_more(const Attempt *attempt, const RetestOptions *options);
 static void run_once(const RunOptions *run, SweepReply *reply);
@@ -74,45 +86,120 @@ static void doubt(const RunFolder *folder, Attempt *attempt);
 static void tell_missing(const char *sign, RetestResult *result);
 static void keep(const Job *job, RunOptions *run, Attempt *attempt);
 
-void
-retest_run(GArray *plans, const RetestOptions *options)
+static bool
+show(void *user)
 {
-    Pool *pool = pool_new(options->jobs);
-    g_autofree bool *ready = g_new0(bool, plans->len);
+    Retest *self = user;
+    const TriesProgress *tries = self->job.tries;
+    g_autoptr(GString) text = g_string_new(NULL);
 
+    g_string_printf(text, "%u/%u retested", self->done, self->plans->len);
+    if (tries->total > 0) {
+        g_string_append_printf(text, "  %" PRIu64 "/%" PRIu64 " tries",
+                               tries->done, tries->total);
+    }
+    sweep_progress_show(
+        &self->view,
+        &(SweepProgress){.seconds = (double)pool_age_ns(self->pool) / SIM_S,
+                         .left = -1,
+                         .test = text->str});
+    return true;
+}
+
+static void
+await_fewer(Retest *self, unsigned count)
+{
+    while (pool_running(self->pool) >= count && show(self)) {
+        take(self);
+    }
+}
+
+static RunOptions
+options_of(const Job *job)
+{
+    RunOptions run;
+
+    run_folder_options(job->plan->folder, &run);
+    run.sets = job->plan->sets;
+    run.scenario_given = job->plan->today;
+    run.bugs = job->options->bugs;
+    run.keep_going = false;
+    return run;
+}
+
+/* Starts the plans from @first to before @end. If their shared baseline fails,
+ * each job finds that error for itself. */
+static void
+start(Retest *self, unsigned first, unsigned end)
+{
+    unsigned jobs = pool_jobs(self->pool);
+    Job *job = &self->job;
+
+    job->plan = &g_array_index(self->plans, RetestPlan, first);
+    if (end - first > 1) {
+        await_fewer(self, 1);
+        job->shared =
+            retest_finding_runs(job->plan, options_of(job),
+                                MIN(jobs, end - first), show, self, NULL);
+    }
+    if (job->shared != NULL) {
+        job->shared->repeats = true;
+    }
+    for (unsigned i = first; i < end; i++, job->plan++) {
+        await_fewer(self, jobs);
+        job->number = i + 1;
+        pool_start(self->pool, i, try_plan, job);
+    }
+    if (job->shared != NULL) {
+        await_fewer(self, 1);
+        g_clear_pointer(&job->shared, try_runs_free);
+    }
+}
+
+void
+retest_run(GArray *plans, const RetestOptions *options, bool quiet)
+{
+    const RetestPlan *all = (const void *)plans->data;
+    g_autofree bool *ready = g_new0(bool, plans->len + 1);
+    Retest self = {plans, pool_new(options->jobs), .job.options = options};
+
+    self.job.tries = mmap(NULL, sizeof(TriesProgress), PROT_READ | PROT_WRITE,
+                          MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    g_assert(self.job.tries != MAP_FAILED);
+    sweep_progress_init(&self.view, quiet, false);
     /* All programs are pinned before the first run. */
     for (unsigned i = 0; i < plans->len; i++) {
         RetestPlan *plan = &g_array_index(plans, RetestPlan, i);
 
         ready[i] = plan->folder != NULL && retest_choose_code(plan, options);
+        self.done += !ready[i];
     }
-    for (unsigned i = 0; i < plans->len; i++) {
-        RetestPlan *plan = &g_array_index(plans, RetestPlan, i);
-        Job job = {plan, options, i + 1};
-
-        while (pool_running(pool) == pool_jobs(pool)) {
-            take(pool, plans);
+    for (unsigned i = 0, end = 1; i < plans->len; i = end++) {
+        while (ready[i] && ready[end] && all[i].finding && all[end].finding &&
+               retest_finding_shares(&all[i], &all[end])) {
+            end++;
         }
         if (ready[i]) {
-            pool_start(pool, i, try_plan, &job);
+            start(&self, i, end);
         }
     }
-    while (pool_running(pool) > 0) {
-        take(pool, plans);
-    }
-    pool_free(pool);
+    await_fewer(&self, 1);
+    sweep_progress_clear(&self.view);
+    munmap(self.job.tries, sizeof(TriesProgress));
+    pool_free(self.pool);
 }
 
 static void
-take(Pool *pool, GArray *plans)
+take(Retest *self)
 {
     PoolAnswer answer;
     RetestPlan *plan;
 
-    if (!pool_wait(pool, -1, &answer)) {
+    if (!pool_wait(self->pool, 200, &answer)) {
         return;
     }
-    plan = &g_array_index(plans, RetestPlan, answer.id);
+    self->done++;
+    plan = &g_array_index(self->plans, RetestPlan, answer.id);
     if (answer.good && answer.reply->len == sizeof(plan->result)) {
         memcpy(&plan->result, answer.reply->data, sizeof(plan->result));
     } else {
@@ -203,22 +290,17 @@ try_plan(void *data, GByteArray *reply)
     const RunFolder *folder = job->plan->folder;
     Attempt attempt = {.unreached = old_points(folder)};
     RetestResult *result = &attempt.result;
-    RunOptions run;
+    RunOptions run = options_of(job);
 
     attempt.missing = work_signs_of_run(folder, &attempt.halted_before);
     for (char **line = job->options->criteria; line != NULL && *line != NULL;
          line++) {
         drop_limited(attempt.missing, *line);
     }
-    run_folder_options(folder, &run);
-    run.sets = job->plan->sets;
-    run.scenario_given = job->plan->today;
-    run.bugs = job->options->bugs;
-    run.keep_going = false;
     if (job->plan->finding != NULL) {
         g_autofree char *out = out_of(job);
 
-        retest_finding(job->plan, run, out, result);
+        retest_finding(job->plan, run, job->shared, out, job->tries, result);
     } else {
         try_seeds(job, &run, &attempt);
     }

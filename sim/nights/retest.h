@@ -10,6 +10,8 @@
 
 #include "sim/run/run_folder.h"
 #include "sim/run/signature.h"
+#include "sim/tries/try_runs.h"
+#include "sim/tries/tries.h"
 
 #define RETEST_FILE       "retest.json"
 #define RETEST_UNFINISHED "the retest is unfinished"
@@ -101,11 +103,18 @@ void retest_checkout(RetestPlan *plan, const Scenario *old, char **sets);
  * @today. If @today lacks a group of nodes, returns false and sets @error. */
 bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                        const Scenario *today, GError **error);
-/* Runs @plans, and fills in their results. */
-void retest_run(GArray *plans, const RetestOptions *options);
-/* Judges @plan, which is a finding. If it is still there and @out is not NULL,
- * writes its run folder there. */
-void retest_finding(const RetestPlan *plan, RunOptions run, const char *out,
+/* Runs @plans, and fills in their results. Shows progress unless @quiet. */
+void retest_run(GArray *plans, const RetestOptions *options, bool quiet);
+/* Returns true if two findings have the same baseline today. */
+bool retest_finding_shares(const RetestPlan *one, const RetestPlan *other);
+/* Runs the baseline of the finding @plan, like try_runs_new(). */
+TryRuns *retest_finding_runs(const RetestPlan *plan, RunOptions run,
+                             unsigned jobs, TryRunsGoOn go_on, void *user,
+                             GError **error);
+/* Judges @plan, which is a finding, with the @shared baseline or else its own.
+ * If it is still there and @out is not NULL, writes its run folder there. */
+void retest_finding(const RetestPlan *plan, RunOptions run, TryRuns *shared,
+                    const char *out, TriesProgress *progress,
                     RetestResult *result);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */
 const char *retest_outcome_name(RetestOutcome outcome);

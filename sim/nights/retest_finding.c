@@ -1,41 +1,93 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A finding of `seedbed test` is judged by new tries, never by a verdict. */
+#include <inttypes.h>
+
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
-#include "sim/tries/tries.h"
+#include "sim/scenario/scenario_text.h"
 #include "sim/util/json_read.h"
 
+static Scenario *
+load(const RetestPlan *plan, GError **error)
+{
+    return scenario_load(plan->folder->scenario_path,
+                         (const char *const *)plan->sets,
+                         g_strv_length(plan->sets), plan->folder->seed, error);
+}
+
+/* Returns all that decides the baseline. The caller owns the text. */
+static char *
+key_of(const RetestPlan *plan)
+{
+    const RunFolder *folder = plan->folder;
+    Scenario *stored = plan->today == NULL ? load(plan, NULL) : NULL;
+    /* Copies of files may differ between folders. */
+    g_autofree char *text =
+        (plan->today || stored) && !plan->gone && !plan->old_script
+            ? scenario_text(plan->today ?: stored)
+            : g_strdup(plan->path);
+
+    scenario_free(stored);
+    return g_strdup_printf("%" PRIu64 " %" PRIu64 " %" PRIu64 " %u %s\n%s",
+                           folder->seed, folder->explore,
+                           folder->known ? folder->known->hash : 0,
+                           folder->isolation, plan->checkout ?: "", text);
+}
+
+bool
+retest_finding_shares(const RetestPlan *one, const RetestPlan *other)
+{
+    g_autofree char *left = key_of(one), *right = key_of(other);
+
+    return g_str_equal(left, right);
+}
+
+TryRuns *
+retest_finding_runs(const RetestPlan *plan, RunOptions run, unsigned jobs,
+                    TryRunsGoOn go_on, void *user, GError **error)
+{
+    Scenario *scenario = load(plan, error);
+    KnownFailures *known = NULL;
+    TryRuns *runs = NULL;
+
+    run.scenario_given = plan->today ?: scenario;
+    run.plan = run.signature = NULL;
+    run.passed = false;
+    if (scenario != NULL &&
+        known_failures_load(NULL, plan->checkout ?: "", &known, error)) {
+        if (known != NULL) { /* the folder keeps them for the runs */
+            known_failures_free(plan->folder->known);
+            run.known = plan->folder->known = known;
+        }
+        runs = try_runs_new(&run, jobs, go_on, user, &(int){0}, error);
+    }
+    scenario_free(scenario);
+    return runs;
+}
+
 void
-retest_finding(const RetestPlan *plan, RunOptions run, const char *out,
-               RetestResult *result)
+retest_finding(const RetestPlan *plan, RunOptions run, TryRuns *shared,
+               const char *out, TriesProgress *progress, RetestResult *result)
 {
     JsonNode *finding = json_parser_get_root(plan->finding);
     g_autoptr(JsonNode) record =
         finding ? tries_record_read(plan->path, finding) : NULL;
-    KnownFailures *known = NULL;
+    g_autoptr(TryRuns) own = NULL;
     g_autoptr(GError) error = NULL;
-    Scenario *scenario =
-        scenario_load(run.scenario, (const char *const *)run.sets,
-                      g_strv_length(run.sets), run.seed, &error);
     TriesAgain again = {0};
     const char *message = again.unknown;
 
     *result = (RetestResult){RETEST_ERROR, .seed = run.seed};
-    run.scenario_given = plan->today ?: scenario;
-    run.plan = run.signature = NULL;
-    run.passed = false;
-    if (error == NULL &&
-        known_failures_load(NULL, plan->checkout ?: "", &known, &error)) {
-        run.known = known ?: run.known;
-    }
     if (plan->folder->signature[0] == '\0') {
         message =
             "its " TRIES_FINDING_FILE " is damaged; run `seedbed test` again";
     } else if (json_read_member(record, "requests") == NULL) {
         message =
             "its " TRIES_RECORD_FILE " is damaged; run `seedbed test` again";
-    } else if (error != NULL ||
-               tries_again(&run, finding, record, out, &again, &error) != 0) {
+    } else if ((shared == NULL && !(own = retest_finding_runs(
+                                        plan, run, 1, NULL, NULL, &error))) ||
+               !tries_again(shared ?: own, finding, record, out, progress,
+                            &again, &error)) {
         message = error->message;
     } else if (again.still[0] != '\0') {
         message = again.still;
@@ -63,6 +115,4 @@ retest_finding(const RetestPlan *plan, RunOptions run, const char *out,
         result->outcome == RETEST_FAILS || result->outcome == RETEST_DIFFERS;
     g_strlcpy(result->others, again.others, sizeof result->others);
     g_strlcpy(result->message, message, sizeof result->message);
-    known_failures_free(known);
-    scenario_free(scenario);
 }

@@ -55,6 +55,8 @@ char *tries_record_text(const char *folder, const char *kind);
  * NULL if it is damaged. The caller owns the result. */
 JsonNode *tries_record_read(const char *folder, JsonNode *finding);
 
+typedef struct TryRuns TryRuns;
+
 typedef struct TriesAgain {
     unsigned struck;             /* faults */
     char still[1024], kind[512]; /* a symptom that is no fix, or "" */
@@ -64,9 +66,11 @@ typedef struct TriesAgain {
 } TriesAgain;
 
 /* Looks for @finding, the content of a TRIES_FINDING_FILE, in the code of
- * @run->scenario_given. If a symptom counts and @out is not NULL, makes its
- * run folder there. Returns like tries_run(). */
-int tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
-                const char *out, TriesAgain *again, GError **error);
+ * @runs, and adds its tries to @progress, which other processes may share. If a
+ * symptom counts and @out is not NULL, makes its run folder there. Returns
+ * false on an error. */
+bool tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record,
+                 const char *out, TriesProgress *progress, TriesAgain *again,
+                 GError **error);
 
 #endif

@@ -513,34 +513,41 @@ judge_strikes(Retest *self)
 }
 
 static void
-make_tries(Retest *self)
+make_tries(Retest *self, TriesProgress *progress)
 {
     const TryRequest *first = (const void *)self->runs->requests->data;
     const GArray *tries = self->runs->tries;
+    g_autoptr(GPtrArray) chosen = g_ptr_array_new();
     unsigned far = 0;
 
     for (Nearness nearness = OWN; nearness < UNRELATED; nearness++) {
-        for (unsigned i = 0; i < tries->len && self->again->still[0] == '\0';
-             i++) {
+        for (unsigned i = 0; i < tries->len; i++) {
             const Try *try = &g_array_index(tries, Try, i);
             JsonNode *old = self->old[try->request - first];
 
             if (nearness_of(self, try, old) == nearness &&
                 (nearness != FAR || far++ < FAR_TRIES_MAX)) {
-                judge_try(self, try, old, nearness);
+                g_ptr_array_add(chosen, (void *)try);
             }
         }
     }
+    __sync_add_and_fetch(&progress->total, chosen->len);
+    for (unsigned i = 0; i < chosen->len; i++) {
+        const Try *try = chosen->pdata[i];
+        JsonNode *old = self->old[try->request - first];
+
+        if (self->again->still[0] == '\0') {
+            judge_try(self, try, old, nearness_of(self, try, old));
+        }
+        __sync_add_and_fetch(&progress->done, 1);
+    }
 }
 
-int
-tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
-            const char *out, TriesAgain *again, GError **error)
+bool
+tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
+            TriesProgress *progress, TriesAgain *again, GError **error)
 {
-    int status;
-    g_autoptr(TryRuns) runs = try_runs_new(run, 1, NULL, NULL, &status, error);
-    g_autofree JsonNode **old =
-        g_new0(JsonNode *, runs ? runs->requests->len : 0);
+    g_autofree JsonNode **old = g_new0(JsonNode *, runs->requests->len);
     g_autoptr(GPtrArray) own = g_ptr_array_new();
     g_autoptr(GHashTable) struck = g_hash_table_new(NULL, NULL);
     g_autoptr(JsonObject) memory = json_object_new();
@@ -549,11 +556,9 @@ tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
         old,           own,     struck, memory,
         .again = again};
     JsonNode *one;
+    bool good;
 
     *again = (TriesAgain){0};
-    if (runs == NULL) {
-        return status;
-    }
     EACH (one, self.requests) {
         if (json_read_number(one, "own")) {
             g_ptr_array_add(own, one);
@@ -565,15 +570,13 @@ tries_again(const RunOptions *run, JsonNode *finding, JsonNode *record,
     }
     judge_baseline(&self);
     if (try_rows_obstacle(runs)[0] == '\0') {
-        make_tries(&self);
+        make_tries(&self, progress);
     }
     judge_strikes(&self);
     g_assert(again->struck > 0 || again->unknown[0] != '\0');
-    if (out != NULL && self.detail != NULL &&
-        !try_runs_keep(runs, "", self.detail, out,
-                       json_read_number(self.detail, "cut_ns") != 0, error)) {
-        status = RUN_INTERNAL;
-    }
+    good = out == NULL || self.detail == NULL ||
+           try_runs_keep(runs, "", self.detail, out,
+                         json_read_number(self.detail, "cut_ns") != 0, error);
     g_clear_pointer(&self.detail, json_node_unref);
-    return status;
+    return good;
 }

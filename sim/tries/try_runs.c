@@ -201,6 +201,17 @@ run_plan(TryRuns *runs, RunOptions *options, const char *text, GError **error)
     return status;
 }
 
+/* While one job makes the look @key, the others wait for it. If this fails,
+ * they only make it again. */
+static void
+lock(const TryRuns *runs, uint64_t key, short type)
+{
+    struct flock byte = {
+        .l_type = type, .l_start = (off_t)(key >> 2), .l_len = 1};
+
+    (void)fcntl(runs->cache, F_SETLKW, &byte);
+}
+
 static TryObservation *
 look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
         const TryLook *look, GError **error)
@@ -211,18 +222,23 @@ look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
                        : hash_bytes(plan, strlen(plan),
                                     hash_bytes(look, sizeof *look, stops.end)),
                    *look};
-    bool stays = plan[0] == '\0';
-    TryObservation *seen =
-        stays ? fetch_look(runs, arena, order.key, true) : NULL;
+    /* The caller of a whole run also needs its RunResult. */
+    bool stays = plan[0] == '\0' || (runs->repeats && stops.end != 0);
+    TryObservation *seen;
+    int status = 0;
 
     options.stops = stops;
     memcpy(options.stops.note, &order, sizeof order);
     options.no_folder = true;
+    lock(runs, order.key, F_WRLCK);
+    seen = stays ? fetch_look(runs, arena, order.key, true) : NULL;
     if (seen == NULL) {
-        if (run_plan(runs, &options, plan, error) >= RUN_BAD_ARGUMENTS) {
-            return NULL;
-        }
+        status = run_plan(runs, &options, plan, error);
         seen = fetch_look(runs, arena, order.key, stays);
+    }
+    lock(runs, order.key, F_UNLCK);
+    if (status >= RUN_BAD_ARGUMENTS) {
+        return NULL;
     }
     if (seen == NULL || seen->defeat[0] != '\0') {
         g_set_error(error, RUN_ERROR, 0, "the run could not go on: %s",

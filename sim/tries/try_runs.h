@@ -15,7 +15,8 @@ typedef struct TryRuns {
     void *user;
     RunOptions options;
     Scenario *scenario;
-    int cache; /* a file in memory with the looks of all processes */
+    int cache;    /* a file in memory with the looks of all processes */
+    bool repeats; /* tries may be made again, so their looks stay there, too */
     RunResult baseline;
     Arena arena;
     TryObservation *seen; /* the look at the baseline */
