@@ -6,3 +6,11 @@ HOOK_FILES = %D%/sitecustomize.py
 HOOK_FILES += %D%/preload.cjs
 
 EXTRA_DIST += $(HOOK_FILES) %D%/hook_names.h %D%/hooks.def %D%/README.md
+
+HOOK_FILES += %D%/rack.rb %D%/http_kernel.ini %D%/http_kernel.php \
+	%D%/SeedbedMockMvc.java %D%/mockmvc.sh %D%/mysql.sql %D%/postgresql.sql
+HOOK_BUILT += %D%/mockmvc.jar
+EXTRA_DIST += %D%/mockmvc_jar.pl
+CLEANFILES += %D%/mockmvc.jar
+%D%/mockmvc.jar: %D%/mockmvc_jar.pl
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && perl $< >$@.new && mv $@.new $@

@@ -46,6 +46,7 @@ clients:
       cd app && $1
     after_ready: true
     copy: [app]
+    user: root
     lend: [$FRAMEWORKS]
     ${2:-}
 END

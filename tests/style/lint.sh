@@ -4,6 +4,7 @@
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
 # all Lua scripts, pyflakes on those in Python, and eslint and tsc on those in
 # JavaScript. The hooks in Python also get mypy.
+# The hooks in other languages go to javac, RuboCop, PHP_CodeSniffer and perl.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
@@ -84,7 +85,29 @@ judge_javascript() {
         echo "${files[0]}:1:1: error: tsc fails"
 }
 
-mistakes=$({ judge_c; judge_shell; judge_lua; judge_python; judge_javascript; } |
+# SUFFIX COMMAND...: runs the command on each hook with that suffix.
+judge_hook() {
+    local file said
+
+    for file in $(sources -path "sim/hooks/*.$1"); do
+        said=$("${@:2}" "$file" 2>&1) || grep -F "$file:" <<<"$said" ||
+            echo "$file:1:1: error: $2 fails: ${said//$'\n'/ }"
+    done
+}
+
+judge_hooks() {
+    local classes
+
+    classes=$(mktemp -d)
+    judge_hook java javac --release 8 -Xlint:all,-options -Werror -d "$classes"
+    rm -r "$classes"
+    judge_hook rb rubocop --cache false --only Lint,Security --format emacs
+    judge_hook php php -l
+    judge_hook php phpcs --report=emacs --standard="$settings/phpcs.xml"
+    judge_hook pl perl -Mwarnings=FATAL -c
+}
+
+mistakes=$({ judge_c; judge_shell; judge_lua; judge_python; judge_javascript; judge_hooks; } |
     sed "s,^$PWD/,," | sort -u)
 if [ -n "$mistakes" ]; then
     echo "$mistakes"

@@ -5,4 +5,4 @@ EXTRA_DIST += %D%/check_style.sh %D%/check_pages.sh %D%/exports.allow \
 	%D%/check_names.pl %D%/names.allow %D%/lint.sh
 
 EXTRA_DIST += %D%/README.md
-EXTRA_DIST += %D%/eslint.json %D%/node.d.ts
+EXTRA_DIST += %D%/eslint.json %D%/phpcs.xml %D%/node.d.ts

@@ -1,0 +1,25 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The hook for MockMvc, with Spring 5 to 7, Maven and Gradle. Needs micromamba.
+set -eu
+. "${srcdir:-.}/tests/frameworks/orders.sh"
+command -v mvn >/dev/null && command -v javac >/dev/null || need_debian maven default-jdk-headless
+
+# SPRING SERVLET: compiles the tests for these versions.
+spring() {
+    jars=$FRAMEWORKS/spring-$1
+    maven="mvn -B -Dmaven.repo.local=$FRAMEWORKS/maven -Dspring=$1 -Dservlet=$2"
+    junit="java -XX:TieredStopAtLevel=1 -cp '$jars/*:target/test-classes' org.junit.runner.JUnitCore OrdersTest"
+    [ -d "$jars" ] || $maven -q -f app dependency:copy-dependencies -DoutputDirectory="$jars" \
+        dependency:get -Dartifact=org.apache.maven.surefire:surefire-junit4:3.2.5 surefire:test -DskipTests
+    javac -nowarn -cp "$jars/*" -d app/target/test-classes app/OrdersTest.java
+}
+
+spring 6.2.8 6.0.0
+finds_and_fixes "$junit"
+finds "$maven -o surefire:test"
+spring 5.3.39 4.0.4
+finds "DB=mysql STANDALONE=1 $junit"
+spring 7.0.8 6.1.0
+[ -d "$FRAMEWORKS/gradle" ] || micromamba create -qy -p "$FRAMEWORKS/gradle" -c conda-forge --no-deps gradle=9
+finds "JARS=$jars $FRAMEWORKS/gradle/bin/gradle --offline --no-daemon -g /tmp/gradle test"
