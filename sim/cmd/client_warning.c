@@ -12,6 +12,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/engine/ways.h"
 #include "sim/scenario/compose/compose.h"
+#include "sim/scenario/compose/compose_build.h"
 
 static bool warn_about(const char *verb, const Scenario *scenario,
                        const Ways *ways, const char *variant);
@@ -26,6 +27,7 @@ client_warning_print(const char *verb, const RunOptions *options, char **sets,
     Scenario *scenario = scenario_load(
         options->scenario, (const char *const *)sets,
         sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
+    g_autofree char *stale = scenario != NULL ? compose_build_stale() : NULL;
     unsigned clients = 0;
     bool warned = false;
 
@@ -45,8 +47,11 @@ client_warning_print(const char *verb, const RunOptions *options, char **sets,
         command_complain(verb, "%s", compose_warning());
         warned = true;
     }
+    if (stale != NULL) {
+        command_complain(verb, "%s", stale);
+    }
     scenario_free(scenario);
-    return warned;
+    return warned || stale != NULL;
 }
 
 static bool

@@ -12,7 +12,6 @@ libsim_a_SOURCES += %D%/compose/compose_options.c %D%/compose/compose_options.h
 libsim_a_SOURCES += %D%/compose/compose_build.c %D%/compose/compose_build.h
 libsim_a_SOURCES += %D%/compose/workflow_job.c %D%/compose/workflow_job.h
 libsim_a_SOURCES += %D%/compose/workflow_value.c %D%/compose/workflow_value.h
-libsim_a_SOURCES += %D%/compose/compose_stale.c %D%/compose/compose_stale.h
 libsim_a_SOURCES += %D%/compose/compose_tests.c %D%/compose/compose_tests.h
 libsim_a_SOURCES += %D%/compose/compose_scalar.c %D%/compose/compose_scalar.h
 libsim_a_SOURCES += %D%/compose/compose_service.c

@@ -69,25 +69,41 @@ by_key(gconstpointer one, gconstpointer other)
     return (left > right) - (left < right);
 }
 
+static uint64_t
+date_key(uint64_t key, unsigned byte)
+{
+    return key + ((byte + 1) << 12);
+}
+
+static const uint64_t *
+find_stored(const Walk *walk, uint64_t key)
+{
+    return bsearch(&key, walk->stored, walk->stored_size / sizeof key,
+                   sizeof key, by_key);
+}
+
 /* The owner may always write. The group may write only if everybody may, since
  * that bit tells the umask of a clone. Returns false if a copy lacked @path. */
 static bool
 add_entry(Walk *walk, const char *path, mode_t mode, off_t size)
 {
-    MountEntry entry = {mount_index_key(path), (uint64_t)size, mode & S_IFMT,
+    MountEntry entry = {mount_index_key(path), (uint64_t)size, mode & S_IFMT, 0,
                         (uint32_t)walk->texts->len};
 
     if (walk->stored != NULL) {
-        const uint64_t *old =
-            bsearch(&entry, walk->stored, walk->stored_size / sizeof *old,
-                    sizeof *old, by_key);
+        const uint64_t *old = find_stored(walk, entry.key);
 
         if (old == NULL) {
             return false;
         }
         mode = (mode_t)*old;
+        for (unsigned i = 0; i < sizeof entry.date; i++) {
+            old = find_stored(walk, date_key(entry.key, i));
+            ((uint8_t *)&entry.date)[i] = old != NULL ? (uint8_t)*old : 0;
+        }
     }
-    entry.mode |= (mode & 01757) | 0600 | (mode & S_IWOTH ? S_IWGRP : 0);
+    entry.mode |=
+        (uint16_t)((mode & 01757) | 0600 | (mode & S_IWOTH ? S_IWGRP : 0));
     g_array_append_val(walk->entries, entry);
     return true;
 }
@@ -199,12 +215,22 @@ bind_index_get(const char *root, bool is_project)
 
     if (index == NULL) {
         int file = memfd_create("bind", MFD_CLOEXEC);
+        void *shared;
         gsize size;
 
         index = g_new0(BindIndex, 1);
         index->table = list(root, is_project, &size);
         /* After an error, the kernel reports that the file is missing. */
         file = write(file, index->table, size) == (ssize_t)size ? file : -1;
+        /* Kernels read the dates that are later set in the table. */
+        shared = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+        if (shared != MAP_FAILED) {
+            g_free(index->table);
+            index->table = shared;
+        }
+        file = shared != MAP_FAILED ? file : -1;
+        index->root =
+            has(root, BIND_INDEX_SUFFIX, "") ? NULL : realpath(root, NULL);
         index->file = g_strdup_printf("/proc/%d/fd/%d", getpid(), file);
         index->is_project = mount_index_find(index->table, MOUNT_PROJECT);
         g_datalist_set_data(&known, root, index);
@@ -224,12 +250,19 @@ bind_index_store(const BindIndex *index, const char *copy, GError **error)
 {
     g_autofree char *file = g_strconcat(copy, BIND_INDEX_SUFFIX, NULL);
     const MountIndex *table = index->table;
-    g_autofree uint64_t *modes = g_new(uint64_t, table->count);
+    g_autoptr(GArray) words = g_array_new(FALSE, FALSE, sizeof(uint64_t));
 
     for (size_t i = 0; i < table->count; i++) {
-        modes[i] = table->entries[i].key | (table->entries[i].mode & ALLPERMS);
+        const MountEntry *entry = &table->entries[i];
+        uint64_t word = entry->key | (entry->mode & ALLPERMS);
+
+        g_array_append_val(words, word);
+        for (unsigned k = 0; entry->date >> 8 * k != 0; k++) {
+            word = date_key(entry->key, k) | (uint8_t)(entry->date >> 8 * k);
+            g_array_append_val(words, word);
+        }
     }
-    return g_file_set_contents_full(file, (char *)modes,
-                                    (gssize)(table->count * sizeof *modes),
+    return g_file_set_contents_full(file, words->data,
+                                    (gssize)(words->len * sizeof(uint64_t)),
                                     G_FILE_SET_CONTENTS_NONE, 0666, error);
 }

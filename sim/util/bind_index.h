@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists the files that a bind mount shows, without their content. A process
  * makes each list once, so its runs see no file come, go or grow. A stored copy
- * has lost its modes, so a file beside it has each key plus its permissions. */
+ * has lost its modes, so a file beside it has each key plus its permissions.
+ * The next two keys have the bytes of a date, unless those are 0. */
 #ifndef SEEDBED_BIND_INDEX_H
 #define SEEDBED_BIND_INDEX_H
 
@@ -13,6 +14,7 @@
 
 typedef struct BindIndex {
     MountIndex *table;
+    char *root;      /* without links; NULL for a stored copy */
     char *file;      /* from which a kernel reads the table */
     bool is_project; /* the folder in which Seedbed ran, or one above it */
 } BindIndex;

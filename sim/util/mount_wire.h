@@ -35,7 +35,8 @@ typedef enum MountCopy {
 /* A file of a bind mount, as it was when Seedbed started. */
 typedef struct MountEntry {
     uint64_t key, size;
-    uint32_t mode; /* with the type */
+    uint16_t mode; /* with the type */
+    uint16_t date; /* in seconds after the oldest file; see bind_dates.h */
     uint32_t text; /* for mount_index_text() */
 } MountEntry;
 

@@ -187,6 +187,8 @@ add_bound(Inode *folder, const char *name, const char *path,
     }
     inode->bind = bind;
     inode->mode = entry->mode;
+    inode->created += entry->date * SIM_S;
+    inode->accessed = inode->modified = inode->changed = inode->created;
     inode->user = inode->group = INODE_ANYONE;
     if (inode->volume == VOLUME_SYSTEM) {
         base_format(origin, sizeof origin, "%s%s", bind->target, inner);

@@ -208,6 +208,17 @@ declared_tree_withhold(DeclaredTree *tree, bool ignored)
     return true;
 }
 
+bool
+declared_tree_is_large(const BindIndex *index)
+{
+    uint64_t size = 0;
+
+    for (size_t i = 0; i < index->table->count; i++) {
+        size += index->table->entries[i].size;
+    }
+    return size > COPY_SIZE_MAX && !index->is_project;
+}
+
 static int
 by_age(gconstpointer one, gconstpointer other)
 {

@@ -34,6 +34,8 @@ uint64_t declared_tree_file_id(const char *path);
 /* Pins the newest files of a bind mount outside of packages, in @room bytes.
  * They may be rebuilt before a run first opens them. */
 void declared_tree_pin(const char *root, const BindIndex *index, int64_t room);
+/* Returns true if a run folder may lack a copy of the bind mount of @index. */
+bool declared_tree_is_large(const BindIndex *index);
 /* Watches all files with pinned_file.h. */
 void declared_tree_watch(DeclaredTree *tree);
 /* Makes a copy with the path @name in the new run folder @folder. Its files are

@@ -17,6 +17,7 @@
 #include "sim/protocols/commands/command_mounts.h"
 #include "sim/run/commands/declared_tree.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/bind_dates.h"
 #include "sim/util/build_id.h"
 #include "sim/util/file_cache.h"
 #include "sim/util/pinned_copies.h"
@@ -151,6 +152,7 @@ uint64_t
 host_files_prepare(const Scenario *scenario)
 {
     static GSList *pinned;
+    g_autoptr(GSList) fresh = NULL;
     g_autoptr(GPtrArray) roots = roots_of(scenario);
     const ScenarioCommand *command;
     uint64_t hash = 0;
@@ -160,12 +162,18 @@ host_files_prepare(const Scenario *scenario)
 
         if (index != NULL && g_slist_find(pinned, index) == NULL) {
             pinned = g_slist_prepend(pinned, (void *)index);
+            if (declared_tree_is_large(index)) { /* a replay dates it alone */
+                bind_dates_set(&(GSList){(void *)index, NULL});
+            } else {
+                fresh = g_slist_prepend(fresh, (void *)index);
+            }
             (void)pinned_names_start();
             pinned_copies_start();
             declared_tree_pin(roots->pdata[i], index,
                               watched ? ROOM_LONG : ROOM_SHORT);
         }
     }
+    bind_dates_set(fresh);
     for (unsigned i = 0; (command = scenario_command_at(scenario, i)); i++) {
         const Image *image = command_image_of(command);
 

@@ -485,7 +485,7 @@ translate(Compose *compose, const YamlNode *files, const YamlNode *settings,
     tests = compose_tree_named(service.services, service.tests_name);
     scenario = compose_tree_yaml(compose, project.root, "%s", defaults);
     compose_tree_set(compose, scenario, "title", own ? NULL : project.name);
-    compose_build_note(compose, compose_tree_get(project.root, "services"));
+    compose_build_note(&service);
     add_groups(service, tests, scenario);
     compose_date_choose(compose, scenario);
     compose_tree_put(

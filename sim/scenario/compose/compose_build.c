@@ -6,18 +6,27 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+
+#include "sim/image/image.h"
+#include "sim/util/git_ignore.h"
+
+#define YEAR_2000 946684800 /* reproducible builds give images earlier dates */
 
 typedef struct Build {
     const char *context, *file, *text, *target; /* interned */
+    const char *image; /* interned; NULL if the service does not run */
 } Build;
 
 static GSList *builds;
 
 void
-compose_build_note(Compose *compose, const YamlNode *services)
+compose_build_note(const ComposeService *all)
 {
+    Compose *compose = all->compose;
+
     g_clear_slist(&builds, g_free);
-    COMPOSE_EACH (service, services) {
+    COMPOSE_EACH (service, compose_tree_get(all->project->root, "services")) {
         const YamlNode *node = compose_tree_get(service, "build");
         const char *path = compose_tree_text(node, "context")
                                ?: compose_tree_text(node, "x-folder");
@@ -29,7 +38,11 @@ compose_build_note(Compose *compose, const YamlNode *services)
         Build build = {
             g_intern_string(context), g_intern_string(file),
             g_intern_string(compose_tree_text(node, "dockerfile_inline")),
-            g_intern_string(compose_tree_text(node, "target") ?: "")};
+            g_intern_string(compose_tree_text(node, "target") ?: ""),
+            compose_tree_named(all->services, service->key)
+                ? g_intern_string(compose_tree_text(
+                      compose_service_image(all, service), ""))
+                : NULL};
 
         if (context != NULL) {
             builds = g_slist_append(builds, g_memdup2(&build, sizeof build));
@@ -134,6 +147,80 @@ takes_in(const Build *build, const char *path)
     return found;
 }
 
+static char *
+ignore_file(const Build *build)
+{
+    g_autofree char *own = g_strconcat(build->file, ".dockerignore", NULL);
+
+    return g_file_test(own, G_FILE_TEST_EXISTS)
+               ? g_steal_pointer(&own)
+               : g_strconcat(build->context, "/.dockerignore", NULL);
+}
+
+/* Returns a source at or below @path that has changed after @time, or NULL. */
+static char *
+newer_source(const Build *build, const char *ignore, const char *path,
+             int64_t time)
+{
+    static const char *const caches[] = {"/.git",          "/.venv",
+                                         "/.pytest_cache", "/__pycache__",
+                                         "/node_modules",  NULL};
+    g_autoptr(GDir) entries = NULL;
+    char *found = NULL;
+    struct stat facts;
+
+    if (lstat(path, &facts) != 0 ||
+        g_strv_contains(caches, strrchr(path, '/'))) {
+        return NULL;
+    }
+    if (!S_ISDIR(facts.st_mode)) {
+        size_t skip = strlen(build->context);
+
+        return facts.st_mtime > time && (path == build->file ||
+                                         (!is_ignored(ignore, path + skip) &&
+                                          takes_in(build, path + skip) &&
+                                          !git_ignore_names(path)))
+                   ? g_strdup(path)
+                   : NULL;
+    }
+    entries = path == build->file || git_ignore_is_own(path, "\n*\n")
+                  ? NULL
+                  : g_dir_open(path, 0, NULL);
+    for (const char *name;
+         entries && !found && (name = g_dir_read_name(entries));) {
+        g_autofree char *below = g_strconcat(path, "/", name, NULL);
+
+        found = newer_source(build, ignore, below, time);
+    }
+    return found;
+}
+
+char *
+compose_build_stale(void)
+{
+    GString *text = g_string_new(NULL);
+
+    for (const GSList *at = builds; at != NULL; at = at->next) {
+        const Build *build = at->data;
+        const Image *image =
+            build->image ? image_get(build->image, NULL) : NULL;
+        g_autoptr(GDateTime) date =
+            g_date_time_new_from_iso8601(image ? image->created : "", NULL);
+        int64_t time = date != NULL ? g_date_time_to_unix(date) : 0;
+        g_autofree char *ignore = ignore_file(build);
+        g_autofree char *source = time <= YEAR_2000 ? NULL : newer_source(build, ignore, build->context, time) ?: newer_source(build, ignore, build->file, time);
+
+        if (source != NULL) {
+            g_string_append_printf(
+                text, "%s the image %s is older than %s",
+                text->len > 0 ? ","
+                              : "warning: old code may run, so build again:",
+                build->image, source);
+        }
+    }
+    return g_string_free(text, text->len == 0);
+}
+
 char *
 compose_build_warning(const char *folder)
 {
@@ -143,10 +230,7 @@ compose_build_warning(const char *folder)
     for (const GSList *at = builds; real != NULL && at; at = at->next) {
         const Build *build = at->data;
         size_t skip = strlen(build->context);
-        g_autofree char *own = g_strconcat(build->file, ".dockerignore", NULL);
-        g_autofree char *usual =
-            g_strconcat(build->context, "/.dockerignore", NULL);
-        const char *file = g_file_test(own, G_FILE_TEST_EXISTS) ? own : usual;
+        g_autofree char *file = ignore_file(build);
 
         if (g_str_has_prefix(real, build->context) && real[skip] == '/' &&
             takes_in(build, inside + skip) &&

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/scenario/compose/compose_stale.h"
 #include "sim/scenario/compose/compose_variables.h"
 #include "sim/scenario/scenario_mounts.h"
 
@@ -340,8 +339,6 @@ compose_host_service(Compose *compose, const YamlNode *command,
         for (unsigned i = 0; i < G_N_ELEMENTS(of_go); i++) {
             lend(compose, lent, top, go_setting(compose, variables, of_go[i]));
         }
-        compose_tree_put(compose, node, "command",
-                         compose_stale_touch(compose, top, words));
     }
     if (g_file_test(git, G_FILE_TEST_IS_REGULAR)) { /* as in a worktree */
         git = follow(compose, top, ".git", "gitdir: ");

@@ -14,6 +14,7 @@ SHELL_TESTS += %D%/test_compose_working.sh
 EXTRA_DIST += %D%/mock_engine.py
 SHELL_TESTS += %D%/test_compose_travel.sh %D%/test_compose_private.sh
 SHELL_TESTS += %D%/test_compose_command.sh
+SHELL_TESTS += %D%/test_compose_dates.sh
 SHELL_TESTS += %D%/test_compose_workflow.sh
 SHELL_TESTS += %D%/test_compose_optional.sh
 SHELL_TESTS += %D%/test_compose_life.sh %D%/test_compose_templates.sh

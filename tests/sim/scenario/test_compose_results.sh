@@ -67,3 +67,16 @@ advises '' 'COPY . .' ''
 advises one 'COPY . .' '' --out api/one
 echo one >Dockerfile.dockerignore
 advises '' 'COPY . .' '' --out api/one
+
+# An image that is older than a source is named.
+mkdir -p "$folder/aged/src" && cd "$folder/aged"
+echo "c 755 0 bin/sleep $busybox" | CREATED=2021-01-01T00:00:00Z \
+    python3 "$srcdir/tests/sim/linux/make_image.py" oci ../aged-image aged:1 '{}' >/dev/null
+echo 'services: {api: {build: ., image: "aged:1", command: /bin/sleep 999}}' >compose.yaml
+printf 'FROM scratch\nCOPY src /app\n' >Dockerfile
+echo src/notes >.dockerignore
+for file in '' src/main.c Dockerfile; do
+    touch -d 2020-01-01 Dockerfile src/main.c && touch src/notes $file
+    expect 0 env SEEDBED_IMAGES="$folder/aged-image" "$seedbed" run --no-out --set faults.nemesis=null
+    [ "$(sed -n 's,.*aged:1 is older than .*/aged/,,p' ../stderr)" = "$file" ] || fail "$file: $(cat ../stderr)"
+done
