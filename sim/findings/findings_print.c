@@ -217,10 +217,11 @@ findings_coverage(const Findings *findings)
             findings->fresh_reached, COUNT(findings->fresh), whose);
     } else if (findings->unrecorded) {
         g_string_append(out, " No record tells which requests are new.");
-    } else if (findings->fresh > 0 ||
-               findings->reached < findings->requests->len) {
+    } else if (findings->fresh > 0) {
         g_string_append_printf(out, " Tried all new requests%s (%" PRIu64 ").",
                                whose, findings->fresh);
+    } else if (findings->reached < findings->requests->len) {
+        g_string_append_printf(out, " No request%s is new.", whose);
     }
     return g_string_free(out, FALSE);
 }

@@ -43,8 +43,9 @@ typedef struct TriesProgress {
 typedef bool (*TriesGoOn)(void *user, const TriesProgress *progress);
 
 /* Makes the tries of this shard that @results lacks, and the folders of their
- * findings. It aims to end at @deadline, a real_clock_now(). @record is a path, or NULL for the usual one. Returns 0, or an
- * exit code with one line in @error. */
+ * findings. It aims to end at @deadline, a real_clock_now(). @record is a path,
+ * or NULL for the usual one. Returns 0, or an exit code with one line in
+ * @error. */
 int tries_run(const SweepWork *work, Results *results, const char *record,
               uint64_t deadline, TriesGoOn go_on, void *user, GError **error);
 

@@ -8,7 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* About a route, a request or a try. Tests count from 1. */
+/* About a route, a request or a try. Tests count from 1. For the shape of
+ * routes, `tried` is their number. */
 typedef struct TryHistoryEntry {
     uint64_t key;
     uint32_t seen;       /* the latest test that had it, or 0 */

@@ -54,7 +54,7 @@ gets(const TryRequest *request, unsigned fault, const Scenario *scenario)
 static bool
 is_common(const TryRequest *request)
 {
-    return request->role == READER_PREPARES || request->is_setup ||
+    return request->role == READER_PREPARES ||
            request->forerunners >= TRY_ORDER_FORERUNNERS;
 }
 
@@ -63,11 +63,13 @@ choose_rounds(Try *try, unsigned fault, const Stretch *stretch)
 {
     bool common = is_common(try->request);
 
-    try->round = try->postponed = common ? TRY_LAST : TRY_RARE;
-    if (fault == CLOSED || fault == LOST_REQUEST) {
+    try->round = try->postponed = common ? TRY_RAREST : TRY_RARE;
+    if (try->request->is_setup) {
+        try->round = try->postponed = TRY_LAST;
+    } else if (fault == CLOSED || fault == LOST_REQUEST) {
         try->round = stretch->distinct ? TRY_LIKELY : TRY_COMMON;
         try->postponed = try->depth == 0 ? try->round
-                         : common        ? TRY_LAST
+                         : common        ? TRY_RAREST
                                          : TRY_INFERRED;
     } else if (!common && (fault == OUTAGE || fault == REFUSED)) {
         try->round = TRY_SECOND;

@@ -14,7 +14,8 @@ typedef enum TryRound {
     TRY_SECOND, /* before this round, each request is tried or inferred */
     TRY_INFERRED,
     TRY_RARE,
-    TRY_LAST,
+    TRY_RAREST,
+    TRY_LAST, /* the set-up of the tests */
 } TryRound;
 
 typedef struct TryFault {

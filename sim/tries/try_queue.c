@@ -24,6 +24,13 @@ typedef struct Turn {
     uint64_t keys[6]; /* of the order */
 } Turn;
 
+/* A request of the tests. The numbers are keys in the record. */
+typedef struct Route {
+    uint64_t name, requests;
+    uint64_t shape; /* its method and statements, without its path */
+    bool renamed;
+} Route;
+
 struct TryQueue {
     const TryRuns *runs;
     const SweepOptions *options;
@@ -31,9 +38,11 @@ struct TryQueue {
     const char *record;
     bool had_record;
     GArray *turns;
-    GHashTable *open;   /* the tries that have neither ended nor a job */
-    GHashTable *routes; /* a name -> the sum of the keys of its requests */
-    unsigned *running;  /* tries in each stretch */
+    GHashTable *open;  /* the tries that have neither ended nor a job */
+    GHashTable *names; /* TryRequest.test_request -> its Route */
+    GPtrArray *routes;
+    unsigned tried[TRY_LAST + 1]; /* of the latest turn in each round */
+    unsigned *running;            /* tries in each stretch */
 };
 
 /* The bounds of the turns. */
@@ -42,17 +51,16 @@ struct TryQueue {
 /* SQL, for try_rows_has(). */
 #define STRUCK "outcome NOT IN ('missed', 'error')"
 
-static uint64_t
-route_key(const TryQueue *self, const TryRequest *request)
+static Route *
+route_of(const TryQueue *self, const TryRequest *request)
 {
-    return GPOINTER_TO_SIZE(
-        g_hash_table_lookup(self->routes, request->test_request));
+    return g_hash_table_lookup(self->names, request->test_request);
 }
 
 static uint64_t
-fault_key(uint64_t request, const char *fault)
+text_key(uint64_t seed, const char *text)
 {
-    return hash_bytes(fault, strlen(fault), request);
+    return hash_bytes(text, strlen(text), seed);
 }
 
 /* Each of the two turns of a try waits on its own. */
@@ -60,16 +68,55 @@ static TryHistoryEntry *
 entry_of(TryHistory *history, const Try *try, TryRound round)
 {
     return try_history_entry(history,
-                             fault_key(try->request->key, try->fault->name) +
+                             text_key(try->request->key, try->fault->name) +
                                  (round != try->round));
 }
 
+/* @key is that of @request, or of its route. */
 static bool
-is_new(const TryQueue *self, TryHistory *history, uint64_t key)
+is_new(const TryQueue *self, TryHistory *history, const TryRequest *request,
+       uint64_t key)
 {
     const TryHistoryEntry *entry = try_history_entry(history, key);
 
-    return entry->urgent || (self->had_record && entry->seen == 0);
+    return entry->urgent || (self->had_record && entry->seen == 0 &&
+                             !route_of(self, request)->renamed);
+}
+
+static void
+add_to_route(TryQueue *self, const TryRequest *request)
+{
+    const char *name = request->test_request;
+    Route *route = route_of(self, request);
+
+    if (route == NULL) {
+        route = g_new(Route, 1);
+        *route = (Route){text_key(0, name),
+                         .shape = hash_bytes(name, strcspn(name, " "), 1)};
+        g_hash_table_insert(self->names, (char *)name, route);
+        g_ptr_array_add(self->routes, route);
+    }
+    if (request->role != READER_PREPARES && name[0] != '\0') {
+        route->requests += text_key(request->key, "");
+        route->shape += text_key(request->role, request->statement);
+    }
+}
+
+/* Tests put random names into paths. So an unseen route takes the place of a
+ * missing one with its shape. The first pass finds out how many are missing. */
+static void
+find_renamed(TryQueue *self, TryHistory *history)
+{
+    for (unsigned i = 0; i < 2 * self->routes->len; i++) {
+        Route *route = self->routes->pdata[i % self->routes->len];
+        TryHistoryEntry *shape = try_history_entry(history, route->shape);
+        bool unseen = try_history_entry(history, route->name)->seen == 0;
+
+        if (shape->tried > 0 && unseen == (i >= self->routes->len)) {
+            shape->tried--;
+            route->renamed = unseen;
+        }
+    }
 }
 
 /* Seed 1 begins with the tests. The golden ratio spreads the next ones. */
@@ -92,23 +139,28 @@ add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
     uint64_t key = try->request->key;
     unsigned rank = OLD;
 
-    if (is_new(self, history, key)) {
+    if (round != TRY_LAST && is_new(self, history, try->request, key)) {
         rank = round >= TRY_SECOND                          ? NEW_RARE
                : try_history_entry(history, key)->seen == 0 ? UNSEEN
                                                             : STILL_NEW;
     } else if (round < TRY_SECOND &&
-               is_new(self, history, route_key(self, try->request))) {
+               is_new(self, history, try->request,
+                      route_of(self, try->request)->requests)) {
         rank = CHANGED;
     } else if (round == try->postponed &&
                entry_of(history, try, try->round)->urgent) {
         rank = FINDING;
     }
+    /* A renamed route has waited as long as its neighbour. */
+    if (!route_of(self, try->request)->renamed) {
+        self->tried[round] = entry_of(history, try, round)->tried;
+    }
     g_array_append_vals(
         self->turns,
         &(Turn){try, round,
                 .keys = {rank, MAX(round, TRY_COMMON),
-                         rank == OLD ? entry_of(history, try, round)->tried : 0,
-                         round, try->moment->before - start_of(self->runs),
+                         rank == OLD ? self->tried[round] : 0, round,
+                         try->moment->before - start_of(self->runs),
                          try->depth}},
         1);
 }
@@ -144,15 +196,12 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
                        g_array_sized_new(FALSE, FALSE, sizeof(Turn), 1),
                        g_hash_table_new(NULL, NULL),
                        g_hash_table_new(g_str_hash, g_str_equal),
-                       g_new0(unsigned, runs->requests->len)};
+                       g_ptr_array_new_with_free_func(g_free),
+                       .running = g_new0(unsigned, runs->requests->len)};
     for (unsigned i = 0; i < runs->requests->len; i++) {
-        if (all[i].role != READER_PREPARES && all[i].test_request[0] != '\0') {
-            g_hash_table_insert(
-                self->routes, (char *)all[i].test_request,
-                GSIZE_TO_POINTER(route_key(self, &all[i]) +
-                                 hash_bytes(&all[i].key, sizeof all->key, 0)));
-        }
+        add_to_route(self, &all[i]);
     }
+    find_renamed(self, &history);
     for (unsigned i = 0; i < runs->tries->len; i++) {
         Try *try = &g_array_index(runs->tries, Try, i);
 
@@ -175,7 +224,9 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
             "INSERT OR IGNORE INTO request_order VALUES (%lld, %u, %td, "
             "nullif(%d, -1));",
             (long long)try->request->key, try->stretch, try->request - all,
-            self->had_record ? is_new(self, &history, try->request->key) : -1);
+            self->had_record
+                ? is_new(self, &history, try->request, try->request->key)
+                : -1);
     }
     try_history_close(&history, false);
     g_array_sort(self->turns, by_keys); /* it is stable */
@@ -191,7 +242,8 @@ try_queue_free(TryQueue *self)
 {
     g_array_unref(self->turns);
     g_hash_table_unref(self->open);
-    g_hash_table_unref(self->routes);
+    g_hash_table_unref(self->names);
+    g_ptr_array_unref(self->routes);
     g_free(self->running);
     g_free(self);
 }
@@ -285,11 +337,12 @@ try_queue_left(const TryQueue *self, TryRound round)
 }
 
 static void
-see(const TryQueue *self, TryHistory *history, uint64_t key)
+see(const TryQueue *self, TryHistory *history, const TryRequest *request,
+    uint64_t key)
 {
     TryHistoryEntry *entry = try_history_entry(history, key);
 
-    entry->urgent = is_new(self, history, key);
+    entry->urgent = is_new(self, history, request, key);
     entry->seen = history->now;
 }
 
@@ -308,8 +361,8 @@ try_queue_save(TryQueue *self)
         NULL);
 
     for (unsigned i = 0; i < self->runs->requests->len; i++) {
-        see(self, &history, all[i].key);
-        see(self, &history, route_key(self, &all[i]));
+        see(self, &history, &all[i], all[i].key);
+        see(self, &history, &all[i], route_of(self, &all[i])->requests);
     }
     for (const Turn *turn = FIRST; turn < END; turn++) {
         const Try *try = turn->try;
@@ -324,25 +377,37 @@ try_queue_save(TryQueue *self)
             g_hash_table_add(waiting,
                              try_history_entry(&history, try->request->key));
             g_hash_table_add(
-                waiting,
-                try_history_entry(&history, route_key(self, try->request)));
+                waiting, try_history_entry(
+                             &history, route_of(self, try->request)->requests));
         }
     }
     for (const Turn *turn = FIRST; turn < END; turn++) {
         TryHistoryEntry *request =
             try_history_entry(&history, turn->try->request->key);
-        TryHistoryEntry *route =
-            try_history_entry(&history, route_key(self, turn->try->request));
+        TryHistoryEntry *route = try_history_entry(
+            &history, route_of(self, turn->try->request)->requests);
 
         route->urgent = route->urgent && g_hash_table_contains(waiting, route);
         request->urgent = request->urgent &&
                           (g_hash_table_contains(waiting, request) ||
                            !try_rows_has(self->results, turn->try, STRUCK));
     }
+    for (unsigned i = 0; i < self->routes->len; i++) {
+        const Route *route = self->routes->pdata[i];
+        TryHistoryEntry *shape = try_history_entry(&history, route->shape);
+
+        if (shape->seen != history.now) {
+            *shape = (TryHistoryEntry){route->shape, .seen = history.now};
+        }
+        if (!try_history_entry(&history, route->requests)->urgent) {
+            shape->tried++;
+        }
+        try_history_entry(&history, route->name)->seen = history.now;
+    }
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
         try_history_entry(&history,
-                          fault_key((uint64_t)sqlite3_column_int64(rows, 0),
-                                    results_column(rows, 1)))
+                          text_key((uint64_t)sqlite3_column_int64(rows, 0),
+                                   results_column(rows, 1)))
             ->urgent = true;
     }
     sqlite3_finalize(rows);

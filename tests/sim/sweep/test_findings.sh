@@ -146,7 +146,7 @@ changed 1 "$harmless $chain"
 says ' 1 bug, 0 suspects' && says '^ +1 try;' && says 'routes: \["", "/x"\]'
 [ "$(grep -c '^- kind' stdout)" = 3 ] || fail "entries are missing: $(cat stdout)"
 changed 1 "$harmless $chain UPDATE try_symptoms SET entry = 1 WHERE route = '/x'"
-says '^BUG +lost b' && says_not '/x|lost: a'
+says '^BUG +lost b' && says_not '"/x"|lost: a'
 changed 1 "$harmless $(symptom lost a /x; symptom lost 'a b' /y; symptom lost c /x; symptom doubled a /x)"
 says ' 4 bugs'
 changed 1 "$harmless $(symptom exit a /x)"

@@ -28,12 +28,12 @@ nodes:
               s.close()
       def api(words):
           for x in words[4]:
-              if not call(b"store", ("PUT " if x.isupper() else "GET ") + words[1] + x):
+              if not call(b"store", ("PUT " if x.isupper() else "GET ") + words[1][:2] + x):
                   return 401 if x in "xyz" else 503
           return 200
       if sys.argv[1] == "tests":
           routes = posix.environ[b"ROUTES"].decode().split()
-          sys.exit(not all(call(b"api", "GET /" + x[0], x[2:]) for x in routes))
+          sys.exit(not all(call(b"api", *("GET /" + x).split(":")) for x in routes))
       server = _socket.socket()
       server.bind((b"", 80))
       server.listen()
@@ -134,6 +134,13 @@ expect 254 "$seedbed" accept out --known flow.yaml
 cmp once flow.yaml
 expect 254 "$seedbed" accept cache
 rm seedbed-known.yaml
+
+# A random name replaces a route, but a further route with its statements is new.
+try 2 'gone:p' --for 1ms --record names
+try 2 'gtwo:p' --for 1ms --record names
+says 'No request is new'
+try 2 'gsix:p gtwo:p' --for 1ms --record names
+says 'Tried only 0 of 1 new request'
 
 # A damaged record is replaced, but another file is not.
 truncate -s -16 cache/seedbed/records/*
