@@ -28,6 +28,8 @@ static Sock *sender; /* of the latest TAP_RESEND, or NULL */
 static Fifo offered; /* the rest of that request, if it is for a hook */
 static bool offers;  /* the hook has yet to read its end */
 static bool hook_waits;
+static int last_server; /* the process that has got the latest request */
+static SimTime served_at;
 
 static uint8_t *
 deeds_of(const Process *process)
@@ -42,12 +44,33 @@ is_server(const Process *process)
            (*deeds_of(process) & (ASKS | SERVES)) == SERVES;
 }
 
+/* A program that a handler starts counts as the handler. */
+static const Process *
+principal_of(const Process *process)
+{
+    const Process *at = process;
+
+    while (at->parent != NULL && at->id != last_server &&
+           at->started_at >= served_at) {
+        at = at->parent;
+    }
+    return at->id == last_server ? at : process;
+}
+
 static void
 tell(TapReport report, const void *bytes, size_t size)
 {
     if (thread_current != NULL) {
-        report.process = (uint64_t)thread_current->process->id;
-        report.flags |= is_server(thread_current->process) ? TAP_OF_SERVER : 0;
+        const Process *process = thread_current->process;
+
+        if (report.news == TAP_SENDS) {
+            process = principal_of(process);
+        } else if (report.news == TAP_READS || report.thread != 0) {
+            last_server = process->id;
+            served_at = border_now;
+        }
+        report.process = (uint64_t)process->id;
+        report.flags |= is_server(process) ? TAP_OF_SERVER : 0;
     }
     report.flags |= hold.kind == TAP_HOLD_ANSWER ? TAP_HOLDS : 0;
     border_probe(TAP_PROBE, (const uint64_t *)&report,

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package orders
+
+import (
+	"database/sql"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"testing"
+
+	_ "github.com/lib/pq"
+)
+
+func order(t *testing.T, table string) {
+	t.Parallel()
+	db, _ := sql.Open("postgres", "host=db user=postgres sslmode=disable")
+	db.Exec("CREATE TABLE " + table + " (n int UNIQUE)")
+	defer db.Exec("DROP TABLE " + table)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, err := db.Exec("INSERT INTO " + table + " VALUES (1) ON CONFLICT DO NOTHING")
+		if err != nil && os.Getenv("FIXED") != "" {
+			w.WriteHeader(500)
+		}
+	}))
+	defer server.Close()
+	for i := 0; i < 3; i++ {
+		var count int
+		http.Post(server.URL+"/"+table, "", nil)
+		if err := db.QueryRow("SELECT count(*) FROM " + table).Scan(&count); count != 1 {
+			t.Fatal("no row", err)
+		}
+	}
+}
+
+func TestOrders(t *testing.T) { order(t, "orders") }
+func TestItems(t *testing.T)  { order(t, "items") }

@@ -1,0 +1,36 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# supertest and httptest.NewServer show a mistake, and its fix passes, also with parallel tests.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/frameworks/common.sh"
+cp -r "$srcdir/tests/frameworks/loopback" app
+
+with_jest() {
+    need_npm loopback express@5 pg jest@29 supertest@7
+    echo '{"jest": {"testRegex": "test.cjs$", "transform": {}}}' >app/package.json
+    with_postgres "ln -s $FRAMEWORKS/loopback/node_modules . && node_modules/.bin/jest"
+    tested 1
+    says ' 1 bug, 0 suspects'
+    says '^BUG  *POST /orders fails, and takes effect in .*orders, but not in .*items'
+    cp app/orders.test.cjs app/other.test.cjs
+    sed -i 's,bin/jest,& --maxWorkers 2,' s.yaml
+    tested 0 --set clients.0.variables.FIXED=1
+    says ' 0 suspects'
+}
+
+with_go() {
+    command -v go >/dev/null || need_debian golang-go
+    (cd app && go mod init orders && go get github.com/lib/pq@v1.10.9 && go vet && go test -c)
+    with_postgres './orders.test -test.v'
+    tested 1
+    says '^BUG  *POST /orders answers 200, but'
+    with_postgres './orders.test -test.v -test.parallel 2'
+    tested 0 --set clients.0.variables.FIXED=1
+    says ' 0 suspects'
+    says 'overlapped others'
+}
+
+for runner in ${*:-jest go}; do
+    "with_$runner"
+done

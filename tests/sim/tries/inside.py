@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Suites that have their application on their own host. Each argument names a function."""
+import os
+import socket
+import sys
+import threading
+import time
+
+
+def redis(line):
+    words = line.split()
+    with socket.create_connection(("redis", 6379)) as peer:
+        peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+        if not (answer := peer.recv(999)):
+            raise ConnectionResetError("connection closed")
+    return answer.split()[-1]
+
+
+def post(peer, path):
+    peer.sendall(f"POST {path} HTTP/1.1\r\n\r\n".encode())
+    return int(peer.recv(999).split()[1])
+
+
+def connect(port):
+    return socket.create_connection(("127.0.0.1", port))
+
+
+def beside(function, *arguments):
+    threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def serve(port, handle):
+    def talk(peer):
+        while request := peer.recv(999).decode():
+            peer.sendall(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % handle(request.split()[1]))
+
+    def accept(listener):
+        while True:
+            beside(talk, listener.accept()[0])
+
+    beside(accept, socket.create_server(("", port)))
+
+
+def order(path):
+    if path == "/mocked":
+        post(connect(81), "/rates")
+    if path == "/child":
+        os.system("python3 -S inside.py helper")
+    time.sleep(0.05)
+    try:
+        if path != "/ping":
+            redis("SADD orders a")
+    except OSError:
+        if path == "/crash":
+            os._exit(3)
+        return 500 if os.path.getsize("fixed") else 201
+    return 201
+
+
+def api():
+    serve(80, order)
+
+
+def mock():
+    serve(81, lambda _: 200)
+
+
+def stay():
+    time.sleep(99999)
+
+
+def report(*failures):
+    print(f"1..{len(failures)}")
+    for number, why in enumerate(failures, 1):
+        print(f"not ok {number} - test{number}\n# {why}" if why else f"ok {number} - test{number}")
+
+
+def suite(path="/orders"):
+    redis("SET fixture 1")
+    peer = connect(80)
+    post(peer, "/ping")
+    good = post(peer, path) == 201 and redis("SCARD orders") == b":1"
+    redis("FLUSHALL")
+    report("" if good else "AssertionError: no order")
+
+
+def mocked():
+    suite("/mocked")
+
+
+def child():
+    suite("/child")
+
+
+def helper():
+    redis("GET rate")
+    sys.exit()
+
+
+def crash():
+    suite("/crash")
+
+
+def threads():
+    beside(post, connect(80), "/one")
+    time.sleep(0.01)
+    post(connect(80), "/two")
+
+
+def workers():
+    if os.fork() == 0:
+        time.sleep(0.01)
+        redis("SET other 1")
+        os._exit(0)
+    post(connect(80), "/one")
+
+
+def unmarked():
+    redis("FLUSHALL")
+    redis("GET user")
+    post(connect(81), "/rates")
+    try:
+        redis("GET user")
+        report("", "")
+    except OSError:
+        failures = ["AssertionError: assert 401 == 200", "Exceeded timeout of 5000 ms for a test"]
+        report(*(reversed(failures) if os.path.getsize("fixed") else failures))
+
+
+for name in sys.argv[1:]:
+    globals()[name]()
+    time.sleep(1)
