@@ -410,7 +410,8 @@ findings_limit_label(JsonNode *limit)
     return g_str_equal(type, "early-requests") ? "early"
            : reader_is_among(
                  type,
-                 "skipped-tests not-started unhealthy inside-tests left-out")
+                 "skipped-tests not-started unhealthy inside-tests left-out "
+                 "parallel-tests")
                ? "note"
                : "not read";
 }
@@ -459,8 +460,9 @@ why_unknown(const Findings *findings)
     }
     return findings->struck > 0    ? NULL
            : impossible[0] != '\0' ? impossible
-           : findings->tries > 0   ? "no fault struck its request; `seedbed "
-                                     "verify` shows whether runs repeat"
+           : findings->tries > 0
+               ? "no fault struck its request while the tests waited; run them "
+                 "one by one, or see with `seedbed verify` whether runs repeat"
            : findings->baseline != NULL && findings->left == 0
                ? "no request between services was seen; check that the tests "
                  "use the services"

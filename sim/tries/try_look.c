@@ -122,6 +122,11 @@ await_answer(Look *self)
     if (self->watch.asked != NULL && !is_test(self, self->watch.asked)) {
         self->watch.asked = NULL; /* the run has not repeated */
     }
+    if (look->gate.tap != 0 &&
+        (watch->asked == NULL || watch->asked->answering != SIM_NEVER)) {
+        seen->moved = true;
+        return;
+    }
     try_hold_tests(watch, look->large && look->gate.tap == 0 ? TAP_RELEASE
                                                              : TAP_HOLD_ANSWER);
     seen->lasted_ns = look->duration;
@@ -522,7 +527,9 @@ try_look_at(Arena *arena, World *world, const Scenario *scenario,
         self.watch.seen->notes = (char **)world_visit_remarks(world)->pdata;
         self.watch.seen->n_notes = world_visit_remarks(world)->len;
     }
-    for (size_t i = 0; i < sizeof look->script.actions; i++) {
+    for (size_t i = 0; i < sizeof look->script.actions &&
+                       (self.watch.held || !self.watch.seen->moved);
+         i++) {
         self.action = look->script.actions[i];
         act(&self, began);
     }

@@ -117,7 +117,8 @@ add_gate(TryMoment *moment, const Exchange *exchange, const Exchange *asked,
         moment->gate.tap = asked->from.tap & 0x3ffff;
         moment->after = asked->answering;
     }
-    return !near->overlapped && !near->uncommitted && near->from.tap <= 0x3ffff;
+    return (near == cause || !timed || exchange->from.process == 0) &&
+           !near->overlapped && !near->uncommitted && near->from.tap <= 0x3ffff;
 }
 
 static TryMoment
@@ -135,8 +136,9 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
             moment.after = one->began;
             break;
         }
-        if ((one->from.tap != 0 ? one->answering : one->ended + 1) >=
+        if ((one->from.tap != 0 ? one->answering : one->ended) + 1 >=
                 moment.struck &&
+            (one->from.tap == 0 || one->began <= at) &&
             one->end == EXCHANGE_ANSWERED && (asked == NULL || asked != root)) {
             asked = one;
         }
