@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # The kernel embeds HOOK_FILES, and HOOK_BUILT, which make builds.
 HOOK_BUILT =
-HOOK_FILES = %D%/sitecustomize.py
+HOOK_FILES = %D%/sitecustomize.py %D%/seedbed_marks.py %D%/seedbed_rows.py
+HOOK_FILES += %D%/seedbed_django.py %D%/seedbed_httpx.py %D%/fastify.cjs
+HOOK_FILES += %D%/seedbed_sqlalchemy.py %D%/seedbed_werkzeug.py
 
 HOOK_FILES += %D%/preload.cjs
 

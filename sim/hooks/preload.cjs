@@ -1,3 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every Node.js of the tests loads this file first.
 'use strict';
+
+// Fastify announces each instance, also from inside of Jest's own loader.
+if (require('module').builtinModules.includes('diagnostics_channel')) {
+  // Node.js would forget a channel that has no reference.
+  exports.channel = require('diagnostics_channel').channel('fastify.initialization');
+  exports.channel.subscribe(({ fastify }) => require('./fastify.cjs')(fastify));
+}

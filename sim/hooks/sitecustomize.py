@@ -12,6 +12,12 @@ if MYPY:
 
 # For each module of a framework, the hook and its function.
 HOOKS = {
+    "django.test": ("django", "client"),
+    "httpx": ("httpx", "transport"),
+    "httpx2": ("httpx", "transport"),
+    "sqlalchemy.orm": ("sqlalchemy", "orm"),
+    "starlette.testclient": ("httpx", "starlette"),
+    "werkzeug.test": ("werkzeug", "client"),
 }  # type: dict[str, tuple[str, str]]
 
 

@@ -57,3 +57,13 @@ tested() {
     code=$1 && shift
     expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --restart --out out "$@"
 }
+
+# ROUTE...: only a request that was sent again shows that a retry cannot repair it.
+half_done() {
+    for route; do
+        [ "$(sqlite3 out/results.sqlite "SELECT count(*) > 0 FROM try_symptoms
+            WHERE class = 'half-done' AND route LIKE '%$route'")" = 1 ] ||
+            fail "$route is not half done: $(cat "$folder/stdout")"
+    done
+    says 409
+}

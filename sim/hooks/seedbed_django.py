@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Marks the requests of Django's test clients. A TestCase commits at its first
+request, so a test without one runs as ever."""
+from __future__ import annotations
+import sys
+from contextlib import suppress
+from typing import Any
+from django.conf import settings
+from django.db import connections, transaction
+from seedbed_marks import Message, around, asgi, libraries, note, wsgi
+from seedbed_rows import restore, save
+
+# The rows at the start of each atomic block of TestCase, the outermost first.
+saved: dict[Any, Any] = {}
+committed: set[Any] = set()
+
+
+def databases() -> Any:
+    return connections.all() if settings.configured else []
+
+
+def commit() -> bool:
+    for db in databases():
+        blocks = [one for one in saved if connections[one.using] is db and one not in committed]
+        if db.vendor == "sqlite" and db.connection:
+            note("store sqlite")
+        elif db.in_atomic_block:
+            if len(blocks) != len(db.savepoint_ids) + 1 or db.needs_rollback:
+                note("transaction django")
+                return False
+            note("hook django")
+            committed.update(blocks)
+            log, db.run_on_commit = db.queries_log.copy(), []
+            for block in reversed(blocks):
+                block.__exit__(None, None, None)
+            db.queries_log = log  # for assertNumQueries
+    return True
+
+
+def tidy(status: int) -> None:
+    for db in databases():
+        if db.errors_occurred and db.connection and not db.in_atomic_block:
+            db.errors_occurred = False
+            if not db.is_usable():
+                db.close()
+
+
+async def run(function: Any, *args: Any) -> Any:
+    from asgiref.sync import sync_to_async
+    return await sync_to_async(function, thread_sensitive=True)(*args)
+
+
+def enter(old: Any, cls: Any) -> Any:
+    blocks = old(cls)
+    for alias, block in blocks.items():
+        db = connections[alias]
+        try:
+            if db.settings_dict["TEST"]["MIRROR"]:
+                saved[block] = None
+            elif db.vendor != "sqlite":
+                with transaction.atomic(alias), db.connection.cursor() as cursor:
+                    saved[block] = save(cursor, db.vendor)
+        except Exception as error:
+            note(f"aside django: {error}")
+    return blocks
+
+
+def roll_back(old: Any, cls: Any, blocks: Any) -> None:
+    for alias, block in reversed(list(blocks.items())):
+        db, rows = connections[alias], saved.pop(block, None)
+        if block in committed:
+            committed.remove(block)
+            tidy(200)
+            if rows is not None:
+                with transaction.atomic(alias), db.connection.cursor() as cursor:
+                    restore(cursor, db.vendor, rows)
+            block.__enter__()  # Django rolls it back
+    old(cls, blocks)
+
+
+def fill(answer: Message, response: Any) -> Any:
+    answer.status, answer.headers = int(response.status_code), list(response.items())
+    answer.headers += [("Set-Cookie", one.OutputString()) for one in response.cookies.values()]
+    answer.body = b"" if response.streaming else response.content
+    return response
+
+
+def handle(old: Any, self: Any, environ: Any) -> Any:
+    def call(environ: Any, answer: Message, first: bool) -> Any:
+        if not first:  # a server would not keep the user of force_authenticate()
+            with suppress(Exception):
+                self._force_user.refresh_from_db()
+        return fill(answer, old(self, environ))
+
+    return wsgi("django", environ, call)
+
+
+async def handle_async(old: Any, self: Any, scope: Any) -> Any:
+    async def call(scope: Any, body: bytes, answer: Message, first: bool) -> Any:
+        scope["_body_file"] = sys.modules["django.test.client"].FakePayload(body)
+        return fill(answer, await old(self, scope))
+
+    return await asgi("django", scope, scope["_body_file"].read() if "_body_file" in scope else b"", call)
+
+
+def client(module: Any) -> None:
+    # If a name is missing, nothing has been replaced yet.
+    changes: list[Any] = [
+        (around(module.TestCase, "_enter_atomics"), enter),
+        (around(module.TestCase, "_rollback_atomics"), roll_back),
+        (around(module.client.ClientHandler, "__call__"), handle)]
+    if hasattr(module, "AsyncClient"):
+        changes.append((around(module.client.AsyncClientHandler, "__call__"), handle_async))
+    for replace, function in changes:
+        replace(function)
+    libraries.append(sys.modules[__name__])

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Commits the outer transaction of a fixture at the test's first request. Its
+sessions then use the engine, and its rollback restores the rows."""
+from __future__ import annotations
+import sys
+from contextlib import closing, suppress
+from typing import Any
+from weakref import WeakKeyDictionary
+from sqlalchemy import engine, event, util
+from seedbed_marks import around, libraries, note, running
+from seedbed_rows import may_skip_checks, restore, save
+
+outer: dict[Any, Any] = {}  # for each connection, its saved rows or None
+binds: WeakKeyDictionary[Any, Any] = WeakKeyDictionary()  # of sessions
+errors: list[bool] = []  # since the last request: True for a broken connection
+
+
+def commit() -> bool:
+    for db in [db for db, rows in outer.items() if rows is None]:
+        try:
+            # Another connection still sees the rows from before the test.
+            with closing(db.engine.raw_connection()) as other:
+                assert other.dbapi_connection is not db.connection.dbapi_connection
+                assert may_skip_checks(other.cursor(), db.dialect.name)
+                if db.dialect.name == "postgresql":
+                    other.cursor().execute("SET LOCAL lock_timeout = 100")
+                rows = save(other.cursor(), db.dialect.name)
+            note("hook sqlalchemy")
+            for session in [one for one, bind in binds.items() if bind is db]:
+                expires, session.expire_on_commit = session.expire_on_commit, False
+                session.commit()
+                session.expire_on_commit = expires
+            db.connection.commit()
+            outer[db] = rows
+        except Exception:
+            note("transaction sqlalchemy")
+            return False
+    return True
+
+
+def tidy(status: int) -> None:
+    """Tests often share one session with all requests, but a server would not."""
+    for session in list(binds) if status >= 500 or any(errors) else []:
+        with suppress(Exception):
+            session.rollback()
+    errors.clear()
+
+
+async def run(function: Any, *args: Any) -> Any:
+    if "sqlalchemy.ext.asyncio" in sys.modules and "greenlet" in sys.modules:
+        return await util.greenlet_spawn(function, *args)
+    return function(*args)
+
+
+def begin(old: Any, db: Any) -> Any:
+    caller = sys._getframe(1).f_back  # None with asyncio
+    if db.dialect.name == "sqlite":
+        note("store sqlite")
+    elif not running and not (caller and caller.f_globals["__name__"].startswith("sqlalchemy.")):
+        outer.setdefault(db, None)
+    return old(db)
+
+
+def roll_back(db: Any) -> None:
+    rows = outer.pop(db, None)
+    if rows is not None:
+        for session in [one for one, bind in binds.items() if bind is db]:
+            session.close()
+        db.connection.rollback()
+        restore(db.connection.cursor(), db.dialect.name, rows)
+        db.connection.commit()
+
+
+def connect(old: Any, session: Any, bind: Any, *args: Any, **keys: Any) -> Any:
+    binds[session] = bind
+    return old(session, bind if outer.get(bind) is None else bind.engine, *args, **keys)
+
+
+def orm(module: Any) -> None:
+    around(module.Session, "_connection_for_bind")(connect)
+    around(engine.Connection, "begin")(begin)
+    event.listen(engine.Engine, "commit", lambda db: outer.pop(db, None))
+    event.listen(engine.Engine, "rollback", roll_back)
+    event.listen(engine.Engine, "handle_error", lambda error: errors.append(error.is_disconnect))
+    libraries.append(sys.modules[__name__])

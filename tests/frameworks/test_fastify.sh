@@ -1,0 +1,26 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Fastify's inject() shows a mistake under each runner, and its fix passes.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/frameworks/common.sh"
+need_npm node fastify@5 pg jest@29 vitest@3
+cp -r "$srcdir/tests/frameworks/fastify" app
+echo '{}' >app/package.json
+echo "require('./suite.cjs')(require('fastify'), test, afterAll)" >app/jest.test.js
+both="import fastify from 'fastify'; import suite from './suite.cjs'; suite(fastify, test, after)"
+echo "import { test, after } from 'node:test'; $both" >app/node.mjs
+echo "import { test, afterAll as after } from 'vitest'; $both" >app/vitest.test.mjs
+
+for runner in ${*:-node jest vitest}; do
+    case $runner in
+    node) command='node --test node.mjs' ;;
+    jest) command='node_modules/.bin/jest' ;;
+    vitest) command='node_modules/.bin/vitest run vitest' ;;
+    esac
+    with_postgres "ln -s $FRAMEWORKS/node/node_modules . && NODE_OPTIONS=--no-warnings $command"
+    tested 1 --strict
+    half_done /orders
+    tested 0 --strict --set clients.0.variables.FIXED=1
+    says ' 2 tests passed'
+done

@@ -1,0 +1,53 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Django, Flask and FastAPI: rolled-back tests show a mistake, and its fix passes.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/frameworks/common.sh"
+need_pip python 'django==5.2.*' djangorestframework pytest pytest-django 'psycopg[binary]' \
+    psycopg2-binary asyncpg pymysql flask 'sqlalchemy[asyncio]' fastapi httpx
+python="PYTHONPATH=$FRAMEWORKS/python DJANGO_SETTINGS_MODULE=settings python3"
+
+# TESTS ROUTE...
+finds() {
+    count=$1 && shift
+    tested 1 --strict
+    half_done "$@"
+    tested 0 --strict --set clients.0.variables.FIXED=1
+    says " $count tests passed"
+}
+
+for part in ${*:-django sqlite mysql rest sqlalchemy}; do
+    rm -rf app
+    cp -r "$srcdir/tests/frameworks/django" app
+    with_postgres "$python -m django test shop"
+    case $part in
+    django)
+        finds 5 /plain /async
+        says 'only with .*test_needs_rollback'
+        says 'open transaction'
+        ;;
+    sqlite)
+        tested 2 --set clients.0.variables.ENGINE=sqlite3
+        says 'the tests use SQLite'
+        ;;
+    mysql)
+        need_debian mariadb-server
+        sed -i -e 's/ready to accept/ready for/; /initdb\|pg_hba/d' -e \
+            's,exec postgres.*,exec /usr/sbin/mariadbd --no-defaults --datadir=/data --socket=/tmp/s --skip-grant-tables,' s.yaml
+        sed -i 's/"NAME": "postgres"/"NAME": "information_schema"/' app/settings.py
+        tested 1 --strict --set clients.0.variables.ENGINE=mysql
+        half_done /plain /async
+        says ' 5 tests passed'
+        ;;
+    rest)
+        with_postgres "$python -m pytest test_rest.py"
+        finds 2 /rest
+        ;;
+    sqlalchemy)
+        cp "$srcdir/tests/frameworks/sqlalchemy/test_shop.py" app
+        with_postgres "$python -m pytest -p no:django test_shop.py"
+        finds 3 /flask /transport /starlette
+        ;;
+    esac
+done
