@@ -52,6 +52,8 @@ add_finding(Findings *findings, Finding one)
     const char *folder, *path;
     char slug[SIGNATURE_SLUG_SIZE];
 
+    one.red = g_str_equal(one.cause, TRIES_NO_FAULT) &&
+              signature_alike(one.kind, PROPERTIES_TEST, true);
     one.kinds = g_ptr_array_new();
     one.also = g_ptr_array_new();
     one.signatures = g_ptr_array_new();
@@ -71,6 +73,7 @@ add_finding(Findings *findings, Finding one)
     }
     if (one.known == NULL) {
         one.fails = one.level == FINDINGS_BUG || findings->strict;
+        findings->red += one.red;
         findings->bugs += one.level == FINDINGS_BUG;
         findings->suspects += one.level == FINDINGS_SUSPECT;
     }
@@ -346,7 +349,7 @@ by_level(gconstpointer left, gconstpointer right)
 {
     const Finding *one = left, *other = right;
     int order = (one->known != NULL) - (other->known != NULL)
-                    ?: (int)one->level - (int)other->level;
+                    ?: one->red - other->red ?: (int)one->level - (int)other->level;
 
     return order ?: one->random - other->random;
 }
@@ -388,8 +391,8 @@ limits_of(JsonNode *baseline)
     if (json_read_number(baseline, "own")) {
         try_limits_add(
             limits, "inside-tests", "",
-            "the application runs with the tests, so its answers and its "
-            "state were not compared; tests from another container find more");
+            "the application runs with the tests, and no request to it was "
+            "seen, so no state was compared; see seedbed-marks(7)");
     }
     if (early > 0) {
         json_object_set_int_member(
@@ -410,6 +413,7 @@ findings_limit_label(JsonNode *limit)
     return g_str_equal(type, "early-requests") ? "early"
            : reader_is_among(
                  type,
+                 "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
                  "parallel-tests")
                ? "note"
@@ -464,8 +468,8 @@ why_unknown(const Findings *findings)
                ? "no fault struck its request while the tests waited; run them "
                  "one by one, or see with `seedbed verify` whether runs repeat"
            : findings->baseline != NULL && findings->left == 0
-               ? "no request between services was seen; check that the tests "
-                 "use the services"
+               ? "no request between services was seen; if the tests use "
+                 "SQLite or mocks, " TRY_LIMITS_USE_SERVICES
            : part->own_shards > 1
                ? "this shard tried no fault; use fewer shards, or a longer "
                  "--for"

@@ -27,6 +27,7 @@ typedef struct Finding {
     const char *kind, *what, *cause;
     int64_t rank;
     bool random; /* found by random seeds, which `tries` then counts */
+    bool red;    /* a test that fails without faults */
     bool fails;  /* the finding makes the verdict "violated" */
     uint64_t tries, seed;
     const char *folder; /* "findings/SLUG" or "failures/SLUG"; NULL: missing */
@@ -49,9 +50,10 @@ typedef struct FindingsRequest {
 } FindingsRequest;
 
 typedef struct Findings {
-    /* Of Finding: bugs, suspects, and then the known ones, each by rank. */
+    /* Of Finding: bugs, suspects, red tests and known ones, each by rank. */
     GArray *all;
     unsigned bugs, suspects; /* findings that are not known */
+    unsigned red;            /* the red tests among the bugs */
     GArray *requests;        /* of FindingsRequest */
     uint64_t reached;        /* requests at which a fault struck */
     uint64_t inferred;       /* other requests, whose result is inferred */

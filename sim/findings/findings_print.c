@@ -10,6 +10,7 @@
 #include "sim/util/shell_word.h"
 
 #define SUSPECTS_SHOWN 10u
+#define RED_SHOWN      10u
 #define GROUPS_SHOWN   4u
 
 /* The arguments for "%" PRIu64 " word%s". */
@@ -70,6 +71,28 @@ findings_describe(const Finding *finding)
          units[finding->random][finding->tries == 1],
          finding->path ?: "no folder");
     return g_string_free(out, FALSE);
+}
+
+static void
+put_red(GString *out, const Findings *findings)
+{
+    const Finding *red =
+        &g_array_index(findings->all, Finding,
+                       findings->bugs + findings->suspects - findings->red);
+    const char *path = NULL;
+
+    line(out, "BUG", "%" PRIu64 " test%s failed %s", COUNT(findings->red),
+         red->cause);
+    for (unsigned i = 0; i < findings->red; i++) {
+        g_assert(red[i].red);
+        path = path ?: red[i].path;
+        if (i < RED_SHOWN) {
+            line(out, "", "%.200s", red[i].what);
+        }
+    }
+    line(out, "", "%s%s", findings->red > RED_SHOWN ? "more on the page; " : "",
+         path ?: "no folder");
+    g_string_append_c(out, '\n');
 }
 
 /* Groups the requests by their callers and services. */
@@ -175,19 +198,21 @@ put_next(GString *out, const Findings *findings)
 
         first = first ?: one->path;
         random = random ?: one->random ? one->path : NULL;
-        g_string_append(entries, one->fails ? one->entries->str : "");
+        g_string_append(entries,
+                        one->fails && !one->red ? one->entries->str : "");
     }
     line(out, "page", "%s", page);
     put_command(out, "replay", first);
     put_command(out, "shrink", random);
     put_command(out, "retest", first != NULL ? part->folder : NULL);
-    put_command(out, "accept", entries->len > 0 ? part->folder : NULL);
+    put_command(out, "accept",
+                entries->len + findings->red > 0 ? part->folder : NULL);
     if (findings->interrupted ||
         (findings->left > 0 && part->own_shards == 1)) {
         g_string_append_printf(out, "continue %s --resume\n",
                                part->options.command);
     }
-    if (findings->bugs + findings->suspects > 0) {
+    if (findings->bugs + findings->suspects > findings->red) {
         g_string_append_printf(
             out, "\n# To accept a finding, add its entry to %s%s\n%s",
             part->known ?: file,
@@ -248,7 +273,7 @@ findings_print(FILE *stream, const Findings *findings)
                            " of %" PRIu64 " request%s.%s\n\n",
                            COUNT(findings->struck), findings->reached,
                            COUNT(findings->requests->len), coverage);
-    for (unsigned i = 0; i < findings->bugs + suspects; i++) {
+    for (unsigned i = 0; i < findings->bugs - findings->red + suspects; i++) {
         g_autofree char *text =
             findings_describe(&g_array_index(findings->all, Finding, i));
 
@@ -257,6 +282,9 @@ findings_print(FILE *stream, const Findings *findings)
     if (findings->suspects > suspects) {
         line(out, "more", "%" PRIu64 " suspect%s on the page",
              COUNT(findings->suspects - suspects));
+    }
+    if (findings->red > 0) {
+        put_red(out, findings);
     }
     if (findings->unknown != NULL) {
         line(out, "unknown", "%s", findings->unknown);

@@ -2,7 +2,7 @@
 // Marks the requests of Fastify's inject(), and sends those that Seedbed asks for.
 'use strict';
 const { Buffer } = require('buffer');
-const { closeSync, openSync, readFileSync, writeFileSync } = require('fs');
+const { closeSync, openSync, readFile, writeFileSync } = require('fs');
 
 const FILE = '/dev/seedbed-marks';
 const FAILED = { statusCode: 500, headers: {} };
@@ -22,7 +22,8 @@ function write(file, line, headers, body) {
 /** @type {(file: number, answer: any, send: (options: object) => Promise<any>) => Promise<void>} */
 async function end(file, answer, send) {
   write(file, `HTTP/1.1 ${answer.statusCode} -`, answer.headers, answer.rawPayload);
-  const bytes = readFileSync(file), size = bytes.indexOf('\r\n\r\n');
+  // While the test is held, the application's own work goes on.
+  const bytes = await require('util').promisify(readFile)(file), size = bytes.indexOf('\r\n\r\n');
   if (size < 0) return closeSync(file);
   const [line, ...lines] = bytes.toString('latin1', 0, size).split('\r\n');
   const [method, url] = line.split(' ');

@@ -27,7 +27,7 @@ def note(text: str) -> None:
 def around(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:
     """Replaces a function by one that gets the original as first argument."""
     old = getattr(owner, name)
-    kind: Any = classmethod if hasattr(old, "__func__") else lambda plain: plain
+    kind: Any = (lambda plain: plain, classmethod)[hasattr(old, "__func__")]
     old = getattr(old, "__func__", old)
     return lambda new: setattr(owner, name, kind(lambda *args, **keys: new(old, *args, **keys)))
 
@@ -67,9 +67,8 @@ def begin(name: str, request: Message) -> Iterator[FileIO]:
             running.remove(file)
 
 
-def end(file: FileIO, answer: Message) -> tuple[str, str, str, list[Any], bytes] | None:
+def read(file: FileIO) -> tuple[str, str, str, list[Any], bytes] | None:
     """Returns the method, path, query, headers and body of the next request."""
-    answer.write(file)
     head, _, body = file.readall().partition(b"\r\n\r\n")
     if not head:
         return None
@@ -99,7 +98,8 @@ def wsgi(name: str, environ: dict[str, Any], call: Callable[[Any, Message, bool]
             while True:
                 for library in own:
                     library.tidy(answer.status)
-                again = end(file, answer)
+                answer.write(file)
+                again = read(file)
                 if not again:
                     break
                 method, path, query, headers, body = again
@@ -129,7 +129,10 @@ async def asgi(name: str, scope: dict[str, Any], body: bytes,
             while True:
                 for library in own:
                     await library.run(library.tidy, answer.status)
-                again = end(file, answer)
+                answer.write(file)
+                # While the test is held, the application's tasks go on.
+                loop = __import__("asyncio")._get_running_loop()
+                again = await loop.run_in_executor(None, read, file) if loop else read(file)
                 if not again:
                     break
                 method, path, query, headers, body = again

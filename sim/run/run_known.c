@@ -177,7 +177,8 @@ run_known_filter(RunKnown *known, RunResult *result, RunViolation *last)
     if (known == NULL || last == NULL) {
         return;
     }
-    g_assert(last == &result->violations[result->violation_count - 1]);
+    g_assert(result->violation_count > RUN_VIOLATIONS_MAX ||
+             last == &result->violations[result->violation_count - 1]);
     signature_of_violation(last, signature);
     known->failures++;
     if (accepts(known, signature, last, result)) {

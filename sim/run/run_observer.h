@@ -35,5 +35,8 @@ void run_observer_never_differed(RunObserver *observer);
  * sets @error. */
 bool run_observer_finish(RunObserver *observer, RunResult *result,
                          GError **error);
+/* For RunOptions.visit: returns each RunViolation of @result, also those that
+ * did not fit into it. The caller owns the array. */
+GArray *run_observer_violations(const RunResult *result);
 
 #endif

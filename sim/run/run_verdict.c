@@ -32,6 +32,9 @@ static void add_metric(void *data, const char *name, uint64_t value);
 static void set_metric(void *data, const char *name, uint64_t value);
 static void add_failovers(const RunObserver *observer, RunResult *result);
 
+/* The violations of this process's run that its RunResult has no room for. */
+static GArray *surplus;
+
 /* Nothing has happened since the shared start. That is only bad luck if most
  * seeds would have had a random fault by now. */
 static void
@@ -359,6 +362,7 @@ tell_checks(const RunObserver *observer, RunResult *result)
     checks_summarise(observer->checks, summary);
     g_strlcpy(result->summary, summary->str, sizeof(result->summary));
     tell_properties(observer->checks, result);
+    g_clear_pointer(&surplus, g_array_unref);
     for (unsigned n = 0; n < found->len; n++) {
         unsigned i = n == 0 ? first : n - (n <= first);
         const Violation *violation = found->pdata[i];
@@ -369,8 +373,26 @@ tell_checks(const RunObserver *observer, RunResult *result)
             describe(observer, i, kept);
             onset_find(observer->onset, NULL, violation->since, kept);
             run_known_filter(observer->known, result, kept);
+        } else if (observer->options->visit != NULL) {
+            RunViolation more = {.at = violation->at};
+
+            g_strlcpy(more.check, violation->check, sizeof(more.check));
+            g_strlcpy(more.message, violation->message, sizeof(more.message));
+            describe(observer, i, &more);
+            run_known_filter(observer->known, result, &more);
+            surplus = surplus ?: g_array_new(FALSE, FALSE, sizeof more);
+            g_array_append_vals(surplus, &more, more.check[0] != '\0');
         }
     }
+}
+
+GArray *
+run_observer_violations(const RunResult *result)
+{
+    return g_array_prepend_vals(
+        surplus ? g_array_copy(surplus)
+                : g_array_new(FALSE, FALSE, sizeof(RunViolation)),
+        result->violations, MIN(result->violation_count, RUN_VIOLATIONS_MAX));
 }
 
 /* A test that goes on without its fault has not tested what it says. */

@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/tries.c %D%/tries.h
 libsim_a_SOURCES += %D%/tries_again.c
 libsim_a_SOURCES += %D%/tries_record.c
+libsim_a_SOURCES += %D%/try_failures.c %D%/try_failures.h
 libsim_a_SOURCES += %D%/try_judge.c %D%/try_judge.h
 libsim_a_SOURCES += %D%/try_limits.c %D%/try_limits.h
 libsim_a_SOURCES += %D%/try_look.c %D%/try_look.h

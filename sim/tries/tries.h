@@ -18,6 +18,8 @@
     "finds the first difference"
 /* In the table `sweep`: an object about the run without faults. */
 #define TRIES_BASELINE "test_baseline"
+/* The cause of a failure of the run without faults. */
+#define TRIES_NO_FAULT "when there is no fault at all"
 
 /* SQL about `own`, a row of request_order: the request has no try, and losing
  * the nearest tried requests on both sides has given equal results. */

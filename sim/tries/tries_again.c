@@ -388,9 +388,9 @@ judge_baseline(Retest *self)
     char kind[SIGNATURE_SIZE];
     Property property;
 
-    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
-         i++) {
-        signature_of_violation(&baseline->violations[i], kind);
+    for (unsigned i = 0; i < self->runs->red->len; i++) {
+        signature_of_violation(&g_array_index(self->runs->red, RunViolation, i),
+                               kind);
         if (!lists(self->record, "failures", kind)) {
             doubt(self, "the run now fails without faults: ", kind);
         }

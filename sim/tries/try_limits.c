@@ -151,6 +151,84 @@ add_run(JsonArray *limits, const TryRuns *runs)
     }
 }
 
+/* seedbed-marks(7) has the notes. */
+static void
+add_hooks(JsonArray *limits, const TryRuns *runs)
+{
+    uint64_t passed = runs->baseline.commands.tests_passed;
+    unsigned lost = (unsigned)MAX(runs->hooked->len,
+                                  MAX(runs->passed_plain, passed) - passed);
+    g_autoptr(GString) names = g_string_new(NULL);
+    bool open = false;
+
+    for (size_t i = 0; i < runs->seen->n_notes; i++) {
+        const char *note = runs->seen->notes[i];
+
+        open |= g_str_has_prefix(note, "#transaction ");
+        if (g_str_has_prefix(note, "#aside ")) {
+            try_limits_add(
+                limits, "hook-aside", "",
+                "a hook has stepped aside, so requests may be missed:%.200s",
+                strchr(note, ' '));
+        } else if (g_str_equal(note, "#store sqlite")) {
+            try_limits_add(limits, "sqlite", "",
+                           "the tests use SQLite, which gets no "
+                           "faults; " TRY_LIMITS_USE_SERVICES);
+        }
+    }
+    if (open) {
+        try_limits_add(limits, "open-transaction", "",
+                       "requests inside an open transaction of a test were not "
+                       "judged; let such tests commit");
+    }
+    if (runs->unhooked) {
+        try_limits_add(
+            limits, "hook-aside", "",
+            "all hooks have stepped aside, because the suite fails with them");
+    }
+    for (unsigned i = 0; i < MIN(runs->hooked->len, 5); i++) {
+        g_string_append_printf(
+            names, "%s %s", i > 0 ? "," : ":",
+            g_array_index(runs->hooked, RunViolation, i).name);
+    }
+    if (lost > 0) {
+        json_object_set_int_member(
+            try_limits_add(
+                limits, "hook-tests", "",
+                "left out %u test%s only with Seedbed's hooks%s%s", lost,
+                lost == 1 ? " that fails" : "s that fail", names->str,
+                lost > MIN(runs->hooked->len, 5) ? ", and more" : ""),
+            "count", lost);
+    }
+}
+
+/* In any language, this shows tests on SQLite or mocks beside other services. */
+static void
+add_unused(JsonArray *limits, const TryRuns *runs, const ScenarioGroup *group)
+{
+    g_autoptr(GPtrArray) none = g_ptr_array_new();
+    bool unused = runs->requests->len > 0 && group->command.text != NULL &&
+                  client_of(runs, group) == NULL;
+
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        unused &=
+            scenario_node_group(
+                runs->scenario,
+                g_array_index(runs->requests, TryRequest, i).service) != group;
+    }
+    for (size_t i = 0; unused && i < G_N_ELEMENTS(store_clients); i++) {
+        g_autofree char *script =
+            store_client_script(&store_clients[i], group, none);
+
+        if (script != NULL) {
+            try_limits_add(limits, "unused-store", HOST(group->first),
+                           "%s got no request to try; if the tests use SQLite "
+                           "or mocks, " TRY_LIMITS_USE_SERVICES,
+                           HOST(group->first));
+        }
+    }
+}
+
 void
 try_limits_write(JsonBuilder *json, const TryRuns *runs)
 {
@@ -159,11 +237,13 @@ try_limits_write(JsonBuilder *json, const TryRuns *runs)
     const char *restless = "it changes all the time";
 
     add_run(limits, runs);
+    add_hooks(limits, runs);
     for (unsigned i = 0; i < runs->unseen->len; i++) {
         add_traffic(limits, runs, &g_array_index(runs->unseen, TryUnseen, i));
     }
     for (unsigned i = 0; i < runs->scenario->group_count; i++) {
         add_store(limits, unread, runs, &runs->scenario->groups[i]);
+        add_unused(limits, runs, &runs->scenario->groups[i]);
     }
     for (size_t i = 0; i < runs->seen->n_restless; i++) {
         const char *name = runs->seen->restless[i];

@@ -9,6 +9,8 @@
 #define TRY_LIMITS_NOT_STARTED  "not-started"
 #define TRY_LIMITS_UNREAD_STORE "unread-store"
 /* The text about a store or table; its arguments are a name and a reason. */
+#define TRY_LIMITS_USE_SERVICES                                                \
+    "point their settings, such as DATABASE_URL, at a service"
 #define TRY_LIMITS_STATE_OF "the state of %s: %s"
 
 /* Appends a limit, and returns it, borrowed. @service may be "". */

@@ -129,10 +129,9 @@ try_rows_obstacle(const TryRuns *runs)
 {
     const RunResult *baseline = &runs->baseline;
 
-    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
-         i++) {
-        if (strcmp(baseline->violations[i].check, PROPERTIES_TEST) != 0 ||
-            baseline->violation_count >= RUN_VIOLATIONS_MAX ||
+    for (unsigned i = 0; i < runs->red->len; i++) {
+        if (strcmp(g_array_index(runs->red, RunViolation, i).check,
+                   PROPERTIES_TEST) != 0 ||
             baseline->commands.tests_passed == 0) {
             return "the run fails without faults";
         }
@@ -168,16 +167,15 @@ add_requests(Results *results, const TryRuns *runs, GError **error)
 }
 
 static bool
-add_failures(Results *results, const RunResult *baseline, GError **error)
+add_failures(Results *results, const TryRuns *runs, GError **error)
 {
-    g_autoptr(GString) text =
-        g_string_new(results_verdict_text((ResultsVerdict)baseline->verdict));
+    g_autoptr(GString) text = g_string_new(
+        results_verdict_text((ResultsVerdict)runs->baseline.verdict));
     bool good = results_execute(
         results, "DELETE FROM request_tries WHERE request = 0", error);
 
-    for (unsigned i = 0;
-         good && i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX); i++) {
-        const RunViolation *one = &baseline->violations[i];
+    for (unsigned i = 0; good && i < runs->red->len; i++) {
+        const RunViolation *one = &g_array_index(runs->red, RunViolation, i);
         g_autofree char *what = NULL;
         char kind[SIGNATURE_SIZE];
 
@@ -188,7 +186,7 @@ add_failures(Results *results, const RunResult *baseline, GError **error)
             results,
             sqlite3_mprintf(
                 "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
-                "200, '%q%s%q', 'when there is no fault at all', '', 0)",
+                "200, '%q%s%q', '" TRIES_NO_FAULT "', '', 0)",
                 i + 1, kind, one->member + strspn(one->member, " "),
                 one->member[0] != '\0' ? " " : "", what),
             error);
@@ -216,7 +214,7 @@ baseline_text(const TryRuns *runs)
     }
     json_text_number(json, "passed",
                      (gint64)runs->baseline.commands.tests_passed);
-    json_text_number(json, "failed", runs->baseline.violation_count);
+    json_text_number(json, "failed", runs->red->len);
     json_text_member(json, "unknown", try_rows_obstacle(runs));
     json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
@@ -235,7 +233,7 @@ try_rows_add_baseline(Results *results, const TryRuns *runs, GError **error)
     return end_transaction(
         results,
         results_begin(results, error) && add_requests(results, runs, error) &&
-            add_failures(results, &runs->baseline, error) &&
+            add_failures(results, runs, error) &&
             results_set_value(results, TRIES_BASELINE, text, error),
         error);
 }

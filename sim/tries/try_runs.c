@@ -12,11 +12,14 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/engine/world_visit.h"
 #include "sim/hooks/hook_names.h"
+#include "sim/run/run_observer.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_text.h"
 #include "sim/tries/tries.h"
+#include "sim/tries/try_failures.h"
 #include "sim/tries/try_tables.h"
 #include "sim/util/json_read.h"
 #include "sim/util/pool.h"
@@ -29,6 +32,7 @@
 
 /* The keys of what the baseline leaves in the cache. */
 enum { BASELINE_KEY = 1, REQUESTS_KEY, UNSEEN_KEY, STAMPS_KEY };
+#define FAILURES_KEY(look) (~(uint64_t)(look))
 
 /* In RunStops.note. */
 typedef struct Order {
@@ -123,8 +127,16 @@ visit(const RunOptions *options, World *world, const RunResult *result)
 
     arena_init(&arena);
     memcpy(&order, options->stops.note, sizeof order);
+    if (order.key == BASELINE_KEY || order.look.script.cut == TRY_CUT_END) {
+        store_array(runs, FAILURES_KEY(order.key),
+                    run_observer_violations(result));
+    }
     if (order.key == BASELINE_KEY && result->verdict == RUN_UNKNOWN) {
-        store(runs, order.key, &order, 0);
+        seen = TRY_RECORD_NEW(&arena, try_observation);
+        seen->notes = (char **)world_visit_remarks(world)->pdata;
+        seen->n_notes = world_visit_remarks(world)->len;
+        bytes = arena_pack(&arena, &try_observation__descriptor, seen);
+        store(runs, order.key, (void *)bytes.data, bytes.size);
         return;
     }
     seen = try_look_at(&arena, world, runs->scenario, &order.look,
@@ -212,6 +224,38 @@ lock(const TryRuns *runs, uint64_t key, short type)
     (void)fcntl(runs->cache, F_SETLKW, &byte);
 }
 
+static void
+add_failures(const TryRuns *runs, Arena *arena, uint64_t key,
+             TryObservation *seen)
+{
+    g_autoptr(GArray) all =
+        fetch_array(runs, FAILURES_KEY(key), sizeof(RunViolation));
+
+    seen->no_verdict = runs->result.verdict == RUN_UNKNOWN;
+    for (unsigned i = 0; i < all->len; i++) {
+        const RunViolation *one = &g_array_index(all, RunViolation, i);
+        TryFailure *failure = TRY_RECORD_NEW(arena, try_failure);
+        const char *text = one->message;
+
+        failure->is_test = strcmp(one->check, PROPERTIES_TEST) == 0;
+        text += failure->is_test && g_str_has_prefix(text, one->name)
+                    ? strlen(one->name)
+                    : 0;
+        failure->kind = try_record_text(arena, "%s", one->name);
+        failure->name =
+            failure->is_test
+                ? failure->kind
+                : (char *)exchange_log_host(runs->scenario, one->node);
+        failure->message =
+            try_record_text(arena, "%s", text + strspn(text, ": "));
+        failure->signature = arena_alloc(arena, SIGNATURE_SIZE);
+        signature_of_violation(one, failure->signature);
+        if (!try_failures_has(runs, one)) {
+            TRY_RECORD_ADD(arena, seen, failures, failure);
+        }
+    }
+}
+
 static TryObservation *
 look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
         const TryLook *look, GError **error)
@@ -235,6 +279,9 @@ look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
     if (seen == NULL) {
         status = run_plan(runs, &options, plan, error);
         seen = fetch_look(runs, arena, order.key, stays);
+    }
+    if (seen != NULL && look->script.cut == TRY_CUT_END) {
+        add_failures(runs, arena, order.key, seen);
     }
     lock(runs, order.key, F_UNLCK);
     if (status >= RUN_BAD_ARGUMENTS) {
@@ -311,50 +358,6 @@ stops_of(const TryRuns *runs, const Try *try, SimTime end)
     return (RunStops){runs->base, before, MAX(before, close), .end = end};
 }
 
-static bool
-is_new(const RunResult *baseline, const RunViolation *one)
-{
-    for (unsigned i = 0; i < MIN(baseline->violation_count, RUN_VIOLATIONS_MAX);
-         i++) {
-        if (strcmp(one->check, baseline->violations[i].check) == 0 &&
-            strcmp(one->name, baseline->violations[i].name) == 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void
-add_failures(const TryRuns *runs, Arena *arena, TryObservation *seen)
-{
-    const RunResult *result = &runs->result;
-
-    seen->no_verdict = result->verdict == RUN_UNKNOWN;
-    for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
-         i++) {
-        const RunViolation *one = &result->violations[i];
-        TryFailure *failure = TRY_RECORD_NEW(arena, try_failure);
-        const char *text = one->message;
-
-        failure->is_test = strcmp(one->check, PROPERTIES_TEST) == 0;
-        text += failure->is_test && g_str_has_prefix(text, one->name)
-                    ? strlen(one->name)
-                    : 0;
-        failure->kind = try_record_text(arena, "%s", one->name);
-        failure->name =
-            failure->is_test
-                ? failure->kind
-                : (char *)exchange_log_host(runs->scenario, one->node);
-        failure->message =
-            try_record_text(arena, "%s", text + strspn(text, ": "));
-        failure->signature = arena_alloc(arena, SIGNATURE_SIZE);
-        signature_of_violation(one, failure->signature);
-        if (is_new(&runs->baseline, one)) {
-            TRY_RECORD_ADD(arena, seen, failures, failure);
-        }
-    }
-}
-
 static TryObservation *
 look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
           GError **error)
@@ -362,7 +365,6 @@ look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
     const TryMoment *moment = try->moment;
     g_autofree char *plan = try_runs_plan(runs, try, look.duration);
     bool whole = look.script.cut == TRY_CUT_END;
-    TryObservation *seen;
 
     look.asked = moment->asked;
     look.gate = whole ? look.gate : moment->gate;
@@ -374,13 +376,9 @@ look_with(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
     look.sends =
         try->fault->kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
     look.until = until_of(runs, try, moment->after);
-    seen =
-        look_at(runs, arena, plan,
-                stops_of(runs, try, whole ? 0 : moment->struck), &look, error);
-    if (seen != NULL && whole) {
-        add_failures(runs, arena, seen);
-    }
-    return seen;
+    return look_at(runs, arena, plan,
+                   stops_of(runs, try, whole ? 0 : moment->struck), &look,
+                   error);
 }
 
 TryObservation *
@@ -532,6 +530,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
     g_autoptr(TryRuns) runs = g_new0(TryRuns, 1);
     TryLook look = {.script = try_experiments_script(TRY_EXPERIMENT__WHOLE,
                                                      TRY_SIDE__AFTER)};
+    Scenario *control;
 
     arena_init(&runs->arena);
     *status = RUN_INTERNAL;
@@ -561,6 +560,9 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
         return NULL;
     }
     runs->baseline = runs->result;
+    runs->red =
+        fetch_array(runs, FAILURES_KEY(BASELINE_KEY), sizeof(RunViolation));
+    runs->hooked = g_array_new(FALSE, FALSE, sizeof(RunViolation));
     runs->seen->state =
         runs->seen->state ?: TRY_RECORD_NEW(&runs->arena, try_state);
 
@@ -575,6 +577,16 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
     }
     runs->go_on = NULL;
     *status = 0;
+    if ((control = try_failures_control(runs)) != NULL) {
+        RunOptions options = *run;
+        TryRuns *plain;
+
+        options.scenario_given = control;
+        plain = try_runs_new(&options, jobs, go_on, user, status, error);
+        scenario_free(control);
+        return plain ? try_failures_compare(g_steal_pointer(&runs), plain)
+                     : NULL;
+    }
     return g_steal_pointer(&runs);
 }
 
@@ -582,6 +594,8 @@ void
 try_runs_free(TryRuns *runs)
 {
     run_snapshots_free(runs->options.snapshots);
+    g_clear_pointer(&runs->red, g_array_unref);
+    g_clear_pointer(&runs->hooked, g_array_unref);
     g_clear_pointer(&runs->unseen, g_array_unref);
     g_clear_pointer(&runs->requests, g_array_unref);
     g_clear_pointer(&runs->tries, g_array_unref);

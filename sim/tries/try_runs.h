@@ -18,6 +18,10 @@ typedef struct TryRuns {
     int cache;    /* a file in memory with the looks of all processes */
     bool repeats; /* tries may be made again, so their looks stay there, too */
     RunResult baseline;
+    /* Of RunViolation: the baseline's own failures, and those of its hooks. */
+    GArray *red, *hooked;
+    uint64_t passed_plain; /* tests that passed without hooks, if they ran so */
+    bool unhooked; /* hooks are off, because the suite fails with them */
     Arena arena;
     TryObservation *seen; /* the look at the baseline */
     TryState *origin;     /* at `base`, once a try has needed it */

@@ -56,6 +56,7 @@ END
 tested() {
     code=$1 && shift
     expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --restart --out out "$@"
+    sed '/^page/,$d' "$folder/stdout"
 }
 
 # ROUTE...: only a request that was sent again shows that a retry cannot repair it.

@@ -4,7 +4,8 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
-need_npm node fastify@5 pg jest@29 vitest@3
+# This Jest cannot load the modules of a later light-my-request.
+need_npm node fastify@5 light-my-request@6.6.0 pg jest@29 vitest@3
 cp -r "$srcdir/tests/frameworks/fastify" app
 echo '{}' >app/package.json
 echo "require('./suite.cjs')(require('fastify'), test, afterAll)" >app/jest.test.js

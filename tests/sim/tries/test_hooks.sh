@@ -38,3 +38,42 @@ tested 2 --set clients.0.variables.LOADS=1 --set 'clients.0.command=sleep 999' \
     --set 'clients.0.exec=sh own/tests.sh'
 tested 1
 expect 1 "$seedbed" replay out/findings/*/
+
+# The real frameworks are in tests/frameworks. These tests only write notes.
+cp "$srcdir/tests/sim/tries/services.py" own
+echo >own/httpx.py
+cat >own/tests.sh <<'END'
+cd own
+hooked=$(python3 -c 'import httpx, sys; print("not " * ("seedbed_site" in sys.modules))')
+[ -z "$hooked" ] || echo '#hook own' >"$SEEDBED_MARKS"
+[ -z "$hooked" ] || [ -z "$BREAKS" ] || exit 3
+echo "1..$((RED + 2))"
+n=0
+for name in $(seq "$RED" | tr 0-9 g-p); do echo "not ok $((n += 1)) - red_$name"; done
+echo "${hooked}ok $((n + 1)) - needs_rollback"
+sleep 1
+python3 -S services.py tests | sed "1d; s/ok 1/ok $((n + 2))/"
+END
+cat >s.yaml <<'END'
+duration: 10 min
+end_when: [clients]
+nodes:
+  share: [own]
+  variables: {FIXED: 0}
+  groups:
+    - {name: store, count: 1, command: touch rows; exec python3 -S own/services.py store, state: {command: cat rows}}
+    - {name: api, count: 1, command: exec python3 -S own/services.py api, never_kill: true}
+    - {name: idle, count: 1, command: "sleep 99999; exec redis-server"}
+clients: [{command: sh own/tests.sh, share: [own], variables: {ROUTES: login, RED: 0}}]
+END
+# The test that proves the bug fails behind all red ones.
+tested 1 --set clients.0.variables.RED=300
+[ "$(grep ^BUG stdout | cut -c 10-32 | xargs)" = 'POST /login answers 401 300 tests failed when t' ] ||
+    fail "wrong findings: $(head -40 stdout)"
+[ "$(grep -c red_h$ stdout)" = 1 ] && [ "$(wc -l <stdout)" -lt 50 ] || fail "red tests fill the summary"
+tested 0 --set nodes.variables.FIXED=1
+says "left out 1 test that fails only with Seedbed's hooks: needs_rollback"
+says 'stepped aside.* httpx: .*ASGITransport'
+says 'idle got no request to try; if the tests use SQLite or mocks'
+tested 0 --set nodes.variables.FIXED=1 --set clients.0.variables.BREAKS=1
+says 'all hooks have stepped aside'
