@@ -80,6 +80,9 @@ runs:
           seedbed pack "$folder/test" --out "$folder/failures" ${images:+--images} || : "${status:=$?}"
         fi
         [ ! -f "$folder/test/report.html" ] || install -Dm600 -t "$folder/failures" "$folder/test/report.html"
+        echo "::$token::" && trap - EXIT
+        [ ! -f "$folder/test/summary.json" ] ||
+          jq -rf "$GITHUB_ACTION_PATH/packaging/annotations.jq" "$folder/test/summary.json" || :
         exit "${status:-0}"
     - if: always() && steps.test.outcome != 'skipped'
       uses: actions/upload-artifact@v7

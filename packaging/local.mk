@@ -66,3 +66,4 @@ EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules \
 	debian/seedbed.lintian-overrides debian/source/format
 
 EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/annotations.jq

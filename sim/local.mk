@@ -26,6 +26,7 @@ include sim/report/local.mk
 include sim/run/local.mk
 include sim/sweep/local.mk
 include sim/stores/local.mk
+include sim/stacks/local.mk
 include sim/tries/local.mk
 include sim/findings/local.mk
 include sim/nights/local.mk

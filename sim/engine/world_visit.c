@@ -35,6 +35,12 @@ world_visit_runs(const World *world, NodeId host)
     return cell_runs(world->shared->cells[host]);
 }
 
+void
+world_visit_set_points(World *world, NodeId host, const char *text)
+{
+    world->shared->cells[host]->carrier->points = g_intern_string(text);
+}
+
 SimTime
 world_visit_send(WorldVisit *visit, Slice bytes)
 {

@@ -40,6 +40,8 @@ void world_visit_shift(World *world);
 const GPtrArray *world_visit_remarks(const World *world);
 /* Returns true if the program of @host has started and not ended. */
 bool world_visit_runs(const World *world, NodeId host);
+/* Replaces Mailbox.points of @host. Unlike an input, that changes no run. */
+void world_visit_set_points(World *world, NodeId host, const char *text);
 /* Returns waits_is_failing() for @host. */
 bool world_visit_is_failing(const World *world, NodeId host);
 /* Gives the kernel a copy of @bytes, from MAILBOX_CHANNEL_VISIT. Returns the

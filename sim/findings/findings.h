@@ -90,6 +90,11 @@ const char *findings_limit_label(JsonNode *limit);
 /* Returns the sentences about inferred and new requests and a partial pass,
  * each behind a space. The caller owns the text. */
 char *findings_coverage(const Findings *findings);
+/* Returns the frame of the user's code that has sent the request, or NULL. */
+JsonNode *findings_source(const Finding *finding);
+/* Returns `what` with the place of that frame. The caller owns it. */
+char *findings_headline(const Finding *finding);
+
 void findings_print(FILE *stream, const Findings *findings);
 /* These return texts that the caller owns: the lines of the summary about
  * @finding, the object for summary.json, and JUnit's XML. */

@@ -18,10 +18,14 @@ add_copy(JsonBuilder *json, const char *name, JsonNode *node)
 static void
 add_finding(JsonBuilder *json, const Finding *one)
 {
+    g_autofree char *headline = findings_headline(one);
+
     json_builder_begin_object(json);
     json_text_member(json, "level", findings_outcomes[one->level]);
     json_text_member(json, "kind", one->kind);
     json_text_member(json, "what", one->what);
+    json_text_member(json, "headline", headline);
+    add_copy(json, "source", findings_source(one));
     json_text_member(json, "cause", one->cause);
     json_text_number(json, "rank", one->rank);
     json_text_number(json, "tries", (gint64)one->tries);
@@ -139,11 +143,13 @@ findings_junit(const Findings *findings)
     g_array_append_vals(cases, &whole, findings->unknown != NULL);
     for (unsigned i = 0; i < findings->all->len; i++) {
         const Finding *one = &g_array_index(findings->all, Finding, i);
+        char *headline = findings_headline(one);
         SweepCase own = {one->fails ? RESULTS_VIOLATED : RESULTS_UNKNOWN,
                          one->known ? "known" : findings_outcomes[one->level],
-                         one->kind, one->known ? one->known->reason : one->what,
+                         one->kind, one->known ? one->known->reason : headline,
                          findings_describe(one)};
 
+        g_ptr_array_add(texts, headline);
         g_ptr_array_add(texts, (char *)own.text);
         g_array_append_val(cases, own);
     }

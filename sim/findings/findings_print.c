@@ -33,6 +33,31 @@ static void G_GNUC_PRINTF(3, 4)
     g_string_append_printf(out, "%-8s %s\n", head, valid);
 }
 
+JsonNode *
+findings_source(const Finding *finding)
+{
+    JsonNode *stack = json_read_member(finding->detail, "stack"), *frame;
+
+    for (unsigned i = 0; (frame = json_read_item(stack, i)) != NULL &&
+                         !json_read_number(frame, "is_source");
+         i++) {
+    }
+    return frame;
+}
+
+char *
+findings_headline(const Finding *finding)
+{
+    JsonNode *frame = findings_source(finding);
+    const char *key = json_read_member(frame, "path") ? "path" : "file";
+
+    return frame == NULL
+               ? g_strdup(finding->what)
+               : g_strdup_printf("%.300s (%s:%" PRId64 ")", finding->what,
+                                 json_read_text(frame, key),
+                                 json_read_number(frame, "line"));
+}
+
 char *
 findings_describe(const Finding *finding)
 {
@@ -41,10 +66,11 @@ findings_describe(const Finding *finding)
     JsonNode *test =
         json_read_item(json_read_member(finding->detail, "tests"), 0);
     g_auto(GStrv) notes = json_read_texts(finding->detail, "notes");
+    g_autofree char *headline = findings_headline(finding);
     GString *out = g_string_new(NULL);
 
-    line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.300s",
-         finding->what);
+    line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.*s",
+         findings_source(finding) ? 600 : 300, headline);
     line(out, "", "%.200s", finding->cause);
     for (char **note = notes; *note != NULL; note++) {
         line(out, "", "%.200s", *note);

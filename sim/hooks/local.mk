@@ -16,3 +16,5 @@ EXTRA_DIST += %D%/mockmvc_jar.pl
 CLEANFILES += %D%/mockmvc.jar
 %D%/mockmvc.jar: %D%/mockmvc_jar.pl
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && perl $< >$@.new && mv $@.new $@
+
+HOOK_FILES += %D%/seedbed_stack.py %D%/stack.cjs %D%/stack.php %D%/stack.rb

@@ -4,7 +4,7 @@
 
 EXTRA_DIST += %D%/compiled_python.h %D%/go_cache.h %D%/mailbox.h %D%/opcode.h \
 	%D%/README.md
-EXTRA_DIST += %D%/tap_wire.h %D%/withheld.h
+EXTRA_DIST += %D%/stack_wire.h %D%/tap_wire.h %D%/withheld.h
 EXTRA_DIST += %D%/settings.def
 seedbed_linux_SOURCES =
 include %D%/base/local.mk
@@ -30,6 +30,7 @@ hook_files.inc: $(HOOK_FILES) $(HOOK_BUILT) sim/hooks/local.mk
 	  printf '.asciz "%s"; .long 2f - 1f; 1: .incbin "%s"; 2:\n' \
 	    "$${file##*/}" "$$file"; done >$@
 %D%/kernel/hook_files.$(OBJEXT): hook_files.inc
+%D%/kernel/hook_files.$(OBJEXT): export CCACHE_DISABLE = 1
 
 if LINUX_PROGRAMS
 pkglibexec_PROGRAMS += seedbed-linux

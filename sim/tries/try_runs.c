@@ -18,6 +18,7 @@
 #include "sim/run/run_snapshots.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_text.h"
+#include "sim/stacks/stacks.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_failures.h"
 #include "sim/tries/try_tables.h"
@@ -115,6 +116,21 @@ store_array(const TryRuns *runs, uint64_t key, GArray *array)
     g_array_unref(array);
 }
 
+/* The cache has the query under @key. The next key gets the query for the next
+ * stage, followed by the stack if there is one. */
+static void
+answer_query(const TryRuns *runs, World *world, uint64_t key)
+{
+    size_t size = 0;
+    g_autofree void *query = fetch(runs, key, true, &size);
+    g_autofree char *stack =
+        query != NULL ? stacks_ask(world, runs->scenario, query) : NULL;
+    g_autoptr(GString) both = g_string_new_len(query, (gssize)size);
+
+    g_string_append(both, stack ?: "");
+    store(runs, key + 1, both->str, both->len);
+}
+
 static void
 visit(const RunOptions *options, World *world, const RunResult *result)
 {
@@ -130,6 +146,10 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     if (order.key == BASELINE_KEY || order.look.script.cut == TRY_CUT_END) {
         store_array(runs, FAILURES_KEY(order.key),
                     run_observer_violations(result));
+    }
+    if (order.look.script.cut == TRY_CUT_NONE) {
+        answer_query(runs, world, order.key);
+        return;
     }
     if (order.key == BASELINE_KEY && result->verdict == RUN_UNKNOWN) {
         seen = TRY_RECORD_NEW(&arena, try_observation);
@@ -424,6 +444,62 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
     return rest;
 }
 
+JsonNode *
+try_runs_stack(TryRuns *runs, const TryRequest *request)
+{
+    TryMoment moment = request->moments[0];
+    const Try try = {request, .moment = &moment};
+    StacksQuery query = {try.moment->at, try.moment->at, try.moment->before,
+                         request->caller, .service = request->service};
+    RunOptions options = runs->options;
+
+    /* Without a known cause, the work has probably begun just now. */
+    if (moment.before == moment.at && moment.at > runs->base) {
+        query.before = moment.before -= MIN(moment.at - runs->base, SIM_S / 10);
+    }
+    g_strlcpy(query.name, request->statement, sizeof query.name);
+    options.no_folder = true;
+    while (query.cut != 0) {
+        uint64_t key = hash_pair(request->key, query.stage);
+        size_t size = 0;
+        g_autofree char *answer = fetch(runs, key + 1, true, &size);
+        g_autoptr(GError) ignored = NULL;
+
+        if (answer == NULL) {
+            options.stops = stops_of(runs, &try, query.cut);
+            options.stops.note[0] = key;
+            store(runs, key, &query, sizeof query);
+            (void)run_plan(runs, &options, "", &ignored);
+            answer = fetch(runs, key + 1, true, &size);
+        }
+        if (size != sizeof query) {
+            return size > 0 ? json_read_parse(answer + sizeof query) : NULL;
+        }
+        memcpy(&query, answer, sizeof query);
+    }
+    return NULL;
+}
+
+static void
+add_stack(TryRuns *runs, JsonNode *finding)
+{
+    JsonNode *named = json_read_member(finding, "request"), *stack;
+    SimTime at = (SimTime)json_read_number(finding, "at_ns");
+
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+
+        if ((one->moments[0].at == at || one->moments[1].at == at) &&
+            g_str_equal(one->statement, json_read_text(named, "statement")) &&
+            g_str_equal(one->test_request,
+                        json_read_text(named, "test_request")) &&
+            (stack = try_runs_stack(runs, one)) != NULL) {
+            json_object_set_member(json_node_get_object(finding), "stack",
+                                   stack);
+        }
+    }
+}
+
 /* Marks @finding if the latest run lacks the digest @expected. */
 static void
 compare(const TryRuns *runs, const char *expected, JsonNode *finding)
@@ -469,6 +545,9 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
     g_autofree char *text = NULL;
     RunOptions options = runs->options;
 
+    if (root != NULL) {
+        add_stack(runs, root);
+    }
     options.out = out;
     options.no_folder = false;
     options.stops.end = (SimTime)json_read_number(root, "cut_ns");

@@ -47,6 +47,9 @@ TryObservation *try_runs_look(TryRuns *runs, Arena *arena, const Try *try,
                               GError **error);
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
+/* Returns the "stack" of a finding at @request, which the caller owns, or NULL
+ * after any trouble. */
+JsonNode *try_runs_stack(TryRuns *runs, const TryRequest *request);
 /* Makes the run folder @out. @root is a finding, or NULL for the failure of the
  * baseline that has the signature @kind. Unless it @hurries, a run from the
  * beginning shows whether the finding repeats. If not, @root gets the member

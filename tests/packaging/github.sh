@@ -74,6 +74,7 @@ summary_has "$text"
 
 action 1 "arguments=--tests tests --for 5h --repeat 0" pack-images=true
 summary_has '    BUG      POST /orders'
+says '^::error file=.*\.js,line=[0-9]+,.*POST /orders'
 rm -r "$HOME/.cache"
 expect 1 env -C "$folder" -u SEEDBED_IMAGES "$RUNNER_TEMP"/*/bin/seedbed replay "$STORE"/seedbed/*doubled*.tar.gz
 says '^the same'

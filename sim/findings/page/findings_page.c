@@ -144,6 +144,51 @@ put_later(GString *out, JsonNode *without, JsonNode *with)
     }
 }
 
+/* Each frame of the user opens to its source. Those of libraries are folded. */
+static void
+put_stack(GString *out, JsonNode *detail)
+{
+    JsonNode *frame;
+
+    for (unsigned i = 0, folded = 0; (frame = item(detail, "stack", i)); i++) {
+        g_auto(GStrv) lines =
+            g_strsplit(json_read_text(frame, "text"), "\n", 0);
+        unsigned line = (unsigned)json_read_number(frame, "line");
+        unsigned at = (unsigned)json_read_number(frame, "first_line");
+        bool own = json_read_number(frame, "own");
+        JsonNode *next = item(detail, "stack", i + 1);
+
+        g_string_append(
+            out, i > 0 ? ""
+                       : "<div class=\"stack\"><p class=\"note\">The stack at "
+                         "this request, innermost call first:</p>");
+        g_string_append(
+            out,
+            json_read_number(frame, "is_source") ? "<details open><summary>"
+            : own                                ? "<details><summary>"
+            : folded++ > 0
+                ? ""
+                : "<details class=\"note\"><summary>libraries</summary><pre>");
+        html_markup(out, own ? "%s:%u <i>%s</i></summary><pre>" : "%s:%u %s\n",
+                    json_read_text(frame, json_read_member(frame, "path")
+                                              ? "path"
+                                              : "file"),
+                    line, json_read_text(frame, "function"));
+        for (char **text = lines; *text && (**text || text[1]); text++, at++) {
+            html_markup(out,
+                        at == line ? "<mark>%4u  %s</mark>\n"
+                                   : "<span>%4u</span>  %s\n",
+                        at, *text);
+        }
+        if (own || next == NULL || json_read_number(next, "own")) {
+            html_markup(
+                out, next ? "%s</pre></details>" : "%s</pre></details></div>\n",
+                own && !*lines ? "The source was not found." : "");
+            folded = 0;
+        }
+    }
+}
+
 static void
 put_detail(GString *out, JsonNode *detail, unsigned folded_max)
 {
@@ -185,11 +230,12 @@ static void
 begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
 {
     g_auto(GStrv) notes = json_read_texts(one->detail, "notes");
+    g_autofree char *headline = findings_headline(one);
 
     html_markup(out, "<section class=\"finding long\" id=\"f%u\"><h2>%.0u ",
                 number, number);
     put_badge(out, one);
-    html_markup(out, "%s</h2><p>%s</p>\n", one->what, one->cause);
+    html_markup(out, "%s</h2><p>%s</p>\n", headline, one->cause);
     for (char **note = notes; *note != NULL; note++) {
         html_markup(out, "<p>%s</p>\n", *note);
     }
@@ -199,6 +245,7 @@ begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
     if (one->known != NULL) {
         html_markup(out, "<p>Accepted: %s</p>\n", one->known->reason);
     }
+    put_stack(out, one->detail);
     if (json_read_member(one->detail, "with") != NULL) {
         put_detail(out, one->detail, FOLDED_ROWS / count);
     }
@@ -316,13 +363,14 @@ findings_page_write_to(const char *path, const Findings *findings,
     put_head(out, findings);
     g_string_append(out, "<ol id=\"findings\">");
     for (unsigned i = 0; i < findings->all->len; i++) {
+        g_autofree char *headline = findings_headline(&all[i]);
+
         g_string_append(out, "<li>");
         put_badge(out, &all[i]);
         html_markup(
             out,
             "<a href=\"#f%u\">%s</a><p class=\"note\">%s; seen %u time%s</p>\n",
-            i + 1, all[i].what, all[i].cause,
-            COUNT(all[i].tries + all[i].seeds));
+            i + 1, headline, all[i].cause, COUNT(all[i].tries + all[i].seeds));
     }
     g_string_append(out, "</ol>\n");
     for (unsigned i = 0; good && i < findings->all->len; i++) {

@@ -25,6 +25,8 @@
 #include "sim/linux/kernel/memory_limit.h"
 #include "sim/linux/kernel/point.h"
 #include "sim/linux/kernel/polling.h"
+#include "sim/linux/kernel/program_call.h"
+#include "sim/linux/kernel/runtime_stack.h"
 #include "sim/linux/kernel/stall.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
@@ -167,7 +169,8 @@ answer(long number, unsigned readings)
     if (leaves) {
         strace_call(number, call, arguments, STRACE_NO_RESULT);
     }
-    error = point_before(number, arguments);
+    error = point_before(number, arguments)
+                ?: runtime_stack_before(number, arguments);
     allowed = error == 0 && call_filter_allows(number, arguments);
     if (error != 0) {
         self->registers->general[REG_RAX] = error;
@@ -185,6 +188,7 @@ answer(long number, unsigned readings)
     descriptor_release(self);
     point_after(number, arguments, general[REG_RAX]);
     polling_after_call(number, readings);
+    runtime_stack_after(number, arguments, general[REG_RAX]);
     return allowed;
 }
 
@@ -247,6 +251,7 @@ enter(void)
     long call = -1;
 
     normalise(thread_current->registers->general);
+    program_call_catch();
     if (verdict == YIELD_STUCK) {
         yield_point_give_up();
     } else if (verdict == YIELD_NOW) {

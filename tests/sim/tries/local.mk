@@ -11,6 +11,9 @@ SHELL_TESTS += %D%/test_inside.sh
 
 SHELL_TESTS += %D%/test_hooks.sh
 
+check_PROGRAMS += %D%/ask_stacks
+SHELL_TESTS += %D%/test_source_line.sh
+
 # A program finds the kernel beside itself.
 check_DATA += %D%/seedbed-linux
 CLEANFILES += %D%/seedbed-linux

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+// Before each write to a socket, writes the stack that has led to it. Drivers
+// send later than they are called, so that stack, the site, follows promises,
+// timers and queues. "" is an unknown site.
+'use strict';
+const hooks = require('async_hooks');
+const fs = require('fs');
+const { URL, fileURLToPath, pathToFileURL } = require('url');
+const modules = /** @type {any} */ (require('module'));
+const socket = /** @type {any} */ (require('net').Socket.prototype);
+
+const OWN = /^(?!.*\/node_modules\/)\/(?!\.seedbed\/).*/gm;
+/** The sites of resources and of queued callbacks. @type {WeakMap<object, string>} */
+const sites = new WeakMap();
+/** Resources that work for many callers, and patched types. @type {WeakSet<object>} */
+const shared = new WeakSet();
+/** By script: the URL of its source map, and later the map. @type {Map<string, any>} */
+const maps = new Map();
+/** The callback that has left a queue, and the user's frames at that time. */
+let taken = /** @type {{site: string, under: string} | null} */ (null);
+let latest = '';
+let busy = false;
+
+const own = (/** @type {string} */ site) => String(site.match(OWN) || '');
+const pathOf = (/** @type {string} */ url) => (url.startsWith('file:') ? fileURLToPath(url) : url);
+
+/** @param {string} file @param {number} line @param {number} column @param {string} name */
+function frameAt(file, line, column, name) {
+  if (typeof maps.get(file) === 'string') {
+    const url = new URL(maps.get(file), pathToFileURL(file));
+    const inline = url.protocol === 'data:';
+    maps.delete(file);
+    if (inline || fs.existsSync(url)) {
+      const json = JSON.parse(String(inline ? Buffer.from(url.href.split(',')[1], 'base64') : fs.readFileSync(url)));
+      const root = (json.sourceRoot || '.').replace(/\/?$/, '/');
+      maps.set(file, { map: new modules.SourceMap(json), base: new URL(root, inline ? pathToFileURL(file) : url) });
+    }
+  }
+  if (maps.has(file)) {
+    const entry = maps.get(file).map.findEntry(line - 1, column - 1);
+    // A compiler's helpers, such as __awaiter, have no entry.
+    const known = entry.originalSource && entry.generatedLine === line - 1;
+    file = known ? decodeURIComponent(new URL(entry.originalSource, maps.get(file).base).pathname) : '<generated>';
+    line = known ? entry.originalLine + 1 : 0;
+  }
+  return `${file}\t${line}\t${name}\n`;
+}
+
+const frameOf = (/** @type {any} */ call) => frameAt(pathOf(call.getFileName() || '<native>'), call.getLineNumber() || 0,
+  call.getColumnNumber(), (call.isAsync() ? 'async ' : '') + (call.getFunctionName() || ''));
+
+/** Returns the stack if the user's code is running, and else "". */
+function here() {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    busy = true;
+    Object.assign(Error, { stackTraceLimit: 80, prepareStackTrace: (/** @type {any[]} */ ...all) => all[1] });
+    const calls = /** @type {any} */ (new Error().stack);
+    const stack = String(calls.map(frameOf).join('')).replace(/^node:(seedbed|.*_hooks)\t.*\n/gm, '');
+    return own(stack.replace(/^.*\tasync .*/gm, '')) ? stack : '';
+  } finally {
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+    busy = false;
+  }
+}
+
+function current() {
+  const stack = here();
+  const resource = hooks.executionAsyncResource();
+  const site = sites.get(resource) || '';
+  if (taken && taken.under === own(stack)) return taken.site;
+  if (stack && !own(stack.split('<generated>')[0])) return '';
+  if (stack) return (latest = stack);
+  return shared.has(resource) && own(site) !== own(latest) ? '' : site;
+}
+
+/** A pool runs the next waiter on the stack of the caller that gives way. @param {any} queue */
+function follow(queue) {
+  const { push, shift } = queue || {};
+  if (typeof push !== 'function' || typeof shift !== 'function' || shared.has(push)) return;
+  const calls = (/** @type {any} */ item) => !busy && (typeof item === 'function' ||
+    (item && typeof item === 'object' && ['callback', 'cb', 'resolve', 'onResult', '_callback'].some((key) => key in item)));
+  queue.push = function (/** @type {any[]} */ ...items) {
+    if (calls(items[0])) sites.set(items[0], current());
+    return push.apply(this, items);
+  };
+  queue.shift = function (/** @type {any[]} */ ...all) {
+    const item = shift.apply(this, all);
+    if (calls(item)) taken = { site: sites.get(item) || '', under: own(here()) };
+    return item;
+  };
+  shared.add(queue.push);
+}
+
+// Only the debugger knows the maps of code that was compiled in memory.
+const session = new (require('inspector').Session)();
+const files = new Map();
+session.connect();
+session.on('Debugger.scriptParsed', (/** @type {any} */ { params }) => {
+  files.set(params.scriptId, pathOf(params.url));
+  if (params.sourceMapURL && own(pathOf(params.url))) maps.set(pathOf(params.url), params.sourceMapURL);
+});
+session.post('Debugger.enable');
+
+/** A compiler may turn await into yield. A lazy query then begins outside of its function. @param {any} generators */
+function followYield(generators) {
+  const { next } = generators;
+  generators.next = function (/** @type {any[]} */ ...all) {
+    const step = next.apply(this, all);
+    const then = !step.done && !require('util').types.isPromise(step.value) && step.value?.then;
+    if (typeof then !== 'function') return step;
+    Object.assign(globalThis, { seedbedGenerator: this });
+    session.post('Runtime.evaluate', { expression: 'seedbedGenerator' }, (/** @type {any[]} */ ...[, { result }]) =>
+      session.post('Runtime.getProperties', result, (/** @type {any[]} */ ...[, { internalProperties }]) => {
+        const at = internalProperties.find((/** @type {any} */ one) => /Location/.test(one.name)).value.value;
+        const site = frameAt(files.get(at.scriptId), at.lineNumber + 1, at.columnNumber + 1, '');
+        Reflect.set(step.value, 'then', (/** @type {any[]} */ ...both) => {
+          if (own(site)) taken = { site: (latest = site), under: own(here()) };
+          return then.apply(step.value, both);
+        });
+      }));
+    return step;
+  };
+}
+
+for (const [name, { exports }] of Object.entries(modules._cache)) {
+  if (/que|list/i.test(name)) [exports, ...Object.values(exports || {})].forEach((type) => follow(type?.prototype));
+}
+hooks.createHook({
+  init(/** @type {number} */ _id, /** @type {string} */ type, /** @type {number} */ _trigger, /** @type {any} */ resource) {
+    // Jest gives each file its own built-in types.
+    if (type === 'PROMISE' && !shared.has(resource.constructor)) {
+      shared.add(resource.constructor);
+      follow(resource.constructor.constructor('return Array.prototype')());
+      followYield(resource.constructor.constructor('return (function* () {}).constructor.prototype.prototype')());
+    }
+    if (type === 'Immediate') shared.add(resource);
+    if (!busy && !/^(TCP|TLS|PIPE)(SERVER)?WRAP|^HTTPINC/.test(type)) sites.set(resource, current());
+  },
+  before() { taken = null; },
+}).enable();
+Promise.resolve();
+
+const { write, _writeGeneric: send } = socket;
+socket.write = function (/** @type {any[]} */ ...all) {
+  const site = current();
+  sites.set(this, own(sites.get(this) ?? site) === own(site) ? site : '');
+  return write.apply(this, all);
+};
+socket._writeGeneric = function (/** @type {any[]} */ ...all) {
+  if (!this.connecting && this._handle) {
+    const site = sites.get(this) || '';
+    sites.delete(this);
+    sites.set(this._handle, site); // the answer continues this work
+    shared.add(this._handle);
+    fs.writeSync(0x5eedbed, `${site}\n`);
+  }
+  return send.apply(this, all);
+};

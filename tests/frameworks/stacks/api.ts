@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Callers that compete for one connection. The types shift the lines.
+interface Client {
+  query(text: string, done?: () => void): Promise<unknown>;
+  release(): void;
+}
+
+const url = 'postgres://postgres@db/postgres';
+const pool = new (require('pg').Pool)({ connectionString: url, max: 1 });
+const knex = require('knex')({ client: 'pg', connection: url, pool: { min: 0, max: 1 } });
+const sequelize = new (require('sequelize'))(url, { logging: false, pool: { max: 1 } });
+const Row = sequelize.define('t_model', {}, { freezeTableName: true, timestamps: false });
+
+async function handle(): Promise<void> {
+  const client: Client = await pool.connect();
+  const waiter = pool.query('SELECT * FROM t_waiter'); // at t_waiter
+  const next = pool.query('SELECT * FROM t_next'); // at t_next
+  client.query('SELECT * FROM t_first', () => {}); // at t_first
+  await client.query('SELECT * FROM t_queued'); // at t_queued
+  client.release();
+  await Promise.all([
+    waiter,
+    next,
+    Row.create({ id: 1 }), // at t_model
+    sequelize.query('SELECT * FROM t_rival'), // at t_rival
+  ]);
+  await knex('t_knex').insert({ id: 1 }); // at t_knex
+  await fetch('http://web:8080/t_fetch'); // at t_fetch
+  await new Promise((done) => require('http').get('http://web:8080/t_http', done)); // at t_http
+}
+
+require('http').createServer((_: unknown, answer: { end(): void }) => {
+  handle().then(() => answer.end());
+}).listen(8080);
