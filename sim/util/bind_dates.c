@@ -9,7 +9,7 @@
 #include "sim/util/git_ignore.h"
 
 /* How much newer than another file an untracked one must be to count as edited.
- * Copies write their files in any order, and so do builds, which take longer. */
+ * Copies write files in any order, and so do builds, which take longer. */
 #define COPY_TIME  (500 * SIM_MS)
 #define BUILD_TIME (600 * SIM_S)
 
@@ -85,7 +85,11 @@ by_time(gconstpointer one, gconstpointer other)
 {
     const File *a = one, *b = other;
 
-    return (a->time > b->time) - (a->time < b->time) ?: (a->slack > b->slack) - (a->slack < b->slack) ?: a->committed - b->committed;
+    if (a->time != b->time) {
+        return a->time < b->time ? -1 : 1;
+    }
+    return (a->slack > b->slack) - (a->slack < b->slack)
+               ?: a->committed - b->committed;
 }
 
 void

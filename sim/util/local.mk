@@ -36,6 +36,7 @@ libsim_a_SOURCES += %D%/whole_file.c %D%/whole_file.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/backtrace
+HOST_FILES += %D%/bind_dates
 HOST_FILES += %D%/bind_index
 HOST_FILES += %D%/build_id
 HOST_FILES += %D%/pinned_copies

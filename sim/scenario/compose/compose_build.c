@@ -208,8 +208,12 @@ compose_build_stale(void)
             g_date_time_new_from_iso8601(image ? image->created : "", NULL);
         int64_t time = date != NULL ? g_date_time_to_unix(date) : 0;
         g_autofree char *ignore = ignore_file(build);
-        g_autofree char *source = time <= YEAR_2000 ? NULL : newer_source(build, ignore, build->context, time) ?: newer_source(build, ignore, build->file, time);
+        g_autofree char *source = NULL;
 
+        if (time > YEAR_2000) {
+            source = newer_source(build, ignore, build->context, time);
+            source = source ?: newer_source(build, ignore, build->file, time);
+        }
         if (source != NULL) {
             g_string_append_printf(
                 text, "%s the image %s is older than %s",

@@ -9,7 +9,7 @@
 
 #define ROWS_MAX 4096u /* GitHub allows 256 after `exclude` */
 
-/* Returns true if @row has the values of @part. With @loose, it may lack keys. */
+/* Returns true if @row has the values of @part. If @loose, it may lack keys. */
 static bool
 fits(const YamlNode *row, const YamlNode *part, bool loose)
 {
