@@ -56,6 +56,7 @@ real_confine(void)
         ALLOW(sched_yield),
         ALLOW(pwrite64),
         ALLOW(pread64),
+        ALLOW(sendfile),
         ALLOW(mmap),
         ALLOW(munmap),
         ALLOW(mprotect),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A page is saved before its first change. Shared memory changes without
- * notice, so all of it is saved once, and compared after each future. The table
+ * notice, so all of it is saved once, and put back after each future. The table
  * of files is in the heap, and so is put back with it. */
 #include "sim/linux/base/real_file.h"
 
@@ -110,33 +110,14 @@ size_of(int fd)
     return real_need(REAL(lseek, fd, 0, SEEK_END));
 }
 
-static void
-restore_page(uint64_t *page, const uint64_t *saved)
-{
-    for (size_t i = 0; i < BASE_PAGE / sizeof *page; i++) {
-        if (page[i] != saved[i]) {
-            memcpy(page, saved, BASE_PAGE);
-            return;
-        }
-    }
-}
-
 /* Makes @to equal to @from in the pages from @first to @last, with the same
- * holes. If it @restores, most pages are equal already. */
+ * holes. Unless it @restores, @to is empty there. To map and compare the pages
+ * would take longer than to copy all. */
 static void
 copy(int from, int to, long first, long last, bool restores)
 {
-    long size = last - first, source, target = 0;
+    long size = last - first;
 
-    if (size <= 0) {
-        return;
-    }
-    source =
-        real_need(REAL(mmap, NULL, size, PROT_READ, MAP_SHARED, from, first));
-    if (restores) {
-        target = real_need(REAL(mmap, NULL, size, PROT_READ | PROT_WRITE,
-                                MAP_SHARED, to, first));
-    }
     for (long at = first; at < last;) {
         long start = REAL(lseek, from, at, SEEK_DATA), end;
 
@@ -151,18 +132,12 @@ copy(int from, int to, long first, long last, bool restores)
                            FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at,
                            start - at));
         }
-        for (at = start; restores && at < end; at += (long)BASE_PAGE) {
-            restore_page((void *)(target + at - first),
-                         (void *)(source + at - first));
+        REAL(lseek, to, start, SEEK_SET);
+        for (at = start; at < end;) {
+            long sent = real_need(REAL(sendfile, to, from, &at, end - at));
+
+            assert(sent > 0);
         }
-        while (at < end) {
-            at += real_need(
-                REAL(pwrite64, to, source + at - first, end - at, at));
-        }
-    }
-    REAL(munmap, source, size);
-    if (restores) {
-        REAL(munmap, target, size);
     }
 }
 
