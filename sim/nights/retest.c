@@ -167,6 +167,7 @@ retest_run(GArray *plans, const RetestOptions *options, bool quiet)
                           MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     g_assert(self.job.tries != MAP_FAILED);
     sweep_progress_init(&self.view, quiet, false);
+    self.view.last = -1; /* a terminal gets the line at once */
     /* All programs are pinned before the first run. */
     for (unsigned i = 0; i < plans->len; i++) {
         RetestPlan *plan = &g_array_index(plans, RetestPlan, i);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares the CPU time of a try of `seedbed test` with that of a run from the
- * beginning, for tests/examples/shop. A try includes all runs that judge it. */
+ * beginning, for tests/examples/shop. A try includes all runs that judge it.
+ * The cost of covering a request is also measured for the release 37f04878. */
 #include <stdlib.h>
 
 #include "tests/bench/bench.h"
@@ -9,13 +10,60 @@
     "out=$PWD/out; cd \"$SHOP\"; \"$S\" " verb " --tests tests -q "
 #define QUERY(text) "sqlite3 -tabs out/results.sqlite '" text "'"
 
+#define RELEASE "37f04878"
+#define GIT     "git -C '" BENCH_SOURCE_TOP "' "
+#define TEST                                                                   \
+    SEEDBED("test")                                                            \
+    "--jobs 1 --repeat 0 --for 1h --out \"$out\" $MORE >&2 || [ $? = 1 ]"
+
+/* Returns the CPU seconds of the tries until each request was tried or
+ * inferred, for each request. The release does not note that moment. */
+static double
+per_request(const char *folder)
+{
+    return bench_shell(
+               folder,
+               "sqlite3 -tabs out/results.sqlite \"SELECT coalesce("
+               "(SELECT value ->> 'cpu_ns' FROM sweep WHERE name = "
+               "'test_covered'),"
+               "(SELECT sum(cpu_ns) FROM request_tries WHERE rowid <="
+               "  (SELECT min(rowid) FROM request_tries GROUP BY request"
+               "  ORDER BY 1 DESC))) / count(*), 0 FROM requests\"") /
+           1e9;
+}
+
+/* Builds the release with the options of this build, unless it is given. */
+static void
+measure_release(BenchReport *report, const char *folder)
+{
+    const char *given = g_getenv("SEEDBED_OTHER");
+    g_autofree char *program =
+        given != NULL ? g_canonicalize_filename(given, NULL)
+                      : g_build_filename(folder, "build/seedbed", NULL);
+
+    if (given == NULL) {
+        bench_shell(
+            folder, GIT
+            "cat-file -e " RELEASE " || exit 0; " GIT "archive " RELEASE
+            " | tar -x; exec >&2; autoreconf -i; "
+            "mkdir build; cd build; "
+            "eval ../configure -q \"$(\"${S%/*}/config.status\" --config)\"; "
+            "make -s -j \"$(nproc)\" simulator");
+    }
+    if (given != NULL || g_file_test(program, G_FILE_TEST_EXISTS)) {
+        g_setenv("S", program, TRUE);
+        g_unsetenv("MORE");
+        bench_shell(folder, "rm -r out; " TEST);
+        bench_report_metric(report, "other_covered_request_s",
+                            per_request(folder));
+    }
+}
+
 static void
 measure(BenchReport *report)
 {
     g_autofree char *folder = g_dir_make_tmp("seedbed-bench-XXXXXX", NULL);
-    double all =
-        bench_shell(folder, SEEDBED("test") "--jobs 1 --repeat 0 --for 1h "
-                                            "--out \"$out\" >&2 || [ $? = 1 ]");
+    double all = bench_shell(folder, TEST);
     double run = bench_shell(
         folder, SEEDBED("run") "--no-out --set faults.nemesis=null >&2");
     double mean = bench_shell(folder, QUERY("SELECT sum(cpu_ns) / count(*) / "
@@ -32,6 +80,8 @@ measure(BenchReport *report)
     bench_report_metric(report, "run_s", run);
     bench_report_metric(report, "mean_try_per_run", mean / run);
     bench_report_metric(report, "median_try_per_run", median / run);
+    bench_report_metric(report, "covered_request_s", per_request(folder));
+    measure_release(report, folder);
     bench_shell(folder, "rm -rf \"$PWD\"");
 }
 
@@ -52,6 +102,7 @@ main(G_GNUC_UNUSED int argc, char **argv)
 
         g_setenv("SHOP", shop, TRUE);
         g_setenv("S", program, TRUE);
+        g_setenv("MORE", "--record /dev/null", TRUE);
         measure(&report);
     }
     bench_report_print(&report);

@@ -66,6 +66,19 @@ echo 'attempts = 1' >>change.py
 expect 0 "$seedbed" retest bugs --jobs 1
 says 'is fixed: the fault struck [0-9]+ times'
 
+# Two findings have one baseline, so only one set of snapshots lacks memory.
+cp -R "$1" suspects/findings/twin
+echo 'start = 0.4' >change.py
+expect 0 env SEEDBED_SNAPSHOT_MEMORY=1KiB "$seedbed" retest suspects --jobs 2
+says ' 0 passed, 2 still suspect, '
+[ "$(grep -c 'snapshots need' "$folder/stderr")" = 1 ] || fail "not one baseline"
+if script -qec true /dev/null </dev/null; then
+    echo 'attempts = 1' >change.py
+    expect 0 script -qec "stty cols 80; '$seedbed' retest suspects --jobs 2" /dev/null </dev/null
+    says '0/2 retested'
+    says ' 2 passed'
+fi
+
 echo 'path = "payments"; attempts = 1' >change.py
 expect 2 "$seedbed" retest "$1"
 says 'the place is gone'
