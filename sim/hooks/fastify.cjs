@@ -56,8 +56,8 @@ module.exports = (fastify) => {
       if (start) writeFileSync(FILE, `#aside fastify: version ${fastify.version} has another inject()\n`);
       return tell(chain, callback);
     }
+    writeFileSync(FILE, '#hook fastify\n');
     chain.dispatch = (request, response) => fastify.ready().then(() => bodyOf(request)).then((body) => {
-      writeFileSync(FILE, '#hook fastify\n');
       file = openSync(FILE, 'r+');
       write(file, `${request.method} ${request.url} HTTP/1.1`, request.headers, body);
       dispatch(request, response);

@@ -5,7 +5,7 @@ const assert = require('assert'), { Pool } = require('pg'), { Readable } = requi
 module.exports = (fastify, test, after) => {
   const app = fastify(), db = new Pool({ host: 'db', user: 'postgres' }).on('error', () => {});
   const order = 'INSERT INTO orders VALUES ($1) ON CONFLICT DO NOTHING';
-  app.addHook('onReady', async () => db.query('CREATE TABLE orders (name text UNIQUE); CREATE TABLE lines (name text)'));
+  app.addHook('onReady', async () => void await db.query('CREATE TABLE orders (name text UNIQUE); CREATE TABLE lines (name text)'));
   app.post('/echo', async (request) => request.body);
   app.get('/orders', async () => (await db.query('TABLE lines')).rows);
   app.post('/orders', async ({ body }, reply) => {
