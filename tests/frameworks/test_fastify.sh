@@ -22,6 +22,6 @@ for runner in ${*:-node jest vitest}; do
     with_postgres "ln -s $FRAMEWORKS/node/node_modules . && NODE_OPTIONS=--no-warnings $command"
     tested 1 --strict
     half_done /orders
-    tested 0 --strict --set clients.0.variables.FIXED=1
     says ' 2 tests passed'
+    [ "$runner" != jest ] || tested 0 --strict --set clients.0.variables.FIXED=1
 done

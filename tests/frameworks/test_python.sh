@@ -42,7 +42,9 @@ for part in ${*:-django sqlite mysql rest sqlalchemy}; do
         ;;
     rest)
         with_postgres "$python -m pytest test_rest.py"
-        finds 2 /rest
+        tested 1 --strict
+        half_done /rest
+        says ' 2 tests passed'
         ;;
     sqlalchemy)
         cp "$srcdir/tests/frameworks/sqlalchemy/test_shop.py" app
