@@ -543,6 +543,8 @@ after_failure(TryCase *self)
     if (again == NULL || again->retry == NULL || again->moved ||
         (strcmp(again->retry->status, "429") == 0 && !remains.extra) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
+        TRY_CASE_SEE(self, RETRY, BEFORE)->moved ||
+        (second != NULL && TRY_CASE_SEE(self, RETRY, AFTER)->moved) ||
         try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||
         (second != NULL && try_case_is_refused(self, second) &&
          reader_is_among(second->status, "401 403 419 429")) ||

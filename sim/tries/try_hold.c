@@ -30,8 +30,8 @@ try_hold_tests(TryWatch *watch, TapOrderKind kind)
     TapOrder order = {kind, gate.tap, 0, gate.timed, gate.alone};
 
     g_assert(kind != TAP_RESEND);
-    watch->held = kind != TAP_RELEASE;
-    if (watch->held && gate.tap == 0) {
+    watch->held = kind;
+    if (watch->held != TAP_RELEASE && gate.tap == 0) {
         order.caller = -1;
     } else if (kind == TAP_HOLD_ANSWER && watch->asked != NULL) {
         order.caller = (int32_t)watch->asked->from.process;
@@ -39,7 +39,7 @@ try_hold_tests(TryWatch *watch, TapOrderKind kind)
     if (gate.host != 0) {
         world_sender_order(watch->world, gate.host, order, slice_text(""));
     }
-    if (watch->held) {
+    if (watch->held != TAP_RELEASE) {
         let_run(watch, true);
     } else {
         world_visit_hold_clients(watch->world, false);

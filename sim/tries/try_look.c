@@ -136,7 +136,7 @@ await_answer(Look *self)
         world_visit_heal(watch->world);
     }
     try_watch_until(watch, began + ANSWER_TIME, is_answered, self);
-    if (!watch->held) {
+    if (watch->held == TAP_RELEASE) {
         try_hold_tests(watch, TAP_HOLD_ANSWER);
     }
     seen->waited_ns = watch->now - began;
@@ -527,8 +527,9 @@ try_look_at(Arena *arena, World *world, const Scenario *scenario,
         self.watch.seen->notes = (char **)world_visit_remarks(world)->pdata;
         self.watch.seen->n_notes = world_visit_remarks(world)->len;
     }
-    for (size_t i = 0; i < sizeof look->script.actions &&
-                       (self.watch.held || !self.watch.seen->moved);
+    for (size_t i = 0;
+         i < sizeof look->script.actions &&
+         (self.watch.held != TAP_RELEASE || !self.watch.seen->moved);
          i++) {
         self.action = look->script.actions[i];
         act(&self, began);

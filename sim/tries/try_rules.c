@@ -436,6 +436,7 @@ read_states(TryCase *self)
                                                  : TRY_EXPERIMENT__QUICK,
         TRY_SIDE__BEFORE);
 
+    self->moved = before->moved;
     (void)(try_case_is_blind(self, self->tried) ||
            try_case_is_blind(self, self->after) ||
            try_case_is_blind(self, before));
@@ -522,7 +523,7 @@ judge_at(TryCase *self, TryExperiment depth)
     }
     read_answer(self);
     read_states(self);
-    if (self->ruling.wants) {
+    if (self->ruling.wants || self->moved) {
         return false;
     }
     self->ruling.awaited = self->ruling.signs = signs_of(self);

@@ -109,7 +109,7 @@ on_gate_probe(TryWatch *self, NodeId id, const Effect *probe)
         self->deaf |= probe->probe.values[0] == TAP_DEAF;
     } else if (probe->probe.id == MAILBOX_PROBE_EXIT && served != NULL &&
                fields->exit.process == served->server &&
-               (alone ? self->ran < TIME_OUT_MIN
+               (alone ? self->ran < TIME_OUT_MIN && self->struck != NULL
                       : self->deaf || fields->exit.status != 0)) {
         on_end(self, id, fields,
                alone || self->deaf || self->look->gate.tap == 0);
@@ -129,12 +129,16 @@ note_move(TryWatch *self)
         const Exchange *one = self->all->pdata[self->checked];
         const Exchange *root = try_requests_root(one);
 
-        if (one->caller == self->look->gate.host && asked != NULL &&
-            root != NULL && !root->resent &&
-            (root->number > asked->number ||
-             (self->ran > TIME_OUT_MIN &&
-              one->hash != (self->struck ?: asked)->hash &&
-              try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS)))) {
+        if (one->caller != self->look->gate.host || root == NULL ||
+            root->resent) {
+            continue;
+        }
+        if (asked == NULL
+                ? self->held == TAP_HOLD_REQUEST && root->answering == SIM_NEVER
+                : root->number > asked->number ||
+                      (self->ran > TIME_OUT_MIN &&
+                       one->hash != (self->struck ?: asked)->hash &&
+                       try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS))) {
             self->seen->moved = true;
             break;
         }
@@ -158,7 +162,7 @@ on_probe(TryWatch *self, NodeId id, const Effect *probe)
     } else if (id > self->scenario->node_count) {
         self->seen->tests_passed |= ends && fields->exit.status == 0;
         self->seen->tests_failed |= ends && fields->exit.status != 0;
-        if (id == self->look->gate.host && self->held) {
+        if (id == self->look->gate.host && self->held != TAP_RELEASE) {
             on_gate_probe(self, id, probe);
         }
     } else if (ends && !world_visit_is_failing(self->world, id)) {
@@ -192,7 +196,7 @@ try_watch_until(TryWatch *watch, SimTime until, bool (*is_done)(void *user),
                          &record->fx->items[i]);
             }
         }
-        if (watch->look->gate.timed && watch->held) {
+        if (watch->look->gate.timed && watch->held != TAP_RELEASE) {
             note_move(watch);
         }
     }

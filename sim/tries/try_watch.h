@@ -19,7 +19,8 @@ typedef struct TryWatch {
     const Exchange *asked;        /* the request of the tests; may be NULL */
     const char *known;            /* for try_tables_read() */
                                   /* The rest is about TryLook.gate. */
-    bool held, suspended;
+    TapOrderKind held;
+    bool suspended;
     bool runs;            /* the clock of its host */
     SimTime ran;          /* so long, since the cut */
     bool deaf, crashed;   /* the application */

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# supertest and httptest.NewServer show a mistake, and its fix passes, also with parallel tests.
+# supertest, httptest.NewServer and Spring Boot show a mistake. Parallel tests raise no false alarm.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
@@ -26,11 +26,22 @@ with_go() {
     tested 1
     says '^BUG  *POST /orders answers 200, but'
     with_postgres './orders.test -test.v -test.parallel 2'
-    tested 0 --set clients.0.variables.FIXED=1
-    says ' 0 suspects'
+    tested 2 --set clients.0.variables.FIXED=1
+    says ' 0 bugs, 0 suspects'
     says 'overlapped others'
 }
 
-for runner in ${*:-jest go}; do
+with_spring() {
+    { command -v mvn && command -v javac; } >/dev/null || need_debian maven default-jdk-headless
+    jars=$FRAMEWORKS/spring-boot
+    [ -d "$jars" ] || mvn -B -q -f app dependency:copy-dependencies -DoutputDirectory="$jars"
+    javac -cp "$jars/*" app/Orders.java
+    with_postgres "java -XX:TieredStopAtLevel=1 -cp '$jars/*:.' Orders"
+    tested 1 --strict
+    half_done /orders
+}
+
+[ $# -gt 0 ] || set -- jest go spring
+for runner; do
     "with_$runner"
 done
