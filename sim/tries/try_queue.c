@@ -137,12 +137,14 @@ static void
 add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
 {
     uint64_t key = try->request->key;
-    unsigned rank = OLD;
+    unsigned rank = OLD, stage = MAX(round, TRY_COMMON);
 
     if (round != TRY_LAST && is_new(self, history, try->request, key)) {
         rank = round >= TRY_SECOND                          ? NEW_RARE
                : try_history_entry(history, key)->seen == 0 ? UNSEEN
                                                             : STILL_NEW;
+        /* Each new request is tried before any gets a rare fault. */
+        stage = try->depth > 0 ? TRY_COMMON : stage;
     } else if (round < TRY_SECOND &&
                is_new(self, history, try->request,
                       route_of(self, try->request)->requests)) {
@@ -158,9 +160,8 @@ add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
     g_array_append_vals(
         self->turns,
         &(Turn){try, round,
-                .keys = {rank, MAX(round, TRY_COMMON),
-                         rank == OLD ? self->tried[round] : 0, round,
-                         try->moment->before - start_of(self->runs),
+                .keys = {rank, stage, rank == OLD ? self->tried[round] : 0,
+                         round, try->moment->before - start_of(self->runs),
                          try->depth}},
         1);
 }

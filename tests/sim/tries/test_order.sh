@@ -127,8 +127,8 @@ expect 0 "$seedbed" accept out
 cmp once seedbed-known.yaml
 try 0 "$new" --resume --strict
 says 'other <- did not occur'
-try 1 'g:p h:x m:x'
-begins 'mx \(mx-[^ ]* \)*gp hx'
+try 1 'g:p h:x m:xyz'
+begins 'mx mz my \(m.-[^ ]* \)*gp hx'
 echo '[{kind: a, reason: b}]' | tee once >flow.yaml
 expect 254 "$seedbed" accept out --known flow.yaml
 cmp once flow.yaml
