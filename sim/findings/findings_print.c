@@ -196,7 +196,9 @@ put_notes(GString *out, const Findings *findings)
 
         line(out, "known", "%s <- %s", one->name,
              one->runs > 0 ? one->reason
-                           : "did not occur; if it is fixed, remove its entry");
+             : findings->partial || findings->tries == 0
+                 ? "did not occur in this partial test"
+                 : "did not occur; if it is fixed, remove its entry");
     }
 }
 

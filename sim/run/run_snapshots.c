@@ -471,8 +471,14 @@ run_snapshots_free(RunSnapshots *snapshots)
         return;
     }
     for (unsigned i = 0; i < snapshots->count; i++) {
-        snapshots->slots[i].cancelled = true;
-        run_slot_set(&snapshots->slots[i], RUN_SLOT_CLOSED);
+        RunSlot *slot = &snapshots->slots[i];
+
+        /* A visit takes long, and cannot be cancelled. */
+        if (slot->state == RUN_SLOT_ASKED && slot->request.options.visit) {
+            kill(slot->server, SIGKILL);
+        }
+        slot->cancelled = true;
+        run_slot_set(slot, RUN_SLOT_CLOSED);
     }
     for (unsigned i = 0; i < snapshots->count; i++) {
         stop_server(&snapshots->slots[i]);

@@ -125,7 +125,7 @@ try_order_list(const GArray *requests, const Scenario *scenario)
 {
     const TryRequest *all = (const void *)requests->data;
     g_autoptr(GHashTable) numbers = g_hash_table_new(NULL, NULL);
-    g_autofree Stretch *stretches = g_new0(Stretch, requests->len + 1);
+    Stretch *stretches = g_new0(Stretch, requests->len + 1);
     GArray *tries = g_array_new(FALSE, FALSE, sizeof(Try));
 
     for (unsigned i = 0; i < requests->len; i++) {
@@ -149,6 +149,7 @@ try_order_list(const GArray *requests, const Scenario *scenario)
                 tries, &try, try.moment->at != 0 && gets(&all[i], k, scenario));
         }
     }
+    g_free(stretches);
     g_array_sort(tries, by_round); /* it is stable */
     return tries;
 }

@@ -107,12 +107,14 @@ add_to_route(TryQueue *self, const TryRequest *request)
 static void
 find_renamed(TryQueue *self, TryHistory *history)
 {
-    for (unsigned i = 0; i < 2 * self->routes->len; i++) {
-        Route *route = self->routes->pdata[i % self->routes->len];
+    unsigned count = self->routes->len;
+
+    for (unsigned i = 0; i < 2 * count; i++) {
+        Route *route = self->routes->pdata[i < count ? i : i - count];
         TryHistoryEntry *shape = try_history_entry(history, route->shape);
         bool unseen = try_history_entry(history, route->name)->seen == 0;
 
-        if (shape->tried > 0 && unseen == (i >= self->routes->len)) {
+        if (shape->tried > 0 && unseen == (i >= count)) {
             shape->tried--;
             route->renamed = unseen;
         }
