@@ -449,15 +449,18 @@ why_unknown(const Findings *findings)
                    "--for judges the failed seeds again";
         }
     }
-    for (unsigned i = 0;
-         findings->strict && json_read_item(findings->limits, i); i++) {
+    for (unsigned i = 0; json_read_item(findings->limits, i); i++) {
         const char *type =
             json_read_text(json_read_item(findings->limits, i), "type");
 
-        if (g_str_equal(type, TRY_LIMITS_NOT_STARTED)) {
+        if (findings->struck == 0 && impossible[0] == '\0' &&
+            findings->left == 0 && g_str_equal(type, "parallel-tests")) {
+            return "all requests overlapped; run the tests one by one";
+        }
+        if (findings->strict && g_str_equal(type, TRY_LIMITS_NOT_STARTED)) {
             return "a service failed to start; fix it, or use --without";
         }
-        if (g_str_equal(type, TRY_LIMITS_UNREAD_STORE)) {
+        if (findings->strict && g_str_equal(type, TRY_LIMITS_UNREAD_STORE)) {
             return "a store could not be read; fix that, or set its "
                    "state.command or state.ignore";
         }

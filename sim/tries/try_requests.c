@@ -70,9 +70,8 @@ is_marked(const Exchange *exchange)
 {
     const Exchange *root = try_requests_root(exchange);
 
-    return root != NULL && root->from.tap != 0 && !root->overlapped &&
-           !root->uncommitted && root->end == EXCHANGE_ANSWERED &&
-           exchange->from.tap == 0;
+    return root != NULL && root->from.tap != 0 && !root->uncommitted &&
+           root->end == EXCHANGE_ANSWERED && exchange->from.tap == 0;
 }
 
 static bool

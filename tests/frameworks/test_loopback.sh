@@ -6,6 +6,14 @@ set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
 cp -r "$srcdir/tests/frameworks/loopback" app
 
+# The timing decides whether any request is left for a verdict.
+in_parallel() {
+    "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --restart --out out \
+        --set clients.0.variables.FIXED=1 >"$folder/stdout" || [ $? = 2 ]
+    says ' 0 bugs, 0 suspects'
+    says 'overlapped others'
+}
+
 with_jest() {
     need_npm loopback express@5 pg jest@29 supertest@7
     echo '{"jest": {"testRegex": "test.cjs$", "transform": {}}}' >app/package.json
@@ -15,8 +23,7 @@ with_jest() {
     says '^BUG  *POST /orders fails, and takes effect in .*orders, but not in .*items'
     cp app/orders.test.cjs app/other.test.cjs
     sed -i 's,bin/jest,& --maxWorkers 2,' s.yaml
-    tested 0 --set clients.0.variables.FIXED=1
-    says ' 0 suspects'
+    in_parallel
 }
 
 with_go() {
@@ -26,9 +33,7 @@ with_go() {
     tested 1
     says '^BUG  *POST /orders answers 200, but'
     with_postgres './orders.test -test.v -test.parallel 2'
-    tested 2 --set clients.0.variables.FIXED=1
-    says ' 0 bugs, 0 suspects'
-    says 'overlapped others'
+    in_parallel
 }
 
 with_spring() {

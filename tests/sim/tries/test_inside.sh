@@ -48,6 +48,9 @@ for way in threads workers; do
     has "$requests" 'POST /orders: SADD orders'
 done
 
+tries 2 'api threads'
+says '^unknown  *all requests overlapped'
+
 # Without marks, the first failed test decides. Here it has timed out.
 tries 0 'mock unmarked'
 says ' 0 suspects'
