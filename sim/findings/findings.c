@@ -207,9 +207,10 @@ static const Query unrepeated = {
     take_unrepeated, "SELECT seed FROM runs WHERE recheck = 'differs'"};
 static const Query queries[] = {
     {take_example, RESULTS_SYMPTOMS
-     "SELECT level = 'bug', kind, what, cause, rank, (SELECT"
+     "SELECT level = 'bug', kind, what, cause, rank, iif(request = 0, 1, "
+     "(SELECT"
      "  count(DISTINCT request || ' ' || fault) FROM symptoms"
-     "  WHERE finding = examples.finding AND " COUNTS "), detail, entry"
+     "  WHERE finding = examples.finding AND " COUNTS ")), detail, entry"
      "  FROM examples ORDER BY entry <> 0, level, rank DESC, request, fault, "
      "kind"},
     {take_kind, RESULTS_SYMPTOMS
@@ -348,9 +349,10 @@ static gint
 by_level(gconstpointer left, gconstpointer right)
 {
     const Finding *one = left, *other = right;
-    int order = (one->known != NULL) - (other->known != NULL)
-                    ?: one->red - other->red ?: (int)one->level - (int)other->level;
+    int order =
+        (one->known != NULL) - (other->known != NULL) ?: one->red - other->red;
 
+    order = order ?: (int)one->level - (int)other->level;
     return order ?: one->random - other->random;
 }
 

@@ -87,7 +87,7 @@ def fill(answer: Message, response: Any) -> Any:
 
 def handle(old: Any, self: Any, environ: Any) -> Any:
     def call(environ: Any, answer: Message, first: bool) -> Any:
-        if not first:  # a server would not keep the user of force_authenticate()
+        if not first:  # a server would not keep the user that a test has forced
             with suppress(Exception):
                 self._force_user.refresh_from_db()
         return fill(answer, old(self, environ))

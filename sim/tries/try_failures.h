@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The failures of the run without faults, and whether hooks have caused them. */
+/* The failures of the run without faults, and those of its hooks. */
 #ifndef SEEDBED_TRY_FAILURES_H
 #define SEEDBED_TRY_FAILURES_H
 

@@ -202,7 +202,7 @@ add_hooks(JsonArray *limits, const TryRuns *runs)
     }
 }
 
-/* In any language, this shows tests on SQLite or mocks beside other services. */
+/* In any language, this shows tests that replace only one of the stores. */
 static void
 add_unused(JsonArray *limits, const TryRuns *runs, const ScenarioGroup *group)
 {

@@ -13,7 +13,8 @@ both="import fastify from 'fastify'; import suite from './suite.cjs'; suite(fast
 echo "import { test, after } from 'node:test'; $both" >app/node.mjs
 echo "import { test, afterAll as after } from 'vitest'; $both" >app/vitest.test.mjs
 
-for runner in ${*:-node jest vitest}; do
+[ $# -gt 0 ] || set -- node jest vitest
+for runner; do
     case $runner in
     node) command='node --test node.mjs' ;;
     jest) command='node_modules/.bin/jest' ;;

@@ -17,7 +17,8 @@ finds() {
     says " $count tests passed"
 }
 
-for part in ${*:-django sqlite mysql rest sqlalchemy}; do
+[ $# -gt 0 ] || set -- django sqlite mysql rest sqlalchemy
+for part; do
     rm -rf app
     cp -r "$srcdir/tests/frameworks/django" app
     with_postgres "$python -m django test shop"

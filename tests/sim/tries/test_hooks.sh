@@ -77,3 +77,7 @@ says 'stepped aside.* httpx: .*ASGITransport'
 says 'idle got no request to try; if the tests use SQLite or mocks'
 tested 0 --set nodes.variables.FIXED=1 --set clients.0.variables.BREAKS=1
 says 'all hooks have stepped aside'
+# An entry also accepts a test behind the first sixteen.
+echo '- {kind: "test: red_ig", reason: old}' >seedbed-known.yaml
+tested 1 --set nodes.variables.FIXED=1 --set clients.0.variables.RED=20
+says '^BUG  *19 tests failed'
