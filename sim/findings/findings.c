@@ -219,11 +219,11 @@ static const Query queries[] = {
      "  json_group_array(DISTINCT part) FILTER (WHERE counts)) FROM (SELECT"
      "  examples.kind AS example, symptoms.kind, symptoms.class, "
      "symptoms.route, symptoms.part,"
-     "  " COUNTS " AS counts FROM symptoms JOIN examples USING(finding)"
+     "  " COUNTS " AS counts FROM symptoms CROSS JOIN examples USING(finding)"
      "  ORDER BY 2, 4, 5) GROUP BY kind ORDER BY kind"},
     {take_also, RESULTS_SYMPTOMS
      "SELECT examples.kind, min(symptoms.what)"
-     "  FROM symptoms JOIN examples USING(finding) WHERE " COUNTS
+     "  FROM symptoms CROSS JOIN examples USING(finding) WHERE " COUNTS
      "  GROUP BY finding, iif(symptoms.class IN ('exit', 'restart'),"
      "    symptoms.frame, symptoms.what)"
      "  HAVING NOT max(symptoms.what = examples.what) ORDER BY 1, 2"},

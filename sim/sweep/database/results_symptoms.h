@@ -12,7 +12,9 @@
  *             named after the first of its kinds in the alphabet.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
- *             0 unless all symptoms of the finding are accepted. */
+ *             0 unless all symptoms of the finding are accepted.
+ *
+ * CROSS makes SQLite index `kinds`, of which red tests may give thousands. */
 #define RESULTS_SYMPTOMS                                                       \
     "WITH RECURSIVE harms AS (SELECT DISTINCT kind, class, route, value"       \
     "  FROM try_symptoms, json_each(tables) WHERE class IN"                    \
@@ -35,11 +37,11 @@
     "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms"                \
     "  UNION SELECT kind, there FROM reach JOIN links USING(here)),"           \
     "kinds AS (SELECT kind, min(here) AS finding FROM reach GROUP BY kind),"   \
-    "symptoms AS (SELECT * FROM try_symptoms JOIN kinds USING(kind)),"         \
+    "symptoms AS (SELECT * FROM try_symptoms CROSS JOIN kinds USING(kind)),"   \
     "examples AS (SELECT * FROM (SELECT request, fault, kind, route, finding," \
     "  row_number() OVER (PARTITION BY finding ORDER BY entry <> 0,"           \
     "    level <> 'bug', detail = '', rank DESC, request, fault, kind, route)" \
-    "  AS place FROM try_symptoms JOIN kinds USING(kind))"                     \
+    "  AS place FROM try_symptoms CROSS JOIN kinds USING(kind))"               \
     "  JOIN try_symptoms USING(request, fault, kind, route) WHERE place = 1) "
 
 #endif
