@@ -30,6 +30,7 @@ typedef struct Service {
     MongoArchive archive;
     const char *known;
     JsonObject *same;
+    bool is_client;
 } Service;
 
 /* Makes rows of a client's output so far. Returns the bytes that it used. */
@@ -175,7 +176,8 @@ read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
     g_auto(GStrv) all = store_files_folders(&group->command, NULL),
                   folders = NULL;
 
-    for (size_t i = 0; i < G_N_ELEMENTS(store_clients) && self->problem == NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(store_clients) &&
+                       self->problem == NULL && !self->is_client;
          i++) {
         g_autofree char *script = store_client_script(
             &store_clients[i], group, world_requests_all(self->world));
@@ -199,6 +201,10 @@ read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
             json_object_set_int_member(skipped, table, 1);
             continue;
         }
+        if (self->is_client) {
+            /* A visit needs the clock of its host. */
+            world_visit_hold_all_but(self->world, self->host);
+        }
         if (visit(self, command) != 0) {
             fail(self, self->errors);
             return;
@@ -208,7 +214,8 @@ read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
 }
 
 JsonNode *
-stores_read(World *world, const Scenario *scenario, const char *known)
+stores_read(World *world, const Scenario *scenario, const char *known,
+            NodeId inside)
 {
     g_autoptr(JsonObject) all = json_object_new();
     JsonObject *tables = json_object_new(), *unread = json_object_new(),
@@ -216,20 +223,26 @@ stores_read(World *world, const Scenario *scenario, const char *known)
     g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
     g_autoptr(GHashTable) volumes =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    ScenarioGroup client = {.first = inside, .count = 1};
 
     g_assert(known == NULL ||
              (known[0] == ' ' &&
               known[strspn(known, STORE_ROWS_STAMP " ")] == '\0'));
-    for (unsigned i = 0; i < scenario->group_count; i++) {
-        const ScenarioGroup *group = &scenario->groups[i];
+    if (inside != 0) {
+        client.command = *scenario_command_of(scenario, inside);
+    }
+    for (unsigned i = 0; i < scenario->group_count + (inside != 0); i++) {
+        const ScenarioGroup *group =
+            i < scenario->group_count ? &scenario->groups[i] : &client;
         const char *name = exchange_log_host(scenario, group->first);
         g_autoptr(GString) out = g_string_new(NULL),
                            errors = g_string_new(NULL);
         g_autoptr(StoreRows) rows =
             store_rows_new(times, group->state_command != NULL);
-        Service self = {world,          group->first, out,
-                        errors,         rows,         .times = times,
-                        .known = known, .same = same};
+        Service self = {
+            world,          group->first, out,
+            errors,         rows,         .times = times,
+            .known = known, .same = same, .is_client = group == &client};
 
         if (group->state_ignore != NULL &&
             g_strv_contains((const char *const *)group->state_ignore, "*")) {

@@ -30,8 +30,11 @@
  *
  * @known has stamps from the past of this run, each between spaces. A table
  * that still has such a stamp is not read. The stamp is then a member of the
- * object "same", beside "tables". */
-JsonNode *stores_read(World *world, const Scenario *scenario,
-                      const char *known);
+ * object "same", beside "tables".
+ *
+ * @inside is 0, or a client with an application, whose files are read, too.
+ * It may then no longer be held. */
+JsonNode *stores_read(World *world, const Scenario *scenario, const char *known,
+                      NodeId inside);
 
 #endif

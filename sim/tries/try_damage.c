@@ -307,8 +307,11 @@ remains_of(const TryCase *self)
     if (self->tried->answer->commits == 0 && remains.vanished != NULL) {
         remains.extra = remains.vanished = NULL;
     }
+    /* Removing a file needs no commit. */
     remains.half = remains.done != NULL && remains.undone != NULL &&
-                   self->tried->answer->commits > 0;
+                   (self->tried->answer->commits > 0 ||
+                    (remains.done->got < 0 &&
+                     strstr(remains.done->shown.table, " files /") != NULL));
     return remains;
 }
 

@@ -111,13 +111,14 @@ add_gate(TryMoment *moment, const Exchange *exchange, const Exchange *asked,
     if (near->from.tap == 0 || (near != asked && timed)) {
         return exchange->from.process == 0;
     }
-    moment->gate = (TryGate){near->caller & 0xfff, 0, timed, alone};
+    moment->gate = (TryGate){near->caller & 0xfff, 0, timed, alone,
+                             near == asked && near == cause};
     if (near == asked) {
-        moment->gate.tap = asked->from.tap & 0x3ffff;
+        moment->gate.tap = asked->from.tap & 0x1ffff;
         moment->after = asked->answering;
     }
     return (near == cause || !timed || exchange->from.process == 0) &&
-           !near->overlapped && !near->uncommitted && near->from.tap <= 0x3ffff;
+           !near->overlapped && !near->uncommitted && near->from.tap <= 0x1ffff;
 }
 
 static TryMoment

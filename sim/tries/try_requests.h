@@ -20,9 +20,10 @@ typedef struct TryUnseen {
 /* Where tests are held that share their host with the application. */
 typedef struct TryGate {
     uint32_t host : 12; /* 0: they do not, and are frozen with their host */
-    uint32_t tap : 18;  /* of their request; 0: they are frozen at once */
+    uint32_t tap : 17;  /* of their request; 0: they are frozen at once */
     uint32_t timed : 1; /* the application needs the process of the test */
     uint32_t alone : 1; /* it runs in that process */
+    uint32_t files : 1; /* all runs of the try can read the files there */
 } TryGate;
 
 /* The moment at which a request or its answer leaves. */

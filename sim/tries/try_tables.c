@@ -174,9 +174,9 @@ by_text(const void *one, const void *other, G_GNUC_UNUSED void *unused)
 
 TryState *
 try_tables_read(Arena *arena, World *world, const Scenario *scenario,
-                const char *known)
+                const char *known, NodeId inside)
 {
-    g_autoptr(JsonNode) json = stores_read(world, scenario, known);
+    g_autoptr(JsonNode) json = stores_read(world, scenario, known, inside);
     g_auto(GStrv) same = json_read_texts(json, "same");
     g_auto(GStrv) names = json_read_texts(json, "tables");
     g_auto(GStrv) unread = json_read_texts(json, "unread");

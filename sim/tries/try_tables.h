@@ -9,7 +9,7 @@
 /* Returns the tables of stores_read(), and one for each kind of message that a
  * service has published, mailed, or sent to an HTTP store. */
 TryState *try_tables_read(Arena *arena, World *world, const Scenario *scenario,
-                          const char *known);
+                          const char *known, NodeId inside);
 /* Returns the stamps of @origin, which are @known to later reads (stores.h). */
 char *try_tables_stamps(Arena *arena, const TryState *origin);
 /* Lets @state share the tables that are the same as in @origin. */

@@ -114,7 +114,7 @@ on_stop(const RunOptions *options, World *world,
         began = world_visit_now(world);
         cpu_ns = process_tree_cpu_ns(getpid());
         state = stores_read(world, options->scenario_given,
-                            first != NULL ? known->str : NULL);
+                            first != NULL ? known->str : NULL, 0);
         first = first ?: json_node_ref(state);
         dprintf(costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
                 (double)(int64_t)(process_tree_cpu_ns(getpid()) - cpu_ns) / 1e6,

@@ -122,6 +122,10 @@ def crash():
     return steps("SADD orders a")
 
 
+def unlink():
+    return os.path.exists("/files/old") and (os.remove("/files/old") or DONE)
+
+
 def later(seconds):
     if not works("SADD orders a"):
         threading.Timer(seconds, works, ["SADD orders a"]).start()
@@ -129,6 +133,8 @@ def later(seconds):
 
 
 ROUTES = {
+    "unlink": lambda: unlink() and steps("SADD orders a") or (404, ""),
+    "careful": lambda: steps("SADD orders a") and unlink(),
     "soon": lambda: later(1),
     "late": lambda: later(60),
     "behind": lambda: threading.Timer(0.1, works, ["SADD receipts a"]).start() or steps("SADD orders a"),
@@ -234,6 +240,7 @@ def tests():
 
 
 def inside():
+    open("/files/old", "w").close()
     if WAY != "process":
         threading.Thread(target=api, daemon=True).start()
     elif os.fork() == 0:
