@@ -46,8 +46,26 @@ function frameAt(file, line, column, name) {
   return `${file}\t${line}\t${name}\n`;
 }
 
-const frameOf = (/** @type {any} */ call) => frameAt(pathOf(call.getFileName() || '<native>'), call.getLineNumber() || 0,
-  call.getColumnNumber(), (call.isAsync() ? 'async ' : '') + (call.getFunctionName() || ''));
+/** The lines of the user's files. @type {Map<string, string[]>} */
+const texts = new Map();
+
+/** @param {string} frame */
+function textOf(frame) {
+  const [file, line] = frame.split('\t');
+  if (!texts.has(file)) texts.set(file, fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n') : []);
+  return texts.get(file)?.[Number(line) - 1] || '';
+}
+
+/** A hook that calls next() is not the site. If it has waited first, the site is lost. @param {any} call */
+function frameOf(call) {
+  const file = pathOf(call.getFileName() || '<native>');
+  const name = (call.isAsync() ? 'async ' : '') + (call.getFunctionName() || '');
+  const frame = frameAt(file, call.getLineNumber() || 0, call.getColumnNumber(), name);
+  const passes = own(frame) && /^\s*(?:if ?\(.*\) [{ ]*)?(?:return |await )?(next|done|cb|callback)\([^(]*$/.exec(textOf(frame));
+  if (!passes) return frame;
+  const head = textOf(frameAt(file, call.getEnclosingLineNumber?.(), call.getEnclosingColumnNumber?.(), ''));
+  return head.includes(`${passes[1]})`) && !head.includes('async') ? '' : `<unknown>\t0\t${name}\n`;
+}
 
 /** Returns the stack if the user's code is running, and else "". */
 function here() {
@@ -57,7 +75,7 @@ function here() {
     Object.assign(Error, { stackTraceLimit: 80, prepareStackTrace: (/** @type {any[]} */ ...all) => all[1] });
     const calls = /** @type {any} */ (new Error().stack);
     const stack = String(calls.map(frameOf).join('')).replace(/^node:(seedbed|.*_hooks)\t.*\n/gm, '');
-    return own(stack.replace(/^.*\tasync .*/gm, '')) ? stack : '';
+    return own(stack.replace(/^.*\tasync .*/gm, '')) || stack.includes('<unknown>') ? stack : '';
   } finally {
     Object.assign(Error, { stackTraceLimit, prepareStackTrace });
     busy = false;
@@ -69,7 +87,7 @@ function current() {
   const resource = hooks.executionAsyncResource();
   const site = sites.get(resource) || '';
   if (taken && taken.under === own(stack)) return taken.site;
-  if (stack && !own(stack.split('<generated>')[0])) return '';
+  if (stack && !own(stack.split(/<generated>|<unknown>/)[0])) return '';
   if (stack) return (latest = stack);
   return shared.has(resource) && own(site) !== own(latest) ? '' : site;
 }
@@ -124,7 +142,8 @@ function followYield(generators) {
 }
 
 for (const [name, { exports }] of Object.entries(modules._cache)) {
-  if (/que|list/i.test(name)) [exports, ...Object.values(exports || {})].forEach((type) => follow(type?.prototype));
+  const members = /que|list/i.test(name) ? Object.values(Object.getOwnPropertyDescriptors(exports || {})) : [];
+  for (const { value } of members) follow(typeof value === 'function' ? value.prototype : value);
 }
 hooks.createHook({
   init(/** @type {number} */ _id, /** @type {string} */ type, /** @type {number} */ _trigger, /** @type {any} */ resource) {

@@ -25,6 +25,12 @@
 #define PASSES                                                                 \
     "(^|\\.)([nN]ext|ServeHTTP|doFilter|__call__|call|handle|main|run|serve"   \
     "|serve_forever|execute_from_command_line|perform)$"
+/* All statements may pass through the user's own query(), and through these
+ * functions around it. Their caller tells more. */
+#define WRAPS "(?i)(^|\\.)(do\\w*)?query$"
+#define WRAPS_MORE                                                             \
+    "(?i)query|^(do)?(__call|insert|update|upsert|replace|delete|select|"      \
+    "commit\\w*)$"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
 
@@ -243,8 +249,10 @@ stack_source_json(World *world, const Scenario *scenario, NodeId host,
     g_autofree char *service =
         g_strdup_printf("/%s/", exchange_log_host(scenario, host));
     Sources self = {world, host, service, root, files};
-    JsonBuilder *json = json_builder_begin_array(json_builder_new());
-    bool found = false, passes = false;
+    g_autoptr(JsonBuilder) json = json_builder_begin_array(json_builder_new());
+    g_autoptr(JsonNode) stack = NULL;
+    bool seeks = true, passes = false;
+    int source = -1, count = 0;
 
     list_files(&self, root);
     /* Beyond a hook for marks, the frames are those of the test. */
@@ -254,14 +262,24 @@ stack_source_json(World *world, const Scenario *scenario, NodeId host,
         g_auto(GStrv) frame = g_strsplit(lines[i], "\t", PATTERN + 1);
 
         if (g_strv_length(frame) > FUNCTION) {
-            if (add_frame(&self, json_builder_begin_object(json), frame) &&
-                !found) {
-                json_text_number(json, "is_source", !passes);
-                found = true;
+            bool own = add_frame(&self, json_builder_begin_object(json), frame);
+
+            if (own && seeks) {
+                seeks = !passes && MATCHES(source < 0 ? WRAPS : WRAPS_MORE,
+                                           frame[FUNCTION]);
+                source = passes ? source : count;
             }
-            passes = MATCHES(PASSES, frame[FUNCTION]);
+            passes = !own && MATCHES(PASSES, frame[FUNCTION]);
             json_builder_end_object(json);
+            count++;
         }
     }
-    return json_text(json_builder_end_array(json));
+    stack = json_builder_get_root(json_builder_end_array(json));
+    if (source >= 0) {
+        json_object_set_int_member(
+            json_array_get_object_element(json_node_get_array(stack),
+                                          (guint)source),
+            "is_source", 1);
+    }
+    return json_to_string(stack, FALSE);
 }

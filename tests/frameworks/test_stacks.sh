@@ -36,7 +36,7 @@ for runtime; do
         check api.py "PYTHONPATH=$FRAMEWORKS/stacks-python python3 api.py" "$FRAMEWORKS/stacks-python"
         ;;
     node)
-        need_npm stacks-node pg@8 sequelize@6 knex@3 typescript@5
+        need_npm stacks-node pg@8 sequelize@6 knex@3 kareem@2 express@4 typescript@5
         modules=$FRAMEWORKS/stacks-node/node_modules node=$(realpath "$(command -v node)")
         "$modules/.bin/tsc" --noCheck --sourceMap --target es2022 --outDir app/dist app/api.ts
         check api.ts "NODE_PATH=$modules $node dist/api.js" "$node, $modules"

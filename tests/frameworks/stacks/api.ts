@@ -11,6 +11,19 @@ const knex = require('knex')({ client: 'pg', connection: url, pool: { min: 0, ma
 const sequelize = new (require('sequelize'))(url, { logging: false, pool: { max: 1 } });
 const Row = sequelize.define('t_model', {}, { freezeTableName: true, timestamps: false });
 
+// mongoose runs its hooks with this library.
+const hooks = new (require('kareem'))();
+hooks.pre('now', function (next: () => void) {
+  next();
+});
+hooks.pre('later', function (next: () => void) {
+  setTimeout(() => {
+    next();
+  });
+});
+const save = pool.query.bind(pool);
+require('express'); // its modules have getters that throw
+
 async function handle(): Promise<void> {
   const client: Client = await pool.connect();
   const waiter = pool.query('SELECT * FROM t_waiter'); // at t_waiter
@@ -25,6 +38,9 @@ async function handle(): Promise<void> {
     sequelize.query('SELECT * FROM t_rival'), // at t_rival
   ]);
   await knex('t_knex').insert({ id: 1 }); // at t_knex
+  hooks.execPre('now', null, [], save.bind(null, 'SELECT * FROM t_hook', [])); // at t_hook
+  hooks.execPre('later', null, [], save.bind(null, 'SELECT * FROM t_lost', [])); // no t_lost
+  await new Promise((done) => setTimeout(done, 100));
   await fetch('http://web:8080/t_fetch'); // at t_fetch
   await new Promise((done) => require('http').get('http://web:8080/t_http', done)); // at t_http
 }
