@@ -2,6 +2,7 @@
 // Before each write to a socket, writes the stack that has led to it. Drivers
 // send later than they are called, so that stack, the site, follows promises,
 // timers and queues. "" is an unknown site.
+/* global globalThis */
 'use strict';
 const hooks = require('async_hooks');
 const fs = require('fs');
@@ -31,7 +32,7 @@ function frameAt(file, line, column, name) {
     const inline = url.protocol === 'data:';
     maps.delete(file);
     if (inline || fs.existsSync(url)) {
-      const json = JSON.parse(String(inline ? Buffer.from(url.href.split(',')[1], 'base64') : fs.readFileSync(url)));
+      const json = JSON.parse(String(inline ? require('buffer').Buffer.from(url.href.split(',')[1], 'base64') : fs.readFileSync(url)));
       const root = (json.sourceRoot || '.').replace(/\/?$/, '/');
       maps.set(file, { map: new modules.SourceMap(json), base: new URL(root, inline ? pathToFileURL(file) : url) });
     }
@@ -61,15 +62,17 @@ function frameOf(call) {
   const file = pathOf(call.getFileName() || '<native>');
   const name = (call.isAsync() ? 'async ' : '') + (call.getFunctionName() || '');
   const frame = frameAt(file, call.getLineNumber() || 0, call.getColumnNumber(), name);
-  const passes = own(frame) && /^\s*(?:if ?\(.*\) [{ ]*)?(?:return |await )?(next|done|cb|callback)\([^(]*$/.exec(textOf(frame));
+  const passes = own(frame) && /^\s*(?:if ?\(.*\) [{ ]*)?(?:return |await )?(next|done|cb|callback)\([^(]*$/.exec(
+    textOf(frame) || textOf(`${file}\t${call.getLineNumber()}`));
   if (!passes) return frame;
-  const head = textOf(frameAt(file, call.getEnclosingLineNumber?.(), call.getEnclosingColumnNumber?.(), ''));
-  return head.includes(`${passes[1]})`) && !head.includes('async') ? '' : `<unknown>\t0\t${name}\n`;
+  const head = textOf(frameAt(file, call.getEnclosingLineNumber?.(), call.getEnclosingColumnNumber?.(), '')) ||
+    textOf(`${file}\t${call.getEnclosingLineNumber?.()}`);
+  return head.match(`[(, ]${passes[1]}[):,]`) && !head.includes('async') ? '' : `<unknown>\t0\t${name}\n`;
 }
 
 /** Returns the stack if the user's code is running, and else "". */
 function here() {
-  const { prepareStackTrace, stackTraceLimit } = Error;
+  const { prepareStackTrace, stackTraceLimit } = /** @type {any} */ (Error);
   try {
     busy = true;
     Object.assign(Error, { stackTraceLimit: 80, prepareStackTrace: (/** @type {any[]} */ ...all) => all[1] });
@@ -82,14 +85,15 @@ function here() {
   }
 }
 
-function current() {
+/** Another caller may wait in a queue that is not followed, unless the driver `queues` in one that is. */
+function current(queues = false) {
   const stack = here();
   const resource = hooks.executionAsyncResource();
   const site = sites.get(resource) || '';
   if (taken && taken.under === own(stack)) return taken.site;
   if (stack && !own(stack.split(/<generated>|<unknown>/)[0])) return '';
   if (stack) return (latest = stack);
-  return shared.has(resource) && own(site) !== own(latest) ? '' : site;
+  return !queues && shared.has(resource) && own(site) !== own(latest) ? '' : site;
 }
 
 /** A pool runs the next waiter on the stack of the caller that gives way. @param {any} queue */
@@ -99,12 +103,13 @@ function follow(queue) {
   const calls = (/** @type {any} */ item) => !busy && (typeof item === 'function' ||
     (item && typeof item === 'object' && ['callback', 'cb', 'resolve', 'onResult', '_callback'].some((key) => key in item)));
   queue.push = function (/** @type {any[]} */ ...items) {
-    if (calls(items[0])) sites.set(items[0], current());
+    if (calls(items[0])) sites.set(items[0], current(true));
     return push.apply(this, items);
   };
   queue.shift = function (/** @type {any[]} */ ...all) {
     const item = shift.apply(this, all);
-    if (calls(item)) taken = { site: sites.get(item) || '', under: own(here()) };
+    // An EventEmitter removes a listener of once() in this way, too.
+    if (calls(item) && !item.listener) taken = { site: sites.get(item) || '', under: own(here()) };
     return item;
   };
   shared.add(queue.push);

@@ -48,7 +48,11 @@ static char *
 root_of(const char *scenario)
 {
     g_autofree char *file = g_canonicalize_filename(scenario, NULL);
-    g_autofree char *folder = g_strdup(file);
+    g_autofree char *home = g_path_get_dirname(file);
+    g_autofree char *here = g_canonicalize_filename("file", NULL);
+    /* A Compose file may lie above the repository in which Seedbed runs. */
+    g_autofree char *folder =
+        g_strdup(g_str_has_prefix(here, home) ? here : file);
 
     for (char *end; (end = strrchr(folder, '/')) != folder;) {
         g_autofree char *git = NULL;
@@ -59,7 +63,7 @@ root_of(const char *scenario)
             return g_steal_pointer(&folder);
         }
     }
-    return g_path_get_dirname(file);
+    return g_steal_pointer(&home);
 }
 
 static void

@@ -5,6 +5,7 @@
 # Its two tests are the same, and are rolled back. The second fails if the first leaves a change.
 . "${srcdir:-.}/tests/frameworks/common.sh"
 cp -r "$srcdir/tests/frameworks/orders" app
+need_debian jq
 
 # COMMAND: writes s.yaml. The database is MariaDB if COMMAND begins with DB=mysql.
 orders() {
@@ -28,6 +29,8 @@ finds() {
     cat "$folder/stdout"
     says '^BUG +POST /orders'
     says 409
+    jq -r '.findings[0].source | (.text / "\n")[.line - .first_line]' out/summary.json | grep -i insert ||
+        fail "the line is not the handler's"
     says_not 'only with|aside|SUSPECT'
     ls -d out/findings/half-done-*
 }

@@ -24,7 +24,7 @@ check() {
         wanted=$(grep -n "at $table\$" "app/$1" | sed "s,:.*,),; s,^, (app/$1:,")
         grep -E "^[^{]*\\b$table\\b" found >own || fail "$1: nothing has used $table"
         [ "$(cut -f2 own | sort -u)" = "$wanted" ] ||
-            fail "$table is not at$wanted: $(cut -f1,2 found; tr -d '\\' <own)"
+            fail "$table is not at$wanted: $(cut -f1,2 found; cat own)"
     done
 }
 

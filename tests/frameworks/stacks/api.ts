@@ -25,6 +25,8 @@ const save = pool.query.bind(pool);
 require('express'); // its modules have getters that throw
 
 async function handle(): Promise<void> {
+  const fresh = pool.query('SELECT * FROM t_fresh'); // at t_fresh
+  await fresh;
   const client: Client = await pool.connect();
   const waiter = pool.query('SELECT * FROM t_waiter'); // at t_waiter
   const next = pool.query('SELECT * FROM t_next'); // at t_next

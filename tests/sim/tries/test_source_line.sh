@@ -32,6 +32,12 @@ if command -v jq >/dev/null; then
     says "^::error file=a%2Cb%25%0A%3A%3Aservices.py,line=$line,title=Seedbed bug::POST /login .*%0Awhen api"
 fi
 
+# The scenario lies above the repository.
+mkdir -p src/inner/.git
+cp src/services.py src/inner/app.py
+expect 0 env -C src/inner "$build/tests/sim/tries/ask_stacks" ../s.yaml login
+says "[(]app.py:${line}[)]"
+
 # A runtime that dies when it is asked costs only the line.
 sed -i 's/^broken = .*/&; sys.addaudithook(lambda what, _: what == "sys._getframe" and os.abort())/' src/services.py
 expect 1 "$seedbed" test src/s.yaml --repeat 0 --jobs 1 --for 1h --out dies
