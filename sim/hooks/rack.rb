@@ -141,7 +141,7 @@ module SeedbedRack
       return unless (app = defined?(@app) && @app)
 
       @app = lambda do |env|
-        # Devise's sign_in lasts for one request.
+        # Devise's test login lasts for one request.
         logins = defined?(Warden._on_next_request) ? Warden._on_next_request : []
         waiting = logins.dup
         SeedbedRack.mark(env, ->(other, _) { logins.replace(waiting) && app.call(other) }) { app.call(env) }

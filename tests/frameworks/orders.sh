@@ -26,7 +26,6 @@ orders() {
 finds() {
     orders "$1"
     tested 1
-    cat "$folder/stdout"
     says '^BUG +POST /orders'
     says 409
     jq -r '.findings[0].source | (.text / "\n")[.line - .first_line]' out/summary.json | grep -i insert ||
@@ -39,7 +38,6 @@ finds() {
 finds_and_fixes() {
     finds "$1"
     tested 0 --strict --set clients.0.variables.FIXED=1
-    cat "$folder/stdout"
 }
 
 # COMMAND REASON

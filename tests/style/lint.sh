@@ -4,7 +4,7 @@
 # Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
 # all Lua scripts, pyflakes on those in Python, and eslint and tsc on those in
 # JavaScript. The hooks in Python also get mypy.
-# The hooks in other languages go to javac, RuboCop, PHP_CodeSniffer and perl.
+# The hooks in other languages go to javac, rubocop, phpcs and perl.
 # Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
