@@ -73,6 +73,7 @@ jobs:
         with:
           # The test of upgrades builds an earlier release from the history.
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
       - name: the checks that take too long for every change
         run: .ci/run night
 

@@ -40,9 +40,9 @@ accept_all(const Findings *findings, const char *path, GError **error)
     known_failures_free(known);
     printf("Accepted %u of %u open findings in %s.\n", count,
            findings->bugs + findings->suspects, path);
-    if (findings->left > 0 || findings->interrupted) {
-        puts("The test was partial, so later ones may find more; continue it "
-             "with --resume.");
+    if (findings->partial || findings->interrupted) {
+        puts("The test was partial, so later ones may find more. If its time "
+             "ran out, continue it with --resume.");
     }
     return true;
 }

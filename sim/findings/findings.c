@@ -520,6 +520,13 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
     findings->partial =
         findings->left + findings->outcomes[FINDINGS_ERROR] > 0 ||
         findings->reached < findings->requests->len;
+    for (unsigned i = 0; json_read_item(findings->limits, i); i++) {
+        const char *type =
+            json_read_text(json_read_item(findings->limits, i), "type");
+
+        findings->partial |= g_str_equal(type, "parallel-tests") ||
+                             g_str_equal(type, "open-transaction");
+    }
     findings->unknown = why_unknown(findings);
     findings->verdict =
         findings->bugs > 0 || (findings->strict && findings->suspects > 0)

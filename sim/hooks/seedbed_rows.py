@@ -45,7 +45,8 @@ def restore(cursor: Any, vendor: str, saved: dict[str, Any]) -> None:
     """Needs a transaction, and either may_skip_checks() or deferred foreign keys."""
     now, mysql = save(cursor, vendor), vendor != "postgresql"
     if may_skip_checks(cursor, vendor):
-        cursor.execute("SET foreign_key_checks = 0" if mysql else "SET LOCAL session_replication_role = replica")
+        cursor.execute("SET foreign_key_checks = 0, @seedbed_mode = @@sql_mode, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'"
+                       if mysql else "SET LOCAL session_replication_role = replica")
     for name in {**now, **saved}:
         if now.get(name) != saved.get(name):
             names, rows = saved.get(name, ("", None))
@@ -56,4 +57,4 @@ def restore(cursor: Any, vendor: str, saved: dict[str, Any]) -> None:
                 cursor.execute(f"INSERT INTO {name} ({names}) OVERRIDING SYSTEM VALUE "
                                f"SELECT {names} FROM unnest($seedbed${rows}$seedbed$::{name}[])")
     if mysql:
-        cursor.execute("SET foreign_key_checks = 1")
+        cursor.execute("SET foreign_key_checks = 1, sql_mode = @seedbed_mode")

@@ -9,7 +9,7 @@ import sys
 from typing import Any, Iterator
 
 asyncio: Any = sys.modules.get("asyncio")
-# all_tasks() knows only one loop, and the waiting one may be in another thread.
+# The public list has only one loop, and the waiting one may be in another thread.
 TASKS = [one for one in gc.get_objects() if issubclass(type(one), asyncio.Task)] if asyncio else []
 
 

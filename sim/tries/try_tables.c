@@ -67,11 +67,11 @@ message_row(Arena *arena, const GRegex *times, const Exchange *one)
     for (; g_match_info_matches(match); g_match_info_next(match, NULL)) {
         g_autofree char *name = g_match_info_fetch(match, 1),
                         *value = g_match_info_fetch(match, 2);
+        bool id = (g_str_equal(name, "id") || g_str_has_suffix(name, "_id") ||
+                   g_str_has_suffix(name, "Id")) &&
+                  strpbrk(value, "123456789") != NULL;
 
-        if (!g_str_equal(name, "id") && !g_str_has_suffix(name, "_id") &&
-            !g_str_has_suffix(name, "Id")) {
-            g_string_append_printf(row, "\t%s=%s", name, value);
-        }
+        g_string_append_printf(row, "\t%s=%s", name, id ? "#" : value);
     }
     return try_record_text(arena, "%s", row->str);
 }

@@ -6,10 +6,8 @@ set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
 cp -r "$srcdir/tests/frameworks/loopback" app
 
-# The timing decides whether any request is left for a verdict.
 in_parallel() {
-    "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --restart --out out \
-        --set clients.0.variables.FIXED=1 >"$folder/stdout" || [ $? = 2 ]
+    tested 0 --set clients.0.variables.FIXED=1
     says ' 0 bugs, 0 suspects'
     says 'overlapped others'
 }

@@ -64,7 +64,7 @@ ask_ruby(void)
 static void
 ask_php(void)
 {
-    long value[2] = {0}; /* a zval, whose zend_string has 24 bytes of header */
+    long value[2] = {0}; /* a zval, whose string has 24 bytes of header */
 
     CALL("zend_eval_string", (long)"include '/.seedbed/stack.php'", (long)value,
          (long)"");
@@ -80,7 +80,7 @@ call_jni(int index, const long *arguments)
     return program_call(USER_GET(table + index), arguments);
 }
 
-/* Arrays.toString(new Throwable().getStackTrace()) */
+/* The stack of a new Throwable, as one text. */
 static void
 ask_jvm(void)
 {

@@ -18,7 +18,8 @@ set -ex
 [ -z "${PYTHONPATH+set}${NODE_OPTIONS+set}" ]
 [ "$(env -i PYTHONPATH=own python3 own/check.py 2>&1)" = $LOADS ]
 [ "$(NODE_OPTIONS=--title=own node -p 'process.title + Object.keys(require.cache).length')" = own$LOADS ]
-[ ! -w /.seedbed/preload.cjs ] && [ ! -w /.seedbed ]
+[ ! -w /.seedbed/preload.cjs ]
+[ ! -w /.seedbed ]
 printf '1..1\nok 1 - loads\n'
 END
 cat >s.yaml <<'END'

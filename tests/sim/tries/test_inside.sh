@@ -44,6 +44,7 @@ has "$requests WHERE statement LIKE 'GET%'" 'POST /child: GET rate'
 # Overlapping requests get no fault, and the next one does.
 for way in threads workers; do
     tries 0 "api $way suite"
+    says '^PASS.*is partial'
     says 'overlapped others.*--runInBand'
     has "$requests" 'POST /orders: SADD orders'
 done
