@@ -1,10 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed accept`: adds all findings of a test to the known failures. */
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/cmd/command.h"
 #include "sim/findings/findings.h"
 #include "sim/util/whole_file.h"
+
+/* Leaves @path alone unless it can be read back with @text. */
+static bool
+replace(const char *path, const GString *text, GError **error)
+{
+    g_autofree char *draft = g_strdup_printf("%s.%d", path, (int)getpid());
+    g_autoptr(GError) why = NULL;
+    KnownFailures *known = NULL;
+    struct stat old;
+    bool existed = stat(path, &old) == 0;
+    bool good = whole_file_write(draft, text->str, text->len, error) &&
+                known_failures_load(draft, NULL, &known, &why);
+
+    known_failures_free(known);
+    (void)unlink(draft);
+    if (why != NULL) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "%s: cannot append the entries; expected an empty file, or "
+                    "up to %u valid entries with \"- \" at the start of a line",
+                    path, KNOWN_FAILURES_MAX);
+    }
+    good = good && whole_file_write(path, text->str, text->len, error);
+    if (good && existed && S_ISREG(old.st_mode)) {
+        (void)chmod(path, old.st_mode & ACCESSPERMS);
+    }
+    return good;
+}
 
 /* Appends, so that the comments in @path stay. */
 static bool
@@ -12,7 +41,6 @@ accept_all(const Findings *findings, const char *path, GError **error)
 {
     g_autofree char *old = NULL;
     g_autoptr(GString) text = NULL;
-    KnownFailures *known = NULL;
     unsigned count = 0;
 
     if (g_file_test(path, G_FILE_TEST_EXISTS) &&
@@ -29,15 +57,9 @@ accept_all(const Findings *findings, const char *path, GError **error)
         g_string_append(text, strstr(text->str, entries) ? "" : entries);
         count += entries[0] != '\0';
     }
-    if (count > 0 && !whole_file_write(path, text->str, text->len, error)) {
+    if (count > 0 && !replace(path, text, error)) {
         return false;
     }
-    if (count > 0 && !known_failures_load(path, NULL, &known, error)) {
-        g_prefix_error(error, "cannot append the entries: ");
-        (void)whole_file_write(path, text->str, strlen(old ?: ""), NULL);
-        return false;
-    }
-    known_failures_free(known);
     printf("Accepted %u of %u open findings in %s.\n", count,
            findings->bugs + findings->suspects, path);
     if (findings->partial || findings->interrupted) {

@@ -122,6 +122,9 @@ retest_checkout(RetestPlan *plan, const Scenario *old, char **sets)
     } else if (fits && !plan->unsteady && !plan->folder->scenario_edited) {
         plan->today = g_steal_pointer(&today);
         plan->project = g_path_get_dirname(plan->checkout);
+        if (g_str_has_suffix(plan->project, "/.github/workflows")) {
+            *g_strrstr(plan->project, "/.github") = '\0';
+        }
         if (source && !g_file_test(json_read_text(source, "folder"),
                                    G_FILE_TEST_EXISTS)) {
             plan->moved = g_strdup(json_read_text(source, "folder"));

@@ -168,9 +168,7 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
     }
     symptom->kind = TRY_CASE_TEXT(self, "%s:%.400s", class, names->str + 1);
     symptom->what = sentence(self, try_state_words(self->arena, best));
-    if (best->shown.n_columns > 0) {
-        symptom->part = best->shown.columns[0];
-    }
+    symptom->part = best->part;
     add_older_kinds(self, symptom, fates);
     return symptom;
 }

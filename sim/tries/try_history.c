@@ -93,7 +93,7 @@ try_history_open(const char *path, const char *scenario, bool warns)
                     "seedbed test: warning: the record %s is damaged, so it is "
                     "ignored%s\n",
                     self.path,
-                    stays ? "; remove it, or name another file" : "");
+                    stays ? "; if it is no record, name another file" : "");
         }
         if (stays) {
             g_clear_pointer(&self.path, g_free);

@@ -174,6 +174,17 @@ add_failures(Results *results, const TryRuns *runs, GError **error)
     bool good = results_execute(
         results, "DELETE FROM request_tries WHERE request = 0", error);
 
+    /* The run itself has left out the failures that are accepted. */
+    for (unsigned i = 0; good && i < KNOWN_FAILURES_MAX; i++) {
+        good =
+            runs->baseline.known[i] == 0 ||
+            execute(
+                results,
+                sqlite3_mprintf(
+                    "INSERT OR IGNORE INTO known_tries VALUES (0, 'none', %u)",
+                    i + 1),
+                error);
+    }
     for (unsigned i = 0; good && i < runs->red->len; i++) {
         const RunViolation *one = &g_array_index(runs->red, RunViolation, i);
         g_autofree char *what = NULL;

@@ -485,9 +485,9 @@ signs_of(TryCase *self)
 
         if (!one->harmless &&
             one->fate != (self->failed ? TRY_UNDONE : TRY_DONE)) {
-            g_string_append_printf(signs, "\n%s %u %" PRId64 " %zu %d",
+            g_string_append_printf(signs, "\n%s %u %" PRId64 " %s %d",
                                    one->shown.table, one->fate, one->got,
-                                   one->shown.n_columns, one->confesses);
+                                   one->part, one->confesses);
         }
     }
     return TRY_CASE_TEXT(self, "%s", signs->str);

@@ -427,6 +427,11 @@ compare_table(const Comparison *self, const TryTable *table)
                      wanted.size > 0 ? '+' : '-', shown->columns[0]);
         one->values[1] = value_of(self->arena, &got, '+', shown->columns[0]);
     }
+    one->part = (char *)"";
+    for (size_t i = 0; i < MIN(shown->n_columns, ROWS_SHOWN); i++) {
+        one->part = try_record_text(self->arena, "%s%s%s", one->part,
+                                    i > 0 ? ", " : "", shown->columns[i]);
+    }
     one->wanted = wanted.gain;
     one->got = got.gain;
     one->confesses = confessions_of(&got) > confessions_of(&wanted);

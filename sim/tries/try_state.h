@@ -36,6 +36,7 @@ typedef struct TryDifference {
     const char *was;
     int doubt_was;
     const char *values[2]; /* of the first column, without and with the fault */
+    char *part;            /* the names of all columns that differ */
     TryFate fate;
     int64_t wanted, got; /* the rows that it gains */
     bool queue;          /* work may wait in it */

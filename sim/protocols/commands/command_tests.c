@@ -31,7 +31,7 @@ struct CommandTests {
     Client *clients; /* by id */
     unsigned host_count;
     GArray *faults; /* of TestFault */
-    uint64_t passed, failed, tolerated, skipped;
+    uint64_t passed, failed, tolerated, skipped, says_skipped;
     uint64_t unclear; /* failures that only their message has decided */
     GString *firsts;  /* the summary's lines on the first failures */
     GArray *judged;   /* of Judged */
@@ -405,6 +405,7 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
     }
     judge_cases(tests, id, status);
     tests->passed += report->unnamed;
+    tests->says_skipped += report->says_skipped;
     failed = tests->failed - before.failed;
     for (unsigned i = 0; i < report->cases->len; i++) {
         const TestCase *one = &g_array_index(report->cases, TestCase, i);
@@ -435,7 +436,7 @@ void
 command_tests_count(const CommandTests *tests, CommandOutcome *outcome)
 {
     outcome->tests_passed = tests->passed;
-    outcome->tests_skipped = tests->skipped;
+    outcome->tests_skipped = MAX(tests->skipped, tests->says_skipped);
 }
 
 bool

@@ -73,6 +73,7 @@ static const struct {
      "^=+ (test session starts|FAILURES|ERRORS|short test summary info) =+$"},
     {PYTEST, true, CLOSE,
      "^(=+ )?(no tests ran|((?=(?:|.*? )(?<failed>\\d+) (failed|error))|)"
+     "((?=(?:.* )?(?<skipped>\\d+) skipped)|)"
      "((?=(?:.* )?(?<count>\\d+) passed)|)(\\d+ (failed|"
      "passed|skipped|deselected|xfailed|xpassed|warnings?|errors?|rerun)(, )?)+"
      ") in \\d+\\.\\d\\ds"},
@@ -137,17 +138,19 @@ static const struct {
     {VITEST, true, SUMMARY,
      "^ +Tests +(no tests$|(?=\\d.*\\(\\d+\\)$)((?<failed>\\d+) failed( \\| "
      ")?)?"
-     "((?<count>\\d+) passed)?)"},
+     "((?<count>\\d+) passed)?(.*?(?<skipped>\\d+) skipped)?)"},
     {VITEST, true, FAILURE,
      "^(⎯)+ (?<name>Unhandled Rejection|Uncaught Exception) ⎯"},
     {VITEST, false, FIRST, "^(?<text>\\w.*)"},
     {NODE, true, SUMMARY,
-     "^ℹ (tests 0|pass (?<count>\\d+)|(fail|cancelled) (?<failed>\\d+))$"},
+     "^ℹ (tests 0|pass (?<count>\\d+)|(fail|cancelled) (?<failed>\\d+)|"
+     "skipped (?<skipped>\\d+))$"},
     {NODE, false, FAILURE, "^✖ (?<name>.+) \\([\\d.]+ms\\)$"},
     {NODE, false, FIRST, "^  (?<text>['\\w].*)"},
     {JEST, true, SILENCE, "^ ?FAIL +(\\S+ +)?\\S+\\.[cm]?[jt]sx?( \\(.*\\))?$"},
     {JEST, true, SUMMARY,
-     "^Tests: +((?<failed>\\d+) failed, )?(\\d+ (skipped|todo), )*"
+     "^Tests: +((?<failed>\\d+) failed, )?((?<skipped>\\d+) skipped, |\\d+ "
+     "todo, )*"
      "((?<count>\\d+) passed, )?[1-9]\\d* total$"},
     {JEST, false, FAILURE, "^  ● (?!Console$)(?<name>\\S.*)"},
     {JEST, false, MORE,
@@ -155,6 +158,7 @@ static const struct {
     {JEST, false, SOURCE, "^ +> +\\d+ \\| +(?<text>.*\\bexpect\\(.*)"},
     {JEST, false, TICK, TICK_LINE},
     {JEST, false, FIRST, "^    (?<text>\\S.*)"},
+    {MOCHA, false, SUMMARY, "^  (?<skipped>\\d+) pending$"},
     {MOCHA, true, SUMMARY,
      "^  ((?<count>[1-9]\\d*) passing \\(\\w+\\)|(?<failed>\\d+) failing)$"},
     {MOCHA, false, TITLE, "^(?<indent>  \\d+\\) | {7,})(?<name>\\S.*)"},
@@ -700,6 +704,10 @@ read_line(TestOutput *output, Slice line, SimTime now)
                         ? rows[i].action == PLAN
                         : rows[i].of < RSPEC || rows[i].action != SILENCE;
             }
+            /* A total may repeat the counts before it. */
+            output->report.says_skipped =
+                number(match, "skipped") +
+                (rows[i].action == TOTAL ? 0 : output->report.says_skipped);
             act(output, rows[i].action, match, now);
             is_reason = rows[i].action == REASON;
             break;

@@ -132,6 +132,7 @@ test_report_join(TestReport *report, const TestReport *printed)
     report->counts_passes = has_cases || printed->counts_passes;
     report->seen |= printed->seen;
     report->says_none = printed->says_none;
+    report->says_skipped = printed->says_skipped;
     report->says_some = printed->says_some;
 }
 

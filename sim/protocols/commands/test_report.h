@@ -36,11 +36,12 @@ typedef struct TestCase {
 } TestCase;
 
 typedef struct TestReport {
-    GArray *cases;      /* of TestCase */
-    bool seen;          /* a framework has spoken, even if it ran no test */
-    uint64_t unnamed;   /* tests that passed, but are not among the cases */
-    bool counts_passes; /* its runner prints how many tests have passed */
-    char *cut;          /* why the report is incomplete, or NULL */
+    GArray *cases;         /* of TestCase */
+    bool seen;             /* a framework has spoken, even if it ran no test */
+    uint64_t unnamed;      /* tests that passed, but are not among the cases */
+    uint64_t says_skipped; /* by the summaries of its runner */
+    bool counts_passes;    /* its runner prints how many tests have passed */
+    char *cut;             /* why the report is incomplete, or NULL */
     /* What frameworks have said whose results are not read. */
     bool says_none, says_some;
 } TestReport;

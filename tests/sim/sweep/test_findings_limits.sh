@@ -87,3 +87,14 @@ grep -q 'state of db: ' out/report.html || fail "an older folder has lost its no
 
 try 0 --strict --set 'nodes.groups.db.state.ignore=["*"]' --set nodes.groups.odd.state.command=true
 says_not 'state of (db|odd)'
+
+# Most runners only count their skipped tests.
+for summary in '=== 1 passed, 12 skipped in 0.10s ===' '  1 passing (1ms)\n  12 pending' \
+    'Tests:       12 skipped, 1 passed, 13 total' '      Tests  1 passed | 12 skipped (13)' \
+    'ℹ pass 1\nℹ skipped 12'; do
+    printf '%b\n' "$summary" >printed
+    echo '{duration: 9 s, end_when: [clients], nodes: {count: 1, command: sleep 999},
+        clients: [{command: cat printed, share: [printed]}]}' >skips.yaml
+    expect 2 "$seedbed" test skips.yaml --repeat 0 --jobs 1 --restart --out skips
+    says '12 tests were skipped'
+done

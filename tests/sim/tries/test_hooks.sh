@@ -82,3 +82,4 @@ says 'all hooks have stepped aside'
 echo '- {kind: "test: red_ig", reason: old}' >seedbed-known.yaml
 tested 1 --set nodes.variables.FIXED=1 --set clients.0.variables.RED=20
 says '^BUG  *19 tests failed'
+says 'red_ig <- old'
