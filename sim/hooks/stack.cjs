@@ -146,7 +146,27 @@ function followYield(generators) {
   };
 }
 
+/** Whatever the hooks of mongoose wait for, the work after them is their caller's. @param {any} runner */
+function followHooks(runner) {
+  const { execPre } = runner || {};
+  if (typeof execPre !== 'function') return;
+  const resume = (/** @type {Function} */ work, site = current()) => (/** @type {any[]} */ ...all) => {
+    const outer = taken;
+    if (own(latest) !== own(site)) latest = ''; // both callers may now wait in one queue
+    taken = { site, under: own(here()) };
+    try {
+      return work(...all);
+    } finally {
+      taken = outer;
+    }
+  };
+  runner.execPre = function (/** @type {any[]} */ ...all) {
+    return execPre.apply(this, all.map((one, i) => (i > 1 && typeof one === 'function' ? resume(one) : one)));
+  };
+}
+
 for (const [name, { exports }] of Object.entries(modules._cache)) {
+  if (name.endsWith('/kareem/index.js')) followHooks(exports.prototype);
   const members = /que|list/i.test(name) ? Object.values(Object.getOwnPropertyDescriptors(exports || {})) : [];
   for (const { value } of members) follow(typeof value === 'function' ? value.prototype : value);
 }
@@ -163,7 +183,7 @@ hooks.createHook({
   },
   before() { taken = null; },
 }).enable();
-Promise.resolve();
+(async () => {})(); // the global Promise may be a library's
 
 const { write, _writeGeneric: send } = socket;
 socket.write = function (/** @type {any[]} */ ...all) {

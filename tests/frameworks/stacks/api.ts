@@ -21,6 +21,11 @@ hooks.pre('later', function (next: () => void) {
     next();
   });
 });
+hooks.pre('query', async function (next: () => void) {
+  await pool.query('SELECT * FROM t_inside'); // at t_inside
+  return next();
+});
+const unseen = hooks.execPre.bind(hooks); // like a copy that Jest has loaded
 const save = pool.query.bind(pool);
 require('express'); // its modules have getters that throw
 
@@ -40,8 +45,11 @@ async function handle(): Promise<void> {
     sequelize.query('SELECT * FROM t_rival'), // at t_rival
   ]);
   await knex('t_knex').insert({ id: 1 }); // at t_knex
-  hooks.execPre('now', null, [], save.bind(null, 'SELECT * FROM t_hook', [])); // at t_hook
-  hooks.execPre('later', null, [], save.bind(null, 'SELECT * FROM t_lost', [])); // no t_lost
+  unseen('now', null, [], save.bind(null, 'SELECT * FROM t_hook', [])); // at t_hook
+  unseen('later', null, [], save.bind(null, 'SELECT * FROM t_lost', [])); // no t_lost
+  hooks.execPre('later', null, [], save.bind(null, 'SELECT * FROM t_timer', [])); // at t_timer
+  hooks.execPre('query', null, [], save.bind(null, 'SELECT * FROM t_awaited', [])); // at t_awaited
+  hooks.execPre('query', null, [], save.bind(null, 'SELECT * FROM t_twin', [])); // at t_twin
   await new Promise((done) => setTimeout(done, 100));
   await fetch('http://web:8080/t_fetch'); // at t_fetch
   await new Promise((done) => require('http').get('http://web:8080/t_http', done)); // at t_http
