@@ -43,7 +43,7 @@ evidence_of(const TryRuns *runs, const Try *try)
     evidence.alone = moment->alone;
     evidence.own = request->own;
     evidence.inside = moment->gate.host != 0;
-    evidence.timed = moment->gate.timed;
+    evidence.timed = moment->gate.timed != 0;
     evidence.after = try->fault->after;
     evidence.kills = try->fault->kind == FAULT_KILL;
     evidence.outage = try->fault->kind == FAULT_REQUEST_OUTAGE;

@@ -320,9 +320,10 @@ void
 command_crashes_note_frame(CommandCrashes *self, NodeId id,
                            const CrashCause *report)
 {
+    const GPtrArray *found = checks_violations(self->checks);
+    const Violation *last = found->pdata[found->len - 1];
     g_autofree char *name = g_strdup_printf(
-        COMMAND_CRASHES_IN_FRAME,
-        g_str_hash(command_crashes_kind(self, id, "", report)),
+        COMMAND_CRASHES_IN_FRAME, g_str_hash(last->name),
         exchange_log_host(checks_scenario(self->checks), id), report->frame,
         strpbrk(report->frame, "<{") != NULL ? report->plain : "");
 

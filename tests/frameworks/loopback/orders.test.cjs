@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes its own database, empties it after each test, and drops it at the end.
-/* global beforeAll, beforeEach, afterEach, afterAll, test */
+const { beforeAll, beforeEach, afterEach, afterAll, test } = require('@jest/globals');
 const express = require('express');
 const { Pool } = require('pg');
 const request = require('supertest');

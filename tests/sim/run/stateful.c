@@ -113,7 +113,7 @@ main(void)
     pages[WIPED][0] = pages[COPIED][0] = 1;
     assert(madvise(pages[WIPED], PAGE, MADV_WIPEONFORK) == 0);
     if (getenv("HOLDS") != NULL) {
-        int kind = *getenv("HOLDS") == 's' ? MAP_SHARED : MAP_PRIVATE;
+        int kind = *(getenv("HOLDS") ?: "") == 's' ? MAP_SHARED : MAP_PRIVATE;
 
         memset(mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE,
                     kind | MAP_ANONYMOUS, -1, 0),
