@@ -11,6 +11,7 @@
 
 #include "config.h"
 #include "sim/cmd/option_groups.h"
+#include "sim/hooks/hook_names.h"
 #include "sim/image/image_client.h"
 #include "sim/run/run_archive.h"
 #include "sim/run/run_files.h"
@@ -100,6 +101,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     g_autofree char *program = g_strdup_printf("seedbed %s", verb);
     GError *error = NULL;
     char *file = NULL;
+    g_autofree char *plan = NULL;
     bool has_p = false;
 
     g_option_context_set_summary(context, summary);
@@ -165,6 +167,17 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     if (has_p && o->plan == NULL && o->sets != NULL && *argc > 1) {
         restore_plan(o, operands[0]);
+    }
+    /* A pipe can be read only once. */
+    if (o->plan != NULL && g_file_test(o->plan, G_FILE_TEST_IS_REGULAR)) {
+        (void)g_file_get_contents(o->plan, &plan, NULL, NULL);
+    }
+    for (char *at = plan; at && (at = strstr(at, HOOK_NAMES_PLAN));) {
+        g_autofree char *set =
+            g_strdup_printf("clients.%lu.variables." HOOK_NAMES_MARKS,
+                            strtoul(at + strlen(HOOK_NAMES_PLAN), &at, 10));
+
+        command_add_set(o, set);
     }
     o->verb = verb;
     if (o->beyond_budget) {

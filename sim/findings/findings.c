@@ -394,7 +394,7 @@ limits_of(JsonNode *baseline)
         try_limits_add(
             limits, "inside-tests", "",
             "the application runs with the tests, and no request to it was "
-            "seen, so no state was compared; see seedbed-marks(7)");
+            "judged, so no state was compared; see seedbed-marks(7)");
     }
     if (early > 0) {
         json_object_set_int_member(
@@ -417,7 +417,7 @@ findings_limit_label(JsonNode *limit)
                  type,
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
-                 "parallel-tests")
+                 "parallel-tests outside-requests")
                ? "note"
                : "not read";
 }
@@ -455,10 +455,6 @@ why_unknown(const Findings *findings)
         const char *type =
             json_read_text(json_read_item(findings->limits, i), "type");
 
-        if (findings->struck == 0 && impossible[0] == '\0' &&
-            findings->left == 0 && g_str_equal(type, "parallel-tests")) {
-            return "all requests overlapped; run the tests one by one";
-        }
         if (findings->strict && g_str_equal(type, TRY_LIMITS_NOT_STARTED)) {
             return "a service failed to start; fix it, or use --without";
         }

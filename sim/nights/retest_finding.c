@@ -15,6 +15,15 @@ load(const RetestPlan *plan, GError **error)
                          g_strv_length(plan->sets), plan->folder->seed, error);
 }
 
+/* Such a finding has come from tries without marks, and needs them again. */
+static bool
+is_own(const RetestPlan *plan)
+{
+    return g_str_has_prefix(
+        json_read_text(json_parser_get_root(plan->finding), "kind"),
+        "hidden-error:");
+}
+
 /* Returns all that decides the baseline. The caller owns the text. */
 static char *
 key_of(const RetestPlan *plan)
@@ -39,7 +48,7 @@ retest_finding_shares(const RetestPlan *one, const RetestPlan *other)
 {
     g_autofree char *left = key_of(one), *right = key_of(other);
 
-    return g_str_equal(left, right);
+    return g_str_equal(left, right) && is_own(one) == is_own(other);
 }
 
 TryRuns *
@@ -59,7 +68,8 @@ retest_finding_runs(const RetestPlan *plan, RunOptions run, unsigned jobs,
             known_failures_free(plan->folder->known);
             run.known = plan->folder->known = known;
         }
-        runs = try_runs_new(&run, jobs, go_on, user, &(int){0}, error);
+        runs = try_runs_new(&run, is_own(plan), jobs, go_on, user, &(int){0},
+                            error);
     }
     scenario_free(scenario);
     return runs;

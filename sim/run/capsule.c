@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/hooks/hook_names.h"
 #include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
 #include "sim/run/commands/host_files.h"
@@ -75,6 +76,14 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
         options->known != NULL ? yaml_tree_text(options->known->tree) : NULL;
     bool good;
 
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        const char **set = (void *)scenario->clients[i].command.variables.lines;
+
+        if (set != NULL && g_strv_contains(set, HOOK_NAMES_MARKS) &&
+            !g_strv_contains(set, HOOK_NAMES_OFF)) {
+            g_string_append_printf(plan_yaml, HOOK_NAMES_PLAN "%u\n", i);
+        }
+    }
     remove_partial(folder);
     if (scenario_whole == NULL ||
         !write_files(scenario->files, folder, scenario_yaml, plan_yaml,

@@ -386,8 +386,9 @@ tries_run(const SweepWork *work, Results *results, const char *record,
     run.scenario_given = scenario;
     run.files_since = work->began;
     if (scenario != NULL) {
-        self.runs = runs = try_runs_new(
-            &run, work->options->jobs, baseline_goes_on, &self, &status, error);
+        self.runs = runs =
+            try_runs_new(&run, false, work->options->jobs, baseline_goes_on,
+                         &self, &status, error);
         scenario_free(scenario);
     }
     if (self.stopped) {

@@ -361,7 +361,7 @@ add_remains(TryCase *self, const Remains *remains, int rank)
 /* Returns what is wrong after the retry if the state is neither that of one
  * request nor that of two, or NULL. An application may note each attempt. */
 static const TryDifference *
-still_wrong(TryCase *self, bool refused)
+still_wrong(TryCase *self, bool refused, bool *twice)
 {
     const TryDifference *wrong = NULL;
 
@@ -379,6 +379,7 @@ still_wrong(TryCase *self, bool refused)
         }
         one = weighty(&found, TRY_WRONG) ?: try_state_clearest(&found, MISSING);
         if (one == NULL) {
+            *twice = side == TRY_SIDE__AFTER;
             return NULL;
         }
         wrong = wrong ?: one;
@@ -526,7 +527,7 @@ after_failure(TryCase *self)
     const TryObservation *again;
     const TryAsked *second;
     const TryDifference *wrong;
-    bool refused, blocked;
+    bool refused, twice = false, blocked;
 
     if (!remains.half && !remains.extra && !is_retry_odd(self, &remains)) {
         by_hasty_retry(self, &remains);
@@ -557,7 +558,7 @@ after_failure(TryCase *self)
         }
         return;
     }
-    wrong = still_wrong(self, refused);
+    wrong = still_wrong(self, refused, &twice);
     blocked = second != NULL && (!try_case_is_refused(self, second) ||
                                  (again->retry->trouble && !second->trouble));
     if (wrong != NULL ||
@@ -575,8 +576,9 @@ after_failure(TryCase *self)
             TRY_CASE_TEXT(self, "needs-retry: %s", self->evidence->caller);
         symptom->rank = 1;
         TRY_CASE_ADD(self, symptom, notes,
-                     "sent again, it gets %s, and the state is then right",
-                     status_of(again->retry));
+                     "sent again, it gets %s, and the state is then %s",
+                     status_of(again->retry),
+                     twice ? "that of two requests" : "right");
     }
 }
 

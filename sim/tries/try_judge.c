@@ -304,9 +304,11 @@ try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
     arena_init(&arena);
     self.evidence.thorough = thorough;
     self.cause = try_record_text(
-        &arena, "when %s %s: %s %s%s%s", self.evidence.caller,
-        try->fault->words, self.evidence.service, request->statement,
-        request->write[0] != '\0' ? " of " : "", request->write);
+        &arena, "when %s%s %s: %s %s%s%s",
+        try->moment->gate.host == request->caller ? "the application in " : "",
+        self.evidence.caller, try->fault->words, self.evidence.service,
+        request->statement, request->write[0] != '\0' ? " of " : "",
+        request->write);
     alike = investigate(&self, memory);
     root = alike != NULL ? json_read_parse(json_node_get_string(alike))
                          : shared_of(&self);

@@ -5,7 +5,8 @@
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/stores/store_client.h"
 
-#define HOST(id) exchange_log_host(runs->scenario, id)
+#define REDIS_PORT 6379
+#define HOST(id)   exchange_log_host(runs->scenario, id)
 
 JsonObject *
 try_limits_add(JsonArray *limits, const char *type, const char *service,
@@ -120,6 +121,21 @@ add_run(JsonArray *limits, const TryRuns *runs)
     g_auto(GStrv) lines = g_strsplit(runs->baseline.left_out, "\n", -1);
     unsigned skipped = (unsigned)outcome->tests_skipped;
 
+    if (outcome->tests_passed == 0 && runs->baseline.verdict == RUN_PASS) {
+        try_limits_add(limits, "unread-results", "",
+                       "the results of single tests, so only the exit status "
+                       "counts; let the runner print TAP");
+    }
+    if (runs->requests->len > 0 && runs->seen->outside > 0 &&
+        !g_array_index(runs->requests, TryRequest, 0).own) {
+        json_object_set_int_member(
+            try_limits_add(
+                limits, "outside-requests", "",
+                "%u statement%s outside requests got no fault: fixtures, "
+                "direct calls, or work that a handler does not await",
+                runs->seen->outside, runs->seen->outside == 1 ? "" : "s"),
+            "count", runs->seen->outside);
+    }
     if (skipped > 0) {
         json_object_set_int_member(
             try_limits_add(limits, "skipped-tests", "", "%u test%s skipped",
@@ -209,12 +225,13 @@ add_unused(JsonArray *limits, const TryRuns *runs, const ScenarioGroup *group)
     g_autoptr(GPtrArray) none = g_ptr_array_new();
     bool unused = runs->requests->len > 0 && group->command.text != NULL &&
                   client_of(runs, group) == NULL;
+    bool stores = false;
 
     for (unsigned i = 0; i < runs->requests->len; i++) {
-        unused &=
-            scenario_node_group(
-                runs->scenario,
-                g_array_index(runs->requests, TryRequest, i).service) != group;
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+
+        unused &= scenario_node_group(runs->scenario, one->service) != group;
+        stores |= !one->is_http;
     }
     for (size_t i = 0; unused && i < G_N_ELEMENTS(store_clients); i++) {
         g_autofree char *script =
@@ -222,9 +239,11 @@ add_unused(JsonArray *limits, const TryRuns *runs, const ScenarioGroup *group)
 
         if (script != NULL) {
             try_limits_add(limits, "unused-store", HOST(group->first),
-                           "%s got no request to try; if the tests use SQLite "
-                           "or mocks, " TRY_LIMITS_USE_SERVICES,
-                           HOST(group->first));
+                           "%s got no request to try%s", HOST(group->first),
+                           stores && store_clients[i].port == REDIS_PORT
+                               ? ""
+                               : "; if the tests use SQLite or "
+                                 "mocks, " TRY_LIMITS_USE_SERVICES);
         }
     }
 }

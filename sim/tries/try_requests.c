@@ -28,6 +28,8 @@ typedef struct Listing {
     GHashTable *places; /* TryRequest.key -> its index in `found`, plus 1 */
     GArray *found;
     bool own;          /* as in TryRequest */
+    bool dropped;      /* a gate has kept a request from its faults */
+    bool red;          /* the requests of failed tests are being added */
     uint64_t previous; /* the last statement with `own` */
 } Listing;
 
@@ -71,6 +73,7 @@ is_marked(const Exchange *exchange)
     const Exchange *root = try_requests_root(exchange);
 
     return root != NULL && root->from.tap != 0 && !root->uncommitted &&
+           exchange->role != READER_PREPARES &&
            root->end == EXCHANGE_ANSWERED && exchange->from.tap == 0;
 }
 
@@ -246,11 +249,13 @@ add(Listing *self, const Exchange *exchange)
         request.moments[1] = moment_of(self, exchange, exchange->ended);
     }
     if (request.moments[0].at == 0 && request.moments[1].at == 0) {
+        self->dropped |= exchange->from.process != 0;
         return;
     }
     request.forerunners = count(self, statement) - 1;
-    request.is_setup = own && try_requests_does(write ?: exchange, SETS_UP);
-    if (own && request.forerunners == 0 &&
+    request.is_setup =
+        self->red || (own && try_requests_does(write ?: exchange, SETS_UP));
+    if (own && !self->red && request.forerunners == 0 &&
         try_requests_does(exchange, BUILDS)) {
         for (unsigned i = self->found->len; i-- > 0;) {
             TryRequest *one = &g_array_index(self->found, TryRequest, i);
@@ -277,12 +282,22 @@ static bool
 lacks_marks(Listing *self, const GPtrArray *all)
 {
     unsigned own = 0, passed_on = 0;
+    g_autoptr(GHashTable) parallel = g_hash_table_new(g_str_hash, g_str_equal);
 
+    /* A parallel test may have a request alone, but the others go on. */
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (one->overlapped) {
+            g_hash_table_add(parallel, (char *)one->name);
+        }
+    }
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
         bool of_client = one->caller > self->scenario->node_count;
 
-        if (is_marked(one)) {
+        if (is_marked(one) &&
+            !g_hash_table_contains(parallel, try_requests_root(one)->name)) {
             return false;
         }
         if (one->end == EXCHANGE_ANSWERED && one->role != READER_PREPARES &&
@@ -329,9 +344,21 @@ add_periodic(Listing *self, const GPtrArray *all, SimTime start)
     }
 }
 
+static bool
+is_red(const CommandOutcome *outcome, const Exchange *exchange)
+{
+    SimTime at = (try_requests_root(exchange) ?: exchange)->began;
+    bool red = false;
+
+    for (unsigned i = 0; i < outcome->red_count; i++) {
+        red |= at >= outcome->red[i].began && at < outcome->red[i].ended;
+    }
+    return red;
+}
+
 GArray *
 try_requests_list(const World *world, const Scenario *scenario, SimTime end,
-                  unsigned *early)
+                  const CommandOutcome *outcome, bool own, unsigned *early)
 {
     const GPtrArray *all = world_requests_all(world);
     g_autoptr(GPtrArray) tests = g_ptr_array_new();
@@ -346,7 +373,7 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
                     .found = g_array_new(FALSE, FALSE, sizeof(TryRequest))};
     SimTime start = SIM_NEVER;
 
-    self.own = lacks_marks(&self, all);
+    self.own = own || lacks_marks(&self, all);
     *early = 0;
     for (unsigned i = 0; i < all->len; i++) {
         Exchange *exchange = all->pdata[i];
@@ -360,10 +387,13 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
             start = MIN(start, exchange->began);
         }
     }
-    for (unsigned i = 0; i < all->len; i++) {
-        const Exchange *exchange = all->pdata[i];
+    /* Failed tests come in a second pass, and add only what others lack. */
+    for (unsigned i = 0; i < 2 * all->len; i++) {
+        const Exchange *exchange = all->pdata[i % all->len];
 
-        if (!try_requests_has_failed(exchange) && exchange->ended >= start &&
+        self.red = i >= all->len;
+        if (is_red(outcome, exchange) == self.red &&
+            !try_requests_has_failed(exchange) && exchange->ended >= start &&
             exchange->ended > world_origin(world) &&
             exchange->ended <= end + WORLD_REQUESTS_LATE &&
             exchange->service <= scenario->node_count &&
@@ -371,8 +401,37 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
             add(&self, exchange);
         }
     }
+    if (self.found->len == 0 && !self.own && self.dropped) {
+        g_array_unref(self.found);
+        return try_requests_list(world, scenario, end, outcome, true, early);
+    }
+    self.red = false;
     add_periodic(&self, all, start);
     return self.found;
+}
+
+unsigned
+try_requests_outside(const World *world)
+{
+    const GPtrArray *all = world_requests_all(world);
+    g_autoptr(GHashTable) names = g_hash_table_new(g_str_hash, g_str_equal);
+    bool tapped = false;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i], *root = try_requests_root(one);
+
+        tapped |= one->from.tap != 0;
+        if (one->role != READER_PREPARES &&
+            !g_str_has_prefix(one->protocol, "http") &&
+            !try_requests_does(one, SETS_UP) &&
+            (one->of_tests || (root != NULL && root->from.tap != 0 &&
+                               one->from.process == root->from.process &&
+                               (root->end != EXCHANGE_ANSWERED ||
+                                one->ended > root->answering)))) {
+            g_hash_table_add(names, (char *)one->name);
+        }
+    }
+    return tapped ? g_hash_table_size(names) : 0;
 }
 
 GArray *

@@ -5,6 +5,7 @@
 
 #include "sim/engine/exchange_log.h"
 #include "sim/engine/world.h"
+#include "sim/protocols/commands/command_outcome.h"
 
 #define TRY_REQUESTS_NONE UINT_MAX /* in place of an Exchange.number */
 /* Statements with which tests clean up. */
@@ -56,7 +57,7 @@ typedef struct TryRequest {
     unsigned times;
     unsigned commits; /* beginnings and ends of any commits before it */
     bool own;      /* the tests send it, and no marks show their application */
-    bool is_setup; /* it is part of a migration or a clean-up */
+    bool is_setup; /* it is part of a migration, a clean-up or a failed test */
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */
     TryMoment moments[2];     /* of the request, and of its answer */
@@ -64,9 +65,13 @@ typedef struct TryRequest {
 
 /* Returns an array of TryRequest, which the caller owns. The tests have ended
  * at @end. Sets *@early to the number of their requests before the plan
- * began. */
+ * began. With @own, marks are ignored. */
 GArray *try_requests_list(const World *world, const Scenario *scenario,
-                          SimTime end, unsigned *early);
+                          SimTime end, const CommandOutcome *outcome, bool own,
+                          unsigned *early);
+/* Counts the distinct statements that tests with their own application send
+ * outside its requests. */
+unsigned try_requests_outside(const World *world);
 /* Returns the writes that two thirds of the tests' requests cause, such as a
  * note of the login. The caller owns the text. */
 char *try_requests_routine(const GArray *requests);

@@ -509,7 +509,7 @@ judge_at(TryCase *self, TryExperiment depth)
     if (self->ruling.wants || !self->tried->struck) {
         return false;
     }
-    /* Other tests have changed the state, so only a hang can be judged. */
+    /* Other tests have changed the state, so it cannot be judged. */
     if (self->tried->moved || self->after->moved) {
         const TryAsked *answer = self->tried->answer;
 
@@ -518,6 +518,12 @@ judge_at(TryCase *self, TryExperiment depth)
             answer->status[0] == '\0' && !self->evidence->outage &&
             self->tried->waited_ns > SIM_S) {
             by_hang(self);
+        } else if (!self->after->moved && self->tried->last_words != NULL) {
+            add_exit(self, self->tried->last_words, false)->what =
+                TRY_CASE_TEXT(
+                    self,
+                    "%s leaves an error unhandled, which may end a server",
+                    self->evidence->route);
         }
         return true;
     }

@@ -164,8 +164,10 @@ visit(const RunOptions *options, World *world, const RunResult *result)
                            ? fetch_look(runs, &arena, BASELINE_KEY, true)
 : NULL, order.look.script.actions[0] == TRY_READ ? NULL : known ?: " ");
     if (order.key == BASELINE_KEY) {
+        seen->outside = try_requests_outside(world);
         store_array(runs, REQUESTS_KEY,
                     try_requests_list(world, runs->scenario, result->virtual_ns,
+                                      &result->commands, runs->own,
                                       &seen->early));
         store_array(runs, UNSEEN_KEY,
                     try_requests_unseen(world, runs->scenario));
@@ -581,7 +583,7 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
 /* Returns a copy in which each failure of a test counts, and the tests mark
  * their requests. */
 static Scenario *
-without_tolerance(const RunOptions *run, GError **error)
+without_tolerance(const RunOptions *run, bool own, GError **error)
 {
     g_autofree char *text = scenario_text(run->scenario_given);
     Scenario *scenario =
@@ -597,13 +599,17 @@ without_tolerance(const RunOptions *run, GError **error)
             command->variables.lines =
                 g_environ_setenv(command->variables.lines, "SEEDBED_MARKS",
                                  HOOK_NAMES_MARKS_FILE, TRUE);
+            if (own) {
+                command->variables.lines = g_environ_setenv(
+                    command->variables.lines, "SEEDBED_HOOKS", "off", TRUE);
+            }
         }
     }
     return scenario;
 }
 
 TryRuns *
-try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
+try_runs_new(const RunOptions *run, bool own, unsigned jobs, TryRunsGoOn go_on,
              void *user, int *status, GError **error)
 {
     g_autoptr(TryRuns) runs = g_new0(TryRuns, 1);
@@ -614,6 +620,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
     arena_init(&runs->arena);
     *status = RUN_INTERNAL;
     runs->go_on = go_on;
+    runs->own = own;
     runs->user = user;
     runs->options = *run;
     runs->options.snapshots = NULL;
@@ -628,7 +635,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
         return NULL;
     }
     runs->options.scenario_given = runs->scenario =
-        without_tolerance(run, error);
+        without_tolerance(run, own, error);
     if (runs->scenario == NULL) {
         return NULL;
     }
@@ -661,7 +668,7 @@ try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
         TryRuns *plain;
 
         options.scenario_given = control;
-        plain = try_runs_new(&options, jobs, go_on, user, status, error);
+        plain = try_runs_new(&options, own, jobs, go_on, user, status, error);
         scenario_free(control);
         return plain ? try_failures_compare(g_steal_pointer(&runs), plain)
                      : NULL;

@@ -25,6 +25,7 @@ typedef struct TryRuns {
     Arena arena;
     TryObservation *seen; /* the look at the baseline */
     TryState *origin;     /* at `base`, once a try has needed it */
+    bool own;             /* hooks are off, and marks are ignored */
     char *routine;
     GArray *unseen;   /* of TryUnseen */
     GArray *requests; /* of TryRequest */
@@ -35,8 +36,9 @@ typedef struct TryRuns {
 
 /* Runs the baseline of @run->scenario_given, for @jobs processes. Returns NULL
  * on an error, and then sets *@status to an exit code. */
-TryRuns *try_runs_new(const RunOptions *run, unsigned jobs, TryRunsGoOn go_on,
-                      void *user, int *status, GError **error);
+TryRuns *try_runs_new(const RunOptions *run, bool own, unsigned jobs,
+                      TryRunsGoOn go_on, void *user, int *status,
+                      GError **error);
 void try_runs_free(TryRuns *runs);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TryRuns, try_runs_free)
 

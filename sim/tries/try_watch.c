@@ -7,6 +7,7 @@
 #include "sim/engine/world_visit.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/crash_report.h"
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/util/json_text.h"
 
 #define LINES_MAX    200u
@@ -15,6 +16,10 @@
 #define TOUCHES_SIZE 1000u
 /* No usual runner gives a test less time. */
 #define TIME_OUT_MIN (1900 * SIM_MS)
+/* The runners of JavaScript abandon a test at once after an unhandled error. */
+#define UNCAUGHT "(?i)unhandled ?(promise )?rejection|\\buncaught"
+#define REPORTS                                                                \
+    "^ *not ok \\d|^  +\\d+\\) |\\d (specs?|failing)\\b|^Tests: .*failed"
 
 static char *
 name_of(const TryWatch *self, NodeId id)
@@ -45,6 +50,14 @@ on_line(TryWatch *self, NodeId id, Slice bytes)
         g_string_erase(output, 0, OUTPUT_SIZE / 2);
     }
     g_string_append_printf(output, "%s\n", line);
+    if (id == self->look->gate.host && self->look->gate.alone &&
+        self->struck != NULL && self->ran < TIME_OUT_MIN) {
+        self->reported |= test_wording_matches(line, REPORTS);
+        if (self->uncaught == NULL && test_wording_matches(line, UNCAUGHT)) {
+            self->uncaught = TRY_RECORD_NEW(self->arena, try_exit);
+            self->uncaught->service = name_of(self, id);
+        }
+    }
     if (try_look_does(self->look, TRY_TELL) &&
         json_array_get_length(self->lines) < LINES_MAX) {
         add_line(self, id, line);
@@ -111,11 +124,33 @@ on_gate_probe(TryWatch *self, NodeId id, const Effect *probe)
                fields->exit.process == served->server &&
                (alone ? self->ran < TIME_OUT_MIN && self->struck != NULL
                       : self->deaf || fields->exit.status != 0)) {
+        if (alone &&
+            (self->reported || fields->exit.status == 0 ||
+             (self->cleared &&
+              !crash_report_read(((GString *)self->outputs->pdata[id])->str,
+                                 CRASH_AT_EXIT, &(CrashCause){0})))) {
+            self->seen->moved = true; /* the runner has finished */
+            return;
+        }
         on_end(self, id, fields,
                alone || self->deaf || self->look->gate.tap == 0);
         self->crashed = true;
         self->seen->moved &= self->checked < self->all->len;
     }
+}
+
+/* Returns true if the tests themselves have sent @statement before. */
+static bool
+is_fixture(const TryWatch *self, const Exchange *statement)
+{
+    for (unsigned i = 0; i < statement->number; i++) {
+        const Exchange *one = self->all->pdata[i];
+
+        if (one->of_tests && one->hash == statement->hash) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A test that gives up closes its connection, cleans up, or lets the next test
@@ -128,23 +163,28 @@ note_move(TryWatch *self)
     for (; self->checked < self->all->len; self->checked++) {
         const Exchange *one = self->all->pdata[self->checked];
         const Exchange *root = try_requests_root(one);
+        bool clears = asked != NULL &&
+                      one->hash != (self->struck ?: asked)->hash &&
+                      try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS);
 
         if (one->caller != self->look->gate.host || root == NULL ||
             root->resent) {
             continue;
         }
+        self->cleared |= clears;
         if (asked == NULL
                 ? self->held == TAP_HOLD_REQUEST && root->answering == SIM_NEVER
                 : root->number > asked->number ||
-                      (self->ran > TIME_OUT_MIN &&
-                       one->hash != (self->struck ?: asked)->hash &&
-                       try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS))) {
+                      (clears &&
+                       (self->ran > TIME_OUT_MIN ||
+                        (self->struck != NULL && is_fixture(self, one))))) {
             self->seen->moved = true;
             break;
         }
     }
     self->seen->moved |=
-        asked != NULL && !self->crashed && (asked->left || asked->overlapped);
+        asked != NULL && !self->crashed &&
+        (asked->left || asked->overlapped || (self->cleared && self->reported));
 }
 
 static void
@@ -344,8 +384,11 @@ try_watch_end(TryWatch *watch)
     json_object_set_array_member(story, "lines", watch->lines);
     text = json_to_string(root, FALSE);
     watch->seen->story = try_record_text(watch->arena, "%s", text);
-    if (watch->struck != NULL && watch->struck->caller < watch->outputs->len &&
-        try_look_does(watch->look, TRY_TELL)) {
+    if (watch->seen->moved) {
+        watch->seen->last_words = watch->uncaught;
+    } else if (watch->struck != NULL &&
+               watch->struck->caller < watch->outputs->len &&
+               try_look_does(watch->look, TRY_TELL)) {
         watch->seen->last_words = take_words(watch, watch->struck->caller);
     }
     watch->seen->calm_ns += world_lookahead(watch->world);

@@ -24,6 +24,9 @@ typedef struct TryWatch {
     bool runs;            /* the clock of its host */
     SimTime ran;          /* so long, since the cut */
     bool deaf, crashed;   /* the application */
+    bool cleared;         /* its host has deleted rows */
+    bool reported;        /* a runner has printed a failure or its totals */
+    TryExit *uncaught;    /* an unhandled error that was printed, or NULL */
     unsigned moments;     /* that it has had to settle */
     unsigned checked;     /* exchanges that show no move of the tests */
     TryState *last_state; /* before they moved on, or NULL */

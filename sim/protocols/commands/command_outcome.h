@@ -17,6 +17,10 @@ typedef struct CommandOutcome {
     uint64_t tests_passed, tests_skipped;
     CommandTrouble troubles[SCENARIO_GROUPS_MAX]; /* the first ones */
     unsigned trouble_count;
+    struct {
+        SimTime began, ended;
+    } red[256]; /* the first periods in which only failed tests ran */
+    unsigned red_count;
 } CommandOutcome;
 
 #endif

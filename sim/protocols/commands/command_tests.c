@@ -9,6 +9,7 @@
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_junit.h"
 #include "sim/protocols/commands/test_output.h"
+#include "sim/protocols/commands/test_times.h"
 #include "sim/protocols/commands/test_tolerance.h"
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
@@ -432,11 +433,42 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
            is_status_of(status, failed + tests->tolerated - before.tolerated);
 }
 
+/* Tests that were reported together have the same times. */
+static void
+add_red(CommandOutcome *outcome, const GArray *cases, const TestCase *one)
+{
+    unsigned at = outcome->red_count;
+    bool red =
+        one->outcome == TEST_FAILED && one->timing >= TEST_TIMING_ESTIMATED;
+
+    for (unsigned i = 0; red && i < cases->len; i++) {
+        const TestCase *other = &g_array_index(cases, TestCase, i);
+
+        red = other->outcome != TEST_PASSED || other->began != one->began ||
+              other->ended != one->ended;
+    }
+    if (red && at > 0 && outcome->red[at - 1].ended == one->began) {
+        outcome->red[at - 1].ended = one->ended;
+    } else if (red && at < G_N_ELEMENTS(outcome->red)) {
+        outcome->red[at].began =
+            one->began +
+            (one->timing == TEST_TIMING_EXACT ? 0 : TEST_TIMES_ROUNDING);
+        outcome->red[outcome->red_count++].ended = one->ended;
+    }
+}
+
 void
 command_tests_count(const CommandTests *tests, CommandOutcome *outcome)
 {
     outcome->tests_passed = tests->passed;
     outcome->tests_skipped = MAX(tests->skipped, tests->says_skipped);
+    for (unsigned i = 0; i < tests->judged->len; i++) {
+        const GArray *cases = g_array_index(tests->judged, Judged, i).cases;
+
+        for (unsigned k = 0; k < cases->len; k++) {
+            add_red(outcome, cases, &g_array_index(cases, TestCase, k));
+        }
+    }
 }
 
 bool

@@ -14,7 +14,10 @@ import (
 func order(t *testing.T, table string) {
 	t.Parallel()
 	db, _ := sql.Open("postgres", "host=db user=postgres sslmode=disable")
-	db.Exec("CREATE TABLE " + table + " (n int UNIQUE)")
+	_, err := db.Exec("CREATE TABLE " + table + " (n int UNIQUE)")
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer db.Exec("DROP TABLE " + table)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, err := db.Exec("INSERT INTO " + table + " VALUES (1) ON CONFLICT DO NOTHING")
@@ -25,7 +28,10 @@ func order(t *testing.T, table string) {
 	defer server.Close()
 	for i := 0; i < 3; i++ {
 		var count int
-		http.Post(server.URL+"/"+table, "", nil)
+		answer, _ := http.Post(server.URL+"/"+table, "", nil)
+		if answer.StatusCode != 200 {
+			t.Fatal(answer.Status)
+		}
 		if err := db.QueryRow("SELECT count(*) FROM " + table).Scan(&count); count != 1 {
 			t.Fatal("no row", err)
 		}

@@ -21,7 +21,7 @@ main(int argc, char **argv)
     options.scenario = argv[1];
     options.scenario_given = scenario_load(argv[1], NULL, 0, 1, &error);
     g_assert_no_error(error);
-    runs = try_runs_new(&options, 1, NULL, NULL, &status, &error);
+    runs = try_runs_new(&options, false, 1, NULL, NULL, &status, &error);
     g_assert_no_error(error);
     for (unsigned i = 0; i < runs->requests->len; i++) {
         const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Suites that have their application on their own host. Each argument names a function."""
+"""Suites that have their application on their own host. Each argument is a function or a path."""
 import os
 import socket
 import sys
@@ -46,6 +46,13 @@ def order(path):
         post(connect(81), "/rates")
     if path == "/child":
         os.system("python3 -S inside.py helper")
+    if path == "/count":
+        try:
+            redis("RPUSH orders a")
+            redis("SADD receipts a")
+        except OSError:
+            return 500
+        return 201
     time.sleep(0.05)
     try:
         if path != "/ping":
@@ -53,6 +60,12 @@ def order(path):
     except OSError:
         if path == "/crash":
             os._exit(3)
+        if path in ("/abandoned", "/finished"):
+            print("Unhandled promise rejection\n1 spec, 1 failure", flush=True)
+        if path in ("/abandoned", "/silent"):
+            redis("FLUSHALL")
+        if path == "/finished":
+            os._exit(1)
         return 500 if os.path.getsize("fixed") else 201
     return 201
 
@@ -115,6 +128,67 @@ def workers():
     post(connect(80), "/one")
 
 
+def clean():
+    redis("FLUSHALL")
+
+
+def unawaited():
+    post(connect(80), "/orders")
+    redis("SET token 1")
+
+
+def postgres():
+    peer = socket.create_server(("", 5432)).accept()[0]
+    peer.recv(999)
+    peer.sendall(b"R\0\0\0\x08\0\0\0\0Z\0\0\0\x05I")
+    try:
+        while peer.recv(999):
+            peer.sendall(b"C\0\0\0\x07OK\0Z\0\0\0\x05T")
+    finally:
+        stay()
+
+
+def rolled_back():
+    def ask(text):
+        peer.sendall(b"Q\0\0\0%c%s\0" % (len(text) + 5, text))
+        peer.recv(999)
+        return 201
+
+    time.sleep(1)
+    peer = socket.create_connection(("db", 5432))
+    peer.sendall(b"\0\0\0\x10\0\3\0\0user\0a\0\0")
+    peer.recv(999)
+    serve(80, lambda _: ask(b"INSERT INTO orders VALUES (1)"))
+    ask(b"BEGIN")
+    socket.setdefaulttimeout(1)
+    post(connect(80), "/orders")
+    ask(b"ROLLBACK")
+
+
+def hidden():
+    try:
+        redis("GET user")
+        report("")
+    except OSError:
+        report("" if os.path.getsize("fixed") else "AssertionError: no user")
+
+
+def hasty():
+    peer = socket.create_connection(("redis", 6379))
+    serve(80, lambda _: peer.sendall(b"*2\r\n$4\r\nINCR\r\n$1\r\na\r\n") or 201)
+    post(connect(80), "/orders")
+    time.sleep(1)
+
+
+def red():
+    print("1..2", flush=True)
+    for result, paths in ("not ok 1", ["/red", "/both"]), ("ok 2", ["/both", "/green"]):
+        for path in paths:
+            time.sleep(0.1)
+            post(connect(80), path)
+        print(result, "-", paths[0], flush=True)
+
+
 def unmarked():
     redis("FLUSHALL")
     redis("GET user")
@@ -128,5 +202,8 @@ def unmarked():
 
 
 for name in sys.argv[1:]:
-    globals()[name]()
+    if name.startswith("/"):
+        post(connect(80), name)
+    else:
+        globals()[name]()
     time.sleep(1)

@@ -37,7 +37,7 @@ main(int argc, char **argv)
     options.scenario_given =
         scenario_load(argv[1], (const char *[]){set}, 1, 1, &error);
     g_assert_no_error(error);
-    runs = try_runs_new(&options, 1, NULL, NULL, &status, &error);
+    runs = try_runs_new(&options, false, 1, NULL, NULL, &status, &error);
     g_assert_no_error(error);
     g_assert(runs->baseline.verdict == RUN_PASS);
     for (unsigned i = 0; i < runs->tries->len; i++) {

@@ -39,6 +39,9 @@ tested 2 --set clients.0.variables.LOADS=1 --set 'clients.0.command=sleep 999' \
     --set 'clients.0.exec=sh own/tests.sh'
 tested 1
 expect 1 "$seedbed" replay out/findings/*/
+expect 1 "$seedbed" run s.yaml --plan out/findings/*/plan.yaml --out run
+expect 1 "$seedbed" sweep s.yaml --plan out/findings/*/plan.yaml --seeds 1..1 \
+    --out sweep
 
 # The real frameworks are in tests/frameworks. These tests only write notes.
 cp "$srcdir/tests/sim/tries/services.py" own

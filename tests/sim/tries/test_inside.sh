@@ -49,8 +49,54 @@ for way in threads workers; do
     has "$requests" 'POST /orders: SADD orders'
 done
 
-tries 2 'api threads'
-says '^unknown  *all requests overlapped'
+# If no request can be judged, the suite is tried as one without marks.
+tries 0 'api threads'
+says 'overlapped others.*--runInBand'
+says 'no state was compared'
+tries 0 hasty
+says 'no state was compared'
+tries 0 rolled_back --set 'nodes.share=[inside.py]' \
+    --set "nodes.groups.0.command=$python postgres" --set nodes.groups.0.name=db
+says 'open transaction'
+says 'no state was compared'
+
+# A runner abandons its test, and then cleans up or finishes.
+: >fixed
+for path in /abandoned /finished; do
+    tries 0 "api $path"
+    says ' 0 bugs, 1 suspect'
+    says "^SUSPECT  *POST $path leaves an error unhandled"
+done
+tries 0 'api clean /silent'
+says ' 0 bugs, 0 suspects'
+
+# A finding from tries without marks is retested without them.
+tries 0 'api threads hidden'
+says '^SUSPECT  *test1 fails, and not with the error'
+sed -i 's/beside(post, /post(/' inside.py
+expect 1 "$seedbed" retest out/findings/hidden-error-*
+echo yes >fixed
+expect 0 "$seedbed" retest out/findings/hidden-error-*
+
+tries 0 'api unawaited'
+says '^note  *1 statement outside requests.*does not await'
+says '^not read  *the results of single tests'
+
+tries 0 'api /count'
+says_not 'outside requests'
+says 'when the application in api '
+says 'the state is then that of two requests'
+
+tries 1 'api red'
+has "SELECT min(t.rowid) FILTER (WHERE test_request = 'POST /red') >
+    max(t.rowid) FILTER (WHERE test_request <> 'POST /red')
+    FROM request_tries t JOIN requests USING (request)" 1
+
+tries 0 'api suite' --set 'nodes.groups=[
+    {name: redis, count: 1, command: exec redis-server --protected-mode no},
+    {name: idle, count: 1, command: exec redis-server}]'
+says 'idle got no request to try$'
+says_not 'single tests'
 
 # Without marks, the first failed test decides. Here it has timed out.
 tries 0 'mock unmarked'
