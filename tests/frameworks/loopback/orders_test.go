@@ -14,7 +14,7 @@ import (
 func order(t *testing.T, table string) {
 	t.Parallel()
 	db, _ := sql.Open("postgres", "host=db user=postgres sslmode=disable")
-	_, err := db.Exec("CREATE TABLE " + table + " (n int UNIQUE)")
+	_, err := db.Exec("CREATE TABLE IF NOT EXISTS " + table + " (n int UNIQUE)")
 	if err != nil {
 		t.Fatal(err)
 	}
