@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/node.h"
 #include "sim/requests/reader.h"
 
 #define MISSING (TRY_UNDONE | TRY_FEWER)
@@ -60,6 +61,10 @@ is_mended(TryCase *self, const TryDifference *table, TrySide side)
 static bool
 lasts(TryCase *self, const TryDifference *one, const TryDifference *other)
 {
+    /* A slow answer gives a job the turn that a frozen reference lacks. */
+    bool ahead =
+        self->evidence->timed &&
+        self->tried->waited_ns > self->evidence->usual_wait_ns + SIM_S / 10;
     const TryObservation *late;
 
     if (self->evidence->lasting) {
@@ -67,7 +72,8 @@ lasts(TryCase *self, const TryDifference *one, const TryDifference *other)
     }
     late = TRY_CASE_SEE(self, LONG, TRIED);
     if (try_case_is_blind(self, late) ||
-        !(try_state_differs(self->states.with, late->state, one->shown.table) ||
+        !(ahead ||
+          try_state_differs(self->states.with, late->state, one->shown.table) ||
           try_state_differs(self->states.with, late->state,
                             other->shown.table))) {
         return true;
@@ -184,6 +190,25 @@ touches(const TryCase *self, const TryAsked *answer, const TrySymptom *symptom)
     return found;
 }
 
+/* Returns true if a test's time-out has cut the wait short, and a job could
+ * still go on from what the request has stored. */
+static bool
+may_come_later(TryCase *self, TrySymptom *lost)
+{
+    const TryAsked *answer = self->tried->answer;
+    bool may =
+        self->evidence->timed &&
+        (!self->evidence->waited || (answer != NULL && answer->commits > 0 &&
+                                     TRY_CASE_SEE(self, LONG, TRIED)->moved));
+
+    if (may) {
+        TRY_CASE_ADD(self, lost, notes,
+                     "a job that repairs this after the test's time-out would "
+                     "not be seen");
+    }
+    return may;
+}
+
 /* A failed test has met the damage if its answer is also wrong after the system
  * has settled. It proves the symptoms from @first on whose tables it has read,
  * or else the highest, unless that is incidental. */
@@ -232,9 +257,7 @@ ask_tests(TryCase *self, size_t first)
                        weighty(&ruling->tables, TRY_WRONG) != NULL)) {
             try_case_prove(
                 self, one,
-                !ruling->lasting ||
-                    (lost && self->evidence->timed &&
-                     !self->evidence->waited) ||
+                !ruling->lasting || (lost && may_come_later(self, one)) ||
                     (lost ? !claimed
                           : self->evidence->background &&
                                 !try_case_wrong(self, TRY_EXPERIMENT__THOROUGH)

@@ -161,6 +161,7 @@ ROUTES = {
     "lucky": lambda: (works("PING") or os.urandom(9)) and steps(
         "SADD orders a", 'PUBLISH bills {"total":1,"pin":%d}' % os.urandom(1)[0]),
     "header": lambda: DONE if works("SADD orders a") else memory.append(1) or DONE,
+    "copy": lambda: steps("SADD receipts a", "SADD orders a", last=works),
     "frail": lambda: steps("SADD orders a"),
     "zero": lambda: steps("SADD orders a"),
     "signup": lambda: signup(True),
