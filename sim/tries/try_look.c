@@ -455,6 +455,23 @@ note_answers(Look *self, SimTime began)
                        : NULL;
 }
 
+/* Of requests that overlap, any that is open during the fault may meet it. */
+static void
+note_overlapping(Look *self)
+{
+    const Exchange *struck = self->watch.struck;
+
+    for (unsigned i = 0; struck != NULL && i < self->watch.all->len; i++) {
+        const Exchange *one = exchange_at(self, i);
+
+        self->watch.seen->others_failed |=
+            one->from.tap != 0 && one->end == EXCHANGE_ANSWERED &&
+            one->ended >= struck->began &&
+            one->began <= struck->began + self->watch.look->duration &&
+            try_requests_has_failed(one);
+    }
+}
+
 static void
 act(Look *self, SimTime began)
 {
@@ -498,6 +515,7 @@ act(Look *self, SimTime began)
         go_on(self);
         break;
     case TRY_LIST:
+        note_overlapping(self);
         list(self, self->watch.look->from);
         break;
     case TRY_IDLE:

@@ -549,7 +549,8 @@ judge_own(TryCase *self)
     /* The first test that fails has met the fault. */
     self->failed = whole->n_failures == 0
                        ? whole->no_verdict
-                       : try_case_names_error(whole->failures[0]) ||
+                       : whole->others_failed ||
+                             try_case_names_error(whole->failures[0]) ||
                              (!whole->failures[0]->is_test &&
                               !test_wording_matches(whole->failures[0]->message,
                                                     "(?i)assert"));
