@@ -4,11 +4,20 @@
 #include "sim/engine/world_sender.h"
 #include "sim/engine/world_visit.h"
 #include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 
 #define ROUTES_MAX 8u
+#define BAD_DATA   "(?i)duplicate|unique|constraint|invalid input|out of range"
+
+static bool
+can_repeat(const RunObserver *observer, const Exchange *one)
+{
+    return one->of_tests && one->request.size > 0 &&
+           one->service <= observer->scenario->node_count;
+}
 
 /* Repeats @like, with growing pauses, for at least @time. Returns the first
  * attempt that has not failed, or NULL. */
@@ -39,6 +48,36 @@ ask(RunObserver *observer, World *world, const Exchange *like, SimTime time)
     return NULL;
 }
 
+/* Returns true if the latest attempt at @like has got a plain 500, and there is
+ * a sign that its data is the cause: a store rejects it, or it may build on a
+ * write that has failed, and that works now. */
+static bool
+has_bad_data(RunObserver *observer, World *world, const Exchange *like)
+{
+    const GPtrArray *all = world_requests_all(world);
+    const Exchange *one;
+    bool rejected = false;
+
+    for (unsigned i = all->len; !(one = all->pdata[--i])->resent;) {
+        g_assert(i > like->number);
+        rejected |= one->parent != NULL && one->status == READER_REJECTED &&
+                    test_wording_matches(one->answer_content, BAD_DATA);
+    }
+    if (!g_str_equal(one->answer, "500")) {
+        return false;
+    }
+    for (unsigned i = like->number, count = 0;
+         !rejected && i-- > 0 && count < ROUTES_MAX;) {
+        one = all->pdata[i];
+        if (can_repeat(observer, one) && one->writes &&
+            one->service == like->service && exchange_log_failed(one)) {
+            count++;
+            rejected = ask(observer, world, one, 10 * SIM_S) != NULL;
+        }
+    }
+    return rejected;
+}
+
 /* A request may fail for its data, such as a duplicate key. That is ruled out
  * if the tests have repeated it with success, or if a restart cures it. */
 static void
@@ -67,6 +106,14 @@ judge(RunObserver *observer, World *world, const Exchange *like)
     for (unsigned i = 0; i < 2 && successes < 2; i++) {
         const Exchange *cured = ask(observer, world, like, 60 * SIM_S);
 
+        if (!cured && i == 0 && !has_bad_data(observer, world, like)) {
+            g_autofree char *why = g_strconcat(
+                text, ", and after a restart; see the log of its service",
+                NULL);
+
+            checks_doubt(observer->checks, why);
+            return;
+        }
         if (!cured || observer->interrupted ||
             (i == 0 && cured->status != READER_OK)) {
             checks_omit(observer->checks,
@@ -97,8 +144,7 @@ run_stuck_check(RunObserver *observer)
         /* The last request also stands for later ones that found no server. */
         bool last = g_hash_table_size(seen) == 0;
 
-        if (one->of_tests && one->request.size > 0 &&
-            one->service <= observer->scenario->node_count &&
+        if (can_repeat(observer, one) &&
             g_hash_table_add(seen, (char *)one->name) &&
             (last || exchange_log_failed(one)) &&
             command_checks_tolerated(observer->checks, one->began,

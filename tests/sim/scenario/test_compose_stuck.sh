@@ -37,7 +37,8 @@ bind(S, pack("Snx12", 2, 80)) && listen(S, 9) or die;
 while (1) {
     accept(C, S) && sysread C, $request, 999 or next;
     $status = $ARGV[0] eq "db" || eval $ENV{API} ? 200 : 500;
-    syswrite C, "HTTP/1.0 $status X\r\nContent-Length: 0\r\n\r\n";
+    syswrite C, $request =~ /again/ ? "HTTP/1.0 409 X\r\nContent-Length: 9\r\n\r\nduplicate"
+        : "HTTP/1.0 $status X\r\nContent-Length: 0\r\n\r\n";
     close C;
 }
 END
@@ -67,6 +68,15 @@ run 0 'time > %until && (post("db") || !(%until = time + 200))'
 says_not 'still fails'
 # The request fails only because it is a duplicate.
 run 0 '!%seen{%request}++ && post("db")'
+says 'not judged.*POST /notes/#'
+# It lacks the note of an earlier test.
+run 0 'post("db") && (%request !~ m,/6, || -e "4") && (%request !~ m,/4, || mkdir("4"))'
+says 'not judged.*POST /notes/#'
+# A lock that outlasts a restart gives no pass.
+run 2 'mkdir("lock") && post("db") && rmdir("lock")'
+says 'POST /notes/# still fails .* and after a restart'
+# The store rejects what it has already.
+run 0 '-e "sent" ? post("db", "again") : post("db") || !mkdir("sent")'
 says 'not judged.*POST /notes/#'
 # No restart helps here, but the same request has worked before.
 export SAME=1
