@@ -7,21 +7,23 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/scenario/scenario_experiments.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_history.h"
 #include "sim/tries/try_rows.h"
 
-/* The first key of the order. */
+/* The keys of the order, and the values of the first. */
+enum { RANK, WAVE, STAGE, TRIED, ROUND, TIME, DEPTH, KEYS };
 enum { UNSEEN, STILL_NEW, CHANGED, NEW_RARE, FINDING, OLD };
 
 typedef struct Turn {
     const Try *try;
     TryRound round;
     bool skipped;
-    uint64_t job;     /* that makes it now, or 0 */
-    uint64_t keys[6]; /* of the order */
+    uint64_t job; /* that makes it now, or 0 */
+    uint64_t keys[KEYS];
 } Turn;
 
 /* A request of the tests. The numbers are keys in the record. */
@@ -162,7 +164,7 @@ add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
     g_array_append_vals(
         self->turns,
         &(Turn){try, round,
-                .keys = {rank, stage, rank == OLD ? self->tried[round] : 0,
+                .keys = {rank, 0, stage, rank == OLD ? self->tried[round] : 0,
                          round, try->moment->before - start_of(self->runs),
                          try->depth}},
         1);
@@ -178,6 +180,41 @@ by_keys(gconstpointer one, gconstpointer other)
         order = (a->keys[i] > b->keys[i]) - (a->keys[i] < b->keys[i]);
     }
     return order;
+}
+
+/* A large suite never ends its first round of faults. So the other methods run
+ * ahead, each at a pace that fits what it finds and costs. Going back in the
+ * suite costs a replay, so each wave is twice as large as the last. */
+static void
+make_waves(TryQueue *self)
+{
+    /* The first wave has 32 steps. */
+    static const unsigned steps[SCENARIO_EXPERIMENTS] = {
+        [TRY_METHOD__FAULTS] = 2,       [TRY_METHOD__TWINS] = 1,
+        [TRY_METHOD__PAIRS] = 8,        [TRY_METHOD__AGAIN] = 8,
+        [TRY_METHOD__LATE] = 32,        [TRY_METHOD__REPEAT] = 64,
+        [TRY_METHOD__RESTART_APP] = 64, [TRY_METHOD__RESTART_STORE] = 64};
+    unsigned gone[SCENARIO_EXPERIMENTS] = {0};
+
+    g_array_sort(self->turns, by_keys); /* it is stable */
+    for (Turn *turn = FIRST, *head = turn; turn < END; turn++) {
+        TryMethod method = turn->try->fault->method;
+        TryRound best = method == TRY_METHOD__REPEAT ? TRY_RARE : TRY_SECOND;
+        unsigned place;
+
+        if (turn->keys[RANK] != head->keys[RANK]) {
+            head = turn;
+            memset(gone, 0, sizeof gone);
+        }
+        g_assert(steps[method] > 0);
+        gone[method] += turn->round == turn->try->postponed ? steps[method] : 0;
+        place = gone[TRY_METHOD__FAULTS];
+        if (turn->round <= best && turn->keys[TRIED] <= head->keys[TRIED]) {
+            place = MIN(place, gone[method]);
+        }
+        turn->keys[WAVE] = g_bit_storage(1 + place / 32);
+    }
+    g_array_sort(self->turns, by_keys);
 }
 
 TryQueue *
@@ -233,7 +270,7 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
                 : -1);
     }
     try_history_close(&history, false);
-    g_array_sort(self->turns, by_keys); /* it is stable */
+    make_waves(self);
     if (!results_execute(results, g_string_append(rows, "COMMIT")->str,
                          error)) {
         results_rollback(results);

@@ -107,6 +107,11 @@ try 0 'g:p h:p i:p' --seed 2 --record /dev/null
 begins 'hp ip gp'
 says_not 'partial|record'
 
+# The other experiments do not wait until a large suite has had its first round.
+try 0 "$(for x in g h i j k l m n o p q r s t u v w; do echo "$x:PQ"; done | xargs)" --record /dev/null \
+    --set experiments.restart-app=on --set 'nodes.groups.0.state.ignore=["*"]'
+begins '.*-restart-app .*wP'
+
 # A test without time has seen j, so k comes before it. k stays new until it is tried.
 old='g:p h:x i:pq j:p'
 try 2 "$old" --for 1ms
