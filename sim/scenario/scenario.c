@@ -488,7 +488,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->date);
     g_free(scenario->without_effect);
     g_free(scenario->antithesis);
-    g_free(scenario->plain.command.experiments);
+    g_free(scenario->experiments);
     for (unsigned i = 0;
          scenario->groups != &scenario->plain && i < scenario->group_count;
          i++) {

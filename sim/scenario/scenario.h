@@ -100,7 +100,6 @@ typedef struct ScenarioCommand {
     char **aliases, **addresses;       /* see scenario_addresses.h */
     char **networks, **ports, **hosts; /* see scenario_networks.h */
     SimTime recovery;                  /* the key tests.recovery */
-    char *experiments;                 /* the key tests.experiments */
     unsigned cpus;
     uint64_t memory_limit; /* 0: none */
     char *disk_model;
@@ -243,6 +242,7 @@ typedef struct Scenario {
      * if the scenario has no nodes.groups. */
     ScenarioGroup plain;
     char *path, *name, *title;
+    char *experiments;     /* see scenario_experiments.h */
     char *date;            /* of commands; see scenario_command_date() */
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;

@@ -37,8 +37,7 @@ scenario_experiments_check(ScenarioReader *reader, const YamlNode *root)
 const char *
 scenario_experiments_setting(const Scenario *scenario, unsigned experiment)
 {
-    g_auto(GStrv) lines =
-        g_strsplit(scenario->plain.command.experiments ?: "", "\n", -1);
+    g_auto(GStrv) lines = g_strsplit(scenario->experiments ?: "", "\n", -1);
 
     g_assert(experiment < SCENARIO_EXPERIMENTS);
     return g_intern_string(

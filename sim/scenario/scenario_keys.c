@@ -133,7 +133,6 @@ scenario_keys_is_default(const ScenarioField *field)
 {
     return field->offset < sizeof(ScenarioGroup) &&
            field->offset != offsetof(ScenarioGroup, count) &&
-           field->offset != offsetof(ScenarioGroup, command.experiments) &&
            belongs(field, "");
 }
 
