@@ -6,6 +6,7 @@
 #include "sim/findings/findings.h"
 #include "sim/report/report.h"
 #include "sim/run/run_cost.h"
+#include "sim/tries/try_record.h"
 #include "sim/util/json_read.h"
 #include "sim/util/shell_word.h"
 
@@ -310,11 +311,19 @@ char *
 findings_coverage(const Findings *findings)
 {
     const char *whose = findings->part->own_shards > 1 ? " of this shard" : "";
+    uint64_t others = 0;
     GString *out = g_string_new(NULL);
 
+    for (size_t i = TRY_METHOD__TWINS; i < SCENARIO_EXPERIMENTS; i++) {
+        others += findings->experiments[i].struck;
+    }
     if (findings->inferred > 0) {
         g_string_append_printf(out, " Inferred %" PRIu64 " more request%s.",
                                COUNT(findings->inferred));
+    }
+    if (others > 0) {
+        g_string_append_printf(out, " Other experiments made %" PRIu64 " %s.",
+                               others, others == 1 ? "try" : "tries");
     }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");
