@@ -169,7 +169,7 @@ try_act_list(Look *self, unsigned first)
             }
             asked->paused = one->began - TRY_JOBS_PAUSE > answered;
             answered = one->ended;
-            seen->overlaps += one->overlapped;
+            seen->overlaps += one->overlapped && !one->uncommitted;
             if (last != 0 && last == one->hash) {
                 seen->later[seen->n_later - 1]->polls = true;
             }

@@ -453,9 +453,14 @@ read_states(TryCase *self)
         ruling->tables = try_case_compare(self, &self->states);
     }
     for (size_t i = 0; i < ruling->tables.n_all; i++) {
-        TryFate fate = ruling->tables.all[i]->fate;
+        TryDifference *one = ruling->tables.all[i];
+        TryFate fate = one->fate;
 
-        ruling->tables.all[i]->shown.verdict =
+        /* The request has failed before it could remove other rows. */
+        if (fate == TRY_DOUBLED && self->failed && !one->adds_more) {
+            one->fate = fate = TRY_FEWER;
+        }
+        one->shown.verdict =
             (char *)(fate == TRY_DOUBLED  ? "doubled"
                      : fate == TRY_VALUES ? "wrong-value"
                      : fate == TRY_DONE   ? (self->failed ? "done" : "")
@@ -609,6 +614,26 @@ static void (*const judges[])(TryCase *self) = {
     [TRY_METHOD__REPEAT] = try_restarts_judge_repeat,
 };
 
+/* Tests may give their database another name with each seed. An accepted
+ * finding must keep its kind. */
+static void
+mask_database(TryCase *self, TrySymptom *symptom)
+{
+    g_autoptr(GRegex) random =
+        g_regex_new("(?<= )(?=([a-zA-Z_-]*\\d){2})[\\w-]{12,}(?=\\.\\w)",
+                    G_REGEX_RAW, 0, NULL);
+    g_autofree char *kind =
+        g_regex_replace_literal(random, symptom->kind, -1, 0, "#", 0, NULL);
+    g_autofree char *part =
+        g_regex_replace_literal(random, symptom->part, -1, 0, "#", 0, NULL);
+
+    if (!g_str_equal(kind, symptom->kind)) {
+        TRY_CASE_ADD(self, symptom, was, "%s", symptom->kind);
+    }
+    symptom->kind = TRY_CASE_TEXT(self, "%s", kind);
+    symptom->part = TRY_CASE_TEXT(self, "%s", part);
+}
+
 TryRuling
 try_rules_judge(Arena *arena, const TryEvidence *evidence)
 {
@@ -617,6 +642,11 @@ try_rules_judge(Arena *arena, const TryEvidence *evidence)
 
     g_assert(evidence->method < G_N_ELEMENTS(judges));
     judges[evidence->method](&self);
+    for (size_t i = 0; i < ruling->n_symptoms; i++) {
+        if (ruling->symptoms[i]->n_tables > 0) {
+            mask_database(&self, ruling->symptoms[i]);
+        }
+    }
     if (ruling->n_symptoms > 0) {
         g_qsort_with_data(ruling->symptoms, (int)ruling->n_symptoms,
                           sizeof(void *), by_weight, NULL);

@@ -437,6 +437,8 @@ compare_table(const Comparison *self, const TryTable *table)
     }
     one->wanted = wanted.gain;
     one->got = got.gain;
+    one->adds_more =
+        (int64_t)got.size + got.gain > (int64_t)wanted.size + wanted.gain;
     one->confesses = confessions_of(&got) > confessions_of(&wanted);
     one->harmless =
         is_sequence(table->name, &got) ||

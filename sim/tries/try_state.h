@@ -39,6 +39,7 @@ typedef struct TryDifference {
     char *part;            /* the names of all columns that differ */
     TryFate fate;
     int64_t wanted, got; /* the rows that it gains */
+    bool adds_more;      /* than without the fault, whatever it removes */
     bool queue;          /* work may wait in it */
     bool harmless;       /* only a failed test can show that it matters */
     bool confesses;      /* a new value says that something has failed */

@@ -154,6 +154,8 @@ ROUTES = {
     "limited": lambda: (429, "once a day") if memory else remembered(),
     "cache": lambda: steps("SADD orders a", "SET pagecache a", last=works),
     "replace": lambda: steps("DEL tags", "SADD tags new", "SADD orders a"),
+    "swap": lambda: steps("SADD orders a", "SADD tags b c", "SREM tags old"),
+    "throttled": lambda: (400, "too many orders") if memory else remembered(),
     "lock": lambda: locked("SETNX lock 1"),
     "lease": lambda: locked("SET lock 1 NX EX 600"),
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),

@@ -91,6 +91,23 @@ START_TEST(test_ranks)
 }
 END_TEST
 
+START_TEST(test_kind_outlasts_its_database)
+{
+    static const char *const cases[][2] = {
+        {"redis orders_xk3qzw7mnp.bills", "lost: redis #.bills"},
+        {"redis orders_of_the_shop.bills",
+         "lost: redis orders_of_the_shop.bills"}};
+    g_autoptr(GString) text = g_string_new(records[0]);
+    char *stored = records[0];
+
+    g_string_replace(text, "redis orders", cases[_i][0], 0);
+    records[0] = text->str;
+    ck_assert_str_eq(try_rules_judge(&arena, evidence_at(0)).symptoms[0]->kind,
+                     cases[_i][1]);
+    records[0] = stored;
+}
+END_TEST
+
 START_TEST(test_crash_needs_no_test)
 {
     TryEvidence *evidence = evidence_of("crash");
@@ -214,6 +231,7 @@ main(int argc, char **argv)
     g_assert(g_strv_length(labels) == g_strv_length(records) + 1);
     tcase_add_loop_test(rules, test_labels, 0, (int)g_strv_length(records));
     tcase_add_loop_test(rules, test_answers, 0, G_N_ELEMENTS(answers));
+    tcase_add_loop_test(rules, test_kind_outlasts_its_database, 0, 2);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);
