@@ -10,7 +10,24 @@
 #include "sim/run/run_observer_private.h"
 
 #define ROUTES_MAX 8u
-#define BAD_DATA   "(?i)duplicate|unique|constraint|invalid input|out of range"
+#define BROKEN                                                                 \
+    "(?i)(internal|server|unexpected|database).error|went "                    \
+    "wrong|(connection|client|pool) (is |already )?closed|not "                \
+    "(connected|queryable)"
+#define BLOCKS   "^(B(LPOP|RPOP|LMOVE|LMPOP|ZPOP|ZMPOP)|XREAD)"
+#define BAD_DATA "(?i)duplicate|unique|constraint|invalid input|out of range"
+
+/* GraphQL has the status 200 for its errors, and some servers have 400. */
+static bool
+has_failed(const Exchange *one)
+{
+    Answer answer = exchange_log_answer(one);
+
+    return exchange_log_failed(one) ||
+           ((one->answer[0] == '4' || answer_admits(&answer, NULL)) &&
+            (test_wording_read(answer.content).wrapped ||
+             test_wording_matches(answer.content, BROKEN)));
+}
 
 static bool
 can_repeat(const RunObserver *observer, const Exchange *one)
@@ -31,16 +48,19 @@ ask(RunObserver *observer, World *world, const Exchange *like, SimTime time)
         SimTime now = world_visit_now(world);
         const Record *record;
         const Exchange *sent;
+        bool failed = false;
 
         pause = CLAMP(gone, SIM_S, 30 * SIM_S);
         world_sender_send(world, like, like->request);
         sent = all->pdata[all->len - 1];
-        while (run_interrupt_signal == 0 && exchange_log_failed(sent) &&
+        while (run_interrupt_signal == 0 &&
+               (sent->end == EXCHANGE_WAITS ||
+                (failed = failed || has_failed(sent))) &&
                (record = world_visit_next(visit, now + pause)) != NULL) {
             host_files_observe(observer->host_files, record);
         }
         observer->interrupted |= run_interrupt_signal != 0;
-        if (!exchange_log_failed(sent) || observer->interrupted) {
+        if (!has_failed(sent) || observer->interrupted) {
             return sent;
         }
         world_visit_pass(world, now + pause);
@@ -48,7 +68,7 @@ ask(RunObserver *observer, World *world, const Exchange *like, SimTime time)
     return NULL;
 }
 
-/* Returns true if the latest attempt at @like has got a plain 500, and there is
+/* Returns true if the latest attempt at @like has got at most a 500, and there is
  * a sign that its data is the cause: a store rejects it, or it may build on a
  * write that has failed, and that works now. */
 static bool
@@ -63,14 +83,14 @@ has_bad_data(RunObserver *observer, World *world, const Exchange *like)
         rejected |= one->parent != NULL && one->status == READER_REJECTED &&
                     test_wording_matches(one->answer_content, BAD_DATA);
     }
-    if (!g_str_equal(one->answer, "500")) {
+    if (one->end != EXCHANGE_ANSWERED || strcmp(one->answer, "500") > 0) {
         return false;
     }
     for (unsigned i = like->number, count = 0;
          !rejected && i-- > 0 && count < ROUTES_MAX;) {
         one = all->pdata[i];
         if (can_repeat(observer, one) && one->writes &&
-            one->service == like->service && exchange_log_failed(one)) {
+            one->service == like->service && has_failed(one)) {
             count++;
             rejected = ask(observer, world, one, 10 * SIM_S) != NULL;
         }
@@ -96,9 +116,14 @@ judge(RunObserver *observer, World *world, const Exchange *like)
 
         if (one->caller <= scenario->node_count) {
             world_visit_restart(world, one->caller);
-            behind = one->parent && one->parent->resent ? one->service : behind;
+            behind = one->parent && one->parent->resent &&
+                             one->parent->hash == like->hash
+                         ? one->service
+                         : behind;
+        } else if (one->resent) {
+            continue;
         } else if (one->hash == like->hash && one->service == like->service) {
-            successes += !exchange_log_failed(one) && one->status == READER_OK;
+            successes += !has_failed(one) && one->status == READER_OK;
         } else if (one->writes) {
             successes = 0;
         }
@@ -123,19 +148,110 @@ judge(RunObserver *observer, World *world, const Exchange *like)
     }
     checks_tell(observer->checks, text);
     checks_violate(observer->checks, "service-works", like->service,
-                   "%s stays broken after the faults%s%s",
+                   "%s stays broken after the faults%s%s; expect.back_within "
+                   "sets the time to recover",
                    exchange_log_host(scenario, like->service),
                    behind != like->service ? ", when it calls " : "",
                    behind != like->service ? exchange_log_host(scenario, behind)
                                            : "");
 }
 
+/* Lets the world go on for at most @time, and removes those of the @polls that
+ * any service sends, or still waits for. */
+static void
+await_polls(RunObserver *observer, World *world, GTree *polls, SimTime time)
+{
+    const GPtrArray *all = world_requests_all(world);
+    g_autoptr(WorldVisit) visit = world_visit_watch(world);
+    SimTime began = world_visit_now(world);
+    const Record *record;
+
+    for (unsigned i = 0;; host_files_observe(observer->host_files, record)) {
+        for (; i < all->len; i++) {
+            const Exchange *one = all->pdata[i];
+
+            if (one->began > began || one->end == EXCHANGE_WAITS) {
+                g_tree_remove(polls, one->name);
+            }
+        }
+        observer->interrupted |= run_interrupt_signal != 0;
+        if (g_tree_nnodes(polls) == 0 || observer->interrupted) {
+            return;
+        }
+        if ((record = world_visit_next(visit, began + time)) == NULL) {
+            world_visit_pass(world, began + time);
+            return;
+        }
+    }
+}
+
+/* Returns the statements with which workers wait for jobs, each with its last
+ * exchange. The caller owns the tree. */
+static GTree *
+polls_of(const GPtrArray *all, const Scenario *scenario)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GRegex) blocks = g_regex_new(BLOCKS, G_REGEX_RAW, 0, NULL);
+    GTree *polls = g_tree_new((GCompareFunc)strcmp);
+
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *one = all->pdata[i];
+
+        if (one->caller <= scenario->node_count && one->parent == NULL &&
+            one->role != READER_PREPARES &&
+            (g_regex_match(blocks, one->name, 0, NULL) ||
+             (one->idle && !g_hash_table_add(seen, (char *)one->name)))) {
+            g_tree_insert(polls, (char *)one->name, one);
+        }
+    }
+    return polls;
+}
+
+/* All requests may work although a worker is dead. It has stopped polling, and
+ * keeps polling after a restart. The first wait skips the work of its start. */
+static void
+judge_workers(RunObserver *observer, World *world)
+{
+    const Scenario *scenario = observer->scenario;
+    g_autoptr(GTree) gone = polls_of(world_requests_all(world), scenario);
+    g_autoptr(GTree) left = g_tree_new((GCompareFunc)strcmp);
+
+    await_polls(observer, world, gone, scenario->expect.back_within);
+    for (unsigned turn = 0; turn < 2 && g_tree_nnodes(gone) > 0; turn++) {
+        g_tree_insert(left, (char *)"\n", NULL); /* to wait for all the time */
+        for (GTreeNode *at = g_tree_node_first(gone); at;
+             at = g_tree_node_next(at)) {
+            Exchange *one = g_tree_node_value(at);
+
+            g_tree_insert(left, (char *)one->name, one);
+            if (turn == 0) {
+                world_visit_restart(world, one->caller);
+            }
+        }
+        await_polls(observer, world, left, (turn == 0 ? 120 : 30) * SIM_S);
+    }
+    for (GTreeNode *at = g_tree_node_first(gone); at && !observer->interrupted;
+         at = g_tree_node_next(at)) {
+        const Exchange *one = g_tree_node_value(at);
+
+        if (g_tree_lookup(left, one->name) == NULL) {
+            checks_violate(observer->checks, "service-works", one->caller,
+                           "%s no longer asks %s for work after the faults",
+                           exchange_log_host(scenario, one->caller),
+                           exchange_log_host(scenario, one->service));
+            return;
+        }
+    }
+}
+
 void
 run_stuck_check(RunObserver *observer)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) broken = g_ptr_array_new();
     World *world = engine_leave(observer->engine);
     const GPtrArray *all = world_requests_all(world);
+    SimTime end = 0; /* the last request of the tests */
 
     g_assert(observer->scenario->expect.back_within > 0);
     world_visit_heal(world);
@@ -144,17 +260,27 @@ run_stuck_check(RunObserver *observer)
         /* The last request also stands for later ones that found no server. */
         bool last = g_hash_table_size(seen) == 0;
 
+        end = end == 0 && one->of_tests ? one->began : end;
         if (can_repeat(observer, one) &&
             g_hash_table_add(seen, (char *)one->name) &&
-            (last || exchange_log_failed(one)) &&
+            (last || has_failed(one)) &&
             command_checks_tolerated(observer->checks, one->began,
                                      last ? SIM_NEVER : one->ended)) {
             count++;
             if (!ask(observer, world, one,
                      observer->scenario->expect.back_within)) {
-                judge(observer, world, one);
-                return;
+                g_ptr_array_add(broken, (void *)one);
             }
         }
+    }
+    if (broken->len == 0 &&
+        command_checks_tolerated(observer->checks, end, SIM_NEVER)) {
+        judge_workers(observer, world);
+    }
+    /* Only now, because a restart may cure them all. */
+    for (unsigned i = 0;
+         i < broken->len && checks_violations(observer->checks)->len == 0;
+         i++) {
+        judge(observer, world, broken->pdata[i]);
     }
 }

@@ -22,12 +22,12 @@ sub post {
     connect($s, pack("Sna4x8", 2, 80, $to)) or return;
     syswrite $s, "POST /notes/$_[1] HTTP/1.0\r\nContent-Length: 0\r\n\r\n";
     sysread $s, $_, 999;
-    / 200 /;
+    / 200 / && !/errors/;
 }
 if ($ARGV[0] eq "tests") {
     print "1..6\n";
     for $n (1 .. 6) {
-        print post("api", $ENV{SAME} || $n) ? "" : "not ", "ok $n - note $n\n";
+        print post("api", $ENV{SAME} || $n . "/tags" x ($ENV{TAGS} == $n)) ? "" : "not ", "ok $n - note $n\n";
         sleep 1;
     }
     exit;
@@ -38,12 +38,13 @@ while (1) {
     accept(C, S) && sysread C, $request, 999 or next;
     $status = $ARGV[0] eq "db" || eval $ENV{API} ? 200 : 500;
     syswrite C, $request =~ /again/ ? "HTTP/1.0 409 X\r\nContent-Length: 9\r\n\r\nduplicate"
+        : $status == 500 && $ENV{SOFT} ? "HTTP/1.0 200 X\r\nContent-Length: 29\r\n\r\n" . '{"errors":["internal error"]}'
         : "HTTP/1.0 $status X\r\nContent-Length: 0\r\n\r\n";
     close C;
 }
 END
 cat >compose.yaml <<'END'
-x-here: &here {image: none, volumes: ["./app:/srv/app:ro"], environment: [API, SAME], x-seedbed: {image: null}}
+x-here: &here {image: none, volumes: ["./app:/srv/app:ro"], environment: [API, SAME, SOFT, TAGS], x-seedbed: {image: null}}
 services:
   db: {<<: *here, command: perl /srv/app/all db}
   api: {<<: *here, command: perl /srv/app/all api}
@@ -63,12 +64,15 @@ says 'service-works.*api stays broken after the faults, when it calls db'
 says 'POST /notes/# still fails'
 expect 1 "$seedbed" replay run
 says '^the same'
+(export SOFT=1 && run 1 '!(%broken |= !post("db"))' && run 0 'post("db")')
 # A circuit breaker may take minutes.
 run 0 'time > %until && (post("db") || !(%until = time + 200))'
 says_not 'still fails'
 # The request fails only because it is a duplicate.
 run 0 '!%seen{%request}++ && post("db")'
 says 'not judged.*POST /notes/#'
+# That does not excuse another route.
+(export TAGS=6 && run 1 '%request =~ /tags/ ? !%seen++ && post("db") : !(%broken |= !post("db"))')
 # It lacks the note of an earlier test.
 run 0 'post("db") && (%request !~ m,/6, || -e "4") && (%request !~ m,/4, || mkdir("4"))'
 says 'not judged.*POST /notes/#'
@@ -91,3 +95,26 @@ for seed in $(seq 12); do
 done
 [ "$(grep -lE 'nodes: "?n1' runs/*/plan.yaml | wc -l)" -ge 4 ] || fail "few faults aim at the store"
 expect 0 "$seedbed" replay runs/1
+
+# A worker that dies with its connection is broken, too. One that comes back later is not.
+command -v redis-server >/dev/null || exit 0
+cat >compose.yaml <<'END'
+x-here: &here {image: none, x-seedbed: {image: null}}
+services:
+  db: {<<: *here, command: redis-server --protected-mode no --hz 1 --save ""}
+  worker:
+    <<: *here
+    command: sh -c 'sleep 1; while redis-cli -h db $POLL || sleep $REST; do sleep 1; done'
+  tests:
+    <<: *here
+    command: sh -c 'echo 1..2; echo ok 1; sleep 5; redis-cli -h db get a >&2; echo "not ok 2 - job"; echo "# connection refused"'
+x-seedbed: {compose: {tests: tests}}
+END
+for POLL in 'blpop jobs 0' 'lpop jobs'; do
+    for case in 0:100 1:9999; do
+        expect "${case%:*}" env POLL="$POLL" REST="${case#*:}" "$seedbed" run compose.yaml --out run \
+            --set 'faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
+        says '1 tolerated'
+    done
+    says 'worker no longer asks db for work'
+done
