@@ -65,7 +65,8 @@ cmd_run(int argc, char **argv)
             (void)command_warn_files("run", &options, options.sets);
         }
     }
-    if (compose_build_old_images != NULL) {
+    if ((given.quiet ? compose_build_stale() : compose_build_old_images) !=
+        NULL) {
         size_t used = strlen(result.omitted);
 
         g_snprintf(result.omitted + used, sizeof result.omitted - used,

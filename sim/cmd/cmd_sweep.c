@@ -11,6 +11,7 @@
 #include "sim/cmd/output_file.h"
 #include "sim/findings/findings.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/compose/compose_build.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
@@ -382,6 +383,14 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
 
     if (!given->shared.quiet) {
         warn_about_variants(&options);
+    } else {
+        g_auto(GStrv) sets = sweep_job_sets(&options, 1);
+
+        /* The results name old images all the same. */
+        scenario_free(
+            scenario_load(options.run->scenario, (const char *const *)sets,
+                          g_strv_length(sets), options.run->seed, NULL));
+        (void)compose_build_stale();
     }
     sweep_progress_init(&view, given->shared.quiet, options.test != NULL);
     options.progress = sweep_progress_show;

@@ -87,6 +87,11 @@ for verb in sweep test; do
     expect 1 "$seedbed" $verb --repeat 1 --jobs 1 --out $verb --run api -- /bin/sleep wrong
     says "$old"
 done
+for verb in run 'test --repeat 0'; do
+    # shellcheck disable=SC2086  # a verb and its options
+    expect 1 "$seedbed" $verb --quiet --json --out "quiet $verb" --run api -- /bin/sleep wrong
+    says "$old"
+done
 expect 1 "$seedbed" retest sweep --repeat 1 --jobs 1
 says "$old"
 
