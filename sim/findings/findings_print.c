@@ -227,17 +227,15 @@ put_notes(GString *out, const Findings *findings)
     }
     for (unsigned i = 0; i < sweep->known->len; i++) {
         const ResultsKnown *one = &g_array_index(sweep->known, ResultsKnown, i);
+        bool partial = findings->partial || findings->tries == 0;
 
+        for (size_t k = 0; k < SCENARIO_EXPERIMENTS; k++) {
+            partial |= g_str_equal(findings->experiments[k].setting, "off");
+        }
         line(out, "known", "%s <- %s", one->name,
              one->runs > 0 ? one->reason
-             : findings->partial || findings->tries == 0 ||
-                     g_str_equal(
-                         findings
-                             ->experiments[scenario_experiments_of(one->name)]
-                             .setting,
-                         "off")
-                 ? "did not occur in this partial test"
-                 : "did not occur; if it is fixed, remove its entry");
+             : partial     ? "did not occur in this partial test"
+                           : "did not occur; if it is fixed, remove its entry");
     }
 }
 

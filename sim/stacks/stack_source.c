@@ -27,7 +27,9 @@
     "|serve_forever|execute_from_command_line|perform)$"
 /* All statements may pass through the user's own query(), and through these
  * functions around it. Their caller tells more. */
-#define WRAPS "(?i)(^|\\.)(do\\w*)?query$|^(exec|exist|insert)\\b"
+#define WRAPS                                                                  \
+    "(?i)(^|\\.)(do\\w*)?query$|^(exec|exist|insert)\\b"                       \
+    "|(^|\\.)(run|with|in)?_?(sql|transaction|tx)$"
 #define WRAPS_MORE                                                             \
     "(?i)query|^(do)?(__call|insert|update|upsert|replace|delete|select|"      \
     "commit\\w*)$"

@@ -39,6 +39,7 @@ typedef struct Retest {
     bool is_back;     /* a caller has reached its service again after a fault */
     TriesAgain *again;
     const GArray *tries;
+    char missed[200]; /* why the latest missed try was not judged */
 } Retest;
 
 static bool
@@ -374,7 +375,10 @@ judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
     }
     if (!has(row, "error", "")) {
         doubt(self, "", json_read_text(row, "error"));
-    } else if (!has(row, "outcome", "missed")) {
+    } else if (has(row, "outcome", "missed")) {
+        g_strlcpy(self->missed, json_read_text(row, "what"),
+                  sizeof self->missed);
+    } else {
         self->again->struck++;
         self->is_back |= thorough && json_read_number(row, "back");
         for (unsigned i = 0; i < self->own->len; i++) {
@@ -557,6 +561,9 @@ judge_strikes(Retest *self)
                 judge_writes(self, try, then);
             }
         }
+    }
+    if (!all) {
+        doubt(self, self->missed, "");
     }
     if (!all || (!self->is_back && has(self->record, "class", "no-recovery"))) {
         doubt(self,

@@ -21,7 +21,10 @@ words_of(const char *text)
 
     for (size_t size; *(text += strcspn(text, WORD)) != '\0'; text += size) {
         size = strspn(text, WORD);
-        sum += size < 8 || strspn(text, G_CSET_a_2_z G_CSET_A_2_Z "-:.") == size
+        sum += size < 8 ||
+                       (size < 11 &&
+                        strspn(text + 1, G_CSET_DIGITS ".") == size - 1) ||
+                       strspn(text, G_CSET_a_2_z G_CSET_A_2_Z "-:.") == size
                    ? hash_bytes(text, size, 0)
                    : 0;
     }
@@ -74,7 +77,8 @@ has_reference(TryCase *self)
     return has;
 }
 
-/* Returns true if a test fails that passes after each late start. */
+/* Returns true if the first failed test passes after each late start. Further
+ * failures may only follow from the first. */
 static bool
 fails_test(TryCase *self)
 {
@@ -160,8 +164,11 @@ wrong_table(TryCase *self)
                                self->after->state, .with = self->tried->state};
     self->ruling.tables = try_case_compare(self, &self->states);
     while ((one = try_state_clearest(&self->ruling.tables, TRY_WRONG))) {
+        g_autofree char *word = g_regex_escape_string(one->word, -1);
         bool wrong = !one->queue &&
-                     strcasestr(self->tried->read_writes, one->word) == NULL;
+                     !g_regex_match_simple(
+                         TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
+                         self->tried->read_writes, G_REGEX_RAW, 0);
 
         for (unsigned i = 0; wrong && i < self->evidence->starts; i++) {
             wrong = stays_wrong(self, one, self->tried, started_late(self, i));

@@ -64,7 +64,7 @@ has_followed(const Overlap *self)
 
 /* Returns true if the server answers another request, or reads the twin. */
 static bool
-knock(Overlap *self)
+knock(Overlap *self, const char *method)
 {
     TryWatch *watch = self->watch;
     Overlap third = {watch, .next = watch->all->len};
@@ -75,7 +75,7 @@ knock(Overlap *self)
     world_sender_send(
         watch->world, watch->asked,
         slice_text(try_record_text(
-            watch->arena, "OPTIONS /seedbed HTTP/1.1\r\nHost: %s\r\n\r\n",
+            watch->arena, "%s /seedbed HTTP/1.1\r\nHost: %s\r\n\r\n", method,
             exchange_log_host(watch->scenario, watch->asked->service))));
     try_watch_until(watch, watch->now + SIM_S / 5, has_ended, &third);
     return has_ended(&third) && watch->asked->end == EXCHANGE_WAITS;
@@ -113,7 +113,11 @@ try_overlap_await(TryWatch *watch, SimTime until)
     seen->overlapped =
         self.second != NULL &&
         (self.second->end == EXCHANGE_ANSWERED || has_followed(&self) ||
-         (try_look_does(watch->look, TRY_KNOCK) && knock(&self)));
+         (try_look_does(watch->look, TRY_KNOCK) &&
+          (knock(&self, "OPTIONS") || knock(&self, "GET"))));
+    seen->passed =
+        has_ended(&self) && watch->asked->end == EXCHANGE_WAITS &&
+        (watch->asked->from.tap == 0 || watch->asked->answering == SIM_NEVER);
     seen->lasted_ns = watch->now - began + 1;
     world_visit_heal(watch->world);
     if (self.second != NULL) {

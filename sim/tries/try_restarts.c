@@ -391,6 +391,14 @@ try_restarts_judge_repeat(TryCase *self)
     TrySymptom *symptom;
 
     self->ruling.depth = TRY_EXPERIMENT__REPEATED;
+    if (tried->n_exits > 0 && tried->exits[0]->stays && tried->faults > 1 &&
+        TRY_CASE_SEE(self, REPEATED, AFTER)->n_exits == 0) {
+        symptom = add(self, tried->exits[0]->service, "exits",
+                      self->evidence->service, 90);
+        symptom->what = TRY_CASE_TEXT(self, "after %u faults, %s",
+                                      tried->faults, symptom->what);
+        symptom->fails_tests = TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0;
+    }
     if (tried->cured == NULL || tried->cured->trouble || tried->n_exits > 0) {
         return;
     }

@@ -124,11 +124,14 @@ add_restart(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     const ScenarioGroup *group = scenario_node_group(runs->scenario, id);
     bool patient = try_look_does(look, TRY_TELL);
     SimTime time = try_order_time(try), at = time - runs->baseline.plan_origin;
-    SimTime hold = settling[patient] + resting[patient] +
+    /* An application must not lose the work that it has put off. */
+    SimTime calm =
+        settling[patient && try->fault->method == TRY_METHOD__RESTART_STORE];
+    SimTime hold = calm + resting[patient] +
                    MAX(group->command.stop_grace, SCENARIO_CONTAINER_GRACE) +
                    MIN(runs->base, patient ? SIM_NEVER : QUICK_START_MAX);
     char *host = (char *)exchange_log_host(runs->scenario, id);
-    Fault line = {0, FAULT_STOP, at + settling[patient], try->fault->duration,
+    Fault line = {0, FAULT_STOP, at + calm, try->fault->duration,
                   .nodes = host};
 
     g_assert(time > runs->baseline.plan_origin);
@@ -144,7 +147,7 @@ add_restart(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     look->until = time + hold;
     look->duration = runs->baseline.virtual_ns - time;
     look->sends = FAULTS;
-    return time + settling[patient] + 1;
+    return time + calm + 1;
 }
 
 /* Equal lines take turns. A look sends the request again by itself. */

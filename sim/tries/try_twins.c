@@ -10,9 +10,10 @@
 #include "sim/requests/reader.h"
 
 /* Both twins may miss a cache, count that, and fetch what it lacks. */
-#define REFILLS                                                                \
-    "(?i) POST "                                                               \
-    ".*(token|login|auth(enticate)?|sessions?)$|(?<![a-z])(miss(es)?|hits?)$"
+#define LOGINS                                                                 \
+    "(?i) POST .*(token|login|auth(enticate)?|(?<!checkout/)sessions?)$"
+#define MISSES "(?i)(?<![a-z])miss(es)?$"
+#define HITS   "(?i)(?<![a-z])hits?$"
 /* Tables in which an application notes the requests that it has had. */
 #define RECEIPTS "(?i)event|hook|idempot|seen|processed|inbox|deliver"
 
@@ -22,6 +23,7 @@ compare(TryCase *self, const TryObservation *without,
 {
     TryStates states = self->states;
     TryDifferences all, weighty = {0};
+    const char *refills = LOGINS;
 
     if (try_case_is_blind(self, without) || try_case_is_blind(self, with)) {
         return weighty;
@@ -30,13 +32,18 @@ compare(TryCase *self, const TryObservation *without,
     states.with = with->state;
     all = try_case_compare(self, &states);
     for (size_t i = 0; i < all.n_all; i++) {
+        if (test_wording_matches(all.all[i]->shown.table, MISSES)) {
+            refills = LOGINS "|" MISSES "|" HITS;
+        }
+    }
+    for (size_t i = 0; i < all.n_all; i++) {
         TryDifference *one = all.all[i];
 
         /* The loser of a race may note that it has failed. */
         if ((one->shown.doubt < TRY_STATE_INCIDENTAL ||
              (one->fate == TRY_DONE &&
               test_wording_matches(one->word, RECEIPTS))) &&
-            !test_wording_matches(one->shown.table, REFILLS) &&
+            !test_wording_matches(one->shown.table, refills) &&
             !(one->confesses && one->got > one->wanted)) {
             TRY_RECORD_ADD(self->arena, &weighty, all, one);
         }
@@ -196,6 +203,19 @@ lasts(TryCase *self, const TryDifference *table)
            !agree(self, TRY_CASE_SEE(self, TWINS_LONG, AFTER), late, table);
 }
 
+/* Returns true if the request stores nothing, and only fills a cache with what
+ * it asks of other services. */
+static bool
+fills_cache(const TryCase *self)
+{
+    bool only = strcasestr(self->evidence->usual->touches, "cache") != NULL;
+
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        only &= self->ruling.tables.all[i]->shown.messages != 0;
+    }
+    return only;
+}
+
 /* It is a bug if the application keeps a second request from having this
  * effect, unless that overlaps the first. */
 static void
@@ -230,6 +250,8 @@ by_state(TryCase *self, unsigned failures)
               wrong)) {
         /* A slow request alone does this, which is a matter for `late`. */
         self->ruling.n_symptoms = 0;
+    } else if (fills_cache(self)) {
+        symptom->rank = 20;
     } else if (once->state != NULL &&
                (wrong->got != wrong->wanted || paused != NULL) &&
                (failures == 0 || wrong->fate != TRY_EXTRA) &&
@@ -355,11 +377,18 @@ try_twins_judge(TryCase *self)
     }
 }
 
+/* Of two routes, only one may answer with a redirect. */
 static bool
 both_succeed(const TryCase *self, const TryObservation *seen)
 {
+    const TryAsked *second = seen->retry, *usual = self->evidence->usual;
+
     return has_both(seen) && !try_case_is_refused(self, seen->answer) &&
-           !try_case_is_refused(self, seen->retry);
+           (!try_case_is_refused(self, second) ||
+            (try_record_claim(second, usual) == ANSWER_OTHER_STATUS &&
+             !g_str_equal(second->name, usual->name) &&
+             second->status[0] < '4' &&
+             try_record_claim(second, self->after->retry) <= ANSWER_ALIKE));
 }
 
 static bool
@@ -383,6 +412,9 @@ try_twins_judge_pair(TryCase *self)
         if (!begin(self, depth) || (self->moved = !has_both(self->after))) {
             return;
         }
+        if (by_exit(self)) {
+            continue;
+        }
         self->moved = !both_succeed(self, self->after) &&
                       !is_conflict(self->after->retry);
         *found = compare(self, self->after, self->tried);
@@ -392,7 +424,14 @@ try_twins_judge_pair(TryCase *self)
             return;
         }
     }
+    if (self->ruling.n_symptoms > 0) {
+        return;
+    }
     swapped = TRY_CASE_SEE(self, SWAPPED, TRIED);
+    if (!swapped->passed) {
+        self->moved = true; /* the other order is unknown */
+        return;
+    }
     if (has_both(swapped) && is_conflict(swapped->answer) &&
         is_conflict(self->after->retry) && !is_renewed(self->after) &&
         !g_str_has_prefix(self->evidence->route, "DELETE ")) {
@@ -433,6 +472,10 @@ try_twins_judge_again(TryCase *self)
         if (!begin(self, depth)) {
             return;
         }
+        if (by_exit(self)) {
+            self->ruling.symptoms[0]->level = (char *)"suspect";
+            continue;
+        }
         first = self->tried->answer;
         second = self->tried->retry;
         *found = compare(self, self->after, self->tried);
@@ -442,6 +485,9 @@ try_twins_judge_again(TryCase *self)
             !creates(found, ".")) {
             return;
         }
+    }
+    if (self->ruling.n_symptoms > 0) {
+        return;
     }
     if (try_state_clearest(found, TRY_VALUES) != NULL) {
         self->states.references[0] = self->after->state;

@@ -50,6 +50,8 @@ def order() -> int:
     memory["id"] = str(int(memory["id"]) + 1)
     if redis(f"SADD orders {memory['id']}") == "0" and "ids" in WAYS:
         return 500
+    if "timer" in WAYS:
+        threading.Timer(3, redis, ["RPUSH parcels a"]).start()
     if "jobs" in WAYS:
         redis("XADD jobs * order new")
     return 201
@@ -72,7 +74,7 @@ def handle(path: str) -> int:
                     return 502
         status = order()
     except OSError:
-        if "crash" in WAYS:
+        if "crash" in WAYS or "tired" in WAYS and len(errors) == 4:
             os._exit(1)
         errors.append(time.time())
         if "leak" in WAYS:

@@ -59,12 +59,16 @@ says '^BUG  *after 3 faults, POST /orders hangs until api is restarted'
 grep -q '<i>fault 3</i>' out/report.html || fail 'the faults are not counted'
 replays 'leak larger' ''
 tries 0 repeat breaker
+tries 1 repeat tired
+says '^BUG  *after 5 faults, api exits'
 [ "$cadence" = night ] || exit 0
 
 tries 1 restart-app 'ids alive'
 says '^BUG  *after a restart of api, POST /orders answers 500'
 tries 1 restart-app 'jobs rewind'
 says '^SUSPECT  *after a restart of worker, redis parcels gains 2 rows instead of 1'
+tries 1 restart-app timer
+says '^SUSPECT  *after a restart of api, redis RPUSH parcels arrives 0 times'
 tries 1 restart-app stuck
 says '^BUG  *after a restart of api, api does not listen again'
 tries 1 restart-app cart
@@ -86,6 +90,10 @@ tries 1 restart-store 'pool crash'
 says '^BUG  *after a restart of redis, api exits'
 tries 1 restart-store 'pool crash' --set experiments.faults=on
 says ' 1 bug, 0 suspects'
+# A mere suspect does not hide that bug.
+sqlite3 out/results.sqlite "UPDATE try_symptoms SET level = 'suspect' WHERE class = 'exit'"
+expect 1 "$seedbed" merge merged out
+says '^BUG  *after a restart of redis, api exits'
 
 # Only a 503 loses the slot. The mock is not restarted.
 tries 1 repeat 'mock script' --set experiments.restart-store=on

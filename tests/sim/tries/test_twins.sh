@@ -14,6 +14,7 @@ nodes:
   groups:
     - {name: redis, count: 1, command: exec redis-server --protected-mode no --hz 1 --save ""}
     - {name: api, count: 1, command: exec python3 -S twins.py api, share: [twins.py]}
+    - {name: rates, count: 1, command: exec python3 -S twins.py api, share: [twins.py]}
 clients: [{command: python3 -S twins.py tests, share: [twins.py], variables: {ROUTES: teams}}]
 END
 fix() {
@@ -28,18 +29,24 @@ line_of() {
 }
 
 fix none
-try 1 'stars seats seats coupon coupon?b prize prize?b watched login rates crash names paid index sent notes likes pin red blue tidied' all
+try 1 'hits fragile left right seats seats coupon coupon?b prize prize?b watched login rates quote crash names paid index sent notes likes pin red blue green grey tidied' all
 sqlite3 all/results.sqlite 'SELECT DISTINCT level, what FROM try_symptoms ORDER BY what' >found
 diff - found <<'END'
 suspect|POST /coupon and POST /coupon at once: both succeed, but in a row, the second is refused
 suspect|POST /coupon twice at once: both succeed, but only one takes effect
 bug|POST /crash twice at once: api exits
+suspect|POST /fragile sent again: api exits
+suspect|POST /hits twice at once: redis hits has value=1 instead of 2
+bug|POST /left and POST /right at once: api exits
 suspect|POST /names twice at once: both succeed, but only one takes effect
 suspect|POST /paid sent again: redis paid-runs gains 2 rows instead of 1
+suspect|POST /quote twice at once: rates POST /free arrives 2 times instead of 1
 bug|POST /seats twice at once: redis seats gains 2 rows instead of 1
-suspect|POST /stars twice at once: redis stars has value=1 instead of 2
 END
-[ "$(sqlite3 all/results.sqlite "SELECT count(*) FROM request_tries WHERE outcome IN ('missed', 'error')")" = 0 ]
+# Holding its first statement does not delay this request, so one order is unknown.
+sqlite3 all/results.sqlite "SELECT test_request, fault FROM request_tries JOIN requests USING(request)
+    WHERE outcome IN ('missed', 'error')" >found
+echo 'POST /green|pairs' | diff - found
 
 try 1 teams out
 says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"
@@ -54,7 +61,7 @@ done
 expect 0 "$seedbed" replay out/findings/*
 expect 0 "$seedbed" replay out/findings/* --exec redis -- redis-cli scard teams
 says '^2$'
-expect 0 "$seedbed" replay all/findings/again* --exec redis -- redis-cli llen paid-runs
+expect 0 "$seedbed" replay "$(dirname "$(grep -l 'again: redis paid' all/findings/*/finding.json)")" --exec redis -- redis-cli llen paid-runs
 says '^2$'
 
 try 0 'title text' pair
@@ -70,3 +77,4 @@ for case in 1:narrow 1:hang 2:unchecked 0:lock 0:atomic 2:nothing 2:serial; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest out/findings/* -j1
 done
+says 'the server may have only one thread'

@@ -8,6 +8,7 @@ import time
 
 FIX = "none"  # test_twins.sh replaces this
 mutex = threading.Lock()
+sides = []
 
 
 def redis(line):
@@ -15,6 +16,12 @@ def redis(line):
     with socket.create_connection(("redis", 6379), 2) as peer:
         peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
         return peer.recv(999).decode().split()[-1].lstrip(":+")
+
+
+def post(host, route):
+    with socket.create_connection((host, 80)) as link:
+        link.sendall(f"POST /{route} HTTP/1.1\r\nContent-Length: 2\r\n\r\n\0%".encode())
+        return link.recv(99)
 
 
 def create(name):
@@ -56,6 +63,12 @@ def edit(name, field):
     return redis(f"HSET {name} {field} new" + f" {'ab'[field == 'a']} {old}" * (FIX != "atomic")) and 200
 
 
+def claim(side):
+    sides.append(side)
+    redis(f"SET side {side}")
+    return 200 if sides[-1] == side else os._exit(1)
+
+
 def watched():
     with mutex:
         began = time.monotonic()
@@ -72,26 +85,35 @@ def tidy():
 
 def serve(peer):
     with peer:
-        status = ROUTES.get(peer.recv(999).split()[1][1:].decode().partition("?")[0], lambda: 404)()
+        method, path = peer.recv(999).split()[:2]
+        status = ROUTES.get(path[1:].decode().partition("?")[0], teams if method != b"GET" else lambda: 404)()
         peer.sendall(b"HTTP/1.1 %d -\r\nSet-Cookie: a=b\r\nContent-Length: 0\r\n\r\n" % status)
 
 
 ROUTES = {
     "teams": teams,
-    "stars": lambda: redis(f"SET stars {int(redis('GET stars').replace('$-1', '0')) + 1}") and 200,
     "crash": lambda: unique("crash", lambda: os._exit(1)),
     "names": lambda: unique("names", lambda: 201),
     "paid": lambda: hook("paid", False),
     "title": lambda: edit("page", "a"),
-    "text": lambda: edit("page", "b"),
+    "text": lambda: edit("page", "b") and 303,
     "seats": lambda: 409 if redis("LLEN seats") == "2" else redis("RPUSH seats a") and 201,
     "coupon": lambda: 409 if redis("EXISTS coupon") == "1" else redis("SET coupon a") and 200,
+    "hits": lambda: redis(f"SET hits {int(redis('GET hits').replace('$-1', '0')) + 1}") and 200,
+    "fragile": lambda: 201 if redis("SADD fragile a") == "1" else os._exit(1),
+    "left": lambda: claim("left"),
+    "right": lambda: claim("right"),
     # The rest is correct.
     "watched": watched,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
     "login": lambda: 403 if redis("LLEN visits") != "0" else redis("RPUSH visits a") and 200,
     "rates": lambda: redis("EXISTS rates") == "0" and redis("INCR misses") and redis("SET rates a") and 200 or 200,
+    "quote": lambda: (redis("EXISTS cache:q") == "1" or post("rates", "free") and redis("SET cache:q a EX 60")) and 200,
+    "free": lambda: 200,
     "red": lambda: redis("GET colour") and redis("SET colour red") and 200,
+    "green": lambda: threading.Thread(target=redis, args=["GET shade"]).start() or time.sleep(0.001)
+    or redis("SET shade green") and 200,
+    "grey": lambda: time.sleep(0.1) or redis("SET shade grey") and 200,
     "blue": lambda: redis("GET colour") and redis("SET colour blue") and 200,
     "index": lambda: unique("index", lambda: 500),
     "sent": lambda: hook("sent", True),
@@ -108,6 +130,4 @@ if sys.argv[1] == "api":
         thread.run() if FIX == "serial" else thread.start()
 for route in os.environ["ROUTES"].split():
     time.sleep(1)
-    with socket.create_connection(("api", 80)) as link:
-        link.sendall(f"POST /{route} HTTP/1.1\r\nContent-Length: 2\r\n\r\n\0%".encode())
-        assert (b" 409" if "?" in route else b" 20") in link.recv(99)
+    assert (b" 409" if "?" in route else b" 303" if route == "text" else b" 20") in post("api", route)
