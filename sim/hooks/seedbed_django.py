@@ -5,16 +5,21 @@ from __future__ import annotations
 import sys
 from contextlib import suppress
 from copy import copy
+from functools import lru_cache
 from threading import get_ident
 from typing import Any
 from django.conf import settings
+from django.contrib.auth import hashers
 from django.db import connections, transaction
-from seedbed_marks import Message, around, asgi, libraries, note, served, wsgi
+from seedbed_marks import Message, around, asgi, libraries, note, running, served, wsgi
 from seedbed_rows import restore, save
 
 # The rows at the start of each atomic block of TestCase, the outermost first.
 saved: dict[Any, Any] = {}
 committed: set[Any] = set()
+# The salts that fixtures have got in each open block, and those of blocks that have ended.
+used_salts: list[list[tuple[Any, Any]]] = []
+free_salts: dict[Any, list[Any]] = {}
 
 
 def databases() -> Any:
@@ -54,6 +59,7 @@ async def run(function: Any, *args: Any) -> Any:
 
 def enter(old: Any, cls: Any) -> Any:
     blocks = old(cls)
+    used_salts.append([])
     for alias, block in blocks.items():
         db = connections[alias]
         try:
@@ -78,6 +84,18 @@ def roll_back(old: Any, cls: Any, blocks: Any) -> None:
                     restore(cursor, db.vendor, rows)
             block.__enter__()  # Django rolls it back
     old(cls, blocks)
+    for hasher, value in reversed(used_salts.pop()):
+        free_salts.setdefault(hasher, []).append(value)
+
+
+def salt(old: Any, self: Any) -> Any:
+    """Fixtures get the salts of rows that are gone, so that their hashes are in the cache."""
+    if running or not used_salts:
+        return old(self)
+    hasher = type(self), getattr(self, "salt_entropy", 0)
+    value = free_salts[hasher].pop() if free_salts.get(hasher) else old(self)
+    used_salts[-1].append((hasher, value))
+    return value
 
 
 def fill(answer: Message, response: Any) -> Any:
@@ -121,6 +139,9 @@ async def handle_async(old: Any, self: Any, scope: Any) -> Any:
 def client(module: Any) -> None:
     # If a name is missing, nothing has been replaced yet.
     changes: list[Any] = [
+        # One hash takes seconds, and many suites make a user for each test.
+        (around(hashers, "pbkdf2"), lru_cache(4096)(lambda old, *args, **keys: old(*args, **keys))),
+        (around(hashers.PBKDF2PasswordHasher, "salt"), salt),
         (around(module.TestCase, "_enter_atomics"), enter),
         (around(module.TestCase, "_rollback_atomics"), roll_back),
         (around(getattr(module.client, "ClientMixin", module.Client), "store_exc_info"), store),

@@ -17,7 +17,7 @@ finds() {
     says " $count tests passed"
 }
 
-[ $# -gt 0 ] || set -- django sqlite mysql rest sqlalchemy django-races sqlalchemy-races
+[ $# -gt 0 ] || set -- django hashes sqlite mysql rest sqlalchemy django-races sqlalchemy-races
 for part; do
     rm -rf app
     cp -r "$srcdir/tests/frameworks/django" app
@@ -27,6 +27,11 @@ for part; do
         finds 5 /plain /async
         says 'only with .*test_needs_rollback'
         says 'open transaction'
+        ;;
+    hashes)
+        with_postgres "$python -m django test test_hashes"
+        tested 0
+        says ' 2 tests passed'
         ;;
     sqlite)
         tested 2 --set clients.0.variables.ENGINE=sqlite3
