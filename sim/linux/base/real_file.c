@@ -37,6 +37,7 @@ typedef struct RealFileRecording {
 /* Not zero at first, because only initialised variables keep their values when
  * they become shared. */
 static int own[REAL_FILE_OWN_COUNT] = {-1, -1};
+uint64_t real_file_limit = UINT64_MAX;
 static RealFile *files; /* by descriptor */
 static size_t file_count;
 static RealFileUndo innermost;
@@ -102,6 +103,15 @@ real_file_close(int fd)
         REAL(close, fd);
         base_free(files[fd].lent.edges);
     }
+}
+
+bool
+real_file_should_close(int fd)
+{
+    const RealFile *file = find(fd);
+
+    return (uint64_t)fd >= real_file_limit / 2 && !file->held &&
+           !file->shared && !file->privately && file->lent.bytes == 0;
 }
 
 static long

@@ -19,6 +19,9 @@ typedef enum RealFileOwn {
 
 typedef struct RealFileRecording *RealFileUndo;
 
+/* How many descriptors the host allows. */
+extern uint64_t real_file_limit;
+
 /* These return the descriptor of a new memory file, or a negative errno value.
  * real_file_new_own() needs no heap. */
 long real_file_new(uint64_t size);
@@ -26,6 +29,9 @@ long real_file_new_own(RealFileOwn which, uint64_t size);
 /* Notes that the kernel has opened @fd, a file of the host. */
 void real_file_adopt(int fd);
 void real_file_close(int fd);
+/* Returns true if descriptors are getting scarce, and no mapping, snapshot or
+ * disk uses the memory file @fd. No program may notice the answer. */
+bool real_file_should_close(int fd);
 /* Call it before the bytes of @fd from @start to @end change. Returns @fd. */
 int real_file_changing(int fd, uint64_t start, uint64_t end);
 /* Lets the disk's file @number share DISK_NAMES_CHUNK bytes at @offset, until

@@ -121,14 +121,14 @@ handle(const Input *input)
     }
 }
 
-/* Each file with bytes needs a real descriptor. */
+/* A file with bytes is fastest if it keeps a real descriptor. */
 static long
 confine(void)
 {
     struct rlimit limit;
 
     if (REAL(prlimit64, 0, RLIMIT_NOFILE, NULL, &limit) == 0) {
-        limit.rlim_cur = limit.rlim_max;
+        real_file_limit = limit.rlim_cur = limit.rlim_max;
         REAL(prlimit64, 0, RLIMIT_NOFILE, &limit, NULL);
     }
     return real_confine();

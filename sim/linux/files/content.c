@@ -11,6 +11,9 @@
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 
+static int shelf = -1;
+static uint64_t shelf_end;
+
 /* Returns the @result of a real call, unless the host has failed. A program
  * must never see that, since the next run would differ. */
 static long
@@ -110,6 +113,54 @@ content_shows_holes(const Inode *inode)
            !inode->hides_holes;
 }
 
+static void
+copy_bytes(int from, uint64_t at, int to, uint64_t offset, uint64_t size)
+{
+    REAL(lseek, real_file_changing(to, offset, offset + size), offset,
+         SEEK_SET);
+    for (uint64_t end = at + size; at < end;) {
+        checked(REAL(sendfile, to, from, &at, end - at) ?: -EIO);
+    }
+}
+
+void
+content_close(Inode *inode)
+{
+    assert(inode->opens == 0);
+    if (inode->real < 0) {
+        return;
+    }
+    if (inode->host_path == NULL) {
+        if (inode->size > DISK_NAMES_CHUNK ||
+            !real_file_should_close(inode->real)) {
+            return;
+        }
+        shelf = shelf < 0 ? (int)checked(real_file_new(0)) : shelf;
+        copy_bytes(inode->real, 0, shelf, shelf_end, inode->size);
+        inode->shelf_at = shelf_end;
+        inode->shelf_size = inode->size;
+        shelf_end += base_page_up(inode->size);
+    }
+    real_file_close(inode->real);
+    inode->real = -1;
+}
+
+static void
+punch(int fd, uint64_t offset, uint64_t size)
+{
+    checked(REAL(fallocate, real_file_changing(fd, offset, offset + size),
+                 FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
+}
+
+static void
+leave_shelf(Inode *inode)
+{
+    if (inode->shelf_size > 0) {
+        punch(shelf, inode->shelf_at, base_page_up(inode->shelf_size));
+        inode->shelf_size = 0;
+    }
+}
+
 int
 content_descriptor(Inode *inode)
 {
@@ -117,6 +168,11 @@ content_descriptor(Inode *inode)
     if (inode->real < 0) {
         assert(inode->host_path == NULL);
         inode->real = (int)checked(real_file_new(inode->size));
+    }
+    if (inode->shelf_size > 0) {
+        copy_bytes(shelf, inode->shelf_at, inode->real, 0,
+                   MIN(inode->shelf_size, inode->size));
+        leave_shelf(inode);
     }
     return inode->real;
 }
@@ -171,13 +227,6 @@ content_evict(Inode *inode, uint64_t start, uint64_t end)
     inode->fetches++;
 }
 
-static void
-punch(Inode *inode, uint64_t offset, uint64_t size)
-{
-    checked(REAL(fallocate, changing(inode, offset, size),
-                 FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
-}
-
 long
 content_load(Inode *inode)
 {
@@ -204,7 +253,8 @@ content_fetch(Inode *inode)
             inode->loaded = at + bytes.size;
             inode->fetches++;
             if (bytes.size < size) {
-                punch(inode, inode->loaded, inode->absent_end - inode->loaded);
+                punch(inode->real, inode->loaded,
+                      inode->absent_end - inode->loaded);
                 inode->loaded = inode->absent_end;
             }
             inode->absent = inode->loaded < inode->absent_end;
@@ -223,6 +273,7 @@ content_free(Inode *inode)
     if (inode->real >= 0) {
         real_file_close(inode->real);
     }
+    leave_shelf(inode);
     set_space(inode, 0, EXTENTS_END, false);
     base_free(inode->space.edges);
     base_free(inode->written.edges);
@@ -316,8 +367,8 @@ static void
 copy_to_disk(Inode *inode, uint64_t start, uint64_t end)
 {
     assert(!inode->absent && end <= inode->size);
-    checked(REAL(pread64, inode->real, mirror_write(inode, start, end - start),
-                 end - start, start));
+    checked(REAL(pread64, content_descriptor(inode),
+                 mirror_write(inode, start, end - start), end - start, start));
 }
 
 void
@@ -469,7 +520,7 @@ content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
         uint64_t next = MIN(MIN(end, base_page_up(data + CONTENT_WRITE_MAX)),
                             extents_next(&inode->written, data, false));
 
-        punch(inode, start, next - start);
+        punch(content_descriptor(inode), start, next - start);
         (whole && inode->stored ? store_direct : store_cached)(
             inode, data, MIN(next, inode->size));
         extents_set(&inode->written, start, next, false);

@@ -29,6 +29,9 @@ void content_evict(Inode *inode, uint64_t start, uint64_t end);
 long content_read_direct(Inode *inode, UserBytes *to, uint64_t offset);
 /* Notes that the bytes of @inode have changed now. */
 void content_touch(Inode *inode);
+/* For the end of its last open file. A node may have more files than the host
+ * allows descriptors, so a small one may move to the shelf, which all share. */
+void content_close(Inode *inode);
 /* For the end of an inode. */
 void content_free(Inode *inode);
 

@@ -45,6 +45,7 @@ struct Inode {
     Extents space;    /* the pages that take space of its volume */
     Extents written;  /* the pages that are no holes */
     bool hides_holes; /* a mapping may have filled holes unnoticed */
+    uint64_t shelf_at, shelf_size; /* see content_close() */
     LIST_HEAD(, FileLock) locks;
     LIST_HEAD(, Watch) watches; /* of inotify, for any kind of file */
     bool linkable; /* made with O_TMPFILE, and may get its first name */

@@ -425,9 +425,8 @@ opened_free(File *file)
         junit_watch_closed(inode);
     }
     VOLUME_CALL(inode, closed, inode, file->flags);
-    if (--inode->opens == 0 && inode->host_path != NULL && inode->real >= 0) {
-        real_file_close(inode->real);
-        inode->real = -1;
+    if (--inode->opens == 0) {
+        content_close(inode);
     }
     if ((file->flags & O_PATH) == 0) {
         inotify_file(inode, file->flags & O_ACCMODE ? IN_CLOSE_WRITE

@@ -6,7 +6,8 @@
 
 #include "sim/linux/base/base.h"
 
-#define VOLUME_MEMORY_CAPACITY ((uint64_t)1 << 30)
+/* Linux gives a tmpfs half of the memory, which is 8 GiB by default. */
+#define VOLUME_MEMORY_CAPACITY ((uint64_t)4 << 30)
 
 typedef struct Inode Inode;
 typedef struct Lookup Lookup;

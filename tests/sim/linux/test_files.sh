@@ -154,3 +154,29 @@ END
 # shellcheck disable=SC3045  # dash has it
 (ulimit -S -n 200 && run 0)
 printed 'wrote 300$'
+
+# Nor does the hard limit change a run, from the start or from a snapshot.
+cat >s.yaml <<'END'
+duration: 3 s
+shared_start: {until: ready}
+nodes:
+  count: 1
+  log: {ready: written, violation: wrong}
+  command: |
+    all="$(seq 200) $(seq -f /tmp/%g 200)"
+    for i in $all; do echo $i >$i; done; echo written; sleep 2
+    for i in $all; do echo more >>$i; done
+    [ "$(cat $all)" = "$(printf '%s\nmore\n' $all)" ] || echo wrong
+    truncate -s 2 199; rm 198; : >197; echo left $(cat 19[6-9]); sleep 9
+faults: {start: 1 s, random: [{kind: pause, every: 200 ms, for: 1 ms}]}
+END
+digests() {
+    expect 0 "$seedbed" sweep s.yaml --seeds 1..4 --jobs 1 --out "$1"
+    says 'saved the start'
+    sqlite3 "$1/results.sqlite" 'select digest from runs order by seed' >"$1.txt"
+}
+digests many
+# shellcheck disable=SC3045
+(ulimit -n 300 && digests few && run 0)
+printed 'left 196 more 19$'
+cmp many.txt few.txt || fail "the limit of descriptors changes runs"
