@@ -38,7 +38,6 @@
     "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms AS own"         \
     "  WHERE class NOT IN ('restart-app', 'restart-store') OR NOT EXISTS("     \
     "    SELECT 1 FROM try_symptoms WHERE service = own.service"               \
-    "    AND (level = 'bug' OR own.level <> 'bug')"                            \
     "    AND (peer = own.peer OR fault = 'dead-caller' AND service = "         \
     "own.peer)"                                                                \
     "    AND (class IN ('exit', 'no-recovery') AND own.error = ''"             \
