@@ -59,7 +59,6 @@ async def run(function: Any, *args: Any) -> Any:
 
 def enter(old: Any, cls: Any) -> Any:
     blocks = old(cls)
-    used_salts.append([])
     for alias, block in blocks.items():
         db = connections[alias]
         try:
@@ -84,6 +83,10 @@ def roll_back(old: Any, cls: Any, blocks: Any) -> None:
                     restore(cursor, db.vendor, rows)
             block.__enter__()  # Django rolls it back
     old(cls, blocks)
+
+
+def free(old: Any, *args: Any) -> None:
+    old(*args)
     for hasher, value in reversed(used_salts.pop()):
         free_salts.setdefault(hasher, []).append(value)
 
@@ -96,6 +99,18 @@ def salt(old: Any, self: Any) -> Any:
     value = free_salts[hasher].pop() if free_salts.get(hasher) else old(self)
     used_salts[-1].append((hasher, value))
     return value
+
+
+def cache_hashes(module: Any) -> None:
+    """One hash takes seconds, and many suites make a user for each test."""
+    @around(module.TestCase, "_enter_atomics")
+    def begin(old: Any, cls: Any) -> Any:
+        used_salts.append([])
+        return old(cls)
+
+    around(module.TestCase, "_rollback_atomics")(free)
+    around(hashers.PBKDF2PasswordHasher, "salt")(salt)
+    hashers.pbkdf2 = lru_cache(4096)(hashers.pbkdf2)
 
 
 def fill(answer: Message, response: Any) -> Any:
@@ -139,9 +154,6 @@ async def handle_async(old: Any, self: Any, scope: Any) -> Any:
 def client(module: Any) -> None:
     # If a name is missing, nothing has been replaced yet.
     changes: list[Any] = [
-        # One hash takes seconds, and many suites make a user for each test.
-        (around(hashers, "pbkdf2"), lru_cache(4096)(lambda old, *args, **keys: old(*args, **keys))),
-        (around(hashers.PBKDF2PasswordHasher, "salt"), salt),
         (around(module.TestCase, "_enter_atomics"), enter),
         (around(module.TestCase, "_rollback_atomics"), roll_back),
         (around(getattr(module.client, "ClientMixin", module.Client), "store_exc_info"), store),
@@ -152,3 +164,4 @@ def client(module: Any) -> None:
     for replace, function in changes:
         replace(function)
     libraries.append(sys.modules[__name__])
+    cache_hashes(module)

@@ -4,6 +4,7 @@
 Every Python of the tests loads this file, so it is short, imports little, and
 has the syntax of Python 2.
 """
+import os
 import sys
 
 MYPY = False
@@ -20,6 +21,8 @@ HOOKS = {
     "starlette.testclient": ("httpx", "starlette"),
     "werkzeug.test": ("werkzeug", "client"),
 }  # type: dict[str, tuple[str, str]]
+if os.environ.get("SEEDBED_HOOKS") == "off":  # but SEEDBED_HASHES is set
+    HOOKS = {"django.test": ("django", "cache_hashes")}
 
 
 def install(module):  # type: (Any) -> None

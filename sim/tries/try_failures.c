@@ -31,11 +31,12 @@ Scenario *
 try_failures_control(const TryRuns *runs)
 {
     g_autofree char *text = NULL;
-    bool noted = false, loads = false;
+    bool noted = false, loads = false, caches = false;
     Scenario *plain;
 
     for (size_t i = 0; i < runs->seen->n_notes; i++) {
         noted |= g_str_has_prefix(runs->seen->notes[i], "#hook ");
+        caches |= g_str_has_prefix(runs->seen->notes[i], "#hook django");
     }
     if (!noted || runs->baseline.verdict == RUN_PASS) {
         return NULL;
@@ -50,6 +51,9 @@ try_failures_control(const TryRuns *runs)
             loads |= g_strcmp0(g_environ_getenv(*lines, "SEEDBED_HOOKS"),
                                "off") != 0;
             *lines = g_environ_setenv(*lines, "SEEDBED_HOOKS", "off", TRUE);
+            if (caches) {
+                *lines = g_environ_setenv(*lines, "SEEDBED_HASHES", "1", TRUE);
+            }
         }
     }
     if (!loads) { /* the tests write notes themselves */

@@ -32,6 +32,7 @@ for part; do
         with_postgres "$python -m django test test_hashes"
         tested 0
         says ' 2 tests passed'
+        says 'only with .*test_c_cached'
         ;;
     sqlite)
         tested 2 --set clients.0.variables.ENGINE=sqlite3

@@ -108,11 +108,12 @@ hook_files_load(const char *program, const char *variables, size_t size,
                  (process->is_exec || settings_exec() == NULL) &&
                  hook_files_marks() != NULL;
     bool loads = tests && !host_has(HOOK_NAMES_OFF);
+    bool caches = tests && host_has("SEEDBED_HASHES=1");
     char *copy = memcpy(base_alloc(size + 1), variables, size);
     const char *values[COUNT_OF(hooks)] = {NULL};
     const char *slash = strrchr(program, '/');
 
-    if (loads || process->is_visitor) {
+    if (loads || caches || process->is_visitor) {
         hook_files_show();
     }
     for (const char *at = copy; at < copy + size; at += strlen(at) + 1) {
@@ -135,10 +136,11 @@ hook_files_load(const char *program, const char *variables, size_t size,
         add(HOOK_NAMES_MARKS);
     }
     for (size_t i = 0; tests && i < COUNT_OF(hooks); i++) {
-        add_hook(&hooks[i], values[i],
-                 loads && slash != NULL &&
-                     base_has_prefix(slash + 1, hooks[i].program),
-                 add);
+        add_hook(
+            &hooks[i], values[i],
+            (loads || (caches && strcmp(hooks[i].program, "python") == 0)) &&
+                slash != NULL && base_has_prefix(slash + 1, hooks[i].program),
+            add);
     }
     base_free(copy);
 }

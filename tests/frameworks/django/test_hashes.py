@@ -2,6 +2,7 @@
 import hashlib
 from unittest.mock import patch
 from django.contrib.auth.hashers import PBKDF2PasswordHasher, check_password, make_password
+from django.db import connection
 from django.test import TestCase
 
 PBKDF2PasswordHasher.iterations = 10
@@ -26,3 +27,7 @@ class Hashes(TestCase):
 
     def test_b_cached(self):
         self.computes(0)
+
+    def test_c_cached_without_hooks(self):
+        self.computes(0)
+        self.assertTrue(connection.in_atomic_block)
