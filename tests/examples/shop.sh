@@ -29,16 +29,21 @@ cat "$folder/stdout"
 awk '$4 == "test:" && /charged_once|is_shipped/ { sum += $2; often += $2 >= 3 }
      END { exit sum < 10 || often < 2 }' "$folder/stdout" || fail "random seeds seldom hit the bugs"
 
-# Tests that do not look for the bugs make them the first two suspects.
-expect 0 "$seedbed" test --for 5h --repeat 0 --run tests -- python3 -m pytest smoke_test.py
+# Tests that do not look for the bugs make them the first two suspects. The double
+# charge also shows as a race, which is a bug even if no test fails.
+race='^BUG +POST /orders twice at once: .*/charges arrives 2 times'
+expect 1 "$seedbed" test --for 5h --repeat 0 --run tests -- python3 -m pytest smoke_test.py
+says ' 1 bug, '
+says "$race"
 [ "$(grep -m 2 ^SUSPECT "$folder/stdout" | grep -c '/charges arrives 2 times\|shipments arrives 0 times')" = 2 ] ||
     fail "plain tests do not show both bugs"
 
 job 1 0
-says '^BUG .*/charges arrives 2 times'
+says "$race"
+says '^BUG .* answers 201, but .*/charges arrives 2 times'
 says '^BUG .*shipments arrives 0 times'
 sed -n '/^# To accept a/,$p' "$folder/stdout" >"$folder/entries"
-[ "$(grep -c ^BUG "$folder/stdout")" = 2 ] || fail "two bugs are not two findings"
+[ "$(grep -c ^BUG "$folder/stdout")" = 3 ] || fail "two bugs and the race are not three findings"
 
 # A failure needs no Compose file.
 mv compose.yaml "$folder"

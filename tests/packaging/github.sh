@@ -81,11 +81,13 @@ says '^the same'
 
 # Suspects are uploaded, but pass. A pull request gets the images and the record
 # of the failed job, even with another Dockerfile, and leaves the record alone.
+# It tries only faults, because twins would find a bug.
 export GITHUB_HEAD_REF=feature
 touch Dockerfile
 records=$(ls "$STORE"/seedbed-record-*)
 touch "$folder/before"
 action 0 "arguments=--for 5h --repeat 0 --run tests
+    --set 'experiments={default: off, faults: on}'
     -- sh -c 'python3 -m pytest smoke_test.py'"
 summary_has '    SUSPECT '
 [ "$(ls "$STORE"/seedbed-record-*)" = "$records" ] || fail "a pull request has saved its record"
