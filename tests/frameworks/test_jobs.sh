@@ -46,6 +46,8 @@ clients: [{command: sleep 30; python3 -m unittest -v suite.$suite, share: [suite
 END
 }
 
+# shellcheck disable=SC2034  # for tested
+experiment=late
 [ $# -gt 0 ] || set -- table celery bullmq replica
 for kind; do
     scenario "$kind" 0
