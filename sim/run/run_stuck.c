@@ -68,9 +68,9 @@ ask(RunObserver *observer, World *world, const Exchange *like, SimTime time)
     return NULL;
 }
 
-/* Returns true if the latest attempt at @like has got at most a 500, and there is
- * a sign that its data is the cause: a store rejects it, or it may build on a
- * write that has failed, and that works now. */
+/* Returns true if the latest attempt at @like has got at most a 500, and its
+ * data may be the cause: a store rejects it, or it may build on a write that
+ * has failed, and that works now. */
 static bool
 has_bad_data(RunObserver *observer, World *world, const Exchange *like)
 {
