@@ -42,6 +42,7 @@ typedef struct Connection {
     PortsOpening opening;
     SimTime opened, heard; /* the second is of the server's last bytes */
     bool up, closed;
+    bool lost;         /* it is down, or the server has closed it */
     GQueue waiting;    /* of Exchange, the oldest first */
     Exchange *sending; /* the waiting one that is not complete, or NULL */
     Exchange *one_way; /* the waiting one that any bytes answer, or NULL */
@@ -56,7 +57,8 @@ typedef struct Host {
     GQueue serving;    /* of Exchange; some may have ended, but not the last */
     GQueue unresolved; /* of Exchange, since its name was last found */
     size_t used;       /* of EXCHANGE_LOG_ROOM */
-    TapReport sender;  /* the last TAP_SENDS or TAP_WRITES */
+    SimTime started;
+    TapReport sender; /* the last TAP_SENDS or TAP_WRITES */
     ExchangeOrigin origin;
 } Host;
 
@@ -495,6 +497,7 @@ on_link(Connection *connection, LinkState state)
                (state != LINK_DOWN || log->now - connection->heard >= MOMENT)) {
         (void)add(connection, EXCHANGE_DROPPED);
     }
+    connection->lost |= state != LINK_UP;
     connection->closed |= state != LINK_UP && log->client != 0;
     connection->up = true;
 }
@@ -508,6 +511,7 @@ on_close(Connection *connection, NodeId id)
         conversation_partial(connection->conversation, true);
 
     if (id != connection->caller) {
+        connection->lost = true;
         conversation_end(connection->conversation);
         hang_up(connection, false);
         return;
@@ -705,6 +709,7 @@ exchange_log_observe(ExchangeLog *log, const Record *record)
     log->trigger = NULL;
     if (input->kind == INPUT_START && log->client == 0) {
         g_hash_table_remove_all(log->hosts[id].connections);
+        log->hosts[id].started = log->now;
     } else if (input->kind == INPUT_LINK) {
         add_note(log, record->event, NOTE_LINK, input->link.link,
                  input->link.state, (Slice){0});
@@ -728,6 +733,17 @@ exchange_log_failed(const Exchange *exchange)
                : exchange->end != EXCHANGE_SENT &&
                      exchange->end != EXCHANGE_PUSHED &&
                      exchange->end < EXCHANGE_CONNECTED;
+}
+
+bool
+exchange_log_is_open(ExchangeLog *log, const Exchange *exchange)
+{
+    const Connection *connection = find(log, exchange->caller, exchange->link);
+
+    g_assert(log->client == 0);
+    return connection != NULL && !connection->lost &&
+           connection->opened == exchange->opened &&
+           log->hosts[exchange->service].started <= exchange->began;
 }
 
 Answer

@@ -165,6 +165,13 @@ world_visit_remarks(const World *world)
     return exchange_log_remarks(world->exchanges);
 }
 
+bool
+world_visit_is_open(const World *world, unsigned number)
+{
+    return exchange_log_is_open(world->exchanges,
+                                world_requests_all(world)->pdata[number]);
+}
+
 void
 world_visit_suspend(World *world, bool suspended)
 {

@@ -41,6 +41,8 @@ void world_visit_shift(World *world);
 
 /* Returns exchange_log_remarks(). */
 const GPtrArray *world_visit_remarks(const World *world);
+/* Returns exchange_log_is_open() for the request with this @number. */
+bool world_visit_is_open(const World *world, unsigned number);
 /* Returns true if the program of @host has started and not ended. */
 bool world_visit_runs(const World *world, NodeId host);
 /* Replaces Mailbox.points of @host. Unlike an input, that changes no run. */

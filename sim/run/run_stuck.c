@@ -14,7 +14,6 @@
     "(?i)(internal|server|unexpected|database).error|went "                    \
     "wrong|(connection|client|pool) (is |already )?closed|not "                \
     "(connected|queryable)"
-#define BLOCKS   "^(B(LPOP|RPOP|LMOVE|LMPOP|ZPOP|ZMPOP)|XREAD)"
 #define BAD_DATA "(?i)duplicate|unique|constraint|invalid input|out of range"
 
 /* GraphQL has the status 200 for its errors, and some servers have 400. */
@@ -156,90 +155,37 @@ judge(RunObserver *observer, World *world, const Exchange *like)
                                            : "");
 }
 
-/* Lets the world go on for at most @time, and removes those of the @polls that
- * any service sends, or still waits for. */
+/* A store that only the tests use belongs to an application inside them. That
+ * has ended with them, so only their own later results tell about it. */
 static void
-await_polls(RunObserver *observer, World *world, GTree *polls, SimTime time)
-{
-    const GPtrArray *all = world_requests_all(world);
-    g_autoptr(WorldVisit) visit = world_visit_watch(world);
-    SimTime began = world_visit_now(world);
-    const Record *record;
-
-    for (unsigned i = 0;; host_files_observe(observer->host_files, record)) {
-        for (; i < all->len; i++) {
-            const Exchange *one = all->pdata[i];
-
-            if (one->began > began || one->end == EXCHANGE_WAITS) {
-                g_tree_remove(polls, one->name);
-            }
-        }
-        observer->interrupted |= run_interrupt_signal != 0;
-        if (g_tree_nnodes(polls) == 0 || observer->interrupted) {
-            return;
-        }
-        if ((record = world_visit_next(visit, began + time)) == NULL) {
-            world_visit_pass(world, began + time);
-            return;
-        }
-    }
-}
-
-/* Returns the statements with which workers wait for jobs, each with its last
- * exchange. The caller owns the tree. */
-static GTree *
-polls_of(const GPtrArray *all, const Scenario *scenario)
-{
-    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
-    g_autoptr(GRegex) blocks = g_regex_new(BLOCKS, G_REGEX_RAW, 0, NULL);
-    GTree *polls = g_tree_new((GCompareFunc)strcmp);
-
-    for (unsigned i = 0; i < all->len; i++) {
-        Exchange *one = all->pdata[i];
-
-        if (one->caller <= scenario->node_count && one->parent == NULL &&
-            one->role != READER_PREPARES &&
-            (g_regex_match(blocks, one->name, 0, NULL) ||
-             (one->idle && !g_hash_table_add(seen, (char *)one->name)))) {
-            g_tree_insert(polls, (char *)one->name, one);
-        }
-    }
-    return polls;
-}
-
-/* All requests may work although a worker is dead. It has stopped polling, and
- * keeps polling after a restart. The first wait skips the work of its start. */
-static void
-judge_workers(RunObserver *observer, World *world)
+judge_inside(RunObserver *observer, const GPtrArray *all)
 {
     const Scenario *scenario = observer->scenario;
-    g_autoptr(GTree) gone = polls_of(world_requests_all(world), scenario);
-    g_autoptr(GTree) left = g_tree_new((GCompareFunc)strcmp);
 
-    await_polls(observer, world, gone, scenario->expect.back_within);
-    for (unsigned turn = 0; turn < 2 && g_tree_nnodes(gone) > 0; turn++) {
-        g_tree_insert(left, (char *)"\n", NULL); /* to wait for all the time */
-        for (GTreeNode *at = g_tree_node_first(gone); at;
-             at = g_tree_node_next(at)) {
-            Exchange *one = g_tree_node_value(at);
+    for (NodeId store = 1; store <= scenario->node_count; store++) {
+        const char *name = exchange_log_host(scenario, store);
+        SimTime reached = 0;
+        bool shared = false;
 
-            g_tree_insert(left, (char *)one->name, one);
-            if (turn == 0) {
-                world_visit_restart(world, one->caller);
+        for (unsigned i = 0; i < all->len && !shared; i++) {
+            const Exchange *one = all->pdata[i];
+
+            shared = one->service == store &&
+                     (one->caller <= scenario->node_count ||
+                      g_str_has_prefix(one->protocol, "http"));
+            if (one->service == store && one->end == EXCHANGE_ANSWERED &&
+                !exchange_log_failed(one)) {
+                reached = one->ended;
             }
         }
-        await_polls(observer, world, left, (turn == 0 ? 120 : 30) * SIM_S);
-    }
-    for (GTreeNode *at = g_tree_node_first(gone); at && !observer->interrupted;
-         at = g_tree_node_next(at)) {
-        const Exchange *one = g_tree_node_value(at);
+        if (!shared && reached > 0 &&
+            command_checks_keep_failing(observer->checks, reached)) {
+            g_autofree char *why = g_strdup_printf(
+                "the tests keep failing after the faults, and never reach %s "
+                "again; let their code reconnect, or raise tests.recovery",
+                name);
 
-        if (g_tree_lookup(left, one->name) == NULL) {
-            checks_violate(observer->checks, "service-works", one->caller,
-                           "%s no longer asks %s for work after the faults",
-                           exchange_log_host(scenario, one->caller),
-                           exchange_log_host(scenario, one->service));
-            return;
+            checks_doubt(observer->checks, why);
         }
     }
 }
@@ -251,7 +197,6 @@ run_stuck_check(RunObserver *observer)
     g_autoptr(GPtrArray) broken = g_ptr_array_new();
     World *world = engine_leave(observer->engine);
     const GPtrArray *all = world_requests_all(world);
-    SimTime end = 0; /* the last request of the tests */
 
     g_assert(observer->scenario->expect.back_within > 0);
     world_visit_heal(world);
@@ -260,7 +205,6 @@ run_stuck_check(RunObserver *observer)
         /* The last request also stands for later ones that found no server. */
         bool last = g_hash_table_size(seen) == 0;
 
-        end = end == 0 && one->of_tests ? one->began : end;
         if (can_repeat(observer, one) &&
             g_hash_table_add(seen, (char *)one->name) &&
             (last || has_failed(one)) &&
@@ -273,9 +217,9 @@ run_stuck_check(RunObserver *observer)
             }
         }
     }
-    if (broken->len == 0 &&
-        command_checks_tolerated(observer->checks, end, SIM_NEVER)) {
-        judge_workers(observer, world);
+    if (broken->len == 0) {
+        judge_inside(observer, all);
+        run_workers_check(observer, world);
     }
     /* Only now, because a restart may cure them all. */
     for (unsigned i = 0;

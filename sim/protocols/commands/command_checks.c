@@ -672,6 +672,14 @@ command_checks_tolerated(const Checks *checks, SimTime from, SimTime to)
     return self->tests && command_tests_tolerated(self->tests, from, to);
 }
 
+bool
+command_checks_keep_failing(const Checks *checks, SimTime since)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+
+    return self->tests && command_tests_keep_failing(self->tests, since);
+}
+
 void
 command_checks_outcome(const Checks *checks, CommandOutcome *outcome)
 {

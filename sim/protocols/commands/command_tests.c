@@ -489,6 +489,32 @@ command_tests_tolerated(const CommandTests *tests, SimTime from, SimTime to)
 }
 
 bool
+command_tests_keep_failing(const CommandTests *tests, SimTime since)
+{
+    SimTime last = 0;
+
+    for (unsigned i = 0; i < tests->judged->len; i++) {
+        const Judged *judged = &g_array_index(tests->judged, Judged, i);
+        const ClientGroup *group = scenario_client_group(
+            checks_scenario(tests->checks), judged->client);
+
+        for (unsigned k = 0; k < judged->cases->len; k++) {
+            const TestCase *one = &g_array_index(judged->cases, TestCase, k);
+
+            if (one->outcome == TEST_PASSED) {
+                since = MAX(since, one->began);
+            } else if (one->tolerated &&
+                       !test_faults_near(tests->faults, one->began, one->ended,
+                                         group->command.recovery, 0)) {
+                last = MAX(last, one->began);
+            }
+        }
+    }
+    return since < last && test_faults_near(tests->faults, since, last,
+                                            TEST_FAULTS_IN_FORCE, 0) != NULL;
+}
+
+bool
 command_tests_have_passed(const CommandTests *tests)
 {
     return tests->passed > 0;

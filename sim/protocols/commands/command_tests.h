@@ -27,6 +27,7 @@ bool command_tests_own_panic(const CommandTests *tests, NodeId id,
  * be missing. Returns true if failed tests explain the status. */
 bool command_tests_judge(CommandTests *tests, NodeId id, int status);
 void command_tests_count(const CommandTests *tests, CommandOutcome *outcome);
+bool command_tests_keep_failing(const CommandTests *tests, SimTime since);
 bool command_tests_tolerated(const CommandTests *tests, SimTime from,
                              SimTime to);
 bool command_tests_have_passed(const CommandTests *tests);

@@ -107,10 +107,10 @@ services:
     command: sh -c 'sleep 1; while redis-cli -h db $POLL || sleep $REST; do sleep 1; done'
   tests:
     <<: *here
-    command: sh -c 'echo 1..2; echo ok 1; sleep 5; redis-cli -h db get a >&2; echo "not ok 2 - job"; echo "# connection refused"'
+    command: sh -c 'echo 1..3; echo ok 1; sleep 5; redis-cli -h db get a >&2; echo "not ok 2 - job"; echo "# connection refused"; sleep 5; redis-cli -h db get a >&2; echo ok 3'
 x-seedbed: {compose: {tests: tests}}
 END
-for POLL in 'blpop jobs 0' 'lpop jobs'; do
+for POLL in 'blpop jobs 0' 'lpop jobs' 'subscribe jobs'; do
     for case in 0:100 1:9999; do
         expect "${case%:*}" env POLL="$POLL" REST="${case#*:}" "$seedbed" run compose.yaml --out run \
             --set 'faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
@@ -118,3 +118,28 @@ for POLL in 'blpop jobs 0' 'lpop jobs'; do
     done
     says 'worker no longer asks db for work'
 done
+
+# A subscription that is given up on purpose need not come back.
+cat >app/store <<'END'
+$| = 1; $SIG{PIPE} = "IGNORE";
+sub join_db { socket(S, 2, 1, 0); connect(S, pack("Sna4x8", 2, 6379, scalar gethostbyname "db")) }
+sub ask { syswrite(S, sprintf "*2\r\n\$%d\r\n$_[0]\r\n\$1\r\na\r\n", length $_[0]) && sysread S, $_, 99 }
+sleep 1; join_db;
+ask("subscribe") && ask("unsubscribe") && sleep if $ARGV[0];
+print "1..20\n";
+for $n (1 .. 20) {
+    print ask("incr") || $ENV{AGAIN} && join_db && ask("incr") ? "ok $n\n" : "not ok $n\n# connection reset by peer\n";
+    sleep 1;
+}
+END
+sed -i 's,image: none,&\, volumes: ["./app:/app:ro"]\, environment: [AGAIN],; s,sh -c .sleep 1.*,perl /app/store once,' compose.yaml
+outage='faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
+expect 0 "$seedbed" run compose.yaml --out run --set "$outage"
+says '1 tolerated'
+
+# An application inside the tests must reconnect, too.
+sed -i 's,sh -c .echo.*,perl /app/store,' compose.yaml
+expect 0 env AGAIN=1 "$seedbed" run compose.yaml --without worker --out run --set "$outage"
+says ' [1-9] tolerated'
+expect 2 "$seedbed" run compose.yaml --without worker --out run --set "$outage"
+says 'never reach db again'

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* All requests may work although a worker is dead. It has stopped polling or
+ * lost its subscription, and a restart brings that back. */
+#include "sim/engine/exchange_log.h"
+#include "sim/engine/world_visit.h"
+#include "sim/run/commands/host_files.h"
+#include "sim/run/run_interrupt.h"
+#include "sim/run/run_observer_private.h"
+
+#define BLOCKS                                                                 \
+    "BLPOP BRPOP BRPOPLPUSH BLMOVE BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD "     \
+    "XREADGROUP"
+#define LISTENS    "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN"
+#define SUBSCRIBES LISTENS " basic.consume"
+#define CANCELS                                                                \
+    "UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE UNLISTEN basic.cancel "             \
+    "channel.close"
+
+static bool
+does(const Exchange *one, const char *verbs)
+{
+    char verb[16];
+
+    g_strlcpy(verb, one->name, MIN(strcspn(one->name, " ") + 1, sizeof verb));
+    return reader_is_among(verb, verbs);
+}
+
+/* Workers share the jobs of a queue, but each listener needs all messages. */
+static int
+by_duty(const void *left, const void *right)
+{
+    const Exchange *one = left, *other = right;
+
+    return strcmp(one->name, other->name)
+               ?: does(one, LISTENS) ? (int)one->caller - (int)other->caller
+                                     : 0;
+}
+
+/* Returns true if the caller of @one still waits for work there. */
+static bool
+stands(const World *world, const Exchange *one)
+{
+    return (one->end == EXCHANGE_WAITS ||
+            (does(one, SUBSCRIBES) && one->status < READER_MISSING)) &&
+           world_visit_is_open(world, one->number);
+}
+
+/* Lets the world go on for @time, and removes those of the @duties that are
+ * seen. Unless it is @patient, it ends when none is left. */
+static void
+await(RunObserver *observer, World *world, GTree *duties, SimTime time,
+      bool patient)
+{
+    const GPtrArray *all = world_requests_all(world);
+    g_autoptr(WorldVisit) visit = world_visit_watch(world);
+    SimTime began = world_visit_now(world);
+    const Record *record;
+
+    for (unsigned i = 0;; host_files_observe(observer->host_files, record)) {
+        for (; i < all->len; i++) {
+            const Exchange *one = all->pdata[i];
+
+            if (g_tree_lookup(duties, one) != NULL &&
+                (one->began > began || stands(world, one))) {
+                g_tree_remove(duties, one);
+            }
+        }
+        observer->interrupted |= run_interrupt_signal != 0;
+        if ((g_tree_nnodes(duties) == 0 && !patient) || observer->interrupted) {
+            return;
+        }
+        if ((record = world_visit_next(visit, began + time)) == NULL) {
+            world_visit_pass(world, began + time);
+            return;
+        }
+    }
+}
+
+/* Removes the subscriptions that @end may have given up on purpose. */
+static void
+cancel(GTree *duties, const Exchange *end)
+{
+    for (GTreeNode *at = g_tree_node_first(duties); at != NULL;) {
+        const Exchange *one = g_tree_node_value(at);
+
+        if (one->caller == end->caller && one->link == end->link &&
+            (end->target[0] == '\0' || g_str_equal(one->target, end->target))) {
+            g_tree_remove(duties, one);
+        }
+        at = g_tree_upper_bound(duties, one);
+    }
+}
+
+/* Returns the statements with which workers wait for jobs, each with its last
+ * exchange. The caller owns the tree. */
+static GTree *
+duties_of(const GPtrArray *all, const Scenario *scenario)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    GTree *duties = g_tree_new(by_duty);
+
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *one = all->pdata[i];
+
+        if (one->caller <= scenario->node_count && one->parent == NULL &&
+            (does(one, BLOCKS " " SUBSCRIBES) ||
+             (one->idle && one->role != READER_PREPARES &&
+              !g_hash_table_add(seen, (char *)one->name)))) {
+            g_tree_insert(duties, one, one);
+        } else if (one->role == READER_PREPARES && does(one, CANCELS)) {
+            cancel(duties, one);
+        }
+    }
+    return duties;
+}
+
+/* The first wait after the restart skips the work of the start. */
+void
+run_workers_check(RunObserver *observer, World *world)
+{
+    const Scenario *scenario = observer->scenario;
+    g_autoptr(GTree) gone = duties_of(world_requests_all(world), scenario);
+    g_autoptr(GTree) left = g_tree_new(by_duty);
+
+    g_assert(scenario->expect.back_within > 0);
+    await(observer, world, gone, scenario->expect.back_within, false);
+    for (unsigned turn = 0; turn < 2 && g_tree_nnodes(gone) > 0; turn++) {
+        for (GTreeNode *at = g_tree_node_first(gone); at;
+             at = g_tree_node_next(at)) {
+            Exchange *one = g_tree_node_value(at);
+
+            g_tree_insert(left, one, one);
+            if (turn == 0) {
+                world_visit_restart(world, one->caller);
+            }
+        }
+        await(observer, world, left, (turn == 0 ? 120 : 30) * SIM_S, turn == 0);
+    }
+    for (GTreeNode *at = g_tree_node_first(gone); at && !observer->interrupted;
+         at = g_tree_node_next(at)) {
+        const Exchange *one = g_tree_node_value(at);
+
+        if (g_tree_lookup(left, one) == NULL) {
+            g_autofree char *text =
+                g_strdup_printf("only a restart brings back %.80s", one->name);
+
+            checks_tell(observer->checks, text);
+            checks_violate(observer->checks, "service-works", one->caller,
+                           "%s no longer asks %s for work after the faults",
+                           exchange_log_host(scenario, one->caller),
+                           exchange_log_host(scenario, one->service));
+            return;
+        }
+    }
+}
