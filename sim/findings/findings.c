@@ -218,6 +218,22 @@ take_twins(Findings *findings, sqlite3_stmt *row)
         "count", (gint64)NUMBER(1));
 }
 
+/* @row has the missed tries of one experiment, and their main reason. */
+static void
+take_missed(Findings *findings, sqlite3_stmt *row)
+{
+    json_object_set_int_member(
+        try_limits_add(
+            json_node_get_array(findings->limits), "missed-tries", "",
+            "%" PRIu64 " %s of %s proved nothing%s: %s", NUMBER(1),
+            NUMBER(1) == 1 ? "try" : "tries",
+            scenario_experiments_names[NUMBER(0)],
+            NUMBER(2) < NUMBER(1) ? "; the most common reason" : "",
+            *TEXT(3) ? TEXT(3)
+                     : "the fault did not strike, or the tests did not wait"),
+        "count", (gint64)NUMBER(1));
+}
+
 static void
 take_unrepeated(Findings *findings, sqlite3_stmt *row)
 {
@@ -280,6 +296,10 @@ static const Query queries[] = {
     {take_outcome,
      "SELECT outcome, what, count(*), experiment(fault) FROM request_tries"
      "  WHERE request > 0 GROUP BY 1, 2, 4 ORDER BY 3 DESC, 2"},
+    {take_missed,
+     "SELECT method, sum(tries), max(tries), what FROM (SELECT what,"
+     "  experiment(fault) AS method, count(*) AS tries FROM request_tries"
+     "  WHERE outcome = 'missed' GROUP BY 1, 2) GROUP BY 1"},
     {take_twins,
      "SELECT admits, count(*), min(test_request), iif(admits, '', why) FROM"
      "  (SELECT test_request, max(outcome = 'admitted') AS admits,"
@@ -476,7 +496,7 @@ findings_limit_label(JsonNode *limit)
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
                  "parallel-tests outside-requests experiments-off no-race "
-                 "twins-error")
+                 "twins-error missed-tries")
                ? "note"
                : "not read";
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A fault is shown where it has struck. A request that comes twice is shown at
  * the write that does the harm, wherever it was held. A restart is shown at
- * the statement that then fails, or else at the first one of that route. */
+ * the statement that then fails, or else at the first one of that route, or
+ * else at the one beside the restart. */
 #include "sim/tries/try_lines.h"
 
 #include <string.h>
@@ -97,9 +98,11 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
 
         if (g_str_has_prefix(json_read_text(finding, "class"), "restart-")) {
             unsigned fit =
-                2u * has(finding, "statement", one->statement) +
-                (one->test_request[0] != '\0' && one->role != READER_PREPARES &&
-                 has(finding, "route", one->test_request));
+                (of_route && has(named, "statement", one->statement)) +
+                4u * has(finding, "statement", one->statement) +
+                2u * (one->test_request[0] != '\0' &&
+                      one->role != READER_PREPARES &&
+                      has(finding, "route", one->test_request));
 
             best = fit > most ? one : best;
             most = MAX(most, fit);

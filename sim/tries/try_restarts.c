@@ -17,6 +17,7 @@ typedef struct Restart {
     bool kept;      /* it is not known to drop its data */
     size_t matched; /* the tests' first requests, which have their effect */
     bool excused;   /* a test may fail although all is right */
+    char *differs;  /* the first route with another status, or NULL */
 } Restart;
 
 static TrySymptom *
@@ -235,6 +236,7 @@ by_answers(Restart *self)
         self->excused |= got->retry != NULL || got->trouble != usual->trouble;
         if (!g_str_equal(last->status, usual->status)) {
             self->excused |= reader_is_among(last->status, LOGINS);
+            self->differs = got->name;
             break;
         }
         if (place < after->n_later && after->later[place] == usual) {
@@ -316,7 +318,13 @@ find(Restart *self)
     symptom = by_exit(self) ?: by_answers(self) ?: by_worker(self);
     denial = denial_of(base, self->host, 2);
     if (!symptom && !self->is_app && denial && (self->kept || denial->fails)) {
-        return blame(self, denial, NULL, 0);
+        /* Tests pass if the application swallows the error. */
+        bool lost = call_of(base->after, denial->caller, self->host,
+                            denial->statement, false) &&
+                    !call_of(tried, denial->caller, self->host,
+                             denial->statement, false);
+
+        return blame(self, denial, NULL, lost ? 65 : 0);
     }
     /* To hide the error is no fix. */
     if (!symptom && !self->is_app && base->evidence->thorough &&
@@ -328,6 +336,7 @@ find(Restart *self)
         tried->tests_failed && !base->after->tests_failed) {
         symptom =
             add(base, base->evidence->caller, "fails a test", self->host, 0);
+        symptom->route = self->differs ?: symptom->route;
     }
     return symptom;
 }

@@ -407,6 +407,7 @@ try_twins_judge_pair(TryCase *self)
     const TryObservation *swapped;
     const TryDifference *wrong;
 
+    self->ruling.missed = "the two requests could not be made in both orders";
     for (TryExperiment depth = TRY_EXPERIMENT__TWINS_QUICK;
          depth <= TRY_EXPERIMENT__TWINS_PATIENT; depth++) {
         if (!begin(self, depth) || (self->moved = !has_both(self->after))) {

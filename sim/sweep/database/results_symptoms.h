@@ -7,10 +7,12 @@
  *
  *   kinds     has the `finding` of each `kind`. Two kinds are one finding if
  *             they do the same harm to one table at one route. Other values
- *             that only ever come with lost or doubled rows belong to these. So
- *             do all ways to ask for a login after one fault. A finding is
- *             named after the first of its kinds in the alphabet.
+ *             that only ever come with lost or doubled rows, or with a wrong
+ *             success, belong to these. So do all ways to ask for a login
+ *             after one fault. A finding is named after the first of its
+ *             kinds in the alphabet.
  *             A restart's kind is left out if a single fault shows the mistake.
+ *             A suspect gives way to the bug of a restart between requests.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
  *             0 unless all symptoms of the finding are accepted.
@@ -23,7 +25,8 @@
     "sequels AS (SELECT one.kind AS here, min(other.kind) AS there"            \
     "  FROM try_symptoms AS one LEFT JOIN try_symptoms AS other"               \
     "  ON (other.request, other.fault) = (one.request, one.fault)"             \
-    "    AND other.class IN ('lost', 'doubled')"                               \
+    "    AND (other.class IN ('lost', 'doubled')"                              \
+    "      OR other.class = 'wrong-status' AND other.error GLOB '2*')"         \
     "  WHERE one.class IN ('other', 'wrong-value') GROUP BY one.kind"          \
     "  HAVING count(other.kind) = count(*)),"                                  \
     "logins AS (SELECT DISTINCT kind, cause FROM try_symptoms"                 \
@@ -38,6 +41,8 @@
     "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms AS own"         \
     "  WHERE class NOT IN ('restart-app', 'restart-store') OR NOT EXISTS("     \
     "    SELECT 1 FROM try_symptoms WHERE service = own.service"               \
+    "    AND (level = 'bug' OR own.level <> 'bug'"                             \
+    "      OR own.fault = 'restart-store-first')"                              \
     "    AND (peer = own.peer OR fault = 'dead-caller' AND service = "         \
     "own.peer)"                                                                \
     "    AND (class IN ('exit', 'no-recovery') AND own.error = ''"             \

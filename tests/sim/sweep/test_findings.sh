@@ -118,7 +118,8 @@ changed 0 "$harmless UPDATE runs SET verdict = 'unknown';
 says '1 from api to store: '
 junit 0 0 1
 changed 2 "$harmless UPDATE request_tries SET outcome = 'missed'"
-junit 0 1 3
+says '^note +[0-9]+ tries of faults proved nothing'
+junit 0 1 4
 changed 2 "$harmless UPDATE request_tries SET outcome = 'error', what = 'odd' WHERE rowid > 1"
 says '^errors .*odd'
 random="$harmless UPDATE runs SET verdict = 'violated', signature = 'panic: t' WHERE seed = 2;"
@@ -157,6 +158,10 @@ says 'parts: \["pay \(a.py\)"\]'
 changed 1 "$harmless $(for status in 302 401 404; do symptom wrong-status $status /$status; done)
     UPDATE try_symptoms SET error = substr(route, 2)"
 says ' 2 bugs'
+for case in '200:1 bug' '404:2 bugs'; do
+    changed 1 "$harmless $(symptom wrong-status a /x; symptom other b /x) UPDATE try_symptoms SET error = '${case%:*}'"
+    says " ${case#*:},"
+done
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'

@@ -79,7 +79,7 @@ def handle(path: str) -> int:
         errors.append(time.time())
         if "leak" in WAYS:
             return 500
-        status = 500
+        status = 201 if "swallow" in WAYS else 500
     slots.release()
     return status
 

@@ -72,7 +72,7 @@ says '^SUSPECT  *after a restart of api, redis RPUSH parcels arrives 0 times'
 tries 1 restart-app stuck
 says '^BUG  *after a restart of api, api does not listen again'
 tries 1 restart-app cart
-says '^SUSPECT  *after a restart of api, api fails a test'
+says '^SUSPECT  *after a restart of api, api fails a test .restarts.py:'
 tries 0 restart-app 'slow alive'
 tries 0 restart-app 'wipe cart'
 
@@ -81,15 +81,22 @@ says '^SUSPECT  *after a restart of redis, .* stops working'
 replays 'script inside' 'script inside reload' 0
 tries 1 restart-store 'jobs group volatile'
 says '^SUSPECT  *after a restart of redis, worker stops working'
+tries 1 restart-store 'script swallow'
+says '^SUSPECT  *after a restart of redis, api stops working .restarts.py:'
+tries 0 restart-store 'script swallow reload'
 tries 0 restart-store 'jobs volatile'
 tries 0 restart-store 'pool breaker'
 tries 0 restart-store 'pool inside'
 
 # A crash is one finding, with or without the single faults.
 tries 1 restart-store 'pool crash'
-says '^BUG  *after a restart of redis, api exits'
+says '^BUG  *after a restart of redis, api exits .restarts.py:'
 tries 1 restart-store 'pool crash' --set experiments.faults=on
 says ' 1 bug, 0 suspects'
+# A mere suspect does not hide that bug.
+sqlite3 out/results.sqlite "UPDATE try_symptoms SET level = 'suspect' WHERE class = 'exit'"
+expect 1 "$seedbed" merge merged out
+says '^BUG  *after a restart of redis, api exits'
 
 # Only a 503 loses the slot. The mock is not restarted.
 tries 1 repeat 'mock script' --set experiments.restart-store=on
