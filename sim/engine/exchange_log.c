@@ -736,6 +736,16 @@ exchange_log_failed(const Exchange *exchange)
 }
 
 bool
+exchange_log_does(const Exchange *exchange, const char *verbs)
+{
+    g_autofree char *verb =
+        g_strndup(exchange->name, strcspn(exchange->name, " "));
+
+    return !g_str_has_prefix(exchange->protocol, "http") &&
+           reader_is_among(verb, verbs);
+}
+
+bool
 exchange_log_is_open(ExchangeLog *log, const Exchange *exchange)
 {
     const Connection *connection = find(log, exchange->caller, exchange->link);

@@ -222,12 +222,16 @@ take_twins(Findings *findings, sqlite3_stmt *row)
 static void
 take_missed(Findings *findings, sqlite3_stmt *row)
 {
+    if (NUMBER(0) == TRY_METHOD__TWINS &&
+        findings->experiments[TRY_METHOD__TWINS].struck == 0) {
+        return; /* take_twins() tells that */
+    }
     json_object_set_int_member(
         try_limits_add(
             json_node_get_array(findings->limits), "missed-tries", "",
-            "%" PRIu64 " %s of %s proved nothing%s: %s", NUMBER(1),
+            "%s: %" PRIu64 " %s proved nothing%s: %s",
+            scenario_experiments_names[NUMBER(0)], NUMBER(1),
             NUMBER(1) == 1 ? "try" : "tries",
-            scenario_experiments_names[NUMBER(0)],
             NUMBER(2) < NUMBER(1) ? "; the most common reason" : "",
             *TEXT(3) ? TEXT(3)
                      : "the fault did not strike, or the tests did not wait"),

@@ -16,6 +16,10 @@
 #define READER_WHOLE_SIZE (1u << 20)
 /* The result of Reader.read() for bytes that are not of its protocol. */
 #define READER_STRANGE SIZE_MAX
+/* The commands of Redis that may wait for data. */
+#define READER_REDIS_BLOCKING                                                  \
+    "BLPOP BRPOP BLMOVE BLMPOP BRPOPLPUSH BZPOPMIN BZPOPMAX BZMPOP XREAD "     \
+    "XREADGROUP"
 
 typedef enum ReaderStatus {
     READER_OK,

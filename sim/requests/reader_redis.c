@@ -18,8 +18,6 @@
 #define COUNTS                                                                 \
     "DEL UNLINK HDEL SADD SREM ZREM LREM XDEL XACK SETNX HSETNX EXPIRE "       \
     "PEXPIRE ZREMRANGEBYSCORE"
-#define BLOCKING                                                               \
-    "BLPOP BRPOP BLMOVE BLMPOP BRPOPLPUSH BZPOPMIN BZPOPMAX XREAD XREADGROUP"
 #define READS                                                                  \
     "GET MGET EXISTS TYPE TTL PTTL KEYS SCAN DBSIZE STRLEN HGET HMGET "        \
     "HGETALL HEXISTS HKEYS HVALS HLEN LRANGE LINDEX LLEN SMEMBERS SISMEMBER "  \
@@ -81,12 +79,12 @@ note_command(Redis *redis, const char *command, ReaderMessage *message)
     }
     redis->subscribed |= subscribes;
     redis->key = reader_is_among(command, KEYLESS " XREAD XREADGROUP")  ? 0
-                 : reader_is_among(command, SCRIPTS " BLMPOP")          ? 4
+                 : reader_is_among(command, SCRIPTS " BLMPOP BZMPOP")   ? 4
                  : reader_is_among(command, "XGROUP XINFO LMPOP ZMPOP") ? 3
                                                                         : 2;
     redis->expected[redis->asked++ % PIPELINE_SIZE] =
-        subscribes                           ? EXPECTS_CONFIRMATION
-        : reader_is_among(command, BLOCKING) ? EXPECTS_DATA
+        subscribes                                        ? EXPECTS_CONFIRMATION
+        : reader_is_among(command, READER_REDIS_BLOCKING) ? EXPECTS_DATA
         : role == READER_READS || reader_is_among(command, COUNTS)
             ? EXPECTS_COUNT
             : EXPECTS_ANY;

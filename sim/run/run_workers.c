@@ -7,23 +7,11 @@
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 
-#define BLOCKS                                                                 \
-    "BLPOP BRPOP BRPOPLPUSH BLMOVE BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD "     \
-    "XREADGROUP"
 #define LISTENS    "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN"
 #define SUBSCRIBES LISTENS " basic.consume"
 #define CANCELS                                                                \
     "UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE UNLISTEN basic.cancel "             \
     "channel.close"
-
-static bool
-does(const Exchange *one, const char *verbs)
-{
-    char verb[16];
-
-    g_strlcpy(verb, one->name, MIN(strcspn(one->name, " ") + 1, sizeof verb));
-    return reader_is_among(verb, verbs);
-}
 
 /* Workers share the jobs of a queue, but each listener needs all messages. */
 static int
@@ -32,21 +20,22 @@ by_duty(const void *left, const void *right)
     const Exchange *one = left, *other = right;
 
     return strcmp(one->name, other->name)
-               ?: does(one, LISTENS) ? (int)one->caller - (int)other->caller
-                                     : 0;
+               ?: exchange_log_does(one, LISTENS)
+                  ? (int)one->caller - (int)other->caller
+                  : 0;
 }
 
 /* Returns true if the caller of @one still waits for work there. */
 static bool
 stands(const World *world, const Exchange *one)
 {
-    return (one->end == EXCHANGE_WAITS ||
-            (does(one, SUBSCRIBES) && one->status < READER_MISSING)) &&
+    return (one->end == EXCHANGE_WAITS || (exchange_log_does(one, SUBSCRIBES) &&
+                                           one->status < READER_MISSING)) &&
            world_visit_is_open(world, one->number);
 }
 
 /* Lets the world go on for @time, and removes those of the @duties that are
- * seen. Unless it is @patient, it ends when none is left. */
+ * seen. Without @patient, returns as soon as none is left. */
 static void
 await(RunObserver *observer, World *world, GTree *duties, SimTime time,
       bool patient)
@@ -103,11 +92,12 @@ duties_of(const GPtrArray *all, const Scenario *scenario)
         Exchange *one = all->pdata[i];
 
         if (one->caller <= scenario->node_count && one->parent == NULL &&
-            (does(one, BLOCKS " " SUBSCRIBES) ||
+            (exchange_log_does(one, READER_REDIS_BLOCKING " " SUBSCRIBES) ||
              (one->idle && one->role != READER_PREPARES &&
               !g_hash_table_add(seen, (char *)one->name)))) {
             g_tree_insert(duties, one, one);
-        } else if (one->role == READER_PREPARES && does(one, CANCELS)) {
+        } else if (one->role == READER_PREPARES &&
+                   exchange_log_does(one, CANCELS)) {
             cancel(duties, one);
         }
     }

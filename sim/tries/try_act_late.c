@@ -18,7 +18,7 @@ has_overtaken(void *user)
     for (; (one = exchange_at(self, self->at)); self->at++) {
         self->count += is_test(self, one) && one->role == READER_COMMITS;
         watch->seen->cleared |=
-            try_requests_does(one, one->of_tests ? "DELETE " TRY_REQUESTS_CLEARS
+            exchange_log_does(one, one->of_tests ? "DELETE " TRY_REQUESTS_CLEARS
                                                  : TRY_REQUESTS_CLEARS);
     }
     one = exchange_at(self, watch->look->from);

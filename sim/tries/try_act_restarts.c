@@ -118,8 +118,8 @@ try_act_follow(Look *self)
     for (first = stopped; first < watch->all->len; first++) {
         const Exchange *one = exchange_at(self, first);
 
-        seen->cleared |= try_requests_does(one, TRY_REQUESTS_CLEARS) ||
-                         (try_requests_does(one, "DELETE") &&
+        seen->cleared |= exchange_log_does(one, TRY_REQUESTS_CLEARS) ||
+                         (exchange_log_does(one, "DELETE") &&
                           !strcasestr(one->content, "where"));
     }
     seen->state = try_hold_read(watch);

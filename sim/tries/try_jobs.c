@@ -160,7 +160,7 @@ add(Jobs *self, TryLate late, const Exchange *one)
             nth(self->tests, from = write_from(self, from, 1));
 
         if (more > 0 && write != NULL &&
-            try_requests_does(write, "DELETE " TRY_REQUESTS_CLEARS)) {
+            exchange_log_does(write, "DELETE " TRY_REQUESTS_CLEARS)) {
             break;
         }
         more += from >= self->next;

@@ -326,6 +326,7 @@ try_late_judge(TryCase *self)
         /* A time-out is another fault, so the hold must end before it. */
         self->ruling.hold =
             tried->waited_ns > SIM_S / 10 ? tried->waited_ns / 8 * 7 | 1 : 0;
+        self->ruling.missed = "the caller times out too soon";
         self->moved = true;
         return;
     }

@@ -13,7 +13,7 @@ static bool
 updates(const Exchange *one)
 {
     return one->target[0] != '\0' && one->role <= READER_WRITES &&
-           try_requests_does(one, "UPDATE DELETE findAndModify SET HSET");
+           exchange_log_does(one, "UPDATE DELETE findAndModify SET HSET");
 }
 
 /* Returns true if @commit makes an update of the table of @other last. */
@@ -60,7 +60,7 @@ try_pairs_find(const GPtrArray *all, const Exchange *commit)
                                  ? one->began
                                  : 0;
         } else if (one->of_tests &&
-                   try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS)) {
+                   exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS)) {
             break;
         } else if (other != NULL && other->number > root->number &&
                    other->hash != root->hash &&

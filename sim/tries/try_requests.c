@@ -73,16 +73,6 @@ try_requests_is_denied(const Exchange *exchange)
             exchange->status == READER_UNAVAILABLE);
 }
 
-bool
-try_requests_does(const Exchange *exchange, const char *verbs)
-{
-    g_autofree char *verb =
-        g_strndup(exchange->name, strcspn(exchange->name, " "));
-
-    return !g_str_has_prefix(exchange->protocol, "http") &&
-           reader_is_among(verb, verbs);
-}
-
 /* Returns true if @exchange serves a request within the host of the tests. */
 static bool
 is_marked(const Exchange *exchange)
@@ -307,9 +297,9 @@ add(Listing *self, const Exchange *exchange)
     }
     request.forerunners = count(self, statement) - 1;
     request.is_setup =
-        self->red || (own && try_requests_does(write ?: exchange, SETS_UP));
+        self->red || (own && exchange_log_does(write ?: exchange, SETS_UP));
     if (own && !self->red && request.forerunners == 0 &&
-        try_requests_does(exchange, BUILDS)) {
+        exchange_log_does(exchange, BUILDS)) {
         for (unsigned i = self->found->len; i-- > 0;) {
             TryRequest *one = &g_array_index(self->found, TryRequest, i);
 
@@ -354,7 +344,7 @@ lacks_marks(Listing *self, const GPtrArray *all)
             return false;
         }
         if (one->end == EXCHANGE_ANSWERED && one->role != READER_PREPARES &&
-            !try_requests_does(one, SETS_UP) &&
+            !exchange_log_does(one, SETS_UP) &&
             (of_client ? !g_str_has_prefix(one->protocol, "http") ||
                              (!one->of_tests && one->from.tap == 0)
                        : try_requests_root(one) != NULL) &&
@@ -476,7 +466,7 @@ try_requests_outside(const World *world)
         tapped |= one->from.tap != 0;
         if (one->role != READER_PREPARES &&
             !g_str_has_prefix(one->protocol, "http") &&
-            !try_requests_does(one, SETS_UP) &&
+            !exchange_log_does(one, SETS_UP) &&
             (one->of_tests || (root != NULL && root->from.tap != 0 &&
                                one->from.process == root->from.process &&
                                (root->end != EXCHANGE_ANSWERED ||

@@ -93,8 +93,6 @@ unsigned try_requests_outside(const World *world);
 char *try_requests_routine(const GArray *requests);
 /* Returns true if the tests have sent @exchange to get something done. */
 bool try_requests_is_test(const Exchange *exchange);
-/* Returns true if the name of @exchange begins with one of the @verbs. */
-bool try_requests_does(const Exchange *exchange, const char *verbs);
 /* Returns the request of the tests that has led to @exchange, or NULL. */
 const Exchange *try_requests_root(const Exchange *exchange);
 /* Returns true if a fault has done more to @exchange than to delay it. */

@@ -662,9 +662,6 @@ try_rules_judge(Arena *arena, const TryEvidence *evidence)
                       : !self.tried->struck || self.moved ? "missed"
                       : self.failed                       ? "admitted"
                                                           : "survived";
-    if (!g_str_equal(ruling->outcome, "missed")) {
-        ruling->missed = NULL;
-    }
     g_assert(!ruling->wants ||
              !try_record_find(evidence, ruling->experiment, ruling->side));
     return *ruling;

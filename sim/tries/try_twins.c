@@ -341,6 +341,38 @@ judge_twins(TryCase *self, TryExperiment depth)
     }
 }
 
+/* A try that has found nothing counts only if the two requests could race. */
+static void
+doubt_race(TryCase *self)
+{
+    const TryObservation *tried = self->tried;
+    /* A token for one use keeps the second out. A lock only lets it wait. */
+    bool refused = tried->retry != NULL &&
+                   reader_is_among(tried->retry->status, "401 419");
+    bool serial = false;
+
+    if (self->ruling.n_symptoms == 0 && !self->moved) {
+        self->moved =
+            refused ||
+            (serial = !tried->overlapped &&
+                      !TRY_CASE_SEE(self, TWINS_SERVED, TRIED)->overlapped);
+    }
+    if (self->moved || !tried->struck) {
+        self->ruling.missed =
+            tried->moved && tried->retry != NULL
+                ? "the tests share a session or a login with the application, "
+                  "or have not waited"
+            : !has_both(tried)
+                ? "the request could not be sent twice; that needs plain "
+                  "HTTP/1, or a hook that can do it"
+            : refused ? "the copy was refused; its token may be for one use"
+            : serial
+                ? "the two requests did not overlap; the server may have only "
+                  "one thread"
+                : "the two requests could not be made in a row, in each order";
+    }
+}
+
 void
 try_twins_judge(TryCase *self)
 {
@@ -356,25 +388,7 @@ try_twins_judge(TryCase *self)
             ruling->n_symptoms > 0 &&
             g_str_equal(ruling->awaited, ruling->symptoms[0]->kind);
     }
-    /* A token for one use keeps the second out. A lock only lets it wait. */
-    if (ruling->n_symptoms == 0 && !self->moved) {
-        self->moved = reader_is_among(self->tried->retry->status, "401 419") ||
-                      (!self->tried->overlapped &&
-                       !TRY_CASE_SEE(self, TWINS_SERVED, TRIED)->overlapped);
-    }
-    if (self->moved || !self->tried->struck) {
-        ruling->missed =
-            self->tried->moved && self->tried->retry != NULL
-                ? "the tests share a session or a login with the application, "
-                  "or have not waited"
-            : !has_both(self->tried)
-                ? "the request could not be sent twice; that needs plain "
-                  "HTTP/1, or a hook that can do it"
-            : reader_is_among(self->tried->retry->status, "401 419")
-                ? "the copy was refused; its token may be for one use"
-                : "the two requests did not overlap; the server may have only "
-                  "one thread";
-    }
+    doubt_race(self);
 }
 
 /* Of two routes, only one may answer with a redirect. */
@@ -400,14 +414,13 @@ is_conflict(const TryAsked *asked)
 
 /* Only what both orders agree on counts. If one request depends on the other,
  * their race mostly leaves rows that nobody can reach. */
-void
-try_twins_judge_pair(TryCase *self)
+static void
+judge_pair(TryCase *self)
 {
     TryDifferences *found = &self->ruling.tables;
     const TryObservation *swapped;
     const TryDifference *wrong;
 
-    self->ruling.missed = "the two requests could not be made in both orders";
     for (TryExperiment depth = TRY_EXPERIMENT__TWINS_QUICK;
          depth <= TRY_EXPERIMENT__TWINS_PATIENT; depth++) {
         if (!begin(self, depth) || (self->moved = !has_both(self->after))) {
@@ -455,6 +468,13 @@ try_twins_judge_pair(TryCase *self)
         TRY_CASE_ADD(self, symptom, notes,
                      "both succeed, and neither order of the two gives this");
     }
+}
+
+void
+try_twins_judge_pair(TryCase *self)
+{
+    judge_pair(self);
+    doubt_race(self);
 }
 
 /* The application has recognised the request if it gives the same answer, and

@@ -165,7 +165,7 @@ note_move(TryWatch *self)
         const Exchange *root = try_requests_root(one);
         bool clears = asked != NULL &&
                       one->hash != (self->struck ?: asked)->hash &&
-                      try_requests_does(one, "DELETE " TRY_REQUESTS_CLEARS);
+                      exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS);
 
         if (one->caller != self->look->gate.host || root == NULL ||
             root->resent) {

@@ -12,7 +12,7 @@
  *             after one fault. A finding is named after the first of its
  *             kinds in the alphabet.
  *             A restart's kind is left out if a single fault shows the mistake.
- *             A suspect gives way to the bug of a restart between requests.
+ *             A suspect does not hide the bug of a restart between requests.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
  *             0 unless all symptoms of the finding are accepted.

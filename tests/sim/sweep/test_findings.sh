@@ -118,7 +118,7 @@ changed 0 "$harmless UPDATE runs SET verdict = 'unknown';
 says '1 from api to store: '
 junit 0 0 1
 changed 2 "$harmless UPDATE request_tries SET outcome = 'missed'"
-says '^note +[0-9]+ tries of faults proved nothing'
+says '^note +faults: [0-9]+ tries proved nothing'
 junit 0 1 4
 changed 2 "$harmless UPDATE request_tries SET outcome = 'error', what = 'odd' WHERE rowid > 1"
 says '^errors .*odd'

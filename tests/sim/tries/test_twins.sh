@@ -47,7 +47,7 @@ END
 sqlite3 all/results.sqlite "SELECT test_request, fault FROM request_tries JOIN requests USING(request)
     WHERE outcome IN ('missed', 'error')" >found
 echo 'POST /green|pairs' | diff - found
-says '^note +1 try of pairs proved nothing: .* both orders'
+says '^note +pairs: 1 try proved nothing: .* each order'
 
 try 1 teams out
 says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"
@@ -78,4 +78,6 @@ for case in 1:narrow 1:hang 2:unchecked 0:lock 0:atomic 2:nothing 2:serial; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest out/findings/* -j1
 done
+says 'the server may have only one thread'
+expect 2 "$seedbed" retest pair/findings/* -j1
 says 'the server may have only one thread'
