@@ -7,22 +7,31 @@
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 
-#define LISTENS    "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN"
-#define SUBSCRIBES LISTENS " basic.consume"
+#define SUBSCRIBES "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN basic.consume"
 #define CANCELS                                                                \
     "UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE UNLISTEN basic.cancel "             \
     "channel.close"
 
-/* Workers share the jobs of a queue, but each listener needs all messages. */
+/* Any worker may take over a poll. The subscriptions of one host count as one,
+ * since they may come back merged, or with other names. */
 static int
 by_duty(const void *left, const void *right)
 {
     const Exchange *one = left, *other = right;
+    int listener =
+        (int)one->caller * exchange_log_does(one, SUBSCRIBES " " CANCELS);
 
-    return strcmp(one->name, other->name)
-               ?: exchange_log_does(one, LISTENS)
-                  ? (int)one->caller - (int)other->caller
-                  : 0;
+    return listener - (int)other->caller *
+                          exchange_log_does(other, SUBSCRIBES " " CANCELS)
+               ?: listener != 0 ? strcmp(one->protocol, other->protocol)
+                                : strcmp(one->name, other->name);
+}
+
+static bool
+may_poll(const Exchange *one)
+{
+    return one->parent == NULL && one->role != READER_PREPARES &&
+           (one->idle || exchange_log_does(one, READER_REDIS_BLOCKING));
 }
 
 /* Returns true if the caller of @one still waits for work there. */
@@ -65,19 +74,20 @@ await(RunObserver *observer, World *world, GTree *duties, SimTime time,
     }
 }
 
-/* Removes the subscriptions that @end may have given up on purpose. */
-static void
-cancel(GTree *duties, const Exchange *end)
+/* Returns true if the subscriber @lost polls its service from @first on. */
+static bool
+polls_instead(const GPtrArray *all, unsigned first, const Exchange *lost)
 {
-    for (GTreeNode *at = g_tree_node_first(duties); at != NULL;) {
-        const Exchange *one = g_tree_node_value(at);
+    for (unsigned i = first;
+         exchange_log_does(lost, SUBSCRIBES) && i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
 
-        if (one->caller == end->caller && one->link == end->link &&
-            (end->target[0] == '\0' || g_str_equal(one->target, end->target))) {
-            g_tree_remove(duties, one);
+        if (one->caller == lost->caller && one->service == lost->service &&
+            may_poll(one)) {
+            return true;
         }
-        at = g_tree_upper_bound(duties, one);
     }
+    return false;
 }
 
 /* Returns the statements with which workers wait for jobs, each with its last
@@ -90,15 +100,19 @@ duties_of(const GPtrArray *all, const Scenario *scenario)
 
     for (unsigned i = 0; i < all->len; i++) {
         Exchange *one = all->pdata[i];
+        const Exchange *old;
 
-        if (one->caller <= scenario->node_count && one->parent == NULL &&
-            (exchange_log_does(one, READER_REDIS_BLOCKING " " SUBSCRIBES) ||
-             (one->idle && one->role != READER_PREPARES &&
-              !g_hash_table_add(seen, (char *)one->name)))) {
+        if (one->caller > scenario->node_count) {
+            continue;
+        }
+        if (may_poll(one)
+                ? !one->idle || !g_hash_table_add(seen, (char *)one->name)
+                : one->parent == NULL && exchange_log_does(one, SUBSCRIBES)) {
             g_tree_insert(duties, one, one);
-        } else if (one->role == READER_PREPARES &&
-                   exchange_log_does(one, CANCELS)) {
-            cancel(duties, one);
+        } else if (exchange_log_does(one, CANCELS) &&
+                   (old = g_tree_lookup(duties, one)) &&
+                   old->link == one->link) {
+            g_tree_remove(duties, one);
         }
     }
     return duties;
@@ -109,11 +123,21 @@ void
 run_workers_check(RunObserver *observer, World *world)
 {
     const Scenario *scenario = observer->scenario;
-    g_autoptr(GTree) gone = duties_of(world_requests_all(world), scenario);
+    const GPtrArray *all = world_requests_all(world);
+    unsigned first = all->len;
+    g_autoptr(GTree) gone = duties_of(all, scenario);
     g_autoptr(GTree) left = g_tree_new(by_duty);
 
     g_assert(scenario->expect.back_within > 0);
     await(observer, world, gone, scenario->expect.back_within, false);
+    for (GTreeNode *at = g_tree_node_first(gone); at != NULL;) {
+        const Exchange *one = g_tree_node_value(at);
+
+        if (polls_instead(all, first, one)) {
+            g_tree_remove(gone, one);
+        }
+        at = g_tree_upper_bound(gone, one);
+    }
     for (unsigned turn = 0; turn < 2 && g_tree_nnodes(gone) > 0; turn++) {
         for (GTreeNode *at = g_tree_node_first(gone); at;
              at = g_tree_node_next(at)) {
@@ -124,7 +148,10 @@ run_workers_check(RunObserver *observer, World *world)
                 world_visit_restart(world, one->caller);
             }
         }
-        await(observer, world, left, (turn == 0 ? 120 : 30) * SIM_S, turn == 0);
+        await(observer, world, left,
+              turn == 0 ? 120 * SIM_S
+                        : MIN(EXCHANGE_LOG_IDLE, scenario->expect.back_within),
+              turn == 0);
     }
     for (GTreeNode *at = g_tree_node_first(gone); at && !observer->interrupted;
          at = g_tree_node_next(at)) {
@@ -135,10 +162,13 @@ run_workers_check(RunObserver *observer, World *world)
                 g_strdup_printf("only a restart brings back %.80s", one->name);
 
             checks_tell(observer->checks, text);
-            checks_violate(observer->checks, "service-works", one->caller,
-                           "%s no longer asks %s for work after the faults",
-                           exchange_log_host(scenario, one->caller),
-                           exchange_log_host(scenario, one->service));
+            checks_violate(
+                observer->checks, "service-works", one->caller,
+                exchange_log_does(one, SUBSCRIBES)
+                    ? "%s no longer listens to %s after the faults"
+                    : "%s no longer asks %s for work after the faults",
+                exchange_log_host(scenario, one->caller),
+                exchange_log_host(scenario, one->service));
             return;
         }
     }

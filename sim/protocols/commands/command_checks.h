@@ -32,8 +32,8 @@ void command_checks_refusals(const Checks *checks, bool passed,
                              CommandRefusal *rows);
 /* Returns true if a tolerated test may have run between @from and @to. */
 bool command_checks_tolerated(const Checks *checks, SimTime from, SimTime to);
-/* Returns true if a fault came after both @since and the last test that passed,
- * and a tolerated test began after the time to recover. */
+/* Returns true if at least half of the tests after @since were tolerated, and
+ * one of them began when the time to recover from a later fault was over. */
 bool command_checks_keep_failing(const Checks *checks, SimTime since);
 /* Call it after checks_finish(). */
 void command_checks_outcome(const Checks *checks, CommandOutcome *outcome);

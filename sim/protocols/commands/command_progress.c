@@ -74,6 +74,10 @@ command_progress_judge_starts(CommandChecks *self)
         if (checks_whole(self->checks)) {
             checks_doubt(self->checks, why);
         }
+        if (!waits_goes_without(self->waits, id)) {
+            command_state_note_unstarted(self, id,
+                                         g_strdelimit(why, "\n", ' '));
+        }
         g_string_prepend(self->last_words, host->error_words);
         return;
     }

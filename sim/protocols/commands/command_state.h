@@ -87,4 +87,16 @@ command_state_name(const CommandChecks *self, NodeId id)
                            trace_words_member(groups, id));
 }
 
+static inline void
+command_state_note_unstarted(CommandChecks *self, NodeId id, const char *text)
+{
+    if (self->outcome.trouble_count < SCENARIO_GROUPS_MAX) {
+        CommandTrouble *one =
+            &self->outcome.troubles[self->outcome.trouble_count++];
+
+        one->node = id;
+        g_strlcpy(one->text, text, sizeof one->text);
+    }
+}
+
 #endif

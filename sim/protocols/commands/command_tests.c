@@ -335,6 +335,15 @@ is_status_of(int status, uint64_t count)
             status == 101 || (uint64_t)status == count);
 }
 
+/* A runner names a file or a suite only if it fails, so that can never pass. */
+static bool
+is_no_test(const TestCase *one)
+{
+    return test_wording_matches(one->name,
+                                "^[^\\s:]+\\.py$|the suite itself$") ||
+           g_str_has_prefix(one->message ?: "", "collection failure");
+}
+
 static void
 judge_cases(CommandTests *tests, NodeId id, int status)
 {
@@ -362,6 +371,10 @@ judge_cases(CommandTests *tests, NodeId id, int status)
         TestCase *one = &g_array_index(report->cases, TestCase, i);
 
         one->began = MIN(MAX(one->began, client->began), one->ended);
+        if (one->tolerated && is_no_test(one)) {
+            g_free(one->name);
+            one->name = g_strdup(TEST_REPORT_ITSELF);
+        }
         ran &= strcmp(one->name, TEST_REPORT_ITSELF) != 0;
         names_passes |= one->outcome == TEST_PASSED;
         checks_read_fact(tests->checks);
@@ -492,6 +505,7 @@ bool
 command_tests_keep_failing(const CommandTests *tests, SimTime since)
 {
     SimTime last = 0;
+    int excess = 0;
 
     for (unsigned i = 0; i < tests->judged->len; i++) {
         const Judged *judged = &g_array_index(tests->judged, Judged, i);
@@ -501,17 +515,19 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since)
         for (unsigned k = 0; k < judged->cases->len; k++) {
             const TestCase *one = &g_array_index(judged->cases, TestCase, k);
 
-            if (one->outcome == TEST_PASSED) {
-                since = MAX(since, one->began);
-            } else if (one->tolerated &&
-                       !test_faults_near(tests->faults, one->began, one->ended,
-                                         group->command.recovery, 0)) {
+            if (one->began > since) {
+                excess += one->tolerated - (one->outcome == TEST_PASSED);
+            }
+            if (one->tolerated &&
+                !test_faults_near(tests->faults, one->began, one->ended,
+                                  group->command.recovery, 0)) {
                 last = MAX(last, one->began);
             }
         }
     }
-    return since < last && test_faults_near(tests->faults, since, last,
-                                            TEST_FAULTS_IN_FORCE, 0) != NULL;
+    return excess >= 0 && since < last &&
+           test_faults_near(tests->faults, since, last, TEST_FAULTS_IN_FORCE,
+                            0) != NULL;
 }
 
 bool

@@ -187,13 +187,7 @@ command_waits_name_failed(CommandChecks *self)
                 ?: exits ? "it has exited"
                          : "never healthy");
         g_strdelimit(item, "\n", ' ');
-        if (self->outcome.trouble_count < SCENARIO_GROUPS_MAX) {
-            CommandTrouble *one =
-                &self->outcome.troubles[self->outcome.trouble_count++];
-
-            one->node = id;
-            g_strlcpy(one->text, item, sizeof one->text);
-        }
+        command_state_note_unstarted(self, id, item);
         if (exits && waits_is_needed(self->waits, id)) {
             g_autofree char *why = g_strconcat(
                 "a service fails after it has talked to a needed one: ", item,

@@ -590,12 +590,16 @@ by_default(const Judging *judging)
     const TestFault *fault =
         fault_at_report(judging, judging->command->recovery);
     bool unread = false, errors = false, retried = false, answers = false;
-    bool unsent = false;
+    bool unsent = false, dropped = false;
 
     for (unsigned i = 0; i < judging->all->len; i++) {
         const Exchange *request = judging->all->pdata[i];
 
         unsent |= judging->owners[i].excused != NULL && request->hash == 0;
+        /* An application inside the tests answers that with a status. */
+        dropped |= request->end == EXCHANGE_DROPPED && fault != NULL &&
+                   request->ended >= fault->began &&
+                   request->ended <= test->ended;
     }
     for (unsigned i = 0; i < judging->own->len; i++) {
         const Exchange *request = judging->own->pdata[i];
@@ -621,8 +625,10 @@ by_default(const Judging *judging)
     test->unclear = true;
     return decide(
         judging,
-        judging->wording.usual || (unread && judging->wording.status) ? fault
-                                                                      : NULL,
+        judging->wording.usual ||
+                ((unread || (dropped && !errors)) && judging->wording.status)
+            ? fault
+            : NULL,
         errors   ? "its message decided: it is unclear which test met an error"
         : unread ? "its message decided: Seedbed cannot read its protocol"
                  : "its message decided: no request of it was seen",

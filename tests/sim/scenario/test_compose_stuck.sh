@@ -116,26 +116,35 @@ for POLL in 'blpop jobs 0' 'lpop jobs' 'subscribe jobs'; do
             --set 'faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
         says '1 tolerated'
     done
-    says 'worker no longer asks db for work'
+    says 'worker no longer (asks|listens to) db'
+    says "only a restart brings back $(echo "${POLL%% *}" | tr '[:lower:]' '[:upper:]')"
 done
 
-# A subscription that is given up on purpose need not come back.
+# A subscription may be given up on purpose, get another name, or give way to polls.
 cat >app/store <<'END'
 $| = 1; $SIG{PIPE} = "IGNORE";
 sub join_db { socket(S, 2, 1, 0); connect(S, pack("Sna4x8", 2, 6379, scalar gethostbyname "db")) }
-sub ask { syswrite(S, sprintf "*2\r\n\$%d\r\n$_[0]\r\n\$1\r\na\r\n", length $_[0]) && sysread S, $_, 99 }
+sub ask { syswrite(S, sprintf "*2\r\n\$%d\r\n$_[0]\r\n\$1\r\n%s\r\n", length $_[0], $_[1] || "a") && sysread S, $_, 99 }
 sleep 1; join_db;
-ask("subscribe") && ask("unsubscribe") && sleep if $ARGV[0];
+if ($ARGV[0]) {
+    ask("subscribe");
+    ask("unsubscribe") && sleep if !$ENV{AGAIN};
+    sysread S, $_, 99;
+    sleep 9; join_db;
+    sleep 9 while ask($ENV{AGAIN}, "b");
+}
 print "1..20\n";
 for $n (1 .. 20) {
-    print ask("incr") || $ENV{AGAIN} && join_db && ask("incr") ? "ok $n\n" : "not ok $n\n# connection reset by peer\n";
+    print $n == 20 || ask("incr") || $ENV{AGAIN} && join_db && ask("incr") ? "ok $n\n" : "not ok $n\n# connection reset by peer\n";
     sleep 1;
 }
 END
 sed -i 's,image: none,&\, volumes: ["./app:/app:ro"]\, environment: [AGAIN],; s,sh -c .sleep 1.*,perl /app/store once,' compose.yaml
 outage='faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
-expect 0 "$seedbed" run compose.yaml --out run --set "$outage"
-says '1 tolerated'
+for way in '' subscribe lpop; do
+    expect 0 env AGAIN=$way "$seedbed" run compose.yaml --out run --set "$outage"
+    says '1 tolerated'
+done
 
 # An application inside the tests must reconnect, too.
 sed -i 's,sh -c .echo.*,perl /app/store,' compose.yaml
@@ -143,3 +152,16 @@ expect 0 env AGAIN=1 "$seedbed" run compose.yaml --without worker --out run --se
 says ' [1-9] tolerated'
 expect 2 "$seedbed" run compose.yaml --without worker --out run --set "$outage"
 says 'never reach db again'
+
+# Such an application meets a connection that was closed while it was idle, and answers 503.
+sed -i 's/^print "1..20.*/ask("incr"); sleep 8; ask("incr"); print "1..2\\nnot ok 1 - $ENV{AGAIN}\\n# assert 503 == 200\\nok 2\\n"; exit;/' app/store
+expect 0 env AGAIN=sells "$seedbed" run compose.yaml --without worker --out run --set "$outage"
+says 'tolerated *sells'
+# A file that pytest cannot import is no test, and need not pass in another run.
+expect 0 env AGAIN=test_a.py "$seedbed" run compose.yaml --without worker --out run --set "$outage"
+says 'tolerated *the command itself'
+
+# The summary of red tests names a service that crashes at every start.
+sed -i 's/command: redis-server.*}/restart: always, command: sh -c "echo typo; exit 1"}/; s,^    command: perl /app/store$,&\n    depends_on: [db],' compose.yaml
+expect 1 "$seedbed" test --without worker --repeat 0 --record /dev/null
+says 'failed to start.*typo'
