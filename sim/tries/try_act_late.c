@@ -88,6 +88,34 @@ note_passing(Look *self, const Exchange *held, SimTime began)
     }
 }
 
+/* Returns true if a poll has found during the hold what the caller of @held had
+ * found last. A poll is a read that has found nothing at some time. */
+static bool
+is_shared(const Look *self, const Exchange *held)
+{
+    g_autoptr(GHashTable) polls = g_hash_table_new(NULL, NULL);
+    const Exchange *one;
+
+    for (unsigned i = 0;
+         (one = exchange_at(self, i)) && one->began < self->calm_at; i++) {
+        const Exchange *claim = g_hash_table_lookup(polls, one->name);
+
+        if (one->role != READER_READS || one->of_tests ||
+            try_requests_root(one) != NULL || one->end != EXCHANGE_ANSWERED) {
+            continue;
+        }
+        if (claim == NULL ? one->idle
+                          : !one->idle && i < held->number &&
+                                one->caller == held->caller) {
+            g_hash_table_insert(polls, (char *)one->name, (void *)one);
+        } else if (claim != NULL && !one->idle && i > held->number &&
+                   one->answer_hash == claim->answer_hash) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 try_act_overtake(Look *self, SimTime began)
 {
@@ -116,6 +144,7 @@ try_act_overtake(Look *self, SimTime began)
 
         note_passing(self, held, began);
         seen->held = text_of(self, held);
+        seen->shared = root == NULL && is_shared(self, held);
         seen->declined =
             (held->write ?: held)->idle || held->status == READER_REJECTED;
         seen->unawaited = root != NULL && root->ended < self->calm_at;

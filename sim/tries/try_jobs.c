@@ -274,6 +274,9 @@ add_job(Jobs *self, const Exchange *one, void *statement)
         !(one->role == READER_WRITES && one->protocol == reader_redis.name);
     if (late.score == 0) {
         late.points[late.starts = 1] = point_of(one, one->began);
+        /* A claim that only reads leaves the job to other workers, too. */
+        late.score = claim != NULL && claim->role == READER_READS &&
+                     one->role == READER_COMMITS;
     }
     add(self, late, one);
 }

@@ -153,6 +153,25 @@ stays_wrong(TryCase *self, const TryDifference *table,
     return false;
 }
 
+/* A late start is no excuse if two workers have done one job. */
+static bool
+is_done_twice(const TryCase *self, const TryDifference *table)
+{
+    g_autoptr(GRegex) id =
+        g_regex_new("(?i)\\b_?id=[^,]*", G_REGEX_RAW, 0, NULL);
+    g_autoptr(GHashTable) rows =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    bool equal = false;
+
+    for (size_t i = 0; table != NULL && i < table->shown.n_with_rows; i++) {
+        equal |= !g_hash_table_add(
+            rows, g_regex_replace_literal(id, table->shown.with_rows[i], -1, 0,
+                                          "", 0, NULL));
+    }
+    return equal && table->fate == TRY_DOUBLED && self->tried->shared &&
+           table->shown.doubt < TRY_STATE_INCIDENTAL;
+}
+
 /* Returns the clearest table that stays wrong, or NULL. Tests that wait longer
  * send more reads, so the tables that reads change do not count. */
 static TryDifference *
@@ -165,13 +184,15 @@ wrong_table(TryCase *self)
     self->ruling.tables = try_case_compare(self, &self->states);
     while ((one = try_state_clearest(&self->ruling.tables, TRY_WRONG))) {
         g_autofree char *word = g_regex_escape_string(one->word, -1);
-        bool wrong = !one->queue &&
+        bool twice = is_done_twice(self, one);
+        bool wrong = (twice || !one->queue) &&
                      !g_regex_match_simple(
                          TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
                          self->tried->read_writes, G_REGEX_RAW, 0);
 
         for (unsigned i = 0; wrong && i < self->evidence->starts; i++) {
-            wrong = stays_wrong(self, one, self->tried, started_late(self, i));
+            wrong = twice ||
+                    stays_wrong(self, one, self->tried, started_late(self, i));
         }
         if (wrong && TRY_CASE_SEE(self, LATE_LONG, TRIED)->struck &&
             stays_wrong(self, one, TRY_CASE_SEE(self, LATE_LONG, TRIED),
@@ -207,7 +228,7 @@ by_lasting(TryCase *self)
     const TryObservation *tried = self->tried;
     TryDifference *table = wrong_table(self);
     const TryAsked *got = NULL, *usual = NULL;
-    bool undone = false, fails;
+    bool undone = false, twice = is_done_twice(self, table), fails;
     TrySymptom *symptom;
 
     for (size_t i = 0; i < tried->n_probes && !undone; i++) {
@@ -226,9 +247,10 @@ by_lasting(TryCase *self)
     if ((table == NULL && got == NULL) || !has_reference(self)) {
         return;
     }
-    fails = !undone && fails_test(self);
+    fails = twice ? TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0
+                  : !undone && fails_test(self);
     /* A version check refuses the late write. */
-    if (!fails &&
+    if (!fails && !twice &&
         ((tried->unawaited && !self->evidence->background) ||
          (!undone && (tried->declined ||
                       (table == NULL &&
@@ -242,6 +264,9 @@ by_lasting(TryCase *self)
                         : answer_words(self, got, usual, "keeps answering"),
                   fails || undone);
     symptom->fails_tests = fails;
+    if (twice) {
+        TRY_CASE_ADD(self, symptom, notes, "two polls have found the same job");
+    }
     if (table != NULL) {
         table->shown.verdict =
             (char *)(table->fate == TRY_VALUES ? "wrong-value" : "other");

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/tries/try_order.h"
 
 /* A session in memory is gone, and the user logs in again. */
@@ -268,6 +269,30 @@ by_worker(const Restart *self)
     return NULL;
 }
 
+/* A stale connection, or the missing data of a failed test, may get a statement
+ * rejected once. A new statement may be a fallback. */
+static TrySymptom *
+by_swallowed(const Restart *self)
+{
+    const TryCase *base = self->base;
+    const TryObservation *tried = base->tried, *after = base->after;
+    const TryCall *denial =
+        denial_of(base, self->host,
+                  1u + (tried->tests_failed && !base->evidence->thorough));
+    bool lost =
+        denial != NULL && !self->is_app && self->kept && !denial->fails &&
+        denial->worked == 0 && !test_wording_read(denial->error).connection &&
+        call_of(after, denial->caller, self->host, denial->statement, false);
+
+    for (size_t i = 0; lost && i < tried->n_uses; i++) {
+        const TryCall *one = tried->uses[i];
+
+        lost = one->worked == 0 ||
+               call_of(after, NULL, one->service, one->statement, false);
+    }
+    return lost ? blame(self, denial, NULL, 65) : NULL;
+}
+
 /* A service may write what it likes at its start, except where the latest
  * request has written. */
 static TrySymptom *
@@ -315,16 +340,10 @@ find(Restart *self)
         (self->is_app || self->excused || (denial && denial->has_schema))) {
         return NULL;
     }
-    symptom = by_exit(self) ?: by_answers(self) ?: by_worker(self);
+    symptom = by_exit(self) ?: by_answers(self) ?: by_worker(self) ?: by_swallowed(self);
     denial = denial_of(base, self->host, 2);
     if (!symptom && !self->is_app && denial && (self->kept || denial->fails)) {
-        /* Tests pass if the application swallows the error. */
-        bool lost = call_of(base->after, denial->caller, self->host,
-                            denial->statement, false) &&
-                    !call_of(tried, denial->caller, self->host,
-                             denial->statement, false);
-
-        return blame(self, denial, NULL, lost ? 65 : 0);
+        return blame(self, denial, NULL, 0);
     }
     /* To hide the error is no fix. */
     if (!symptom && !self->is_app && base->evidence->thorough &&

@@ -87,8 +87,21 @@ def api() -> None:
         os.close(link)
 
 
+def poll() -> None:
+    while True:
+        if redis("LINDEX jobs 0") != "none":
+            if redis("LPOP jobs") != "none" or FIX != "claim":
+                redis("RPUSH parcels a")
+                redis("SET copy new")
+        time.sleep(1)
+
+
 def worker() -> None:
     time.sleep(1)
+    if CASE == "shared":
+        _thread.start_new_thread(poll, ())
+        time.sleep(0.5)
+        poll()
     while True:
         _thread.start_new_thread(job, (redis("BLPOP jobs 0", patience=1e5),))
 
@@ -100,13 +113,13 @@ def tests() -> None:
         time.sleep(0 if CASE == "replica" else 0.5)
         assert http("GET /text") == "new"
         return
-    for word in {"early": "", "burst": "a b c d"}.get(CASE, "old").split():
+    for word in {"early": "", "shared": "", "burst": "a b c d"}.get(CASE, "old").split():
         http(f"POST /text?is={word}")
         time.sleep(0 if CASE in ("burst", "hasty") else 0.2)
         if CASE in ("sleeps", "views"):
             assert http("GET /copy") == word
     http("POST /text?is=new")
-    for _ in range({"early": 1 if FIX == "wait" else 20, "edition": 20}.get(CASE, 2)):
+    for _ in range({"early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
         time.sleep(0.4)
         if http("GET /copy") == "new":
             return

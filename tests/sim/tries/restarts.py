@@ -44,7 +44,12 @@ def order() -> int:
     if "reload" in WAYS:
         load()
     if "script" in WAYS:
-        redis(f"EVALSHA {memory['script']} 0")
+        try:
+            redis(f"EVALSHA {memory['script']} 0")
+        except OSError:
+            if "fallback" not in WAYS:
+                raise
+            redis("GET plain")
     if "seed" in WAYS and redis("GET rate") != "5":
         return 500
     memory["id"] = str(int(memory["id"]) + 1)

@@ -60,6 +60,10 @@ tested 1 replica
 says '^BUG .*GET /text answers .none. instead of .new'
 says 'overtakes the stream from redis to replica'
 
+tested 1 shared
+says '^SUSPECT .*redis parcels gains 2 rows instead of 1.*late.py:'
+retested 0 shared claim
+
 tested 0 views
 tested 0 order
 tested 0 replica-views
