@@ -110,7 +110,7 @@ const GPtrArray *exchange_log_all(ExchangeLog *log);
 const GPtrArray *exchange_log_remarks(const ExchangeLog *log);
 /* Returns true if @exchange has ended with an error, or has not ended. */
 bool exchange_log_failed(const Exchange *exchange);
-/* Returns true if @exchange is no HTTP, and begins with one of the @verbs. */
+/* Returns true if @exchange is not HTTP, and begins with one of the @verbs. */
 bool exchange_log_does(const Exchange *exchange, const char *verbs);
 /* Returns true if both ends still have the connection of @exchange. */
 bool exchange_log_is_open(ExchangeLog *log, const Exchange *exchange);

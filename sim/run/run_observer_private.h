@@ -114,7 +114,7 @@ path_of(const RunObserver *observer, const char *name)
 }
 /* In run_stuck.c. Reports a service that stays broken. The world goes on. */
 void run_stuck_check(RunObserver *observer);
-/* Its part for workers. The faults of @world have been healed. */
+/* Reports a worker that only a restart brings back. @world has been healed. */
 void run_workers_check(RunObserver *observer, World *world);
 
 #endif

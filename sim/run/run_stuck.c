@@ -181,8 +181,9 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
         if (!shared && reached > 0 &&
             command_checks_keep_failing(observer->checks, reached)) {
             g_autofree char *why = g_strdup_printf(
-                "the tests keep failing after the faults, and never reach %s "
-                "again; let their code reconnect, or raise tests.recovery",
+                "the application in the tests keeps failing after the faults, "
+                "and never reaches %s again; let it reconnect, or raise "
+                "clients.0.tests.recovery",
                 name);
 
             checks_doubt(observer->checks, why);

@@ -34,13 +34,14 @@ may_poll(const Exchange *one)
            (one->idle || exchange_log_does(one, READER_REDIS_BLOCKING));
 }
 
-/* Returns true if the caller of @one still waits for work there. */
+/* Returns true if @one has asked for work @since then, or still does. */
 static bool
-stands(const World *world, const Exchange *one)
+is_alive(const World *world, const Exchange *one, SimTime since)
 {
-    return (one->end == EXCHANGE_WAITS || (exchange_log_does(one, SUBSCRIBES) &&
-                                           one->status < READER_MISSING)) &&
-           world_visit_is_open(world, one->number);
+    return one->status != READER_REJECTED && !exchange_log_does(one, CANCELS) &&
+           (one->began > since || ((one->end == EXCHANGE_WAITS ||
+                                    exchange_log_does(one, SUBSCRIBES)) &&
+                                   world_visit_is_open(world, one->number)));
 }
 
 /* Lets the world go on for @time, and removes those of the @duties that are
@@ -53,24 +54,26 @@ await(RunObserver *observer, World *world, GTree *duties, SimTime time,
     g_autoptr(WorldVisit) visit = world_visit_watch(world);
     SimTime began = world_visit_now(world);
     const Record *record;
+    unsigned i = 0;
 
-    for (unsigned i = 0;; host_files_observe(observer->host_files, record)) {
+    for (SimTime until = began + SIM_S;; until += SIM_S) {
         for (; i < all->len; i++) {
             const Exchange *one = all->pdata[i];
 
             if (g_tree_lookup(duties, one) != NULL &&
-                (one->began > began || stands(world, one))) {
+                is_alive(world, one, began)) {
                 g_tree_remove(duties, one);
             }
         }
         observer->interrupted |= run_interrupt_signal != 0;
-        if ((g_tree_nnodes(duties) == 0 && !patient) || observer->interrupted) {
+        if ((g_tree_nnodes(duties) == 0 && !patient) || observer->interrupted ||
+            until >= began + time + SIM_S) {
             return;
         }
-        if ((record = world_visit_next(visit, began + time)) == NULL) {
-            world_visit_pass(world, began + time);
-            return;
+        while ((record = world_visit_next(visit, until)) != NULL) {
+            host_files_observe(observer->host_files, record);
         }
+        world_visit_pass(world, until);
     }
 }
 
@@ -78,16 +81,18 @@ await(RunObserver *observer, World *world, GTree *duties, SimTime time,
 static bool
 polls_instead(const GPtrArray *all, unsigned first, const Exchange *lost)
 {
-    for (unsigned i = first;
-         exchange_log_does(lost, SUBSCRIBES) && i < all->len; i++) {
+    unsigned count = 0;
+
+    for (unsigned i = first; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
 
-        if (one->caller == lost->caller && one->service == lost->service &&
-            may_poll(one)) {
-            return true;
-        }
+        count += one->caller == lost->caller && one->service == lost->service &&
+                         one->parent == NULL &&
+                         (one->role == READER_READS || may_poll(one))
+                     ? 1u + (one->end == EXCHANGE_WAITS)
+                     : 0;
     }
-    return false;
+    return count > 1 && exchange_log_does(lost, SUBSCRIBES);
 }
 
 /* Returns the statements with which workers wait for jobs, each with its last
@@ -128,7 +133,6 @@ run_workers_check(RunObserver *observer, World *world)
     g_autoptr(GTree) gone = duties_of(all, scenario);
     g_autoptr(GTree) left = g_tree_new(by_duty);
 
-    g_assert(scenario->expect.back_within > 0);
     await(observer, world, gone, scenario->expect.back_within, false);
     for (GTreeNode *at = g_tree_node_first(gone); at != NULL;) {
         const Exchange *one = g_tree_node_value(at);
@@ -158,8 +162,10 @@ run_workers_check(RunObserver *observer, World *world)
         const Exchange *one = g_tree_node_value(at);
 
         if (g_tree_lookup(left, one) == NULL) {
-            g_autofree char *text =
-                g_strdup_printf("only a restart brings back %.80s", one->name);
+            g_autofree char *text = g_strdup_printf(
+                "%.80s stays away for all of expect.back_within, and a restart "
+                "brings it back",
+                one->name);
 
             checks_tell(observer->checks, text);
             checks_violate(

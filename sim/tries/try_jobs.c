@@ -237,6 +237,7 @@ add_job(Jobs *self, const Exchange *one, void *statement)
         nth(self->tests, write_from(self, self->next - 1, -1));
     unsigned part = WITHIN, first;
     TryLate late = {.job = true};
+    bool queued;
 
     while (top->parent != NULL && !top->parent->of_tests &&
            top->parent->ended > top->began) {
@@ -269,14 +270,12 @@ add_job(Jobs *self, const Exchange *one, void *statement)
         g_ptr_array_add(self->starts, (void *)one);
     }
     /* The commands within MULTI have no effect of their own. */
-    late.score =
-        first == WITHIN && late.starts > 0 &&
-        !(one->role == READER_WRITES && one->protocol == reader_redis.name);
+    queued = one->role == READER_WRITES && one->protocol == reader_redis.name;
+    late.score = first == WITHIN && late.starts > 0 && !queued;
     if (late.score == 0) {
         late.points[late.starts = 1] = point_of(one, one->began);
         /* A claim that only reads leaves the job to other workers, too. */
-        late.score = claim != NULL && claim->role == READER_READS &&
-                     one->role == READER_COMMITS;
+        late.score = claim != NULL && claim->role == READER_READS && !queued;
     }
     add(self, late, one);
 }

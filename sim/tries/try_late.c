@@ -153,7 +153,8 @@ stays_wrong(TryCase *self, const TryDifference *table,
     return false;
 }
 
-/* A late start is no excuse if two workers have done one job. */
+/* A late start is no excuse if two workers have done one job. Equal rows show
+ * that, but to make them differ is no fix. */
 static bool
 is_done_twice(const TryCase *self, const TryDifference *table)
 {
@@ -161,7 +162,7 @@ is_done_twice(const TryCase *self, const TryDifference *table)
         g_regex_new("(?i)\\b_?id=[^,]*", G_REGEX_RAW, 0, NULL);
     g_autoptr(GHashTable) rows =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    bool equal = false;
+    bool equal = table != NULL && self->evidence->thorough;
 
     for (size_t i = 0; table != NULL && i < table->shown.n_with_rows; i++) {
         equal |= !g_hash_table_add(
@@ -228,10 +229,13 @@ by_lasting(TryCase *self)
     const TryObservation *tried = self->tried;
     TryDifference *table = wrong_table(self);
     const TryAsked *got = NULL, *usual = NULL;
-    bool undone = false, twice = is_done_twice(self, table), fails;
+    bool undone = false, twice = is_done_twice(self, table), shows = false,
+         fails;
     TrySymptom *symptom;
 
     for (size_t i = 0; i < tried->n_probes && !undone; i++) {
+        shows |= differs(self, tried->probes[i], probe_of(self->after, i)) &&
+                 !tried->probes[i]->polls;
         if (!is_wrong_probe(self, i)) {
             continue;
         }
@@ -247,7 +251,7 @@ by_lasting(TryCase *self)
     if ((table == NULL && got == NULL) || !has_reference(self)) {
         return;
     }
-    fails = twice ? TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0
+    fails = twice ? shows && TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0
                   : !undone && fails_test(self);
     /* A version check refuses the late write. */
     if (!fails && !twice &&

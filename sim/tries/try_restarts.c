@@ -340,7 +340,8 @@ find(Restart *self)
         (self->is_app || self->excused || (denial && denial->has_schema))) {
         return NULL;
     }
-    symptom = by_exit(self) ?: by_answers(self) ?: by_worker(self) ?: by_swallowed(self);
+    symptom = by_exit(self) ?: by_answers(self) ?: by_worker(self);
+    symptom = symptom ?: by_swallowed(self);
     denial = denial_of(base, self->host, 2);
     if (!symptom && !self->is_app && denial && (self->kept || denial->fails)) {
         return blame(self, denial, NULL, 0);

@@ -365,11 +365,12 @@ doubt_race(TryCase *self)
             : !has_both(tried)
                 ? "the request could not be sent twice; that needs plain "
                   "HTTP/1, or a hook that can do it"
-            : refused ? "the copy was refused; its token may be for one use"
+            : refused
+                ? "the second request was refused; its token may be for one use"
             : serial
                 ? "the two requests did not overlap; the server may have only "
                   "one thread"
-                : "the two requests could not be made in a row, in each order";
+                : "the two requests could not be run in a row in both orders";
     }
 }
 

@@ -33,7 +33,8 @@ void command_checks_refusals(const Checks *checks, bool passed,
 /* Returns true if a tolerated test may have run between @from and @to. */
 bool command_checks_tolerated(const Checks *checks, SimTime from, SimTime to);
 /* Returns true if at least half of the tests after @since were tolerated, and
- * one of them began when the time to recover from a later fault was over. */
+ * one of them got a 5xx when the time to recover from a later fault was over.
+ * Other errors may be those of a fixture. */
 bool command_checks_keep_failing(const Checks *checks, SimTime since);
 /* Call it after checks_finish(). */
 void command_checks_outcome(const Checks *checks, CommandOutcome *outcome);

@@ -335,12 +335,12 @@ is_status_of(int status, uint64_t count)
             status == 101 || (uint64_t)status == count);
 }
 
-/* A runner names a file or a suite only if it fails, so that can never pass. */
+/* A runner names a file or a suite only if it fails, and never as passed. */
 static bool
 is_no_test(const TestCase *one)
 {
-    return test_wording_matches(one->name,
-                                "^[^\\s:]+\\.py$|the suite itself$") ||
+    return test_wording_matches(
+               one->name, "^[^\\s:]*test[^\\s:]*\\.py$|the suite itself$") ||
            g_str_has_prefix(one->message ?: "", "collection failure");
 }
 
@@ -519,6 +519,7 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since)
                 excess += one->tolerated - (one->outcome == TEST_PASSED);
             }
             if (one->tolerated &&
+                test_wording_read(one->message ?: "").status &&
                 !test_faults_near(tests->faults, one->began, one->ended,
                                   group->command.recovery, 0)) {
                 last = MAX(last, one->began);

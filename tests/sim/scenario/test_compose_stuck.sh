@@ -116,8 +116,10 @@ for POLL in 'blpop jobs 0' 'lpop jobs' 'subscribe jobs'; do
             --set 'faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
         says '1 tolerated'
     done
-    says 'worker no longer (asks|listens to) db'
-    says "only a restart brings back $(echo "${POLL%% *}" | tr '[:lower:]' '[:upper:]')"
+    case $POLL in
+    sub*) says 'worker no longer listens to db' ;;
+    *) says 'worker no longer asks db for work' ;;
+    esac
 done
 
 # A subscription may be given up on purpose, get another name, or give way to polls.
@@ -135,23 +137,28 @@ if ($ARGV[0]) {
 }
 print "1..20\n";
 for $n (1 .. 20) {
-    print $n == 20 || ask("incr") || $ENV{AGAIN} && join_db && ask("incr") ? "ok $n\n" : "not ok $n\n# connection reset by peer\n";
+    print $n == 20 || ask("incr") || $ENV{AGAIN} && join_db && ask("incr") ? "ok $n\n" : "not ok $n\n# @{[$ENV{SAYS} || 503]}\n";
     sleep 1;
 }
 END
-sed -i 's,image: none,&\, volumes: ["./app:/app:ro"]\, environment: [AGAIN],; s,sh -c .sleep 1.*,perl /app/store once,' compose.yaml
+sed -i 's,image: none,&\, volumes: ["./app:/app:ro"]\, environment: [AGAIN\, SAYS],; s,sh -c .sleep 1.*,perl /app/store once,' compose.yaml
 outage='faults.timed=[{at: 3.5 s, kind: kill, nodes: db, for: 4 s}]'
 for way in '' subscribe lpop; do
     expect 0 env AGAIN=$way "$seedbed" run compose.yaml --out run --set "$outage"
     says '1 tolerated'
 done
+expect 1 env AGAIN=unsubscribe "$seedbed" run compose.yaml --out run --set "$outage"
+says 'no longer listens'
 
 # An application inside the tests must reconnect, too.
 sed -i 's,sh -c .echo.*,perl /app/store,' compose.yaml
 expect 0 env AGAIN=1 "$seedbed" run compose.yaml --without worker --out run --set "$outage"
 says ' [1-9] tolerated'
 expect 2 "$seedbed" run compose.yaml --without worker --out run --set "$outage"
-says 'never reach db again'
+says 'never reaches db again'
+# The dead connection may also be that of a fixture.
+expect 0 env SAYS='connection closed' "$seedbed" run compose.yaml --without worker --out run --set "$outage"
+says ' 1[0-9] tolerated'
 
 # Such an application meets a connection that was closed while it was idle, and answers 503.
 sed -i 's/^print "1..20.*/ask("incr"); sleep 8; ask("incr"); print "1..2\\nnot ok 1 - $ENV{AGAIN}\\n# assert 503 == 200\\nok 2\\n"; exit;/' app/store

@@ -47,7 +47,7 @@ END
 sqlite3 all/results.sqlite "SELECT test_request, fault FROM request_tries JOIN requests USING(request)
     WHERE outcome IN ('missed', 'error')" >found
 echo 'POST /green|pairs' | diff - found
-says '^note +pairs: 1 try proved nothing: .* each order'
+says '^note +pairs: 1 try proved nothing: .* both orders'
 
 try 1 teams out
 says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"
