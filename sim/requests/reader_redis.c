@@ -79,7 +79,7 @@ note_command(Redis *redis, const char *command, ReaderMessage *message)
     }
     redis->subscribed |= subscribes;
     redis->key = reader_is_among(command, KEYLESS " XREAD XREADGROUP")  ? 0
-                 : reader_is_among(command, SCRIPTS " BLMPOP BZMPOP")   ? 4
+                 : reader_is_among(command, SCRIPTS " BLMPOP")          ? 4
                  : reader_is_among(command, "XGROUP XINFO LMPOP ZMPOP") ? 3
                                                                         : 2;
     redis->expected[redis->asked++ % PIPELINE_SIZE] =
