@@ -586,7 +586,11 @@ make_tries(Retest *self, TriesProgress *progress)
             const Try *try = &g_array_index(tries, Try, i);
             JsonNode *old = self->old[try->request - first];
 
-            if (is_of(self, try->fault->method) &&
+            /* A check against a repeated request may be a race. */
+            if ((is_of(self, try->fault->method) ||
+                 (is_of(self, TRY_METHOD__AGAIN) &&
+                  try->fault->method == TRY_METHOD__TWINS &&
+                  nearness <= SAME_ROUTE)) &&
                 nearness_of(self, try, old) == nearness &&
                 (nearness != FAR || far++ < FAR_TRIES_MAX)) {
                 g_ptr_array_add(chosen, (void *)try);
@@ -631,6 +635,12 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
 
     *again = (TriesAgain){0};
     runs->retests = true;
+    runs->doubled = NULL;
+    EACH (one, json_read_member(finding, "tables")) {
+        if (has(one, "verdict", "doubled")) {
+            runs->doubled = g_intern_string(json_read_text(one, "table"));
+        }
+    }
     if (g_str_equal(scenario_experiments_setting(runs->scenario, method),
                     "off")) {
         doubt(&self, "the key `experiments` switches off ",

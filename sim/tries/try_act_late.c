@@ -67,6 +67,11 @@ note_passing(Look *self, const Exchange *held, SimTime began)
             seen->read_writes = try_record_text(self->watch.arena, "%s%s\n",
                                                 seen->read_writes, one->name);
         }
+        /* A replica that has timed out asks for a new stream. */
+        if (conversation_replicates(one->name) && one->caller == held->caller &&
+            one->began > began + SIM_S && one->began < self->calm_at) {
+            seen->waited_ns = seen->waited_ns ?: one->began - began;
+        }
         if (one->ended < began || one->ended >= self->calm_at || polls ||
             one->role == READER_PREPARES || one->protocol[0] == '\0') {
             continue;

@@ -29,6 +29,7 @@ typedef struct Jobs {
     GHashTable *places; /* key_of() -> its TryRequest's index, plus 1 */
     unsigned (*slots)[TRY_JOBS_SLOTS]; /* indexes in `found`, plus 1 */
     GArray *found;
+    SimTime *lags; /* how long the work of each write in `tests` takes */
     unsigned next; /* the first of `tests` that is yet to come */
 } Jobs;
 
@@ -165,6 +166,7 @@ add(Jobs *self, TryLate late, const Exchange *one)
         }
         more += from >= self->next;
         late.writes++;
+        late.lag = MAX(late.lag, write != NULL ? self->lags[from] : 0);
     }
     late.points[0] = point_of(one, one->began);
     late.score *=
@@ -306,6 +308,28 @@ is_work(const Exchange *one)
            one->protocol[0] != '\0';
 }
 
+/* Leaves out polls and heartbeats, which go on after the tests. */
+static void
+measure_lags(Jobs *self, const GPtrArray *all)
+{
+    const Exchange *one, *last, *write = NULL;
+
+    for (unsigned i = 0, next = 0, at = 0; (one = nth(all, i)); i++) {
+        if (one == nth(self->tests, next)) {
+            if (one->role == READER_COMMITS && one->ended <= self->end) {
+                write = one;
+                self->lags[at = next] = one->ended - one->began;
+            }
+            next++;
+        } else if (write != NULL && is_work(one) && served(one) == NULL &&
+                   (last = g_hash_table_lookup(
+                        self->last, statement_of(self, one, NULL))) &&
+                   last->ended <= self->end + WORLD_REQUESTS_LATE) {
+            self->lags[at] = MAX(self->lags[at], one->began - write->began);
+        }
+    }
+}
+
 GArray *
 try_jobs_list(const World *world, const Scenario *scenario,
               const GArray *requests, SimTime end)
@@ -321,8 +345,9 @@ try_jobs_list(const World *world, const Scenario *scenario,
     g_autofree void *slots =
         g_new0(unsigned, (requests->len + 1ul) * TRY_JOBS_SLOTS);
     GArray *found = g_array_new(FALSE, FALSE, sizeof(TryLate));
-    Jobs self = {world, scenario, end,   tests,  claims, starts, streams,
-                 last,  parts,    turns, places, slots,  found,  0};
+    g_autofree SimTime *lags = g_new0(SimTime, all->len + 1);
+    Jobs self = {world, scenario, end,    tests, claims, starts, streams, last,
+                 parts, turns,    places, slots, found,  lags,   0};
     const Exchange *one;
 
     for (unsigned i = requests->len; i > 0; i--) {
@@ -348,6 +373,7 @@ try_jobs_list(const World *world, const Scenario *scenario,
                                 (void *)one);
         }
     }
+    measure_lags(&self, all);
     for (unsigned i = 0;
          (one = nth(all, i)) != NULL && one->began < end + WORLD_REQUESTS_LATE;
          i++) {

@@ -38,6 +38,7 @@ typedef struct TryLate {
      * the `second` waits for `gap` in all runs. Otherwise that is 0. */
     TryPoint second;
     SimTime gap;
+    SimTime lag; /* the longest time that the work of one of `writes` takes */
 } TryLate;
 
 /* Returns an array of TryLate, which the caller owns. The tests have ended at

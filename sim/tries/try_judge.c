@@ -46,6 +46,8 @@ evidence_of(const TryRuns *runs, const Try *try)
         evidence.background = try->late->job;
         evidence.guessed = try->late->job && !try->late->claimed;
         evidence.starts = try->late->starts;
+        evidence.lag_ns = try->late->score > 0 ? try->late->lag : 0;
+        evidence.doubled = (char *)(runs->doubled ?: "");
     }
     evidence.alone = moment->alone;
     evidence.own = request->own;
@@ -126,6 +128,10 @@ investigate(Trial *self, JsonObject *memory)
     TryRuling *ruling = &self->ruling;
     SimTime duration = self->try->fault->duration;
 
+    if (self->runs->retests && self->try->fault->kind == FAULT_REQUEST_TWIN &&
+        duration > 0) {
+        duration += 4 * (self->try->moment->at - self->try->moment->before);
+    }
     while ((*ruling = try_rules_judge(self->arena, &self->evidence)).wants ||
            ruling->hold != 0) {
         Try try = *self->try;

@@ -8,7 +8,7 @@
 #include "nodes/hash.h"
 #include "sim/tries/try_jobs.h"
 
-/* A fix must bear these holds, too. A job may have a lock that expires. */
+/* A fix must bear at least these holds. A job may have a lock that expires. */
 #define LONG_IN_JOB (9 * SIM_S)
 #define LONG        (100 * SIM_S)
 #define WORD        G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-:."
@@ -154,7 +154,7 @@ stays_wrong(TryCase *self, const TryDifference *table,
 }
 
 /* A late start is no excuse if two workers have done one job. Equal rows show
- * that, but to make them differ is no fix. */
+ * that. A fix must prevent all further rows, however it claims its jobs. */
 static bool
 is_done_twice(const TryCase *self, const TryDifference *table)
 {
@@ -162,15 +162,17 @@ is_done_twice(const TryCase *self, const TryDifference *table)
         g_regex_new("(?i)\\b_?id=[^,]*", G_REGEX_RAW, 0, NULL);
     g_autoptr(GHashTable) rows =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    bool equal = table != NULL && self->evidence->thorough;
+    bool equal = false;
 
     for (size_t i = 0; table != NULL && i < table->shown.n_with_rows; i++) {
         equal |= !g_hash_table_add(
             rows, g_regex_replace_literal(id, table->shown.with_rows[i], -1, 0,
                                           "", 0, NULL));
     }
-    return equal && table->fate == TRY_DOUBLED && self->tried->shared &&
-           table->shown.doubt < TRY_STATE_INCIDENTAL;
+    return table != NULL && table->fate == TRY_DOUBLED &&
+           ((equal && self->tried->shared &&
+             table->shown.doubt < TRY_STATE_INCIDENTAL) ||
+            g_str_equal(table->shown.table, self->evidence->doubled));
 }
 
 /* Returns the clearest table that stays wrong, or NULL. Tests that wait longer
@@ -273,7 +275,9 @@ by_lasting(TryCase *self)
     }
     if (table != NULL) {
         table->shown.verdict =
-            (char *)(table->fate == TRY_VALUES ? "wrong-value" : "other");
+            (char *)(twice                       ? "doubled"
+                     : table->fate == TRY_VALUES ? "wrong-value"
+                                                 : "other");
         symptom->rank -= table->shown.doubt;
         TRY_RECORD_ADD(self->arena, symptom, tables, table->shown.table);
     }
@@ -365,6 +369,11 @@ try_late_judge(TryCase *self)
     if (evidence->thorough && tried->lasted_ns == TRY_JOBS_HOLD &&
         self->ruling.n_symptoms == 0 && self->ruling.error == NULL) {
         self->ruling.hold =
-            evidence->background || evidence->after ? LONG_IN_JOB : LONG;
+            MAX(evidence->background || evidence->after ? LONG_IN_JOB : LONG,
+                evidence->lag_ns + TRY_JOBS_HOLD);
+    } else if (evidence->thorough && self->ruling.n_symptoms == 0 &&
+               tried->lasted_ns < evidence->lag_ns) {
+        self->ruling.error = "the work takes longer than its caller lets a "
+                             "request be held; if the fix sleeps, remove that";
     }
 }

@@ -107,7 +107,8 @@ try_overlap_await(TryWatch *watch, SimTime until)
     }
     g_assert(watch->struck->fault == FAULT_REQUEST_TWIN);
     self.next = watch->struck->number + 1;
-    most += began - watch->asked->began;
+    /* A supposed fix may sleep, and longer in the second twin. */
+    most += (began - watch->asked->began) * (watch->look->retests ? 20 : 1);
     try_watch_until(watch, began + MIN(most, watch->look->duration - SIM_S),
                     may_go_on, &self);
     seen->overlapped =

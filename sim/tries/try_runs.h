@@ -18,6 +18,8 @@ typedef struct TryRuns {
     int cache;    /* a file in memory with the looks of all processes */
     bool repeats; /* tries may be made again, so their looks stay there, too */
     bool retests; /* `repeat` gives more faults */
+    const char
+        *doubled; /* a table that the retested finding doubles, or NULL */
     RunResult baseline;
     /* Of RunViolation: the baseline's own failures, and those of its hooks. */
     GArray *red, *hooked;

@@ -74,7 +74,8 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     look->regrets = moment->regrets;
     look->heals = moment->asked == moment->from &&
                   request->test_request[0] != '\0' && line.kind != FAULT_KILL;
-    look->heals = try->fault->heals ?: look->heals;
+    look->heals = (try->fault->heals ?: look->heals) & 0x7fu;
+    look->retests = runs->retests;
     look->sends = line.kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
     look->until = until_of(runs, try, moment->after);
     return moment->struck;

@@ -8,6 +8,7 @@ import sys
 import time
 
 CASE, FIX = os.environ["CASE"], open("fix").read().strip()
+NAP = {"sleep": 3, "long-sleep": 20, "longest-sleep": 120}.get(FIX, 0)
 
 
 def ask(host: str, port: int, text: str, patience: float = 600) -> str:
@@ -32,7 +33,7 @@ def http(request: str) -> str:
 
 
 def job(word: str) -> None:
-    time.sleep(3 if FIX == "sleep" else 0.1)
+    time.sleep(NAP or 0.1)
     while FIX == "lock" and redis("SET lock 1 NX EX 10") == "none":
         time.sleep(0.3)
     text = redis("GET text")
@@ -62,7 +63,7 @@ def post(word: str) -> str:
     elif not early and not CASE.startswith("replica"):
         redis(f"RPUSH jobs {word}")
     if CASE == "replica":
-        time.sleep(3 if FIX == "sleep" else 0.01)
+        time.sleep(NAP or 0.01)
     return "ok"
 
 
@@ -89,7 +90,12 @@ def api() -> None:
 
 def poll() -> None:
     while True:
-        if redis("LINDEX jobs 0") != "none":
+        if FIX == "lease":
+            if redis("EVAL return(redis.call('LINDEX','jobs',0)and(redis.call('SET','lease',1,'NX','EX',3))) 0") != "none":
+                redis("RPUSH parcels a")
+                redis("SET copy new")
+                redis("LPOP jobs")
+        elif redis("LINDEX jobs 0") != "none":
             if redis("LPOP jobs") != "none" or FIX != "claim":
                 redis("RPUSH parcels a")
                 redis("SET copy new")
@@ -120,7 +126,7 @@ def tests() -> None:
             assert http("GET /copy") == word
     http("POST /text?is=new")
     for _ in range({"early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
-        time.sleep(0.4)
+        time.sleep(0.4 + NAP // 10)
         if http("GET /copy") == "new":
             return
     raise AssertionError("the copy is wrong")

@@ -39,8 +39,8 @@ tested() {
 
 retested() {
     scenario "$2" "$3"
-    expect "$1" "$seedbed" retest out
-    [ "$1" = 0 ] || says "still fails as before"
+    expect "$1" "$seedbed" retest out --strict
+    [ "$1" != 1 ] || says "still (fails as before|suspect)"
 }
 
 tested 1 early
@@ -49,6 +49,8 @@ says 'GET text. from worker overtakes .SET text new. from api'
 expect 1 "$seedbed" replay out/findings/late-*
 retested 0 early commit
 retested 1 early retry
+retested 2 early long-sleep
+says 'if the fix sleeps'
 
 tested 1 edition
 says '^BUG .*redis copy'
@@ -59,10 +61,13 @@ retested 0 edition lock
 tested 1 replica
 says '^BUG .*GET /text answers .none. instead of .new'
 says 'overtakes the stream from redis to replica'
+retested 1 replica long-sleep
+retested 2 replica longest-sleep
 
 tested 1 shared
 says '^SUSPECT .*redis parcels gains 2 rows instead of 1.*late.py:'
 retested 0 shared claim
+retested 1 shared lease
 
 tested 0 views
 tested 0 order

@@ -9,6 +9,7 @@ import time
 FIX = "none"  # test_twins.sh replaces this
 mutex = threading.Lock()
 sides = []
+naps = iter([0.3, 2])
 
 
 def redis(line):
@@ -34,6 +35,7 @@ def create(name):
 
 
 def teams():
+    time.sleep({"nap": 6, "jitter": next(naps, 1)}.get(FIX, 0))
     if FIX == "atomic":
         return 201 if redis("SADD teams a") == "1" else 409
     if FIX == "unchecked":
@@ -53,7 +55,9 @@ def unique(name, clash):
 
 
 def hook(name, checks):
-    if redis(f"SADD {name}-events a") == "1" or not checks:
+    if FIX == "narrow" and redis(f"SCARD {name}-events") != "0":
+        return 200
+    if redis(f"SADD {name}-events a") == "1" or not (checks or FIX == "atomic"):
         redis(f"RPUSH {name}-runs a")
     return 200
 
