@@ -70,6 +70,7 @@ struct Carrier {
     const char *points;    /* for Mailbox.points, or NULL; never freed */
     const char *hosts;     /* for Mailbox.hosts, or NULL; borrowed */
     unsigned replacements; /* of a container that keeps only its mounts */
+    bool reruns;           /* start() also runs a command that has finished */
     bool disk_damaged; /* by a fault; the carrier clears it at INPUT_START */
     /* The carrier sets this while it runs a kernel for Linux programs. Only
      * kill() ends a kernel: it takes inputs after a HALT, and start() then runs

@@ -756,6 +756,29 @@ exchange_log_is_open(ExchangeLog *log, const Exchange *exchange)
            log->hosts[exchange->service].started <= exchange->began;
 }
 
+unsigned
+exchange_log_held(ExchangeLog *log, SimTime before)
+{
+    g_autoptr(GHashTable) held = g_hash_table_new(NULL, NULL);
+
+    for (unsigned i = 0; i < log->all->len; i++) {
+        const Exchange *one = log->all->pdata[i];
+        Connection *connection = find(log, one->caller, one->link);
+
+        if (connection != NULL && connection->opened < before &&
+            one->caller <= log->node_count) {
+            g_hash_table_add(held, connection);
+        }
+    }
+    return g_hash_table_size(held);
+}
+
+SimTime
+exchange_log_started(const ExchangeLog *log, NodeId id)
+{
+    return log->hosts[id].started;
+}
+
 Answer
 exchange_log_answer(const Exchange *exchange)
 {

@@ -62,3 +62,4 @@ HOST_FILES += %D%/pace %D%/workers
 
 EXTRA_DIST += %D%/README.md
 libsim_a_SOURCES += %D%/world_volumes.c %D%/world_volumes.h
+libsim_a_SOURCES += %D%/world_work.c %D%/world_work.h

@@ -176,7 +176,8 @@ world_recovery_observe(World *world, const Record *record)
 {
     WorldService *service = &world->services[event_cell(record->event)];
     SimTime now = event_at(record->event);
-    bool counts = world->recovers_from != 0 && now > world->recovers_from;
+    bool counts =
+        world->recovers_from != 0 && now > world->recovers_from && !world->over;
     bool was_away = is_away(service);
 
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {

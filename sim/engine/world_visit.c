@@ -199,6 +199,39 @@ world_visit_restart(World *world, NodeId host)
 }
 
 void
+world_visit_restart_callers(World *world)
+{
+    const GPtrArray *all = world_requests_all(world);
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (!world->shared->cells[one->caller]->is_client) {
+            world_visit_restart(world, one->caller);
+        }
+    }
+}
+
+bool
+world_visit_can_rerun(const World *world)
+{
+    return world->order_count == 0;
+}
+
+void
+world_visit_rerun(World *world, NodeId client)
+{
+    Cell *cell = world->shared->cells[client];
+
+    g_assert(cell->is_client);
+    cell->carrier->reruns = true;
+    world_visit_restart(world, client);
+    if (!cell_runs(cell)) {
+        cell_restart(cell, cell->now + 1);
+    }
+}
+
+void
 world_visit_heal(World *world)
 {
     for (unsigned i = 0; i < world->plan->count; i++) {

@@ -33,6 +33,12 @@ void world_visit_suspend(World *world, bool suspended);
 void world_visit_pass(World *world, SimTime until);
 /* Stops @host gracefully, and starts it again. */
 void world_visit_restart(World *world, NodeId host);
+/* Restarts the application: all nodes that have called another. */
+void world_visit_restart_callers(World *world);
+/* Returns false if the clients order faults, which a rerun would not get. */
+bool world_visit_can_rerun(const World *world);
+/* Starts the command of @client again. Stops it first if it runs. */
+void world_visit_rerun(World *world, NodeId client);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);
 /* Gives all nodes other random numbers from now on. A generator that a program

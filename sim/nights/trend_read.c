@@ -383,6 +383,9 @@ read_kinds(const Reading *reading, GError **error)
         g_autofree char *reason = signature_of_message(unknown->message);
         g_autofree char *signature = g_strconcat("unknown: ", reason, NULL);
 
+        if (g_str_has_prefix(unknown->message, RUN_UNPROVEN)) {
+            continue;
+        }
         add_kind(reading, signature, unknown->count, unknown->message,
                  (SweepUnit){unknown->first_variant, unknown->first_seed},
                  NULL);

@@ -13,6 +13,7 @@
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/node_files.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_code.h"
@@ -141,11 +142,39 @@ out:
     return status;
 }
 
+/* If checks have changed the world after the end of @first, takes the files of
+ * `keep` from a repetition without them. */
+static bool
+keep_files(const RunBody *first, GError **error)
+{
+    g_autofree RunResult *result = NULL;
+    RunOptions options;
+
+    if (first->folder == NULL || !first->result->went_on ||
+        first->result->interrupted || !node_files_are_kept(first->scenario)) {
+        return true;
+    }
+    run_options_init(&options);
+    options.seed = first->options->seed;
+    options.explore = first->options->explore;
+    options.isolation = first->options->isolation;
+    options.known = first->options->known;
+    options.keeps_in = first->folder;
+    result = g_new0(RunResult, 1);
+    return run_child_judge(&(RunBody){.options = &options,
+                                      .scenario = first->scenario,
+                                      .plan = first->plan,
+                                      .result = result,
+                                      .plan_after = -1},
+                           error) < RUN_BAD_ARGUMENTS;
+}
+
 /* Like run_child_judge(). If the run has a folder, sets *@plan to the text of
  * its plan.yaml, which the caller owns. Only the child knows the orders. */
 static int
 judge(RunBody *work, char **plan, GError **error)
 {
+    const RunBody first = *work;
     char **wanted = work->options->plan_after;
     g_autoptr(GMappedFile) after = NULL;
     int status;
@@ -173,7 +202,9 @@ judge(RunBody *work, char **plan, GError **error)
     if (*plan == NULL && work->folder != NULL) {
         *plan = plan_text(work->plan);
     }
-    return status;
+    return status < RUN_BAD_ARGUMENTS && !keep_files(&first, error)
+               ? RUN_INTERNAL
+               : status;
 }
 
 int

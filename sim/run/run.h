@@ -169,7 +169,12 @@ typedef struct RunOptions {
                   const struct RunResult *result);
     void *visit_user; /* must be older than `snapshots` */
     RunStops stops;
+    const char *keeps_in; /* a folder that gets only the files of `keep` */
 } RunOptions;
+
+/* Begins the reason of an unknown verdict that a correct system may get, too.
+ * It does not keep a sweep from passing. */
+#define RUN_UNPROVEN "recovery is not proven: "
 
 typedef struct RunViolation {
     char check[48];
@@ -251,6 +256,7 @@ typedef struct RunResult {
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
     bool interrupted;         /* see run_interrupt.h */
+    bool went_on;             /* checks have changed the world after its end */
     /* The real machine has ended a program, so the run need not repeat. */
     bool lost_process;
     /* A file that a Linux program opened, and that has changed; or "". */

@@ -142,6 +142,7 @@ static int
 visit(const RunBody *work, Engine *engine, int status, GError **error)
 {
     const RunOptions *options = work->options;
+    const char *folder = work->folder ?: options->keeps_in;
 
     if (*error != NULL || options->tail.until != 0 ||
         work->result->interrupted) {
@@ -149,10 +150,9 @@ visit(const RunBody *work, Engine *engine, int status, GError **error)
     }
     if (options->visit != NULL) {
         options->visit(options, engine_leave(engine), work->result);
-    } else if (work->folder != NULL &&
+    } else if (folder != NULL && !work->result->went_on &&
                !node_files_keep(engine_leave(engine), work->scenario,
-                                work->result->virtual_ns, work->folder,
-                                error)) {
+                                work->result->virtual_ns, folder, error)) {
         return RUN_INTERNAL;
     }
     /* Sweeps do not pay for this. Copying files has stopped the world. */

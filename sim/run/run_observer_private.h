@@ -62,6 +62,7 @@ struct RunObserver {
     bool cut;            /* stopped before its end */
     bool never_differed; /* see run_observer_never_differed() */
     bool interrupted, too_costly, defeated; /* reasons for `cut` */
+    bool went_on;                           /* see run_aftermath.h */
     char *refusal;    /* why the history is incomplete, or NULL */
     uint64_t ignored; /* operations of client programs without a model */
     char crash[sizeof(((RunResult *)NULL)->crash)];
@@ -114,7 +115,5 @@ path_of(const RunObserver *observer, const char *name)
 }
 /* In run_stuck.c. Reports a service that stays broken. The world goes on. */
 void run_stuck_check(RunObserver *observer);
-/* Reports a worker that only a restart brings back. @world has been healed. */
-void run_workers_check(RunObserver *observer, World *world);
 
 #endif

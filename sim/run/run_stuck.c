@@ -2,12 +2,10 @@
 /* Tests may end before a system has had time to recover. So the requests of
  * tolerated tests are sent again after the run, which changes no digest. */
 #include "sim/engine/world_sender.h"
-#include "sim/engine/world_visit.h"
+#include "sim/engine/world_work.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/test_wording.h"
-#include "sim/run/commands/host_files.h"
-#include "sim/run/run_interrupt.h"
-#include "sim/run/run_observer_private.h"
+#include "sim/run/run_aftermath.h"
 
 #define ROUTES_MAX 8u
 #define BROKEN                                                                 \
@@ -45,20 +43,16 @@ ask(RunObserver *observer, World *world, const Exchange *like, SimTime time)
 
     for (SimTime gone = 0, pause = SIM_S; gone < time; gone += pause) {
         SimTime now = world_visit_now(world);
-        const Record *record;
         const Exchange *sent;
         bool failed = false;
 
         pause = CLAMP(gone, SIM_S, 30 * SIM_S);
         world_sender_send(world, like, like->request);
         sent = all->pdata[all->len - 1];
-        while (run_interrupt_signal == 0 &&
-               (sent->end == EXCHANGE_WAITS ||
+        while ((sent->end == EXCHANGE_WAITS ||
                 (failed = failed || has_failed(sent))) &&
-               (record = world_visit_next(visit, now + pause)) != NULL) {
-            host_files_observe(observer->host_files, record);
+               run_aftermath_next(observer, visit, now + pause) != NULL) {
         }
-        observer->interrupted |= run_interrupt_signal != 0;
         if (!has_failed(sent) || observer->interrupted) {
             return sent;
         }
@@ -110,11 +104,11 @@ judge(RunObserver *observer, World *world, const Exchange *like)
     NodeId behind = like->service;
 
     world_visit_restart(world, like->service);
+    world_visit_restart_callers(world);
     for (unsigned i = 0; i < all->len; i++) {
         const Exchange *one = all->pdata[i];
 
         if (one->caller <= scenario->node_count) {
-            world_visit_restart(world, one->caller);
             behind = one->parent && one->parent->resent &&
                              one->parent->hash == like->hash
                          ? one->service
@@ -146,13 +140,9 @@ judge(RunObserver *observer, World *world, const Exchange *like)
         }
     }
     checks_tell(observer->checks, text);
-    checks_violate(observer->checks, "service-works", like->service,
-                   "%s stays broken after the faults%s%s; expect.back_within "
-                   "sets the time to recover",
-                   exchange_log_host(scenario, like->service),
-                   behind != like->service ? ", when it calls " : "",
-                   behind != like->service ? exchange_log_host(scenario, behind)
-                                           : "");
+    run_aftermath_blame(observer, like->service,
+                        exchange_log_host(scenario, like->service),
+                        behind != like->service ? behind : 0);
 }
 
 /* A store that only the tests use belongs to an application inside them. That
@@ -160,11 +150,12 @@ judge(RunObserver *observer, World *world, const Exchange *like)
 static void
 judge_inside(RunObserver *observer, const GPtrArray *all)
 {
+    const CommandTests *tests = command_checks_tests(observer->checks);
     const Scenario *scenario = observer->scenario;
 
     for (NodeId store = 1; store <= scenario->node_count; store++) {
         const char *name = exchange_log_host(scenario, store);
-        SimTime reached = 0;
+        SimTime reached = 0, dialed = 0;
         bool shared = false;
 
         for (unsigned i = 0; i < all->len && !shared; i++) {
@@ -177,9 +168,10 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
                 !exchange_log_failed(one)) {
                 reached = one->ended;
             }
+            dialed = one->service == store ? MAX(dialed, one->opened) : dialed;
         }
         if (!shared && reached > 0 &&
-            command_checks_keep_failing(observer->checks, reached)) {
+            command_tests_keep_failing(tests, reached, true)) {
             g_autofree char *why = g_strdup_printf(
                 "the application in the tests keeps failing after the faults, "
                 "and never reaches %s again; let it reconnect, or raise "
@@ -187,6 +179,14 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
                 name);
 
             checks_doubt(observer->checks, why);
+        } else if (!shared && scenario->rate_count > 0 &&
+                   (dialed > 0 || all->len == 0) &&
+                   command_tests_keep_failing(tests, MAX(reached, dialed),
+                                              false)) {
+            checks_doubt(observer->checks, RUN_UNPROVEN
+                         "the tests keep failing after the faults, and never "
+                         "connect to their store again; let their fixtures and "
+                         "the application in them reconnect");
         }
     }
 }
@@ -196,10 +196,18 @@ run_stuck_check(RunObserver *observer)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) broken = g_ptr_array_new();
+    const CommandTests *tests = command_checks_tests(observer->checks);
+    Reruns *reruns = NULL;
     World *world = engine_leave(observer->engine);
     const GPtrArray *all = world_requests_all(world);
 
     g_assert(observer->scenario->expect.back_within > 0);
+    if (!command_tests_tolerated(tests, 0, SIM_NEVER) &&
+        !(command_tests_had_faults(tests) && command_tests_client(tests) != 0 &&
+          world_work_is_unproven(world))) {
+        return;
+    }
+    judge_inside(observer, all);
     world_visit_heal(world);
     for (unsigned i = all->len, count = 0; i-- > 0 && count < ROUTES_MAX;) {
         const Exchange *one = all->pdata[i];
@@ -209,8 +217,8 @@ run_stuck_check(RunObserver *observer)
         if (can_repeat(observer, one) &&
             g_hash_table_add(seen, (char *)one->name) &&
             (last || has_failed(one)) &&
-            command_checks_tolerated(observer->checks, one->began,
-                                     last ? SIM_NEVER : one->ended)) {
+            command_tests_tolerated(tests, one->began,
+                                    last ? SIM_NEVER : one->ended)) {
             count++;
             if (!ask(observer, world, one,
                      observer->scenario->expect.back_within)) {
@@ -218,8 +226,17 @@ run_stuck_check(RunObserver *observer)
             }
         }
     }
+    if (world_work_is_unproven(world) || world_work_is_hidden(world) ||
+        !command_tests_have_passed(tests)) {
+        reruns = run_reruns_begin(observer, world);
+    }
+    /* A rerun may have removed the data that was in the way. */
+    for (unsigned i = broken->len; i-- > 0;) {
+        if (ask(observer, world, broken->pdata[i], 10 * SIM_S) != NULL) {
+            g_ptr_array_remove_index(broken, i);
+        }
+    }
     if (broken->len == 0) {
-        judge_inside(observer, all);
         run_workers_check(observer, world);
     }
     /* Only now, because a restart may cure them all. */
@@ -227,5 +244,8 @@ run_stuck_check(RunObserver *observer)
          i < broken->len && checks_violations(observer->checks)->len == 0;
          i++) {
         judge(observer, world, broken->pdata[i]);
+    }
+    if (reruns != NULL) {
+        run_reruns_end(reruns);
     }
 }

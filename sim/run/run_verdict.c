@@ -107,11 +107,12 @@ rank(RunResult *result, const char *wanted)
     all[0] = first;
 }
 
-/* Unless the run has a doubt already, takes @why if no entry accepts it. */
+/* Unless the run has a firm doubt, takes @why if no entry accepts it. */
 static void
 offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
 {
-    if (result->unknown[0] == '\0' && why[0] != '\0') {
+    if (why[0] != '\0' && (result->unknown[0] == '\0' ||
+                           g_str_has_prefix(result->unknown, RUN_UNPROVEN))) {
         g_strlcpy(result->unknown, why, sizeof(result->unknown));
         if (observer->known != NULL) {
             run_known_filter_unknown(observer->known, result, observer->now);
@@ -158,10 +159,12 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     if (observer->scenario->expect.commands) {
         command_checks_judge_waits(observer->checks);
         if (checks_whole(observer->checks) && !observer->options->visit &&
+            !observer->options->keeps_in &&
             checks_violations(observer->checks)->len == 0 &&
-            command_checks_tolerated(observer->checks, 0, SIM_NEVER) &&
+            command_checks_tests(observer->checks) != NULL &&
             world_recovery_is_owed(engine_world(observer->engine))) {
             run_stuck_check(observer);
+            result->went_on = observer->went_on;
         }
     }
     checks_finish(observer->checks, observer->now);

@@ -2,10 +2,7 @@
 /* All requests may work although a worker is dead. It has stopped polling or
  * lost its subscription, and a restart brings that back. */
 #include "sim/engine/exchange_log.h"
-#include "sim/engine/world_visit.h"
-#include "sim/run/commands/host_files.h"
-#include "sim/run/run_interrupt.h"
-#include "sim/run/run_observer_private.h"
+#include "sim/run/run_aftermath.h"
 
 #define SUBSCRIBES "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN basic.consume"
 #define CANCELS                                                                \
@@ -51,9 +48,7 @@ await(RunObserver *observer, World *world, GTree *duties, SimTime time,
       bool patient)
 {
     const GPtrArray *all = world_requests_all(world);
-    g_autoptr(WorldVisit) visit = world_visit_watch(world);
     SimTime began = world_visit_now(world);
-    const Record *record;
     unsigned i = 0;
 
     for (SimTime until = began + SIM_S;; until += SIM_S) {
@@ -65,15 +60,11 @@ await(RunObserver *observer, World *world, GTree *duties, SimTime time,
                 g_tree_remove(duties, one);
             }
         }
-        observer->interrupted |= run_interrupt_signal != 0;
         if ((g_tree_nnodes(duties) == 0 && !patient) || observer->interrupted ||
             until >= began + time + SIM_S) {
             return;
         }
-        while ((record = world_visit_next(visit, until)) != NULL) {
-            host_files_observe(observer->host_files, record);
-        }
-        world_visit_pass(world, until);
+        run_aftermath_wait(observer, world, SIM_S);
     }
 }
 

@@ -130,6 +130,7 @@ start(Carrier *carrier, const NodeSetup *setup, GError **error)
     CommandCarrier *host = (CommandCarrier *)carrier;
 
     host->stopping = host->killed = false;
+    host->finished &= !carrier->reruns;
     host->idle = setup->config == NULL;
     g_string_truncate(host->restart, 0);
     if (host->history != NULL) {

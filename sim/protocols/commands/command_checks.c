@@ -434,9 +434,6 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
               "write one JSON value in each line, and give an assertion its "
               "assert_type and condition");
         break;
-    case MAILBOX_PROBE_JUNIT:
-        command_tests_junit(self->tests, id, record_payload(probe));
-        break;
     case MAILBOX_PROBE_MEMORY:
         command_memory_probe(self, id, probe);
         break;
@@ -664,20 +661,12 @@ command_checks_refusals(const Checks *checks, bool passed, CommandRefusal *rows)
     }
 }
 
-bool
-command_checks_tolerated(const Checks *checks, SimTime from, SimTime to)
+const CommandTests *
+command_checks_tests(const Checks *checks)
 {
     const CommandChecks *self = checks_family(checks, &command_checks_family);
 
-    return self->tests && command_tests_tolerated(self->tests, from, to);
-}
-
-bool
-command_checks_keep_failing(const Checks *checks, SimTime since)
-{
-    const CommandChecks *self = checks_family(checks, &command_checks_family);
-
-    return self->tests && command_tests_keep_failing(self->tests, since);
+    return self->tests;
 }
 
 void

@@ -4,7 +4,7 @@
 #define SEEDBED_COMMAND_CHECKS_H
 
 #include "sim/checks/checks.h"
-#include "sim/protocols/commands/command_outcome.h"
+#include "sim/protocols/commands/command_tests.h"
 #include "sim/protocols/commands/command_refusals.h"
 
 /* These begin the lines about a CommandTrouble. */
@@ -30,12 +30,8 @@ void command_checks_judge_waits(Checks *checks);
 /* Calls command_refusals_select() for all hosts, first for a failed one. */
 void command_checks_refusals(const Checks *checks, bool passed,
                              CommandRefusal *rows);
-/* Returns true if a tolerated test may have run between @from and @to. */
-bool command_checks_tolerated(const Checks *checks, SimTime from, SimTime to);
-/* Returns true if at least half of the tests after @since were tolerated, and
- * one of them got a 5xx when the time to recover from a later fault was over.
- * Other errors may be those of a fixture. */
-bool command_checks_keep_failing(const Checks *checks, SimTime since);
+/* Returns NULL before the first step. Borrowed. */
+const CommandTests *command_checks_tests(const Checks *checks);
 /* Call it after checks_finish(). */
 void command_checks_outcome(const Checks *checks, CommandOutcome *outcome);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the results and the requests of each client, and counts outcomes. */
+/* Judges the results of each client, and counts outcomes. */
 #include "sim/protocols/commands/command_tests.h"
 
 #include <inttypes.h>
@@ -7,20 +7,11 @@
 
 #include "sim/protocols/commands/command_state.h"
 #include "sim/protocols/commands/commands_companion.h"
-#include "sim/protocols/commands/test_junit.h"
-#include "sim/protocols/commands/test_output.h"
+#include "sim/protocols/commands/test_client.h"
 #include "sim/protocols/commands/test_times.h"
 #include "sim/protocols/commands/test_tolerance.h"
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
-
-typedef struct Client {
-    TestOutput *output; /* NULL before the first line */
-    TestReport junit;
-    char *cut_path;        /* the file that junit.cut is about */
-    ExchangeLog *requests; /* NULL before its first step */
-    SimTime began;         /* that step */
-} Client;
 
 typedef struct Judged {
     NodeId client;
@@ -29,7 +20,7 @@ typedef struct Judged {
 
 struct CommandTests {
     Checks *checks;
-    Client *clients; /* by id */
+    TestClient *clients; /* by id */
     unsigned host_count;
     GArray *faults; /* of TestFault */
     uint64_t passed, failed, tolerated, skipped, says_skipped;
@@ -69,92 +60,13 @@ command_tests_fact(CommandTests *tests, const Fact *fact)
                      checks_now(tests->checks));
 }
 
-/* The probes of panics come behind all lines of a step, in the same order.
- * Returns the next one from *@next on, if @line has caused it, or else NULL. */
-static const Effect *
-panic_of(const Effects *fx, Slice line, unsigned *next)
-{
-    for (; *next < fx->count; ++*next) {
-        const Effect *effect = &fx->items[*next];
-
-        if (effect->kind == EFFECT_PROBE &&
-            effect->probe.id == COMMANDS_PROBE_PANIC) {
-            Slice text = record_payload(effect);
-
-            return text.size == line.size &&
-                           memcmp(text.data, line.data, line.size) == 0
-                       ? &fx->items[(*next)++]
-                       : NULL;
-        }
-    }
-    return NULL;
-}
-
 void
 command_tests_step(CommandTests *tests, NodeId id, const Record *record)
 {
-    Client *client = &tests->clients[id];
-    SimTime now = checks_now(tests->checks);
-    unsigned next = 0;
-
     g_ptr_array_set_size(tests->own_panics, 0);
-    if (!is_read(tests, id)) {
-        return;
-    }
-    if (client->requests == NULL) {
-        client->requests = exchange_log_of_client(tests->host_count, id);
-        client->began = now;
-    }
-    exchange_log_observe(client->requests, record);
-    for (unsigned i = 0; i < record->fx->count; i++) {
-        const Effect *effect = &record->fx->items[i];
-        uint32_t probe = effect->kind == EFFECT_PROBE ? effect->probe.id : 0;
-        const Effect *panic =
-            probe == PROBE_PRINTED
-                ? panic_of(record->fx, record_payload(effect), &next)
-                : NULL;
-
-        /* A server beside the tests has further values in its probes. */
-        if ((probe == PROBE_PRINTED && effect->probe.count == 1) ||
-            (probe == MAILBOX_PROBE_OPEN_LINE &&
-             record_payload(effect).size > 0)) {
-            client->output = client->output ?: test_output_new();
-            (probe == PROBE_PRINTED ? test_output_line : test_output_open_line)(
-                client->output, record_payload(effect), now);
-            if (panic != NULL && test_output_owns_panic(client->output)) {
-                g_ptr_array_add(tests->own_panics, (void *)panic);
-            }
-        }
-    }
-}
-
-/* A script may write a file in several pieces, and close it after each. */
-void
-command_tests_junit(CommandTests *tests, NodeId id, Slice payload)
-{
-    Client *client = &tests->clients[id];
-    size_t length = strnlen((const char *)payload.data, payload.size);
-    g_autofree char *path =
-        commands_companion_clean(slice_sub(payload, 0, length));
-    g_autoptr(GError) error = NULL;
-
-    if (!is_read(tests, id) || length == payload.size) {
-        return;
-    }
-    if (g_strcmp0(path, client->cut_path) == 0) {
-        g_clear_pointer(&client->junit.cut, g_free);
-        g_clear_pointer(&client->cut_path, g_free);
-    }
-    if (!test_junit_read(
-            &client->junit,
-            slice_sub(payload, length + 1, payload.size - length - 1),
-            checks_now(tests->checks), &error) &&
-        client->junit.cut == NULL) {
-        g_autofree char *why =
-            commands_companion_clean(slice_text(error->message));
-
-        client->junit.cut = g_strdup_printf("%s: %s", path, why);
-        client->cut_path = g_steal_pointer(&path);
+    if (is_read(tests, id)) {
+        test_client_step(&tests->clients[id], record, tests->host_count,
+                         tests->own_panics);
     }
 }
 
@@ -265,7 +177,7 @@ note_meeting(CommandTests *tests, NodeId id)
 static void
 excuse_command(CommandTests *tests, NodeId id)
 {
-    Client *client = &tests->clients[id];
+    TestClient *client = &tests->clients[id];
     const Scenario *scenario = checks_scenario(tests->checks);
     const GPtrArray *all = test_requests_mark(
         client->requests, tests->faults,
@@ -316,15 +228,6 @@ doubt_no_pass(CommandTests *tests, NodeId id, bool tolerated)
     }
 }
 
-static void
-clear_client(Client *client)
-{
-    g_clear_pointer(&client->output, test_output_free);
-    g_clear_pointer(&client->cut_path, g_free);
-    g_clear_pointer(&client->requests, exchange_log_free);
-    test_report_clear(&client->junit);
-}
-
 /* Returns true if a runner may end with @status because @count tests have
  * failed. Besides 1, these are of make, CTest, nextest, Cargo and Mocha. */
 static bool
@@ -347,7 +250,7 @@ is_no_test(const TestCase *one)
 static void
 judge_cases(CommandTests *tests, NodeId id, int status)
 {
-    Client *client = &tests->clients[id];
+    TestClient *client = &tests->clients[id];
     TestReport *report = &client->junit;
     Judged judged = {id, g_array_ref(report->cases)};
     g_autoptr(GPtrArray) timed_out = g_ptr_array_new();
@@ -358,11 +261,7 @@ judge_cases(CommandTests *tests, NodeId id, int status)
                                          ->command.variables.lines,
                                      "SEEDBED_MARKS") != NULL;
 
-    if (client->output != NULL) {
-        test_report_join(report, test_output_end(client->output));
-    }
-    test_tolerance_judge(report->cases, checks_scenario(tests->checks), id,
-                         client->requests, tests->faults);
+    test_client_end(client, checks_scenario(tests->checks), id, tests->faults);
     if (report->cases->len == 0 && !report->says_some &&
         is_awaited(tests, id) && is_status_of(status, 1)) {
         excuse_command(tests, id);
@@ -409,7 +308,7 @@ bool
 command_tests_judge(CommandTests *tests, NodeId id, int status)
 {
     const CommandTests before = *tests;
-    Client *client = &tests->clients[id];
+    TestClient *client = &tests->clients[id];
     const TestReport *report = &client->junit;
     bool ended = status >= 0, good;
     uint64_t failed, no_tests = 0;
@@ -440,7 +339,7 @@ command_tests_judge(CommandTests *tests, NodeId id, int status)
             tests->by_status = true;
         }
     }
-    clear_client(client);
+    test_client_clear(client);
     client->junit = test_report_make();
     return (failed > 0 && (!good || status == 0)) ||
            is_status_of(status, failed + tests->tolerated - before.tolerated);
@@ -502,9 +401,47 @@ command_tests_tolerated(const CommandTests *tests, SimTime from, SimTime to)
 }
 
 bool
-command_tests_keep_failing(const CommandTests *tests, SimTime since)
+command_tests_excused(const CommandTests *tests, const char *name)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < tests->judged->len; i++) {
+        const GArray *cases = g_array_index(tests->judged, Judged, i).cases;
+
+        for (unsigned k = 0; k < cases->len; k++) {
+            const TestCase *one = &g_array_index(cases, TestCase, k);
+
+            found |= one->tolerated && g_str_equal(one->name, name);
+        }
+    }
+    return found;
+}
+
+NodeId
+command_tests_client(const CommandTests *tests)
+{
+    NodeId found = 0;
+
+    for (NodeId id = tests->host_count; id > 0; id--) {
+        if (!is_awaited(tests, id)) {
+            continue;
+        }
+        if (scenario_client_group(checks_scenario(tests->checks), id)
+                    ->after_faults > 0 ||
+            tests->clients[id].requests != NULL) {
+            return 0;
+        }
+        found = id;
+    }
+    return found;
+}
+
+bool
+command_tests_keep_failing(const CommandTests *tests, SimTime since,
+                           bool surely)
 {
     SimTime last = 0;
+    unsigned count = 0;
     int excess = 0;
 
     for (unsigned i = 0; i < tests->judged->len; i++) {
@@ -518,17 +455,26 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since)
             if (one->began > since) {
                 excess += one->tolerated - (one->outcome == TEST_PASSED);
             }
-            if (one->tolerated &&
-                test_wording_read(one->message ?: "").status &&
+            if (one->tolerated && one->began > since &&
+                (!surely || test_wording_read(one->message ?: "").status) &&
                 !test_faults_near(tests->faults, one->began, one->ended,
-                                  group->command.recovery, 0)) {
+                                  surely ? group->command.recovery
+                                         : TEST_FAULTS_IN_FORCE,
+                                  0)) {
+                count++;
                 last = MAX(last, one->began);
             }
         }
     }
-    return excess >= 0 && since < last &&
+    return excess >= 0 && count > !surely &&
            test_faults_near(tests->faults, since, last, TEST_FAULTS_IN_FORCE,
                             0) != NULL;
+}
+
+bool
+command_tests_had_faults(const CommandTests *tests)
+{
+    return tests->faults->len > 0;
 }
 
 bool
@@ -582,7 +528,7 @@ command_tests_new(Checks *checks, unsigned host_count)
 
     *tests =
         (CommandTests){.checks = checks,
-                       .clients = g_new0(Client, host_count + 1),
+                       .clients = g_new0(TestClient, host_count + 1),
                        .host_count = host_count,
                        .faults = test_faults_new(),
                        .own_panics = g_ptr_array_new(),
@@ -598,7 +544,7 @@ void
 command_tests_free(CommandTests *tests)
 {
     for (NodeId id = 1; id <= tests->host_count; id++) {
-        clear_client(&tests->clients[id]);
+        test_client_clear(&tests->clients[id]);
     }
     g_array_unref(tests->faults);
     for (unsigned i = 0; i < tests->judged->len; i++) {

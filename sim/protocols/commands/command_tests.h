@@ -16,8 +16,6 @@ void command_tests_free(CommandTests *tests);
 void command_tests_fact(CommandTests *tests, const Fact *fact);
 /* Takes the requests and the output of a step of host @id. */
 void command_tests_step(CommandTests *tests, NodeId id, const Record *record);
-/* Takes the payload of MAILBOX_PROBE_JUNIT. */
-void command_tests_junit(CommandTests *tests, NodeId id, Slice payload);
 /* Returns true if a panic of host @id belongs to a test. @probe is of the
  * latest step, or NULL for text behind the last line. */
 bool command_tests_own_panic(const CommandTests *tests, NodeId id,
@@ -27,9 +25,20 @@ bool command_tests_own_panic(const CommandTests *tests, NodeId id,
  * be missing. Returns true if failed tests explain the status. */
 bool command_tests_judge(CommandTests *tests, NodeId id, int status);
 void command_tests_count(const CommandTests *tests, CommandOutcome *outcome);
-bool command_tests_keep_failing(const CommandTests *tests, SimTime since);
+/* Returns the first client that the run exists for. Returns 0 if one of them
+ * has not ended, or has the key after_faults. */
+NodeId command_tests_client(const CommandTests *tests);
+/* Returns true if at least half of the tests after @since were tolerated, and
+ * two of them came after the end of a later fault. With @surely, one must
+ * instead get a 5xx after the time to recover, which no fixture would. */
+bool command_tests_keep_failing(const CommandTests *tests, SimTime since,
+                                bool surely);
+/* Returns true if a tolerated test may have run between @from and @to. */
 bool command_tests_tolerated(const CommandTests *tests, SimTime from,
                              SimTime to);
+/* Returns true if a test with @name was tolerated. */
+bool command_tests_excused(const CommandTests *tests, const char *name);
+bool command_tests_had_faults(const CommandTests *tests);
 bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */
 bool command_tests_only_status(const CommandTests *tests);

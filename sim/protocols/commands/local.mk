@@ -27,6 +27,7 @@ libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h
 libsim_a_SOURCES += %D%/sdk_line.c %D%/sdk_line.h
 libsim_a_SOURCES += %D%/test_requests.c %D%/test_requests.h
+libsim_a_SOURCES += %D%/test_client.c %D%/test_client.h
 libsim_a_SOURCES += %D%/test_faults.c %D%/test_faults.h
 libsim_a_SOURCES += %D%/test_junit.c %D%/test_junit.h
 libsim_a_SOURCES += %D%/test_output.c %D%/test_output.h

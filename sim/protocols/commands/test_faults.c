@@ -27,6 +27,16 @@ test_faults_new(void)
     return faults;
 }
 
+GArray *
+test_faults_everywhere(void)
+{
+    TestFault fault = {1, FAULT_KILL, 0, SIM_NEVER,
+                       .hosts = g_malloc(NODE_ID_MAX + 1)};
+
+    memset(fault.hosts, 1, NODE_ID_MAX + 1);
+    return g_array_append_val(test_faults_new(), fault);
+}
+
 /* A container may take longer to stop than its fault lasts. */
 static void
 count_stopping(TestFault *fault, const Scenario *scenario)

@@ -26,6 +26,8 @@ typedef struct TestFault {
 
 /* Returns an empty array of TestFault, which the caller owns. */
 GArray *test_faults_new(void);
+/* Likewise, with one fault that hits all hosts at all times. */
+GArray *test_faults_everywhere(void);
 void test_faults_fact(GArray *faults, const Fact *fact,
                       const Scenario *scenario, SimTime now);
 /* Returns a fault that was in force between @from and @to, or at most @recovery

@@ -31,6 +31,7 @@ typedef struct TestCase {
     /* The judgement of a failure. */
     bool tolerated;
     bool unclear;   /* only the message has decided */
+    bool waited;    /* it gave up waiting for an effect */
     char *reason;   /* may be NULL */
     uint64_t fault; /* the number of the fault that explains it, or 0 */
 } TestCase;

@@ -508,6 +508,7 @@ decide_wait(const Judging *judging, const TestFault *fault,
                       : "it waited in vain, with no fault near",
         last != NULL ? "; the last " : "", NULL);
 
+    judging->test->waited = true;
     return decide(judging, fault, text, last);
 }
 

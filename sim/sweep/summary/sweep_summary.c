@@ -320,6 +320,7 @@ int
 sweep_summary_status(const SweepSummary *summary)
 {
     const Merge *merge = summary->outcome.merge;
+    uint64_t unproven = 0;
 
     if (summary->counts[RESULTS_ERROR] > 0) {
         return RUN_INTERNAL;
@@ -336,7 +337,15 @@ sweep_summary_status(const SweepSummary *summary)
         (!merge_is_complete(merge) || !merge_has_one_build(merge))) {
         return RUN_UNKNOWN;
     }
-    return summary->counts[RESULTS_UNKNOWN] > 0 ||
+    for (unsigned i = 0;
+         summary->counts[RESULTS_PASS] > 0 && i < summary->unknowns->len; i++) {
+        const ResultsUnknown *one =
+            &g_array_index(summary->unknowns, ResultsUnknown, i);
+
+        unproven +=
+            g_str_has_prefix(one->message, RUN_UNPROVEN) ? one->count : 0;
+    }
+    return summary->counts[RESULTS_UNKNOWN] > unproven ||
                    summary->outcome.interrupted || summary->doubt != NULL ||
                    results_unjudged(summary->criteria) != NULL ||
                    sweep_summary_runs(summary) == 0

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the requests between services say about their recovery. */
+#ifndef SEEDBED_WORLD_WORK_H
+#define SEEDBED_WORLD_WORK_H
+
+#include "sim/engine/exchange_log.h"
+#include "sim/engine/world.h"
+
+typedef struct WorldSpan {
+    SimTime from, to;
+} WorldSpan;
+
+/* Returns true if a service has had trouble with another, and has not done all
+ * kinds of its earlier work since. */
+bool world_work_is_unproven(const World *world);
+/* Returns true if services call others, and work in the background or for
+ * requests that Seedbed cannot send again. */
+bool world_work_is_hidden(const World *world);
+/* Returns the first statement that works during @has, and never during @lacks,
+ * or NULL. With @jobs, it must be a commit in the background. Borrowed. */
+const Exchange *world_work_missing(const World *world, WorldSpan has,
+                                   WorldSpan lacks, bool jobs);
+/* Returns exchange_log_held(). */
+unsigned world_work_connections(const World *world, SimTime before);
+
+#endif
