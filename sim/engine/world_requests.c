@@ -196,7 +196,12 @@ world_requests_apply(World *world, Active *active)
 
     g_assert(exchange != NULL && exchange->caller == caller->id);
     if (active->fault->kind == FAULT_REQUEST_TWIN) {
-        world_requests_twin(world, active);
+        if (active->fault->lag > 0 && exchange->from.tap == 0) {
+            world_continue_line(world, (unsigned)(active - world->actives),
+                                world->now + active->fault->lag);
+        } else {
+            world_requests_twin(world, active);
+        }
         if (active->fault->duration == 0 || exchange->from.tap != 0) {
             return;
         }

@@ -89,6 +89,7 @@ typedef struct Fault {
      * apply such a line, because the program orders it again. */
     char *ordered;
     bool ignored; /* the order with this number and kind has no effect */
+    SimTime lag;  /* of the second request of request-twin */
 } Fault;
 
 typedef struct Plan {

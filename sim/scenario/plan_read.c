@@ -24,6 +24,7 @@ static const struct {
     {"function", FAULT_FUNCTION, false},
     {"hit", FAULT_FUNCTION, false},
     {"send", FAULT_SENDS, false},
+    {"lag", FAULT_SENDS, false},
 };
 
 static Plan *parse_tree(YamlTree *tree, const char *name,

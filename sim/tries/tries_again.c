@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_experiments.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_judge.h"
+#include "sim/tries/try_late.h"
 #include "sim/tries/try_lines.h"
 #include "sim/tries/try_rows.h"
 #include "sim/tries/try_state.h"
@@ -374,10 +375,14 @@ judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
         judge_symptom(self, try, old, nearness, symptom);
     }
     if (!has(row, "error", "")) {
-        doubt(self, "", json_read_text(row, "error"));
+        if (nearness == OWN || !has(row, "error", TRY_LATE_TOO_SLOW)) {
+            doubt(self, "", json_read_text(row, "error"));
+        }
     } else if (has(row, "outcome", "missed")) {
-        g_strlcpy(self->missed, json_read_text(row, "what"),
-                  sizeof self->missed);
+        if (try->fault->lag == 0) {
+            g_strlcpy(self->missed, json_read_text(row, "what"),
+                      sizeof self->missed);
+        }
     } else {
         self->again->struck++;
         self->is_back |= thorough && json_read_number(row, "back");
@@ -637,7 +642,8 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     runs->retests = true;
     runs->doubled = NULL;
     EACH (one, json_read_member(finding, "tables")) {
-        if (has(one, "verdict", "doubled")) {
+        if (!has(one, "verdict", "") &&
+            json_read_number(one, "with") > json_read_number(one, "without")) {
             runs->doubled = g_intern_string(json_read_text(one, "table"));
         }
     }

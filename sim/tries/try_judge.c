@@ -42,6 +42,7 @@ evidence_of(const TryRuns *runs, const Try *try)
     evidence.route_was = (char *)moment->cause_was;
     evidence.waited = moment->asked == moment->from;
     evidence.background = request->test_request[0] == '\0';
+    evidence.lag_ns = try->fault->lag;
     if (try->late != NULL) {
         evidence.background = try->late->job;
         evidence.guessed = try->late->job && !try->late->claimed;
@@ -128,6 +129,7 @@ investigate(Trial *self, JsonObject *memory)
     TryRuling *ruling = &self->ruling;
     SimTime duration = self->try->fault->duration;
 
+    /* Leaves room for a fix that sleeps; see try_overlap_await(). */
     if (self->runs->retests && self->try->fault->kind == FAULT_REQUEST_TWIN &&
         duration > 0) {
         duration += 4 * (self->try->moment->at - self->try->moment->before);

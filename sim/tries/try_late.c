@@ -188,10 +188,13 @@ wrong_table(TryCase *self)
     while ((one = try_state_clearest(&self->ruling.tables, TRY_WRONG))) {
         g_autofree char *word = g_regex_escape_string(one->word, -1);
         bool twice = is_done_twice(self, one);
-        bool wrong = (twice || !one->queue) &&
-                     !g_regex_match_simple(
-                         TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
-                         self->tried->read_writes, G_REGEX_RAW, 0);
+        bool wrong =
+            (twice ||
+             !(one->queue || (one->shown.messages && one->fate == TRY_DOUBLED &&
+                              one->shown.doubt >= TRY_STATE_INCIDENTAL))) &&
+            !g_regex_match_simple(
+                TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
+                self->tried->read_writes, G_REGEX_RAW, 0);
 
         for (unsigned i = 0; wrong && i < self->evidence->starts; i++) {
             wrong = twice ||
@@ -373,7 +376,6 @@ try_late_judge(TryCase *self)
                 evidence->lag_ns + TRY_JOBS_HOLD);
     } else if (evidence->thorough && self->ruling.n_symptoms == 0 &&
                tried->lasted_ns < evidence->lag_ns) {
-        self->ruling.error = "the work takes longer than its caller lets a "
-                             "request be held; if the fix sleeps, remove that";
+        self->ruling.error = TRY_LATE_TOO_SLOW;
     }
 }

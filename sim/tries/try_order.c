@@ -8,7 +8,7 @@
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
 #define LATE(stream, words)                                                    \
-    FAULT_REQUEST_DELAY, stream, TRY_JOBS_HOLD, words, TRY_METHOD__LATE, 0
+    FAULT_REQUEST_DELAY, stream, TRY_JOBS_HOLD, words, TRY_METHOD__LATE, 0, 0
 
 static const TryFault faults[] = {
     [CLOSED] = {"closed", FAULT_REQUEST_CLOSE, true, 0,
@@ -37,18 +37,23 @@ static const TryFault faults[] = {
     {"repeat-503", FAULT_REQUEST_503, false, 0, "keeps getting a 503 for",
      .method = TRY_METHOD__REPEAT},
     {"twins", FAULT_REQUEST_TWIN, false, 5 * SIM_S, "serves both in step from",
-     TRY_METHOD__TWINS, TRY_HEALS_LEVEL},
+     TRY_METHOD__TWINS, .heals = TRY_HEALS_LEVEL},
     {"twins-held", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
      "serves the second while the first waits for", TRY_METHOD__TWINS,
-     TRY_HEALS_PASSED},
+     .heals = TRY_HEALS_PASSED},
     {"twins-last", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
      "serves the second while the first waits for", TRY_METHOD__TWINS,
-     TRY_HEALS_PASSED},
+     .heals = TRY_HEALS_PASSED},
     {"again", FAULT_REQUEST_TWIN, true, 0, "gets the request again after",
      .method = TRY_METHOD__AGAIN},
     {"pairs", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
      "serves the second while the first waits for", TRY_METHOD__PAIRS,
-     TRY_HEALS_PASSED},
+     .heals = TRY_HEALS_PASSED},
+    {"twins-later", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
+     "serves the second 1.5 s later, while the first waits for",
+     TRY_METHOD__TWINS, TRY_HEALS_PASSED, 1500 * SIM_MS},
+    {"again-later", FAULT_REQUEST_TWIN, true, 0,
+     "gets the request again long after", TRY_METHOD__AGAIN, .lag = 30 * SIM_S},
     /* The last rows are for the values of TryLate.slot. */
     {"late", LATE(false, "is overtaken at")},
     {"late-2", LATE(false, "is overtaken at")},
@@ -198,7 +203,7 @@ is_write(const TryRequest *request)
  * had before. They meet at its first new statement, and at each new commit. */
 static void
 add_twins(GArray *tries, const GArray *requests, unsigned index,
-          unsigned stretch, const Scenario *scenario)
+          unsigned stretch, bool every, const Scenario *scenario)
 {
     const TryRequest *all = (const void *)requests->data, *own = &all[index];
     unsigned earlier = 0, writes = 0, writes_before = 0;
@@ -223,6 +228,7 @@ add_twins(GArray *tries, const GArray *requests, unsigned index,
                              : TRY_LIKELY;
 
         if (faults[k].kind == FAULT_REQUEST_TWIN && succeeds(moment) &&
+            (faults[k].lag == 0 || (every && !moment->gate.timed)) &&
             is_on(faults[k].method, scenario) &&
             (faults[k].method != TRY_METHOD__PAIRS ||
              (own->pair.partner != 0 &&
@@ -269,7 +275,7 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
         Stretch *stretch = &stretches[number];
         unsigned depth = depth_of(stretch->listed++, stretch->size);
 
-        add_twins(tries, requests, i, number, scenario);
+        add_twins(tries, requests, i, number, every, scenario);
         for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
             Try try = {&all[i], &faults[k], &all[i].moments[faults[k].after],
                        .stretch = number,

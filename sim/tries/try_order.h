@@ -36,6 +36,7 @@ typedef struct TryFault {
     const char *words; /* between the caller and the request */
     TryMethod method;
     uint8_t heals; /* a TryHeals, or 0 if the request decides */
+    SimTime lag;   /* of a twin; such a fault is only for a retest */
 } TryFault;
 
 typedef struct Try {

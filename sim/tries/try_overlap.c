@@ -7,6 +7,9 @@
 #include "sim/engine/world_visit.h"
 #include "sim/tries/try_hold.h"
 
+/* For a twin that lags. Many leases and time-outs are 5 s. */
+#define LONG_HOLD (4700 * SIM_MS)
+
 typedef struct Overlap {
     TryWatch *watch;
     unsigned next; /* exchange */
@@ -109,8 +112,9 @@ try_overlap_await(TryWatch *watch, SimTime until)
     self.next = watch->struck->number + 1;
     /* A supposed fix may sleep, and longer in the second twin. */
     most += (began - watch->asked->began) * (watch->look->retests ? 20 : 1);
-    try_watch_until(watch, began + MIN(most, watch->look->duration - SIM_S),
-                    may_go_on, &self);
+    most = watch->look->lags ? LONG_HOLD
+                             : MIN(most, watch->look->duration - SIM_S);
+    try_watch_until(watch, began + most, may_go_on, &self);
     seen->overlapped =
         self.second != NULL &&
         (self.second->end == EXCHANGE_ANSWERED || has_followed(&self) ||
@@ -119,6 +123,9 @@ try_overlap_await(TryWatch *watch, SimTime until)
     seen->passed =
         has_ended(&self) && watch->asked->end == EXCHANGE_WAITS &&
         (watch->asked->from.tap == 0 || watch->asked->answering == SIM_NEVER);
+    /* The caller has timed out, which is another fault. */
+    seen->moved |= watch->look->lags && (watch->struck->end != EXCHANGE_WAITS ||
+                                         watch->asked->end != EXCHANGE_WAITS);
     seen->lasted_ns = watch->now - began + 1;
     world_visit_heal(watch->world);
     if (self.second != NULL) {

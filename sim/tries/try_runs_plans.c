@@ -55,6 +55,7 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     Fault line = {0, try->fault->kind, moment->at, .duration = look->duration};
 
     g_assert(tried && moment->at > runs->baseline.plan_origin);
+    line.lag = try->fault->lag;
     if (try->fault->method == TRY_METHOD__PAIRS) {
         Slice bytes = try_record_write(runs->seen, request->pair.partner);
 
@@ -74,7 +75,8 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     look->regrets = moment->regrets;
     look->heals = moment->asked == moment->from &&
                   request->test_request[0] != '\0' && line.kind != FAULT_KILL;
-    look->heals = (try->fault->heals ?: look->heals) & 0x7fu;
+    look->heals = (try->fault->heals ?: look->heals) & 0x3fu;
+    look->lags = line.lag > 0;
     look->retests = runs->retests;
     look->sends = line.kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
     look->until = until_of(runs, try, moment->after);

@@ -494,6 +494,10 @@ try_twins_judge_again(TryCase *self)
         if (!begin(self, depth)) {
             return;
         }
+        if (self->evidence->lag_ns > 0 && (paused = with_pause(self)) != NULL) {
+            self->tried = paused;
+            self->after = TRY_CASE_SEE(self, AGAIN_PATIENT, AFTER);
+        }
         if (by_exit(self)) {
             self->ruling.symptoms[0]->level = (char *)"suspect";
             continue;

@@ -39,8 +39,8 @@ tested() {
 
 retested() {
     scenario "$2" "$3"
-    expect "$1" "$seedbed" retest out --strict
-    [ "$1" != 1 ] || says "still (fails as before|suspect)"
+    expect "$1" "$seedbed" retest out/findings/late-*
+    [ "$1" != 1 ] || says "still fails as before"
 }
 
 tested 1 early

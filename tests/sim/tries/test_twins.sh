@@ -76,12 +76,12 @@ expect 0 "$seedbed" retest pair/findings/* -j1
 
 fix none
 try 0 paid hook
-for case in 1:narrow 0:atomic; do
+for case in 1:narrow 1:lease9000 0:lease900000 0:atomic; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest hook/findings/* -j1
 done
 
-for case in 1:narrow 1:nap 1:jitter 1:hang 2:unchecked 0:lock 0:atomic 2:nothing 2:serial; do
+for case in 1:narrow 1:nap 1:jitter 1:lease1000 0:lease5000 1:hang 2:unchecked 0:lock 0:atomic 2:nothing 2:serial; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest out/findings/* -j1
 done

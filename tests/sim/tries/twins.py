@@ -38,6 +38,8 @@ def teams():
     time.sleep({"nap": 6, "jitter": next(naps, 1)}.get(FIX, 0))
     if FIX == "atomic":
         return 201 if redis("SADD teams a") == "1" else 409
+    if FIX.startswith("lease") and redis(f"SET lease 1 NX PX {FIX[5:]}") != "OK":
+        return 409
     if FIX == "unchecked":
         return redis(f"SADD teams u1x{os.urandom(4).hex()}") and 201
     if FIX == "hang" and mutex.locked():
@@ -55,6 +57,8 @@ def unique(name, clash):
 
 
 def hook(name, checks):
+    if FIX.startswith("lease") and redis(f"SET lease 1 NX PX {FIX[5:]}") != "OK":
+        return 200
     if FIX == "narrow" and redis(f"SCARD {name}-events") != "0":
         return 200
     if redis(f"SADD {name}-events a") == "1" or not (checks or FIX == "atomic"):
