@@ -757,7 +757,7 @@ exchange_log_is_open(ExchangeLog *log, const Exchange *exchange)
 }
 
 unsigned
-exchange_log_held(ExchangeLog *log, SimTime before)
+exchange_log_unclosed(ExchangeLog *log, SimTime before)
 {
     g_autoptr(GHashTable) held = g_hash_table_new(NULL, NULL);
 

@@ -115,7 +115,7 @@ bool exchange_log_does(const Exchange *exchange, const char *verbs);
 /* Returns true if both ends still have the connection of @exchange. */
 bool exchange_log_is_open(ExchangeLog *log, const Exchange *exchange);
 /* Counts the connections that nodes have opened @before, and not closed. */
-unsigned exchange_log_held(ExchangeLog *log, SimTime before);
+unsigned exchange_log_unclosed(ExchangeLog *log, SimTime before);
 /* Returns when the program of host @id has last started. */
 SimTime exchange_log_started(const ExchangeLog *log, NodeId id);
 Answer exchange_log_answer(const Exchange *exchange);

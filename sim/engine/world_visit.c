@@ -232,6 +232,17 @@ world_visit_rerun(World *world, NodeId client)
 }
 
 void
+world_visit_exec(World *world, NodeId client)
+{
+    SimTime now = world_visit_now(world),
+            at = now + MIN(world->origin, now) + SIM_S;
+
+    if (scenario_client_group(world->shared->scenario, client)->command.exec) {
+        world_orders_answer(world, client, at, MAILBOX_ORDER_EXEC, at);
+    }
+}
+
+void
 world_visit_heal(World *world)
 {
     for (unsigned i = 0; i < world->plan->count; i++) {

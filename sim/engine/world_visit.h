@@ -39,6 +39,8 @@ void world_visit_restart_callers(World *world);
 bool world_visit_can_rerun(const World *world);
 /* Starts the command of @client again. Stops it first if it runs. */
 void world_visit_rerun(World *world, NodeId client);
+/* Lets the `exec` of @client, which has just started, begin as it did before. */
+void world_visit_exec(World *world, NodeId client);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);
 /* Gives all nodes other random numbers from now on. A generator that a program

@@ -76,36 +76,60 @@ world_work_is_hidden(const World *world)
     return calls && hidden;
 }
 
-const Exchange *
+static int
+by_statement(const void *left, const void *right, void *scenario)
+{
+    const Exchange *one = left, *other = right;
+
+    return strcmp(one->name, other->name)
+               ?: strcmp(exchange_log_host(scenario, one->caller),
+                         exchange_log_host(scenario, other->caller));
+}
+
+static bool
+works_during(const World *world, const Exchange *one, WorldSpan span)
+{
+    return is_work(world, one) && one->status != READER_REJECTED &&
+           !one->idle && one->ended >= span.from && one->ended < span.to;
+}
+
+GPtrArray *
 world_work_missing(const World *world, WorldSpan has, WorldSpan lacks,
                    bool jobs)
 {
     const GPtrArray *all = world_requests_all(world);
-    g_autoptr(GHashTable) done = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GTree) seen =
+        g_tree_new_with_data(by_statement, (void *)world->shared->scenario);
+    GPtrArray *missing = g_ptr_array_new();
+    bool begun = false;
 
     g_assert(has.from <= has.to && lacks.from <= lacks.to);
-    for (unsigned i = 0; i < 2 * all->len; i++) {
-        const Exchange *one = all->pdata[i % all->len],
-                       *act = one->write ?: one;
-        WorldSpan span = i < all->len ? lacks : has;
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *one = all->pdata[i];
 
-        if (!is_work(world, one) || one->status == READER_REJECTED ||
-            one->idle || one->began < span.from || one->began >= span.to) {
-            continue;
-        }
-        if (i < all->len) {
-            g_hash_table_add(done, (char *)act->name);
-        } else if (!g_hash_table_contains(done, act->name) &&
-                   (!jobs ||
-                    (one->parent == NULL && one->role == READER_COMMITS))) {
-            return act;
+        if (works_during(world, one, lacks)) {
+            g_tree_insert(seen, one, one);
         }
     }
-    return NULL;
+    for (unsigned i = 0; i < all->len; i++) {
+        Exchange *one = all->pdata[i];
+
+        begun |= one->caller > world->shared->scenario->node_count &&
+                 one->role <= READER_WRITES;
+        if (jobs && !begun && !one->idle) {
+            g_tree_insert(seen, one, one); /* each start may send it */
+        } else if (works_during(world, one, has) && !g_tree_lookup(seen, one) &&
+                   (!jobs ||
+                    (begun && !one->parent && one->role <= READER_WRITES))) {
+            g_tree_insert(seen, one, one);
+            g_ptr_array_add(missing, one);
+        }
+    }
+    return missing;
 }
 
 unsigned
 world_work_connections(const World *world, SimTime before)
 {
-    return exchange_log_held(world->exchanges, before);
+    return exchange_log_unclosed(world->exchanges, before);
 }

@@ -16,11 +16,12 @@ bool world_work_is_unproven(const World *world);
 /* Returns true if services call others, and work in the background or for
  * requests that Seedbed cannot send again. */
 bool world_work_is_hidden(const World *world);
-/* Returns the first statement that works during @has, and never during @lacks,
- * or NULL. With @jobs, it must be a commit in the background. Borrowed. */
-const Exchange *world_work_missing(const World *world, WorldSpan has,
-                                   WorldSpan lacks, bool jobs);
-/* Returns exchange_log_held(). */
+/* Returns an Exchange for each statement that works during @has, and never
+ * during @lacks. With @jobs, these are only writes in the background, after the
+ * first write of a client. The caller owns the array. */
+GPtrArray *world_work_missing(const World *world, WorldSpan has,
+                              WorldSpan lacks, bool jobs);
+/* Returns exchange_log_unclosed(). */
 unsigned world_work_connections(const World *world, SimTime before);
 
 #endif

@@ -33,18 +33,20 @@ run_aftermath_wait(RunObserver *observer, World *world, SimTime time)
 
     while (run_aftermath_next(observer, visit, until) != NULL) {
     }
-    world_visit_pass(world, until);
+    if (!observer->interrupted) {
+        world_visit_pass(world, until);
+    }
 }
 
-/* Reports that @host, or what has @name, stays broken. @peer may be 0. */
+/* Reports that @host stays broken. @peer may be 0. */
 static inline void
-run_aftermath_blame(RunObserver *observer, NodeId host, const char *name,
-                    NodeId peer)
+run_aftermath_blame(RunObserver *observer, NodeId host, NodeId peer)
 {
     checks_violate(observer->checks, "service-works", host,
                    "%s stays broken after the faults%s%s; expect.back_within "
                    "sets the time to recover",
-                   name, peer != 0 ? ", when it calls " : "",
+                   exchange_log_host(observer->scenario, host),
+                   peer != 0 ? ", when it calls " : "",
                    peer != 0 ? exchange_log_host(observer->scenario, peer)
                              : "");
 }
@@ -54,7 +56,7 @@ void run_workers_check(RunObserver *observer, World *world);
 
 typedef struct Reruns Reruns;
 
-/* Runs the tests again, without a restart. Returns NULL if none keeps failing. */
+/* Runs the tests again, without a restart. Returns NULL if they show recovery. */
 Reruns *run_reruns_begin(RunObserver *observer, World *world);
 /* Reports tests that only a restart cures, and frees @self. */
 void run_reruns_end(Reruns *self);

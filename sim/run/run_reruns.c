@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The tests know best whether the application works, but they need not bear
- * their own data. So a failure counts if a restart of the application cures it
- * for two runs in a row. */
+/* Tests may fail a second time only for their own old data, or for a quota. So
+ * a failure counts if a restart cures it twice in a row, and brings back a
+ * statement that no rerun has had. */
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/engine/world_work.h"
 #include "sim/linux/mailbox.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/commands/command_settings.h"
+#include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/test_client.h"
 #include "sim/protocols/commands/test_faults.h"
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/run/run_aftermath.h"
 
 #define RERUNS_MAX 32u
@@ -18,14 +21,25 @@ struct Reruns {
     RunObserver *observer;
     World *world;
     NodeId client;
-    GPtrArray *failing; /* names of tests; NULL before the first rerun */
-    WorldSpan broken;   /* the reruns before any restart */
+    const TestCase *tolerated; /* the last one of the run, or NULL */
+    GArray *failing;  /* of TestCase: the last rerun before any restart */
+    bool stale;       /* stale connections may be left */
+    WorldSpan broken; /* the reruns before any restart */
     /* Of the latest rerun. */
     TestClient latest;
     SimTime began;
-    uint64_t passed;
+    uint64_t passed, failed;
     bool succeeded;
 };
+
+static bool
+has_status(const TestCase *test, const char *status)
+{
+    g_autofree char *got = g_strconcat(" got ", status, NULL);
+
+    return strstr(test->reason ?: "", got) != NULL ||
+           test_wording_quotes(test->message ?: "", status);
+}
 
 /* Runs the tests. A failure is marked as tolerated if a fault could cause it,
  * unlike a wrong value. */
@@ -39,7 +53,7 @@ rerun(Reruns *self)
     SimTime time = 2 * observer->now + scenario->expect.back_within;
     TestReport *report = &self->latest.junit;
     const Record *record;
-    bool ended = false, explained = false;
+    bool ended = false;
 
     test_client_clear(&self->latest);
     *report = test_report_make();
@@ -51,6 +65,9 @@ rerun(Reruns *self)
         if (event_cell(record->event) != self->client || !record->input ||
             (!self->latest.requests && record->input->kind != INPUT_START)) {
             continue;
+        }
+        if (self->latest.requests == NULL) {
+            world_visit_exec(self->world, self->client);
         }
         test_client_step(&self->latest, record,
                          command_settings_host_count(scenario), NULL);
@@ -67,15 +84,19 @@ rerun(Reruns *self)
     }
     test_client_end(&self->latest, scenario, self->client, faults);
     self->passed = report->unnamed;
+    self->failed = 0;
     for (unsigned i = 0; i < report->cases->len; i++) {
-        TestOutcome outcome = g_array_index(report->cases, TestCase, i).outcome;
+        TestCase *one = &g_array_index(report->cases, TestCase, i);
 
-        self->passed += outcome == TEST_PASSED;
-        explained |= ended && outcome == TEST_FAILED;
+        self->passed += one->outcome == TEST_PASSED;
+        self->failed += one->outcome == TEST_FAILED;
+        /* The reruns themselves may exceed a rate limit. */
+        one->tolerated &= !has_status(one, "429");
     }
-    if (!self->succeeded && !explained) {
+    if (!ended || (!self->succeeded && self->failed == 0)) {
         test_report_add(report, TEST_REPORT_ITSELF, TEST_FAILED, self->began)
             ->tolerated = true;
+        self->failed++;
     }
 }
 
@@ -95,146 +116,185 @@ failure_of(const Reruns *self, const char *name)
     return NULL;
 }
 
-/* Reruns the tests. Returns true if one has failed each time so far. */
+/* Reruns the tests. Returns true if one fails as it might in a fault. */
 static bool
-keeps_failing(Reruns *self)
+fails_again(Reruns *self)
 {
-    g_autoptr(GPtrArray) before = self->failing;
-    const GArray *cases;
-
     rerun(self);
-    cases = self->latest.junit.cases;
-    self->failing = g_ptr_array_new_with_free_func(g_free);
-    for (unsigned i = 0; i < cases->len; i++) {
-        const TestCase *one = &g_array_index(cases, TestCase, i);
-
-        if (one->tolerated &&
-            (before == NULL || g_ptr_array_find_with_equal_func(
-                                   before, one->name, g_str_equal, NULL))) {
-            g_ptr_array_add(self->failing, g_strdup(one->name));
+    g_clear_pointer(&self->failing, g_array_unref);
+    self->failing = g_array_ref(self->latest.junit.cases);
+    for (unsigned i = self->failing->len; i-- > 0;) {
+        if (!g_array_index(self->failing, TestCase, i).tolerated) {
+            g_array_remove_index(self->failing, i);
         }
     }
     return self->failing->len > 0 && !self->observer->interrupted;
 }
 
-/* Returns true if tests still fail after the time to recover. Each stale
- * connection of a pool may fail one more rerun. */
+/* Counts the writes of jobs that have ceased with the last tolerated test, and
+ * are not back before @until. */
+static unsigned
+lost_jobs(const Reruns *self, SimTime until)
+{
+    SimTime end = self->tolerated != NULL ? self->tolerated->ended : 0;
+    g_autoptr(GPtrArray) lost =
+        world_work_missing(self->world, (WorldSpan){0, end},
+                           (WorldSpan){end, MAX(end, until)}, true);
+
+    return lost->len;
+}
+
+/* Returns true if tests or jobs still fail after the time to recover. Each
+ * stale connection of a pool may fail one more rerun. */
 static bool
 stays_broken(Reruns *self)
 {
     RunObserver *observer = self->observer;
-    SimTime healed = self->broken.from = world_visit_now(self->world);
+    SimTime time = observer->scenario->expect.back_within;
     bool waited = false;
 
     run_aftermath_wait(observer, self->world, TEST_FAULTS_RECOVERY);
     for (unsigned i = 0; i < RERUNS_MAX; i++) {
-        unsigned stale = world_work_connections(self->world, healed);
+        unsigned old = world_work_connections(self->world, self->broken.from);
 
-        if (!keeps_failing(self)) {
-            return false;
+        if (!fails_again(self)) {
+            if (self->failed > 0 && !waited && lost_jobs(self, SIM_NEVER) > 0) {
+                run_aftermath_wait(observer, self->world, time);
+            }
+            return self->failed > 0 && lost_jobs(self, SIM_NEVER) > 0;
         }
-        if (world_work_connections(self->world, healed) < stale) {
+        if (world_work_connections(self->world, self->broken.from) < old) {
             waited = false;
         } else if (waited) {
-            self->broken.to = world_visit_now(self->world);
             return true;
         } else {
-            run_aftermath_wait(observer, self->world,
-                               observer->scenario->expect.back_within);
+            run_aftermath_wait(observer, self->world, time);
             waited = true;
         }
     }
-    return false;
+    self->stale = true;
+    return true;
 }
 
 static void
 free_reruns(Reruns *self)
 {
     test_client_clear(&self->latest);
-    g_ptr_array_unref(self->failing);
+    g_array_unref(self->failing);
     g_free(self);
 }
 
 Reruns *
 run_reruns_begin(RunObserver *observer, World *world)
 {
-    NodeId client =
-        command_tests_client(command_checks_tests(observer->checks));
+    const CommandTests *tests = command_checks_tests(observer->checks);
+    g_autofree char *text = NULL;
     Reruns *self;
+    bool broken;
 
-    if (client == 0 || !world_visit_can_rerun(world)) {
+    if (command_tests_client(tests) == 0 || !world_visit_can_rerun(world)) {
         return NULL;
     }
     self = g_new(Reruns, 1);
-    *self =
-        (Reruns){observer, world, client, .latest.junit = test_report_make()};
-    if (stays_broken(self)) {
-        return self;
-    }
-    if (self->passed > 0) {
-        g_autofree char *text = g_strdup_printf(
-            "the tests run again after the faults: %" PRIu64 " passed",
-            self->passed);
-
+    *self = (Reruns){observer,
+                     world,
+                     command_tests_client(tests),
+                     command_tests_last(tests, TEST_FAILED),
+                     .broken.from = world_visit_now(world),
+                     .latest.junit = test_report_make()};
+    broken = stays_broken(self);
+    self->broken.to = world_visit_now(world);
+    text =
+        self->failed == 0
+            ? g_strdup("the tests run again after the faults, and pass")
+            : g_strdup_printf("the tests run again after the faults: %" PRIu64
+                              " passed, %" PRIu64 " failed%s",
+                              self->passed, self->failed,
+                              broken ? "" : ", perhaps for their old data");
+    if (!observer->interrupted) {
         checks_tell(observer->checks, text);
     }
-    free_reruns(self);
-    return NULL;
+    if (!broken) {
+        free_reruns(g_steal_pointer(&self));
+    }
+    return self;
 }
 
-/* No restart has helped the test @name. It may well fail for its old data,
- * unless nothing works, or it waits for a job that is no longer done. */
+/* Returns why the first rerun after the restart leaves a doubt, or NULL. */
+static const char *
+doubt_of(const Reruns *self)
+{
+    const TestCase *then = self->tolerated,
+                   *now = then ? failure_of(self, then->name) : NULL;
+    g_autoptr(GPtrArray) jobs = NULL;
+
+    if (lost_jobs(self, SIM_NEVER) < lost_jobs(self, self->broken.to)) {
+        return RUN_UNPROVEN
+            "jobs are done only after a restart; see the log of the worker";
+    }
+    if (now == NULL || !now->tolerated || now->reason == NULL) {
+        return NULL;
+    }
+    jobs = world_work_missing(self->world, (WorldSpan){then->ended, SIM_NEVER},
+                              (WorldSpan){0}, true);
+    return (now->waited &&
+            (jobs->len == 0 || lost_jobs(self, SIM_NEVER) > 0)) ||
+                   (self->passed == 0 &&
+                    !command_tests_have_passed(
+                        command_checks_tests(self->observer->checks)))
+               ? RUN_UNPROVEN
+               "the last tolerated test fails even after a restart; look for a "
+               "lost job or a lasting lock, or let the test use new data"
+               : NULL;
+}
+
+/* A worker may have waited long for its job. */
+static SimTime
+moment_of(const Exchange *one)
+{
+    return one->parent != NULL ? one->began : one->ended;
+}
+
+/* Blames the service whose work has come back first with the restart. */
 static void
-doubt(const Reruns *self, const char *name)
+judge_cure(const Reruns *self, const TestCase *cured)
 {
     Checks *checks = self->observer->checks;
-    const CommandTests *tests = command_checks_tests(checks);
-    const TestCase *one = failure_of(self, name);
-    WorldSpan run = {0, self->observer->now},
-              later = {self->broken.from, SIM_NEVER};
-    g_autofree char *why = g_strdup_printf(
-        RUN_UNPROVEN
-        "a test still fails in reruns, also after a restart; look "
-        "for a lost job or a lasting lock, or let it use new data: %.100s",
-        name);
-
-    if (one != NULL && one->reason != NULL && one->tolerated &&
-        command_tests_excused(tests, name) &&
-        ((self->passed == 0 && !command_tests_have_passed(tests)) ||
-         (one->waited &&
-          (world_work_missing(self->world, run, later, true) ||
-           !world_work_missing(self->world, later, (WorldSpan){0}, true))))) {
-        checks_doubt(checks, why);
-    }
-}
-
-/* Blames the service whose work has come back with the restart. */
-static void
-violate(const Reruns *self)
-{
-    const Scenario *scenario = self->observer->scenario;
-    const Exchange *back = world_work_missing(
+    g_autoptr(GPtrArray) all = world_work_missing(
         self->world, (WorldSpan){self->began, SIM_NEVER}, self->broken, false);
+    g_autofree char *error = commands_companion_clean(
+        slice_text(cured->message ?: "it fails or hangs"));
     g_autofree char *text = g_strdup_printf(
-        "in reruns, `%.80s` fails until the application is restarted%s%.60s",
-        (char *)self->failing->pdata[0], back ? "; that brings back " : "",
-        back ? back->name : "");
+        "only a restart cures `%.80s`: %.120s", cured->name, error);
+    g_autofree char *more = NULL;
+    const Exchange *back = NULL;
 
-    checks_tell(self->observer->checks, text);
-    run_aftermath_blame(self->observer, back ? back->caller : self->client,
-                        back ? exchange_log_host(scenario, back->caller)
-                             : "the application",
-                        back ? back->service : 0);
+    for (unsigned i = 0; i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+
+        back = back == NULL || moment_of(one) < moment_of(back) ? one : back;
+    }
+    checks_tell(checks, text);
+    /* A failed test may have left the application in a maintenance mode. */
+    if (back == NULL || self->stale || has_status(cured, "503")) {
+        checks_doubt(checks, RUN_UNPROVEN
+                     "a test passes again only after a restart; look for a "
+                     "leak, or a quota that the tests use up");
+        return;
+    }
+    more = g_strconcat("the restart brings back ", back->name, NULL);
+    checks_tell(checks, more);
+    run_aftermath_blame(self->observer, back->caller, back->service);
 }
 
 void
 run_reruns_end(Reruns *self)
 {
     RunObserver *observer = self->observer;
-    g_autofree char *first = g_strdup(self->failing->pdata[0]);
     uint64_t passed = self->passed;
+    const char *doubt;
 
-    if (checks_violations(observer->checks)->len > 0) {
+    if (checks_violations(observer->checks)->len > 0 || observer->interrupted) {
         free_reruns(self);
         return;
     }
@@ -242,26 +302,27 @@ run_reruns_end(Reruns *self)
     run_aftermath_wait(observer, self->world,
                        60 * SIM_S +
                            MIN(world_origin(self->world), observer->now));
+    doubt = doubt_of(self);
     for (unsigned turn = 0; turn < 2 && self->failing->len > 0; turn++) {
         rerun(self);
+        doubt = turn == 0 ? doubt_of(self) : doubt;
         for (unsigned i = self->failing->len; i-- > 0;) {
             /* A runner may name no passes, and stop at its first failure. */
-            if (failure_of(self, self->failing->pdata[i]) == NULL &&
-                (self->succeeded || self->passed > passed)) {
-                continue;
+            if (failure_of(self,
+                           g_array_index(self->failing, TestCase, i).name) ||
+                (self->failed > 0 && self->passed <= passed)) {
+                g_array_remove_index(self->failing, i);
             }
-            if (turn == 0) {
-                doubt(self, self->failing->pdata[i]);
-            }
-            g_ptr_array_remove_index(self->failing, i);
         }
     }
     if (self->failing->len > 0 && !observer->interrupted) {
-        violate(self);
+        judge_cure(self, &g_array_index(self->failing, TestCase, 0));
+    } else if (doubt != NULL) {
+        checks_doubt(observer->checks, doubt);
     } else {
-        checks_omit(observer->checks,
-                    "a rerun fails also after a restart, perhaps for old data",
-                    first);
+        checks_tell_idle(
+            observer->checks,
+            "the tests cannot run twice, so they have not shown the recovery");
     }
     free_reruns(self);
 }

@@ -141,7 +141,6 @@ judge(RunObserver *observer, World *world, const Exchange *like)
     }
     checks_tell(observer->checks, text);
     run_aftermath_blame(observer, like->service,
-                        exchange_log_host(scenario, like->service),
                         behind != like->service ? behind : 0);
 }
 
@@ -152,7 +151,14 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
 {
     const CommandTests *tests = command_checks_tests(observer->checks);
     const Scenario *scenario = observer->scenario;
+    const TestCase *good = command_tests_last(tests, TEST_PASSED);
 
+    if (scenario->rate_count > 0 && scenario->clients[0].command.exec != NULL &&
+        command_tests_keep_failing(tests, good ? good->began : 0, false)) {
+        checks_doubt(observer->checks, RUN_UNPROVEN
+                     "the last tests fail after the faults, and their service "
+                     "ends with them; use --run instead of --exec");
+    }
     for (NodeId store = 1; store <= scenario->node_count; store++) {
         const char *name = exchange_log_host(scenario, store);
         SimTime reached = 0, dialed = 0;

@@ -107,7 +107,7 @@ rank(RunResult *result, const char *wanted)
     all[0] = first;
 }
 
-/* Unless the run has a firm doubt, takes @why if no entry accepts it. */
+/* Takes @why if no entry accepts it. It replaces only RUN_UNPROVEN. */
 static void
 offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
 {

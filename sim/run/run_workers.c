@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All requests may work although a worker is dead. It has stopped polling or
  * lost its subscription, and a restart brings that back. */
-#include "sim/engine/exchange_log.h"
 #include "sim/run/run_aftermath.h"
 
 #define SUBSCRIBES "SUBSCRIBE PSUBSCRIBE SSUBSCRIBE LISTEN basic.consume"

@@ -526,6 +526,7 @@ init_restart(Slice settings)
     filesystem_restart();
     network_restart();
     restarts = delay = 0;
+    exec_id = 0;
     begin_again(&restart);
 }
 

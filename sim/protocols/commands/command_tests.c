@@ -400,10 +400,10 @@ command_tests_tolerated(const CommandTests *tests, SimTime from, SimTime to)
     return found;
 }
 
-bool
-command_tests_excused(const CommandTests *tests, const char *name)
+const TestCase *
+command_tests_last(const CommandTests *tests, TestOutcome outcome)
 {
-    bool found = false;
+    const TestCase *last = NULL;
 
     for (unsigned i = 0; i < tests->judged->len; i++) {
         const GArray *cases = g_array_index(tests->judged, Judged, i).cases;
@@ -411,10 +411,13 @@ command_tests_excused(const CommandTests *tests, const char *name)
         for (unsigned k = 0; k < cases->len; k++) {
             const TestCase *one = &g_array_index(cases, TestCase, k);
 
-            found |= one->tolerated && g_str_equal(one->name, name);
+            if (one->outcome == outcome &&
+                (!last || one->ended >= last->ended)) {
+                last = one;
+            }
         }
     }
-    return found;
+    return last;
 }
 
 NodeId
@@ -466,7 +469,7 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since,
             }
         }
     }
-    return excess >= 0 && count > !surely &&
+    return excess >= 0 && count >= (surely ? 1u : 2u) &&
            test_faults_near(tests->faults, since, last, TEST_FAULTS_IN_FORCE,
                             0) != NULL;
 }

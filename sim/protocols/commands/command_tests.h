@@ -7,6 +7,7 @@
 
 #include "sim/checks/checks.h"
 #include "sim/protocols/commands/command_outcome.h"
+#include "sim/protocols/commands/test_report.h"
 
 typedef struct CommandTests CommandTests;
 
@@ -25,7 +26,7 @@ bool command_tests_own_panic(const CommandTests *tests, NodeId id,
  * be missing. Returns true if failed tests explain the status. */
 bool command_tests_judge(CommandTests *tests, NodeId id, int status);
 void command_tests_count(const CommandTests *tests, CommandOutcome *outcome);
-/* Returns the first client that the run exists for. Returns 0 if one of them
+/* Returns the first client whose end ends the run. Returns 0 if one of them
  * has not ended, or has the key after_faults. */
 NodeId command_tests_client(const CommandTests *tests);
 /* Returns true if at least half of the tests after @since were tolerated, and
@@ -36,8 +37,9 @@ bool command_tests_keep_failing(const CommandTests *tests, SimTime since,
 /* Returns true if a tolerated test may have run between @from and @to. */
 bool command_tests_tolerated(const CommandTests *tests, SimTime from,
                              SimTime to);
-/* Returns true if a test with @name was tolerated. */
-bool command_tests_excused(const CommandTests *tests, const char *name);
+/* Returns the last named test with @outcome, or NULL. Borrowed. */
+const TestCase *command_tests_last(const CommandTests *tests,
+                                   TestOutcome outcome);
 bool command_tests_had_faults(const CommandTests *tests);
 bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */

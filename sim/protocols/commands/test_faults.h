@@ -26,7 +26,7 @@ typedef struct TestFault {
 
 /* Returns an empty array of TestFault, which the caller owns. */
 GArray *test_faults_new(void);
-/* Likewise, with one fault that hits all hosts at all times. */
+/* Returns a new array with one fault, which hits all hosts at all times. */
 GArray *test_faults_everywhere(void);
 void test_faults_fact(GArray *faults, const Fact *fact,
                       const Scenario *scenario, SimTime now);

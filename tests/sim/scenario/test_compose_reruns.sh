@@ -22,13 +22,15 @@ ask($_, "ping") for @pool;
 while ($ARGV[0]) {
     sleep 1;
     $job = ask(dial, "lpop", "jobs") or next;
-    next if time < $rest || -e "lock";
+    next if time < $rest || -e "lock" || $how eq "quota" && ++$used > 6;
     push @pool, shift @pool;
     next if ask($pool[0], "incr", "done:$job");
     mkdir "lock" if $how eq "lock";
     $rest = time + 200 if $how eq "rest";
-    $pool[0] = dial if $how ne "stale";
+    ask(dial, "rpush", "jobs", $job) if $how eq "once";
+    $pool[0] = dial if $how !~ /stale|once/;
 }
+die if $how eq "once" && -e "/tmp/starts";
 open F, ">>/tmp/starts"; print F "start\n"; close F;
 print "1..4\n";
 for $n (1 .. 4) {
@@ -59,7 +61,8 @@ run() {
 }
 run 1 stale 7.5
 says 'worker stays broken after the faults, when it calls db'
-says 'in reruns, .test 1. fails .* brings back INCR'
+says 'only a restart cures .test 1.: timed out'
+says 'brings back INCR'
 expect 1 "$seedbed" replay run
 says '^the same'
 # No test has noticed it.
@@ -68,13 +71,24 @@ says '4 passed, 0 failed, 0 tolerated'
 # A circuit breaker, a pool of stale connections and old data raise no alarm.
 for how in rest pool; do
     run 0 $how 7.5
-    says 'the tests run again after the faults: [1-4] passed'
+    says 'the tests run again after the faults, and pass'
 done
 run 0 same 7.5 --set 'clients.0.keep=[/tmp/starts]'
-says 'perhaps for old data'
+says 'cannot run twice'
 [ "$(find run -name starts -exec cat {} +)" = start ] || fail "the kept files are not those of the run"
 run 2 lock 7.5
-says 'recovery is not proven: a test still fails'
+says 'recovery is not proven: the last tolerated test'
+# The reruns use up a quota. That is no violation.
+run 2 quota 7.5
+says 'recovery is not proven: a test passes again'
+# The tests run only once, but a job has waited for the restart.
+run 2 once 7.5
+says 'recovery is not proven: jobs are done only'
+# The tests run in the container of another service.
+sed 's,command: perl /app/all},command: sleep 1d},; $d' compose.yaml >exec.yaml
+expect 1 env HOW=stale "$seedbed" run exec.yaml --no-out \
+    --set 'faults.timed=[{at: 7.5 s, kind: kill, nodes: db, for: 0.2 s}]' --exec tests -- perl /app/all
+says 'worker stays broken'
 
 # Such seeds are no passes, but a fixture may cause them, so the sweep passes.
 expect 0 env HOW=inside "$seedbed" sweep compose.yaml --without worker --seeds 1..30 --out night/sweep
