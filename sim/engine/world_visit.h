@@ -39,7 +39,7 @@ void world_visit_restart_callers(World *world);
 bool world_visit_can_rerun(const World *world);
 /* Starts the command of @client again. Stops it first if it runs. */
 void world_visit_rerun(World *world, NodeId client);
-/* Lets the `exec` of @client, which has just started, begin as it did before. */
+/* Lets the `exec` of @client, which has just started, begin soon. */
 void world_visit_exec(World *world, NodeId client);
 /* Ends the faults in force. */
 void world_visit_heal(World *world);

@@ -161,12 +161,19 @@ keep_files(const RunBody *first, GError **error)
     options.known = first->options->known;
     options.keeps_in = first->folder;
     result = g_new0(RunResult, 1);
-    return run_child_judge(&(RunBody){.options = &options,
-                                      .scenario = first->scenario,
-                                      .plan = first->plan,
-                                      .result = result,
-                                      .plan_after = -1},
-                           error) < RUN_BAD_ARGUMENTS;
+    if (run_child_judge(&(RunBody){.options = &options,
+                                   .scenario = first->scenario,
+                                   .plan = first->plan,
+                                   .result = result,
+                                   .plan_after = -1},
+                        error) >= RUN_BAD_ARGUMENTS) {
+        return false;
+    }
+    if (result->interrupted) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "interrupted before the files of `keep` were copied");
+    }
+    return !result->interrupted;
 }
 
 /* Like run_child_judge(). If the run has a folder, sets *@plan to the text of

@@ -56,7 +56,7 @@ void run_workers_check(RunObserver *observer, World *world);
 
 typedef struct Reruns Reruns;
 
-/* Runs the tests again, without a restart. Returns NULL if they show recovery. */
+/* Reruns the tests, without a restart. Returns NULL if they show recovery. */
 Reruns *run_reruns_begin(RunObserver *observer, World *world);
 /* Reports tests that only a restart cures, and frees @self. */
 void run_reruns_end(Reruns *self);

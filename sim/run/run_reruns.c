@@ -25,20 +25,30 @@ struct Reruns {
     GArray *failing;  /* of TestCase: the last rerun before any restart */
     bool stale;       /* stale connections may be left */
     WorldSpan broken; /* the reruns before any restart */
-    /* Of the latest rerun. */
+    /* The rest is about the latest rerun. */
     TestClient latest;
     SimTime began;
     uint64_t passed, failed;
     bool succeeded;
 };
 
+/* Returns true if @test has failed for an answer with the HTTP @status. */
 static bool
-has_status(const TestCase *test, const char *status)
+has_status(const Reruns *self, const TestCase *test, const char *status)
 {
+    const GPtrArray *all = world_requests_all(self->world);
     g_autofree char *got = g_strconcat(" got ", status, NULL);
+    bool quoted = test_wording_quotes(test->message ?: "", status);
 
-    return strstr(test->reason ?: "", got) != NULL ||
-           test_wording_quotes(test->message ?: "", status);
+    for (unsigned i = 0; quoted && i < all->len; i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (one->began >= self->broken.from &&
+            (one->encrypted || g_str_equal(one->answer, status))) {
+            return true;
+        }
+    }
+    return strstr(test->reason ?: "", got) != NULL;
 }
 
 /* Runs the tests. A failure is marked as tolerated if a fault could cause it,
@@ -91,9 +101,12 @@ rerun(Reruns *self)
         self->passed += one->outcome == TEST_PASSED;
         self->failed += one->outcome == TEST_FAILED;
         /* The reruns themselves may exceed a rate limit. */
-        one->tolerated &= !has_status(one, "429");
+        one->tolerated &= !has_status(self, one, "429");
     }
-    if (!ended || (!self->succeeded && self->failed == 0)) {
+    if (!ended || (self->failed == 0 &&
+                   (!self->succeeded ||
+                    (report->seen && self->passed == 0 &&
+                     report->cases->len + report->says_skipped > 0)))) {
         test_report_add(report, TEST_REPORT_ITSELF, TEST_FAILED, self->began)
             ->tolerated = true;
         self->failed++;
@@ -122,6 +135,7 @@ fails_again(Reruns *self)
 {
     rerun(self);
     g_clear_pointer(&self->failing, g_array_unref);
+    /* The next rerun gets a new array, so this one can be pruned. */
     self->failing = g_array_ref(self->latest.junit.cases);
     for (unsigned i = self->failing->len; i-- > 0;) {
         if (!g_array_index(self->failing, TestCase, i).tolerated) {
@@ -131,12 +145,19 @@ fails_again(Reruns *self)
     return self->failing->len > 0 && !self->observer->interrupted;
 }
 
-/* Counts the writes of jobs that have ceased with the last tolerated test, and
- * are not back before @until. */
+/* Returns the end of the last tolerated test, or else of the run. */
+static SimTime
+last_trouble(const Reruns *self)
+{
+    return self->tolerated != NULL ? self->tolerated->ended
+                                   : self->observer->now;
+}
+
+/* Counts the writes of jobs that are missing from last_trouble() to @until. */
 static unsigned
 lost_jobs(const Reruns *self, SimTime until)
 {
-    SimTime end = self->tolerated != NULL ? self->tolerated->ended : 0;
+    SimTime end = last_trouble(self);
     g_autoptr(GPtrArray) lost =
         world_work_missing(self->world, (WorldSpan){0, end},
                            (WorldSpan){end, MAX(end, until)}, true);
@@ -158,10 +179,12 @@ stays_broken(Reruns *self)
         unsigned old = world_work_connections(self->world, self->broken.from);
 
         if (!fails_again(self)) {
-            if (self->failed > 0 && !waited && lost_jobs(self, SIM_NEVER) > 0) {
+            bool open = self->failed > 0 && self->tolerated != NULL;
+
+            if (open && !waited && lost_jobs(self, SIM_NEVER) > 0) {
                 run_aftermath_wait(observer, self->world, time);
             }
-            return self->failed > 0 && lost_jobs(self, SIM_NEVER) > 0;
+            return open && lost_jobs(self, SIM_NEVER) > 0;
         }
         if (world_work_connections(self->world, self->broken.from) < old) {
             waited = false;
@@ -204,13 +227,13 @@ run_reruns_begin(RunObserver *observer, World *world)
                      .latest.junit = test_report_make()};
     broken = stays_broken(self);
     self->broken.to = world_visit_now(world);
-    text =
-        self->failed == 0
-            ? g_strdup("the tests run again after the faults, and pass")
-            : g_strdup_printf("the tests run again after the faults: %" PRIu64
-                              " passed, %" PRIu64 " failed%s",
-                              self->passed, self->failed,
-                              broken ? "" : ", perhaps for their old data");
+    text = self->failed == 0
+               ? g_strdup("the tests run again after the faults, and pass")
+               : g_strdup_printf(
+                     "the tests run again after the faults: %" PRIu64
+                     " passed, %" PRIu64 " failed%s",
+                     self->passed, self->failed,
+                     broken ? "" : ", perhaps because of their old data");
     if (!observer->interrupted) {
         checks_tell(observer->checks, text);
     }
@@ -224,8 +247,9 @@ run_reruns_begin(RunObserver *observer, World *world)
 static const char *
 doubt_of(const Reruns *self)
 {
-    const TestCase *then = self->tolerated,
-                   *now = then ? failure_of(self, then->name) : NULL;
+    const TestCase *then = self->tolerated
+                               ?: (const TestCase *)(void *)self->failing->data,
+                   *now = failure_of(self, then->name);
     g_autoptr(GPtrArray) jobs = NULL;
 
     if (lost_jobs(self, SIM_NEVER) < lost_jobs(self, self->broken.to)) {
@@ -235,16 +259,17 @@ doubt_of(const Reruns *self)
     if (now == NULL || !now->tolerated || now->reason == NULL) {
         return NULL;
     }
-    jobs = world_work_missing(self->world, (WorldSpan){then->ended, SIM_NEVER},
+    jobs = world_work_missing(self->world,
+                              (WorldSpan){last_trouble(self), SIM_NEVER},
                               (WorldSpan){0}, true);
     return (now->waited &&
             (jobs->len == 0 || lost_jobs(self, SIM_NEVER) > 0)) ||
                    (self->passed == 0 &&
                     !command_tests_have_passed(
                         command_checks_tests(self->observer->checks)))
-               ? RUN_UNPROVEN
-               "the last tolerated test fails even after a restart; look for a "
-               "lost job or a lasting lock, or let the test use new data"
+               ? RUN_UNPROVEN "a test fails even after a restart; look for a "
+                              "worker that has ended, a lost job or a lasting "
+                              "lock, or let the test use new data"
                : NULL;
 }
 
@@ -276,7 +301,7 @@ judge_cure(const Reruns *self, const TestCase *cured)
     }
     checks_tell(checks, text);
     /* A failed test may have left the application in a maintenance mode. */
-    if (back == NULL || self->stale || has_status(cured, "503")) {
+    if (back == NULL || self->stale || has_status(self, cured, "503")) {
         checks_doubt(checks, RUN_UNPROVEN
                      "a test passes again only after a restart; look for a "
                      "leak, or a quota that the tests use up");
@@ -298,6 +323,7 @@ run_reruns_end(Reruns *self)
         free_reruns(self);
         return;
     }
+    g_assert(self->tolerated != NULL || self->failing->len > 0);
     world_visit_restart_callers(self->world);
     run_aftermath_wait(observer, self->world,
                        60 * SIM_S +
@@ -322,7 +348,7 @@ run_reruns_end(Reruns *self)
     } else {
         checks_tell_idle(
             observer->checks,
-            "the tests cannot run twice, so they have not shown the recovery");
+            "a restart does not help, so old data may be the cause");
     }
     free_reruns(self);
 }

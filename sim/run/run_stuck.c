@@ -134,8 +134,7 @@ judge(RunObserver *observer, World *world, const Exchange *like)
         }
         if (!cured || observer->interrupted ||
             (i == 0 && cured->status != READER_OK)) {
-            checks_omit(observer->checks,
-                        "not judged, since its data may be the cause", text);
+            checks_omit(observer->checks, "its data may be the cause", text);
             return;
         }
     }
@@ -154,7 +153,7 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
     const TestCase *good = command_tests_last(tests, TEST_PASSED);
 
     if (scenario->rate_count > 0 && scenario->clients[0].command.exec != NULL &&
-        command_tests_keep_failing(tests, good ? good->began : 0, false)) {
+        command_tests_keep_failing(tests, good ? good->began : 0, 0, false)) {
         checks_doubt(observer->checks, RUN_UNPROVEN
                      "the last tests fail after the faults, and their service "
                      "ends with them; use --run instead of --exec");
@@ -177,7 +176,7 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
             dialed = one->service == store ? MAX(dialed, one->opened) : dialed;
         }
         if (!shared && reached > 0 &&
-            command_tests_keep_failing(tests, reached, true)) {
+            command_tests_keep_failing(tests, reached, 0, true)) {
             g_autofree char *why = g_strdup_printf(
                 "the application in the tests keeps failing after the faults, "
                 "and never reaches %s again; let it reconnect, or raise "
@@ -188,11 +187,14 @@ judge_inside(RunObserver *observer, const GPtrArray *all)
         } else if (!shared && scenario->rate_count > 0 &&
                    (dialed > 0 || all->len == 0) &&
                    command_tests_keep_failing(tests, MAX(reached, dialed),
-                                              false)) {
-            checks_doubt(observer->checks, RUN_UNPROVEN
-                         "the tests keep failing after the faults, and never "
-                         "connect to their store again; let their fixtures and "
-                         "the application in them reconnect");
+                                              store, false)) {
+            g_autofree char *why = g_strdup_printf(
+                RUN_UNPROVEN "the tests keep failing after the faults, and "
+                             "never connect to %s again; let their fixtures "
+                             "and the application in them reconnect",
+                name);
+
+            checks_doubt(observer->checks, why);
         }
     }
 }

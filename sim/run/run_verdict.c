@@ -107,12 +107,11 @@ rank(RunResult *result, const char *wanted)
     all[0] = first;
 }
 
-/* Takes @why if no entry accepts it. It replaces only RUN_UNPROVEN. */
+/* Unless the run has a doubt already, takes @why if no entry accepts it. */
 static void
 offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
 {
-    if (why[0] != '\0' && (result->unknown[0] == '\0' ||
-                           g_str_has_prefix(result->unknown, RUN_UNPROVEN))) {
+    if (result->unknown[0] == '\0' && why[0] != '\0') {
         g_strlcpy(result->unknown, why, sizeof(result->unknown));
         if (observer->known != NULL) {
             run_known_filter_unknown(observer->known, result, observer->now);
@@ -120,7 +119,8 @@ offer_doubt(const RunObserver *observer, RunResult *result, const char *why)
     }
 }
 
-/* Keeps the first doubt that is no known failure. The history's is last. */
+/* Keeps the first doubt that is no known failure. That of the history comes
+ * after the others, and those with RUN_UNPROVEN come last. */
 static void
 choose_doubt(const RunObserver *observer, RunResult *result)
 {
@@ -131,11 +131,15 @@ choose_doubt(const RunObserver *observer, RunResult *result)
     if (observer->known != NULL && result->unknown[0] != '\0') {
         run_known_filter_unknown(observer->known, result, observer->now);
     }
-    for (const char *const *why = checks_doubts(observer->checks); *why != NULL;
-         why++) {
-        offer_doubt(observer, result, *why);
+    for (int weak = 0; weak < 2; weak++) {
+        for (const char *const *why = checks_doubts(observer->checks);
+             *why != NULL; why++) {
+            if (g_str_has_prefix(*why, RUN_UNPROVEN) == weak) {
+                offer_doubt(observer, result, *why);
+            }
+        }
+        offer_doubt(observer, result, weak ? "" : history);
     }
-    offer_doubt(observer, result, history);
 }
 
 bool

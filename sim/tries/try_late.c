@@ -154,7 +154,7 @@ stays_wrong(TryCase *self, const TryDifference *table,
 }
 
 /* A late start is no excuse if two workers have done one job. Equal rows show
- * that. A fix must prevent all further rows, however it claims its jobs. */
+ * that. In a retest, any surplus row in the table of the finding does. */
 static bool
 is_done_twice(const TryCase *self, const TryDifference *table)
 {
@@ -273,7 +273,7 @@ by_lasting(TryCase *self)
                         : answer_words(self, got, usual, "keeps answering"),
                   fails || undone);
     symptom->fails_tests = fails;
-    if (twice) {
+    if (twice && tried->shared) {
         TRY_CASE_ADD(self, symptom, notes, "two polls have found the same job");
     }
     if (table != NULL) {

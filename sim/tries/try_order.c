@@ -50,7 +50,7 @@ static const TryFault faults[] = {
      "serves the second while the first waits for", TRY_METHOD__PAIRS,
      .heals = TRY_HEALS_PASSED},
     {"twins-later", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
-     "serves the second 1.5 s later, while the first waits for",
+     "serves a later second one while the first waits up to 4.7 s for",
      TRY_METHOD__TWINS, TRY_HEALS_PASSED, 1500 * SIM_MS},
     {"again-later", FAULT_REQUEST_TWIN, true, 0,
      "gets the request again long after", TRY_METHOD__AGAIN, .lag = 30 * SIM_S},
@@ -228,7 +228,7 @@ add_twins(GArray *tries, const GArray *requests, unsigned index,
                              : TRY_LIKELY;
 
         if (faults[k].kind == FAULT_REQUEST_TWIN && succeeds(moment) &&
-            (faults[k].lag == 0 || (every && !moment->gate.timed)) &&
+            (faults[k].lag == 0 || every) &&
             is_on(faults[k].method, scenario) &&
             (faults[k].method != TRY_METHOD__PAIRS ||
              (own->pair.partner != 0 &&

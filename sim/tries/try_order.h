@@ -36,7 +36,7 @@ typedef struct TryFault {
     const char *words; /* between the caller and the request */
     TryMethod method;
     uint8_t heals; /* a TryHeals, or 0 if the request decides */
-    SimTime lag;   /* of a twin; such a fault is only for a retest */
+    SimTime lag;   /* delays the twin; only a retest tries such a fault */
 } TryFault;
 
 typedef struct Try {

@@ -17,7 +17,7 @@ typedef struct TryRuns {
     Scenario *scenario;
     int cache;    /* a file in memory with the looks of all processes */
     bool repeats; /* tries may be made again, so their looks stay there, too */
-    bool retests; /* `repeat` gives more faults */
+    bool retests; /* tries give more faults, and longer holds */
     const char
         *doubled; /* a table that the retested finding doubles, or NULL */
     RunResult baseline;

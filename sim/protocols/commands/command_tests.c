@@ -441,8 +441,9 @@ command_tests_client(const CommandTests *tests)
 
 bool
 command_tests_keep_failing(const CommandTests *tests, SimTime since,
-                           bool surely)
+                           NodeId store, bool surely)
 {
+    const TestFault *fault;
     SimTime last = 0;
     unsigned count = 0;
     int excess = 0;
@@ -470,8 +471,9 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since,
         }
     }
     return excess >= 0 && count >= (surely ? 1u : 2u) &&
-           test_faults_near(tests->faults, since, last, TEST_FAULTS_IN_FORCE,
-                            0) != NULL;
+           (fault = test_faults_near(tests->faults, since, last,
+                                     TEST_FAULTS_IN_FORCE, store)) != NULL &&
+           (store == 0 || fault->hosts[store] != 0);
 }
 
 bool

@@ -31,9 +31,10 @@ void command_tests_count(const CommandTests *tests, CommandOutcome *outcome);
 NodeId command_tests_client(const CommandTests *tests);
 /* Returns true if at least half of the tests after @since were tolerated, and
  * two of them came after the end of a later fault. With @surely, one must
- * instead get a 5xx after the time to recover, which no fixture would. */
+ * instead get a 5xx after the time to recover, which no fixture would. The
+ * fault must have hit @store, unless that is 0. */
 bool command_tests_keep_failing(const CommandTests *tests, SimTime since,
-                                bool surely);
+                                NodeId store, bool surely);
 /* Returns true if a tolerated test may have run between @from and @to. */
 bool command_tests_tolerated(const CommandTests *tests, SimTime from,
                              SimTime to);

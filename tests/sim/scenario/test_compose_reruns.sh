@@ -39,7 +39,7 @@ for $n (1 .. 4) {
     sleep 1, ask(dial, "get", "done:$job") for 1 .. 2 * ($how ne "inside");
     sleep 1;
     $good &&= $how eq "inside" || ask(dial, "get", "done:$job") == 1;
-    print $good ? "ok $n\n" : "not ok $n\n# @{[$how eq 'inside' ? 'connection closed' : 'timed out']}\n";
+    print $good ? "ok $n\n" : "not ok $n\n# @{[$how eq 'inside' ? 'connection closed' : 'timed out at all:429']}\n";
 }
 sleep 2;
 END
@@ -74,10 +74,12 @@ for how in rest pool; do
     says 'the tests run again after the faults, and pass'
 done
 run 0 same 7.5 --set 'clients.0.keep=[/tmp/starts]'
-says 'cannot run twice'
+says 'old data may be the cause'
 [ "$(find run -name starts -exec cat {} +)" = start ] || fail "the kept files are not those of the run"
-run 2 lock 7.5
-says 'recovery is not proven: the last tolerated test'
+for at in 7.5 13.5; do
+    run 2 lock $at
+    says 'recovery is not proven: a test fails even'
+done
 # The reruns use up a quota. That is no violation.
 run 2 quota 7.5
 says 'recovery is not proven: a test passes again'
