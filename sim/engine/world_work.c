@@ -28,7 +28,7 @@ is_work(const World *world, const Exchange *one)
 }
 
 bool
-world_work_is_unproven(const World *world)
+world_work_is_unproven(const World *world, SimTime fault)
 {
     const GPtrArray *all = world_requests_all(world);
     g_autoptr(GTree) seen = g_tree_new(by_work);
@@ -50,7 +50,7 @@ world_work_is_unproven(const World *world)
         Exchange *one = all->pdata[i];
 
         if (is_work(world, one) && g_tree_lookup(seen, one) == NULL) {
-            if (one->began < trouble[one->caller]) {
+            if (one->began <= MAX(fault, trouble[one->caller])) {
                 return true;
             }
             g_tree_insert(seen, one, one);

@@ -10,9 +10,9 @@ typedef struct WorldSpan {
     SimTime from, to;
 } WorldSpan;
 
-/* Returns true if a service has had trouble with another, and has not done all
- * kinds of its earlier work since. */
-bool world_work_is_unproven(const World *world);
+/* Returns true if a service has not done all kinds of its earlier work after
+ * @fault, after its last failed call, and after the last start of its peers. */
+bool world_work_is_unproven(const World *world, SimTime fault);
 /* Returns true if services call others, and work in the background or for
  * requests that Seedbed cannot send again. */
 bool world_work_is_hidden(const World *world);

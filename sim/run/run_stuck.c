@@ -205,14 +205,15 @@ run_stuck_check(RunObserver *observer)
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) broken = g_ptr_array_new();
     const CommandTests *tests = command_checks_tests(observer->checks);
+    SimTime fault = command_tests_last_fault(tests);
     Reruns *reruns = NULL;
     World *world = engine_leave(observer->engine);
     const GPtrArray *all = world_requests_all(world);
 
     g_assert(observer->scenario->expect.back_within > 0);
     if (!command_tests_tolerated(tests, 0, SIM_NEVER) &&
-        !(command_tests_had_faults(tests) && command_tests_client(tests) != 0 &&
-          world_work_is_unproven(world))) {
+        !(fault != 0 && command_tests_client(tests) != 0 &&
+          world_work_is_unproven(world, fault))) {
         return;
     }
     judge_inside(observer, all);
@@ -234,7 +235,7 @@ run_stuck_check(RunObserver *observer)
             }
         }
     }
-    if (world_work_is_unproven(world) || world_work_is_hidden(world) ||
+    if (world_work_is_unproven(world, fault) || world_work_is_hidden(world) ||
         !command_tests_have_passed(tests)) {
         reruns = run_reruns_begin(observer, world);
     }

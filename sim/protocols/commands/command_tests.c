@@ -476,10 +476,13 @@ command_tests_keep_failing(const CommandTests *tests, SimTime since,
            (store == 0 || fault->hosts[store] != 0);
 }
 
-bool
-command_tests_had_faults(const CommandTests *tests)
+SimTime
+command_tests_last_fault(const CommandTests *tests)
 {
-    return tests->faults->len > 0;
+    unsigned count = tests->faults->len;
+
+    return count > 0 ? g_array_index(tests->faults, TestFault, count - 1).began
+                     : 0;
 }
 
 bool

@@ -41,7 +41,8 @@ bool command_tests_tolerated(const CommandTests *tests, SimTime from,
 /* Returns the last named test with @outcome, or NULL. Borrowed. */
 const TestCase *command_tests_last(const CommandTests *tests,
                                    TestOutcome outcome);
-bool command_tests_had_faults(const CommandTests *tests);
+/* Returns when the last fault began, or 0. */
+SimTime command_tests_last_fault(const CommandTests *tests);
 bool command_tests_have_passed(const CommandTests *tests);
 /* Returns true if the run waits for clients that gave only an exit status. */
 bool command_tests_only_status(const CommandTests *tests);
