@@ -308,7 +308,7 @@ START_TEST(every_key_has_an_example_that_parses)
                         ? "{n: 1, at: 1 s, kind: kill, nodes: n1, ordered: x}"
                     : strcmp(key, "ordered") == 0
                         ? "{n: 1, at: 1 s, kind: kill, nodes: n1}"
-                    : strcmp(key, "send") == 0
+                    : strcmp(key, "send") == 0 || strcmp(key, "lag") == 0
                         ? "{at: 1 s, kind: request-twin, nodes: n1, "
                           "after: request *}"
                     : strcmp(key, "by") == 0
