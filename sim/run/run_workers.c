@@ -85,6 +85,38 @@ polls_instead(const GPtrArray *all, unsigned first, const Exchange *lost)
     return count > 1 && exchange_log_does(lost, SUBSCRIBES);
 }
 
+/* Returns true if the connection of @cancel keeps a channel of Redis or
+ * PostgreSQL that no cancellation has named. */
+static bool
+keeps_channel(const GPtrArray *all, const Exchange *cancel)
+{
+    g_autoptr(GString) named = g_string_new(NULL);
+
+    for (unsigned i = cancel->number + 1; i-- > 0;) {
+        const Exchange *one = all->pdata[i];
+        g_auto(GStrv) words = NULL;
+
+        if (one->began < cancel->opened || named->len > 4096) {
+            break;
+        }
+        if (one->caller != cancel->caller || one->link != cancel->link ||
+            !exchange_log_does(one, SUBSCRIBES " " CANCELS)) {
+            continue;
+        }
+        words = g_strsplit_set(one->content, " ;", 3);
+        if (g_strv_length(words) < 2 || strchr("*", words[1][0]) != NULL ||
+            g_str_equal(one->protocol, "amqp")) {
+            break;
+        }
+        if (exchange_log_does(one, CANCELS)) {
+            g_string_append(named, one->content);
+        } else if (one->parent == NULL && !strcasestr(named->str, words[1])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the statements with which workers wait for jobs, each with its last
  * exchange. The caller owns the tree. */
 static GTree *
@@ -106,7 +138,7 @@ duties_of(const GPtrArray *all, const Scenario *scenario)
             g_tree_insert(duties, one, one);
         } else if (exchange_log_does(one, CANCELS) &&
                    (old = g_tree_lookup(duties, one)) &&
-                   old->link == one->link) {
+                   old->link == one->link && !keeps_channel(all, one)) {
             g_tree_remove(duties, one);
         }
     }

@@ -129,6 +129,7 @@ sub join_db { socket(S, 2, 1, 0); connect(S, pack("Sna4x8", 2, 6379, scalar geth
 sub ask { syswrite(S, sprintf "*2\r\n\$%d\r\n$_[0]\r\n\$1\r\n%s\r\n", length $_[0], $_[1] || "a") && sysread S, $_, 99 }
 sleep 1; join_db;
 if ($ARGV[0]) {
+    ask("subscribe", "z") if $ENV{SAYS};
     ask("subscribe");
     ask("unsubscribe") && sleep if !$ENV{AGAIN};
     sysread S, $_, 99;
@@ -148,6 +149,9 @@ for way in '' subscribe lpop; do
     says '1 tolerated'
 done
 expect 1 env AGAIN=unsubscribe "$seedbed" run compose.yaml --out run --set "$outage"
+says 'no longer listens'
+# It has given up only one of two channels.
+expect 1 env SAYS=more "$seedbed" run compose.yaml --out run --set "$outage"
 says 'no longer listens'
 
 # An application inside the tests must reconnect, too.
