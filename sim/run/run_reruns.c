@@ -29,7 +29,6 @@ struct Reruns {
     TestClient latest;
     SimTime began;
     uint64_t passed, failed;
-    bool succeeded;
 };
 
 /* Returns true if @test has failed for an answer with the HTTP @status. */
@@ -63,12 +62,11 @@ rerun(Reruns *self)
     SimTime time = 2 * observer->now + scenario->expect.back_within;
     TestReport *report = &self->latest.junit;
     const Record *record;
-    bool ended = false;
+    bool ended = false, succeeded = false;
 
     test_client_clear(&self->latest);
     *report = test_report_make();
     self->began = world_visit_now(self->world);
-    self->succeeded = false;
     world_visit_rerun(self->world, self->client);
     while (!ended &&
            (record = run_aftermath_next(observer, visit, self->began + time))) {
@@ -88,7 +86,7 @@ rerun(Reruns *self)
                 effect->probe.id == MAILBOX_PROBE_EXIT &&
                 mailbox_fields(effect)->exit.is_command) {
                 ended = true;
-                self->succeeded = mailbox_is_success(effect);
+                succeeded = mailbox_is_success(effect);
             }
         }
     }
@@ -101,12 +99,12 @@ rerun(Reruns *self)
         self->passed += one->outcome == TEST_PASSED;
         self->failed += one->outcome == TEST_FAILED;
         /* The reruns themselves may exceed a rate limit. */
-        one->tolerated &= !has_status(self, one, "429");
+        one->tolerated = one->tolerated && !has_status(self, one, "429");
     }
-    if (!ended || (self->failed == 0 &&
-                   (!self->succeeded ||
-                    (report->seen && self->passed == 0 &&
-                     report->cases->len + report->says_skipped > 0)))) {
+    if (!ended ||
+        (self->failed == 0 &&
+         (!succeeded || (report->seen && self->passed == 0 &&
+                         report->cases->len + report->says_skipped > 0)))) {
         test_report_add(report, TEST_REPORT_ITSELF, TEST_FAILED, self->began)
             ->tolerated = true;
         self->failed++;
@@ -328,7 +326,7 @@ run_reruns_end(Reruns *self)
     run_aftermath_wait(observer, self->world,
                        60 * SIM_S +
                            MIN(world_origin(self->world), observer->now));
-    doubt = doubt_of(self);
+    doubt = self->failing->len == 0 ? doubt_of(self) : NULL;
     for (unsigned turn = 0; turn < 2 && self->failing->len > 0; turn++) {
         rerun(self);
         doubt = turn == 0 ? doubt_of(self) : doubt;

@@ -114,7 +114,7 @@ put_others(const SweepReport *report)
             &g_array_index(summary->unknowns, ResultsUnknown, i);
         const SweepUnit first = {one->first_variant, one->first_seed};
 
-        begin_kind(report, "The verdict is unknown", one->message, one->count,
+        begin_kind(report, "Runs without a verdict", one->message, one->count,
                    first);
         end_kind(report, first, "run");
     }
