@@ -362,6 +362,7 @@ transmit(Link *link, SimTime now, size_t bytes, bool first_out, Fate *fate)
     SimTime start = MAX(now, link->busy_until);
 
     link->busy_until = start + time;
+    usage_add(&link->usage, start, link->busy_until);
     queue_push(link, link->busy_until, bytes);
     if (time > 0 || start > now) {
         fate->mattered |= NETEM_RATE;
@@ -390,6 +391,7 @@ send_copy(Link *link, SimTime now, size_t bytes, SimTime delay, bool overtaking,
     bool waits = link->config->rate != 0 && link->busy_until > now;
 
     copy->at = transmit(link, now, bytes, overtaking, fate);
+    copy->at += link->config->distance;
     if (overtaking) {
         fate->reordered = true;
         if (waits || delay != 0) {

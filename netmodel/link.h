@@ -14,6 +14,7 @@
 #include "netmodel/loss.h"
 #include "netmodel/netem.h"
 #include "netmodel/rates.h"
+#include "netmodel/usage.h"
 #include "nodes/node.h"
 
 /* One random stream for each purpose. Only the keys are used, because the
@@ -36,6 +37,13 @@ typedef struct LinkAccount {
     Rates *earlier; /* under other configurations; owned; may be NULL */
 } LinkAccount;
 
+/* The wire that all links of a host share. */
+typedef struct LinkUplink {
+    uint64_t rate; /* bits per second; 0: no limit */
+    SimTime busy_until;
+    Usage usage;
+} LinkUplink;
+
 /* Initialise it with link_init(); zeroes are not enough. A link takes about 170
  * bytes, so make it when the first packet is sent. */
 typedef struct Link {
@@ -53,6 +61,7 @@ typedef struct Link {
                                   * came */
     struct LinkQueue *queue; /* packets in the queue; owned; may be NULL */
     LinkAccount account;     /* for link_rates() */
+    Usage usage;             /* of its `rate` */
 } Link;
 
 /* @config must stay valid as long as it is in force. */

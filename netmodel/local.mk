@@ -16,6 +16,7 @@ libnetmodel_a_SOURCES = \
 	%D%/rates.c %D%/rates.h \
 	%D%/regions.c %D%/regions.h \
 	%D%/topology.c %D%/topology.h \
+	%D%/usage.h \
 	%D%/zipf.c %D%/zipf.h
 
 # Makes distribution_tables.c, by hand: the tables are committed.

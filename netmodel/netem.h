@@ -42,6 +42,7 @@ typedef struct NetemConfig {
     uint32_t words;   /* NetemWord bits */
     bool delay_added; /* `delay +50ms`: is added to the delay below it */
     bool mtu_drop;    /* `mtu 1500 drop`: larger packets are lost */
+    SimTime distance; /* between regions; no word changes or skips it */
     SimTime delay;
     SimTime jitter;
     Chance delay_correlation;

@@ -226,6 +226,7 @@ typedef struct Cell {
     /* Indexed by peer / CELL_LINK_BLOCK, then by the remainder. NULL: not used
      * yet. */
     CellLink **links[(NODE_ID_MAX + 1) / CELL_LINK_BLOCK];
+    LinkUplink uplink;
     GArray *held;       /* CellHeld, in order */
     GPtrArray *streams; /* StreamEnd (tcp.h), by link id */
 
@@ -258,6 +259,7 @@ typedef struct Cell {
 
     SimTime service_time; /* CPU time of an input */
     SimTime busy_until;
+    Usage cpu_usage;
     bool cpu_queued;
     GQueue *inbox; /* Event, waiting for the CPU */
 

@@ -411,7 +411,7 @@ tcp_delay(const Cell *cell, NodeId peer)
     const NetemConfig *config = ways_between(cell->world->ways, cell->id, peer);
 
     return MAX(cell->world->scenario->floor,
-               config != NULL ? config->delay : 0);
+               config != NULL ? config->distance + config->delay : 0);
 }
 
 /* Sends a reset once, as one packet. Returns false if it was lost. */

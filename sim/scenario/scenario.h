@@ -135,6 +135,7 @@ typedef struct ScenarioGroup {
     char **regions;              /* `count` names and a NULL; or NULL */
     SimTime clock_offset_max;    /* each node draws 0..max at its start */
     int64_t clock_drift_ppb_max; /* each node draws -max..max */
+    uint64_t uplink;             /* bytes/s; 0: unlimited */
     SimTime service_time;        /* CPU time of each input; 0: none */
     unsigned inbox_max;          /* that can wait for the CPU */
     uint64_t memory_budget;      /* 0: no budget */
@@ -167,6 +168,7 @@ typedef struct ClientGroup {
     SimTime timeout;      /* after which the outcome is `info` */
     unsigned outstanding; /* closed loop: operations at the same time, 1.. */
     SimTime start, stop;  /* SIM_NEVER: end of the run */
+    uint64_t uplink;      /* bytes/s; 0: unlimited */
     char *region;         /* or NULL */
     char *on;             /* selector of their nodes, or NULL; these are: */
     NodeId on_first;
