@@ -35,8 +35,12 @@ static bool overtakes(Link *link, const LinkStreams *streams, uint64_t first);
 static bool queue_admits(Link *link, SimTime now, size_t bytes, Fate *fate);
 static void queue_drain(LinkQueue *queue, SimTime now);
 static void queue_push(Link *link, SimTime gone, size_t bytes);
-static SimTime transmit(Link *link, SimTime now, size_t bytes, bool first_out,
-                        Fate *fate);
+static SimTime wire_time(const Link *link, uint64_t rate, size_t bytes,
+                         size_t packets);
+static void use_uplink(Link *link, SimTime now, size_t bytes, size_t packets);
+static size_t packets_of(size_t bytes);
+static SimTime transmit(Link *link, SimTime now, size_t bytes, size_t packets,
+                        bool first_out, Fate *fate);
 static SimTime delay_of(const NetemConfig *config, const Stream *stream,
                         uint64_t index, uint32_t *last);
 static void send_copy(Link *link, SimTime now, size_t bytes, SimTime delay,
@@ -63,6 +67,15 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
             fate->mattered = NETEM_MTU;
             return;
         }
+    }
+    if (link->uplink != NULL) {
+        if (link->uplink->busy_until >
+            now + NETEM_LIMIT_DEFAULT * wire_time(link, link->uplink->rate,
+                                                  LINK_SEGMENT_SIZE, 1)) {
+            fate->drop = FATE_QUEUE_FULL;
+            return;
+        }
+        use_uplink(link, now, bytes, packets_of(bytes));
     }
     /* Draw everything before any of it decides, even for a packet that will be
      * lost. So if the fate of one packet changes, the next one still has the
@@ -106,6 +119,99 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
     }
     if (copies == 2) {
         send_second(link, now, bytes, streams, first, fate);
+    }
+}
+
+/* Decides which segments of @burst are lost. Returns how many arrive, and takes
+ * the others from *@bytes. TCP discards duplicates. */
+static unsigned
+judge_segments(Link *link, LinkBurst *burst, const LinkStreams *streams,
+               uint64_t first, size_t *bytes, Fate *fate)
+{
+    const NetemConfig *config = link->config;
+    unsigned arriving = burst->count;
+
+    for (unsigned i = 0; i < burst->count; i++) {
+        uint32_t size =
+            link_burst_offset(burst, i + 1) - link_burst_offset(burst, i);
+        uint32_t causes =
+            config->mtu_drop && size > config->mtu ? NETEM_MTU : 0;
+
+        if (config->words & NETEM_CORRUPT) {
+            bool hit =
+                event(config->corrupt, config->corrupt_correlation,
+                      &link->corrupt_last, draw(&streams->corrupt, first + i));
+
+            count(link, RATES_CORRUPT, hit);
+            causes |= hit ? NETEM_CORRUPT : 0;
+        }
+        if ((config->words & NETEM_LOSS) &&
+            lose(link, streams, first + i, fate)) {
+            causes |= NETEM_LOSS;
+        }
+        if ((config->words & NETEM_DUPLICATE) &&
+            duplicate(link, streams, first + i)) {
+            fate->mattered |= NETEM_DUPLICATE;
+        }
+        if (causes != 0) {
+            fate->mattered |= causes;
+            fate->drop = causes & NETEM_MTU    ? FATE_MTU
+                         : causes & NETEM_LOSS ? FATE_LOSS
+                                               : FATE_CHECKSUM;
+            burst->lost |= (uint64_t)1 << i;
+            *bytes -= size;
+            arriving--;
+        }
+    }
+    if (config->mtu != 0 && !config->mtu_drop &&
+        burst->size >= burst->segment_size && burst->size > 0) {
+        fate->mattered |= NETEM_MTU;
+    }
+    return arriving;
+}
+
+void
+link_send_burst(Link *link, SimTime now, LinkBurst *burst,
+                const LinkStreams *streams, Fate *fate)
+{
+    const NetemConfig *config = link->config;
+    uint64_t first = link->packet_count++ << DRAWS_SHIFT;
+    unsigned arriving = burst->count;
+    size_t bytes = burst->size;
+
+    g_assert(burst->count <= LINK_BURST_MAX &&
+             burst->count + burst->joined > 0);
+    memset(fate, 0, sizeof *fate);
+    fate->fragments = 1;
+    burst->lost = 0;
+    if (burst->count > 0 || link->burst_delay == SIM_NEVER) {
+        link->burst_delay =
+            delay_of(config, &streams->delay, first, &link->delay_last);
+        if (link->account.median != 0) {
+            count(link, RATES_DELAY, link->burst_delay > link->account.median);
+        }
+        if ((config->words & NETEM_REORDER) &&
+            overtakes(link, streams, first)) {
+            fate->mattered |= link->burst_delay != 0 ? NETEM_REORDER : 0;
+            link->burst_delay = 0;
+        }
+    }
+    if (config->words &
+        (NETEM_LOSS | NETEM_CORRUPT | NETEM_DUPLICATE | NETEM_MTU)) {
+        arriving = judge_segments(link, burst, streams, first, &bytes, fate);
+    }
+    if (link->uplink != NULL) {
+        use_uplink(link, now, burst->size, burst->count);
+    }
+    if (link->queue != NULL) {
+        queue_drain(link->queue, now);
+    }
+    burst->left_at = transmit(link, now, bytes, arriving, false, fate);
+    if (arriving + bytes > 0) {
+        fate->copy_count = 1;
+        fate->copies[0].at =
+            burst->left_at + config->distance + link->burst_delay;
+        fate->mattered |= link->burst_delay != 0 ? NETEM_DELAY : 0;
     }
 }
 
@@ -162,6 +268,7 @@ begin_account(Link *link)
 {
     LinkAccount *account = &link->account;
 
+    link->burst_delay = SIM_NEVER;
     account->median = rates_median(link->config);
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         account->trials[i] = account->hits[i] = 0;
@@ -346,19 +453,44 @@ queue_push(Link *link, SimTime gone, size_t bytes)
     queue->bytes += bytes;
 }
 
+static size_t
+packets_of(size_t bytes)
+{
+    return MAX((bytes + LINK_SEGMENT_SIZE - 1) / LINK_SEGMENT_SIZE, 1);
+}
+
+static SimTime
+wire_time(const Link *link, uint64_t rate, size_t bytes, size_t packets)
+{
+    return ((bytes + packets * link->header_size) * 8 * SIM_S + rate - 1) /
+           rate;
+}
+
+static void
+use_uplink(Link *link, SimTime now, size_t bytes, size_t packets)
+{
+    LinkUplink *uplink = link->uplink;
+    SimTime start = MAX(now, uplink->busy_until);
+
+    uplink->busy_until = start + wire_time(link, uplink->rate, bytes, packets);
+    usage_add(&uplink->usage, start, uplink->busy_until);
+}
+
 /* Returns when the last bit of the packet has been sent. That is after the
  * packets in the queue. If @first_out, the packet goes before them, and they
- * leave later by that time. */
+ * leave later by that time. Of link and uplink, the slower one decides. */
 static SimTime
-transmit(Link *link, SimTime now, size_t bytes, bool first_out, Fate *fate)
+transmit(Link *link, SimTime now, size_t bytes, size_t packets, bool first_out,
+         Fate *fate)
 {
     uint64_t rate = link->config->rate;
+    SimTime soonest = link->uplink != NULL ? link->uplink->busy_until : now;
 
     if (rate == 0) {
         /* Packets left over from a time with a rate do not delay this one. */
-        return now;
+        return soonest;
     }
-    SimTime time = ((uint64_t)bytes * 8 * SIM_S + rate - 1) / rate;
+    SimTime time = wire_time(link, rate, bytes, packets);
     SimTime start = MAX(now, link->busy_until);
 
     link->busy_until = start + time;
@@ -367,7 +499,7 @@ transmit(Link *link, SimTime now, size_t bytes, bool first_out, Fate *fate)
     if (time > 0 || start > now) {
         fate->mattered |= NETEM_RATE;
     }
-    return first_out ? now + time : start + time;
+    return MAX(soonest, first_out ? now + time : start + time);
 }
 
 static SimTime
@@ -390,7 +522,7 @@ send_copy(Link *link, SimTime now, size_t bytes, SimTime delay, bool overtaking,
     FateCopy *copy = &fate->copies[fate->copy_count++];
     bool waits = link->config->rate != 0 && link->busy_until > now;
 
-    copy->at = transmit(link, now, bytes, overtaking, fate);
+    copy->at = transmit(link, now, bytes, packets_of(bytes), overtaking, fate);
     copy->at += link->config->distance;
     if (overtaking) {
         fate->reordered = true;

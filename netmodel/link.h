@@ -37,6 +37,28 @@ typedef struct LinkAccount {
     Rates *earlier; /* under other configurations; owned; may be NULL */
 } LinkAccount;
 
+/* Bytes of data in a full packet, and of Ethernet, IP and TCP around them. */
+#define LINK_SEGMENT_SIZE 1448u
+#define LINK_HEADER_SIZE  66u
+#define LINK_BURST_MAX    64u /* segments */
+
+/* Segments of one stream that leave together, and have the same delay. */
+typedef struct LinkBurst {
+    uint64_t start;  /* the position in the stream */
+    uint32_t size;   /* bytes */
+    uint32_t joined; /* its first bytes, which fill up the previous segment */
+    uint32_t segment_size, count; /* of the segments with the other bytes */
+    uint64_t lost;                /* bit n: segment n is lost */
+    SimTime left_at;              /* when its last bit has been sent */
+} LinkBurst;
+
+/* Returns where segment @index begins in @burst, or else its size. */
+static inline uint32_t
+link_burst_offset(const LinkBurst *burst, unsigned index)
+{
+    return MIN(burst->joined + index * burst->segment_size, burst->size);
+}
+
 /* The wire that all links of a host share. */
 typedef struct LinkUplink {
     uint64_t rate; /* bits per second; 0: no limit */
@@ -62,6 +84,10 @@ typedef struct Link {
     struct LinkQueue *queue; /* packets in the queue; owned; may be NULL */
     LinkAccount account;     /* for link_rates() */
     Usage usage;             /* of its `rate` */
+    SimTime burst_delay;     /* of the latest burst, or SIM_NEVER */
+    /* The owner may set these after link_init(). */
+    LinkUplink *uplink;   /* borrowed; NULL: no limit */
+    uint32_t header_size; /* bytes that a rate counts for each packet */
 } Link;
 
 /* @config must stay valid as long as it is in force. */
@@ -83,12 +109,29 @@ void link_configure(Link *link, const NetemConfig *config);
  *   also counts packets that are being delayed.)
  * - A packet larger than `mtu` has several fragments. The loss model judges
  *   each, and the packet is lost if one of them is.
- * - A reordered packet skips the queue and the delay.
+ * - A reordered packet skips the queue and the delay, but not the distance.
+ * - Each packet takes its time on the uplink, even if it is lost later.
  *
  * Takes about 17 ns with delay and jitter only, and 50 ns with everything but a
  * rate. Allocates memory only for a rate. */
 void link_send(Link *link, SimTime now, size_t bytes,
                const LinkStreams *streams, Fate *fate);
+
+/* Like link_send(), but loses or damages each segment by itself, and fills in
+ * `lost` and `left_at`. @fate has a copy if anything arrives, and a reason if
+ * anything is lost. No limit drops a burst: the caller waits for `left_at`. */
+void link_send_burst(Link *link, SimTime now, LinkBurst *burst,
+                     const LinkStreams *streams, Fate *fate);
+
+/* Returns the lower rate of @link and its uplink, or 0 if neither has one. */
+static inline uint64_t
+link_rate(const Link *link)
+{
+    uint64_t own = link->config->rate;
+
+    return link->uplink != NULL ? MIN(link->uplink->rate, own ?: UINT64_MAX)
+                                : own;
+}
 
 /* Records a packet that something else has dropped: @drop is one of the reasons
  * "by the simulator" in fate.h. It is counted, so that later packets have the

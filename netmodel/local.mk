@@ -4,6 +4,7 @@
 noinst_LIBRARIES += libnetmodel.a
 libnetmodel_a_SOURCES = \
 	%D%/chance.h \
+	%D%/cubic.c %D%/cubic.h \
 	%D%/distribution.c %D%/distribution.h \
 	%D%/distribution_files.c \
 	%D%/distribution_tables.c %D%/distribution_tables.h \
@@ -15,6 +16,7 @@ libnetmodel_a_SOURCES = \
 	%D%/partition.c %D%/partition.h \
 	%D%/rates.c %D%/rates.h \
 	%D%/regions.c %D%/regions.h \
+	%D%/scoreboard.c %D%/scoreboard.h \
 	%D%/topology.c %D%/topology.h \
 	%D%/usage.h \
 	%D%/zipf.c %D%/zipf.h

@@ -152,7 +152,8 @@ capture_stream_lost(Capture *capture, const Fact *fact, NodeId from, NodeId to)
     side = from == connection->key.opener ? OPENER : ACCEPTER;
     next = connection->next[side];
     if (!arrived) {
-        connection->next[side] = connection->sent[side];
+        connection->next[side] =
+            connection->sent[side] + (uint32_t)fact->offset;
     }
     if (kind == CHUNK_SYN) {
         flags = CAPTURE_TCP_SYN;

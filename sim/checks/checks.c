@@ -74,7 +74,9 @@ on_fact(Checks *checks, const Record *record, const Fact *fact)
     bool of_node = fact->node >= 1 && fact->node <= checks->node_count;
 
     if (fact->kind == FACT_SEND) {
-        if (of_node) {
+        /* Lost bytes of a stream may be any part of a message. */
+        if (of_node && (fact->fate.drop == FATE_NOT_DROPPED ||
+                        !link_is_stream(fact->link) || fact->bytes.size == 0)) {
             on_send(checks, record, fact);
         }
         return;

@@ -96,9 +96,10 @@ cell_handle(Cell *cell, const Event *event)
 
     switch (event->kind) {
     case EVENT_CPU:
-        g_assert(cell->cpu_queued);
-        cell->cpu_queued = false;
-        run_inbox(cell);
+        if (cell->cpu_queued_at == cell->now) {
+            cell->cpu_queued_at = 0;
+            run_inbox(cell);
+        }
         break;
     case EVENT_STREAM_RETRY:
         tcp_retry(cell, event->a, event->b);
@@ -204,18 +205,34 @@ deliver(Cell *cell, const Event *event)
     }
 }
 
-/* A paused or busy CPU takes events in the order in which they arrived. */
+/* A kernel whose program does not run takes no time. */
+static SimTime
+service_time(const Cell *cell)
+{
+    return cell->processes == CELL_PROCESSES_RUNNING ? cell->service_time : 0;
+}
+
+/* Returns when the CPU has done the first event of the inbox. */
+static SimTime
+done_at(const Cell *cell)
+{
+    return MAX(event_at(cell->inbox->head->data), cell->cpu_free_at) +
+           service_time(cell);
+}
+
+/* A paused or slow CPU takes events in the order in which they arrived. The
+ * program gets an input at the end of its CPU time, so its answer is late. */
 static bool
 must_wait(Cell *cell, const Event *event)
 {
-    bool idle = !cell->paused && cell->now >= cell->busy_until &&
-                cell->inbox->length == 0;
+    bool idle =
+        !cell->paused && service_time(cell) == 0 && cell->inbox->length == 0;
 
     if (idle || !cell->up) {
         return false;
     }
     if (event->kind == EVENT_DATAGRAM &&
-        cell->inbox->length >= cell->inbox_max) {
+        cell->inbox->length >= cell->inbox_max + !cell->paused) {
         Fact *fact = cell_fact(cell, FACT_DROP);
 
         fact->message = event->a;
@@ -227,24 +244,29 @@ must_wait(Cell *cell, const Event *event)
         return true;
     }
     cell->paused_count += cell->paused;
-    cell->slowed_count += !cell->paused && cell->busy_slowly;
+    cell->slowed_count += !cell->paused && cell->slow_time > 0;
     g_queue_push_tail(cell->inbox, g_memdup2(event, sizeof(*event)));
     cell_wake(cell);
     return true;
 }
 
-/* The CPU is free: handles the oldest waiting event that is still valid. */
+/* Handles the oldest waiting event that is still valid. */
 static void
 run_inbox(Cell *cell)
 {
     /* An event of an earlier incarnation gives no input, so the loop goes
      * on. */
-    while (!cell->paused && cell->now >= cell->busy_until &&
-           cell->inbox->length > 0 && !cell->out->has_input) {
+    while (!cell->paused && cell->inbox->length > 0 && !cell->out->has_input &&
+           done_at(cell) <= cell->now) {
         Event *event = g_queue_pop_head(cell->inbox);
+        SimTime began = cell->now - service_time(cell);
 
         event->at = cell->now;
         deliver(cell, event);
+        if (cell->out->has_input) {
+            usage_add(&cell->cpu_usage, began, cell->now);
+            cell->cpu_free_at = cell->now;
+        }
         g_free(event);
     }
     cell_wake(cell);
@@ -253,14 +275,16 @@ run_inbox(Cell *cell)
 void
 cell_wake(Cell *cell)
 {
-    if (!cell->paused && cell->up && cell->inbox->length > 0 &&
-        !cell->cpu_queued) {
-        Event wake = {.kind = EVENT_CPU};
+    SimTime at;
 
-        cell->cpu_queued = true;
-        cell_emit(cell, cell->id, EVENT_CLASS_TIMER,
-                  MAX(cell->busy_until, cell->now + 1), cell_seq(cell), 0,
-                  &wake);
+    if (cell->paused || !cell->up || cell->inbox->length == 0) {
+        return;
+    }
+    at = MAX(done_at(cell), cell->now + 1);
+    if (cell->cpu_queued_at == 0 || at < cell->cpu_queued_at) {
+        cell->cpu_queued_at = at;
+        cell_emit(cell, cell->id, EVENT_CLASS_TIMER, at, cell_seq(cell), 0,
+                  &(Event){.kind = EVENT_CPU});
     }
 }
 
@@ -285,7 +309,6 @@ boot(Cell *cell)
         }
     }
     cell->powered = true;
-    cell->busy_until = 0;
     /* The times `start` and `stop` of a client count from its first start. */
     if (!cell->is_client || cell->incarnation == 1) {
         clock_restart(&cell->clock, cell->now, 0);
@@ -514,8 +537,6 @@ cell_step(Cell *cell)
     input->wall = clock_wall(&cell->clock, cell->now);
     input->dice = (Dice){cell->dice_key, cell->input_count++};
     cell->out->has_input = true;
-    cell->busy_until = cell->now + cell->service_time;
-    cell->busy_slowly = cell->slow_time > 0;
     if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
         cell_kernel_count_input(cell);
     }
@@ -713,6 +734,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
 {
     Cell *cell = g_new0(Cell, 1);
     const ScenarioGroup *group = scenario_node_group(world->scenario, id);
+    const ClientGroup *clients = scenario_client_group(world->scenario, id);
 
     g_assert(is_client || group != NULL);
     cell->id = id;
@@ -723,6 +745,9 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->group = group;
     cell->inbox_max =
         (group != NULL ? group : world->scenario->groups)->inbox_max;
+    cell->uplink.rate = 8 * (group != NULL     ? group->uplink
+                             : clients != NULL ? clients->uplink
+                                               : 0);
     cell->next_seq = 1;
     cell->next_disk_operation = 1;
     cell->timers = g_array_new(FALSE, FALSE, sizeof(CellTimer));

@@ -41,7 +41,7 @@ typedef enum EventKind {
     EVENT_STREAM_ROOM,   /* a = link, b = instance */
     EVENT_TIMER,         /* a = slot, c = boot */
     EVENT_MEMORY,        /* a = budget */
-    EVENT_CPU,           /* the CPU is free for the next input */
+    EVENT_CPU,           /* the CPU has done the next input */
     EVENT_STREAM_WINDOW, /* a = link, b = instance, c = count << 1 | closed */
     EVENT_STOP,          /* c = incarnation */
     EVENT_STOP_LATE,     /* c = incarnation: its time to stop is over */
@@ -112,6 +112,8 @@ typedef struct CellLink {
     /* The latest version whose rules were already blamed for a lost or held
      * packet of this link. */
     uint64_t blamed;
+    SimTime delay_back; /* of an acknowledgement */
+    bool uses_tcp;      /* earlier datagrams may still be in a connection */
 } CellLink;
 
 /* A SYNC or a READ that has not ended. */
@@ -244,7 +246,7 @@ typedef struct Cell {
      * which faults mattered. */
     uint64_t paused_count;  /* inputs that came during a pause */
     uint64_t down_count;    /* inputs of a kernel whose program had ended */
-    uint64_t slowed_count;  /* inputs that waited for a slowed one */
+    uint64_t slowed_count;  /* inputs that a fault has slowed */
     uint64_t retimed_count; /* timers that fired at another true time */
     uint64_t told_count;    /* memory budgets and settings sent to it */
     uint64_t undone_count;  /* messages that arrived but were never read */
@@ -255,13 +257,12 @@ typedef struct Cell {
     SimTime slow_time;      /* the part of service_time that faults add */
     SimTime disk_slow;      /* the part of each SYNC and READ that faults add */
     int64_t fault_drift;    /* of the clock's drift: what faults add, ppb */
-    bool busy_slowly;       /* a fault makes the current input take longer */
 
     SimTime service_time; /* CPU time of an input */
-    SimTime busy_until;
+    SimTime cpu_free_at;  /* the end of the latest input or pause */
     Usage cpu_usage;
-    bool cpu_queued;
-    GQueue *inbox; /* Event, waiting for the CPU */
+    SimTime cpu_queued_at; /* of the EVENT_CPU that counts, or 0 */
+    GQueue *inbox;         /* Event, waiting for the CPU */
 
     /* Mailbox.hosts as this cell knows it; NULL without network.containers. */
     char *hosts;
@@ -324,6 +325,8 @@ void cell_facts_clear(FactList *facts);
 /* From @now on, each new SYNC and READ takes @extra longer. If that is less
  * than before, those that wait for the disk get faster, too. */
 void cell_slow_disk(Cell *cell, SimTime now, SimTime extra);
+/* If events wait in the inbox, makes sure that the CPU will take the next. */
+void cell_wake(Cell *cell);
 /* Returns the link to @peer, or NULL if there is none. */
 CellLink *cell_link(Cell *cell, NodeId peer);
 /* Like partition_check() for packets to @peer. @link is the link to it, or

@@ -22,7 +22,7 @@ struct CellAhead {
     bool died;         /* of the input after those */
 };
 
-static bool may_look(const Cell *cell, const Event *event);
+static bool may_look(const Cell *cell);
 static unsigned coming(Cell *cell, const Event *first, SimTime end);
 static bool foresee(const Cell *cell, const Event *event, Input *input);
 
@@ -31,7 +31,7 @@ cell_look_ahead(Cell *cell, const Event *event, SimTime end)
 {
     unsigned count;
 
-    if (!may_look(cell, event)) {
+    if (!may_look(cell)) {
         return;
     }
     count = coming(cell, event, end);
@@ -48,12 +48,11 @@ cell_look_ahead(Cell *cell, const Event *event, SimTime end)
 /* Only for a program that takes each event at once. If its CPU is slow or
  * paused, events wait and may change their order. */
 static bool
-may_look(const Cell *cell, const Event *event)
+may_look(const Cell *cell)
 {
     return cell->carrier->ops->batches && cell->up && !cell->paused &&
            cell->block == FACT_BLOCK_NONE && cell->service_time == 0 &&
-           cell->busy_until <= event_at(event) && cell->inbox->length == 0 &&
-           !cell_knows_answer(cell);
+           cell->inbox->length == 0 && !cell_knows_answer(cell);
 }
 
 /* Returns how many messages follow each other, including @first. Events of the

@@ -256,7 +256,7 @@ hold(Cell *cell, GArray *list, CellHeld held)
     fact->channel = held.channel;
     fact->message = (uint64_t)cell->id << 40 | held.seq;
     fact->bytes = slice_bytes(held.bytes);
-    fact->value = list == cell->unsent;
+    fact->value = list == cell->unsent ? FACT_HELD_BLOCK : FACT_HELD_CLOG;
 }
 
 /* Returns the bytes to send in one buffer, which the caller must release. The
@@ -292,6 +292,13 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
     g_assert(peer >= 1 && peer <= cell->world->host_count);
     if (verdict == PARTITION_HELD) {
         hold(cell, cell->held, (CellHeld){peer, channel, seq, bytes});
+        return;
+    }
+    if (way != NULL && verdict == PARTITION_OPEN &&
+        RARE(bytes->size > LINK_SEGMENT_SIZE || way->uses_tcp ||
+             cell->uplink.rate != 0 ||
+             cell->world->scenario->stream_datagrams) &&
+        tcp_datagram_send(cell, way, (CellHeld){peer, channel, seq, bytes})) {
         return;
     }
     fact = cell_fact(cell, FACT_SEND);

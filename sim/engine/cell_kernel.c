@@ -84,7 +84,6 @@ cell_kernel_count_input(Cell *cell)
     InputKind kind = cell->out->input.kind;
 
     g_assert(cell->processes != CELL_PROCESSES_RUNNING);
-    cell->busy_until = cell->now; /* service_time is that of the program */
     if (cell->processes == CELL_PROCESSES_PAUSED) {
         cell->paused_count += cell->out->event.kind != EVENT_SIGNAL;
     } else {

@@ -102,7 +102,6 @@ cell_stop_program(Cell *cell)
     cell->processes = CELL_PROCESSES_RUNNING;
     cell->up = false;
     cell->paused = false;
-    cell->busy_until = 0;
     cell_forget_answers(cell);
     while ((event = g_queue_pop_head(cell->inbox)) != NULL) {
         cell->undone_count +=
@@ -293,13 +292,8 @@ cell_pause(Cell *cell, bool paused, SimTime at)
         return;
     }
     cell->paused = paused;
-    if (!paused && cell->inbox->length > 0 && !cell->cpu_queued) {
-        Event wake = {.kind = EVENT_CPU};
-
-        cell->cpu_queued = true;
-        cell_emit(cell, cell->id, EVENT_CLASS_TIMER, at + 1, cell_seq(cell), 0,
-                  &wake);
-    }
+    cell->cpu_free_at = at;
+    cell_wake(cell);
 }
 
 void

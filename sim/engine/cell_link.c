@@ -5,6 +5,16 @@
 #include "sim/util/streams.h"
 
 static void draw(const Cell *cell, NodeId peer, CellLink *link);
+static bool is_local(const Cell *cell, NodeId peer);
+
+static SimTime
+delay_from(const Cell *cell, NodeId peer)
+{
+    const NetemConfig *config = ways_between(cell->world->ways, peer, cell->id);
+
+    return MAX(cell->world->scenario->floor,
+               config != NULL ? config->distance + config->delay : 0);
+}
 
 CellLink *
 cell_link(Cell *cell, NodeId peer)
@@ -25,6 +35,13 @@ cell_link(Cell *cell, NodeId peer)
     }
     link = (*block)[peer % CELL_LINK_BLOCK] = g_new0(CellLink, 1);
     link_init(&link->link, config);
+    link->link.header_size = LINK_HEADER_SIZE;
+    if (cell->uplink.rate != 0 && !is_local(cell, peer) &&
+        scenario_machine(cell->world->scenario, peer) !=
+            scenario_machine(cell->world->scenario, cell->id)) {
+        link->link.uplink = &cell->uplink;
+    }
+    link->delay_back = delay_from(cell, peer);
     draw(cell, peer, link);
     return link;
 }
@@ -81,6 +98,7 @@ cell_links_changed(Cell *cell)
         const NetemConfig *config =
             ways_between(cell->world->ways, cell->id, peer);
 
+        link->delay_back = delay_from(cell, peer);
         if (config != link->link.config) {
             link_configure(&link->link, config);
         }

@@ -79,8 +79,6 @@ COLD bool cell_block_holds(Cell *cell, const Event *event);
 /* For a process that ends: drops its unsent datagrams, and moves its unread
  * messages to the inbox. */
 void cell_block_forget(Cell *cell);
-/* If events wait in the inbox, makes sure that the CPU will take the next. */
-void cell_wake(Cell *cell);
 void cell_stop_program(Cell *cell);
 /* Returns true if the program already got the current input in advance. */
 bool cell_knows_answer(const Cell *cell);

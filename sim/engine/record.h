@@ -14,8 +14,9 @@
 #include "sim/engine/queue/event.h"
 
 typedef enum FactKind {
-    FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node */
-    FACT_HELD,     /* a datagram waits; value: 0 in a clog, 1 in a block */
+    FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node. For lost
+                    * bytes, offset counts the earlier ones without a fact yet */
+    FACT_HELD,     /* a datagram waits; value: a FactHeld */
     FACT_WRITE,    /* the disk took a change, which is not durable yet */
     FACT_TRUNCATE,
     FACT_ALLOCATE,
@@ -47,6 +48,12 @@ typedef enum FactKind {
     FACT_BLOCK,   /* value: the FactBlock of this node from now on, whether it
                    * is up or down. Not part of the digest */
 } FactKind;
+
+typedef enum FactHeld {
+    FACT_HELD_CLOG,
+    FACT_HELD_BLOCK,
+    FACT_HELD_TCP,
+} FactHeld;
 
 /* Which messages of a node are held. */
 typedef enum FactBlock {

@@ -7,7 +7,6 @@
 #include "sim/util/streams.h"
 
 static bool find(const Cell *cell, LinkId link, unsigned *position);
-static StreamEnd *add(Cell *cell, LinkId link, uint64_t instance);
 static void end_free(StreamEnd *end);
 static void accept(Cell *cell, Chunk *chunk);
 static bool send_reset(Cell *cell, NodeId peer, LinkId far_link,
@@ -34,7 +33,8 @@ tcp_open_between(Cell *cell, LinkId link, uint64_t seq,
             return;
         }
         if (!ports_is_tcp(link) &&
-            !(end->flow != NULL ? end->closing : end->finished)) {
+            !(end->flow != NULL ? end->closing
+                                : end->finished || end->orphaned)) {
             return; /* already open: the program gets one LINK_UP only */
         }
         tcp_drop(cell, end);
@@ -42,7 +42,7 @@ tcp_open_between(Cell *cell, LinkId link, uint64_t seq,
     if ((link & LINK_ACCEPTED) != 0) {
         return; /* it was reset meanwhile */
     }
-    end = add(cell, link, seq);
+    end = tcp_add(cell, link, seq);
     if (opening != NULL && end->flow != NULL) {
         end->flow->opening = *opening;
     }
@@ -190,7 +190,7 @@ accept(Cell *cell, Chunk *chunk)
             return;
         }
     }
-    end = add(cell, chunk->link, chunk->instance);
+    end = tcp_add(cell, chunk->link, chunk->instance);
     if (ports_is_tcp(end->link)) {
         if (end->flow != NULL && end->flow->is_linux) {
             end->flow->opening = ((FlowSyn *)chunk)->opening;
@@ -244,7 +244,7 @@ tcp_reset_all(Cell *cell, NodeId peer)
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
 
-        if (link_peer(end->link) == peer) {
+        if (link_peer(end->link) == peer && link_is_stream(end->link)) {
             any |= !end->closing;
             tcp_break(cell, end, false);
         }
@@ -427,26 +427,6 @@ send_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
     return at != 0 || cell_link(cell, peer) == NULL;
 }
 
-SimTime
-tcp_send_packet(Cell *cell, NodeId peer)
-{
-    CellLink *way = cell_link(cell, peer);
-    Fate fate;
-
-    if (way == NULL) {
-        return 0;
-    }
-    if (cell_link_check(cell, peer, way) != PARTITION_OPEN) {
-        link_refuse(&way->link, FATE_PARTITION, &fate);
-        return 0;
-    }
-    link_send(&way->link, cell->now, 40, &way->streams, &fate);
-    if (fate.copy_count == 0) {
-        return 0;
-    }
-    return MAX(fate.copies[0].at, cell->now + cell->world->scenario->floor);
-}
-
 void
 tcp_emit_reset(Cell *cell, NodeId peer, SimTime at, LinkId far_link,
                uint64_t instance, bool timed_out)
@@ -465,13 +445,20 @@ tcp_kill(Cell *cell)
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
 
-        if (end->flow != NULL) {
+        if (end->flow != NULL || end->orphaned) {
             continue;
         }
         if (ports_is_tcp(end->link)) {
             tcp_ports_kill(cell, end);
         }
-        if (end->finished) {
+        end->orphaned = link_is_stream(end->link) && end->unsent_bytes > 0 &&
+                        !end->held && !end->paused &&
+                        (cell->block & FACT_BLOCK_SEND) == 0;
+        if (end->finished || !link_is_stream(end->link)) {
+            continue;
+        }
+        if (end->orphaned) {
+            end->closing = true;
             continue;
         }
         if (cell->stopping || ports_is_tcp(end->link)) {
@@ -483,10 +470,13 @@ tcp_kill(Cell *cell)
                              link_far_end(end->link, cell->id), end->instance);
         }
     }
-    /* The machine goes on sending the bytes of a flow. */
+    /* The machine goes on sending the bytes of a flow or an orphan. */
     for (unsigned i = cell->streams->len; i-- > 0;) {
         StreamEnd *end = cell->streams->pdata[i];
 
+        if (end->orphaned) {
+            continue;
+        }
         if (end->flow == NULL || end->flow->broken) {
             tcp_drop(cell, end);
         } else if (end->flow->undelivered > 0) {
@@ -552,16 +542,22 @@ tcp_lookup(const Cell *cell, LinkId link, uint64_t instance)
     return end != NULL && end->instance == instance ? end : NULL;
 }
 
-static StreamEnd *
-add(Cell *cell, LinkId link, uint64_t instance)
+StreamEnd *
+tcp_add(Cell *cell, LinkId link, uint64_t instance)
 {
     StreamEnd *end = g_new0(StreamEnd, 1);
+    const CellLink *way = cell_link(cell, link_peer(link));
     unsigned position;
     bool found = find(cell, link, &position);
 
     g_assert(!found);
     end->link = link;
     end->instance = instance;
+    end->wake_at = SIM_NEVER;
+    scoreboard_init(
+        &end->board,
+        way != NULL ? tcp_delay(cell, link_peer(link)) + way->delay_back : 0,
+        cell->world->scenario->stream_retry);
     end->unsent = g_queue_new();
     end->unread = g_queue_new();
     end->pieces =
@@ -594,6 +590,7 @@ end_free(StreamEnd *end)
     g_queue_free(end->unsent);
     g_queue_free_full(end->unread, (GDestroyNotify)tcp_chunk_free);
     g_array_free(end->unacked, TRUE);
+    scoreboard_clear(&end->board);
     g_free(end->flow);
     g_free(end);
 }

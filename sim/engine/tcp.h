@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Streams between hosts, as a program sees TCP. A program gets the bytes as
  * they were sent, or in other pieces with network.stream.read. A stream never
- * loses or reorders a byte. It stalls while the network loses its chunks, which
- * are sent again after a time-out that doubles (RFC 6298). It is reset if that
+ * loses or reorders a byte. netmodel/scoreboard.h decides when its segments
+ * leave, and a chunk becomes an event when all of its segments are through. The
+ * stream stalls while the network loses them, and tries again after a time-out
+ * that doubles (RFC 6298). It is reset if that
  * lasts longer than network.stream.reset, or if the process at the other end is
  * gone. After its own CLOSE, a program gets no more inputs about a stream. A
  * PAUSE closes the window: then the other end's bytes stay in the other end's
@@ -14,7 +16,7 @@
  * without power does not answer. When it is back, or after
  * network.stream.reset, the sender is reset.
  *
- * If a Linux program is at one end, tcp_flow.h has the rules of sending. */
+ * If a Linux program is at one end, tcp_flow.h adds its sockets' rules. */
 #ifndef SEEDBED_TCP_H
 #define SEEDBED_TCP_H
 
@@ -58,6 +60,8 @@ void tcp_send(Cell *cell, LinkId link, Channel channel, uint64_t seq,
               Bytes *bytes);
 void tcp_close(Cell *cell, LinkId link, uint64_t seq);
 void tcp_pause(Cell *cell, LinkId link, bool paused);
+/* Takes the bytes of @datagram and returns true if it travels over TCP. */
+bool tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram);
 /* Returns false if the LOCAL @effect is not about a socket. */
 bool tcp_socket_effect(Cell *cell, const Effect *effect);
 

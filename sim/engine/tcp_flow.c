@@ -6,19 +6,13 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
 
-#define GAP_PROBES_MAX     3u
-#define SEND_BUFFER_MAX    (4u << 20) /* tcp_wmem */
 #define RECEIVE_BUFFER_MAX (6u << 20) /* tcp_rmem */
-/* On a slower link, a reader has time to wake between two segments. */
-#define SLOW_RATE 100000000u /* bits per second */
-/* After so many bytes without a break, only some chunks are cut there. */
-#define BULK_BYTES      (64u << 10)
-#define BULK_CUT_ONE_IN 8u
 /* For the fault segment. */
 #define CUT_PAUSE        SIM_MS
 #define CUT_RESET_ONE_IN 4u
 
 static Chunk *next_segment(Cell *cell, StreamEnd *end, bool *cut);
+static void note_loss(Cell *cell, StreamEnd *end);
 static void after_cut(Cell *cell, StreamEnd *end);
 static bool transmit(Cell *cell, StreamEnd *end, Chunk *chunk);
 static void send_control(Cell *cell, StreamEnd *end, ChunkKind kind,
@@ -43,12 +37,6 @@ tcp_flow_new(const Cell *cell, LinkId link)
                : NULL;
 }
 
-static size_t
-size_of(const Chunk *chunk)
-{
-    return chunk->bytes != NULL ? chunk->bytes->size - chunk->read : 0;
-}
-
 void
 tcp_flow_push(Cell *cell, StreamEnd *end)
 {
@@ -61,7 +49,7 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
     }
     while (flow->lost_at == 0 && !flow->broken &&
            (chunk = next_segment(cell, end, &cut)) != NULL) {
-        size_t size = size_of(chunk);
+        size_t size = tcp_chunk_size(chunk);
 
         g_queue_pop_head_link(end->unsent);
         if (chunk->kind == CHUNK_SYN) {
@@ -71,27 +59,19 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
         } else if (!transmit(cell, end, chunk)) {
             g_queue_push_head_link(end->unsent, &chunk->unsent);
             flow->lost_at = cell->now;
-            flow->gap_probes = 0;
             break;
         }
         flow->sent += MAX(size, 1);
-        end->unsent_bytes -= size;
         end->unacked_bytes += size;
         flow->spoke_last |= size > 0;
         if (cut) {
             after_cut(cell, end);
         }
     }
-    if (flow->sent == flow->acked && end->unsent->length == 0) {
-        flow->flight_start = flow->sent;
+    if (scoreboard_has_holes(&end->board)) {
+        note_loss(cell, end);
     }
-    /* The segments behind a gap reveal it (RFC 8985). */
-    while (flow->lost_at != 0 && flow->acked > 0 &&
-           flow->status.congestion_window > 0 &&
-           flow->gap_probes < MIN(end->unsent->length - 1, GAP_PROBES_MAX)) {
-        flow->gap_probes++;
-        send_control(cell, end, CHUNK_PROBE, 0);
-    }
+    flow->status.congestion_window = end->board.cubic.window * PORTS_MSS;
     if (flow->socket.unsent_low != 0) {
         tcp_socket_report(cell, end);
     }
@@ -120,36 +100,37 @@ some_segments(const Cell *cell, const StreamEnd *end, size_t size,
            (1 + draw(cell, end, "segment.count", (size - 1) / segment));
 }
 
-/* A chunk arrives or is lost as a whole. So chunks are large, and save steps,
- * unless the link loses packets or is slow. On a slow link, writes queue up and
- * share segments, so a segment may end anywhere in a write. */
+/* Chunks are large, because each costs a step. */
 static size_t
-segment_size(const Cell *cell, const StreamEnd *end)
+chunk_max(const StreamEnd *end)
 {
-    const NetemConfig *config =
-        ways_between(cell->world->ways, cell->id, link_peer(end->link));
-    size_t segment = ports_segment(end->flow->status.segment_max, PORTS_MSS);
-    uint64_t flight = end->flow->sent - MAX(end->flow->flight_start, 1);
-
-    if (config != NULL &&
-        ((config->words & (NETEM_LOSS | NETEM_CORRUPT)) != 0 ||
-         config->mtu_drop)) {
-        return segment;
-    }
-    if (end->flow->is_linux && (config == NULL || config->rate == 0) &&
-        end->flow->status.congestion_window >= PORTS_BULK_WINDOW) {
-        return PORTS_BULK_BURST;
-    }
-    if (config == NULL || config->rate == 0 || config->rate >= SLOW_RATE ||
-        !ports_is_tcp(end->link)) {
-        return PORTS_BURST;
-    }
-    if (flight < BULK_BYTES) {
-        return segment - flight % segment;
-    }
-    return draw(cell, end, "segment.bulk", BULK_CUT_ONE_IN) == 0
-               ? some_segments(cell, end, PORTS_BURST, segment)
+    return end->flow->is_linux &&
+                   end->flow->status.congestion_window >= PORTS_BULK_WINDOW
+               ? PORTS_BULK_BURST
                : PORTS_BURST;
+}
+
+/* Returns how many of the unsent bytes the peer's acknowledgements allow. The
+ * scoreboard does not know if those are lost, or if the peer is gone. */
+static uint64_t
+allowed(const StreamEnd *end, const Chunk *first)
+{
+    const Flow *flow = end->flow;
+    uint64_t in_flight = flow->sent - flow->acked;
+    uint64_t room = flow->peer_window_end - flow->sent;
+    uint64_t size = MIN(tcp_chunk_size(first), chunk_max(end));
+
+    g_assert(flow->sent <= flow->peer_window_end && size > 0);
+    if (scoreboard_has_holes(&end->board)) {
+        return MIN(room, end->unsent_bytes);
+    }
+    if (in_flight > 0 &&
+        (room < size || (flow->wait == FLOW_ACK && flow->tries > 1) ||
+         (end->board.state == SCOREBOARD_OPEN &&
+          in_flight > (uint64_t)end->board.cubic.window * PORTS_MSS))) {
+        return 0;
+    }
+    return MIN(room, size);
 }
 
 /* The first part of a write that the fault segment has cut is on its way. */
@@ -172,28 +153,26 @@ next_segment(Cell *cell, StreamEnd *end, bool *cut)
 {
     const Flow *flow = end->flow;
     Chunk *chunk = g_queue_peek_head(end->unsent), *part;
-    uint64_t in_flight = flow->sent - flow->acked;
-    size_t size, room;
+    size_t size;
 
     *cut = false;
     if (chunk != NULL && (cell->block & FACT_BLOCK_SEND) != 0) {
         cell->unsent_count++;
         return NULL;
     }
-    if (chunk == NULL ||
-        in_flight > (flow->acked > 0 ? flow->status.congestion_window : 0)) {
+    if (chunk == NULL || (flow->acked == 0 && flow->sent > 0)) {
         return NULL;
     }
     if (chunk->kind != CHUNK_DATA) {
         return chunk;
     }
-    g_assert(flow->sent <= flow->peer_window_end && size_of(chunk) > 0);
-    room = flow->peer_window_end - flow->sent;
-    size = MIN(size_of(chunk), segment_size(cell, end));
-    if (room < (in_flight > 0 ? size : 1)) {
-        return NULL;
+    while (tcp_burst_ready(end) == 0) {
+        if (!tcp_burst_send(cell, end, allowed(end, chunk))) {
+            return NULL;
+        }
     }
-    size = MIN(size, room);
+    size =
+        MIN(MIN(tcp_chunk_size(chunk), chunk_max(end)), tcp_burst_ready(end));
     if (cell->segment_size != 0 && size > cell->segment_size &&
         chunk->read == 0 && flow->is_linux && ports_is_tcp(end->link)) {
         size = some_segments(cell, end, size, cell->segment_size);
@@ -205,7 +184,7 @@ next_segment(Cell *cell, StreamEnd *end, bool *cut)
     part = tcp_chunk_new(cell, end, CHUNK_DATA, chunk->channel, cell_seq(cell));
     part->bytes = bytes_copy(chunk->bytes->data + chunk->read, size);
     chunk->read += size;
-    if (size_of(chunk) == 0) {
+    if (tcp_chunk_size(chunk) == 0) {
         tcp_chunk_free(g_queue_pop_head_link(end->unsent)->data);
     }
     g_queue_push_head_link(end->unsent, &part->unsent);
@@ -216,6 +195,16 @@ static PartitionVerdict
 way_to(Cell *cell, NodeId peer)
 {
     return cell_link_check(cell, peer, cell_link(cell, peer));
+}
+
+static void
+note_loss(Cell *cell, StreamEnd *end)
+{
+    PartitionVerdict verdict = way_to(cell, link_peer(end->link));
+
+    end->flow->resends_at_heal |=
+        verdict == PARTITION_HELD ||
+        (verdict == PARTITION_CUT && !end->flow->is_linux);
 }
 
 /* Takes @chunk, unless it is lost. Then it returns false. */
@@ -241,11 +230,10 @@ transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
     if (chunk->kind != CHUNK_ACK) {
         chunk->stamp = cell->now;
     }
-    if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
-        PartitionVerdict verdict = way_to(cell, peer);
-
-        flow->resends_at_heal |= verdict == PARTITION_HELD ||
-                                 (verdict == PARTITION_CUT && !flow->is_linux);
+    if (chunk->kind == CHUNK_DATA) {
+        arrival = tcp_burst_release(cell, end, chunk);
+    } else if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
+        note_loss(cell, end);
         return false;
     }
     if (chunk->kind != CHUNK_ACK) {
@@ -277,7 +265,11 @@ tcp_flow_resend(Cell *cell, StreamEnd *end)
 {
     Flow *flow = end->flow;
 
-    if (flow->lost_at != 0 && flow->sent == flow->acked) {
+    if (scoreboard_has_holes(&end->board) && flow->sent == flow->acked) {
+        if (end->stalled && !scoreboard_probe(&end->board)) {
+            scoreboard_time_out(&end->board);
+        }
+    } else if (flow->lost_at != 0 && flow->sent == flow->acked) {
         flow->lost_at = 0;
     } else {
         send_control(cell, end, flow->received > 0 ? CHUNK_PROBE : CHUNK_SYN,
@@ -373,9 +365,9 @@ receive(Cell *cell, const Chunk *chunk)
         tcp_abort(cell, end);
         return false;
     }
-    end->flow->received += MAX(size_of(chunk), has_number);
-    end->flow->undelivered += size_of(chunk);
-    end->flow->spoke_last &= size_of(chunk) == 0;
+    end->flow->received += MAX(tcp_chunk_size(chunk), has_number);
+    end->flow->undelivered += tcp_chunk_size(chunk);
+    end->flow->spoke_last &= tcp_chunk_size(chunk) == 0;
     if (chunk->kind != CHUNK_ACK) {
         send_control(cell, end, CHUNK_ACK, chunk->stamp);
     }
@@ -398,7 +390,6 @@ static void
 on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk)
 {
     Flow *flow = end->flow;
-    uint32_t *window = &flow->status.congestion_window;
     SimTime echo = chunk->kind == CHUNK_ACK       ? chunk->stamp
                    : chunk->kind == CHUNK_SYN_ACK ? flow->tried_at
                                                   : 0;
@@ -418,7 +409,6 @@ on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk)
     if (flow->lost_at != 0 && echo >= flow->lost_at) {
         flow->lost_at = 0;
         flow->status.total_retransmits++;
-        *window = MAX(*window / 2, MIN(*window, PORTS_FIRST_WINDOW));
     }
     tcp_flow_push(cell, end);
 }
@@ -431,14 +421,8 @@ on_progress(Cell *cell, StreamEnd *end, uint64_t acked)
     uint32_t size = (uint32_t)MIN(acked - flow->acked, end->unacked_bytes);
     uint32_t window = status->congestion_window;
 
-    /* Slow start, while the sender uses its window (RFC 5681, RFC 7661). */
-    if (window < PORTS_FIRST_WINDOW ||
-        2 * (end->unacked_bytes + end->unsent_bytes) >= window) {
-        window = MIN(window + MAX(size, PORTS_MSS), SEND_BUFFER_MAX);
-    }
-    status->congestion_window = window;
     status->send_buffer = CLAMP(window * PORTS_WINDOWS_BUFFERED,
-                                status->send_buffer, SEND_BUFFER_MAX);
+                                status->send_buffer, TCP_SEND_BUFFER_MAX);
     status->acked += size;
     end->unacked_bytes -= size;
     flow->socket.asks |= flow->acked == 0 && (end->link & LINK_ACCEPTED) != 0;

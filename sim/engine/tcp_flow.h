@@ -3,10 +3,10 @@
  * acknowledgements, windows and time-outs. The machine does this work without a
  * step of its program, also when the program is paused or has ended.
  *
- * As on other streams, a sender stops at a lost chunk. So each byte arrives
- * once and in order, and observers need no reassembly. Where Linux would send a
- * duplicate or a segment behind a gap, a CHUNK_PROBE asks for the same
- * acknowledgement.
+ * As on other streams, bytes behind a gap become an event only when the gap is
+ * filled. So each byte arrives once and in order, and observers need no
+ * reassembly. Where Linux would send a duplicate, a CHUNK_PROBE asks for the
+ * same acknowledgement.
  *
  * Sequence numbers begin at 0. SYN, SYN-ACK and FIN count as one byte. */
 #ifndef SEEDBED_TCP_FLOW_H
@@ -38,8 +38,7 @@ typedef struct Flow {
     SimTime handshake;
 
     uint64_t sent, acked, peer_window_end; /* sequence numbers */
-    SimTime lost_at; /* when the first unsent chunk was lost; 0: it wasn't */
-    unsigned gap_probes;  /* probes since lost_at */
+    SimTime lost_at;      /* when a SYN-ACK or FIN was lost; 0: it wasn't */
     bool resends_at_heal; /* does not wait for the timer after this partition */
 
     uint64_t received, window_end; /* sequence numbers */
@@ -48,10 +47,9 @@ typedef struct Flow {
     uint64_t tuned_read;           /* socket.read at tuned_at */
     SimTime tuned_at;
 
-    uint64_t flight_start; /* `sent` when last all was sent and acknowledged */
-    bool spoke_last;       /* the latest data were sent by this end */
-    unsigned dropped_by;   /* the number of a fault drop-idle, or 0 */
-    bool silenced;         /* that fault is in force */
+    bool spoke_last;     /* the latest data were sent by this end */
+    unsigned dropped_by; /* the number of a fault drop-idle, or 0 */
+    bool silenced;       /* that fault is in force */
 
     unsigned cut_by; /* the fault after which no segment arrives, or 0 */
 

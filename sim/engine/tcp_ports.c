@@ -79,7 +79,7 @@ tcp_ports_close(Cell *cell, StreamEnd *end, uint64_t seq)
     } else if (end->flow != NULL) {
         tcp_timer_set(cell, end);
     } else if (end->unsent->length == 0) {
-        tcp_finish(cell, end, MAX(end->last_arrival, cell->now + 1), seq);
+        tcp_finish(cell, end, MAX(end->last_arrival, cell->now + 1));
     }
 }
 

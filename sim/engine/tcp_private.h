@@ -3,8 +3,11 @@
 #ifndef SEEDBED_TCP_PRIVATE_H
 #define SEEDBED_TCP_PRIVATE_H
 
+#include "netmodel/scoreboard.h"
 #include "nodes/ports.h"
 #include "sim/engine/tcp.h"
+
+#define TCP_SEND_BUFFER_MAX (4u << 20) /* tcp_wmem */
 
 /* One end of a connection. */
 typedef struct StreamEnd {
@@ -16,7 +19,8 @@ typedef struct StreamEnd {
     bool reset_waits;    /* until the end of the delay */
     unsigned delayed_by; /* the fault during which all stays unread, or 0 */
     bool finished;       /* FIN has arrived; only discards further chunks */
-    bool retrying;       /* the first chunk will be sent again at retry_at */
+    bool orphaned; /* its process has ended, but the machine still sends */
+    bool retrying; /* the first chunk will be sent again at retry_at */
     SimTime retry_at;
     SimTime retry_ns;
     SimTime failing_since; /* since when the first chunk was lost each time */
@@ -25,6 +29,14 @@ typedef struct StreamEnd {
     GQueue *unread;        /* Chunk: arrived, but not read by the program yet */
     Stream pieces;         /* draws the sizes of the pieces that it reads */
     uint64_t unsent_bytes;
+    Scoreboard board;
+    uint64_t released; /* bytes that have become events */
+    uint32_t mattered; /* as in Fate, for the bytes behind those */
+    bool stalled;      /* only a time-out or new bytes can repair a loss */
+    SimTime wake_at;   /* of the event that counts, or SIM_NEVER */
+    SimTime turn_at, drained_at; /* the latest turn in the queue of a rate */
+    int64_t turn_left;           /* segments */
+    SimTime ordered_until;       /* no datagram overtakes before this time */
     /* Chunks on their way. The time of their acknowledgement is known. */
     GArray *unacked;        /* Unacked, in order, */
     unsigned unacked_first; /* index of the first one that still counts */
@@ -46,6 +58,44 @@ typedef struct Unacked {
     uint64_t size;
 } Unacked;
 
+/* Returns the bytes of @chunk that are neither read nor cut off. */
+static inline size_t
+tcp_chunk_size(const Chunk *chunk)
+{
+    return chunk->bytes != NULL ? chunk->bytes->size - chunk->read : 0;
+}
+
+/* Returns how many of the unsent bytes will arrive without a gap. */
+static inline uint64_t
+tcp_burst_ready(const StreamEnd *end)
+{
+    return end->board.through - end->released;
+}
+
+/* In tcp_burst.c. Sends a burst: a lost segment, or new ones from the first
+ * @most unsent bytes. Returns false if none may leave now. Then tcp_retry()
+ * follows in time, unless @end is stalled. */
+bool tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most);
+/* States that @chunk, the first of the ready bytes, is on its way. Returns its
+ * arrival. Call it in the event that has made it ready. */
+SimTime tcp_burst_release(Cell *cell, StreamEnd *end, const Chunk *chunk);
+/* Asks for tcp_retry() at @at or earlier. */
+void tcp_burst_wake(Cell *cell, StreamEnd *end, SimTime at);
+Fact *tcp_burst_fact(Cell *cell, FactKind kind, LinkId link,
+                     const Chunk *chunk);
+/* Sends @chunk, which has no data, on @link. Returns false if it is lost.
+ * Otherwise it arrives later than *@arrival, which gets that time. */
+bool tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk,
+                  SimTime *arrival);
+/* Sends a small packet without a fact. Returns its arrival, or 0 if it is
+ * lost. */
+SimTime tcp_send_packet(Cell *cell, NodeId peer);
+
+/* In tcp_datagram.c. Takes @chunk, which arrives at @at. */
+void tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at);
+/* Drops @end, and states the loss of its datagrams. */
+void tcp_datagram_give_up(Cell *cell, StreamEnd *end);
+
 /* Returns network.stream.reset for a step program. */
 static inline SimTime
 tcp_reset_time(const Cell *cell)
@@ -58,17 +108,16 @@ void tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind,
                      Channel channel, uint64_t seq, Bytes *bytes);
 Chunk *tcp_chunk_new(const Cell *cell, const StreamEnd *end, ChunkKind kind,
                      Channel channel, uint64_t seq);
-/* Decides the fate of @chunk on @link. Returns false if it is lost. Otherwise
- * it arrives later than *@arrival, which gets that time. */
-bool tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk,
-                  SimTime *arrival);
+/* Sends what may leave now. */
+void tcp_send_queued(Cell *cell, StreamEnd *end);
 /* The program has closed @end, and its FIN arrives at @arrival. */
-void tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival, uint64_t seq);
+void tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival);
 
 /* In tcp.c. Returns NULL if there is no such stream, or another connection in
  * its place. */
 StreamEnd *tcp_lookup(const Cell *cell, LinkId link, uint64_t instance);
 StreamEnd *tcp_find(const Cell *cell, LinkId link);
+StreamEnd *tcp_add(Cell *cell, LinkId link, uint64_t instance);
 /* Like tcp_open(), with the addresses of @opening unless that is NULL. */
 void tcp_open_between(Cell *cell, LinkId link, uint64_t seq,
                       const PortsOpening *opening);
@@ -85,9 +134,6 @@ void tcp_note_drop(Cell *cell, const Chunk *chunk);
 /* Sends resets until one arrives, or until the peer would give up. */
 void tcp_answer_reset(Cell *cell, NodeId peer, LinkId far_link,
                       uint64_t instance);
-/* Sends a small packet without a fact. Returns its arrival, or 0 if it is
- * lost. */
-SimTime tcp_send_packet(Cell *cell, NodeId peer);
 /* Returns the delay to @peer without jitter. */
 SimTime tcp_delay(const Cell *cell, NodeId peer);
 /* @timed_out: no reset was sent; the other end gives up by itself. */

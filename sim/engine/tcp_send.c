@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sending half of a stream: a queue of chunks that are sent one after the
- * other. The first one is sent again until it arrives. The program gets an
- * input when its buffer has room again. */
+/* The sending half of a stream: a queue of chunks, and the time-outs between
+ * step programs. The program gets an input when its buffer has room again. */
 #include "sim/engine/cell_private.h"
 #include "sim/engine/tcp_flow.h"
 
-static void push_out(Cell *cell, StreamEnd *end);
+/* A live node gives up a silent connection for datagrams after this time. */
+#define DATAGRAMS_SILENCE (2 * SIM_S)
+
 static void account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at);
 static void settle(Cell *cell, StreamEnd *end);
 
@@ -30,6 +31,7 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
 {
     Chunk *chunk = tcp_chunk_new(cell, end, kind, channel, seq);
 
+    settle(cell, end);
     chunk->bytes = bytes;
     end->unsent_bytes += bytes != NULL ? bytes->size : 0;
     g_queue_push_tail_link(end->unsent, &chunk->unsent);
@@ -38,62 +40,98 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
         !ports_is_tcp(end->link)) {
         end->room_queued = true;
     }
-    if (!end->retrying) {
-        push_out(cell, end);
+    tcp_send_queued(cell, end);
+}
+
+/* The first chunk is lost, or a part of it. */
+static void
+await_time_out(Cell *cell, StreamEnd *end, bool stalled)
+{
+    if (end->retry_ns == 0) {
+        end->failing_since = cell->now;
+        end->retry_ns = end->board.round_trip + end->board.time_out_min;
+    }
+    if (stalled && !end->retrying) {
+        end->retrying = true;
+        end->retry_at = cell->now + end->retry_ns;
+    }
+    if (end->retrying) {
+        tcp_burst_wake(cell, end, MAX(end->retry_at, cell->now + 1));
     }
 }
 
-/* Sends queued chunks until one is lost or the other end's window is closed. */
-static void
-push_out(Cell *cell, StreamEnd *end)
+/* Returns true if all of @chunk, the first one, is on its way. It arrives at
+ * StreamEnd.last_arrival. */
+static bool
+send_first(Cell *cell, StreamEnd *end, const Chunk *chunk)
 {
-    const Scenario *scenario = cell->world->scenario;
-    Chunk *chunk;
+    Scoreboard *board = &end->board;
+    size_t size = tcp_chunk_size(chunk);
 
+    if (size == 0) {
+        if (end->retrying ||
+            !tcp_transmit(cell, end->link, chunk, &end->last_arrival)) {
+            await_time_out(cell, end, true);
+            return false;
+        }
+        end->retry_ns = 0;
+        return true;
+    }
+    while (tcp_burst_ready(end) < size) {
+        uint64_t through = board->through;
+        bool holes = scoreboard_has_holes(board);
+
+        if (!tcp_burst_send(
+                cell, end,
+                holes ? MIN(end->unsent_bytes,
+                            tcp_burst_ready(end) + TCP_SEND_BUFFER_MAX)
+                      : size)) {
+            if (holes) {
+                await_time_out(cell, end, end->stalled);
+            }
+            return false;
+        }
+        end->retry_ns = board->through > through ? 0 : end->retry_ns;
+    }
+    (void)tcp_burst_release(cell, end, chunk);
+    return true;
+}
+
+void
+tcp_send_queued(Cell *cell, StreamEnd *end)
+{
     if (end->flow != NULL) {
         tcp_flow_push(cell, end);
         return;
     }
     if (RARE((cell->block & FACT_BLOCK_SEND) != 0)) {
         cell->unsent_count += end->unsent->length > 0;
+        end->retry_ns = 0;
         return;
     }
-    while (!end->held && (chunk = g_queue_peek_head(end->unsent)) != NULL) {
-        NodeId peer = link_peer(end->link);
+    while (!end->held && end->unsent->length > 0 &&
+           send_first(cell, end, end->unsent->head->data)) {
+        Chunk *chunk = g_queue_pop_head_link(end->unsent)->data;
         SimTime arrival = end->last_arrival;
-        Event event;
-        uint64_t size = chunk->bytes != NULL ? chunk->bytes->size : 0;
-        uint64_t seq = chunk->seq;
+        uint64_t size = tcp_chunk_size(chunk), seq = chunk->seq;
         bool last = chunk->kind == CHUNK_FIN && end->closing;
 
-        if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
-            Event retry = {
-                .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
-
-            if (end->retry_ns == 0) {
-                end->failing_since = cell->now;
-                end->retry_ns = scenario->stream_retry;
-            }
-            end->retrying = true;
-            end->retry_at = cell->now + end->retry_ns;
-            cell_emit(cell, cell->id, EVENT_CLASS_LINK, end->retry_at,
-                      cell_seq(cell), 0, &retry);
-            end->retry_ns = MIN(end->retry_ns * 2, tcp_reset_time(cell));
-            return;
+        if (!link_is_stream(end->link)) {
+            tcp_datagram_emit(cell, end, chunk, arrival);
+            continue;
         }
-        end->retry_ns = 0;
-        end->last_arrival = arrival;
-        g_queue_pop_head_link(end->unsent);
-        g_assert(end->unsent_bytes >= size);
-        end->unsent_bytes -= size;
         if (size > 0) {
-            account(cell, end, size, arrival + (arrival - cell->now));
+            account(cell, end, size, MAX(end->board.acked_at, arrival));
         }
-        event = (Event){.kind = EVENT_CHUNK, .data = chunk};
-        cell_emit(cell, peer, EVENT_CLASS_MESSAGE, arrival, seq, 0, &event);
-        if (last) {
-            tcp_finish(cell, end, arrival, seq);
-            return;
+        cell_emit(cell, link_peer(end->link), EVENT_CLASS_MESSAGE, arrival, seq,
+                  0, &(Event){.kind = EVENT_CHUNK, .data = chunk});
+        if (last || (end->orphaned && end->unsent->length == 0)) {
+            if (!last) {
+                tcp_emit_reset(cell, link_peer(end->link), arrival + 1,
+                               link_far_end(end->link, cell->id), end->instance,
+                               false);
+            }
+            tcp_finish(cell, end, arrival);
         }
     }
 }
@@ -102,58 +140,11 @@ push_out(Cell *cell, StreamEnd *end)
  * end knows this. Otherwise data from there would be answered by a reset, which
  * could overtake the bytes in flight. */
 void
-tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival, uint64_t seq)
+tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival)
 {
-    Event gone = {
-        .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
-
     end->finished = true;
-    cell_emit(cell, cell->id, EVENT_CLASS_LINK, arrival + (arrival - cell->now),
-              seq, 0, &gone);
-}
-
-/* Control chunks and whole data chunks count as one packet each: the link model
- * computes the loss for all fragments. */
-bool
-tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk, SimTime *arrival)
-{
-    NodeId peer = link_peer(link);
-    CellLink *way = cell_link(cell, peer);
-    size_t size = chunk->bytes != NULL ? chunk->bytes->size : 40;
-    PartitionVerdict verdict = cell_link_check(cell, peer, way);
-    Fact *fact = cell_fact(cell, FACT_SEND);
-
-    fact->link = link;
-    fact->channel = chunk->channel;
-    fact->message = chunk->message;
-    fact->value = chunk->kind;
-    if (chunk->bytes != NULL) {
-        fact->bytes = slice_bytes(chunk->bytes);
-        cell_scrap(cell, bytes_ref(chunk->bytes));
-    }
-    if (way == NULL) {
-        fact->fate = (Fate){.drop = FATE_NO_LINK, .fragments = 1};
-    } else if (verdict != PARTITION_OPEN) {
-        link_refuse(&way->link, FATE_PARTITION, &fact->fate);
-    } else {
-        link_send(&way->link, cell->now, size, &way->streams, &fact->fate);
-    }
-    cell_fate_known(cell, fact);
-    if (fact->fate.copy_count > 1) {
-        fact->fate.copy_count = 1; /* TCP discards the duplicate */
-    }
-    fate_verify(&fact->fate);
-    if (fact->fate.copy_count == 0) {
-        return false;
-    }
-    *arrival = MAX(*arrival + 1, cell->now + cell->world->scenario->floor);
-    *arrival = MAX(*arrival, fact->fate.copies[0].at);
-    fact->fate.copies[0].at = *arrival;
-    if (chunk->kind == CHUNK_ACK) {
-        *fact = (Fact){0};
-        cell->out->facts.count--;
-    }
-    return true;
+    end->wake_at = SIM_NEVER;
+    tcp_burst_wake(cell, end, arrival + (arrival - cell->now));
 }
 
 /* Notes that @size bytes are in flight until @at. Only a buffer that is more
@@ -163,16 +154,14 @@ static void
 account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at)
 {
     Unacked unacked = {at, size};
-    uint64_t half = cell->world->scenario->stream_buffer / 2;
 
     if (ports_is_tcp(end->link)) {
         tcp_ports_account(cell, end, size, at);
         return;
     }
-    settle(cell, end);
     g_array_append_val(end->unacked, unacked);
     end->unacked_bytes += size;
-    if (end->unsent_bytes + end->unacked_bytes > half) {
+    if (end->room_queued) {
         Event event = {
             .kind = EVENT_STREAM_ROOM, .a = end->link, .b = end->instance};
 
@@ -226,28 +215,51 @@ tcp_room(Cell *cell, const Event *event)
     return false;
 }
 
+static void
+wake(Cell *cell, StreamEnd *end)
+{
+    SimTime failing = end->retry_ns != 0 ? cell->now - end->failing_since : 0;
+
+    if (end->finished) {
+        tcp_abandon(cell, end);
+    } else if (!link_is_stream(end->link) && failing >= DATAGRAMS_SILENCE) {
+        tcp_datagram_give_up(cell, end);
+    } else if (link_is_stream(end->link) && failing >= tcp_reset_time(cell)) {
+        if (end->orphaned) {
+            tcp_abort(cell, end);
+        } else {
+            tcp_break(cell, end, true);
+        }
+    } else {
+        if (end->retrying && end->retry_at <= cell->now) {
+            end->retrying = false;
+            if (!scoreboard_probe(&end->board)) {
+                end->retry_ns = MIN(end->retry_ns * 2, tcp_reset_time(cell));
+                if (scoreboard_has_holes(&end->board)) {
+                    scoreboard_time_out(&end->board);
+                }
+            }
+        }
+        tcp_send_queued(cell, end);
+    }
+}
+
 void
 tcp_retry(Cell *cell, LinkId link, uint64_t instance)
 {
     StreamEnd *end = tcp_lookup(cell, link, instance);
 
+    if (end != NULL && end->wake_at == cell->now) {
+        end->wake_at = SIM_NEVER;
+        if (end->flow == NULL) {
+            wake(cell, end);
+            return;
+        }
+        tcp_flow_push(cell, end);
+    }
     if (end != NULL && end->flow != NULL) {
         tcp_timer_ring(cell, end);
-        return;
     }
-    if (end != NULL && end->finished) {
-        tcp_abandon(cell, end);
-        return;
-    }
-    if (end == NULL || !end->retrying || end->retry_at != cell->now) {
-        return;
-    }
-    if (cell->now - end->failing_since >= tcp_reset_time(cell)) {
-        tcp_break(cell, end, true);
-        return;
-    }
-    end->retrying = false;
-    push_out(cell, end);
 }
 
 /* The program at the other end has stopped reading (PAUSE), or reads again. In
@@ -256,16 +268,16 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
 void
 tcp_window(Cell *cell, const Event *event)
 {
-    StreamEnd *end = cell->up ? tcp_lookup(cell, event->a, event->b) : NULL;
+    StreamEnd *end = tcp_lookup(cell, event->a, event->b);
 
     if (end == NULL || end->finished || event->c >> 1 <= end->window_seen) {
         return;
     }
     end->window_seen = event->c >> 1;
     end->held = (event->c & 1) != 0;
-    if (!end->held && !end->retrying) {
+    if (!end->held) {
         end->retry_ns = 0;
-        push_out(cell, end);
+        tcp_send_queued(cell, end);
     }
 }
 
@@ -273,11 +285,7 @@ void
 tcp_unblock(Cell *cell)
 {
     for (unsigned i = 0; i < cell->streams->len; i++) {
-        StreamEnd *end = cell->streams->pdata[i];
-
-        if (!end->retrying) {
-            push_out(cell, end);
-        }
+        tcp_send_queued(cell, cell->streams->pdata[i]);
     }
 }
 
@@ -303,12 +311,10 @@ tcp_network_changed(Cell *cell, SimTime at)
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
         NodeId peer = link_peer(end->link);
-        Event retry = {
-            .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
 
         if (end->flow != NULL) {
             tcp_flow_network_changed(cell, end);
-        } else if (end->retrying && cell->up &&
+        } else if (end->retrying &&
                    cell_link_check(cell, peer, cell_link(cell, peer)) ==
                        PARTITION_OPEN) {
             SimTime soon = at + cell->world->scenario->stream_retry;
@@ -316,8 +322,7 @@ tcp_network_changed(Cell *cell, SimTime at)
             end->retry_ns = cell->world->scenario->stream_retry;
             if (soon < end->retry_at) {
                 end->retry_at = soon;
-                cell_emit(cell, cell->id, EVENT_CLASS_LINK, soon,
-                          cell_seq(cell), 0, &retry);
+                tcp_burst_wake(cell, end, soon);
             }
         }
     }

@@ -69,13 +69,10 @@ is_drained(const StreamEnd *end)
     return end->unsent->length == 0 && end->flow->acked == end->flow->sent;
 }
 
-/* Linux would have sent a window of bytes behind a lost chunk. */
 static uint32_t
 in_flight(const StreamEnd *end)
 {
-    uint64_t lost = end->flow->lost_at != 0 ? end->unsent_bytes : 0;
-
-    return (uint32_t)(end->unacked_bytes + MIN(lost, PORTS_FIRST_WINDOW));
+    return (uint32_t)(end->unacked_bytes + end->board.next - end->released);
 }
 
 /* Returns true if the kernel may be waiting for TCP_NOTSENT_LOWAT in vain. */
@@ -121,6 +118,7 @@ take_status(const Cell *cell, const StreamEnd *end)
     flow->socket.asks = 0;
     flow->reported = status;
     status.time_out = tcp_timer_interval(cell, end);
+    status.total_retransmits += end->board.retransmits;
     status.silence = cell->now - flow->heard_at;
     status.drained = is_drained(end);
     if (flow->wait == FLOW_ACK || flow->wait == FLOW_HANDSHAKE) {

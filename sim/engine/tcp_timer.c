@@ -131,7 +131,8 @@ wait_of(const StreamEnd *end)
 {
     const Flow *flow = end->flow;
 
-    if (flow->sent > flow->acked || flow->lost_at != 0) {
+    if (flow->sent > flow->acked || flow->lost_at != 0 ||
+        scoreboard_has_holes(&end->board)) {
         return flow->acked > 0 ? FLOW_ACK : FLOW_HANDSHAKE;
     }
     if (end->unsent_bytes > 0 && flow->acked > 0 &&
@@ -189,10 +190,12 @@ tcp_timer_ring(Cell *cell, StreamEnd *end)
         }
         tcp_break(cell, end, true);
     } else if (at.next_try <= cell->now) {
-        if (flow->wait == FLOW_ACK && flow->tries > 0) {
-            flow->status.congestion_window = 0; /* one segment at a time */
+        if (flow->wait == FLOW_ACK && !scoreboard_has_holes(&end->board)) {
+            flow->status.total_retransmits++;
+            if (flow->tries > 0) {
+                scoreboard_time_out(&end->board);
+            }
         }
-        flow->status.total_retransmits += flow->wait == FLOW_ACK;
         flow->asked_at = flow->unanswered++ == 0 ? cell->now : flow->asked_at;
         flow->tried_at = cell->now;
         flow->tries++;

@@ -67,6 +67,7 @@ recompute_node(World *world, Cell *cell)
     }
     cell->service_time = service;
     cell->slow_time = service - usual;
+    cell_wake(cell);
     drift = CLAMP(drift, -CLOCK_DRIFT_PPB_MAX, CLOCK_DRIFT_PPB_MAX);
     if (still) {
         drift = CLOCK_DRIFT_HELD;

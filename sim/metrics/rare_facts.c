@@ -86,7 +86,7 @@ on_fact(Reached *reached, const Fact *fact)
         }
         break;
     case FACT_HELD:
-        counts[SOMETIMES_HOST_MESSAGE_HELD]++;
+        counts[SOMETIMES_HOST_MESSAGE_HELD] += fact->value != FACT_HELD_TCP;
         break;
     case FACT_LOST:
         counts[SOMETIMES_HOST_LOST_BYTES] += fact->size > 0;

@@ -71,7 +71,7 @@ add(RunMessages *messages, const Fact *fact, SimTime at)
         !lost && g_hash_table_size(messages->lost) == 0
             ? NULL
             : GSIZE_TO_POINTER(hash_bytes(
-                  fact->bytes.data, fact->bytes.size,
+                  fact->bytes.data, MIN(fact->bytes.size, LINK_SEGMENT_SIZE),
                   hash_bytes(&fact->link, sizeof(fact->link), fact->node)));
     bool again = lost ? !g_hash_table_add(messages->lost, key)
                       : g_hash_table_remove(messages->lost, key);

@@ -272,6 +272,7 @@ typedef struct Scenario {
     DistributionFiles *files; /* read for `links` and `rules` */
     LinkRule *rules;          /* network.rules, in order; the last one counts */
     unsigned rule_count;
+    bool stream_datagrams;  /* all datagrams travel over TCP */
     bool checksums;         /* damaged datagrams are dropped */
     SimTime stream_retry;   /* first retransmission */
     SimTime stream_reset;   /* 0: not set, and there are Linux programs */

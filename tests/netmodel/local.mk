@@ -6,5 +6,6 @@ UNIT_TESTS += %D%/test_netem
 UNIT_TESTS += %D%/test_partition
 UNIT_TESTS += %D%/test_rates
 UNIT_TESTS += %D%/test_regions
+UNIT_TESTS += %D%/test_scoreboard
 UNIT_TESTS += %D%/test_topology
 UNIT_TESTS += %D%/test_zipf

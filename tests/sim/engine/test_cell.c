@@ -410,13 +410,13 @@ START_TEST(a_slow_cpu_takes_its_time_for_each_input)
     rig_run(rig, SIM_NEVER);
     check_inputs(rig, " n1 ",
                  "0.000 n1 start 1\n"
-                 "10.000 n1 message n2 'a'\n"
-                 "13.000 n1 message n2 'b'\n"
-                 "16.000 n1 message n2 'c'\n"
-                 "19.000 n1 message n2 'd'\n"
-                 "22.000 n1 message n2 'e'\n"
-                 "25.000 n1 timer 1\n"
-                 "28.000 n1 timer 2\n");
+                 "13.000 n1 message n2 'a'\n"
+                 "16.000 n1 message n2 'b'\n"
+                 "19.000 n1 message n2 'c'\n"
+                 "22.000 n1 message n2 'd'\n"
+                 "25.000 n1 message n2 'e'\n"
+                 "28.000 n1 timer 1\n"
+                 "31.000 n1 timer 2\n");
     rig_free(rig);
 }
 END_TEST
@@ -498,8 +498,8 @@ END_TEST
 
 START_TEST(a_new_incarnation_is_not_hurried_by_the_wake_of_the_one_before)
 {
-    /* Killed at 11 ms while busy until 13 ms; started again at 12 ms, busy
-     * until 15 ms, a message comes at 12.5 ms. */
+    /* Killed at 11 ms while busy until 13 ms; started again at 12 ms.
+     * A message comes at 12.5 ms. */
     Rig *rig = rig_new("duration: 1 s\n"
                        "nodes: {count: 2, service_time: 3 ms}\n"
                        "network: {links: \"delay 10ms\"}\n",
@@ -510,15 +510,14 @@ START_TEST(a_new_incarnation_is_not_hurried_by_the_wake_of_the_one_before)
     rig_run(rig, SIM_NEVER);
     check_inputs(rig, " n1 ",
                  "0.000 n1 start 1\n"
-                 "10.000 n1 message n2 'a'\n"
                  "12.000 n1 start 2\n"
-                 "15.000 n1 message n2 'a'\n"
-                 "18.000 n1 message n2 'b'\n"
-                 "21.000 n1 message n2 'c'\n"
-                 "24.000 n1 message n2 'd'\n"
-                 "27.000 n1 message n2 'e'\n"
-                 "30.000 n1 timer 1\n"
-                 "33.000 n1 timer 2\n");
+                 "15.501 n1 message n2 'a'\n"
+                 "18.501 n1 message n2 'b'\n"
+                 "21.501 n1 message n2 'c'\n"
+                 "24.501 n1 message n2 'd'\n"
+                 "27.501 n1 message n2 'e'\n"
+                 "30.501 n1 timer 1\n"
+                 "33.501 n1 timer 2\n");
     rig_free(rig);
 }
 END_TEST

@@ -430,6 +430,37 @@ START_TEST(a_close_comes_after_all_bytes_even_on_a_slow_link)
 END_TEST
 
 static void
+write_much(NodeId self, const Input *input, Effects *fx)
+{
+    static const uint8_t much[100000];
+    Slice part = slice_of(much, sizeof(much));
+
+    if (self == 1 && input->kind == INPUT_START) {
+        effects_open(fx, LINK(1));
+        effects_send(fx, LINK(1), CHANNEL_ECHO, &part, 1);
+    }
+}
+
+/* 70 segments leave in windows of 10, 20 and 40. */
+START_TEST(the_machine_goes_on_sending_unless_it_loses_power)
+{
+    Rig *rig = rig_new(QUIET,
+                       _i ? "- {at: 25 ms, kind: crash, nodes: n1}\n"
+                          : "- {at: 25 ms, kind: kill, nodes: n1}\n",
+                       1, write_much);
+
+    rig_run(rig, SIM_NEVER);
+    check_inputs(rig, "n1/1a",
+                 _i ? "10.000 n2 link n1/1a up\n"
+                    : "10.000 n2 link n1/1a up\n"
+                      "50.000 n2 message n1/1a [100000]\n"
+                      "50.000 n2 link n1/1a reset\n");
+    ck_assert_uint_eq(rig->shared.cells[1]->streams->len, 0);
+    rig_free(rig);
+}
+END_TEST
+
+static void
 both_close(NodeId self, const Input *input, Effects *fx)
 {
     if (self == 1 && input->kind == INPUT_START) {
@@ -696,7 +727,9 @@ static uint8_t stream_state[4][4][8];
 static void
 monkey(NodeId self, const Input *input, Effects *fx)
 {
+    static const uint8_t much[30000];
     uint64_t draw = dice_u64(&input->dice, 0);
+    Slice part = slice_of(much, sizeof(much) >> (draw >> 40 & 15));
     unsigned number = (unsigned)(draw >> 8 & 3);
     NodeId peer = 1 + (NodeId)((draw >> 16) % 3);
     LinkId link = link_stream(peer, CHANNEL_ECHO, number);
@@ -733,6 +766,10 @@ monkey(NodeId self, const Input *input, Effects *fx)
     case 3:
         effects_pause(fx, link, (draw >> 32 & 1) != 0);
         break;
+    case 4:
+        effects_send(fx, draw >> 63 ? link : link_datagram(peer), CHANNEL_RAFT,
+                     &part, 1);
+        break;
     default:
         say(fx, link, "words, words, words");
         break;
@@ -746,6 +783,8 @@ START_TEST(whatever_programs_do_streams_stay_sane)
                        "network: {links: \"delay 1ms 1ms loss 10%\", stream: "
                        "{retry: 5 ms, reset: 40 ms, buffer: 100 B}}\n",
                        "- {at: 300 ms, kind: crash, nodes: n1, for: 50 ms}\n"
+                       "- {at: 500 ms, kind: link, nodes: all, to: all, "
+                       "netem: rate 20mbit mtu 576, for: 1 s}\n"
                        "- {at: 600 ms, kind: kill, nodes: n2, for: 50 ms}\n"
                        "- {at: 900 ms, kind: pause, nodes: n3, for: 50 ms}\n"
                        "- {at: 1200 ms, kind: flap, nodes: n1, period: 20 ms, "
@@ -782,6 +821,8 @@ tcp_suite(void)
         tcase, a_request_that_a_dying_node_did_not_answer_is_reset, 0, 4);
     tcase_add_test(tcase, a_machine_that_stays_away_costs_the_patience);
     tcase_add_test(tcase, a_close_comes_after_all_bytes_even_on_a_slow_link);
+    tcase_add_loop_test(
+        tcase, the_machine_goes_on_sending_unless_it_loses_power, 0, 2);
     tcase_add_test(tcase, both_may_close_at_once_and_nobody_is_told);
     tcase_add_test(tcase, what_comes_while_a_stream_is_paused_is_held);
     tcase_add_test(tcase, a_program_hears_of_room_below_half);

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which bytes a TCP sender sends, and when: its congestion window, and the
+ * repair of losses with selective acknowledgements (RFC 8985).
+ *
+ * The caller says at once which segments are lost, and when the others will be
+ * acknowledged. The scoreboard acts on that only when a real sender would know
+ * it. So acknowledgements need no events while the window has room.
+ *
+ * Positions count the bytes of the stream from 0. */
+#ifndef SEEDBED_SCOREBOARD_H
+#define SEEDBED_SCOREBOARD_H
+
+#include "netmodel/cubic.h"
+#include "netmodel/link.h"
+
+/* Writes within this time share segments, as those of one turn of an event
+ * loop do. */
+#define SCOREBOARD_JOIN_TIME (10 * SIM_US)
+
+typedef enum ScoreboardState {
+    SCOREBOARD_OPEN,
+    SCOREBOARD_RECOVERING, /* after a fast retransmission */
+    SCOREBOARD_TIMED_OUT,
+} ScoreboardState;
+
+typedef struct Scoreboard {
+    Cubic cubic;
+    ScoreboardState state;
+    uint64_t acked;
+    uint64_t through; /* all bytes before it arrive */
+    uint64_t next;    /* the first byte that was never sent */
+    uint64_t recover; /* the state is open again when this is acknowledged */
+    uint64_t noticed; /* the end of the last loss that the sender knows of */
+    uint32_t in_flight, retransmits; /* segments */
+    SimTime round_trip, time_out_min;
+    SimTime sent_at;  /* of the latest segment */
+    SimTime acked_at; /* of the latest segment that arrives */
+    uint32_t spare;   /* free bytes in the latest segment */
+    bool urgent;      /* one retransmission may exceed the window */
+    bool probed;      /* a tail loss probe was sent since the last progress */
+
+    /* Only a window that is used grows (RFC 2861). */
+    bool filled;
+    uint32_t used;        /* the most segments in flight */
+    uint64_t used_until;  /* `filled` and `used` hold until this is acked */
+    SimTime filled_at;    /* when the window was last full, or decayed */
+    uint32_t used_lately; /* the most segments in flight since filled_at */
+
+    struct ScoreboardAck *acks; /* a ring of those to come; owned */
+    uint32_t ack_first, ack_count, ack_capacity;
+    GArray *holes; /* lost segments by position; NULL until the first */
+} Scoreboard;
+
+/* The retransmission time-out is the round trip plus @time_out_min. */
+void scoreboard_init(Scoreboard *board, SimTime round_trip,
+                     SimTime time_out_min);
+void scoreboard_clear(Scoreboard *board);
+
+static inline bool
+scoreboard_has_holes(const Scoreboard *board)
+{
+    return board->through < board->next;
+}
+
+/* Chooses what to send at @now: a lost segment, or at most @most new bytes.
+ * Fills in @burst, whose segment_size the caller has set. Returns false if
+ * nothing may leave. Otherwise scoreboard_sent() must follow. */
+bool scoreboard_choose(Scoreboard *board, SimTime now, uint64_t most,
+                       LinkBurst *burst);
+/* The segments of @burst that are not lost are acknowledged at @acked_at,
+ * which is 0 if nothing arrives. */
+void scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
+                     SimTime acked_at);
+
+/* Returns when scoreboard_choose() may find something again, or SIM_NEVER if
+ * that needs new bytes or a time-out. */
+SimTime scoreboard_due(const Scoreboard *board);
+/* Lets the first lost segment leave again, as a tail loss probe. Returns false
+ * if Linux would send no probe now. */
+bool scoreboard_probe(Scoreboard *board);
+/* The retransmission time-out has passed: starts again with one segment. */
+void scoreboard_time_out(Scoreboard *board);
+
+#endif

@@ -1,0 +1,96 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# CPUs, uplinks and TCP against the formulas of their textbooks.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+# takes LEAST MOST OPTION...: the metric took_ns of s.yaml is in this range.
+takes() {
+    criteria="expect.criteria=[took_ns >= $1, took_ns <= $2]"
+    shift 2
+    expect 0 "$seedbed" run s.yaml --no-out --set "$criteria" "$@"
+    says 'ok took_ns'
+}
+
+# M/D/1: the mean answer takes S + S u / (2 - 2 u) at the utilisation u.
+cat >s.yaml <<'END'
+duration: 1 h
+nodes: {count: 1, script: "while true do send(2, (receive())) end"}
+clients:
+  - script: |
+      spawn(function()
+        for _ = 1, 30000 do
+          sleep(math.ceil(-math.log(1 - math.random()) * 1e8))
+          send(1, now())
+        end
+      end)
+      local sum = 0
+      for _ = 1, 30000 do sum = sum - receive() + now() end
+      metric("took_ns", sum / 30000)
+END
+takes 22ms 23ms --set nodes.service_time=20ms
+takes 220ms 260ms --set nodes.service_time=80ms
+takes 73ms 77ms --set 'faults.timed=[{at: 1 ns, kind: slow, nodes: n1, amount: 50 ms}]'
+
+# The client sends 4 MB to each node.
+nodes='duration: 100 s
+nodes:
+  count: 1
+  script: |
+    listen(function(s) assert(s:read(4000000)) metric("took_ns", now() - 1e9) end, ":80")
+network: {links: delay 1ms}'
+cat >s.yaml <<END
+$nodes
+clients:
+  - start: 1 s
+    script: |
+      for _, id in ipairs(nodes) do connect(id .. ":80"):write(("x"):rep(4000000)) end
+      sleep("90 s")
+END
+streams() {
+    # With 66 bytes of headers for each 1,448, that is 3.346 s at 10 Mbit/s.
+    takes 3346ms 3400ms --set clients.0.uplink=10Mbit
+    takes 3346ms 3400ms --set 'network.links=delay 1ms rate 10mbit limit 2'
+    # The handshake, and nine windows from 10 segments on.
+    takes 475ms 600ms --set 'network.links=delay 25ms'
+    # Mathis's formula gives 11.3 s.
+    takes 8s 14s --set 'network.links=delay 25ms loss 1%'
+}
+streams
+takes 10s 10.1s --set nodes.count=3 --set clients.0.uplink=10Mbit
+takes 3346ms 3400ms --set nodes.count=3 --set network.links.rate=10mbit
+expect 0 "$seedbed" verify s.yaml --set nodes.count=3 --set clients.0.uplink=10Mbit \
+    --set 'network.links=delay 5ms 1ms loss 2%'
+
+# Datagrams wait only for one turn of a stream, of six segments.
+cat >s.yaml <<'END'
+nodes:
+  count: 2
+  uplink: 10 Mbit
+  script: |
+    if me.id == 2 then
+      listen(function(s) s:read(4000000) end)
+      metric("took_ns", -receive() + now())
+    else
+      connect(2):write(("x"):rep(4000000))
+      sleep("1 s")
+      send(2, now())
+    end
+END
+takes 100us 8ms
+# Over TCP, a lost datagram is only late.
+takes 200ms 210ms --set nodes.uplink=0 --set network.stream.datagrams=true \
+    --set 'faults.timed=[{at: 900 ms, kind: link, nodes: all, to: all, netem: loss 100%, for: 200 ms}]'
+
+# A Linux program has the same TCP.
+[ -x "$build/seedbed-linux" ] || exit 0
+cat >s.yaml <<END
+$nodes
+clients:
+  - start: 1 s
+    command: bash -c 'dd if=/dev/zero bs=40000 count=100 >/dev/tcp/n1/80; sleep 90'
+END
+streams
+# A step costs CPU time, but a segment does not.
+takes 100ms 500ms --set nodes.service_time=1ms --set network.links.loss=0%
