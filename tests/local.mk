@@ -73,6 +73,7 @@ include tests/nodes/tables/local.mk
 include tests/packaging/local.mk
 EXTRA_DIST += tests/examples
 include tests/papers/local.mk
+include tests/predictions/local.mk
 include tests/released/local.mk
 include tests/reliability/local.mk
 include tests/scenarios/local.mk
