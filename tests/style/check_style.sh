@@ -7,7 +7,8 @@
 #     tests/style/check_style.sh [SOURCE [BUILD]]
 #
 # SOURCE is the checkout. With BUILD, a folder in which it was built, the names
-# that its object files export are judged too.
+# that its object files export are judged too. If LINT_ONLY names a list of files,
+# the slow rules about single files leave other files out.
 set -u
 export LC_ALL=C
 
@@ -42,13 +43,17 @@ c_sources() {
     sources \( -name '*.c' -o -name '*.h' \)
 }
 
+chosen() {
+    if [ -n "${LINT_ONLY:-}" ]; then grep -xFf "$LINT_ONLY"; else cat; fi
+}
+
 has_spdx() {
     {
         sources \( -name '*.[ch]' -o -name '*.def' -o -name '*.mk' \
             -o -name '*.proto' -o -name '*.sh' -o -name '*.py' \
             -o -name '*.pl' -o -name '*.gp' -o -name '*.lua' -o -path '.ci/run' \)
         ls Makefile.am configure.ac autogen.sh 2>/dev/null
-    } | while IFS= read -r file; do
+    } | chosen | while IFS= read -r file; do
         head -n 3 "$file" | grep -q 'SPDX-License-Identifier: Apache-2.0' ||
             echo "$file:1: found no SPDX line in the first three"
     done
@@ -62,7 +67,7 @@ can_run() {
 
 # Tables that are wider say so to clang-format as well.
 is_narrow() {
-    c_sources | xargs -r awk '
+    c_sources | chosen | xargs -r awk '
         FNR == 1 { table = 0 }
         /clang-format off/ { table = 1 }
         /clang-format on/ { table = 0 }
@@ -176,7 +181,7 @@ is_on_the_map() {
 # Without comments and texts, a statement at a time: two draws whose order the
 # compiler may choose, and draws that MIN() and the like would repeat.
 draws_in_order() {
-    c_sources | grep -E '^(nodes|netmodel|sim)/' | xargs -r perl -0777 -ne '
+    c_sources | chosen | grep -E '^(nodes|netmodel|sim)/' | xargs -r perl -0777 -ne '
         my $text = $_;
         # Keep newlines, so that lines can be counted.
         $text =~ s{(/\*.*?\*/|"(?:\\.|[^"\\])*")}
@@ -206,6 +211,7 @@ draws_in_order() {
 
 # Comments and documents name only what exists.
 names_exist() {
+    [ -z "${LINT_ONLY:-}" ] || [ -s "$LINT_ONLY" ] || return
     {
         sources
         ls ./*.md Makefile.am configure.ac autogen.sh debian-packages 2>/dev/null
@@ -220,7 +226,7 @@ prints_no_address() {
 }
 
 is_formatted() {
-    c_sources | grep -v distribution_tables.c |
+    c_sources | chosen | grep -v distribution_tables.c |
         xargs -r clang-format --dry-run -Werror 2>&1 |
         sed -n 's/^\([^ ]*:[0-9]*\):[0-9]*: error: .*/\1: not as clang-format/p' |
         awk -F: '!seen[$1]++ { print $0 " would have it; run clang-format -i " $1 }'

@@ -11,7 +11,7 @@
 #     tests/style/lint.sh SOURCE [FLAG]...
 #
 # SOURCE is the checkout. The compiler's FLAGs name absolute paths; `make lint`
-# passes them. If LINT_ONLY names a list of files, other C files are left out.
+# passes them. If LINT_ONLY names a list of files, other files are left out.
 set -u
 export LC_ALL=C
 
@@ -28,15 +28,18 @@ cd "${1:?SOURCE is missing}" || exit 255
 shift
 export flags="$*"
 
-sources() {
+all_sources() {
     find proto nodes netmodel sim tests plots packaging docs .ci autogen.sh \
         -type f "$@" ! -name '*.pb-c.c' 2>/dev/null | sort
+}
+
+sources() {
+    all_sources "$@" | if [ -n "${LINT_ONLY:-}" ]; then grep -xFf "$LINT_ONLY"; else cat; fi
 }
 
 # Leaks are left to valgrind: the analyzer doesn't know that g_autofree frees.
 judge_c() {
     sources -name '*.c' |
-        if [ -n "${LINT_ONLY:-}" ]; then grep -xFf "$LINT_ONLY"; else cat; fi |
         xargs -r -P "$(nproc)" -n 10 sh -c '
         { clang-tidy --quiet "$@" -- $flags 2>&1 ||
             echo "$1:1:1: error: clang-tidy fails on it or on the next nine"
@@ -47,7 +50,7 @@ judge_c() {
 judge_shell() {
     sources \( -name '*.sh' -o -path .ci/run \) |
         xargs -r sh -c '
-            shellcheck -S warning -f gcc "$@" || [ $? = 1 ] ||
+            shellcheck -x -S warning -f gcc "$@" || [ $? = 1 ] ||
                 echo "$1:1:1: error: shellcheck fails on it or on the next ones"
         ' lint
 }
@@ -71,8 +74,9 @@ judge_python() {
 judge_javascript() {
     local files said
 
-    mapfile -t files < <(sources \( -name '*.js' -o -name '*.cjs' \) ! -path '*/node_modules/*')
-    [ "${#files[@]}" -gt 0 ] || return
+    # The files use each other's names, so they are read together.
+    [ -n "$(sources -name '*js')" ] || return
+    mapfile -t files < <(all_sources \( -name '*.js' -o -name '*.cjs' \) ! -path '*/node_modules/*')
     said=$(NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -f unix \
         -c "$settings/eslint.json" "${files[@]}") ||
         grep '^/' <<<"$said" || echo "${files[0]}:1:1: error: eslint fails"

@@ -55,6 +55,10 @@ rm "$work/tree/nodes/bad.c"
 
 printf '#!/bin/sh\ncd /tmp\n' >"$work/tree/tests/bad.sh"
 expect 1 'tests/bad.sh:2:*SC2164]*lint: 1 mistakes'
+echo tests/good.sh >"$work/only"
+LINT_ONLY=$work/only expect 0 'lint: no mistakes'
+echo tests/bad.sh >"$work/only"
+LINT_ONLY=$work/only expect 1 'tests/bad.sh:2:*'
 rm "$work/tree/tests/bad.sh"
 
 printf '#!/bin/sh\nexit 3\n' >"$work/tools/clang-tidy"
