@@ -7,16 +7,15 @@ dist_plots_DATA = %D%/draw.gp %D%/style.gp %D%/roles.gp %D%/latency.gp \
 	%D%/heat.gp %D%/paired.gp %D%/log_tics.gp %D%/chart.gp \
 	%D%/line.gp %D%/panels.gp %D%/sweep_words.gp
 
-# The Wireshark profile, and the .proto files that it reads.
-wiresharkdir = $(pkgdatadir)/wireshark/seedbed
-dist_wireshark_DATA = %D%/wireshark/preferences %D%/wireshark/seedbed.lua
-nodist_wireshark_DATA = %D%/wireshark/protobuf_search_paths
 protofilesdir = $(pkgdatadir)/proto
 protofiles_DATA = $(PROTO_FILES)
-CLEANFILES += %D%/wireshark/protobuf_search_paths
 
-%D%/wireshark/protobuf_search_paths: Makefile
-	$(AM_V_GEN)$(MKDIR_P) %D%/wireshark && \
-	  printf '"%s","TRUE"\n' '$(pkgdatadir)/proto' >$@
+# The Wireshark profile. Wireshark reads the .proto files below a profile's folder
+# `protobuf`, so the profile needs no path and can be moved.
+wiresharkdir = $(pkgdatadir)/wireshark/seedbed
+dist_wireshark_DATA = %D%/wireshark/preferences %D%/wireshark/seedbed.lua \
+	%D%/wireshark/protobuf_search_paths
+wiresharkprotodir = $(wiresharkdir)/protobuf/proto
+wiresharkproto_DATA = $(PROTO_FILES)
 
 EXTRA_DIST += %D%/README.md

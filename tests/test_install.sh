@@ -12,6 +12,7 @@ set -eu
 bin=$1
 data=$2
 man=$3
+here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 passed=0
@@ -50,7 +51,7 @@ done
 unset SEEDBED_NODE SEEDBED_PLOTS
 cd "$work"
 "$bin/seedbed" run "$data/scenarios/raft-partition.yaml" --isolation process \
-    --quiet --out "$work/run" || fail "raft-partition: exit $?"
+    --quiet --capture pcap --out "$work/run" || fail "raft-partition: exit $?"
 has run/run.json
 "$bin/seedbed" replay run --quiet || fail "seedbed replay: exit $?"
 "$bin/seedbed" run "$data/scenarios/platform/settlement.yaml" --no-out --quiet ||
@@ -60,5 +61,13 @@ has run/run.json
 if command -v gnuplot >/dev/null 2>&1; then
     "$bin/seedbed" plot run >/dev/null || fail "seedbed plot: exit $?"
     has run/roles.svg
+fi
+# The Wireshark profile works in any folder.
+if command -v tshark >/dev/null 2>&1; then
+    folder=$work installed_profile=$data/wireshark/seedbed
+    # shellcheck source=tests/helpers/tshark.sh
+    . "$here/helpers/tshark.sh"
+    read_capture run/capture.pcap -n -c 2000 -Y pbf.seedbed.raft.VoteRequest.term >votes
+    has votes
 fi
 echo "100%: Checks: $passed, Failures: 0, Errors: 0"

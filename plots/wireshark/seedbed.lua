@@ -31,27 +31,12 @@ local WIRE = {
 -- type } }; full name of an enum -> false.
 local kinds = {}
 
--- The folders where Wireshark's protobuf dissector looks for .proto files: the
--- same list, which stands beside this script.
-local function proto_folders()
-    local folders = {}
-    for line in io.lines(__DIR__ .. "/protobuf_search_paths") do
-        folders[#folders + 1] = line:match('^"([^"]+)"')
-    end
-    return folders
-end
-
+-- Wireshark's protobuf dissector reads the same files.
 local function read_proto(name)
-    for _, folder in ipairs(proto_folders()) do
-        local file = io.open(folder .. "/" .. name)
-        if file then
-            local text = file:read("*a")
-            file:close()
-            return text
-        end
-    end
-    error("seedbed.lua: no " .. name .. " in the folders of " .. __DIR__ ..
-          "/protobuf_search_paths")
+    local file = assert(io.open(__DIR__ .. "/protobuf/proto/" .. name))
+    local text = file:read("*a")
+    file:close()
+    return text
 end
 
 -- Learn the messages of a .proto file: so what is shown as damaged is judged

@@ -3,11 +3,14 @@
 # Captures as tshark shows them with our profile. Sourced by tests that have
 # $source, $folder and fail().
 
-# The profile as it is installed, but with copies of the .proto files.
-mkdir "$folder/profile" "$folder/proto"
-cp "$source"/plots/wireshark/* "$folder/profile"
-cp "$source"/proto/*.proto "$folder/proto"
-printf '"%s","TRUE"\n' "$folder/proto" >"$folder/profile/protobuf_search_paths"
+# The profile as it is installed, or a copy of $installed_profile.
+if [ -n "${installed_profile:-}" ]; then
+    cp -r "$installed_profile" "$folder/profile"
+else
+    mkdir -p "$folder/profile/protobuf/proto"
+    cp "$source"/plots/wireshark/* "$folder/profile"
+    cp "$source"/proto/*.proto "$folder/profile/protobuf/proto"
+fi
 WIRESHARK_CONFIG_DIR=$folder/profile
 export WIRESHARK_CONFIG_DIR
 
@@ -39,6 +42,7 @@ read_capture() {
         cat "$folder/stderr" >&2
         fail "$file: tshark failed"
     }
+    ! grep -iE 'protobuf|lua' "$folder/stderr" >&2 || fail "the profile has errors"
 }
 
 # tshark is slow, so `none` and `some` only note a filter, and `check_filters`

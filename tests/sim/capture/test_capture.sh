@@ -113,17 +113,10 @@ follow "$real"
 
 # A field that the .proto file lacks is seen: every message of Raft has a
 # checksum.
-mv "$folder/profile/protobuf_search_paths" "$folder/paths"
-mkdir "$folder/lacking"
-cp "$source"/proto/*.proto "$folder/lacking"
-rm -f "$folder/lacking/raft.proto"
-sed '/fixed64 checksum = 15/d' "$source/proto/raft.proto" \
-    >"$folder/lacking/raft.proto"
-printf '"%s","TRUE"\n' "$folder/lacking" \
-    >"$folder/profile/protobuf_search_paths"
+sed -i '/fixed64 checksum = 15/d' "$folder/profile/protobuf/proto/raft.proto"
 some 'seedbed.message == "damaged" && udp.port == 46001'
 check_filters "$real" -q -c 200
-mv "$folder/paths" "$folder/profile/protobuf_search_paths"
+cp -f "$source/proto/raft.proto" "$folder/profile/protobuf/proto"
 
 # Our ports belong to nobody else, and those that streams come from neither.
 tshark -G decodes 2>/dev/null >"$folder/decodes"
