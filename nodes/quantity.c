@@ -380,7 +380,8 @@ text_of(const Unit *units, uint64_t value)
             rest %= unit->scale;
             count++;
         }
-        if (rest != 0) {
+        /* Seconds are easier to read than a long fraction of a minute. */
+        if (rest != 0 || (count > 3 && unit->scale % 60 == 0)) {
             continue;
         }
         if (count == 0) {

@@ -193,7 +193,7 @@ judge_whole(const Criteria *criteria, const Item *item, CriterionResult *result)
     result->measured = measure(criteria, one);
     result->holds = one->at_least ? result->measured >= one->bound
                                   : result->measured <= one->bound;
-    value = criterion_value_text(one->unit, result->measured);
+    value = criterion_measured_text(one->unit, result->measured, one->bound);
     g_snprintf(result->said, sizeof(result->said), "%s: it was %s",
                result->text, value);
     if (one->subject == CRITERION_LATENCY && result->holds && !one->at_least &&

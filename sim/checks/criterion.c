@@ -455,6 +455,25 @@ criterion_value_text(CriterionUnit unit, uint64_t value)
     return g_strconcat(text, nouns[unit][value == 1], NULL);
 }
 
+char *
+criterion_measured_text(CriterionUnit unit, uint64_t value, uint64_t bound)
+{
+    char *text = criterion_value_text(unit, value);
+    uint64_t gap = MAX(value, bound) - MIN(value, bound);
+    size_t point = strspn(text, "0123456789");
+    size_t end = strspn(text, "0123456789.");
+    size_t cut = text[0] == '0' ? strspn(text, "0.") + 4 : 5;
+
+    for (uint64_t lost = value / 1000; gap > 0 && lost >= gap; lost /= 10) {
+        cut++;
+    }
+    if (gap > 0 && cut < end) {
+        memmove(text + (cut > point + 1 ? cut : point), text + end,
+                strlen(text + end) + 1);
+    }
+    return text;
+}
+
 static bool
 fail(GError **error, const char *found, const char *expected)
 {

@@ -144,5 +144,9 @@ bool criterion_is_metric_name(const char *name);
 char *criterion_text(const Criterion *criterion);
 /* Returns a text such as "99.7%", "12 ms" or "3". The caller owns it. */
 char *criterion_value_text(CriterionUnit unit, uint64_t value);
+/* Returns a measured @value as text. Decimals after four significant digits are
+ * cut, unless they show how it compares with @bound. The caller frees it. */
+char *criterion_measured_text(CriterionUnit unit, uint64_t value,
+                              uint64_t bound);
 
 #endif

@@ -410,7 +410,7 @@ print_criteria(FILE *stream, const RunResult *result)
             value = g_strdup("not in time");
         } else {
             g_autofree char *text =
-                criterion_value_text(one->unit, one->measured);
+                criterion_measured_text(one->unit, one->measured, one->bound);
 
             value = g_strconcat(text, one->lacks[0] != '\0' ? "; " : "",
                                 one->lacks, NULL);

@@ -557,6 +557,31 @@ START_TEST(says_why)
 }
 END_TEST
 
+START_TEST(few_digits)
+{
+    static const struct {
+        CriterionUnit unit;
+        uint64_t value, bound;
+        const char *text;
+    } rows[] = {
+        {CRITERION_DURATION, 139966030959, 300 * SIM_S, "139.9 s"},
+        {CRITERION_DURATION, 1000012345, SIM_S, "1.00001 s"},
+        {CRITERION_DURATION, 1234567, 1234567, "1.234567 ms"},
+        {CRITERION_FRACTION, 999999999, 0, "99.99%"},
+        {CRITERION_FRACTION, 12345, 0, "0.001234%"},
+        {CRITERION_SIZE, 1234567, 0, "1205 KiB"},
+        {CRITERION_STEPS, 1234567, 0, "1234567 steps"},
+    };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_autofree char *text =
+            criterion_measured_text(rows[i].unit, rows[i].value, rows[i].bound);
+
+        ck_assert_str_eq(text, rows[i].text);
+    }
+}
+END_TEST
+
 /* The short keys of `expect` are criteria of their own checks. */
 START_TEST(short_forms)
 {
@@ -608,6 +633,7 @@ main(void)
     tcase_add_loop_test(tcase, says_what_is_missing, 0, G_N_ELEMENTS(silent));
     tcase_add_loop_test(tcase, says_why, 0, G_N_ELEMENTS(reasons));
     tcase_add_test(tcase, short_forms);
+    tcase_add_test(tcase, few_digits);
     suite_add_tcase(suite, tcase);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
