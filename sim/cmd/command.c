@@ -20,6 +20,7 @@
 #include "sim/scenario/compose/compose.h"
 #include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
+#include "sim/scenario/scenario_keys.h"
 #include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
@@ -44,6 +45,33 @@ heed_quiet(const GOptionEntry *entries)
              g_str_equal(entries->long_name, "json"))) {
             image_client_quiet();
         }
+    }
+}
+
+/* GLib names an unknown option only in its message, and the known ones only in
+ * its help. */
+static void
+refuse_option(const char *verb, GOptionContext *context, const GError *error)
+{
+    g_autofree char *help = g_option_context_get_help(context, TRUE, NULL);
+    g_auto(GStrv) names = g_regex_split_simple("\n  (?:-., )?--", help, 0, 0);
+    const char *near = NULL;
+    char word[64];
+
+    g_free(names[0]); /* the synopsis */
+    names[0] = g_strdup("help");
+    for (char **name = names; *name != NULL; name++) {
+        (*name)[strcspn(*name, "= \n")] = '\0';
+    }
+    if (sscanf(error->message, "Unknown option --%63[^=]", word) == 1) {
+        near = scenario_keys_nearest(word, (void *)names, g_strv_length(names));
+    }
+    if (near != NULL && strcmp(near, word) != 0) {
+        command_complain(verb, "%s; did you mean \"--%s\"?", error->message,
+                         near);
+    } else {
+        command_complain(verb, "%s; see `seedbed %s --help`", error->message,
+                         verb);
     }
 }
 
@@ -139,8 +167,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     *status = RUN_BAD_ARGUMENTS;
     split_numbers(argc, argv);
     if (!g_option_context_parse(context, argc, argv, &error)) {
-        command_complain(verb, "%s; see `seedbed %s --help`", error->message,
-                         verb);
+        refuse_option(verb, context, error);
         g_error_free(error);
         return false;
     }

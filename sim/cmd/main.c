@@ -14,6 +14,7 @@
 #include "sim/cmd/command.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/compose/compose_options.h"
+#include "sim/scenario/scenario_keys.h"
 #include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_copies.h"
@@ -83,7 +84,16 @@ static pid_t busy;
 static void
 usage(FILE *stream)
 {
-    fputs("seedbed test finds bugs with your Compose file and your tests:\n"
+    fputs("Seedbed is a deterministic discrete-event simulator. It runs real\n"
+          "code on a seeded virtual network: its own Raft, membership,\n"
+          "scheduler and broker nodes, or your unmodified services.\n"
+          "In a checkout, start with `./autogen.sh demo` and `./autogen.sh "
+          "check`.\n"
+          "  seedbed run raft-chaos --seed 7     one run, with faults\n"
+          "  seedbed replay out/raft-chaos/7     exactly the same run again\n"
+          "  seedbed plot out/raft-chaos/7       pictures for a design review\n"
+          "  seedbed sweep raft-chaos --for 8h   a night of seeds\n\n"
+          "To find bugs with your Compose file and your tests:\n"
           "  seedbed test -- npm test            tests on this machine\n"
           "  seedbed test --run api -- pytest    as with `docker compose run`\n"
           "  seedbed test --tests e2e            the service e2e runs them\n\n"
@@ -200,6 +210,8 @@ allow_no_home(void)
 int
 main(int argc, char **argv)
 {
+    const char *names[G_N_ELEMENTS(commands)], *near;
+
     setlocale(LC_ALL, "C");
     allow_files();
     allow_no_home();
@@ -226,6 +238,7 @@ main(int argc, char **argv)
         if (g_strcmp0(argv[1], commands[i].name) == 0) {
             return run_verb(&commands[i], argv + 1);
         }
+        names[i] = commands[i].name ?: "help";
     }
     if (g_str_has_suffix(argv[1], ".yaml") ||
         g_str_has_suffix(argv[1], ".yml")) {
@@ -233,6 +246,12 @@ main(int argc, char **argv)
                 "seedbed: found a file name, expected a verb first, as in "
                 "`seedbed test %s`\n",
                 argv[1]);
+        return RUN_BAD_ARGUMENTS;
+    }
+    near = scenario_keys_nearest(argv[1], names, G_N_ELEMENTS(names));
+    if (near != NULL) {
+        fprintf(stderr, "seedbed: found verb '%s'; did you mean \"%s\"?\n",
+                argv[1], near);
         return RUN_BAD_ARGUMENTS;
     }
     fprintf(

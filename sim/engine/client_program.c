@@ -8,6 +8,7 @@
 
 #include "nodes/host/programs.h"
 #include "sim/carriers/crash_box.h"
+#include "sim/engine/setting_hint.h"
 #include "sim/scenario/scenario_input.h"
 
 static bool check_group(const Scenario *scenario, const ClientGroup *group,
@@ -136,6 +137,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     setup.input = input.text != NULL ? &input : NULL;
     crash_box_call(CRASH_TRY, id);
     node = client->program->make(&setup, text, sizeof(text));
+    setting_hint_append(client->program, setup, text, sizeof(text));
     crash_box_called();
     if (node == NULL) {
         const char *why = programs_refusal(text, sizeof(text));

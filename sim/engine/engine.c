@@ -13,6 +13,7 @@
 #include "sim/carriers/placement.h"
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
+#include "sim/engine/setting_hint.h"
 #include "sim/engine/window.h"
 #include "sim/engine/world_bursts.h"
 #include "sim/engine/world_visit.h"
@@ -657,6 +658,7 @@ try_program(const NodeProgram *program, const Scenario *scenario,
     setup.input = input.text != NULL ? &input : NULL;
     crash_box_call(CRASH_TRY, setup.self);
     node = program->make(&setup, text, sizeof(text));
+    setting_hint_append(program, setup, text, sizeof(text));
     crash_box_called();
     if (node == NULL) {
         const char *reason = programs_refusal(text, sizeof(text));

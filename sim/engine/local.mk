@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/setting_hint.c %D%/setting_hint.h
 libsim_a_SOURCES += %D%/cell.c %D%/cell.h
 libsim_a_SOURCES += %D%/cell_ahead.c
 libsim_a_SOURCES += %D%/cell_block.c

@@ -16,15 +16,14 @@
 /* Hosts have NODE_ID_MAX ids. Some must remain for peers, HTTP and refusals. */
 #define CONNECTIONS_MAX 4000u
 
-static bool
-take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
-            size_t error_size)
+static void
+list_broker_keys(BrokerSettings *to, ConfigKey *out)
 {
 #define KEY(name, kind, min, max)                                              \
     {                                                                          \
 #name, CONFIG_##kind, &to->name, min, max, ""                          \
     }
-    const ConfigKey keys[] = {
+    const ConfigKey keys[BROKER_KEYS] = {
         KEY(max_connections, COUNT, 1, 1000000),
         KEY(max_topics, COUNT, 1, 100000),
         KEY(max_groups, COUNT, 1, 100000),
@@ -36,6 +35,16 @@ take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
         KEY(consumer_window, SIZE, 256, 4 * MIB),
     };
 
+    memcpy(out, keys, sizeof keys);
+}
+
+static bool
+take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
+            size_t error_size)
+{
+    ConfigKey keys[BROKER_KEYS];
+
+    list_broker_keys(to, keys);
     return config_take(text, keys, G_N_ELEMENTS(keys), rest, error, error_size);
 }
 
@@ -62,6 +71,16 @@ list_topic_keys(BrokerTopicSettings *to, ConfigKey *out)
 #undef KEY
 
     memcpy(out, keys, sizeof keys);
+}
+
+void
+broker_settings_keys(ConfigKey *keys)
+{
+    static BrokerSettings broker;
+    static BrokerTopicSettings topic;
+
+    list_broker_keys(&broker, keys);
+    list_topic_keys(&topic, keys + BROKER_KEYS);
 }
 
 static bool

@@ -39,6 +39,11 @@ typedef struct BrokerSettings {
     uint64_t hashes[BROKER_TOPIC_KEYS];
 } BrokerSettings;
 
+#define BROKER_KEYS 9u
+
+/* Fills in BROKER_KEYS + BROKER_TOPIC_KEYS keys, without their defaults. */
+void broker_settings_keys(ConfigKey *keys);
+
 /* Reads "key=value" lines. Returns false if they are wrong, with one line in
  * @error. Clear @settings in both cases. */
 bool broker_settings_read(BrokerSettings *settings, const char *text,

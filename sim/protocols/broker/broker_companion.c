@@ -2,6 +2,7 @@
 /* The broker's channel, client programs and checks. */
 #include "sim/protocols/broker/broker_companion.h"
 
+#include "nodes/broker/settings/broker_settings.h"
 #include "nodes/broker/traffic/traffic_consumer.h"
 #include "nodes/broker/traffic/traffic_lister.h"
 #include "nodes/broker/traffic/traffic_producer.h"
@@ -22,12 +23,16 @@ static const CompanionClient clients[] = {{.name = "producer",
                                            .own_loop = true},
                                           {0}};
 
+static const ScenarioManualSettings node_settings = {
+    .count = BROKER_KEYS + BROKER_TOPIC_KEYS, .keys = broker_settings_keys};
+
 static const ScenarioManualSettings consumer_settings = {
     .program = "consumer",
     .about = "More keys of clients[].config. A consumer processes one message "
              "at a time. It leaves at clients[].stop, and has no rate.",
     .count = TRAFFIC_CONSUMER_KEYS,
-    .keys = traffic_consumer_keys};
+    .keys = traffic_consumer_keys,
+    .next = &node_settings};
 
 static const ScenarioManualSettings producer_settings = {
     .program = "producer",

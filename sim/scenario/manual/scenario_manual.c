@@ -192,7 +192,9 @@ scenario_manual(const ScenarioManualSettings *const *settings,
     }
     append_keys(out);
     for (; *settings != NULL; settings++) {
-        append_settings(out, *settings);
+        if ((*settings)->program != NULL) {
+            append_settings(out, *settings);
+        }
     }
     append_selectors(out);
     append_kinds(out);

@@ -7,8 +7,8 @@
 
 /* The keys of nodes.config that a program reads. */
 typedef struct ScenarioManualSettings {
-    const char *program;
-    const char *about; /* the first paragraph of its section */
+    const char *program; /* NULL: another page describes the keys */
+    const char *about;   /* the first paragraph of its section */
     unsigned count;
     /* Fills in up to @count keys, whose targets are static and hold the
      * defaults. */

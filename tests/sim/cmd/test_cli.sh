@@ -21,7 +21,7 @@ compose.yaml|seedbed: found a file name, expected a verb first, as in `seedbed t
 --fly|seedbed: found verb '--fly', expected one listed by `seedbed --help`
 run|seedbed run: found 0 operands, expected: seedbed run SCENARIO
 run a b|seedbed run: found 2 operands, expected: seedbed run SCENARIO
-run --fly a|seedbed run: Unknown option --fly; see `seedbed run --help`
+run --nonsense a|seedbed run: Unknown option --nonsense; see `seedbed run --help`
 run a --seed|seedbed run: Missing argument for --seed; see `seedbed run --help`
 run a --seed x|seedbed run: --seed: found 'x', expected a decimal number, 0x... or a 40-digit commit hash
 run a --seed -1|seedbed run: --seed: found '-1', expected a decimal number, 0x... or a 40-digit commit hash
@@ -81,7 +81,24 @@ sweep $steady --out full/file/below
 plot full
 EOF
 
-# A name that is nearly right.
+# A name that is nearly right. The settings of other programs are not suggested.
+while IFS='|' read -r arguments near; do
+    eval "expect 254 '$seedbed' $arguments"
+    [ "$(sed -n 's/.* did you mean "\(.*\)"?.*/\1/p' stderr)" = "$near" ] ||
+        fail "$arguments: expected the suggestion '$near': $(cat stderr)"
+done <<'EOF'
+swep|sweep
+run a --sed 1|--seed
+sweep a --varry=a=1,2|--vary
+test --tets e2e|--tests
+plot --hlep|--help
+run raft-steady --set nodes.config.election_timout=1s|election_timeout
+run cluster --set nodes.config.probe_perod=1s|probe_period
+run broker --set nodes.config.max_conections=1|max_connections
+run broker --set clients.0.config.topcs=a|topics
+run platform/locks --set nodes.config.servics=all|services
+run swim-crash --set nodes.config.election_timout=1s|
+EOF
 for arguments in 'run raft-partiton' 'verify raft-partition.yaml' \
     'sweep raft-partitions'; do
     # shellcheck disable=SC2086
@@ -151,7 +168,7 @@ for verb in run replay verify bisect plot bugs list; do
     expect 0 "$seedbed" --help
     says "^  $verb "
 done
-head -n 1 stdout | grep -q '^seedbed test ' || fail "--help does not begin with test"
+head -n 1 stdout | grep -q '^Seedbed is a deterministic' || fail "--help does not begin with the simulator"
 grep -A1 '^Find bugs:$' stdout | grep -q '^  test ' || fail "verbs are not grouped"
 expect 0 "$seedbed" test --help
 sed -n '/^Write the results:$/,/^$/p' stdout | grep -q -- --junit ||

@@ -45,7 +45,8 @@ static const struct {
     {"[{count: 2}, {program: picky,\n  config: {size: 11}}]",
      "x.yaml:2:18: clients.1.config.size: found \"11\", expected 1 to 10"},
     {"[{program: picky, config: {seize: 11}}]",
-     "x.yaml:1:44: clients.0.config.seize: found an unknown key"},
+     "x.yaml:1:44: clients.0.config.seize: found an unknown key, did you mean "
+     "\"size\"?"},
     {"[{program: picky, config: {timeout: 1 s}}]",
      "x.yaml:1:46: clients.0.config.timeout: given twice"},
     {"[{program: picky, config: {}}]",
