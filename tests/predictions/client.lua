@@ -51,6 +51,8 @@ function works.dead()
 end
 
 sleep(FOUNDING)
+-- A task on the leader saves a round trip, so the first election would decide the figure.
+if config.work == "task" then assert(cluster.cordon((cluster.leader()))) end
 for reader = 1, config.work == "deliver" and (config.readers or 1) or 0 do
   local subscription = broker.subscribe("news", {group = "g" .. reader})
   background(function()
