@@ -35,8 +35,8 @@ ack_at(const Scoreboard *board, uint32_t index)
     return &board->acks[(board->ack_first + index) & (board->ack_capacity - 1)];
 }
 
-static void
-take_acks(Scoreboard *board, SimTime now)
+void
+scoreboard_take_acks(Scoreboard *board, SimTime now)
 {
     Cubic *cubic = &board->cubic;
 
@@ -145,8 +145,18 @@ end_silence(Scoreboard *board, SimTime now)
     }
     if (silence > time_out) {
         cubic_decay(cubic, cubic->window >> MIN(silence / time_out, 31));
-        board->filled_at = now;
     }
+}
+
+void
+scoreboard_keep_warm(Scoreboard *board, SimTime now)
+{
+    scoreboard_take_acks(board, now);
+    if (board->in_flight == 0) {
+        end_silence(board, now);
+    }
+    board->sent_at = now;
+    board->spare = 0;
 }
 
 bool
@@ -157,7 +167,7 @@ scoreboard_choose(Scoreboard *board, SimTime now, uint64_t most,
     uint32_t size = burst->segment_size, room;
 
     g_assert(size > 0 && now >= board->sent_at);
-    take_acks(board, now);
+    scoreboard_take_acks(board, now);
     if (board->holes != NULL) {
         notice_losses(board, now);
         if ((board->urgent || board->in_flight < cubic->window) &&
@@ -260,10 +270,9 @@ add_ack(Scoreboard *board, unsigned count)
 }
 
 static void
-note_use(Scoreboard *board, SimTime now)
+note_use(Scoreboard *board)
 {
-    Cubic *cubic = &board->cubic;
-    bool filled = board->in_flight >= cubic->window;
+    bool filled = board->in_flight >= board->cubic.window;
 
     if (filled || board->acked >= board->used_until ||
         (!board->filled && board->in_flight > board->used)) {
@@ -271,20 +280,6 @@ note_use(Scoreboard *board, SimTime now)
         board->used = board->in_flight;
         board->used_until = board->next;
     }
-    if (board->filled || board->state != SCOREBOARD_OPEN) {
-        board->filled_at = now;
-    } else if (now - board->filled_at >
-               board->round_trip + board->time_out_min) {
-        uint32_t used = MAX(board->used_lately, CUBIC_FIRST_WINDOW);
-
-        if (used < cubic->window &&
-            (cubic->window >= cubic->threshold || cubic->window >= 2 * used)) {
-            cubic_decay(cubic, (cubic->window + used) / 2);
-        }
-        board->filled_at = now;
-    }
-    board->used_lately =
-        MAX(board->filled_at < now ? board->used_lately : 0, board->in_flight);
 }
 
 void
@@ -320,7 +315,7 @@ scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
     if (burst->count > 0) {
         board->in_flight += burst->count;
         board->sent_at = now;
-        note_use(board, now);
+        note_use(board);
     }
 }
 

@@ -41,10 +41,8 @@ typedef struct Scoreboard {
 
     /* Only a window that is used grows (RFC 2861). */
     bool filled;
-    uint32_t used;        /* the most segments in flight */
-    uint64_t used_until;  /* `filled` and `used` hold until this is acked */
-    SimTime filled_at;    /* when the window was last full, or decayed */
-    uint32_t used_lately; /* the most segments in flight since filled_at */
+    uint32_t used;       /* the most segments in flight */
+    uint64_t used_until; /* `filled` and `used` hold until this is acked */
 
     struct ScoreboardAck *acks; /* a ring of those to come; owned */
     uint32_t ack_first, ack_count, ack_capacity;
@@ -61,6 +59,11 @@ scoreboard_has_holes(const Scoreboard *board)
 {
     return board->through < board->next;
 }
+
+/* Brings the window up to date, as scoreboard_choose() does. */
+void scoreboard_take_acks(Scoreboard *board, SimTime now);
+/* Counts a packet that took another way, so that the sender is not idle. */
+void scoreboard_keep_warm(Scoreboard *board, SimTime now);
 
 /* Chooses what to send at @now: a lost segment, or at most @most new bytes.
  * Fills in @burst, whose segment_size the caller has set. Returns false if

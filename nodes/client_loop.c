@@ -16,7 +16,11 @@
 #define INCARNATION_BITS 28
 /* In a lane, numbers stay below RUNTIME_STREAMS. */
 #define LANE_STREAMS 0x800000u
+/* Requests share a SEND until it fills a packet. A simulated SEND arrives in
+ * one piece, so the first would otherwise wait for the last. */
+#define SEND_BYTES 1400u
 
+static void send_parts(ClientLoop *loop, Effects *fx);
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
 static bool do_what_is_due(ClientLoop *loop, Effects *fx);
 static void begin_arrivals(ClientLoop *loop, Effects *fx);
@@ -329,12 +333,11 @@ wait_to_send(ClientLoop *loop, unsigned number)
 static void
 send_requests(ClientLoop *loop, Effects *fx)
 {
-    Channel channel = loop->protocol->channel;
+    size_t size = 0;
 
     if (!loop->connected || loop->leaving || loop->now < loop->send_at) {
         return;
     }
-    g_array_set_size(loop->parts, 0);
     for (unsigned i = 0; i < loop->waiting->len; i++) {
         unsigned number = g_array_index(loop->waiting, unsigned, i);
         Process *process = process_at(loop, number);
@@ -351,15 +354,24 @@ send_requests(ClientLoop *loop, Effects *fx)
         }
         loop->sent++;
         g_array_append_val(loop->parts, process->request);
-        if (loop->protocol->datagrams) {
-            effects_send(fx, link_of(loop), channel, &process->request, 1);
+        size += process->request.size;
+        if (loop->protocol->datagrams || size >= SEND_BYTES) {
+            send_parts(loop, fx);
+            size = 0;
         }
     }
     g_array_set_size(loop->waiting, 0);
-    if (!loop->protocol->datagrams && loop->parts->len > 0) {
-        effects_send(fx, link_of(loop), channel,
+    send_parts(loop, fx);
+}
+
+static void
+send_parts(ClientLoop *loop, Effects *fx)
+{
+    if (loop->parts->len > 0) {
+        effects_send(fx, link_of(loop), loop->protocol->channel,
                      (const Slice *)(const void *)loop->parts->data,
                      loop->parts->len);
+        g_array_set_size(loop->parts, 0);
     }
 }
 

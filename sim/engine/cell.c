@@ -245,7 +245,9 @@ must_wait(Cell *cell, const Event *event)
     }
     cell->paused_count += cell->paused;
     cell->slowed_count += !cell->paused && cell->slow_time > 0;
-    g_queue_push_tail(cell->inbox, g_memdup2(event, sizeof(*event)));
+    cell->spare = cell->spare ?: g_list_prepend(NULL, g_new(Event, 1));
+    *(Event *)cell->spare->data = *event;
+    g_queue_push_tail_link(cell->inbox, g_steal_pointer(&cell->spare));
     cell_wake(cell);
     return true;
 }
@@ -258,7 +260,8 @@ run_inbox(Cell *cell)
      * on. */
     while (!cell->paused && cell->inbox->length > 0 && !cell->out->has_input &&
            done_at(cell) <= cell->now) {
-        Event *event = g_queue_pop_head(cell->inbox);
+        GList *item = g_queue_pop_head_link(cell->inbox);
+        Event *event = item->data;
         SimTime began = cell->now - service_time(cell);
 
         event->at = cell->now;
@@ -267,7 +270,11 @@ run_inbox(Cell *cell)
             usage_add(&cell->cpu_usage, began, cell->now);
             cell->cpu_free_at = cell->now;
         }
-        g_free(event);
+        if (cell->spare == NULL) {
+            cell->spare = item;
+        } else {
+            g_list_free_full(item, g_free);
+        }
     }
     cell_wake(cell);
 }
@@ -815,6 +822,7 @@ cell_free(Cell *cell)
     g_array_free(cell->held, TRUE);
     g_array_free(cell->unsent, TRUE);
     g_queue_free(cell->inbox);
+    g_list_free_full(cell->spare, g_free);
     g_free(cell->hosts);
     g_free(cell->config);
     g_free(cell);

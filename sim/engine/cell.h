@@ -113,7 +113,7 @@ typedef struct CellLink {
      * packet of this link. */
     uint64_t blamed;
     SimTime delay_back; /* of an acknowledgement */
-    bool uses_tcp;      /* earlier datagrams may still be in a connection */
+    bool uses_tcp;      /* TCP has carried a datagram */
 } CellLink;
 
 /* A SYNC or a READ that has not ended. */
@@ -262,6 +262,7 @@ typedef struct Cell {
     SimTime cpu_free_at;  /* the end of the latest input or pause */
     Usage cpu_usage;
     SimTime cpu_queued_at; /* of the EVENT_CPU that counts, or 0 */
+    GList *spare;          /* an unused item for the inbox, or NULL */
     GQueue *inbox;         /* Event, waiting for the CPU */
 
     /* Mailbox.hosts as this cell knows it; NULL without network.containers. */

@@ -36,6 +36,7 @@ cell_on_block(Cell *cell)
     }
     if ((freed & FACT_BLOCK_RECEIVE) != 0) {
         free_unread(cell);
+        cell->cpu_free_at = cell->now;
         cell_wake(cell);
     }
 }

@@ -15,7 +15,7 @@
 
 typedef enum FactKind {
     FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node. For lost
-                    * bytes, offset counts the earlier ones without a fact yet */
+                    * bytes, offset counts earlier ones that still wait */
     FACT_HELD,     /* a datagram waits; value: a FactHeld */
     FACT_WRITE,    /* the disk took a change, which is not durable yet */
     FACT_TRUNCATE,

@@ -10,13 +10,15 @@
 /* Single packets stay free to be lost, doubled and reordered, because that
  * tests a protocol. TCP decides the speed of all others. */
 static bool
-needs_tcp(const Cell *cell, const CellLink *way, Channel channel, size_t size)
+needs_tcp(const Cell *cell, const StreamEnd *end, Channel channel, size_t size)
 {
     bool built_in = channel <= CHANNEL_FORWARD && channel != CHANNEL_SCRIPT &&
                     channel != CHANNEL_ECHO;
 
-    return built_in && (size > LINK_SEGMENT_SIZE ||
-                        cell->uplink.busy_until > cell->now || way->uses_tcp);
+    return built_in &&
+           (size > LINK_SEGMENT_SIZE || cell->uplink.busy_until > cell->now ||
+            (end != NULL &&
+             (end->unsent_bytes > 0 || end->ordered_until > cell->now)));
 }
 
 static void
@@ -38,14 +40,15 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     size_t size = datagram.bytes->size;
     Chunk *chunk;
 
-    way->uses_tcp = end != NULL &&
-                    (end->unsent_bytes > 0 || end->ordered_until > cell->now);
     if (datagram.peer == cell->id || datagram.channel == CHANNEL_UDP ||
         size == 0 || !cell->up ||
         !(scenario->stream_datagrams ||
-          needs_tcp(cell, way, datagram.channel, size)) ||
+          needs_tcp(cell, end, datagram.channel, size)) ||
         scenario_command_of(scenario, cell->id) != NULL ||
         scenario_command_of(scenario, datagram.peer) != NULL) {
+        if (end != NULL && end->unsent_bytes == 0) {
+            scoreboard_keep_warm(&end->board, cell->now);
+        }
         return false;
     }
     way->uses_tcp = true;

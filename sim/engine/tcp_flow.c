@@ -71,7 +71,8 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
     if (scoreboard_has_holes(&end->board)) {
         note_loss(cell, end);
     }
-    flow->status.congestion_window = end->board.cubic.window * PORTS_MSS;
+    flow->status.congestion_window = MIN(flow->status.congestion_window,
+                                         end->board.cubic.window * PORTS_MSS);
     if (flow->socket.unsent_low != 0) {
         tcp_socket_report(cell, end);
     }
@@ -127,7 +128,7 @@ allowed(const StreamEnd *end, const Chunk *first)
     if (in_flight > 0 &&
         (room < size || (flow->wait == FLOW_ACK && flow->tries > 1) ||
          (end->board.state == SCOREBOARD_OPEN &&
-          in_flight > (uint64_t)end->board.cubic.window * PORTS_MSS))) {
+          in_flight > flow->status.congestion_window))) {
         return 0;
     }
     return MIN(room, size);
@@ -419,8 +420,10 @@ on_progress(Cell *cell, StreamEnd *end, uint64_t acked)
     Flow *flow = end->flow;
     PortsStatus *status = &flow->status;
     uint32_t size = (uint32_t)MIN(acked - flow->acked, end->unacked_bytes);
-    uint32_t window = status->congestion_window;
+    uint32_t window;
 
+    scoreboard_take_acks(&end->board, cell->now);
+    window = status->congestion_window = end->board.cubic.window * PORTS_MSS;
     status->send_buffer = CLAMP(window * PORTS_WINDOWS_BUFFERED,
                                 status->send_buffer, TCP_SEND_BUFFER_MAX);
     status->acked += size;

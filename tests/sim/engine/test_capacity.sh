@@ -54,8 +54,8 @@ streams() {
     takes 3346ms 3400ms --set 'network.links=delay 1ms rate 10mbit limit 2'
     # The handshake, and nine windows from 10 segments on.
     takes 475ms 600ms --set 'network.links=delay 25ms'
-    # Mathis's formula gives 11.3 s.
-    takes 8s 14s --set 'network.links=delay 25ms loss 1%'
+    # Mathis's formula gives 11.3 s, and real Linux takes 7 to 10.
+    takes 6s 14s --set 'network.links=delay 25ms loss 1%'
 }
 streams
 takes 10s 10.1s --set nodes.count=3 --set clients.0.uplink=10Mbit

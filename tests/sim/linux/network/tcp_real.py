@@ -39,7 +39,8 @@ def route(hosts, works):
 
 def plug_in(host):
     ip(host, "link set lo up", f"link set v{host} address 02:00:00:00:00:0{host} up",
-       f"address add 10.0.0.{host}/24 dev v{host}")
+       f"address add 10.0.0.{host}/24 dev v{host} noprefixroute",
+       f"route add 10.0.0.0/24 dev v{host} congctl cubic")
 
 
 def start_server():
