@@ -38,4 +38,11 @@ chance_after(Chance chance, Chance correlation, bool last)
     return (Chance)(last ? CHANCE_ONE - kept : kept);
 }
 
+/* Returns the chance that at least one of two independent events happens. */
+static inline Chance
+chance_either(Chance a, Chance b)
+{
+    return (Chance)(a + (uint64_t)(CHANCE_ONE - a) * b / CHANCE_ONE);
+}
+
 #endif

@@ -57,4 +57,8 @@ LossResult loss_draw(const LossConfig *config, LossState *state, uint64_t word);
  * tests. Exact to one part per billion. */
 Chance loss_rate(const LossConfig *config);
 
+/* Returns a model with the mean loss of two links in a row. If both lose
+ * packets, it keeps the bursts of at most one. */
+LossConfig loss_chain(const LossConfig *a, const LossConfig *b);
+
 #endif

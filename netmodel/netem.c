@@ -434,7 +434,7 @@ netem_equal(const NetemConfig *a, const NetemConfig *b)
 
     return a->words == b->words && a->delay_added == b->delay_added &&
            a->mtu_drop == b->mtu_drop && a->delay == b->delay &&
-           a->jitter == b->jitter &&
+           a->jitter == b->jitter && a->distance == b->distance &&
            a->delay_correlation == b->delay_correlation &&
            a->distribution == b->distribution &&
            memcmp(&a->loss, &b->loss, sizeof a->loss) == 0 &&
@@ -507,6 +507,31 @@ netem_merge(NetemConfig *config, const NetemConfig *over)
     config->words |= over->words;
 }
 
+/* Adding the jitters gives a wider spread than independent delays have. */
+void
+netem_chain(NetemConfig *way, const NetemConfig *link)
+{
+    NetemConfig old = *way, over = *link;
+
+    over.delay_added = true;
+    if (old.rate != 0 && (link->rate == 0 || old.rate <= link->rate)) {
+        over.words &= ~(uint32_t)(NETEM_RATE | NETEM_LIMIT | NETEM_LIMIT_BYTES);
+    } else {
+        way->limit = link->limit;
+        way->limit_bytes = link->limit_bytes;
+    }
+    if (old.mtu_drop != link->mtu_drop ? old.mtu_drop
+                                       : old.mtu != 0 && old.mtu <= link->mtu) {
+        over.words &= ~(uint32_t)NETEM_MTU;
+    }
+    over.loss = loss_chain(&old.loss, &link->loss);
+    over.duplicate = chance_either(old.duplicate, link->duplicate);
+    over.corrupt = chance_either(old.corrupt, link->corrupt);
+    over.reorder = chance_either(old.reorder, link->reorder);
+    netem_merge(way, &over);
+    way->distance += link->distance;
+}
+
 void
 netem_remove(NetemConfig *config, NetemWord word)
 {
@@ -514,5 +539,6 @@ netem_remove(NetemConfig *config, NetemWord word)
 
     rest.words &= ~(uint32_t)word;
     *config = netem_none();
+    config->distance = rest.distance;
     netem_merge(config, &rest);
 }

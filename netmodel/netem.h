@@ -105,6 +105,10 @@ bool netem_equal(const NetemConfig *a, const NetemConfig *b);
  * not uniform. */
 void netem_merge(NetemConfig *config, const NetemConfig *over);
 
+/* Makes @way one @link longer. Times add up, each link may lose or change a
+ * packet, and the lowest rate and mtu count. */
+void netem_chain(NetemConfig *way, const NetemConfig *link);
+
 /* Removes @word from @config, as if it had never been there. */
 void netem_remove(NetemConfig *config, NetemWord word);
 

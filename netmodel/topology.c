@@ -17,9 +17,10 @@ struct Topology {
     Shape shape;
     bool multi_hop;
     unsigned node_count;
-    unsigned center; /* of a star */
-    uint8_t *links;  /* bits; row: from, column: to; NULL: a mesh */
-    uint16_t *hops;  /* row: from, column: to; NULL: at most one link */
+    unsigned center;  /* of a star */
+    uint8_t *links;   /* bits; row: from, column: to; NULL: a mesh */
+    uint16_t *hops;   /* row: from, column: to; NULL: at most one link */
+    uint16_t *before; /* as `hops`, for topology_before() */
 };
 
 static bool parse_words(Topology *topology, char **words, GError **error);
@@ -29,7 +30,6 @@ static void link_all(Topology *topology);
 static void link_both(Topology *topology, NodeId a, NodeId b);
 static void link_one(Topology *topology, NodeId from, NodeId to);
 static bool has_link(const Topology *topology, NodeId from, NodeId to);
-static void find_ways(Topology *topology);
 static void find_ways_from(Topology *topology, NodeId from,
                            const GArray *neighbours, const guint *starts,
                            NodeId *queue);
@@ -53,18 +53,28 @@ topology_hops(const Topology *topology, NodeId from, NodeId to)
     if (from == to) {
         return 0;
     }
-    if (topology_linked(topology, from, to)) {
-        return 1;
+    if (topology->hops == NULL || MAX(from, to) > topology->node_count) {
+        return topology_linked(topology, from, to) ? 1 : TOPOLOGY_FAR;
     }
-    return topology->hops == NULL
-               ? TOPOLOGY_FAR
-               : topology->hops[(size_t)from * (topology->node_count + 1) + to];
+    return topology->hops[(size_t)from * (topology->node_count + 1) + to];
+}
+
+NodeId
+topology_before(const Topology *topology, NodeId from, NodeId to)
+{
+    unsigned hops = topology_hops(topology, from, to);
+
+    g_assert(hops != TOPOLOGY_FAR);
+    return hops <= 1
+               ? from
+               : topology
+                     ->before[(size_t)from * (topology->node_count + 1) + to];
 }
 
 bool
 topology_multi_hop(const Topology *topology)
 {
-    return topology->multi_hop;
+    return topology->hops != NULL;
 }
 
 Topology *
@@ -81,7 +91,7 @@ topology_parse(const char *text, unsigned node_count, GError **error)
     }
     link_all(topology);
     if (topology->multi_hop && topology->links != NULL) {
-        find_ways(topology);
+        topology_route(topology, NULL, NULL);
     }
     return g_steal_pointer(&topology);
 }
@@ -252,8 +262,8 @@ has_link(const Topology *topology, NodeId from, NodeId to)
     return topology->links[bit / 8] >> bit % 8 & 1;
 }
 
-static void
-find_ways(Topology *topology)
+void
+topology_route(Topology *topology, TopologyWorks works, const void *user)
 {
     size_t width = topology->node_count + 1;
     g_autoptr(GArray) neighbours = g_array_new(FALSE, FALSE, sizeof(NodeId));
@@ -263,13 +273,15 @@ find_ways(Topology *topology)
     for (NodeId from = 1; from <= topology->node_count; from++) {
         starts[from] = neighbours->len;
         for (NodeId to = 1; to <= topology->node_count; to++) {
-            if (has_link(topology, from, to)) {
+            if (has_link(topology, from, to) &&
+                (works == NULL || works(user, from, to))) {
                 g_array_append_val(neighbours, to);
             }
         }
     }
     starts[width] = neighbours->len;
-    topology->hops = g_malloc_n(width, width * sizeof(uint16_t));
+    topology->hops = g_renew(uint16_t, topology->hops, width * width);
+    topology->before = g_renew(uint16_t, topology->before, width * width);
     memset(topology->hops, 0xff, width * width * sizeof(uint16_t));
     for (NodeId from = 1; from <= topology->node_count; from++) {
         find_ways_from(topology, from, neighbours, starts, queue);
@@ -280,7 +292,8 @@ static void
 find_ways_from(Topology *topology, NodeId from, const GArray *neighbours,
                const guint *starts, NodeId *queue)
 {
-    uint16_t *hops = topology->hops + (size_t)from * (topology->node_count + 1);
+    size_t row = (size_t)from * (topology->node_count + 1);
+    uint16_t *hops = topology->hops + row;
     unsigned first = 0, last = 0;
 
     hops[from] = 0;
@@ -293,6 +306,7 @@ find_ways_from(Topology *topology, NodeId from, const GArray *neighbours,
 
             if (hops[next] == TOPOLOGY_FAR) {
                 hops[next] = (uint16_t)(hops[at] + 1);
+                topology->before[row + next] = (uint16_t)at;
                 queue[last++] = next;
             }
         }
@@ -305,6 +319,7 @@ topology_free(Topology *topology)
     if (topology != NULL) {
         g_free(topology->links);
         g_free(topology->hops);
+        g_free(topology->before);
         g_free(topology);
     }
 }

@@ -4,9 +4,8 @@
  *
  * Usually two nodes without a link cannot talk to each other, because a node
  * program is not a router. With the word `multi-hop` the nodes forward packets.
- * The simulator then gives such a pair one link. It has the delay and the loss
- * of all links on a shortest path together. Partitions and faults still affect
- * pairs, not paths. */
+ * The simulator then gives such a pair one link, which stands for all links of
+ * a shortest path. */
 #ifndef SEEDBED_TOPOLOGY_H
 #define SEEDBED_TOPOLOGY_H
 
@@ -38,7 +37,15 @@ bool topology_linked(const Topology *topology, NodeId from, NodeId to);
 unsigned topology_hops(const Topology *topology, NodeId from, NodeId to);
 #define TOPOLOGY_FAR 0xffffu
 
+/* Returns true if nodes forward packets. In a mesh they never do. */
 bool topology_multi_hop(const Topology *topology);
+/* Returns the host before @to on the way from @from, which must exist. */
+NodeId topology_before(const Topology *topology, NodeId from, NodeId to);
+
+/* For multi-hop: finds all ways anew, over the links for which @works returns
+ * true. Takes O(nodes x links). */
+typedef bool (*TopologyWorks)(const void *user, NodeId from, NodeId to);
+void topology_route(Topology *topology, TopologyWorks works, const void *user);
 
 #define TOPOLOGY_ERROR (topology_error_quark())
 GQuark topology_error_quark(void);

@@ -9,6 +9,7 @@
 #include "nodes/client_loop.h"
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/key_warning.h"
 #include "sim/engine/client_program.h"
 #include "sim/engine/ways.h"
 #include "sim/scenario/compose/compose.h"
@@ -20,38 +21,40 @@ static SimTime longest_round_trip(const Scenario *scenario, const Ways *ways,
                                   NodeId first, unsigned count);
 static SimTime retry_of(const ClientGroup *group);
 
-bool
+void
 client_warning_print(const char *verb, const RunOptions *options, char **sets,
-                     const char *variant)
+                     const char *variant, const RunResult *result)
 {
+    static bool warned;
     Scenario *scenario = scenario_load(
         options->scenario, (const char *const *)sets,
         sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
-    const char *stale = scenario != NULL ? compose_build_stale() : NULL;
+    const char *stale =
+        scenario != NULL && !warned ? compose_build_stale() : NULL;
     unsigned clients = 0;
-    bool warned = false;
+    Ways *ways;
 
     if (scenario == NULL) {
-        return false; /* the run reports it */
+        return; /* the run reports it */
     }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         clients += scenario->clients[i].count;
     }
+    ways = ways_new(scenario, options->seed, scenario->node_count + clients);
+    key_warning_print(&(KeyWarning){verb, variant, scenario, ways, result,
+                                    options->plan != NULL});
     if (clients > 0) {
-        Ways *ways =
-            ways_new(scenario, options->seed, scenario->node_count + clients);
-
-        warned = warn_about(verb, scenario, ways, variant);
-        ways_free(ways);
-    } else if (compose_warning() != NULL) {
+        warned = warned || warn_about(verb, scenario, ways, variant);
+    } else if (!warned && compose_warning() != NULL) {
         command_complain(verb, "%s", compose_warning());
         warned = true;
     }
     if (stale != NULL) {
         command_complain(verb, "warning: " COMPOSE_BUILD_OLD ": %s", stale);
+        warned = true;
     }
+    ways_free(ways);
     scenario_free(scenario);
-    return warned || stale != NULL;
 }
 
 static bool
@@ -97,7 +100,8 @@ longest_round_trip(const Scenario *scenario, const Ways *ways, NodeId first,
             const NetemConfig *back = ways_between(ways, node, client);
 
             if (there != NULL && back != NULL) {
-                longest = MAX(longest, there->delay + back->delay);
+                longest = MAX(longest, there->distance + there->delay +
+                                           back->distance + back->delay);
             }
         }
     }

@@ -8,10 +8,12 @@
 #include "sim/run/run.h"
 
 /* Loads the scenario of @options with @sets, which end with NULL, instead of
- * those of @options. If it has such clients, prints one line to standard error
- * and returns true. @variant is the name of a sweep's variant, or "". Delays
- * that faults add are not considered. */
-bool client_warning_print(const char *verb, const RunOptions *options,
-                          char **sets, const char *variant);
+ * those of @options. Prints these warnings and those of key_warning.h to
+ * standard error, each once in a process. @variant is the name of a sweep's
+ * variant, or "". @result may be NULL. Delays that faults add are not
+ * considered. */
+void client_warning_print(const char *verb, const RunOptions *options,
+                          char **sets, const char *variant,
+                          const RunResult *result);
 
 #endif

@@ -60,7 +60,7 @@ cmd_run(int argc, char **argv)
     if (!given.quiet) {
         command_warn_mutation("run", mutations);
         command_tell_kept("run", &result);
-        (void)client_warning_print("run", &options, options.sets, "");
+        client_warning_print("run", &options, options.sets, "", &result);
         if (!options.no_folder) {
             (void)command_warn_files("run", &options, options.sets);
         }

@@ -360,13 +360,13 @@ judge_shard(const char *text, SweepOptions *options)
 static void
 warn_about_variants(const SweepOptions *options)
 {
-    bool clients = false, files = options->run->no_folder;
+    bool files = options->run->no_folder;
 
     for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
 
-        clients = clients || client_warning_print(verb, options->run, sets,
-                                                  options->variants[i].name);
+        client_warning_print(verb, options->run, sets,
+                             options->variants[i].name, NULL);
         files = files || command_warn_files(verb, options->run, sets);
     }
 }

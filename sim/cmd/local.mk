@@ -15,6 +15,7 @@ seedbed_SOURCES += %D%/cmd_bisect.c
 seedbed_SOURCES += %D%/cmd_bugs.c
 seedbed_SOURCES += %D%/check_origin.c %D%/check_origin.h
 seedbed_SOURCES += %D%/client_warning.c %D%/client_warning.h
+seedbed_SOURCES += %D%/key_warning.c %D%/key_warning.h
 seedbed_SOURCES += %D%/cmd_check.c
 seedbed_SOURCES += %D%/cmd_csv.c
 seedbed_SOURCES += %D%/cmd_list.c

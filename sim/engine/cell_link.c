@@ -67,9 +67,11 @@ cell_link_check(const Cell *cell, NodeId peer, CellLink *link)
     }
     if (RARE(link->checked != partition_version(partition))) {
         link->checked = partition_version(partition);
-        link->verdict = is_local(cell, peer)
-                            ? PARTITION_OPEN
-                            : partition_check(partition, cell->id, peer);
+        link->verdict =
+            is_local(cell, peer)
+                ? PARTITION_OPEN
+                : MAX(partition_check(partition, cell->id, peer),
+                      ways_check(cell->world->ways, cell->id, peer));
     }
     return link->verdict;
 }
@@ -99,6 +101,7 @@ cell_links_changed(Cell *cell)
             ways_between(cell->world->ways, cell->id, peer);
 
         link->delay_back = delay_from(cell, peer);
+        link->checked = link->blamed = 0;
         if (config != link->link.config) {
             link_configure(&link->link, config);
         }

@@ -26,6 +26,41 @@ resolve_selector(const char *text, const ResolveView *view, Stream *stream,
     selector_clear(&selector);
 }
 
+static bool
+has_term(const char *text, SelectorKind kind)
+{
+    Selector selector;
+    bool found = selector_parse(text, NULL, &selector, NULL) &&
+                 selector_has(&selector, kind);
+
+    selector_clear(&selector);
+    return found;
+}
+
+void
+resolve_sides(const char *nodes_text, const char *peers_text,
+              const ResolveView *view, Stream *stream, uint8_t *nodes,
+              uint8_t *peers)
+{
+    bool swap = has_term(nodes_text, SELECTOR_REST);
+    ResolveView second = *view;
+
+    second.other = swap ? peers : nodes;
+    resolve_selector(swap ? peers_text : nodes_text, view, stream,
+                     swap ? peers : nodes);
+    resolve_selector(swap ? nodes_text : peers_text, &second, stream,
+                     swap ? nodes : peers);
+}
+
+bool
+resolve_needs_leader(const LinkRule *rule)
+{
+    return has_term(rule->from, SELECTOR_LEADER) ||
+           has_term(rule->from, SELECTOR_FOLLOWERS) ||
+           has_term(rule->to, SELECTOR_LEADER) ||
+           has_term(rule->to, SELECTOR_FOLLOWERS);
+}
+
 /* Each group is a selector inside the outer brackets. */
 void
 resolve_groups(const char *text, const ResolveView *view, Stream *stream,
@@ -74,7 +109,16 @@ resolve_term(const SelectorTerm *term, const ResolveView *view, Stream *stream,
 {
     SelectorRange range = selector_range(term, view->scenario);
     NodeId end = MIN(range.first + range.count, view->host_count + 1);
+    g_autoptr(GArray) places =
+        selector_places(term, view->scenario, set, view->unfit);
 
+    if (places != NULL) {
+        if (places->len == 0) {
+            return;
+        }
+        term = &g_array_index(places, SelectorTerm,
+                              stream_below(stream, places->len));
+    }
     if (range.drawn) {
         choose(view, stream, range, set);
         return;
@@ -95,11 +139,10 @@ is_meant(const SelectorTerm *term, const ResolveView *view, NodeId id)
         return id == view->leader;
     case SELECTOR_FOLLOWERS:
         return id != view->leader;
-    case SELECTOR_REGION:
-        return selector_region_has(term->region,
-                                   scenario_region(view->scenario, id));
+    case SELECTOR_REST:
+        return view->other == NULL || !view->other[id];
     default:
-        return true;
+        return selector_place_has(term, view->scenario, id);
     }
 }
 

@@ -13,6 +13,7 @@ typedef struct ResolveView {
     unsigned host_count;  /* of nodes and clients */
     NodeId leader;        /* 0: none is known */
     const uint8_t *unfit; /* by id: not 0 if it must not be drawn; or NULL */
+    const uint8_t *other; /* the set that `rest` leaves out, or NULL */
 } ResolveView;
 
 /* Sets @set[id] to 1 for each chosen host. @set has host_count + 1 entries and
@@ -22,6 +23,12 @@ typedef struct ResolveView {
  * loaded. */
 void resolve_selector(const char *text, const ResolveView *view, Stream *stream,
                       uint8_t *set);
+/* Resolves both sides of a rule or fault. `rest` leaves out the other side. */
+void resolve_sides(const char *nodes_text, const char *peers_text,
+                   const ResolveView *view, Stream *stream, uint8_t *nodes,
+                   uint8_t *peers);
+/* Returns true if @rule has the selector `leader` or `followers`. */
+bool resolve_needs_leader(const LinkRule *rule);
 /* Like resolve_selector(), for groups such as "[[n1, n2], rest]": sets @set[id]
  * to 1, 2, ... by group. */
 void resolve_groups(const char *text, const ResolveView *view, Stream *stream,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Configurations in a table by the sorts of both hosts. If nodes forward
- * packets, there is one for each number of links on the way. */
+ * packets, those of the links on the way are chained. */
 #include "sim/engine/ways.h"
 
 #include "netmodel/regions.h"
@@ -12,40 +12,48 @@
 typedef struct Table {
     uint16_t *sorts;             /* by host, from 0 on */
     unsigned sort_count;         /* each has at least one host */
-    const NetemConfig **configs; /* by hops - 1, sort and sort */
+    const NetemConfig **configs; /* by sort and sort */
 } Table;
 
 struct Ways {
     const Scenario *scenario;
     Topology *topology;
     unsigned host_count;
-    unsigned hops_max;   /* links on the longest way; at least 1 */
+    uint64_t seed;
     GHashTable *configs; /* the only copy of each configuration */
     Table healthy;       /* without faults */
     Table now;
     NodeId *machines;  /* by host: scenario_machine() */
     NetemConfig local; /* between two hosts of one machine */
+    /* The state of ways_route(); NULL before its first call. */
+    Topology *routes;
+    const Partition *partition;
+    uint8_t *off;
+    const uint8_t *core;
 };
 
-static void add_hops(Ways *ways);
+/* Cells on several threads may add the configuration of a longer way. */
+static GMutex configs_lock;
+
+static const NetemConfig *chained(const Ways *ways, NodeId from, NodeId to);
 static void add_regions(Ways *ways);
-static void add_rules(Ways *ways, uint64_t seed);
+static void select_rule(const Ways *ways, unsigned index, NodeId leader,
+                        uint8_t *from, uint8_t *to);
 static void merge(Ways *ways, const uint8_t *from, const uint8_t *to,
                   bool both_ways, const uint8_t *core,
                   const NetemConfig *netem);
 static void change(Ways *ways, unsigned from, unsigned to,
-                   const NetemConfig *netem, SimTime delay);
+                   const NetemConfig *netem, SimTime distance);
 static void split(Ways *ways, const uint8_t *flags);
 static Table divided(const Ways *ways, const Table *old, const uint8_t *flags);
 static NodeId *examples(const Ways *ways);
-static const NetemConfig **field(const Ways *ways, const Table *table,
-                                 unsigned hops, unsigned from, unsigned to);
-static const NetemConfig *share(Ways *ways, const NetemConfig *config);
+static const NetemConfig **field(const Table *table, unsigned from,
+                                 unsigned to);
+static const NetemConfig *share(const Ways *ways, const NetemConfig *config);
 static guint hash(gconstpointer config);
 static gboolean equal(gconstpointer a, gconstpointer b);
 static SimTime delay_min(const NetemConfig *config);
 static RegionId host_region(const Scenario *scenario, NodeId id);
-static void add_hop(NetemConfig *config, const NetemConfig *link);
 static void table_clear(Table *table);
 
 const NetemConfig *
@@ -58,9 +66,98 @@ ways_between(const Ways *ways, NodeId from, NodeId to)
     if (here == there && from != to) {
         return &ways->local;
     }
-    return hops == TOPOLOGY_FAR ? NULL
-                                : *field(ways, now, MAX(hops, 1),
-                                         now->sorts[from], now->sorts[to]);
+    if (hops == TOPOLOGY_FAR) {
+        return NULL;
+    }
+    return hops > 1 || ways->routes != NULL
+               ? chained(ways, from, to)
+               : *field(now, now->sorts[from], now->sorts[to]);
+}
+
+static bool
+in_core(const Ways *ways, NodeId from, NodeId to)
+{
+    return ways->core != NULL && ways->core[from] && ways->core[to];
+}
+
+static const NetemConfig *
+chained(const Ways *ways, NodeId from, NodeId to)
+{
+    const Table *table = in_core(ways, from, to) ? &ways->healthy : &ways->now;
+    const uint16_t *sorts = table->sorts;
+    NodeId at = ways_before(ways, from, to, to, false);
+    NetemConfig way = **field(table, sorts[at], sorts[to]);
+
+    for (NodeId before; at != from; at = before) {
+        before = ways_before(ways, from, to, at, false);
+        netem_chain(&way, *field(table, sorts[before], sorts[at]));
+    }
+    /* A node without a region is no shortcut between two regions. */
+    way.distance =
+        MAX(way.distance, (*field(table, sorts[from], sorts[to]))->distance);
+    return share(ways, &way);
+}
+
+NodeId
+ways_before(const Ways *ways, NodeId from, NodeId to, NodeId at, bool usual)
+{
+    NodeId here = ways->machines[from];
+
+    usual =
+        usual || ways->routes == NULL || in_core(ways, from, to) ||
+        topology_hops(ways->routes, here, ways->machines[to]) == TOPOLOGY_FAR;
+    at = topology_before(usual ? ways->topology : ways->routes, here,
+                         ways->machines[at]);
+    return at == here ? from : at;
+}
+
+PartitionVerdict
+ways_check(const Ways *ways, NodeId from, NodeId to)
+{
+    PartitionVerdict worst = PARTITION_OPEN;
+
+    if (ways->routes == NULL || in_core(ways, from, to)) {
+        return worst;
+    }
+    for (NodeId at = to, before; at != from; at = before) {
+        before = ways_before(ways, from, to, at, false);
+        if (before != from && ways->off[before]) {
+            return PARTITION_CUT;
+        }
+        worst = MAX(worst, partition_check(ways->partition, before, at));
+    }
+    return worst;
+}
+
+bool
+ways_multi_hop(const Ways *ways)
+{
+    return topology_multi_hop(ways->topology);
+}
+
+static bool
+link_works(const void *user, NodeId from, NodeId to)
+{
+    const Ways *ways = user;
+
+    return !ways->off[from] &&
+           partition_check(ways->partition, from, to) != PARTITION_CUT;
+}
+
+void
+ways_route(Ways *ways, const Partition *partition, uint8_t *off,
+           const uint8_t *core)
+{
+    g_assert(ways_multi_hop(ways));
+    if (ways->routes == NULL) {
+        ways->routes = topology_parse(ways->scenario->topology,
+                                      ways->scenario->node_count, NULL);
+    }
+    g_free(ways->off);
+    ways->off = off;
+    ways->partition = partition;
+    ways->core = core;
+    topology_route(ways->routes, link_works, ways);
 }
 
 void
@@ -90,11 +187,10 @@ ways_delay_min(const Ways *ways)
     }
     for (unsigned from = 0; from < now->sort_count; from++) {
         for (unsigned to = 0; to < now->sort_count; to++) {
-            for (unsigned hops = 1; hops <= ways->hops_max; hops++) {
-                if (from != to || sizes[from] > 1) {
-                    min =
-                        MIN(min, delay_min(*field(ways, now, hops, from, to)));
-                }
+            const NetemConfig *config = *field(now, from, to);
+
+            if (from != to || sizes[from] > 1) {
+                min = MIN(min, config->distance + delay_min(config));
             }
         }
     }
@@ -119,10 +215,8 @@ ways_new(const Scenario *scenario, uint64_t seed, unsigned host_count)
         ways->machines[id] =
             scenario_networks_owner(scenario, scenario_machine(scenario, id));
     }
-    add_hops(ways);
-    add_regions(ways);
-    add_rules(ways, seed);
-    ways->healthy = divided(ways, &ways->now, NULL);
+    ways->seed = seed;
+    ways_lead(ways, 0);
     return ways;
 }
 
@@ -133,54 +227,29 @@ ways_free(Ways *ways)
     table_clear(&ways->now);
     g_hash_table_destroy(ways->configs);
     topology_free(ways->topology);
+    topology_free(ways->routes);
+    g_free(ways->off);
     g_free(ways->machines);
     g_free(ways);
 }
 
-/* Computes the configuration for each number of links. There is only one sort
- * of hosts yet. */
-static void
-add_hops(Ways *ways)
+void
+ways_lead(Ways *ways, NodeId leader)
 {
-    const Scenario *scenario = ways->scenario;
-    NetemConfig config = scenario->links;
-
-    ways->hops_max = 1;
-    for (NodeId from = 1;
-         topology_multi_hop(ways->topology) && from <= scenario->node_count;
-         from++) {
-        for (NodeId to = 1; to <= scenario->node_count; to++) {
-            unsigned hops = topology_hops(ways->topology, from, to);
-
-            if (hops != TOPOLOGY_FAR) {
-                ways->hops_max = MAX(ways->hops_max, hops);
-            }
-        }
-    }
+    table_clear(&ways->healthy);
+    table_clear(&ways->now);
     ways->now.sorts = g_new0(uint16_t, ways->host_count + 1);
     ways->now.sort_count = 1;
-    ways->now.configs = g_new(const NetemConfig *, ways->hops_max);
-    for (unsigned hops = 1; hops <= ways->hops_max; hops++) {
-        if (hops > 1) {
-            add_hop(&config, &scenario->links);
-        }
-        *field(ways, &ways->now, hops, 0, 0) = share(ways, &config);
+    ways->now.configs = g_new(const NetemConfig *, 1);
+    ways->now.configs[0] = share(ways, &ways->scenario->links);
+    add_regions(ways);
+    for (unsigned i = 0; i < ways->scenario->rule_count; i++) {
+        uint8_t from[NODE_ID_MAX + 1] = {0}, to[NODE_ID_MAX + 1] = {0};
+
+        select_rule(ways, i, leader, from, to);
+        merge(ways, from, to, false, NULL, &ways->scenario->rules[i].netem);
     }
-}
-
-/* Adds one more link to the way. Delays add up, and each link may lose the
- * packet. For independent jitters, the variances should be added; adding the
- * jitters is simpler and gives a wider spread. Bursts are those of a single
- * link. */
-static void
-add_hop(NetemConfig *config, const NetemConfig *link)
-{
-    uint64_t kept = CHANCE_ONE - (uint64_t)config->loss.chance;
-
-    config->delay += link->delay;
-    config->jitter += link->jitter;
-    kept = kept * (CHANCE_ONE - (uint64_t)link->loss.chance) / CHANCE_ONE;
-    config->loss.chance = (Chance)(CHANCE_ONE - kept);
+    ways->healthy = divided(ways, &ways->now, NULL);
 }
 
 /* Adds half of the round-trip time between the regions of both hosts. */
@@ -218,22 +287,37 @@ host_region(const Scenario *scenario, NodeId id)
 }
 
 static void
-add_rules(Ways *ways, uint64_t seed)
+select_rule(const Ways *ways, unsigned index, NodeId leader, uint8_t *from,
+            uint8_t *to)
 {
-    const Scenario *scenario = ways->scenario;
-    ResolveView view = {.scenario = scenario, .host_count = ways->host_count};
+    const LinkRule *rule = &ways->scenario->rules[index];
+    ResolveView view = {.scenario = ways->scenario,
+                        .host_count = ways->host_count,
+                        .leader = leader};
+    Stream stream = streams_make(ways->seed, "network.rules", index, 0);
 
-    for (unsigned i = 0; i < scenario->rule_count; i++) {
-        Stream stream = streams_make(seed, "network.rules", i, 0);
-        g_autofree uint8_t *from = g_new0(uint8_t, ways->host_count + 1);
-        g_autofree uint8_t *to = g_new0(uint8_t, ways->host_count + 1);
+    resolve_sides(rule->from, rule->to, &view, &stream, from, to);
+    resolve_guests(&view, from);
+    resolve_guests(&view, to);
+}
 
-        resolve_selector(scenario->rules[i].from, &view, &stream, from);
-        resolve_selector(scenario->rules[i].to, &view, &stream, to);
-        resolve_guests(&view, from);
-        resolve_guests(&view, to);
-        merge(ways, from, to, false, NULL, &scenario->rules[i].netem);
+bool
+ways_rule_selects(const Ways *ways, unsigned index)
+{
+    for (NodeId leader = 1; leader <= ways->scenario->cluster_count; leader++) {
+        uint8_t from[NODE_ID_MAX + 1] = {0}, to[NODE_ID_MAX + 1] = {0};
+
+        select_rule(ways, index, leader, from, to);
+        for (NodeId a = 1; a <= ways->host_count; a++) {
+            for (NodeId b = 1; from[a] && b <= ways->host_count; b++) {
+                if (to[b] && topology_hops(ways->topology, ways->machines[a],
+                                           ways->machines[b]) == 1) {
+                    return true;
+                }
+            }
+        }
     }
+    return false;
 }
 
 /* Applies @netem to the links from @from to @to. */
@@ -261,22 +345,20 @@ merge(Ways *ways, const uint8_t *from, const uint8_t *to, bool both_ways,
     }
 }
 
-/* Applies @delay and @netem, which may be NULL, to the links between hosts of
- * two sorts. */
+/* Applies @distance and @netem, which may be NULL, to the links between hosts
+ * of two sorts. */
 static void
 change(Ways *ways, unsigned from, unsigned to, const NetemConfig *netem,
-       SimTime delay)
+       SimTime distance)
 {
-    for (unsigned hops = 1; hops <= ways->hops_max; hops++) {
-        const NetemConfig **place = field(ways, &ways->now, hops, from, to);
-        NetemConfig config = **place;
+    const NetemConfig **place = field(&ways->now, from, to);
+    NetemConfig config = **place;
 
-        config.delay += delay;
-        if (netem != NULL) {
-            netem_merge(&config, netem);
-        }
-        *place = share(ways, &config);
+    config.distance += distance;
+    if (netem != NULL) {
+        netem_merge(&config, netem);
     }
+    *place = share(ways, &config);
 }
 
 static void
@@ -311,15 +393,13 @@ divided(const Ways *ways, const Table *old, const uint8_t *flags)
         new.sorts[id] = (uint16_t)GPOINTER_TO_UINT(sort);
     }
     new.sort_count = origins->len;
-    new.configs = g_new0(const NetemConfig *,
-                         (size_t)ways->hops_max * origins->len * origins->len);
-    for (unsigned hops = 1; hops <= ways->hops_max; hops++) {
-        for (unsigned from = 0; from < origins->len; from++) {
-            for (unsigned to = 0; to < origins->len; to++) {
-                *field(ways, &new, hops, from, to) = *field(
-                    ways, old, hops, g_array_index(origins, unsigned, from),
-                    g_array_index(origins, unsigned, to));
-            }
+    new.configs =
+        g_new0(const NetemConfig *, (size_t)origins->len * origins->len);
+    for (unsigned from = 0; from < origins->len; from++) {
+        for (unsigned to = 0; to < origins->len; to++) {
+            *field(&new, from, to) =
+                *field(old, g_array_index(origins, unsigned, from),
+                       g_array_index(origins, unsigned, to));
         }
     }
     return new;
@@ -338,25 +418,24 @@ examples(const Ways *ways)
 }
 
 static const NetemConfig **
-field(const Ways *ways, const Table *table, unsigned hops, unsigned from,
-      unsigned to)
+field(const Table *table, unsigned from, unsigned to)
 {
-    size_t count = table->sort_count;
-
-    g_assert(hops >= 1 && hops <= ways->hops_max);
-    return &table->configs[((hops - 1) * count + from) * count + to];
+    return &table->configs[(size_t)from * table->sort_count + to];
 }
 
 /* Returns the only copy of @config. */
 static const NetemConfig *
-share(Ways *ways, const NetemConfig *config)
+share(const Ways *ways, const NetemConfig *config)
 {
-    NetemConfig *copy = g_hash_table_lookup(ways->configs, config);
+    NetemConfig *copy;
 
+    g_mutex_lock(&configs_lock);
+    copy = g_hash_table_lookup(ways->configs, config);
     if (copy == NULL) {
         copy = g_memdup2(config, sizeof(*config));
         g_hash_table_add(ways->configs, copy);
     }
+    g_mutex_unlock(&configs_lock);
     return copy;
 }
 
@@ -366,7 +445,7 @@ hash(gconstpointer data)
     const NetemConfig *config = data;
 
     return (guint)(config->delay + 3 * config->jitter + 5 * config->rate +
-                   config->loss.chance + config->words);
+                   config->distance + config->loss.chance + config->words);
 }
 
 static gboolean

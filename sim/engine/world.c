@@ -15,6 +15,8 @@
 
 /* Larger than the numbers of all lines, which have 32 bits. */
 #define SEQ_END ((uint64_t)1 << 40)
+/* Event.a of an EVENT_FAULT_STEP that only lets the rules follow the leader. */
+#define STEP_LEADER 1u
 
 static void change_salt(World *world, const char *purpose, uint64_t salt,
                         SimTime more);
@@ -50,7 +52,9 @@ world_handle(World *world, const Event *event, Record *record)
         world_heal_line(world, world_line_of(world, event));
         break;
     case EVENT_FAULT_STEP:
-        on_step(world);
+        if (event->a != STEP_LEADER) {
+            on_step(world);
+        }
         break;
     case EVENT_CYCLE:
         on_cycle(world, world_line_of(world, event));
@@ -59,6 +63,11 @@ world_handle(World *world, const Event *event, Record *record)
         break;
     default:
         g_assert_not_reached();
+    }
+    if (world->follows_leader && world->rule_leader != world_leader(world)) {
+        world->rule_leader = world_leader(world);
+        ways_lead(shared->ways, world->rule_leader);
+        world_state_links(world);
     }
     take_facts(world);
     *record = (Record){.event = event, .absent_probes = UINT64_MAX};
@@ -153,6 +162,9 @@ apply(World *world, unsigned index)
     case FAULT_CONFIG:
     case FAULT_DROP_IDLE:
         world_apply_life(world, active);
+        if (world->multi_hop && fault->kind == FAULT_CRASH) {
+            world_network_changed(world);
+        }
         break;
     case FAULT_PARTITION:
     case FAULT_PARTITION_ONE_WAY:
@@ -282,6 +294,9 @@ world_heal_line(World *world, unsigned index)
     } else {
         world_state_recompute(world);
     }
+    if (world->multi_hop && fault_kind_is(active->fault->kind, FAULT_AWAY)) {
+        world_network_changed(world);
+    }
 }
 
 /* The next step of a flapping or swizzling fault. */
@@ -332,9 +347,27 @@ on_cycle(World *world, unsigned index)
 void
 world_network_changed(World *world)
 {
+    CellWorld *shared = world->shared;
+
+    if (world->multi_hop) {
+        uint8_t *off = g_new0(uint8_t, shared->host_count + 1);
+
+        for (NodeId id = 1; id <= shared->host_count; id++) {
+            off[id] =
+                shared->cells[id]->held_down && !shared->cells[id]->powered;
+        }
+        ways_route(shared->ways, shared->partition, off, world->core);
+        world_state_links(world);
+    }
     for (unsigned id = 1; id <= world->shared->host_count; id++) {
         cell_network_changed(world->shared->cells[id], world->now);
     }
+}
+
+void
+world_queue_leader(World *world, SimTime now)
+{
+    push(world, EVENT_FAULT_STEP, now + world_window(world), STEP_LEADER);
 }
 
 void
@@ -373,6 +406,7 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
     event = event_key(at, 0, EVENT_CLASS_WORLD, 0, seq, 0);
 
     event.kind = kind;
+    event.a = a;
     if (kind != EVENT_END && kind != EVENT_FAULT_STEP) {
         event.a = world->actives[a].serial;
         event.b = world->actives[a].reached_by;
@@ -434,6 +468,9 @@ resolve(World *world, Active *active)
                          active->nodes);
     } else if (fault->groups != NULL) {
         resolve_groups(fault->groups, &view, &stream, active->nodes);
+    } else if (fault->peers != NULL && !plan_point_hits_one(fault)) {
+        resolve_sides(fault->nodes ?: "all", fault->peers, &view, &stream,
+                      active->nodes, active->peers);
     } else {
         if (plan_point_hits_one(fault)) {
             active->nodes[active->reached_by] = active->reached_by != 0;
@@ -442,6 +479,7 @@ resolve(World *world, Active *active)
                              active->nodes);
         }
         if (fault->peers != NULL) {
+            view.other = active->nodes;
             resolve_selector(fault->peers, &view, &stream, active->peers);
         } else {
             const Scenario *scenario = shared->scenario;
@@ -743,6 +781,11 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->next_seq = 1;
     world->step_at = SIM_NEVER;
     shared->ways = ways_new(shared->scenario, shared->seed, hosts);
+    world->multi_hop = ways_multi_hop(shared->ways);
+    for (unsigned i = 0; hosts > 1 && i < shared->scenario->rule_count; i++) {
+        world->follows_leader |=
+            resolve_needs_leader(&shared->scenario->rules[i]);
+    }
     for (NodeId id = 1; id <= hosts; id++) {
         partition_place(shared->partition, id,
                         scenario_machine(shared->scenario, id));

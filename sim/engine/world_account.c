@@ -29,6 +29,11 @@ world_observe(World *world, Record *record)
     statements_translate(world->statements, record);
     while ((role = record_next_statement(record, STATEMENT_BIT(STATEMENT_ROLE),
                                          &at)) != NULL) {
+        if (RARE(world->follows_leader) &&
+            (id == world->rule_leader) !=
+                (role->values[0] == PROBE_ROLE_LEADER)) {
+            world_queue_leader(world, event_at(record->event));
+        }
         world->roles[id].role = role->values[0];
         world->roles[id].term = role->values[1];
         world->roles[id].since = record->number;
@@ -36,6 +41,9 @@ world_observe(World *world, Record *record)
     if (RARE(record->statement_kinds & STATEMENT_BIT(STATEMENT_SERVING)) &&
         world->shared->scenario->cluster_count == 1) {
         world->roles[id].role = PROBE_ROLE_LEADER; /* without an election */
+        if (world->follows_leader && world->rule_leader == 0) {
+            world_queue_leader(world, event_at(record->event));
+        }
     }
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
@@ -73,7 +81,7 @@ world_observe(World *world, Record *record)
     if (world->counts[FAULT_STALL].applied > 0 && record->input != NULL) {
         observe_stall(world, record);
     }
-    if (record->plain_facts && world->link_count == 0) {
+    if (record->plain_facts && world->link_count == 0 && !world->multi_hop) {
         return; /* delays count only if a fault may have caused them */
     }
     for (unsigned i = 0; i < record->fact_count; i++) {
@@ -168,9 +176,10 @@ observe_fact(World *world, const Fact *fact)
         }
         break;
     case FACT_SEND:
-        if (fact->fate.drop == FATE_PARTITION) {
+        if (fact->fate.drop == FATE_PARTITION || world->multi_hop) {
             blame(world, fact);
-        } else if (fact->fate.mattered != 0 && world->link_count > 0) {
+        }
+        if (fact->fate.mattered != 0 && world->link_count > 0) {
             blame_links(world, fact);
         }
         break;
@@ -217,16 +226,34 @@ blame_stops(World *world, NodeId node)
     }
 }
 
-/* Notes the partition rules that made a message lost or held. For later
- * messages on the same link, nothing changes until the partition does. */
+/* Notes the partition rules between two hosts, and a crash of the first. */
+static void
+blame_hop(World *world, NodeId from, NodeId to)
+{
+    unsigned lines = world->plan->count; /* each has at most one rule */
+    g_autofree uint32_t *rules = g_new(uint32_t, lines);
+    unsigned count =
+        partition_blame(world->shared->partition, from, to, rules, lines);
+
+    for (unsigned i = 0; i < lines; i++) {
+        Active *active = &world->actives[i];
+
+        active->mattered |= active->in_force && active->nodes[from] &&
+                            active->fault->kind == FAULT_CRASH;
+        for (unsigned k = 0; k < count && !active->mattered; k++) {
+            active->mattered = active->rule == rules[k];
+        }
+    }
+}
+
+/* Notes the faults that made a message lost, held or diverted. For later
+ * messages on the same link, nothing changes until the network does. */
 static void
 blame(World *world, const Fact *fact)
 {
     const Partition *partition = world->shared->partition;
     NodeId peer = link_peer(fact->link);
     CellLink *link = cell_link(world->shared->cells[fact->node], peer);
-    unsigned lines = world->plan->count, count;
-    g_autofree uint32_t *rules = NULL;
 
     if (link != NULL) {
         if (link->blamed == partition_version(partition)) {
@@ -234,13 +261,13 @@ blame(World *world, const Fact *fact)
         }
         link->blamed = partition_version(partition);
     }
-    rules = g_new(uint32_t, lines); /* each line has at most one rule */
-    count = partition_blame(partition, fact->node, peer, rules, lines);
-    for (unsigned i = 0; i < lines; i++) {
-        Active *active = &world->actives[i];
-
-        for (unsigned k = 0; k < count && !active->mattered; k++) {
-            active->mattered = active->rule == rules[k];
+    blame_hop(world, fact->node, peer);
+    for (int usual = 0; world->multi_hop && link != NULL && usual < 2;
+         usual++) {
+        for (NodeId at = peer, before; at != fact->node; at = before) {
+            before =
+                ways_before(world->shared->ways, fact->node, peer, at, usual);
+            blame_hop(world, before, at);
         }
     }
 }
@@ -253,13 +280,22 @@ blame_links(World *world, const Fact *fact)
 
     for (unsigned i = 0; i < world->link_count; i++) {
         Active *active = &world->actives[world->link_lines[i]];
+        NodeId at = peer;
 
-        if (active->in_force && !active->mattered &&
-            (active->netem.words & fact->fate.mattered) != 0 &&
-            ((active->nodes[fact->node] && active->peers[peer]) ||
-             (active->peers[fact->node] && active->nodes[peer]))) {
-            active->mattered = true;
+        if (!active->in_force || active->mattered ||
+            (active->netem.words & fact->fate.mattered) == 0) {
+            continue;
         }
+        do {
+            NodeId before = world->multi_hop
+                                ? ways_before(world->shared->ways, fact->node,
+                                              peer, at, false)
+                                : fact->node;
+
+            active->mattered |= (active->nodes[before] && active->peers[at]) ||
+                                (active->peers[before] && active->nodes[at]);
+            at = before;
+        } while (at != fact->node);
     }
 }
 

@@ -143,6 +143,9 @@ struct World {
     unsigned *still;    /* by node: pause lines in force */
     WorldRole *roles;   /* by node */
     SimTime lookahead;
+    bool multi_hop;       /* ways_multi_hop() */
+    bool follows_leader;  /* a rule of the network depends on the leader */
+    NodeId rule_leader;   /* the leader for those rules, or 0 */
     unsigned *link_lines; /* LINK lines of the plan, by number */
     unsigned link_count;
     uint8_t *core;   /* by host: healed for good; NULL: no core was healed */
@@ -154,6 +157,8 @@ struct World {
 
 /* Queues an event for the time at which the partition changes by itself. */
 void world_queue_step(World *world);
+/* Queues an event at which the rules follow a change of leader at @now. */
+void world_queue_leader(World *world, SimTime now);
 /* world_say() records an event about @active. world_text() returns the fault in
  * words, with its targets; the caller owns the text. */
 void world_say(World *world, FactKind kind, const Active *active,

@@ -170,6 +170,47 @@ on_fact(Metrics *metrics, const Fact *fact)
 }
 
 static void
+find_places(Metrics *metrics, const Scenario *scenario)
+{
+    for (unsigned i = 0; scenario != NULL && i < scenario->group_count; i++) {
+        metrics->has_zones |= scenario->groups[i].zones != NULL;
+        metrics->has_regions |= scenario->groups[i].regions != NULL;
+    }
+    if (metrics->has_zones || metrics->has_regions) {
+        metrics->places = g_new0(HostPlace, NODE_ID_MAX + 1);
+        for (NodeId id = 1; id <= scenario->node_count ||
+                            scenario_client_group(scenario, id) != NULL;
+             id++) {
+            metrics->places[id].zone =
+                g_quark_from_string(scenario_zone(scenario, id));
+            metrics->places[id].region =
+                g_quark_from_string(scenario_region(scenario, id));
+        }
+    }
+}
+
+static void
+count_crossing(Metrics *metrics, const Fact *fact)
+{
+    HostPlace from = metrics->places[fact->node];
+    HostPlace to = metrics->places[link_peer(fact->link)];
+    bool far = from.region != 0 && to.region != 0 && from.region != to.region;
+
+    if (far || (from.zone != 0 && to.zone != 0 && from.zone != to.zone)) {
+        metrics->cross_zone += fact->bytes.size;
+        metrics->cross_region += far ? fact->bytes.size : 0;
+    }
+}
+
+static uint64_t
+per_operation(const Metrics *metrics, bool known, uint64_t bytes)
+{
+    uint64_t count = metrics->total.outcome[OUTCOME_OK];
+
+    return known && count > 0 ? bytes / count : STEADY_NONE;
+}
+
+static void
 on_send(Metrics *metrics, const Fact *fact)
 {
     const Fate *fate = &fact->fate;
@@ -178,6 +219,9 @@ on_send(Metrics *metrics, const Fact *fact)
     metrics->row.sent++;
     metrics->total.bytes_sent += fact->bytes.size;
     metrics->row.bytes_sent += fact->bytes.size;
+    if (RARE(metrics->places != NULL)) {
+        count_crossing(metrics, fact);
+    }
     if (fate->drop != FATE_NOT_DROPPED) {
         g_assert((unsigned)fate->drop < FATE_DROPS);
         metrics->dropped_by[fate->drop]++;
@@ -642,6 +686,7 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
 
     metrics->node_count = about->node_count;
     metrics->scenario = about->scenario;
+    find_places(metrics, about->scenario);
     metrics->interval =
         about->interval != 0 ? about->interval : METRICS_INTERVAL_DEFAULT;
     metrics->row_end = metrics->interval;
@@ -730,5 +775,6 @@ metrics_free(Metrics *metrics)
     steady_free(metrics->steady);
     g_free(metrics->latency);
     g_free(metrics->nodes);
+    g_free(metrics->places);
     g_free(metrics);
 }

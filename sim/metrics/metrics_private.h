@@ -55,6 +55,11 @@ typedef struct Counts {
     uint64_t sent, delivered, dropped, bytes_sent;
 } Counts;
 
+/* The place of a host. A number is 0 if the host has no such place. */
+typedef struct HostPlace {
+    GQuark zone, region;
+} HostPlace;
+
 struct Metrics {
     unsigned node_count;
     const Scenario *scenario; /* or NULL */
@@ -71,6 +76,9 @@ struct Metrics {
     NodeId halted;      /* the node that halted in this record, or 0 */
     uint64_t events, bytes_delivered, duplicated, corrupted;
     uint64_t dropped_by[FATE_DROPS], dropped_at_receiver;
+    HostPlace *places; /* by host; NULL if no node has one */
+    bool has_zones, has_regions;
+    uint64_t cross_zone, cross_region; /* bytes */
     uint64_t node_inputs;
     uint64_t candidacies, term_max, commit_max;
     Leadership leadership;

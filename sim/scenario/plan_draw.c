@@ -459,17 +459,38 @@ span_of(Draw *draw, const Fault *fault)
     return span;
 }
 
+/* Returns the most nodes of the cluster that one of @places has. */
+static unsigned
+largest_place(const Scenario *scenario, const GArray *places)
+{
+    unsigned most = 0;
+
+    for (unsigned i = 0; i < places->len; i++) {
+        unsigned count = 0;
+
+        for (NodeId id = 1; id <= scenario->cluster_count; id++) {
+            count += selector_place_has(&g_array_index(places, SelectorTerm, i),
+                                        scenario, id);
+        }
+        most = MAX(most, count);
+    }
+    return most;
+}
+
 static void
 count_term(Draw *draw, const SelectorTerm *term, Span *span)
 {
     const Scenario *scenario = draw->scenario;
     SelectorRange range = selector_range(term, scenario);
     NodeId end = MIN(range.first + range.count, scenario->cluster_count + 1);
+    g_autoptr(GArray) places = selector_places(term, scenario, NULL, NULL);
 
     if (range.first >= end) {
         return; /* the budget counts only the cluster */
     }
-    if (term->kind == SELECTOR_FOLLOWERS) {
+    if (places != NULL) {
+        span->unknown += largest_place(scenario, places);
+    } else if (term->kind == SELECTOR_FOLLOWERS) {
         span->unknown += range.count - 1;
     } else if (term->kind == SELECTOR_MINORITY && term->group == NULL) {
         span->unknown += (range.count - 1) / 2;
@@ -477,9 +498,7 @@ count_term(Draw *draw, const SelectorTerm *term, Span *span)
         span->unknown += range.most;
     } else {
         for (NodeId id = range.first; id < end; id++) {
-            span->down[id] |= term->kind != SELECTOR_REGION ||
-                              selector_region_has(
-                                  term->region, scenario_region(scenario, id));
+            span->down[id] |= selector_place_has(term, scenario, id);
         }
     }
 }
@@ -594,9 +613,19 @@ settle(Draw *draw, const char *text, uint64_t salt)
     g_assert(good);
     for (unsigned i = 0; i < selector.count; i++) {
         Selector single = {&selector.terms[i], 1};
-        g_autofree char *term = selector_text(&single);
+        g_autofree char *term = NULL;
+        g_autoptr(GArray) places =
+            selector_places(single.terms, draw->scenario, NULL, NULL);
         SelectorRange range = selector_range(single.terms, draw->scenario);
 
+        if (places != NULL && places->len > 0) {
+            uint64_t key = stream_key(salt + i, "settle", "", 0);
+
+            single.terms =
+                &g_array_index(places, SelectorTerm,
+                               draw_range(key, 0, 0, 0, places->len - 1));
+        }
+        term = selector_text(&single);
         g_string_append(out, i > 0 ? ", " : "");
         if (range.drawn && single.terms->kind != SELECTOR_MAJORITY &&
             range.first <= draw->scenario->cluster_count) {

@@ -256,6 +256,10 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
             return scenario_read_refuse(reader, value, true, key, what);
         }
     }
+    if (group->zone != NULL && selector_zone_wanted(group->zone) != NULL) {
+        return scenario_read_fail(reader, scenario_read_find(node, "zone"),
+                                  "zone", selector_zone_wanted(group->zone));
+    }
     if (group->stop <= group->start) {
         const YamlNode *stop = scenario_read_find(node, "stop");
 
@@ -528,6 +532,7 @@ scenario_client_clear(ClientGroup *group)
     g_strfreev(group->after.lines);
     g_strfreev(group->after.places);
     g_free(group->region);
+    g_free(group->zone);
     g_free(group->on);
 }
 

@@ -133,6 +133,7 @@ typedef struct ScenarioGroup {
     char *isolation;             /* see scenario_group_in_process(); or NULL */
     char *config;                /* "key=value\n" lines for NodeSetup.config */
     char **regions;              /* `count` names and a NULL; or NULL */
+    char **zones;                /* `count` names and a NULL; or NULL */
     SimTime clock_offset_max;    /* each node draws 0..max at its start */
     int64_t clock_drift_ppb_max; /* each node draws -max..max */
     uint64_t uplink;             /* bytes/s; 0: unlimited */
@@ -169,7 +170,7 @@ typedef struct ClientGroup {
     unsigned outstanding; /* closed loop: operations at the same time, 1.. */
     SimTime start, stop;  /* SIM_NEVER: end of the run */
     uint64_t uplink;      /* bytes/s; 0: unlimited */
-    char *region;         /* or NULL */
+    char *region, *zone;  /* or NULL */
     char *on;             /* selector of their nodes, or NULL; these are: */
     NodeId on_first;
     unsigned on_count;
@@ -350,6 +351,8 @@ bool scenario_has_step_processes(const Scenario *scenario, bool by_default);
 bool scenario_has_own_code(const Scenario *scenario);
 /* Returns the region of the node or client @id, or NULL if it has none. */
 const char *scenario_region(const Scenario *scenario, NodeId id);
+/* Returns the zone of the node or client @id, or NULL if it has none. */
+const char *scenario_zone(const Scenario *scenario, NodeId id);
 /* Returns the node that client @id is on, or @id if it is on none. */
 NodeId scenario_machine(const Scenario *scenario, NodeId id);
 /* Returns the text for NodeSetup.input of the node or client @id, or NULL. */

@@ -7,6 +7,7 @@
 
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_networks.h"
+#include "sim/scenario/selector.h"
 
 #define LIST_MAX    1024u
 #define NAME_FORM   "^(?=.{1,64}\\z)[\\w-]{1,63}(\\.[\\w-]{1,63})*\\z"
@@ -117,7 +118,9 @@ scenario_addresses_read_list(ScenarioReader *reader, const char *key,
     *into = g_new0(char *, node->count + 1);
     for (unsigned i = 0; i < node->count; i++) {
         const YamlNode *item = node->items[i];
-        const char *wanted = item_wanted(key, item->text ?: "");
+        const char *wanted = g_str_has_suffix(key, "zones")
+                                 ? selector_zone_wanted(item->text ?: "")
+                                 : item_wanted(key, item->text ?: "");
 
         if (wanted != NULL) {
             return scenario_read_fail(reader, item, key, wanted);

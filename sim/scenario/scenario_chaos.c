@@ -114,7 +114,7 @@ exceeds_budget(const Scenario *scenario, const FaultRate *rate)
                    range.most > minority && term->kind != SELECTOR_ONE &&
                    term->kind != SELECTOR_MINORITY &&
                    term->kind != SELECTOR_LEADER &&
-                   term->kind != SELECTOR_NODE && term->kind != SELECTOR_REGION;
+                   term->kind != SELECTOR_NODE && term->place == NULL;
         }
         selector_clear(&selector);
     }

@@ -18,8 +18,6 @@ static bool judge_defaults(ScenarioReader *reader, const YamlNode *root,
                            const Scenario *scenario);
 static bool deal_regions(ScenarioReader *reader, const YamlNode *root,
                          Scenario *scenario);
-static bool has_room(ScenarioReader *reader, const YamlNode *list,
-                     unsigned count, unsigned nodes);
 static const YamlNode *own_value(const ScenarioGroup *group, const char *key);
 
 bool
@@ -221,8 +219,26 @@ scenario_groups_add(ScenarioReader *reader, Scenario *scenario,
     return true;
 }
 
-/* Gives each node a region in turn. The list of a group begins at its first
- * node. That of nodes.regions or the preset begins at node 1. */
+/* Replaces the list *@names of @key, or else @preset, by one name for each node
+ * of @group. Its own list begins at its first node, others at node 1. */
+static void
+deal(const ScenarioGroup *group, const char *key, char **preset, char ***names)
+{
+    g_auto(GStrv) given = g_steal_pointer(names);
+    char **list = given ?: preset;
+    unsigned count = list != NULL ? g_strv_length(list) : 0;
+
+    if (count > 0) {
+        unsigned before = own_value(group, key) != NULL ? 0 : group->first - 1;
+
+        *names = g_new0(char *, group->count + 1);
+        for (unsigned i = 0; i < group->count; i++) {
+            (*names)[i] = g_strdup(list[(before + i) % count]);
+        }
+    }
+}
+
+/* Gives each node its region and its zone. */
 static bool
 deal_regions(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
 {
@@ -245,41 +261,11 @@ deal_regions(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     }
     for (unsigned i = 0; i < scenario->group_count; i++) {
         ScenarioGroup *group = &scenario->groups[i];
-        const YamlNode *own = own_value(group, "regions");
-        g_auto(GStrv) given = g_steal_pointer(&group->regions);
-        char **names = given != NULL ? given : (char **)preset;
-        unsigned count = names != NULL ? g_strv_length(names) : 0;
-        unsigned before = own != NULL ? 0 : group->first - 1;
 
-        if (count == 0) {
-            continue;
-        }
-        g_string_assign(reader->path, own != NULL ? group->path : "nodes.");
-        if (given != NULL &&
-            !has_room(reader, own != NULL ? own : list, count,
-                      own != NULL ? group->count : scenario->node_count)) {
-            return false;
-        }
-        g_string_truncate(reader->path, 0);
-        group->regions = g_new0(char *, group->count + 1);
-        for (unsigned k = 0; k < group->count; k++) {
-            group->regions[k] = g_strdup(names[(before + k) % count]);
-        }
+        deal(group, "regions", (char **)preset, &group->regions);
+        deal(group, "zones", NULL, &group->zones);
     }
     return true;
-}
-
-/* Checks that there is a node for each of the @count regions of @list. */
-static bool
-has_room(ScenarioReader *reader, const YamlNode *list, unsigned count,
-         unsigned nodes)
-{
-    g_autofree char *what = g_strdup_printf(
-        "found %u regions, expected at most one for each of the %u nodes",
-        count, nodes);
-
-    return count <= nodes ||
-           scenario_read_refuse(reader, list, false, "regions", what);
 }
 
 /* Returns NULL if @group takes the default of @key. */
@@ -373,6 +359,19 @@ scenario_region(const Scenario *scenario, NodeId id)
     return clients != NULL ? clients->region : NULL;
 }
 
+const char *
+scenario_zone(const Scenario *scenario, NodeId id)
+{
+    NodeId machine = scenario_machine(scenario, id);
+    const ScenarioGroup *nodes = scenario_node_group(scenario, machine);
+    const ClientGroup *clients = scenario_client_group(scenario, id);
+
+    if (nodes != NULL && nodes->zones != NULL) {
+        return nodes->zones[machine - nodes->first];
+    }
+    return clients != NULL ? clients->zone : NULL;
+}
+
 NodeId
 scenario_machine(const Scenario *scenario, NodeId id)
 {
@@ -415,4 +414,5 @@ scenario_group_clear(ScenarioGroup *group)
     g_free(group->isolation);
     g_free(group->config);
     g_strfreev(group->regions);
+    g_strfreev(group->zones);
 }

@@ -196,7 +196,8 @@ scenario_keys_unfit(const ClientGroup *group, const char *key)
         return "found a key for closed-loop clients beside rate, expected one "
                "or the other";
     }
-    if (group->on != NULL && strcmp(key, "region") == 0) {
+    if (group->on != NULL &&
+        (strcmp(key, "region") == 0 || strcmp(key, "zone") == 0)) {
         return "found it beside on, expected one or the other";
     }
     if (strcmp(group->program, CLIENT_GROUP_KV) != 0 &&

@@ -410,7 +410,7 @@ are_apart(ScenarioReader *reader, const char *key, const YamlNode *node)
 
             if (selector_has(&one, SELECTOR_NODE) ||
                 selector_has(&one, SELECTOR_GROUP) ||
-                selector_has(&one, SELECTOR_REGION)) {
+                one.terms->place != NULL) {
                 g_ptr_array_add(earlier, selector_text(&one));
                 good = is_new(earlier, before);
             }

@@ -5,6 +5,9 @@
 
 #include <string.h>
 
+/* A time of netem, whose unit may follow a blank. */
+#define TIME "\\+? ?[0-9.]+(?: ?[^ 0-9]{1,3})?"
+
 static const char *const words[] = {"delay",   "loss",        "duplicate",
                                     "corrupt", "reorder",     "rate",
                                     "limit",   "limit-bytes", "mtu"};
@@ -12,7 +15,9 @@ static const char *const words[] = {"delay",   "loss",        "duplicate",
 static bool is_bare_file(const char *key, const char *value);
 static bool is_word(const char *text);
 static bool holds_words(const char *path);
-static const char *text_at(const YamlTree *tree, const char *path);
+static bool set_word(YamlTree *tree, const char *path, const char *word,
+                     const char *value, GError **error);
+static const YamlNode *node_at(const YamlTree *tree, const char *path);
 static char *replaced(const char *text, const char *word, const char *value);
 
 /* All words after "config" name one setting, except for a way into its value:
@@ -43,9 +48,6 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
     g_autofree char *path =
         g_strndup(option, equals != NULL ? (size_t)(equals - option) : 0);
     char *dot = strrchr(path, '.');
-    const char *text;
-    g_autofree char *all = NULL;
-    g_autofree char *longer = NULL;
 
     if (equals != NULL && is_bare_file(path, equals + 1)) {
         g_autoptr(GString) quoted = g_string_new(path);
@@ -58,13 +60,37 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
         return yaml_tree_set(tree, option, key_words, error);
     }
     *dot = '\0';
-    text = holds_words(path) ? text_at(tree, path) : NULL;
-    if (text == NULL) {
+    return holds_words(path) ? set_word(tree, path, dot + 1, equals + 1, error)
+                             : yaml_tree_set(tree, option, key_words, error);
+}
+
+/* Replaces @word in the text at @path, or in each of its choices. */
+static bool
+set_word(YamlTree *tree, const char *path, const char *word, const char *value,
+         GError **error)
+{
+    const YamlNode *node = node_at(tree, path);
+    g_autofree char *choose = g_strconcat(path, ".choose", NULL);
+    const YamlNode *choices = node_at(tree, choose);
+    bool good = true;
+
+    if (node == NULL || node->kind == YAML_KIND_SCALAR) {
+        g_autofree char *all =
+            replaced(node != NULL && !yaml_tree_is_null(node) ? node->text : "",
+                     word, value);
+        g_autofree char *option = g_strdup_printf("%s=%s", path, all);
+
         return yaml_tree_set(tree, option, key_words, error);
     }
-    all = replaced(text, dot + 1, equals + 1);
-    longer = g_strdup_printf("%s=%s", path, all);
-    return yaml_tree_set(tree, longer, key_words, error);
+    /* The reader refuses all other maps and lists. */
+    for (unsigned i = 0; good && choices != NULL &&
+                         choices->kind == YAML_KIND_LIST && i < choices->count;
+         i++) {
+        g_autofree char *item = g_strdup_printf("%s.%u", choose, i);
+
+        good = set_word(tree, item, word, value, error);
+    }
+    return good;
 }
 
 /* Returns true if @value is the path of a file that YAML would take for a map,
@@ -101,10 +127,10 @@ holds_words(const char *path)
             g_str_has_suffix(path, ".netem"));
 }
 
-/* Returns "" if the value is missing, and NULL if it is not a scalar. An index
- * may be written as rules.0 or rules[0]. */
-static const char *
-text_at(const YamlTree *tree, const char *path)
+/* Returns NULL if the value is missing. An index may be written as rules.0 or
+ * rules[0]. */
+static const YamlNode *
+node_at(const YamlTree *tree, const char *path)
 {
     g_autofree char *plain = g_strdelimit(g_strdup(path), "[]", '.');
     g_auto(GStrv) steps = g_strsplit(plain, ".", 0);
@@ -124,30 +150,34 @@ text_at(const YamlTree *tree, const char *path)
                 node->kind == YAML_KIND_MAP ? yaml_tree_get(node, *step) : NULL;
         }
     }
-    if (node == NULL) {
-        return "";
-    }
-    return node->kind == YAML_KIND_SCALAR && node->text != NULL ? node->text
-                                                                : NULL;
+    return node;
 }
 
 /* Returns @text in which @value replaces everything between @word and the next
- * word. */
+ * word. A single time replaces only the first time of a delay. */
 static char *
 replaced(const char *text, const char *word, const char *value)
 {
     g_auto(GStrv) parts = g_strsplit_set(text, " \t\n", 0);
     GString *out = g_string_new(NULL);
+    g_autoptr(GString) old = g_string_new(NULL);
     bool drop = false;
 
     for (char **part = parts; *part != NULL; part++) {
         if (is_word(*part)) {
             drop = strcmp(*part, word) == 0;
         }
-        if (!drop && (*part)[0] != '\0') {
-            g_string_append_printf(out, "%s ", *part);
+        if ((*part)[0] != '\0') {
+            g_string_append_printf(drop ? old : out, "%s ", *part);
         }
     }
     g_string_append_printf(out, "%s %s", word, value);
+    if (g_regex_match_simple("^ *" TIME " *$", value, 0, 0)) {
+        g_auto(GStrv) rest =
+            g_regex_split_simple("^delay " TIME "(?= )", old->str, 0, 0);
+
+        g_string_append(out,
+                        g_strv_length(rest) == 2 ? g_strchomp(rest[1]) : "");
+    }
     return g_string_free(out, FALSE);
 }

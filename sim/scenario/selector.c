@@ -10,7 +10,7 @@
 
 #define EXPECTED                                                               \
     "all, one, minority, majority, leader, followers, clients, rest, n1, "     \
-    "random:8, region:NAME or a list such as [n1, n2]"
+    "random:8, region:NAME, zone:NAME or a list such as [n1, n2]"
 
 static const struct {
     const char *word;
@@ -29,9 +29,14 @@ static bool has_member(const Scenario *scenario, const SelectorTerm *term,
                        const char *word, GError **error);
 static bool has_host(const Scenario *scenario, const SelectorTerm *term,
                      const char *word, GError **error);
+static bool has_place(const Scenario *scenario, const SelectorTerm *term,
+                      const char *word, GError **error);
+static SelectorKind place_kind(const SelectorTerm *term,
+                               const Scenario *scenario);
 static bool refuse(const char *word, const Scenario *scenario, GError **error);
 static bool parse_node(const char *word, NodeId *node);
 static bool region_name(const char *name);
+static bool region_has(const char *name, const char *place);
 static bool is_region(const char *name);
 
 bool
@@ -90,7 +95,9 @@ selector_text(const Selector *selector)
             g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
                                    term->count);
         } else if (term->kind == SELECTOR_REGION) {
-            g_string_append_printf(out, "region:%s", term->region);
+            g_string_append_printf(out, "region:%s", term->place);
+        } else if (term->kind == SELECTOR_ZONE) {
+            g_string_append_printf(out, "zone:%s", term->place);
         }
         for (unsigned w = 0; w < G_N_ELEMENTS(words); w++) {
             if (words[w].kind == term->kind) {
@@ -117,7 +124,7 @@ void
 selector_clear(Selector *selector)
 {
     for (unsigned i = 0; i < selector->count; i++) {
-        g_free(selector->terms[i].region);
+        g_free(selector->terms[i].place);
         g_free(selector->terms[i].group);
     }
     g_free(selector->terms);
@@ -157,6 +164,13 @@ add_term(Selector *selector, const char *word, const Scenario *scenario,
         }
         term.kind = SELECTOR_RANDOM;
         term.count = (unsigned)count;
+    } else if (g_str_has_prefix(word, "zone:") &&
+               selector_zone_wanted(word + 5) == NULL) {
+        term.kind = SELECTOR_ZONE;
+        term.place = g_strdup(word + 5);
+    } else if (strcmp(word, "region:one") == 0) {
+        term.kind = SELECTOR_ONE;
+        term.group = g_strdup("region");
     } else if (g_str_has_prefix(word, "region:") && region_name(word + 7)) {
         if (!is_region(word + 7)) {
             g_set_error(error, SELECTOR_ERROR, 0,
@@ -166,7 +180,7 @@ add_term(Selector *selector, const char *word, const Scenario *scenario,
             return false;
         }
         term.kind = SELECTOR_REGION;
-        term.region = g_strdup(word + 7);
+        term.place = g_strdup(word + 7);
     }
     if (term.kind == 0 && !parse_group(word, &term)) {
         return refuse(word, scenario, error);
@@ -174,8 +188,94 @@ add_term(Selector *selector, const char *word, const Scenario *scenario,
     selector->terms =
         g_renew(SelectorTerm, selector->terms, selector->count + 1);
     selector->terms[selector->count++] = term;
+    if (scenario != NULL &&
+        (term.kind == SELECTOR_ZONE || place_kind(&term, scenario) != 0)) {
+        return has_place(scenario, &term, word, error);
+    }
     return term.group == NULL || scenario == NULL ||
            has_member(scenario, &term, word, error);
+}
+
+/* Returns the kind of place that @term draws, or 0. If a group is called zone,
+ * zone:one is a member of it. */
+static SelectorKind
+place_kind(const SelectorTerm *term, const Scenario *scenario)
+{
+    if (term->kind != SELECTOR_ONE || term->group == NULL ||
+        node_group_named(scenario->hosts, scenario->host_group_count,
+                         term->group) != NULL) {
+        return 0;
+    }
+    return strcmp(term->group, "zone") == 0     ? SELECTOR_ZONE
+           : strcmp(term->group, "region") == 0 ? SELECTOR_REGION
+                                                : 0;
+}
+
+GArray *
+selector_places(const SelectorTerm *term, const Scenario *scenario,
+                const uint8_t *taken, const uint8_t *unfit)
+{
+    SelectorTerm one = {.kind = place_kind(term, scenario)};
+    GArray *places =
+        one.kind != 0 ? g_array_new(FALSE, FALSE, sizeof one) : NULL;
+
+    for (NodeId id = 1; places != NULL && id <= scenario->node_count; id++) {
+        bool skip =
+            (taken != NULL && taken[id]) || (unfit != NULL && unfit[id]);
+
+        one.place =
+            (char *)(one.kind == SELECTOR_ZONE ? scenario_zone(scenario, id)
+                                               : scenario_region(scenario, id));
+        for (unsigned i = 0; !skip && i < places->len; i++) {
+            skip = g_strcmp0(g_array_index(places, SelectorTerm, i).place,
+                             one.place) == 0;
+        }
+        if (!skip && one.place != NULL) {
+            g_array_append_val(places, one);
+        }
+    }
+    return places;
+}
+
+bool
+selector_place_has(const SelectorTerm *term, const Scenario *scenario,
+                   NodeId id)
+{
+    return term->kind == SELECTOR_ZONE
+               ? g_strcmp0(term->place, scenario_zone(scenario, id)) == 0
+               : term->kind != SELECTOR_REGION ||
+                     region_has(term->place, scenario_region(scenario, id));
+}
+
+static bool
+has_place(const Scenario *scenario, const SelectorTerm *term, const char *word,
+          GError **error)
+{
+    g_autoptr(GArray) places = selector_places(term, scenario, NULL, NULL);
+    bool found = places != NULL && places->len > 0;
+
+    for (NodeId id = selector_range(term, scenario).count;
+         places == NULL && !found && id > 0; id--) {
+        found = selector_place_has(term, scenario, id);
+    }
+    if (!found) {
+        g_set_error(error, SELECTOR_ERROR, 0,
+                    "found \"%s\", but nodes.%ss gives no node such a place",
+                    word, term->group ?: "zone");
+    }
+    return found;
+}
+
+const char *
+selector_zone_wanted(const char *name)
+{
+    static const char *const taken[] = {"one", "minority", "majority", NULL};
+
+    return region_name(name) && name[strspn(name, "0123456789")] != '\0' &&
+                   !g_strv_contains(taken, name)
+               ? NULL
+               : "a name such as a or rack-1, but not a number, one, minority "
+                 "or majority";
 }
 
 /* Parses NAME, NAME:2, NAME:one, NAME:minority and NAME:majority. */
@@ -312,11 +412,14 @@ selector_range(const SelectorTerm *term, const Scenario *scenario)
     unsigned count = group != NULL ? group->count : scenario->cluster_count;
     unsigned nodes = scenario->node_count;
     unsigned clients = last->first + last->count - 1 - nodes;
+    SelectorKind place = place_kind(term, scenario);
 
-    if (term->group != NULL && group == NULL) {
+    if (term->group != NULL && group == NULL && place == 0) {
         return (SelectorRange){.first = 1};
     }
-    switch (term->kind) {
+    switch (place ?: term->kind) {
+    case SELECTOR_ZONE:
+        return (SelectorRange){1, nodes + clients, nodes, false};
     case SELECTOR_ALL:
     case SELECTOR_REST:
     case SELECTOR_REGION:
@@ -368,8 +471,11 @@ region_name(const char *name)
                         "0123456789-_") == length;
 }
 
-bool
-selector_region_has(const char *name, const char *place)
+/* Returns true if @name of a SELECTOR_REGION includes the region @place. @name
+ * may be a region ("eu-west-1", "Dublin"), a preset ("europe"), or the first
+ * words of several regions ("eu", "eu-west"). @place may be NULL. */
+static bool
+region_has(const char *name, const char *place)
 {
     RegionId region = place != NULL ? regions_find(place) : REGIONS_NONE;
     const char *const *members = NULL;
@@ -396,7 +502,7 @@ is_region(const char *name)
     bool found = false;
 
     for (RegionId i = 0; i < regions_count(); i++) {
-        found = found || selector_region_has(name, regions_name(i));
+        found = found || region_has(name, regions_name(i));
     }
     return found;
 }

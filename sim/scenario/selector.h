@@ -22,9 +22,10 @@ typedef enum SelectorKind {
     SELECTOR_CLIENTS,   /* every client */
     SELECTOR_REST,      /* all nodes that the other side does not name */
     SELECTOR_NODE,      /* nN, cN, or NAME:N */
-    SELECTOR_REGION,    /* region:NAME: its nodes, see selector_region_has() */
+    SELECTOR_REGION,    /* region:NAME: its nodes, see selector_place_has() */
     SELECTOR_RANDOM,    /* random:N: N drawn nodes */
     SELECTOR_GROUP,     /* NAME: every member of the group */
+    SELECTOR_ZONE,      /* zone:NAME: its nodes and clients */
 } SelectorKind;
 
 #define SELECTOR_RANDOM_PREFIX "random:"
@@ -34,7 +35,7 @@ typedef struct SelectorTerm {
     char *group;    /* NAME in NAME, NAME:2, NAME:one, ...; or NULL */
     NodeId node;    /* SELECTOR_NODE: its id, or its number in the group */
     bool client;    /* SELECTOR_NODE: written as cN */
-    char *region;   /* SELECTOR_REGION */
+    char *place;    /* SELECTOR_REGION, SELECTOR_ZONE */
     unsigned count; /* SELECTOR_RANDOM; otherwise 0 */
 } SelectorTerm;
 
@@ -70,10 +71,16 @@ SelectorRange selector_range(const SelectorTerm *term,
 /* Returns NULL if a group may be called @name, else what is expected. */
 const char *selector_name_wanted(const char *name);
 
-/* Returns true if @name of a SELECTOR_REGION includes the region @place. @name
- * may be a region ("eu-west-1", "Dublin"), a preset ("europe"), or the first
- * words of several regions ("eu", "eu-west"). @place may be NULL. */
-bool selector_region_has(const char *name, const char *place);
+/* Returns false if @term names a region or zone that host @id is not in. */
+bool selector_place_has(const SelectorTerm *term, const Scenario *scenario,
+                        NodeId id);
+/* For region:one and zone:one, returns a SelectorTerm for each place with a
+ * node that is neither @taken nor @unfit; these sets may be NULL. Returns NULL
+ * for other terms. The caller owns the array, whose names are borrowed. */
+GArray *selector_places(const SelectorTerm *term, const Scenario *scenario,
+                        const uint8_t *taken, const uint8_t *unfit);
+/* Returns NULL if a zone may be called @name, else what is expected. */
+const char *selector_zone_wanted(const char *name);
 
 #define SELECTOR_ERROR (selector_error_quark())
 GQuark selector_error_quark(void);

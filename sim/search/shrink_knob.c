@@ -435,6 +435,9 @@ shrink_knob_resize(Scenario *scenario, unsigned index, unsigned count)
     for (unsigned i = count; nodes->regions != NULL && i < nodes->count; i++) {
         g_clear_pointer(&nodes->regions[i], g_free);
     }
+    for (unsigned i = count; nodes->zones != NULL && i < nodes->count; i++) {
+        g_clear_pointer(&nodes->zones[i], g_free);
+    }
     nodes->count = count;
 }
 

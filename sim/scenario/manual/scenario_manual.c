@@ -66,6 +66,9 @@ static const char *const selectors[][2] = {
     {"region:eu",
      "the nodes of all regions whose names begin so; or those of a "
      "preset, region:europe"},
+    {"zone:a", "the nodes and clients of a zone"},
+    {"zone:one",
+     "those of a random zone that has nodes; region:one draws a region"},
     {"[leader, one]",
      "all of these; random nodes are chosen from those not yet in the list"},
 };

@@ -213,6 +213,7 @@ append_term(GString *out, const char *term)
         {"minority", "a minority"}, {"majority", "a majority"},
         {"leader", "the leader"},   {"followers", "the followers"},
         {"clients", "the clients"}, {"rest", "the rest"},
+        {"zone:one", "one zone"},   {"region:one", "one region"},
     };
     const char *colon = strchr(term, ':');
 

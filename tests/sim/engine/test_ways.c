@@ -125,13 +125,13 @@ START_TEST(regions_add_half_of_the_round_trip)
         scenario_parse(text, sizeof(text) - 1, "ways", NULL, 0, 1, &error);
     ck_assert_msg(error == NULL, "%s", error != NULL ? error->message : "");
     ways = ways_new(scenario, 1, HOSTS);
-    ck_assert_uint_eq(ways_between(ways, 1, 2)->delay,
-                      SIM_MS + regions_rtt(a, a) / 2);
-    ck_assert_uint_eq(ways_between(ways, 1, 3)->delay,
-                      SIM_MS + regions_rtt(a, b) / 2);
-    ck_assert_uint_eq(ways_between(ways, 1, 4)->delay, SIM_MS);
-    ck_assert_uint_eq(ways_between(ways, 5, 1)->delay,
-                      SIM_MS + regions_rtt(a, b) / 2);
+    ck_assert_uint_eq(ways_between(ways, 1, 2)->distance,
+                      regions_rtt(a, a) / 2);
+    ck_assert_uint_eq(ways_between(ways, 1, 3)->distance,
+                      regions_rtt(a, b) / 2);
+    ck_assert_uint_eq(ways_between(ways, 1, 4)->distance, 0);
+    ck_assert_uint_eq(ways_between(ways, 5, 1)->distance,
+                      regions_rtt(a, b) / 2);
     ck_assert_uint_eq(ways_delay_min(ways), SIM_MS);
     ways_free(ways);
     scenario_free(scenario);

@@ -24,6 +24,7 @@ EXTRA_DIST += %D%/containers.sh
 SHELL_TESTS += %D%/test_compose_networks.sh
 SHELL_TESTS += %D%/test_compose_namespaces.sh
 SHELL_TESTS += %D%/test_upkeep.sh
+SHELL_TESTS += %D%/test_key_effects.sh %D%/test_places.sh
 
 EXTRA_DIST += %D%/scenario_mistakes.h
 TEST_MODULES += %D%/turns.so

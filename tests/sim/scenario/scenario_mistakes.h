@@ -166,9 +166,9 @@ static const struct {
      "to the program's folder, such as \"*.py\" or ../lib"},
     {"nodes:\n  regions: eu\n", NULL,
      "x.yaml:2:12: nodes.regions: found \"eu\", expected a list of regions"},
-    {"nodes:\n  count: 1\n  regions: [us-east-1, us-east-2]\n", NULL,
-     "x.yaml:3:12: nodes.regions: found 2 regions, expected at most one for "
-     "each of the 1 nodes"},
+    {"nodes:\n  zones: [one]\n", NULL,
+     "x.yaml:2:11: nodes.zones: found \"one\", expected a name such as a or "
+     "rack-1, but not a number, one, minority or majority"},
     {"nodes:\n  clock:\n    drift: 5\n", NULL,
      "x.yaml:3:12: nodes.clock.drift: found \"5\", expected parts per million "
      "such as \"50 ppm\""},
@@ -307,11 +307,11 @@ static const struct {
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: everyone}\n", NULL,
      "x.yaml:3:37: faults.timed.0.nodes: found \"everyone\", expected all, "
      "one, minority, majority, leader, followers, clients, rest, n1, "
-     "random:8, region:NAME or a list such as [n1, n2]"},
+     "random:8, region:NAME, zone:NAME or a list such as [n1, n2]"},
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: []}\n", NULL,
      "x.yaml:3:37: faults.timed.0.nodes: found an empty list, expected all, "
      "one, minority, majority, leader, followers, clients, rest, n1, "
-     "random:8, region:NAME or a list such as [n1, n2]"},
+     "random:8, region:NAME, zone:NAME or a list such as [n1, n2]"},
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: one, netem: loss "
      "1%}\n",
      NULL,

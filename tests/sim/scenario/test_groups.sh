@@ -161,7 +161,6 @@ nodes.groups.log.isolation=x|groups.2.isolation: .* expected inline or process
 nodes.groups.log.program=swim|groups.2.program: found swim in a group outside
 nodes.groups.log.program=""|groups.2.program: .* a program's name or path
 nodes.groups.fast.config.x=1|groups.1.config.x: .*unknown key
-nodes.groups.fast.regions=[us-east-1, us-east-2]|groups.1.regions: found 2 regions
 nodes={inbox: 5, groups: [{count: 1, inbox: 6}]}|nodes.inbox: found a default that every
 nodes={config: {heartbeat: 9 ms}, groups: [{count: 1, config: {heartbeat: 8 ms}}]}|such as nodes.groups.0.config.heartbeat
 faults.timed.0.nodes=slow:3|expected 1..2, one, minority or majority after "slow:"

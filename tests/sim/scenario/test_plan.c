@@ -203,7 +203,8 @@ static const struct {
      "`seedbed list regions`"},
     {"- {at: 1 s, kind: crash, nodes: }\n",
      "p.yaml:1:33: 0.nodes: found \"\", expected all, one, minority, majority, "
-     "leader, followers, clients, rest, n1, random:8, region:NAME or a list "
+     "leader, followers, clients, rest, n1, random:8, region:NAME, zone:NAME "
+     "or a list "
      "such as "
      "[n1, n2]"},
 };

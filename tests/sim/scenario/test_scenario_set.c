@@ -14,10 +14,11 @@ static const char file[] =
     "  rules:\n"
     "    - {from: n1, to: n2, netem: delay 5ms}\n"
     "    - {from: n2, to: n1}\n"
+    "    - netem: {choose: [loss 1%, delay 2 ms 1 ms]}\n"
     "loss: {rate: 7}\n";
 
 static const struct {
-    const char *option, *path[4];
+    const char *option, *path[6];
     const char *want; /* at the path, or the error */
 } sets[] = {
     {"network.links.loss=5%",
@@ -25,7 +26,13 @@ static const struct {
      "delay 2ms 1ms 25% distribution pareto corrupt 1% loss 5%"},
     {"network.links.delay=9ms",
      {"network", "links"},
-     "loss 0.5% corrupt 1% delay 9ms"},
+     "loss 0.5% corrupt 1% delay 9ms 1ms 25% distribution pareto"},
+    {"network.links.delay=9ms 0",
+     {"network", "links"},
+     "loss 0.5% corrupt 1% delay 9ms 0"},
+    {"network.rules.2.netem.delay=9 ms",
+     {"network", "rules", "2", "netem", "choose", "1"},
+     "delay 9 ms 1 ms"},
     {"network.links.loss=gemodel 1% 10%",
      {"network", "links"},
      "delay 2ms 1ms 25% distribution pareto corrupt 1% loss gemodel 1% 10%"},
@@ -65,7 +72,7 @@ START_TEST(table)
         return;
     }
     node = yaml_tree_root(tree);
-    for (unsigned i = 0; i < 4 && sets[_i].path[i] != NULL; i++) {
+    for (unsigned i = 0; i < 6 && sets[_i].path[i] != NULL; i++) {
         node = node->kind == YAML_KIND_LIST
                    ? node->items[strtoul(sets[_i].path[i], NULL, 10)]
                    : yaml_tree_get(node, sets[_i].path[i]);
