@@ -570,6 +570,7 @@ link_init(Link *link, const NetemConfig *config)
 void
 link_clear(Link *link)
 {
+    usage_clear(&link->usage);
     g_free(link->queue);
     link->queue = NULL;
     g_clear_pointer(&link->account.earlier, g_free);

@@ -18,7 +18,7 @@ libnetmodel_a_SOURCES = \
 	%D%/regions.c %D%/regions.h \
 	%D%/scoreboard.c %D%/scoreboard.h \
 	%D%/topology.c %D%/topology.h \
-	%D%/usage.h \
+	%D%/usage.c %D%/usage.h \
 	%D%/zipf.c %D%/zipf.h
 
 # Makes distribution_tables.c, by hand: the tables are committed.

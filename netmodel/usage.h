@@ -1,19 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How long a resource was busy. */
+/* When a resource was busy. Only the end of a run shows which time matters, and
+ * workers may have run beyond that end. So the busy time is kept for fixed
+ * ticks. They are 17 ms apart, or up to 0.8 % of the time if that is more. */
 #ifndef SEEDBED_USAGE_H
 #define SEEDBED_USAGE_H
 
 #include "nodes/node.h"
 
+/* Initialise it with {0}, and release it with usage_clear(). */
 typedef struct Usage {
     SimTime busy_ns;
+    SimTime until;           /* the end of the last interval */
+    SimTime next_tick;       /* an interval that reaches it is kept */
+    struct UsageSpan *spans; /* the kept intervals; owned; may be NULL */
+    unsigned count, capacity;
 } Usage;
 
-/* The intervals of one resource come in order, and do not overlap. */
-static inline void
-usage_add(Usage *usage, SimTime from, SimTime to)
-{
-    usage->busy_ns += to - from;
-}
+/* Adds an interval. @from must not be in the past. Earlier intervals that reach
+ * beyond @from are cut there. */
+void usage_add(Usage *usage, SimTime from, SimTime to);
+/* Cancels the work that is queued for the time from @at on. */
+void usage_cut(Usage *usage, SimTime at);
+/* Returns the busy share of the time between the first tick after @from and the
+ * last one up to @to. Returns 0 if there is no such time. */
+uint64_t usage_ppb(const Usage *usage, SimTime from, SimTime to);
+void usage_clear(Usage *usage);
 
 #endif

@@ -67,6 +67,7 @@ text(value) = value == 0 ? "0" : abs(value) >= 1000 ? sprintf("%.0f", value) : \
 paper(value) = (value - low) / (high - low) < 0.55 ? 0xFFFFFF : 0x222222
 filled(field) = column(10) == panel && column(5) > 0 ? column(field) : NaN
 number(field) = column(5) > 0 && !never(field) ? number_of(strcol(field)) : low
+suffix(signs) = signs eq "" ? "" : (plot_width / columns > 90 ? " " : "\n") . signs
 row_name(field) = first_in_row ? tic("y", 2, field) : ""
 cell_font = font_of(plot_width / columns > 70 ? 12 : plot_width / columns > 42 ? 9 : 8)
 do for [panel = 1:shown] {
@@ -76,7 +77,7 @@ do for [panel = 1:shown] {
             with boxxyerror fillcolor rgb "#F2F2F2" fillstyle solid noborder, \
         numbers skip 1 using (filled(1)):2:(0.48):(0.46):(number(6)) with boxxyerror fillcolor palette fillstyle solid noborder, \
         numbers skip 1 using (never(6) ? filled(1) : NaN):2:(0.48):(0.46) with boxxyerror fillcolor rgb "#A63603" fillstyle solid noborder, \
-        numbers skip 1 using ($10 == panel ? $1 : NaN):2:($5 == 0 ? "none" : (never(6) ? "never" : (at_least(12) ? "≥" : "") . text(number(6))) . ($9 > 0 ? "*" : "")): \
+        numbers skip 1 using ($10 == panel ? $1 : NaN):2:($5 == 0 ? "none" : (never(6) ? "never" : (at_least(12) ? "≥" : "") . text(number(6))) . ($9 > 0 ? "*" : "") . suffix(marks($0))): \
             ($5 == 0 ? 0x777777 : paper(number(6))) with labels font cell_font textcolor rgb variable
 }
 unset multiplot

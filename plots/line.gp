@@ -90,6 +90,7 @@ y(field) = edge(field, low)
 open_end = cut ? high + 17 * pixel : high
 band(field, otherwise) = alike(6) ? y(6) : edge(field, otherwise)
 off(field) = bounded(strcol(field)) && y(field) != number_of(strcol(field))
+# A point without marks gets an empty label: gnuplot 5.4 may crash if all labels are at NaN.
 do for [panel = 1:shown] {
     eval PANEL
     set format y first_in_row ? "%.10g" : ""
@@ -120,7 +121,10 @@ do for [panel = 1:shown] {
             x($2) + (line - (lines + 1) / 2.0) * cross_gap : NaN):(never_at) with points pointtype 2 pointsize 1.1 * mark \
             linewidth 2 linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using ($9 > 0 ? at(line) : NaN):(y(6)) with points pointtype 7 \
-            pointsize 0.5 * mark linecolor rgb "#FFFFFF"
+            pointsize 0.5 * mark linecolor rgb "#FFFFFF", \
+        for [line = 1:lines] numbers skip 1 using (x($2)): \
+            (y(6) + (y(6) > high - 30 * pixel ? -1 : 1) * (lines > 3 ? 10 : 13 * line - 3) * pixel):(here(line) ? marks($0) : "") \
+            with labels right offset -0.4, 0 font font_of(12) textcolor rgb colour(line)
 }
 unset multiplot
 unset output

@@ -19,6 +19,8 @@ larger(a, b) = a > b ? a : b
 load scripts . "/sweep_numbers.gp"
 # The field says that the value is only a lower bound.
 at_least(field) = column(field) > 0
+# The marks of a row of the CSV file follow the eight extra words of lines and heat maps.
+marks(row) = extra(9 + int(row))
 # The value in the field has no interval.
 alike(field) = strcol(field) ne "" && strcol(field + 2) eq ""
 AT_LEAST = "at least this value. It depends on runs that gave only a lower bound, so the true value may be higher."

@@ -76,6 +76,12 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
             result->events, result->events == 1 ? "" : "s");
     print_traffic(stream, result);
     fputs(result->summary, stream);
+    if (run_metric(result, "busiest_ppb") >= BUSIEST_SHOWN_PPB) {
+        g_autofree char *text = busiest_text(run_metric(result, "busiest_code"),
+                                             run_metric(result, "busiest_ppb"));
+
+        fprintf(stream, "  busiest     %s\n", text);
+    }
     fputs(result->last_words, stream);
     print_refusals(stream, result);
     print_omitted(stream, result);

@@ -94,6 +94,12 @@ disk_most_files(const Disk *disk)
     return disk->most_files;
 }
 
+Usage *
+disk_usage(Disk *disk)
+{
+    return &disk->usage;
+}
+
 SimTime
 disk_sync(Disk *disk, SimTime now, uint64_t id, const Slice *names,
           unsigned name_count)
@@ -369,6 +375,7 @@ complete(Disk *disk, SimTime now, SimTime service)
         disk->mattered[FAULT_DISK_SLOW]++;
     }
     disk->busy_until = start + MAX(service, 1);
+    usage_add(&disk->usage, start, disk->busy_until);
     return disk->busy_until;
 }
 
@@ -447,5 +454,6 @@ disk_free(Disk *disk)
     g_free(disk->entries);
     g_free(disk->syncs);
     g_free(disk->reads);
+    usage_clear(&disk->usage);
     g_free(disk);
 }

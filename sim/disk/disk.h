@@ -32,6 +32,7 @@
 #ifndef SEEDBED_DISK_H
 #define SEEDBED_DISK_H
 
+#include "netmodel/usage.h"
 #include "nodes/node.h"
 #include "sim/disk/disk_file.h"
 #include "sim/scenario/plan.h"
@@ -159,6 +160,8 @@ uint64_t disk_mattered(const Disk *disk, FaultKind kind);
 /* Return the most bytes, and the most files, that the disk had at a time. */
 uint64_t disk_most_bytes(const Disk *disk);
 unsigned disk_most_files(const Disk *disk);
+/* Returns when the device was busy. Borrowed. */
+Usage *disk_usage(Disk *disk);
 
 /* For checks: the durable data. Both return false if there is no such file.
  * disk_durable_read() also does if the file ends before @offset + @size. */

@@ -30,6 +30,9 @@ void
 disk_free_earlier(Disk *disk, SimTime gain)
 {
     disk->busy_until -= MIN(gain, disk->busy_until);
+    if (disk->busy_until > 0) {
+        usage_cut(&disk->usage, disk->busy_until);
+    }
 }
 
 void

@@ -67,6 +67,7 @@ struct Disk {
     DiskRead *reads;
     unsigned read_count, read_capacity;
     SimTime busy_until;
+    Usage usage;
     uint64_t debt_changes, debt_bytes; /* since the last SYNC */
     /* with a journal */
     uint64_t committed_seq; /* the journal is durable at least up to here */

@@ -812,6 +812,8 @@ cell_free(Cell *cell)
         bytes_unref(g_array_index(cell->held, CellHeld, i).bytes);
     }
     cell_links_free(cell);
+    usage_clear(&cell->cpu_usage);
+    usage_clear(&cell->uplink.usage);
     cell->carrier->ops->free(cell->carrier);
     g_clear_pointer(&cell->disk, disk_free);
     g_array_free(cell->timers, TRUE);

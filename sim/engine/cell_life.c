@@ -144,6 +144,7 @@ cell_crash(Cell *cell)
 
         disk_age(cell->disk, cell->now);
         disk_crash(cell->disk, &loss);
+        usage_cut(disk_usage(cell->disk), cell->now);
         cell_disk_tell_loss(cell, &loss);
         if (loss.lied) {
             cell_damaged(cell, FAULT_DISK_LOST_SYNC);

@@ -385,6 +385,12 @@ engine_world(const Engine *engine)
     return engine->world;
 }
 
+const CellWorld *
+engine_cells(const Engine *engine)
+{
+    return &engine->shared;
+}
+
 bool
 engine_awaits_services(const Engine *engine, SimTime now)
 {

@@ -87,6 +87,7 @@ SimTime engine_next_at(const Engine *engine);
 void engine_doom(Engine *engine, NodeId node, uint64_t input,
                  const CarrierDeath *death);
 const World *engine_world(const Engine *engine);
+const CellWorld *engine_cells(const Engine *engine);
 /* See world_recovery_awaits(). */
 bool engine_awaits_services(const Engine *engine, SimTime now);
 /* Ends the run for its observer. Returns the world, borrowed, for

@@ -254,7 +254,7 @@ put_next(GString *out, const Findings *findings)
 {
     const MergePart *part = findings->part;
     g_autofree char *page = g_build_filename(part->folder, REPORT_FILE, NULL);
-    g_autofree char *file = known_failures_path(part->run.scenario);
+    g_autofree char *file = known_failures_advice(part->run.scenario);
     g_autoptr(GString) entries = g_string_new(NULL);
     const char *first = NULL, *random = NULL;
 

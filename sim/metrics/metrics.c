@@ -215,6 +215,10 @@ on_send(Metrics *metrics, const Fact *fact)
 {
     const Fate *fate = &fact->fate;
 
+    if (fact->node > metrics->node_count) {
+        metrics->clients_from = metrics->clients_from ?: metrics->now;
+        metrics->clients_to = metrics->now;
+    }
     metrics->total.sent++;
     metrics->row.sent++;
     metrics->total.bytes_sent += fact->bytes.size;
@@ -327,6 +331,9 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
     if (input->kind == INPUT_START) {
         on_role(metrics, self, ROLE_UP, 0);
     } else if (input->kind == INPUT_MESSAGE) {
+        if (self > metrics->node_count) {
+            metrics->clients_to = metrics->now;
+        }
         metrics->total.delivered++;
         metrics->row.delivered++;
         metrics->bytes_delivered += input->message.bytes.size;
@@ -586,6 +593,27 @@ metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files)
 {
     metrics->disk_max_bytes = max_bytes;
     metrics->disk_max_files = max_files;
+}
+
+/* Idle clients may send heartbeats, so `start` and `stop` narrow the time of their messages. A consumer only follows the load of others. */
+void
+metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
+{
+    SimTime from = metrics->clients_from, start = SIM_NEVER;
+    SimTime to = metrics->clients_to ?: metrics->now, stop = 0;
+
+    for (unsigned i = 0; i < metrics->scenario->client_group_count; i++) {
+        const ClientGroup *group = &metrics->scenario->clients[i];
+
+        if (g_strcmp0(group->program, "consumer") != 0) {
+            start = MIN(start, group->start);
+            stop = MAX(stop, group->stop);
+        }
+    }
+    from = MAX(from, metrics->startup->end < to ? metrics->startup->end : 0);
+    from = MAX(from, start < to ? start : 0);
+    metrics->busiest =
+        busiest_find(world, from, stop > from ? MIN(to, stop) : to);
 }
 
 void

@@ -20,6 +20,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
+#include "sim/metrics/busiest.h"
 #include "sim/metrics/leadership.h"
 #include "sim/metrics/outage.h"
 #include "sim/metrics/steady.h"
@@ -55,6 +56,8 @@ void metrics_observe(Metrics *metrics, const Record *record);
 /* Sets the totals that only the engine knows (engine_disk_most()). Call this
  * before metrics_close(). */
 void metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files);
+/* Finds the busiest resource of @world, after the last record. */
+void metrics_find_busiest(Metrics *metrics, const struct CellWorld *world);
 /* Completes the files when the run has ended at @end. Call it once. On an
  * error, returns false and sets @error. */
 bool metrics_close(Metrics *metrics, SimTime end, GError **error);

@@ -95,6 +95,9 @@ struct Metrics {
     uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,
         bytes_lost;
     uint64_t disk_max_bytes, disk_max_files;
+    /* When clients first sent a message, and last sent or got one; or 0. */
+    SimTime clients_from, clients_to;
+    Busiest busiest;
     uint64_t reads, removals, streams_opened;
     uint64_t faults[FAULT_KIND_COUNT];
 };

@@ -273,6 +273,13 @@ put_metric(GString *out, JsonObject *metrics, const char *name)
     bool share = g_str_has_suffix(name, "_ppb");
     bool rate = g_str_has_suffix(name, COMPANION_RATE);
 
+    if (strcmp(name, "busiest_code") == 0) {
+        g_autofree char *text = busiest_name(value);
+
+        g_string_append_printf(
+            out, "<div><dt>busiest resource</dt><dd>%s</dd></div>\n", text);
+        return;
+    }
     g_string_append_printf(out, "<div%s><dt>",
                            value == 0 ? " class=\"zero\"" : "");
     put_name(out, name,

@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/run/signature.h"
+#include "sim/scenario/catalogue.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 
 static bool
@@ -192,6 +193,14 @@ known_failures_path(const char *path)
                             !g_file_test(other, G_FILE_TEST_EXISTS)
                         ? usual
                         : other);
+}
+
+char *
+known_failures_advice(const char *path)
+{
+    return catalogue_is_installed(path)
+               ? g_strdup("a file, and name that with --known")
+               : known_failures_path(path);
 }
 
 bool

@@ -198,7 +198,7 @@ typedef struct RunDifference {
 } RunDifference;
 
 #define RUN_VIOLATIONS_MAX 16u
-#define RUN_METRICS_MAX    352u
+#define RUN_METRICS_MAX    359u
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_OMITTED_SIZE   1024u
 #define RUN_IDLE_SIZE      192u

@@ -102,6 +102,12 @@ run_json(const RunOptions *options, const RunResult *result)
     MEMBER("delivered", int, (gint64)result->delivered);
     MEMBER("dropped", int, (gint64)result->dropped);
     json_builder_end_object(json);
+    if (run_metric(result, "busiest_code") != 0) {
+        g_autofree char *name =
+            busiest_name(run_metric(result, "busiest_code"));
+
+        MEMBER("busiest", string, name);
+    }
     MEMBER("virtual_ns", int, (gint64)result->virtual_ns);
     MEMBER("wall_ns", int, (gint64)result->wall_ns);
     if (result->chart_rows > 0) {

@@ -185,6 +185,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
 
         engine_disk_most(observer->engine, &bytes, &files);
         metrics_disk(observer->metrics, bytes, files);
+        metrics_find_busiest(observer->metrics, engine_cells(observer->engine));
         good = metrics_close(observer->metrics, observer->now, error);
         metrics_each(observer->metrics, add_metric, &totals);
         checks_totals(observer->checks, set_metric, &totals);

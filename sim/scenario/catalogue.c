@@ -101,6 +101,12 @@ catalogue_is_self_test(const char *name, const char *title)
     return false;
 }
 
+bool
+catalogue_is_installed(const char *path)
+{
+    return g_str_has_prefix(path, folder(2)) && path[strlen(folder(2))] == '/';
+}
+
 YamlTree *
 catalogue_load(const char *path, GError **error)
 {

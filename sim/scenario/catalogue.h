@@ -33,6 +33,8 @@ char *catalogue_find(const char *name);
 /* Like catalogue_find() for a word, but ignores ./tests/scenarios, where a
  * user's project may have its own scenario of this name. */
 char *catalogue_find_shipped(const char *name);
+/* Returns true if @path is one of the scenarios of the installation. */
+bool catalogue_is_installed(const char *path);
 /* Like yaml_tree_load(), for a scenario. If @path is an unknown name, @error
  * says which scenario the user may have meant, or how to list them. */
 YamlTree *catalogue_load(const char *path, GError **error);

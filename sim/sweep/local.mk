@@ -46,6 +46,7 @@ libsim_a_SOURCES += %D%/summary/sweep_service.c %D%/summary/sweep_service.h
 libsim_a_SOURCES += %D%/summary/sweep_lower_bounds.c %D%/summary/sweep_lower_bounds.h
 libsim_a_SOURCES += %D%/summary/sweep_choice.c %D%/summary/sweep_choice.h
 libsim_a_SOURCES += %D%/summary/sweep_columns.c %D%/summary/sweep_columns.h
+libsim_a_SOURCES += %D%/summary/sweep_marks.c %D%/summary/sweep_marks.h
 libsim_a_SOURCES += %D%/summary/sweep_estimate.c %D%/summary/sweep_estimate.h
 libsim_a_SOURCES += %D%/pictures/sweep_key_words.c %D%/pictures/sweep_key_words.h
 libsim_a_SOURCES += %D%/report/sweep_report.c %D%/report/sweep_report.h

@@ -461,6 +461,24 @@ START_TEST(correlated_events)
 }
 END_TEST
 
+START_TEST(busy_share)
+{
+    const SimTime unit = (SimTime)1 << 30; /* its multiples are ticks */
+    Usage usage = {0};
+
+    usage_add(&usage, 2 * unit, 3 * unit);
+    usage_add(&usage, 4 * unit, 7 * unit);
+    usage_add(&usage, 7 * unit, 900 * unit);
+    ck_assert_uint_eq(usage_ppb(&usage, unit - 1, 5 * unit), 500000000);
+    ck_assert_uint_eq(usage_ppb(&usage, 5 * unit, 9 * unit), 1000000000);
+    usage_cut(&usage, 5 * unit);
+    usage_add(&usage, 8 * unit, 10 * unit);
+    ck_assert_uint_eq(usage_ppb(&usage, unit - 1, 9 * unit), 375000000);
+    ck_assert_uint_eq(usage_ppb(&usage, 9 * unit, 9 * unit + 1), 0);
+    usage_clear(&usage);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -475,6 +493,7 @@ main(void)
     tcase_add_test(packets, copies_differ);
     tcase_add_test(packets, golden);
     tcase_add_test(packets, pacing);
+    tcase_add_test(packets, busy_share);
     tcase_add_test(packets, reconfigured);
     tcase_add_test(packets, fragments);
     tcase_add_test(packets, correlated_events);

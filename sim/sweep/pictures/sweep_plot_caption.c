@@ -8,7 +8,8 @@
 #include "sim/sweep/database/sweep_conditions.h"
 
 /* The letters that fit into a line of small text. */
-#define LETTERS_MAX 125
+#define LETTERS_MAX   125
+#define IDENTICAL_MAX 1u /* sets of variants */
 /* If two sweeps have more differences, all of them are written to the file. */
 #define DIFFERENCES_MAX  16u
 #define DIFFERENCES_FILE "differences.txt"
@@ -31,6 +32,9 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
                    GError **error)
 {
     uint64_t all = 0, stopped = 0, explained = 0;
+    g_auto(GStrv) identical = sweep_table_identical(work->table);
+    SweepMarks marks = {0};
+    const char *legend;
 
     *valued = 0;
     for (unsigned i = 0; i < grid->cells->len; i++) {
@@ -42,12 +46,22 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
         if (values == NULL) {
             return false;
         }
+        sweep_marks_add(&marks, sweep_marks_of(values));
         all += runs;
         stopped += runs - MIN(runs, MAX(whole, values->len));
         *valued += values->len;
     }
     g_ptr_array_set_size(work->caption, 0);
-    if (work->doubtful) {
+    for (unsigned i = 0; (legend = sweep_marks_legend(marks, i)); i++) {
+        add(work->caption, "%s.", legend);
+    }
+    for (unsigned i = 0; identical[i] != NULL && i <= IDENTICAL_MAX; i++) {
+        add(work->caption, "%s variants are %s.",
+            i < IDENTICAL_MAX ? "These" : "More",
+            i < IDENTICAL_MAX ? identical[i] : "identical; see the report");
+    }
+    if (work->doubtful &&
+        (work->other != NULL || !sweep_table_all_same(work->table))) {
         add(work->caption, "No clear difference: the intervals overlap, or the "
                            "values are less than 5 %% apart.");
     }

@@ -16,6 +16,7 @@
 typedef struct Tally {
     uint64_t runs, whole; /* whole: no failure has stopped them early */
     uint64_t drawn, unfinished, at_least;
+    SweepMarks marks;
 } Tally;
 
 static unsigned finished(const GArray *values);
@@ -57,6 +58,7 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
             whole_file_free(file);
             return false;
         }
+        sweep_marks_add(&tallies[curve].marks, sweep_marks_of(values));
         tallies[curve].runs += runs;
         tallies[curve].whole += MAX(whole, values->len);
         tallies[curve].drawn += values->len;
@@ -72,7 +74,9 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
                     words.panels->pdata[panel]);
     }
     for (unsigned i = 0; i < words.lines->len; i++) {
-        g_autofree char *name = words.lines->pdata[i];
+        g_autofree char *plain = words.lines->pdata[i];
+        g_autofree char *marks = sweep_marks_text(tallies[i].marks);
+        g_autofree char *name = g_strconcat(plain, marks, NULL);
 
         words.lines->pdata[i] =
             legend(name, &tallies[i], words.panels->len > 1);

@@ -31,6 +31,7 @@ typedef struct Points {
     bool bands;      /* some point has an interval to show */
     bool few;    /* some point has too few runs for the interval of a median */
     GArray *all; /* Point */
+    unsigned hidden;   /* runs that the medians hide */
     bool recorded;     /* the second half of the points is from a job trace */
     uint64_t runs;     /* of all points */
     char *name;        /* of the files */
@@ -56,6 +57,7 @@ static bool draw_heat(SweepPlotWork *work, const Points *points,
 static const char *caution(const Points *points);
 static void add_extras(SweepPlotWords *words, const Points *points);
 static void write_numbers(FILE *file, const SweepEstimate *point);
+static void add_marks(SweepPlotWords *words, const GArray *rows);
 static void write_text(FILE *file, const char *text, char after);
 static int by_place(gconstpointer a, gconstpointer b);
 
@@ -129,6 +131,12 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
                                  ? noun
                                  : kinds[kind].noun);
     points.note = note;
+    if (points.hidden > 0) {
+        g_ptr_array_insert(
+            work->caption, 0,
+            g_strconcat(sweep_marks_legend((SweepMarks){.hidden = 1}, 0), ".",
+                        NULL));
+    }
     choose_scale(&points, work, metric, true);
     sweep_plot_caption_numbers(work, grid, false);
     good = draw_lines(work, &points, error);
@@ -138,6 +146,9 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     good = good &&
            (grid->key_count < 2 || work->options->one_each ||
             work->options->metrics == NULL || draw_heat(work, &points, error));
+    if (points.hidden > 0) {
+        g_ptr_array_remove_index(work->caption, 0);
+    }
     g_ptr_array_set_size(work->caption, (gint)shared_lines);
     return good;
 }
@@ -158,6 +169,7 @@ measure(Points *points, const SweepTableMetric *metric, const char *operation,
             return false;
         }
         points->runs += found->runs;
+        points->hidden += found->marks.hidden;
         points->never |= isinf(found->value) != 0;
         points->bands |= points->kind != SWEEP_STATISTIC_MAX &&
                          sweep_estimate_has_interval(found);
@@ -307,6 +319,7 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
                     g_strdup(points->grid->logarithmic   ? "log"
                              : points->grid->equal_steps ? "steps"
                                                          : "linear"));
+    add_marks(&words, sorted);
     return whole_file_finish(csv, error) &&
            sweep_plot_panels(work, "line", points->name, points->label, &words,
                              error);
@@ -352,6 +365,7 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
         words.period = words.panels->len / 2; /* two builds or two sweeps */
     }
     g_ptr_array_add(words.extras, g_strdup(points->grid->y_title));
+    add_marks(&words, points->all);
     return whole_file_finish(csv, error) &&
            sweep_plot_panels(work, "heat", points->name, points->label, &words,
                              error);
@@ -407,6 +421,17 @@ write_numbers(FILE *file, const SweepEstimate *point)
         fputs("0,,,,", file);
     }
     fprintf(file, "%" G_GUINT64_FORMAT ",", point->left_out);
+}
+
+/* Adds a word for each of the @rows (Point) of the CSV file. */
+static void
+add_marks(SweepPlotWords *words, const GArray *rows)
+{
+    for (unsigned i = 0; i < rows->len; i++) {
+        SweepMarks marks = g_array_index(rows, Point, i).estimate.marks;
+
+        g_ptr_array_add(words->extras, g_strchug(sweep_marks_text(marks)));
+    }
 }
 
 static void

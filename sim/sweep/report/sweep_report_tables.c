@@ -26,6 +26,7 @@ static bool put_results(const SweepReport *report, const GArray *choices,
 static bool put_table(const SweepReport *report, const GPtrArray *columns,
                       unsigned first, GError **error);
 static void put_verdicts(const SweepReport *report, unsigned variant);
+static void put_busiest(const SweepReport *report);
 static void begin_table(const SweepReport *report);
 static void begin_row(const SweepReport *report,
                       const SweepTableVariant *variant);
@@ -36,7 +37,8 @@ static bool put_cell(const SweepReport *report, const SweepTableMetric *metric,
                      const char *more, GError **error);
 static void put_number(GString *out, const SweepTableMetric *metric,
                        double value, bool at_least);
-static void put_others(GString *out, const GArray *choices, SweepChange change);
+static void put_others(GString *out, const GArray *choices, SweepChange change,
+                       bool same);
 static void put_label(GString *out, const char *label);
 static bool put_meaning(const SweepReport *report,
                         const SweepTableMetric *metric,
@@ -84,6 +86,8 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
 {
     g_autoptr(GPtrArray) columns = g_ptr_array_new();
     GString *out = report->out;
+    g_auto(GStrv) identical = sweep_table_identical(report->table);
+    const char *legend;
     SweepChoice failed = {.statistic = SWEEP_STATISTIC_SHARE};
     bool good =
         sweep_table_metric(report->table, "failed", &failed.metric, error);
@@ -97,9 +101,15 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
         }
     }
     g_string_append(out, "<section class=\"long\"><h2>Results</h2>\n");
+    for (char **line = identical; *line != NULL; line++) {
+        g_string_append(out, "<p>These variants are ");
+        html_text(out, *line);
+        g_string_append(out, ".</p>\n");
+    }
     for (unsigned i = 0; good && i < columns->len; i += COLUMNS_MAX) {
         good = put_table(report, columns, i, error);
     }
+    put_busiest(report);
     g_string_append(
         out,
         "<div class=\"note\"><p>Beside each median is the tail: one run in "
@@ -110,8 +120,14 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
         "bound: a wait had not ended when its "
         "run did, an operation timed out, or a run was not judged. "
         "Percentiles, also those with ≥, are up to 0.8 % too high.</p>\n");
+    for (unsigned i = 0;
+         (legend = sweep_marks_legend((SweepMarks){true, true, 1}, i)); i++) {
+        g_string_append_printf(out, "%s%s.", i == 0 ? "<p>Marks:<br>" : "<br>",
+                               legend);
+    }
+    g_string_append(out, "</p>\n");
     for (SweepChange change = 0; change < SWEEP_CHANGE_COUNT; change++) {
-        put_others(out, choices, change);
+        put_others(out, choices, change, sweep_table_all_same(report->table));
     }
     g_string_append(out, "</div><dl class=\"meanings note\">\n");
     for (unsigned i = 1; good && i < columns->len; i++) {
@@ -210,6 +226,35 @@ put_verdicts(const SweepReport *report, unsigned variant)
     g_string_append(report->out, "</td>");
 }
 
+/* Writes a row for each variant that has a busy resource. */
+static void
+put_busiest(const SweepReport *report)
+{
+    const GArray *all = report->summary->variants,
+                 *rows = report->table->variants;
+    bool any = false;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const SweepCompareVariant *one =
+            &g_array_index(all, SweepCompareVariant, i);
+        g_autofree char *text = sweep_compare_busiest(one);
+
+        if (one->busiest_ppb < BUSIEST_SHOWN_PPB ||
+            one->variant - 1 >= rows->len) {
+            continue;
+        }
+        if (!any) {
+            begin_table(report);
+            g_string_append(report->out, "<th>Busiest resource</th></tr>\n");
+        }
+        any = true;
+        begin_row(report,
+                  &g_array_index(rows, SweepTableVariant, one->variant - 1));
+        g_string_append_printf(report->out, "<td>%s</td></tr>\n", text);
+    }
+    g_string_append(report->out, any ? "</table></div>\n" : "");
+}
+
 /* Begins a table and its first row, with the headings for begin_row(). */
 static void
 begin_table(const SweepReport *report)
@@ -275,6 +320,7 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
          GError **error)
 {
     GString *out = report->out;
+    g_autofree char *marks = NULL;
     SweepEstimate estimate;
 
     if (!sweep_estimate(report->table, metric, variant, statistic, 0, &estimate,
@@ -288,6 +334,8 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
     g_string_append_printf(out, "<td class=\"number%s\">",
                            estimate.at_least ? " bound" : "");
     put_number(out, metric, estimate.value, estimate.at_least);
+    marks = sweep_marks_text(estimate.marks);
+    g_string_append(out, marks);
     if (estimate.interval.low <= 0 && isinf(estimate.interval.high)) {
         g_string_append(out, "<small>no interval</small>");
     } else if (!isnan(estimate.interval.high) &&
@@ -323,9 +371,9 @@ put_number(GString *out, const SweepTableMetric *metric, double value,
     html_printf(out, "%s%s", at_least ? "≥ " : "", text);
 }
 
-/* Lists the metrics with @change that have no column or are doubtful. */
+/* Lists the metrics with @change that have no column or are doubtful. If @same is true, all variants are identical. */
 static void
-put_others(GString *out, const GArray *choices, SweepChange change)
+put_others(GString *out, const GArray *choices, SweepChange change, bool same)
 {
     static const char *const heads[SWEEP_CHANGE_COUNT] = {
         "<p><b>No room for:</b> ", "<p><b>No clear difference:</b> ",
@@ -338,7 +386,10 @@ put_others(GString *out, const GArray *choices, SweepChange change)
         if ((!choice->column || choice->doubtful) && choice->change == change) {
             g_autofree char *range = sweep_choice_range(choice);
 
-            g_string_append(out, any ? "; " : heads[change]);
+            g_string_append(out, any ? "; "
+                                 : same && change == SWEEP_CHANGE_UNCLEAR
+                                     ? "<p><b>In all variants:</b> "
+                                     : heads[change]);
             put_label(out, choice->metric.label);
             html_printf(out, ": %s", range);
             any = true;

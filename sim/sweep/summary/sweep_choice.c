@@ -10,6 +10,7 @@
 #include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
+#include "sim/sweep/summary/sweep_service.h"
 
 /* Leaves room for the main metrics of companions. */
 #define OWN_MAX (SWEEP_CHOICE_MAIN_MAX - 16)
@@ -22,6 +23,8 @@ static const struct {
     const char *name, *heading;
     bool of_leaders;
 } common[] = {
+    {"throughput", "throughput", false},
+    {SWEEP_SERVICE_OUTAGE, SWEEP_SERVICE_OUTAGE, false},
     {"elections", "elections", true},
     {"unrecovered", "unrecovered", false},
     {"availability", "availability", false},
@@ -56,8 +59,9 @@ static const struct {
 typedef struct Spread {
     StatisticsInterval range; /* of all runs */
     double floor, ceiling;    /* of the intervals: highest low, lowest high */
-    bool bounded;             /* some value is only a lower bound */
-    bool lacking;             /* a variant has complete runs, but no value */
+    double hidden_floor, hidden_ceiling; /* for the shares of hidden runs */
+    bool bounded;                        /* some value is only a lower bound */
+    bool lacking; /* a variant has complete runs, but no value */
 } Spread;
 
 static bool add_named(GArray *choices, const SweepTable *table,
@@ -207,7 +211,7 @@ add_part(GArray *choices, unsigned whole, const SweepTable *table,
 
 /* Gives the first metrics with a clear change a column and a picture. Those
  * with an unclear one fill up, unless only a key is varied. If that key changes
- * nothing, one picture shows so. */
+ * nothing, one picture shows so. Throughput and outages always have a column. */
 static void
 pick(GArray *choices, const SweepTable *table, bool compared)
 {
@@ -227,6 +231,14 @@ pick(GArray *choices, const SweepTable *table, bool compared)
                                   ? (const void *)choice->metric.family
                                   : choice;
 
+        if (strcmp(choice->metric.name, "throughput") == 0 ||
+            strcmp(choice->metric.name, SWEEP_SERVICE_OUTAGE) == 0) {
+            choice->column = true;
+            choice->picture = choice->change != SWEEP_CHANGE_NONE;
+            choice->doubtful = choice->change == SWEEP_CHANGE_UNCLEAR &&
+                               (compared || table->variants->len > 1);
+            continue;
+        }
         if (choice->change !=
                 (clear ? SWEEP_CHANGE_CLEAR : SWEEP_CHANGE_UNCLEAR) ||
             (!clear && keys && !compared && drawn->len > 0)) {
@@ -364,11 +376,13 @@ static bool
 judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
       GError **error)
 {
-    Spread spread = {.range = {INFINITY, 0}, .ceiling = INFINITY};
+    Spread spread = {
+        .range = {INFINITY, 0}, .ceiling = INFINITY, .hidden_ceiling = 1};
     double least, most;
     bool apart, never;
 
     choice->least = choice->most = (SweepEstimate){0};
+    choice->marks = (SweepMarks){0};
     if (!add_variants(choice, &spread, table, error) ||
         !add_variants(choice, &spread, other, error)) {
         return false;
@@ -402,6 +416,9 @@ judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
         }
         *choice = tail.change == SWEEP_CHANGE_CLEAR ? tail : *choice;
     }
+    if (spread.hidden_floor > spread.hidden_ceiling) {
+        choice->change = SWEEP_CHANGE_CLEAR;
+    }
     return true;
 }
 
@@ -414,6 +431,7 @@ add_variants(SweepChoice *choice, Spread *spread, const SweepTable *table,
         unsigned number =
             g_array_index(table->variants, SweepTableVariant, i).number;
         SweepEstimate one;
+        StatisticsInterval hidden;
 
         if (!sweep_estimate(table, &choice->metric, number, choice->statistic,
                             0, &one, error)) {
@@ -423,6 +441,10 @@ add_variants(SweepChoice *choice, Spread *spread, const SweepTable *table,
             spread->lacking |= one.whole > 0;
             continue;
         }
+        sweep_marks_add(&choice->marks, one.marks);
+        hidden = statistics_share(one.marks.hidden, one.runs, STATISTICS_Z95);
+        spread->hidden_floor = MAX(spread->hidden_floor, hidden.low);
+        spread->hidden_ceiling = MIN(spread->hidden_ceiling, hidden.high);
         spread->bounded |= one.at_least;
         spread->range.low = MIN(spread->range.low, one.range.low);
         spread->range.high = MAX(spread->range.high, one.range.high);
@@ -462,9 +484,12 @@ sweep_choice_range(const SweepChoice *choice)
     g_autofree char *low = sweep_estimate_text(&choice->metric, &choice->least);
     g_autofree char *high = sweep_estimate_text(&choice->metric, &choice->most);
     const char *word = sweep_choice_statistic(choice);
+    g_autofree char *marks =
+        sweep_marks_text((SweepMarks){.incomplete = choice->marks.incomplete,
+                                      .hidden = choice->marks.hidden});
     bool same = strcmp(low, high) == 0;
 
-    return g_strconcat(low, same ? "" : " to ", same ? "" : high,
+    return g_strconcat(low, same ? "" : " to ", same ? "" : high, marks,
                        word != NULL ? " (" : NULL, word, ")", NULL);
 }
 

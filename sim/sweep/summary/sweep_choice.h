@@ -7,12 +7,13 @@
 #include "sim/sweep/summary/sweep_estimate.h"
 
 #define SWEEP_CHOICE_MAIN_MAX 40u
-#define SWEEP_CHOICE_FEW      6u /* the most columns, and the most pictures */
+#define SWEEP_CHOICE_FEW      6u /* columns or pictures that are picked */
+#define SWEEP_CHOICE_ALWAYS   2u /* further ones: throughput and outages */
 
 /* How a metric depends on the variants. */
 typedef enum SweepChange {
     /* The intervals of two variants are apart, and their values differ by 5 %.
-     * A wait that never ends also counts. */
+     * A wait that never ends also counts, and so do different shares of runs that the medians hide. */
     SWEEP_CHANGE_CLEAR,
     SWEEP_CHANGE_UNCLEAR, /* runs differ, but perhaps only by chance */
     SWEEP_CHANGE_NONE,    /* all runs have the same value */
@@ -31,6 +32,7 @@ typedef struct SweepChoice {
     bool named; /* by a criterion */
     SweepChange change;
     SweepEstimate least, most; /* of the variants */
+    SweepMarks marks;          /* of all variants */
     bool column;               /* it is one of the few in a table */
     bool picture;  /* it is drawn; against a key, with its whole family */
     bool doubtful; /* where it is shown, say that no difference is clear */

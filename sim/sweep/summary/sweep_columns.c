@@ -16,16 +16,18 @@ typedef struct Column {
 } Column;
 
 struct SweepColumns {
-    Column shown[SWEEP_CHOICE_FEW];
+    Column shown[SWEEP_CHOICE_FEW + SWEEP_CHOICE_ALWAYS];
     unsigned count;
     bool at_least, never, partial;      /* some cell is of this kind */
     GString *notes[SWEEP_CHANGE_COUNT]; /* what the cells do not show */
+    SweepMarks marks;
+    char **identical;
 };
 
 static bool add_column(SweepColumns *columns, const SweepTable *table,
                        const SweepChoice *choice, GError **error);
 static void add_cell(Column *column, unsigned variant, char *text);
-static void add_item(GString *note, const SweepChoice *choice);
+static void add_item(GString *note, const SweepChoice *choice, bool same);
 
 SweepColumns *
 sweep_columns_new(const char *path, GError **error)
@@ -42,13 +44,16 @@ sweep_columns_new(const char *path, GError **error)
     for (unsigned i = 0; good && i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
+        sweep_marks_add(&columns->marks, choice->marks);
         if (choice->column) {
             good = add_column(columns, table, choice, error);
         }
         if (!choice->column || choice->doubtful) {
-            add_item(columns->notes[choice->change], choice);
+            add_item(columns->notes[choice->change], choice,
+                     sweep_table_all_same(table));
         }
     }
+    columns->identical = good ? sweep_table_identical(table) : NULL;
     sweep_table_free(table);
     if (!good) {
         g_clear_pointer(&columns, sweep_columns_free);
@@ -63,7 +68,7 @@ add_column(SweepColumns *columns, const SweepTable *table,
     Column *column = &columns->shown[columns->count++];
     const char *word = sweep_choice_statistic(choice);
 
-    g_assert(columns->count <= SWEEP_CHOICE_FEW);
+    g_assert(columns->count <= G_N_ELEMENTS(columns->shown));
     column->cells = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     add_cell(column, 0,
              word != NULL ? g_strdup_printf("%s(%s)", word, choice->heading)
@@ -71,7 +76,7 @@ add_column(SweepColumns *columns, const SweepTable *table,
     for (unsigned i = 0; i < table->variants->len; i++) {
         unsigned number =
             g_array_index(table->variants, SweepTableVariant, i).number;
-        g_autofree char *text = NULL;
+        g_autofree char *text = NULL, *marks = NULL;
         SweepEstimate estimate;
         bool partial;
 
@@ -80,8 +85,10 @@ add_column(SweepColumns *columns, const SweepTable *table,
             return false;
         }
         text = sweep_estimate_text(&choice->metric, &estimate);
+        marks = sweep_marks_text(estimate.marks);
         partial = estimate.runs > 0 && estimate.left_out > 0;
-        add_cell(column, number, g_strconcat(partial ? "*" : "", text, NULL));
+        add_cell(column, number,
+                 g_strconcat(partial ? "*" : "", text, marks, NULL));
         columns->at_least |= estimate.at_least;
         columns->never |= isinf(estimate.value) != 0;
         columns->partial |= partial;
@@ -97,9 +104,9 @@ add_cell(Column *column, unsigned variant, char *text)
     g_hash_table_insert(column->cells, GUINT_TO_POINTER(variant), text);
 }
 
-/* Adds a metric with its values to the list in @note. */
+/* Adds a metric with its values to the list in @note. If @same is true, all variants are identical. */
 static void
-add_item(GString *note, const SweepChoice *choice)
+add_item(GString *note, const SweepChoice *choice, bool same)
 {
     static const char *const heads[SWEEP_CHANGE_COUNT] = {
         "no room for", "no clear difference", "always the same"};
@@ -108,7 +115,10 @@ add_item(GString *note, const SweepChoice *choice)
     const char *line = strrchr(note->str, '\n');
 
     if (note->len == 0) {
-        g_string_printf(note, "  %s:", heads[choice->change]);
+        g_string_printf(note, "  %s:",
+                        same && choice->change == SWEEP_CHANGE_UNCLEAR
+                            ? "in all variants"
+                            : heads[choice->change]);
     } else {
         g_string_append(
             note,
@@ -136,6 +146,7 @@ void
 sweep_columns_print_notes(FILE *stream, const SweepColumns *columns)
 {
     GString *const *notes = columns->notes;
+    const char *legend;
 
     if (columns->count > 0) {
         fprintf(stream, "  medians of the seeds%s%s%s\n",
@@ -145,6 +156,13 @@ sweep_columns_print_notes(FILE *stream, const SweepColumns *columns)
                     ? "\n  * without runs that have no value or that a "
                       "failure stopped"
                     : "");
+    }
+    for (unsigned i = 0; (legend = sweep_marks_legend(columns->marks, i));
+         i++) {
+        fprintf(stream, "  %s\n", legend);
+    }
+    for (char **line = columns->identical; *line != NULL; line++) {
+        fprintf(stream, "  %s\n", *line);
     }
     for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
         if (notes[i]->len > 0) {
@@ -165,5 +183,6 @@ sweep_columns_free(SweepColumns *columns)
     for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
         g_string_free(columns->notes[i], TRUE);
     }
+    g_strfreev(columns->identical);
     g_free(columns);
 }

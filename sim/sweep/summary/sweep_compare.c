@@ -2,12 +2,14 @@
 /* Queries that compare variants. */
 #include "sim/sweep/summary/sweep_compare.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
 #include "sim/metrics/outage.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
+#include "sim/sweep/summary/sweep_service.h"
 
 #define PAIRS                                                                  \
     "FROM runs AS a JOIN runs AS b ON b.variant = a.variant + ?1"              \
@@ -41,17 +43,50 @@ select_main(Results *results, SweepCompareVariant *item)
     return g_string_free(text, FALSE);
 }
 
+/* Seeds have different leaders, so the most frequent kind decides first. */
+static void
+read_busiest(Results *results, SweepCompareVariant *item)
+{
+    g_autofree char *text = g_strdup_printf(
+        "SELECT metric_busiest_code, count(*), avg(metric_busiest_ppb)"
+        "  FROM runs WHERE variant = %u AND metric_busiest_code > 0 GROUP BY 1"
+        "  ORDER BY sum(count(*)) OVER (PARTITION BY"
+        "  metric_busiest_code >> %d) DESC, 2 DESC, 1 LIMIT 1",
+        item->variant, BUSIEST_KIND_SHIFT);
+    uint64_t found[3] = {0};
+
+    /* The query fails if no run has these metrics. */
+    (void)results_numbers(results, text, found, 3, NULL);
+    item->busiest_code = found[0];
+    item->busiest_runs = found[1];
+    item->busiest_ppb = found[2];
+}
+
+char *
+sweep_compare_busiest(const SweepCompareVariant *item)
+{
+    g_autofree char *text = busiest_text(item->busiest_code, item->busiest_ppb);
+
+    return item->busiest_runs == item->runs
+               ? g_steal_pointer(&text)
+               : g_strdup_printf("%s (in %" PRIu64 " of %" PRIu64 " runs)",
+                                 text, item->busiest_runs, item->runs);
+}
+
 GArray *
 sweep_compare_variants(Results *results, GError **error)
 {
     SweepCompareVariant item = {0};
     g_autofree char *means = select_main(results, &item);
+    g_autofree char *outage = sweep_service_outage(results);
+    g_autofree char *overloaded = sweep_service_overloaded(results);
     bool ok = results_has_column(results, "metric_operations_ok") &&
               results_has_column(results, "metric_operations_fail") &&
               results_has_column(results, "metric_operations_info");
     g_autofree char *text = g_strdup_printf(
         "SELECT variant, sum(verdict = 'pass'), sum(verdict = 'violated'),"
-        "  sum(verdict = 'unknown'), sum(verdict = 'error'), %s, %s, %s%s"
+        "  sum(verdict = 'unknown'), sum(verdict = 'error'), %s, %s, %s,"
+        "  avg(%s) / 1e3, count(*), sum(%s), sum(%s)%s"
         "  FROM runs GROUP BY variant ORDER BY variant",
         results_has_column(results, "metric_elections")
             ? "avg(metric_elections)"
@@ -62,7 +97,10 @@ sweep_compare_variants(Results *results, GError **error)
         results_has_column(results, "metric_latency_p99_ns")
             ? "avg(nullif(metric_latency_p99_ns, 0))"
             : "NULL",
-        means);
+        sweep_wait_has(results, "steady_throughput_milli_per_s")
+            ? "metric_steady_throughput_milli_per_s"
+            : "NULL",
+        outage, overloaded, means);
     GArray *list = g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
     sqlite3_stmt *rows = results_prepare(results, text, error);
 
@@ -74,8 +112,14 @@ sweep_compare_variants(Results *results, GError **error)
         item.elections = number_or_nan(rows, 5);
         item.ok_share = number_or_nan(rows, 6);
         item.p99_ns = number_or_nan(rows, 7);
+        item.throughput = number_or_nan(rows, 8);
+        item.runs = (uint64_t)sqlite3_column_int64(rows, 9);
+        item.with_outage = (uint64_t)sqlite3_column_int64(rows, 10);
+        item.overloaded = (uint64_t)sqlite3_column_int64(rows, 11);
+        item.same_as = sweep_table_same_as(results, item.variant);
+        read_busiest(results, &item);
         for (unsigned i = 0; i < item.main_count; i++) {
-            item.main_means[i] = number_or_nan(rows, 8 + (int)i);
+            item.main_means[i] = number_or_nan(rows, 12 + (int)i);
         }
         g_array_append_val(list, item);
     }
@@ -261,7 +305,8 @@ metric_columns(Results *results, GError **error)
     sqlite3_stmt *list =
         results_prepare(results,
                         "SELECT name FROM pragma_table_info('runs')"
-                        "  WHERE name GLOB 'metric_*' ORDER BY cid",
+                        "  WHERE name GLOB 'metric_*' AND"
+                        "  name <> 'metric_busiest_code' ORDER BY cid",
                         error);
 
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {

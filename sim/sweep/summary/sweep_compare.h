@@ -14,11 +14,19 @@ typedef struct SweepCompareVariant {
     unsigned main_count;
     const char *main_names[SWEEP_CHOICE_MAIN_MAX];
     double main_means[SWEEP_CHOICE_MAIN_MAX];
+    double throughput; /* the mean, per second; NAN: no data */
+    uint64_t runs, with_outage, overloaded;
+    unsigned same_as; /* sweep_table_same_as() */
+    /* The resource that was the busiest most often, in how many runs, and its mean share in those. */
+    uint64_t busiest_code, busiest_runs, busiest_ppb;
 } SweepCompareVariant;
 
 /* Returns an array of them, by variant. The caller owns it. On an error,
  * returns NULL and sets @error. */
 GArray *sweep_compare_variants(Results *results, GError **error);
+
+/* Returns "uplink of n1, 98 % (in 3 of 6 runs)". The caller owns it. */
+char *sweep_compare_busiest(const SweepCompareVariant *item);
 
 /* A metric of build B compared with build A, over the seeds that both have
  * run. */

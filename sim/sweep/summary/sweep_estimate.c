@@ -12,6 +12,24 @@ static void estimate_runs(SweepEstimate *point, SweepStatistic kind,
 static void estimate_one(SweepEstimate *point, SweepStatistic kind,
                          const double *data, double quantile);
 
+/* Counts the @values that are more than ten times as bad as their @median. An availability is judged by what is missing. */
+static unsigned
+count_hidden(const SweepTableMetric *metric, const GArray *values,
+             double median)
+{
+    bool high_is_bad = sweep_estimate_tail(metric) == 90;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < values->len; i++) {
+        double value = g_array_index(values, SweepTableValue, i).value;
+
+        count += high_is_bad       ? value > 10 * median
+                 : metric->percent ? 100 - value > 10 * (100 - median)
+                                   : 10 * value < median;
+    }
+    return count;
+}
+
 bool
 sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
                unsigned variant, SweepStatistic statistic, double quantile,
@@ -28,6 +46,7 @@ sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
     }
     *estimate = (SweepEstimate){.runs = values->len,
                                 .whole = whole,
+                                .marks = sweep_marks_of(values),
                                 .left_out = runs - MIN(runs, values->len)};
     if (estimate->runs > 0) {
         estimate_runs(estimate, statistic, values,
@@ -35,6 +54,9 @@ sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
                       : statistic == SWEEP_STATISTIC_TAIL
                           ? sweep_estimate_tail(metric) / 100.0
                           : quantile);
+    }
+    if (estimate->runs > 0 && statistic == SWEEP_STATISTIC_MEDIAN) {
+        estimate->marks.hidden = count_hidden(metric, values, estimate->value);
     }
     return true;
 }

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_SWEEP_ESTIMATE_H
 #define SEEDBED_SWEEP_ESTIMATE_H
 
-#include "sim/sweep/summary/sweep_table.h"
+#include "sim/sweep/summary/sweep_marks.h"
 #include "sim/util/statistics.h"
 
 /* The fewest runs that give a median an interval. */
@@ -32,6 +32,7 @@ typedef struct SweepEstimate {
      * interval. */
     StatisticsInterval interval;
     StatisticsInterval range; /* of the values of the runs */
+    SweepMarks marks;
 } SweepEstimate;
 
 /* Fills in @estimate for the variant with the number @variant. @quantile, from

@@ -381,6 +381,19 @@ add_variants(JsonBuilder *json, const SweepSummary *summary)
         add_mean(json, "elections_mean", item->elections);
         add_mean(json, "ok_share_mean", item->ok_share);
         add_mean(json, "latency_p99_ns_mean", item->p99_ns);
+        add_mean(json, "operations_per_s", item->throughput);
+        MEMBER("runs_with_outage", int, (gint64)item->with_outage);
+        MEMBER("runs_overloaded", int, (gint64)item->overloaded);
+        if (item->same_as != 0) {
+            MEMBER("identical_to", int, item->same_as);
+        }
+        if (item->busiest_code != 0) {
+            g_autofree char *name = busiest_name(item->busiest_code);
+
+            MEMBER("busiest", string, name);
+            MEMBER("busiest_runs", int, (gint64)item->busiest_runs);
+            MEMBER("busiest_ppb", int, (gint64)item->busiest_ppb);
+        }
         for (unsigned j = 0; j < item->main_count; j++) {
             g_autofree char *name =
                 g_strconcat(item->main_names[j], "_mean", NULL);

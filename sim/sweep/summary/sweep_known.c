@@ -55,7 +55,7 @@ void
 sweep_known_print_new(FILE *stream, const SweepSummary *summary)
 {
     const RunOptions *run = summary->options->run;
-    g_autofree char *path = known_failures_path(run->scenario);
+    g_autofree char *path = known_failures_advice(run->scenario);
     g_autoptr(GString) text = g_string_new(NULL);
     /* A known failure may keep its run from getting a verdict. */
     unsigned unknowns =

@@ -165,6 +165,7 @@ sweep_wait_companions(Results *results, SweepTableMetric *metric)
     metric->unfinished =
         g_strdup_printf("%s IS NULL AND (%s)", metric->expression, any->str);
     metric->at_least = g_strdup(only_grows(metric) ? any->str : "0");
+    metric->incomplete = g_strdup(only_grows(metric) ? "0" : any->str);
 }
 
 /* A mean or a quantile that leaves out the open waits may also fall when they

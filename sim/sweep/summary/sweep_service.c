@@ -19,6 +19,11 @@
 
 #define ENDED "({operations_ok} + {operations_fail} + {operations_info})"
 
+/* Most runs end during an ordinary operation, which does not count. */
+#define UNANSWERED                                                             \
+    "{operations_fail} + {operations_info} > 0 OR"                             \
+    " {open_max_ns} > min(LONG, 2 * {latency_max_ns})"
+
 #define EQUAL_SPANS                                                            \
     " All variants of a seed count from the end of its slowest start, or "     \
     "from their first outage or failed operation if that is earlier. The "     \
@@ -100,11 +105,49 @@ static void fill_figure(Results *results, SweepTableMetric *metric,
 static void fill_time(Results *results, SweepTableMetric *metric,
                       const char *words, const char *prefix);
 
+/* A disk that always works may still have room, because one sync serves many writes. If a queue grows steadily, the last wait is twice the median. */
+char *
+sweep_service_overloaded(Results *results)
+{
+    return sweep_wait_sql(
+        results, "runs",
+        "max({busiest_cpu_ppb}, {busiest_link_ppb}, {busiest_uplink_ppb},"
+        "  {busiest_disk_ppb} * ({steady_latency_p50_open_ns} > 0 OR"
+        "  max({latency_p90_ns}, {steady_confirm_p50_ns}) >= LONG)) >= 95e7 OR"
+        "  ({operations_open} > 20 + {operations_ok} / 50 AND"
+        "  {outage_open_ns} = 0 AND {latency_p90_ns} > 1.5 * {latency_p50_ns}"
+        "  AND {open_max_ns} > {latency_p90_ns})");
+}
+
+/* Older builds did not store this metric. */
+char *
+sweep_service_outage(Results *results)
+{
+    return sweep_wait_sql(
+        results, "runs",
+        "CASE WHEN iif({startup_ns} > 0, {steady_outage_max_ns},"
+        "  {outage_max_ns}) >= LONG THEN 1 WHEN " ENDED " > 0 AND"
+        "  verdict " SWEEP_TABLE_WHOLE " THEN 0 END");
+}
+
 bool
 sweep_service_metric(Results *results, SweepTableMetric *metric)
 {
     const char *name = metric->name;
 
+    if (strcmp(name, SWEEP_SERVICE_OUTAGE) == 0) {
+        metric->expression = sweep_service_outage(results);
+        metric->label = g_strdup("Seeds with an outage (%)");
+        metric->meaning = g_strconcat(
+            "Outage: clients waited for 1 s or more, and no operation "
+            "succeeded.",
+            sweep_wait_has(results, "startup_ns") ? WITHOUT_START : WITH_START,
+            NULL);
+        metric->needs = "clients";
+        metric->scale = 100;
+        metric->percent = metric->yes_or_no = true;
+        return true;
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(figures); i++) {
         if ((strcmp(name, figures[i].word) == 0 ||
              strcmp(name, figures[i].name) == 0) &&
@@ -125,6 +168,7 @@ sweep_service_metric(Results *results, SweepTableMetric *metric)
     }
     if (g_str_has_prefix(name, "latency_") && metrics_is_built_in(name)) {
         fill_time(results, metric, "Latency of successes,", "latency_");
+        metric->incomplete = g_strdup(UNANSWERED);
         metric->meaning = g_strconcat(
             "Latency: it includes the wait for the first leader, and leaves "
             "out operations that timed out.",
@@ -185,6 +229,8 @@ fill_figure(Results *results, SweepTableMetric *metric, const Figure *figure)
     if (strcmp(figure->word, "error-rate") == 0) {
         /* The operations that wait in a last outage may still fail. */
         metric->at_least = g_strdup("{outage_open_ns} >= LONG");
+    } else if (strcmp(figure->word, "latency.max") == 0) {
+        metric->incomplete = g_strdup(UNANSWERED);
     }
     metric->scale = figure->scale;
     metric->percent = g_str_has_suffix(figure->name, "_ppb");

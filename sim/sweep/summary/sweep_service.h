@@ -6,6 +6,14 @@
 
 #include "sim/sweep/summary/sweep_table.h"
 
+/* The name of the share of the seeds that had an outage. */
+#define SWEEP_SERVICE_OUTAGE "with_outage"
+
+/* Returns SQL that is true for an overloaded run. The caller owns it. */
+char *sweep_service_overloaded(Results *results);
+/* Returns SQL that is 1 for a run with an outage, 0 for a whole run without one, and NULL without operations. The caller owns it. */
+char *sweep_service_outage(Results *results);
+
 /* Fills in @metric, which has only its name, if it is such a figure and
  * @results have it. Otherwise returns false. */
 bool sweep_service_metric(Results *results, SweepTableMetric *metric);

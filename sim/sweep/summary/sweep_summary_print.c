@@ -28,6 +28,7 @@ static void print_groups(FILE *stream, const SweepSummary *summary);
 static void print_group(FILE *stream, const SweepSummary *summary, unsigned at);
 static void print_unknowns(FILE *stream, const SweepSummary *summary);
 static void print_variants(FILE *stream, const SweepSummary *summary);
+static void print_load(FILE *stream, const SweepSummary *summary);
 static void print_mean(FILE *stream, double value, bool at_least);
 static void print_builds(FILE *stream, const SweepSummary *summary);
 static void print_faults(FILE *stream, const SweepSummary *summary);
@@ -58,6 +59,7 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
     if (summary->options->variant_count > 1) {
         print_variants(stream, summary);
     }
+    print_load(stream, summary);
     sweep_summary_print_tested(stream, summary);
     print_end(stream, summary);
     sweep_known_print_new(stream, summary);
@@ -305,6 +307,35 @@ print_variants(FILE *stream, const SweepSummary *summary)
     }
     sweep_columns_print_notes(stream, summary->columns);
     fputc('\n', stream);
+}
+
+/* Names the busiest resource of each variant. Without a table of variants, also prints what the clients got. */
+static void
+print_load(FILE *stream, const SweepSummary *summary)
+{
+    const char *head = "busiest";
+
+    for (unsigned i = 0; i < MIN(summary->variants->len, VARIANTS_SHOWN); i++) {
+        const SweepCompareVariant *item =
+            &g_array_index(summary->variants, SweepCompareVariant, i);
+        const SweepVariant *of = &summary->options->variants[item->variant - 1];
+        g_autofree char *text = sweep_compare_busiest(item);
+
+        if (summary->columns == NULL && !isnan(item->throughput)) {
+            fprintf(
+                stream,
+                "  clients     mean throughput %.1f/s; an outage in %" PRIu64
+                " of %" PRIu64 " runs\n",
+                item->throughput, item->with_outage, item->runs);
+            print_share(stream, item->overloaded, item->runs, "overloaded");
+        }
+        if (item->busiest_ppb >= BUSIEST_SHOWN_PPB) {
+            fprintf(stream, "  %-11s %s%s%s%s\n", head, text,
+                    of->name[0] != '\0' ? " with " : "", of->name,
+                    of->build == 'B' ? ", build B" : "");
+            head = "";
+        }
+    }
 }
 
 static void

@@ -24,6 +24,66 @@ static bool no_metric(const SweepTable *table, const char *name,
                       GError **error);
 static void clear_variant(void *variant);
 
+unsigned
+sweep_table_same_as(Results *results, unsigned variant)
+{
+    /* A run without events has no digest. */
+    g_autofree char *text = g_strdup_printf(
+        "SELECT min(variant) FROM variants AS other WHERE variant < %u AND"
+        "  EXISTS (SELECT 1 FROM runs WHERE variant = %u) AND NOT EXISTS"
+        "  (SELECT 1 FROM runs AS a LEFT JOIN runs AS b ON b.seed = a.seed AND"
+        "  b.variant = other.variant WHERE a.variant = %u AND (a.events = 0 OR"
+        "  a.digest IS NOT b.digest OR a.verdict <> b.verdict))",
+        variant, variant, variant);
+    uint64_t first = 0;
+
+    return variant > 1 && results_numbers(results, text, &first, 1, NULL)
+               ? (unsigned)first
+               : 0;
+}
+
+bool
+sweep_table_all_same(const SweepTable *table)
+{
+    bool same = table->variants->len > 1;
+
+    for (unsigned i = 1; i < table->variants->len; i++) {
+        same &=
+            g_array_index(table->variants, SweepTableVariant, i).same_as != 0;
+    }
+    return same;
+}
+
+char **
+sweep_table_identical(const SweepTable *table)
+{
+    const SweepTableVariant *all = (const void *)table->variants->data;
+    GPtrArray *lines = g_ptr_array_new();
+
+    for (unsigned i = 0; i < table->variants->len; i++) {
+        g_autoptr(GString) line =
+            g_string_new("identical, with equal digests in all seeds:");
+        bool builds = all[table->variants->len - 1].build == 'B';
+        unsigned count = 0;
+
+        for (unsigned j = i; j < table->variants->len; j++) {
+            if (j == i || all[j].same_as == all[i].number) {
+                g_string_append_printf(
+                    line, "%s%s%s%s", count++ > 0 ? " and" : "",
+                    !builds               ? ""
+                    : all[j].build == 'A' ? " build A"
+                                          : " build B",
+                    all[j].name[0] != '\0' ? " " : "", all[j].name);
+            }
+        }
+        if (count > 1) {
+            g_ptr_array_add(lines, g_strdup(line->str));
+        }
+    }
+    g_ptr_array_add(lines, NULL);
+    return (char **)g_ptr_array_free(lines, FALSE);
+}
+
 bool
 sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
                  uint64_t *whole, GError **error)
@@ -206,7 +266,8 @@ title_of(const char *name)
     static const char *const titles[][2] = {
         {"virtual_ns", "Virtual time of a run"},
         {"wall_ns", "Real time of a run"},
-        {"cpu_ns", "CPU time of a run"}};
+        {"cpu_ns", "CPU time of a run"},
+        {"busiest_ppb", "Use of the busiest resource"}};
     const CompanionTitle *row;
 
     for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
@@ -313,6 +374,7 @@ sweep_table_metric_clear(SweepTableMetric *metric)
     g_clear_pointer(&metric->expression, g_free);
     g_clear_pointer(&metric->unfinished, g_free);
     g_clear_pointer(&metric->at_least, g_free);
+    g_clear_pointer(&metric->incomplete, g_free);
     g_clear_pointer(&metric->label, g_free);
     g_clear_pointer(&metric->operation, g_free);
     g_clear_pointer(&metric->meaning, g_free);
@@ -330,12 +392,14 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
     GArray *values = g_array_new(FALSE, FALSE, sizeof(SweepTableValue));
     g_autofree char *text = sweep_wait_sql(
         table->results, "runs",
-        "SELECT seed, (%s) * 1.0 AS value, %s AS never, %s FROM runs"
+        "SELECT seed, (%s) * 1.0 AS value, %s AS never, %s, %s, %s FROM runs"
         "  WHERE variant = ? AND (value IS NOT NULL OR never) AND verdict %s"
         "  ORDER BY seed < 0, seed",
         metric->expression,
         metric->unfinished != NULL ? metric->unfinished : "0",
-        metric->at_least != NULL ? metric->at_least : "0", usable(metric));
+        metric->at_least != NULL ? metric->at_least : "0",
+        metric->yes_or_no ? "0" : table->overloaded, metric->incomplete ?: "0",
+        usable(metric));
     sqlite3_stmt *list = results_prepare(table->results, text, error);
 
     if (list == NULL) {
@@ -345,11 +409,12 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
     sqlite3_bind_int64(list, 1, variant);
     while (sqlite3_step(list) == SQLITE_ROW) {
         bool never = sqlite3_column_int(list, 2) != 0;
-        SweepTableValue value = {(uint64_t)sqlite3_column_int64(list, 0),
-                                 never ? (double)INFINITY
-                                       : sqlite3_column_double(list, 1) *
-                                             metric->scale,
-                                 !never && sqlite3_column_int(list, 3) != 0};
+        SweepTableValue value = {
+            (uint64_t)sqlite3_column_int64(list, 0),
+            never ? (double)INFINITY
+                  : sqlite3_column_double(list, 1) * metric->scale,
+            !never && sqlite3_column_int(list, 3) != 0,
+            sqlite3_column_int(list, 4) != 0, sqlite3_column_int(list, 5) != 0};
 
         g_array_append_val(values, value);
     }
@@ -382,6 +447,7 @@ sweep_table_open(const char *path, GError **error)
     table = g_new0(SweepTable, 1);
     table->results = results;
     table->folder = g_strdup(path);
+    table->overloaded = sweep_service_overloaded(results);
     table->variants = g_array_new(FALSE, TRUE, sizeof(SweepTableVariant));
     g_array_set_clear_func(table->variants, clear_variant);
     if (!results_value(results, "scenario", &table->scenario, error) ||
@@ -407,6 +473,7 @@ read_variants(SweepTable *table, GError **error)
             .build = results_column(list, 1)[0],
             .name = g_strdup(results_column(list, 2))};
 
+        variant.same_as = sweep_table_same_as(table->results, variant.number);
         g_array_append_val(table->variants, variant);
     }
     return results_end(table->results, list, error);
@@ -489,5 +556,6 @@ sweep_table_free(SweepTable *table)
     g_free(table->scenario);
     g_free(table->sets);
     g_free(table->bugs);
+    g_free(table->overloaded);
     g_free(table);
 }

@@ -20,6 +20,7 @@ typedef struct SweepTableVariant {
     char build;
     char *name;
     char *values[SWEEP_AXES_MAX]; /* of each axis; NULL: none */
+    unsigned same_as;             /* sweep_table_same_as() */
 } SweepTableVariant;
 
 typedef struct SweepTable {
@@ -29,6 +30,7 @@ typedef struct SweepTable {
     char *sets, *bugs;           /* of --set and --bug; may be NULL */
     GArray *variants;            /* of SweepTableVariant, by number */
     char *paths[SWEEP_AXES_MAX]; /* of each axis; NULL: none */
+    char *overloaded;            /* SQL that is true for an overloaded run */
 } SweepTable;
 
 /* Runs that a caption counts. */
@@ -51,6 +53,7 @@ typedef struct SweepTableMetric {
     char *expression;  /* of SQL */
     char *unfinished;  /* SQL that is true for "never"; or NULL */
     char *at_least;    /* SQL that is true for a lower bound; or NULL */
+    char *incomplete;  /* SQL: the value leaves out waits; or NULL */
     char *meaning;     /* sentences for a caption; or NULL */
     const char *needs; /* what a run needs to have a value; static, or NULL */
     char *label;       /* "Latency p99 (ms)" */
@@ -68,12 +71,20 @@ typedef struct SweepTableValue {
     uint64_t seed;
     double value;  /* infinite: never */
     bool at_least; /* the value is finite, and only a lower bound */
+    bool overloaded, incomplete;
 } SweepTableValue;
 
 /* Opens the sweep in the folder @path, or a database. On an error, returns NULL
  * and sets @error. */
 SweepTable *sweep_table_open(const char *path, GError **error);
 void sweep_table_free(SweepTable *table);
+
+/* Returns the first variant before @variant that has the same digest and verdict in all its seeds, or 0. */
+unsigned sweep_table_same_as(Results *results, unsigned variant);
+/* Returns true if @table has several variants, and all are identical. */
+bool sweep_table_all_same(const SweepTable *table);
+/* Returns a line for each set of identical variants. The caller owns them. */
+char **sweep_table_identical(const SweepTable *table);
 
 /* Counts all runs of a variant, whatever their verdict. On an error, returns
  * false and sets @error. @whole counts those that no failure has stopped early.

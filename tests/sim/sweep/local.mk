@@ -16,6 +16,7 @@ SHELL_TESTS += %D%/test_sweep.sh
 check_PROGRAMS += %D%/ask_sqlite %D%/check_junit
 %C%_ask_sqlite_LDADD = $(SQLITE_LIBS)
 %C%_check_junit_LDADD = $(GLIB_LIBS)
+SHELL_TESTS += %D%/test_sweep_numbers.sh
 SHELL_TESTS += %D%/test_sweep_pictures.sh
 SHELL_TESTS += %D%/test_sweep_report.sh
 SHELL_TESTS += %D%/test_sweep_summary.sh

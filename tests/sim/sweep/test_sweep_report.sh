@@ -146,7 +146,7 @@ ask tails 'UPDATE runs SET metric_done = iif(variant = 2 AND seed > 45, 100 * se
 page tails
 says 'Done median run Done p90 of runs'
 says '^ 1s .* 7 7 to 7 7 7 to 7 $'
-says '^ 2s .* 7 7 to 7 54[01]0[.0]* '
+says '^ 2s .* 7 \[15\] 7 to 7 54[01]0[.0]* '
 says_not 'No clear difference'
 page all -m throughput -m latency.max
 says 'Throughput p10 of runs'
