@@ -16,7 +16,7 @@ typedef struct Usage {
     unsigned count, capacity;
 } Usage;
 
-/* Adds an interval. @from must not be in the past. Earlier intervals that reach
+/* Adds an interval. Earlier intervals that reach
  * beyond @from are cut there. */
 void usage_add(Usage *usage, SimTime from, SimTime to);
 /* Cancels the work that is queued for the time from @at on. */

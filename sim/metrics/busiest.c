@@ -24,16 +24,18 @@ consider(Busiest *busiest, uint64_t kind, const Cell *cell, uint64_t peer,
 }
 
 Busiest
-busiest_find(const CellWorld *world, SimTime from, SimTime to)
+busiest_find(const CellWorld *world, SimTime from, SimTime to, SimTime end)
 {
     Busiest busiest = {0};
 
     for (unsigned id = 1; id <= world->host_count; id++) {
         const Cell *cell = world->cells[id];
         const CellLink *link;
+        /* A CPU reports an input only when it has finished it. */
+        SimTime known = end - MIN(cell->service_time, end);
 
         consider(&busiest, BUSIEST_CPU, cell, 0,
-                 usage_ppb(&cell->cpu_usage, from, to));
+                 usage_ppb(&cell->cpu_usage, from, MIN(to, known)));
         consider(&busiest, BUSIEST_UPLINK, cell, 0,
                  usage_ppb(&cell->uplink.usage, from, to));
         if (cell->disk != NULL) {

@@ -20,7 +20,9 @@ typedef struct Busiest {
 
 struct CellWorld;
 
-Busiest busiest_find(const struct CellWorld *world, SimTime from, SimTime to);
+/* Compares the time from @from to @to, in a run that has ended at @end. */
+Busiest busiest_find(const struct CellWorld *world, SimTime from, SimTime to,
+                     SimTime end);
 /* Returns "uplink of n1". The caller owns it. */
 char *busiest_name(uint64_t code);
 /* Returns "uplink of n1, 98 %". The caller owns it. */

@@ -612,8 +612,8 @@ metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
     }
     from = MAX(from, metrics->startup->end < to ? metrics->startup->end : 0);
     from = MAX(from, start < to ? start : 0);
-    metrics->busiest =
-        busiest_find(world, from, stop > from ? MIN(to, stop) : to);
+    metrics->busiest = busiest_find(
+        world, from, stop > from ? MIN(to, stop) : to, metrics->now);
 }
 
 void

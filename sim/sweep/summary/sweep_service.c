@@ -116,7 +116,8 @@ sweep_service_overloaded(Results *results)
         "  max({latency_p90_ns}, {steady_confirm_p50_ns}) >= LONG)) >= 95e7 OR"
         "  ({operations_open} > 20 + {operations_ok} / 50 AND"
         "  {outage_open_ns} = 0 AND {latency_p90_ns} > 1.5 * {latency_p50_ns}"
-        "  AND {open_max_ns} > {latency_p90_ns})");
+        "  AND {open_max_ns} BETWEEN {latency_p90_ns} AND"
+        "  4 * {latency_p50_ns} + {latency_p90_ns})");
 }
 
 /* Older builds did not store this metric. */

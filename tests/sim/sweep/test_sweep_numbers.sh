@@ -26,13 +26,18 @@ says '^  busiest +disk of n1, 50 %$'
 expect 0 "$seedbed" run s.yaml --no-out --set 'network.links=rate 10kbit' --json
 says '"busiest" *: "link from client 2 to n1"'
 expect 0 "$seedbed" run s.yaml --no-out --set nodes.program=broker \
+    --set nodes.config.durable=yes \
     --set 'clients=[{program: consumer, config: {topics: a}},
         {program: producer, think: 0, start: 3 s, stop: 5 s, config: {topics: a}}]'
 says '^  busiest +disk of n1, [5-9]. %$'
+expect 0 "$seedbed" run s.yaml --no-out --set nodes.service_time=50ms
+says '^  busiest +CPU of n1, ([89].|100) %$'
+expect 0 "$seedbed" run s.yaml --no-out --set nodes.uplink=10kbit
+says '^  busiest +uplink of n1, ([6-9].|100) %$'
 # Workers run beyond the end of a run that stops early.
 for workers in 1 3; do
     expect 0 env SEEDBED_ALL_WORKERS=1 "$seedbed" run s.yaml --no-out --json \
-        --workers $workers --set nodes.count=3 \
+        --workers $workers --set nodes.count=3 --set nodes.service_time=9ms \
         --set 'network.links=delay 30ms rate 1mbit' \
         --set 'end_when=[operations_ok >= 9]'
     grep -oE '"busiest[^,]*' stdout >busiest$workers
