@@ -122,8 +122,10 @@ do for [panel = 1:shown] {
             linewidth 2 linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using ($9 > 0 ? at(line) : NaN):(y(6)) with points pointtype 7 \
             pointsize 0.5 * mark linecolor rgb "#FFFFFF", \
+        for [line = 1:lines] numbers skip 1 using (here(line) && marks($0) ne "" ? at(line) : NaN):(y(6)) with points \
+            pointtype 6 pointsize 1.8 * mark linewidth 1.5 linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (x($2)): \
-            (y(6) + (y(6) > high - 30 * pixel ? -1 : 1) * (lines > 3 ? 10 : 13 * line - 3) * pixel):(here(line) ? marks($0) : "") \
+            (y(6) + (y(6) > high - 45 * pixel ? -1 : 1) * (lines > 3 ? 15 : 13 * line + 2) * pixel):(here(line) ? marks($0) : "") \
             with labels right offset -0.4, 0 font font_of(12) textcolor rgb colour(line)
 }
 unset multiplot

@@ -595,7 +595,8 @@ metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files)
     metrics->disk_max_files = max_files;
 }
 
-/* Idle clients may send heartbeats, so `start` and `stop` narrow the time of their messages. A consumer only follows the load of others. */
+/* Idle clients may send heartbeats, so `start` and `stop` narrow the time of
+ * their messages. A consumer only follows the load of others. */
 void
 metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
 {

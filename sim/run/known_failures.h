@@ -30,7 +30,8 @@ typedef struct KnownFailures {
 /* Returns the default file for the scenario or Compose file @path, whether or
  * not it exists. The caller owns the text. */
 char *known_failures_path(const char *path);
-/* Returns the words for the file to which a user should add entries for the scenario at @path. The caller owns them. */
+/* Returns the words for the file to which a user should add entries for the
+ * scenario at @path. The caller owns them. */
 char *known_failures_advice(const char *path);
 /* Reads @path, or the default file for @scenario if @path is NULL. Sets *@known
  * to NULL if there are no entries; otherwise the caller owns it. On an error,

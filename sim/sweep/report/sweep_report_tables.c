@@ -371,7 +371,8 @@ put_number(GString *out, const SweepTableMetric *metric, double value,
     html_printf(out, "%s%s", at_least ? "≥ " : "", text);
 }
 
-/* Lists the metrics with @change that have no column or are doubtful. If @same is true, all variants are identical. */
+/* Lists the metrics with @change that have no column or are doubtful. If @same
+ * is true, all variants are identical. */
 static void
 put_others(GString *out, const GArray *choices, SweepChange change, bool same)
 {

@@ -211,7 +211,8 @@ add_part(GArray *choices, unsigned whole, const SweepTable *table,
 
 /* Gives the first metrics with a clear change a column and a picture. Those
  * with an unclear one fill up, unless only a key is varied. If that key changes
- * nothing, one picture shows so. Throughput and outages always have a column. */
+ * nothing, one picture shows so. Throughput and outages always have a
+ * column. */
 static void
 pick(GArray *choices, const SweepTable *table, bool compared)
 {

@@ -13,7 +13,8 @@
 /* How a metric depends on the variants. */
 typedef enum SweepChange {
     /* The intervals of two variants are apart, and their values differ by 5 %.
-     * A wait that never ends also counts, and so do different shares of runs that the medians hide. */
+     * A wait that never ends also counts, and so do different shares of runs
+     * that the medians hide. */
     SWEEP_CHANGE_CLEAR,
     SWEEP_CHANGE_UNCLEAR, /* runs differ, but perhaps only by chance */
     SWEEP_CHANGE_NONE,    /* all runs have the same value */

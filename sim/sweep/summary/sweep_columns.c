@@ -104,7 +104,8 @@ add_cell(Column *column, unsigned variant, char *text)
     g_hash_table_insert(column->cells, GUINT_TO_POINTER(variant), text);
 }
 
-/* Adds a metric with its values to the list in @note. If @same is true, all variants are identical. */
+/* Adds a metric with its values to the list in @note. If @same is true, all
+ * variants are identical. */
 static void
 add_item(GString *note, const SweepChoice *choice, bool same)
 {

@@ -17,7 +17,8 @@ typedef struct SweepCompareVariant {
     double throughput; /* the mean, per second; NAN: no data */
     uint64_t runs, with_outage, overloaded;
     unsigned same_as; /* sweep_table_same_as() */
-    /* The resource that was the busiest most often, in how many runs, and its mean share in those. */
+    /* The resource that was the busiest most often, in how many runs, and its
+     * mean share in those. */
     uint64_t busiest_code, busiest_runs, busiest_ppb;
 } SweepCompareVariant;
 

@@ -12,7 +12,8 @@ static void estimate_runs(SweepEstimate *point, SweepStatistic kind,
 static void estimate_one(SweepEstimate *point, SweepStatistic kind,
                          const double *data, double quantile);
 
-/* Counts the @values that are more than ten times as bad as their @median. An availability is judged by what is missing. */
+/* Counts the @values that are more than ten times as bad as their @median. An
+ * availability is judged by what is missing. */
 static unsigned
 count_hidden(const SweepTableMetric *metric, const GArray *values,
              double median)

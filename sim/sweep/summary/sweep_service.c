@@ -105,7 +105,8 @@ static void fill_figure(Results *results, SweepTableMetric *metric,
 static void fill_time(Results *results, SweepTableMetric *metric,
                       const char *words, const char *prefix);
 
-/* A disk that always works may still have room, because one sync serves many writes. If a queue grows steadily, the last wait is twice the median. */
+/* A disk that always works may still have room, because one sync serves many
+ * writes. If a queue grows steadily, the last wait is twice the median. */
 char *
 sweep_service_overloaded(Results *results)
 {

@@ -11,7 +11,8 @@
 
 /* Returns SQL that is true for an overloaded run. The caller owns it. */
 char *sweep_service_overloaded(Results *results);
-/* Returns SQL that is 1 for a run with an outage, 0 for a whole run without one, and NULL without operations. The caller owns it. */
+/* Returns SQL that is 1 for a run with an outage, 0 for a whole run without
+ * one, and NULL without operations. The caller owns it. */
 char *sweep_service_outage(Results *results);
 
 /* Fills in @metric, which has only its name, if it is such a figure and

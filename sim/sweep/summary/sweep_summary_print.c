@@ -309,7 +309,8 @@ print_variants(FILE *stream, const SweepSummary *summary)
     fputc('\n', stream);
 }
 
-/* Names the busiest resource of each variant. Without a table of variants, also prints what the clients got. */
+/* Names the busiest resource of each variant. Without a table of variants, also
+ * prints what the clients got. */
 static void
 print_load(FILE *stream, const SweepSummary *summary)
 {
@@ -321,6 +322,11 @@ print_load(FILE *stream, const SweepSummary *summary)
         const SweepVariant *of = &summary->options->variants[item->variant - 1];
         g_autofree char *text = sweep_compare_busiest(item);
 
+        /* Failures need the screen, unless overload may explain them. */
+        if (summary->columns == NULL && summary->groups->len > 0 &&
+            item->overloaded == 0) {
+            return;
+        }
         if (summary->columns == NULL && !isnan(item->throughput)) {
             fprintf(
                 stream,

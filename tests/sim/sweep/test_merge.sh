@@ -36,7 +36,7 @@ runs() {
 
 sums() {
     ask "$1" "SELECT name, variant, trials, observed, round(expected, 5),
-        round(variance, 5) FROM rates"
+        round(variance, 6) FROM rates"
     for table in reached criteria idle; do
         ask "$1" "SELECT * FROM $table"
     done
