@@ -92,8 +92,6 @@ tcp_socket_report(Cell *cell, StreamEnd *end)
 {
     Flow *flow = end->flow;
     uint32_t buffer = flow->socket.send_buffer ?: flow->reported.send_buffer;
-    uint32_t grown =
-        (flow->socket.send_buffer ?: flow->status.send_buffer) - buffer;
     Event event = {.kind = EVENT_SOCKET,
                    .a = end->link,
                    .b = end->instance,
@@ -102,7 +100,7 @@ tcp_socket_report(Cell *cell, StreamEnd *end)
     if (!flow->report_queued && !end->closing &&
         (flow->socket.asks || (flow->socket.lingers && is_drained(end)) ||
          has_sent_enough(end) ||
-         flow->status.acked - flow->reported.acked + grown >= buffer / 4)) {
+         flow->status.acked - flow->reported.acked >= buffer / 4)) {
         flow->report_queued = true;
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
                   cell_seq(cell), 0, &event);
