@@ -102,6 +102,7 @@ dist_scenario_DATA += %D%/raft-pictures.yaml
 dist_scenario_DATA += %D%/raft-power.yaml
 dist_scenario_DATA += %D%/raft-reads.yaml
 dist_scenario_DATA += %D%/raft-regions.yaml
+dist_scenario_DATA += %D%/raft-replicas.yaml
 dist_scenario_DATA += %D%/raft-rejoin.yaml
 dist_scenario_DATA += %D%/raft-reorder.yaml
 dist_scenario_DATA += %D%/raft-repair.yaml

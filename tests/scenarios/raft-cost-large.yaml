@@ -27,11 +27,12 @@ expect:
   duties: true
   elections: "1..1"
   criteria:
-    - operations_ok >= 370
-    - latency.mean <= 10.8 ms
-    - latency.max <= 25 ms
-    - messages_sent <= 2100
+    - operations_ok >= 358
+    - latency.mean <= 11.9 ms
+    - latency.p99 <= 25 ms
+    - latency.max <= 54 ms # the first large values meet TCP's slow start
+    - messages_sent <= 2350
     - sent_bytes <= 16.5 MiB
-    - disk_syncs <= 1000
+    - disk_syncs <= 1160
     - disk_written_bytes <= 16 MiB
     - converged

@@ -24,7 +24,8 @@ expect:
   elections: "1..1"
   criteria:
     - latency.mean <= 9.8 ms
-    - latency.max <= 24 ms
+    - latency.p99 <= 20 ms
+    - latency.max <= 48 ms # the first large values meet TCP's slow start
     - messages_sent <= 2800
     - sent_bytes <= 17 MiB
     - disk_writes <= 1360

@@ -285,7 +285,9 @@ append_netem(GString *out)
         {"duplicate", "The second copy is not lost."},
         {"limit",
          "It counts the packets that wait for the rate, not those that are "
-         "delayed."},
+         "delayed. TCP waits instead of exceeding it."},
+        {"rate",
+         "Each packet of up to 1,448 bytes counts 66 more for its headers."},
         {"rate with jitter", "Packets may overtake each other."},
         {"reorder without delay, distribution without jitter",
          "They have no effect. tc refuses them."}};
