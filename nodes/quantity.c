@@ -37,6 +37,8 @@ static const Unit rate_units[] = {
     {"Mbit", UINT64_C(1000000), 0},
     {"kbit", UINT64_C(1000), 0},
     {"bit", UINT64_C(1), 0},
+    {"gbit", UINT64_C(1000000000), 1}, /* as tc writes them */
+    {"mbit", UINT64_C(1000000), 1},
     {"Tbit/s", UINT64_C(1000000000000), 1},
     {"Gbit/s", UINT64_C(1000000000), 1},
     {"Mbit/s", UINT64_C(1000000), 1},

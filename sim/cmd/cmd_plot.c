@@ -28,7 +28,7 @@ cmd_plot(int argc, char **argv)
          "of a sweep: the metric to draw, such as latency_p50_ns; may be "
          "repeated. One of `seedbed list metrics`, or also availability, "
          "failed, messages_sent, messages_delivered, messages_dropped, "
-         "virtual_ns, wall_ns, cpu_ns",
+         "throughput, with_outage, virtual_ns, wall_ns, cpu_ns",
          "NAME"},
         {"by", 0, 0, G_OPTION_ARG_STRING_ARRAY, &by,
          "of a sweep: the varied key on the x axis; repeated, the key of the "

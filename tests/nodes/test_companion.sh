@@ -71,7 +71,7 @@ for n in $(seq 14); do
     ${CC:-cc} -I"$srcdir" -DNAME="\"m$n\"" -shared -fPIC -o "$folder/m$n.so" "$folder/many.c"
     groups="$groups{count: 1, program: echo, companion: $folder/m$n.so},"
 done
-expect 2 'a run has room for 352 metrics' run "$scenario" --no-out \
+expect 2 'a run has room for 359 metrics' run "$scenario" --no-out \
     --set "nodes={groups: [$groups]}" --set duration=1s --set 'faults={}' --set 'expect={}' \
     --set 'clients=[{script: "for i = 1, 128 do count([[s]] .. i) end"}]'
 

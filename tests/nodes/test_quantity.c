@@ -34,6 +34,7 @@ static const struct {
     {quantity_size, "100", 100},
     {quantity_size, "3 kB", 3000},
     {quantity_rate, "10 Mbit", 10000000},
+    {quantity_rate, "10mbit", 10000000},
     {quantity_rate, "2.5 Gbit/s", UINT64_C(2500000000)},
     {quantity_rate, "1 kbps", 8000},
     {quantity_fraction, "1%", 10000000},

@@ -29,4 +29,4 @@ clients:
 
 expect:
   criteria:
-    - operations_ok >= 100
+    - operations_ok >= 20

@@ -93,7 +93,7 @@ for scenario in raft-chaos raft-regions; do
     judge "$real"
     follow "$real"
 done
-run raft-streams "400 ms"
+run raft-streams "700 ms"
 sound
 some 'tcp.port == 46001 && pbf.seedbed.raft.AppendRequest.term'
 judge "$real"

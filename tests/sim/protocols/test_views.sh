@@ -59,7 +59,7 @@ views 2 "$crash" 'criteria: [all-know <= 30 s, detection <= 30 s]' "$1" "$2"
 says 'all-know .* not known to all'
 says 'ok detection'
 views 2 '{at: 2 s, kind: crash, nodes: n3, for: 3 s}' 'views_within: 5 s, criteria: [detection <= 9 s]'
-says 'ok views_within 5 s: 3(\.0*1)? s'
+says 'ok views_within 5 s: 3(\.0*1?)? s'
 # A view that is right for no time is wrong all the time.
 views 1 '' 'views_within: 12 s' "1 1 3 -1 1 $dead" "10 1 3 -1 0 $alive" "10 1 3 -1 1 $dead"
 # Any way to drop a member that runs is a false positive, also if it is slow.

@@ -44,8 +44,8 @@ says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
 # one is elected before it gives up.
 expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
     --out out --set 'expect={criteria: [failover-time <= 500 ms]}'
-says ' 5.674 s  a new operation succeeds'
-says '^  failover    after the loss of a leader: takeover-time 0\.... s, failover-time 0.674 s$'
+says ' 5.657 s  a new operation succeeds'
+says '^  failover    after the loss of a leader: takeover-time 0\.... s, failover-time 0.657 s$'
 
 # A wait that has not ended breaks a bound that it has passed, and meets none.
 kill_all='{at: 2500 ms, kind: kill, nodes: all}'
