@@ -10,7 +10,6 @@ repeat services.events.store_batch{events = old} until services.events.stats().e
 
 local budget = services.cluster.status().memory_used * 100 // 90
 fault{kind = "memory", nodes = "all", amount = budget .. " B", duration = "45 s"}
-chaos.slow_links(50, "delay 1250ms 750ms", "45 s")
 local users = spawn(chaos.run_users, "20/s", "45 s")
 
 -- A burst of large rows needs more memory than is left. Those that fit are removed again.
@@ -20,6 +19,8 @@ local burst = spawn(function()
   in_parallel(20, function()
     if services.refusal(experiments.create, big) == "no_memory" then refused = refused + 1 end
   end)
+  -- On the slow links, TCP would need 20 s for these rows, and hold up all users.
+  chaos.slow_links(50, "delay 1250ms 750ms", "45 s")
   sleep("2 s") -- longer than between two samples
   local kept = experiments.list().experiments
   assert(#kept + refused == 20, "a row is lost, or stored although it was refused")

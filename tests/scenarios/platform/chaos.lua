@@ -56,7 +56,7 @@ end
 function chaos.compare(stored, survivors)
   local found, expected = 0, 0
   services.events.store({type = "end"}, {node = survivors[1]})
-  sleep("3 s")
+  sleep(PATIENCE + duration("1 s"))
   for _, node in ipairs(survivors) do
     local all = services.events.query({type = "chaos", limit = 10000}, {node = node, stale = true})
     for _, event in ipairs(all.events) do
