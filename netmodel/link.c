@@ -135,7 +135,8 @@ judge_segments(Link *link, LinkBurst *burst, const LinkStreams *streams,
         uint32_t size =
             link_burst_offset(burst, i + 1) - link_burst_offset(burst, i);
         uint32_t causes =
-            config->mtu_drop && size > config->mtu ? NETEM_MTU : 0;
+            config->mtu_drop && size + LINK_IP_AND_TCP > config->mtu ? NETEM_MTU
+                                                                     : 0;
 
         if (config->words & NETEM_CORRUPT) {
             bool hit =

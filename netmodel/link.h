@@ -40,6 +40,7 @@ typedef struct LinkAccount {
 /* Bytes of data in a full packet, and of Ethernet, IP and TCP around them. */
 #define LINK_SEGMENT_SIZE 1448u
 #define LINK_HEADER_SIZE  66u
+#define LINK_IP_AND_TCP   52u /* the part of the headers that an MTU counts */
 #define LINK_BURST_MAX    64u /* segments */
 
 /* Segments of one stream that leave together, and have the same delay. */
@@ -66,8 +67,8 @@ typedef struct LinkUplink {
     Usage usage;
 } LinkUplink;
 
-/* Initialise it with link_init(); zeroes are not enough. A link takes about 170
- * bytes, so make it when the first packet is sent. */
+/* Initialise it with link_init(); zeroes are not enough. A link is large,
+ * so make it when the first packet is sent. */
 typedef struct Link {
     const NetemConfig *config; /* the configuration in force; borrowed */
     uint64_t packet_count;     /* packets so far; the number of the next one */
@@ -84,7 +85,7 @@ typedef struct Link {
     struct LinkQueue *queue; /* packets in the queue; owned; may be NULL */
     LinkAccount account;     /* for link_rates() */
     Usage usage;             /* of its `rate` */
-    SimTime burst_delay;     /* of the latest burst, or SIM_NEVER */
+    SimTime burst_delay;     /* what the latest burst drew, or SIM_NEVER */
     /* The owner may set these after link_init(). */
     LinkUplink *uplink;   /* borrowed; NULL: no limit */
     uint32_t header_size; /* bytes that a rate counts for each packet */

@@ -171,42 +171,20 @@ loss_rate(const LossConfig *config)
     g_assert_not_reached();
 }
 
-/* Weighs the loss in each state with the time that is spent there. */
-static Chance
-mean_loss(const LossConfig *loss)
-{
-    uint64_t back = loss->p23 ?: 1;
-    uint64_t good = loss->p31 * back;
-    uint64_t lost = loss->p13 * back + good / CHANCE_ONE * loss->p14;
-    uint64_t all = good + lost + (uint64_t)loss->p13 * loss->p32;
-
-    if (loss->model == LOSS_MODEL_STATE) {
-        return all == 0 ? loss->p14
-                        : (Chance)((__uint128_t)lost * CHANCE_ONE / all);
-    }
-    if (loss->model == LOSS_MODEL_GEMODEL) {
-        lost = (uint64_t)loss->p * loss->bad_loss +
-               (uint64_t)loss->r * loss->good_loss;
-        return loss->p == 0 ? loss->good_loss
-                            : (Chance)(lost / (loss->p + loss->r));
-    }
-    return loss->chance;
-}
-
 LossConfig
 loss_chain(const LossConfig *a, const LossConfig *b)
 {
-    bool swap = mean_loss(a) == 0 ||
-                (b->model == LOSS_MODEL_GEMODEL && mean_loss(b) > mean_loss(a));
+    bool swap = loss_rate(a) == 0 ||
+                (b->model == LOSS_MODEL_GEMODEL && loss_rate(b) > loss_rate(a));
     LossConfig both = swap ? *b : *a;
-    Chance more = mean_loss(swap ? a : b);
+    Chance more = loss_rate(swap ? a : b);
 
     if (both.model == LOSS_MODEL_GEMODEL) {
         both.good_loss = chance_either(both.good_loss, more);
         both.bad_loss = chance_either(both.bad_loss, more);
     } else if (more > 0) {
         both = (LossConfig){.model = LOSS_MODEL_RANDOM,
-                            .chance = chance_either(mean_loss(&both), more),
+                            .chance = chance_either(loss_rate(&both), more),
                             .correlation = both.correlation};
     }
     return both;

@@ -319,6 +319,27 @@ scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
     }
 }
 
+static void
+hasten(SimTime *at, SimTime now, SimTime before, SimTime after)
+{
+    if (*at != SIM_NEVER) {
+        *at = MIN(*at, MAX(*at, now + before) - before + after);
+    }
+}
+
+void
+scoreboard_hasten(Scoreboard *board, SimTime now, SimTime before, SimTime after)
+{
+    g_assert(after < before);
+    hasten(&board->acked_at, now, before, after);
+    for (unsigned i = 0; i < board->ack_count; i++) {
+        hasten(&ack_at(board, i)->at, now, before, after);
+    }
+    for (unsigned i = 0; hole_at(board, i) != NULL; i++) {
+        hasten(&hole_at(board, i)->notice_at, now, before, after);
+    }
+}
+
 SimTime
 scoreboard_due(const Scoreboard *board)
 {

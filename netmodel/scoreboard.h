@@ -33,8 +33,8 @@ typedef struct Scoreboard {
     uint64_t noticed; /* the end of the last loss that the sender knows of */
     uint32_t in_flight, retransmits; /* segments */
     SimTime round_trip, time_out_min;
-    SimTime sent_at;  /* of the latest segment */
-    SimTime acked_at; /* of the latest segment that arrives */
+    SimTime sent_at;  /* when the latest segment left */
+    SimTime acked_at; /* when the last acknowledgement comes */
     uint32_t spare;   /* free bytes in the latest segment */
     bool urgent;      /* one retransmission may exceed the window */
     bool probed;      /* a tail loss probe was sent since the last progress */
@@ -62,8 +62,12 @@ scoreboard_has_holes(const Scoreboard *board)
 
 /* Brings the window up to date, as scoreboard_choose() does. */
 void scoreboard_take_acks(Scoreboard *board, SimTime now);
-/* Counts a packet that took another way, so that the sender is not idle. */
+/* Counts a packet that was sent outside TCP, so that the sender is not idle. */
 void scoreboard_keep_warm(Scoreboard *board, SimTime now);
+
+/* From @now on, the way back takes @after instead of @before. */
+void scoreboard_hasten(Scoreboard *board, SimTime now, SimTime before,
+                       SimTime after);
 
 /* Chooses what to send at @now: a lost segment, or at most @most new bytes.
  * Fills in @burst, whose segment_size the caller has set. Returns false if

@@ -205,19 +205,26 @@ deliver(Cell *cell, const Event *event)
     }
 }
 
-/* A kernel whose program does not run takes no time. */
-static SimTime
-service_time(const Cell *cell)
+/* Only the program's work takes time. A write counts once, however the network
+ * cuts it. */
+static inline SimTime
+service_time(const Cell *cell, const Event *event)
 {
-    return cell->processes == CELL_PROCESSES_RUNNING ? cell->service_time : 0;
+    bool is_free =
+        cell->service_time == 0 || cell->processes != CELL_PROCESSES_RUNNING ||
+        event->kind == EVENT_SOCKET || event->kind == EVENT_VISIT ||
+        (event->kind == EVENT_CHUNK && ((const Chunk *)event->data)->continues);
+
+    return is_free ? 0 : cell->service_time;
 }
 
 /* Returns when the CPU has done the first event of the inbox. */
 static SimTime
 done_at(const Cell *cell)
 {
-    return MAX(event_at(cell->inbox->head->data), cell->cpu_free_at) +
-           service_time(cell);
+    const Event *first = cell->inbox->head->data;
+
+    return MAX(event_at(first), cell->cpu_free_at) + service_time(cell, first);
 }
 
 /* A paused or slow CPU takes events in the order in which they arrived. The
@@ -225,8 +232,8 @@ done_at(const Cell *cell)
 static bool
 must_wait(Cell *cell, const Event *event)
 {
-    bool idle =
-        !cell->paused && service_time(cell) == 0 && cell->inbox->length == 0;
+    bool idle = !cell->paused && service_time(cell, event) == 0 &&
+                cell->inbox->length == 0;
 
     if (idle || !cell->up) {
         return false;
@@ -262,7 +269,7 @@ run_inbox(Cell *cell)
            done_at(cell) <= cell->now) {
         GList *item = g_queue_pop_head_link(cell->inbox);
         Event *event = item->data;
-        SimTime began = cell->now - service_time(cell);
+        SimTime began = cell->now - service_time(cell, event);
 
         event->at = cell->now;
         deliver(cell, event);
@@ -290,7 +297,9 @@ cell_wake(Cell *cell)
     at = MAX(done_at(cell), cell->now + 1);
     if (cell->cpu_queued_at == 0 || at < cell->cpu_queued_at) {
         cell->cpu_queued_at = at;
-        cell_emit(cell, cell->id, EVENT_CLASS_TIMER, at, cell_seq(cell), 0,
+        /* Observers tell a duplicate by its copy. */
+        cell_emit(cell, cell->id, EVENT_CLASS_TIMER, at, cell_seq(cell),
+                  event_copy(cell->inbox->head->data),
                   &(Event){.kind = EVENT_CPU});
     }
 }

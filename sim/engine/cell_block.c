@@ -35,8 +35,10 @@ cell_on_block(Cell *cell)
         free_unsent(cell);
     }
     if ((freed & FACT_BLOCK_RECEIVE) != 0) {
+        if (cell->unread.length > 0) {
+            cell->cpu_free_at = cell->now;
+        }
         free_unread(cell);
-        cell->cpu_free_at = cell->now;
         cell_wake(cell);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The links that a host has used. */
 #include "sim/engine/cell_private.h"
+#include "sim/engine/tcp.h"
 #include "sim/scenario/scenario_networks.h"
 #include "sim/util/streams.h"
 
@@ -99,8 +100,12 @@ cell_links_changed(Cell *cell)
     for (NodeId peer = 0; (link = cell_link_next(cell, &peer)) != NULL;) {
         const NetemConfig *config =
             ways_between(cell->world->ways, cell->id, peer);
+        SimTime before = link->delay_back;
 
         link->delay_back = delay_from(cell, peer);
+        if (link->delay_back < before && cell->only_link == 0) {
+            tcp_burst_hasten(cell, peer, before);
+        }
         link->checked = link->blamed = 0;
         if (config != link->link.config) {
             link_configure(&link->link, config);

@@ -470,11 +470,12 @@ tcp_kill(Cell *cell)
                              link_far_end(end->link, cell->id), end->instance);
         }
     }
-    /* The machine goes on sending the bytes of a flow or an orphan. */
+    /* The machine goes on sending the bytes that it has taken. */
     for (unsigned i = cell->streams->len; i-- > 0;) {
         StreamEnd *end = cell->streams->pdata[i];
 
-        if (end->orphaned) {
+        if (end->orphaned ||
+            (!link_is_stream(end->link) && end->unsent_bytes > 0)) {
             continue;
         }
         if (end->flow == NULL || end->flow->broken) {

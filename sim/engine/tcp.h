@@ -48,6 +48,7 @@ typedef struct Chunk {
     uint64_t acked, window_end;
     SimTime handshake;    /* of its sender, as in Flow */
     uint16_t segment_max; /* of its sender, as in PortsSocket */
+    bool continues;       /* more bytes of the same write follow */
     SimTime stamp;        /* when it left; an ACK echoes that, or has 0 */
 } Chunk;
 
@@ -90,6 +91,8 @@ void tcp_crash(Cell *cell);
 /* Resets this end of all streams to @peer. Returns true if one was in use. */
 bool tcp_reset_all(Cell *cell, NodeId peer);
 void tcp_network_changed(Cell *cell, SimTime at);
+/* Acknowledgements from @peer now take less time than @before. */
+void tcp_burst_hasten(Cell *cell, NodeId peer, SimTime before);
 /* Sends the chunks that a block has held. */
 void tcp_unblock(Cell *cell);
 /* The process has ended. Resets the streams whose chunks a block holds. */

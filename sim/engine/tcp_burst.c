@@ -10,7 +10,6 @@
 #define TURN_MS       3u
 /* At a rate, the segments of a quarter of a millisecond arrive together. */
 #define BURSTS_PER_S 4000u
-#define IP_AND_TCP   52u /* bytes of an MTU */
 
 static void
 send_burst(Cell *cell, NodeId peer, CellLink *way, LinkBurst *burst, Fate *fate)
@@ -136,12 +135,13 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
 
     if (way != NULL && way->link.config->mtu && !way->link.config->mtu_drop) {
         burst.segment_size =
-            MIN(way->link.config->mtu, UINT16_MAX) - IP_AND_TCP;
+            MIN(way->link.config->mtu, UINT16_MAX) - LINK_IP_AND_TCP;
     }
     if (end->flow != NULL) {
         burst.segment_size =
             ports_segment(end->flow->status.segment_max, burst.segment_size);
     }
+    end->segment_size = burst.segment_size;
     most -= MIN(most, board->next - end->released);
     if (rate != 0) {
         uint64_t turn = take_turn(cell, end, rate, burst.segment_size);
@@ -171,6 +171,7 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     if (RARE(burst.lost != 0) && link_is_stream(end->link)) {
         state_losses(cell, end, &burst, &fate);
     }
+    end->clogged = way != NULL && way->verdict == PARTITION_HELD;
     end->turn_left -= burst.count;
     end->drained_at = burst.left_at;
     end->mattered |= fate.mattered;
@@ -198,6 +199,22 @@ tcp_burst_release(Cell *cell, StreamEnd *end, const Chunk *chunk)
     end->mattered = 0;
     cell_fate_known(cell, fact);
     return end->last_arrival;
+}
+
+void
+tcp_burst_hasten(Cell *cell, NodeId peer, SimTime before)
+{
+    for (unsigned i = 0; i < cell->streams->len; i++) {
+        StreamEnd *end = cell->streams->pdata[i];
+
+        if (link_peer(end->link) == peer) {
+            scoreboard_hasten(&end->board, cell->now, before,
+                              cell_link(cell, peer)->delay_back);
+            if (end->unsent_bytes > 0) {
+                tcp_burst_wake(cell, end, cell->now + 1);
+            }
+        }
+    }
 }
 
 /* An event stays queued if the time moves to a later one. */

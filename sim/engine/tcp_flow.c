@@ -71,8 +71,9 @@ tcp_flow_push(Cell *cell, StreamEnd *end)
     if (scoreboard_has_holes(&end->board)) {
         note_loss(cell, end);
     }
-    flow->status.congestion_window = MIN(flow->status.congestion_window,
-                                         end->board.cubic.window * PORTS_MSS);
+    flow->status.congestion_window =
+        MIN(flow->status.congestion_window,
+            end->board.cubic.window * MAX(end->segment_size, PORTS_MSS));
     if (flow->socket.unsent_low != 0) {
         tcp_socket_report(cell, end);
     }
@@ -185,7 +186,8 @@ next_segment(Cell *cell, StreamEnd *end, bool *cut)
     part = tcp_chunk_new(cell, end, CHUNK_DATA, chunk->channel, cell_seq(cell));
     part->bytes = bytes_copy(chunk->bytes->data + chunk->read, size);
     chunk->read += size;
-    if (tcp_chunk_size(chunk) == 0) {
+    part->continues = tcp_chunk_size(chunk) > 0;
+    if (!part->continues) {
         tcp_chunk_free(g_queue_pop_head_link(end->unsent)->data);
     }
     g_queue_push_head_link(end->unsent, &part->unsent);
@@ -423,7 +425,8 @@ on_progress(Cell *cell, StreamEnd *end, uint64_t acked)
     uint32_t window;
 
     scoreboard_take_acks(&end->board, cell->now);
-    window = status->congestion_window = end->board.cubic.window * PORTS_MSS;
+    window = status->congestion_window =
+        end->board.cubic.window * MAX(end->segment_size, PORTS_MSS);
     status->send_buffer = CLAMP(window * PORTS_WINDOWS_BUFFERED,
                                 status->send_buffer, TCP_SEND_BUFFER_MAX);
     status->acked += size;

@@ -30,10 +30,13 @@ typedef struct StreamEnd {
     Stream pieces;         /* draws the sizes of the pieces that it reads */
     uint64_t unsent_bytes;
     Scoreboard board;
-    uint64_t released; /* bytes that have become events */
-    uint32_t mattered; /* as in Fate, for the bytes behind those */
-    bool stalled;      /* only a time-out or new bytes can repair a loss */
-    SimTime wake_at;   /* of the event that counts, or SIM_NEVER */
+    uint32_t segment_size; /* in the latest burst */
+    uint32_t repaired;     /* board.retransmits at the latest progress */
+    uint64_t released;     /* bytes that have become events */
+    uint32_t mattered;     /* as in Fate, for the bytes behind those */
+    bool clogged;          /* a clog has held the latest burst */
+    bool stalled;          /* only a time-out or new bytes can repair a loss */
+    SimTime wake_at;       /* the pending wake-up, or SIM_NEVER */
     SimTime turn_at, drained_at; /* the latest turn in the queue of a rate */
     int64_t turn_left;           /* segments */
     SimTime ordered_until;       /* no datagram overtakes before this time */

@@ -86,12 +86,16 @@ send_first(Cell *cell, StreamEnd *end, const Chunk *chunk)
                 holes ? MIN(end->unsent_bytes,
                             tcp_burst_ready(end) + TCP_SEND_BUFFER_MAX)
                       : size)) {
-            if (holes) {
+            if (holes &&
+                (end->stalled || board->retransmits != end->repaired)) {
                 await_time_out(cell, end, end->stalled);
             }
             return false;
         }
-        end->retry_ns = board->through > through ? 0 : end->retry_ns;
+        if (board->through > through) {
+            end->retry_ns = 0;
+            end->repaired = board->retransmits;
+        }
     }
     (void)tcp_burst_release(cell, end, chunk);
     return true;
@@ -222,7 +226,8 @@ wake(Cell *cell, StreamEnd *end)
 
     if (end->finished) {
         tcp_abandon(cell, end);
-    } else if (!link_is_stream(end->link) && failing >= DATAGRAMS_SILENCE) {
+    } else if (!link_is_stream(end->link) && failing >= DATAGRAMS_SILENCE &&
+               !end->clogged) {
         tcp_datagram_give_up(cell, end);
     } else if (link_is_stream(end->link) && failing >= tcp_reset_time(cell)) {
         if (end->orphaned) {

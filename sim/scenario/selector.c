@@ -260,7 +260,7 @@ has_place(const Scenario *scenario, const SelectorTerm *term, const char *word,
     }
     if (!found) {
         g_set_error(error, SELECTOR_ERROR, 0,
-                    "found \"%s\", but nodes.%ss gives no node such a place",
+                    "found \"%s\", but no node has that name in nodes.%ss",
                     word, term->group ?: "zone");
     }
     return found;

@@ -124,7 +124,7 @@ UserBytes
 user_bytes(const void *buffer, size_t size)
 {
     size = MIN(size, TRANSFER_MAX);
-    return (UserBytes){size, {(void *)buffer, size}, NULL, 0};
+    return (UserBytes){size, {(void *)buffer, size}, NULL, 0, false};
 }
 
 UserBytes
@@ -143,7 +143,7 @@ user_vector(const struct iovec *parts, size_t count)
         }
         size = MIN(size + one, TRANSFER_MAX);
     }
-    return (UserBytes){size, {NULL, 0}, parts, 0};
+    return (UserBytes){size, {NULL, 0}, parts, 0, false};
 }
 
 struct iovec

@@ -60,6 +60,7 @@ typedef struct UserBytes {
     struct iovec part;         /* what is left of the current buffer */
     const struct iovec *parts; /* the next buffers, in the program's memory */
     int flags;                 /* of the call, such as RWF_NOWAIT */
+    bool partly_sent;          /* TCP has taken some bytes in this call */
 } UserBytes;
 
 UserBytes user_bytes(const void *buffer, size_t size);

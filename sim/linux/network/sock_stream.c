@@ -83,14 +83,19 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
     size_t low = unsent_low(sock), unsent = waiting_bytes(sock);
     bool urgent = (transfer->flags & MSG_OOB) != 0;
     bool corks = sock->options[SOCK_TCP_CORK] || (transfer->flags & MSG_MORE);
-    long refusal = may_send_tcp(sock);
+    long refusal;
 
+    if (transfer->bytes->partly_sent && sock->error != 0) {
+        return -EIO; /* the call returns its count, and the next one the error */
+    }
+    refusal = may_send_tcp(sock);
     if (refusal < 0 || size == 0) {
         return refusal;
     }
     if (queued >= capacity(sock) || unsent >= low) {
         return -EAGAIN;
     }
+    transfer->bytes->partly_sent = true;
     /* Linux tests the limit only before each large segment. */
     size = MIN(MIN(size, capacity(sock) - queued), low - unsent + PORTS_BURST);
     fifo_push_user(&sock->corked, transfer->bytes, size);

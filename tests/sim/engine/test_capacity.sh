@@ -52,6 +52,9 @@ streams() {
     # With 66 bytes of headers for each 1,448, that is 3.346 s at 10 Mbit/s.
     takes 3346ms 3400ms --set clients.0.uplink=10Mbit
     takes 3346ms 3400ms --set 'network.links=delay 1ms rate 10mbit limit 2'
+    takes 3223ms 3260ms --set 'network.links=delay 1ms rate 10mbit mtu 9000'
+    # Acknowledgements return quickly once a delay has ended.
+    takes 1s 1.2s --set 'faults.timed=[{at: 1005 ms, for: 5 ms, kind: link, nodes: n1, to: clients, netem: delay 1s}]'
     # The handshake, and nine windows from 10 segments on.
     takes 475ms 600ms --set 'network.links=delay 25ms'
     # Mathis's formula gives 11.3 s, and real Linux takes 7 to 10.
@@ -83,6 +86,22 @@ takes 100us 8ms
 takes 200ms 210ms --set nodes.uplink=0 --set network.stream.datagrams=true \
     --set 'faults.timed=[{at: 900 ms, kind: link, nodes: all, to: all, netem: loss 100%, for: 200 ms}]'
 
+# Datagrams in TCP outlast a clog, a kill, and losses on a thin uplink.
+cat >s.yaml <<'END'
+duration: 100 s
+nodes:
+  count: 2
+  script: |
+    for _ = 1, 10 do
+      if me.id == 1 then send(2, ("x"):rep(50000)) else receive() end
+    end
+    if me.id == 2 then metric("took_ns", now()) end
+network: {links: delay 10ms, stream: {datagrams: true}}
+END
+takes 5s 6s --set 'faults.timed=[{at: 15 ms, kind: clog, nodes: n1, for: 5 s}]'
+takes 90ms 130ms --set 'faults.timed=[{at: 15 ms, kind: kill, nodes: n1}]'
+takes 65s 75s --set nodes.uplink=64kbit --set network.links.loss=2%
+
 # A Linux program has the same TCP.
 [ -x "$build/seedbed-linux" ] || exit 0
 cat >s.yaml <<END
@@ -94,3 +113,4 @@ END
 streams
 # A step costs CPU time, but a segment does not.
 takes 100ms 500ms --set nodes.service_time=1ms --set network.links.loss=0%
+takes 334ms 500ms --set nodes.service_time=1ms --set clients.0.uplink=100Mbit

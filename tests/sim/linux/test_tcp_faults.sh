@@ -52,3 +52,10 @@ grep -q ConnectionResetError run/output.txt || fail "two handshakes have become 
 expect 0 "$seedbed" run twice.yaml --out run --set 'network.links=delay 300ms' \
     --set 'faults.timed=[{at: 1750 ms, kind: kill, nodes: n1, for: 15 s}]'
 grep -q ConnectionResetError run/output.txt || fail "an ACK gets no reset: $(cat run/output.txt)"
+
+# A time-out ends a partial write. The next write reports it.
+expect 0 "$seedbed" run twice.yaml --out run --set network.stream.reset=3s \
+    --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: clients}]' \
+    --set "clients.0.command=python3 -S -c 'import socket; \
+socket.create_connection((\"n1\", 80)).sendall(bytes(1 << 22))' 2>&1 | tail -1"
+grep -q TimeoutError run/output.txt || fail "a partial write hides its error: $(cat run/output.txt)"

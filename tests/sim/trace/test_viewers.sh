@@ -42,11 +42,11 @@ judge() {
     none 'ip.checksum.status == "Bad" || udp.checksum.status == "Bad" || tcp.checksum.status == "Bad"'
     check_filters "$run/capture.pcapng" -T fields -E separator='|' \
         -e frame.time_epoch -e frame.packet_id -e frame.interface_name \
-        -e frame.comment -e frame.verdict.ebpf_tc -e tcp.flags.syn -e tcp.flags.fin
+        -e frame.comment -e frame.verdict.ebpf_tc -e tcp.flags.syn -e tcp.flags.fin -e tcp.seq_raw
 
-    # Fragments and segments of one message are one. Verdict 2 is a drop.
+    # The fragments of one message are one. Verdict 2 is a drop.
     awk -F '|' '$5 == 2 && $6 $7 !~ /1|True/' "$folder/packets" |
-        cut -d '|' -f 1-4 | sort -u >"$folder/lost"
+        cut -d '|' -f 1-4,8 | sort -u >"$folder/lost"
     same "$run: dropped packets" "$(wc -l <"$folder/lost")" "$dropped"
     # 2^40 * cell + number, as its name says.
     awk -F '|' '{
@@ -112,10 +112,11 @@ judge_scenario() {
 some 'frame.comment contains " again: duplicate"'
 some 'frame.comment contains " damaged: a bit"'
 judge_scenario raft-chaos "3 s"
-# Lost messages of several fragments, and of several segments.
+# Lost messages of several fragments, and lost segments.
 some 'frame.verdict.ebpf_tc == 2 && ip.flags.mf == 1'
-some 'frame.verdict.ebpf_tc == 2 && tcp.len == 1460'
-judge_scenario raft-streams "600 ms" --set network.links.loss=3% \
+some 'frame.verdict.ebpf_tc == 2 && tcp.len == 1448'
+judge_scenario raft-streams "1 s" --set network.links.loss=3% --set network.links.rate=80mbit \
+    --set "faults.timed=[{at: 500 ms, kind: partition, nodes: followers}]" \
     --set clients.0.value_size="100 KiB" --set clients.1.value_size="2..20 KiB"
 judge_scenario raft-regions "3 s"
 
