@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the first interval that reaches each tick. */
+/* Keeps the first interval that reaches each sample time. */
 #include "netmodel/usage.h"
 
 #include <glib.h>
@@ -11,9 +11,9 @@ typedef struct UsageSpan {
     SimTime before; /* the busy time up to `from` */
 } UsageSpan;
 
-/* Returns the distance of the ticks around @at, less 1. */
+/* Returns the distance of the sample times around @at, less 1. */
 static SimTime
-tick_mask(SimTime at)
+sample_mask(SimTime at)
 {
     return UINT64_MAX >> 8 >> __builtin_clzll(at | UINT32_MAX);
 }
@@ -25,13 +25,13 @@ usage_add(Usage *usage, SimTime from, SimTime to)
     if (from < usage->until) {
         usage_cut(usage, from);
     }
-    if (to >= usage->next_tick && to > from) {
+    if (to >= usage->next_sample && to > from) {
         if (usage->count == usage->capacity) {
             usage->capacity = 2 * usage->capacity + 1;
             usage->spans = g_renew(UsageSpan, usage->spans, usage->capacity);
         }
         usage->spans[usage->count++] = (UsageSpan){from, to, usage->busy_ns};
-        usage->next_tick = (to | tick_mask(to)) + 1;
+        usage->next_sample = (to | sample_mask(to)) + 1;
     }
     usage->busy_ns += to - from;
     usage->until = to;
@@ -45,7 +45,7 @@ usage_cut(Usage *usage, SimTime at)
     }
     /* Queued work has no gaps. */
     usage->busy_ns -= MIN(usage->until - at, usage->busy_ns);
-    usage->until = usage->next_tick = at;
+    usage->until = usage->next_sample = at;
     for (unsigned i = usage->count; i-- > 0 && usage->spans[i].to > at;) {
         usage->spans[i].to = at;
         usage->count -= usage->spans[i].from >= at;
@@ -53,13 +53,13 @@ usage_cut(Usage *usage, SimTime at)
 }
 
 static SimTime
-busy_before(const Usage *usage, SimTime tick)
+busy_before(const Usage *usage, SimTime sample)
 {
     for (unsigned i = 0; i < usage->count; i++) {
         const UsageSpan *span = &usage->spans[i];
 
-        if (span->to >= tick) {
-            return span->before + tick - MIN(span->from, tick);
+        if (span->to >= sample) {
+            return span->before + sample - MIN(span->from, sample);
         }
     }
     return usage->busy_ns;
@@ -68,7 +68,8 @@ busy_before(const Usage *usage, SimTime tick)
 uint64_t
 usage_ppb(const Usage *usage, SimTime from, SimTime to)
 {
-    SimTime first = (from | tick_mask(from)) + 1, last = to & ~tick_mask(to);
+    SimTime first = (from | sample_mask(from)) + 1,
+            last = to & ~sample_mask(to);
     SimTime early, late;
 
     if (usage->count == 0 || first >= last) {

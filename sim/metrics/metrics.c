@@ -197,8 +197,11 @@ count_crossing(Metrics *metrics, const Fact *fact)
     bool far = from.region != 0 && to.region != 0 && from.region != to.region;
 
     if (far || (from.zone != 0 && to.zone != 0 && from.zone != to.zone)) {
-        metrics->cross_zone += fact->bytes.size;
-        metrics->cross_region += far ? fact->bytes.size : 0;
+        size_t packets = (MAX(fact->bytes.size, 1) - 1) / LINK_SEGMENT_SIZE + 1;
+        size_t size = fact->bytes.size + packets * LINK_HEADER_SIZE;
+
+        metrics->cross_zone += size;
+        metrics->cross_region += far ? size : 0;
     }
 }
 
@@ -217,6 +220,7 @@ on_send(Metrics *metrics, const Fact *fact)
 
     if (fact->node > metrics->node_count) {
         metrics->clients_from = metrics->clients_from ?: metrics->now;
+        pile_add(&metrics->requests, metrics->now, 0);
         metrics->clients_to = metrics->now;
     }
     metrics->total.sent++;
@@ -328,6 +332,9 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
     unsigned at = 0;
 
     metrics->node_inputs += self >= 1 && self <= metrics->node_count;
+    if (self > metrics->node_count) {
+        metrics->client_step = metrics->now;
+    }
     if (input->kind == INPUT_START) {
         on_role(metrics, self, ROLE_UP, 0);
     } else if (input->kind == INPUT_MESSAGE) {
@@ -527,6 +534,7 @@ on_outcome(Metrics *metrics, const uint64_t *values, const Record *record)
         failover_time_success(&metrics->failover_time, operation->invoked_at,
                               metrics->now, record->peer);
         histogram_add(metrics->latency, latency);
+        pile_add(&metrics->waits, operation->invoked_at, latency);
         if (metrics->rows != NULL) {
             GArray *row =
                 metrics->window_rows[metrics->row_count % WINDOW_ROWS];
@@ -602,6 +610,7 @@ metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
 {
     SimTime from = metrics->clients_from, start = SIM_NEVER;
     SimTime to = metrics->clients_to ?: metrics->now, stop = 0;
+    SimTime loaded = pile_time(&metrics->requests, 5); /* after a set-up */
 
     for (unsigned i = 0; i < metrics->scenario->client_group_count; i++) {
         const ClientGroup *group = &metrics->scenario->clients[i];
@@ -613,8 +622,9 @@ metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
     }
     from = MAX(from, metrics->startup->end < to ? metrics->startup->end : 0);
     from = MAX(from, start < to ? start : 0);
-    metrics->busiest = busiest_find(
-        world, from, stop > from ? MIN(to, stop) : to, metrics->now);
+    to = stop > from ? MIN(to, stop) : to;
+    from = MAX(from, loaded + SIM_S < to ? loaded : 0);
+    metrics->busiest = busiest_find(world, from, to, metrics->now);
 }
 
 void
@@ -759,7 +769,7 @@ metrics_outage(const Metrics *metrics)
 SteadyFigures
 metrics_steady(const Metrics *metrics)
 {
-    return steady_figures(metrics->steady, metrics->now);
+    return steady_figures(metrics->steady, metrics->now, metrics->client_step);
 }
 
 bool

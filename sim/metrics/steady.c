@@ -41,6 +41,7 @@ struct Steady {
     Startup *startup;
     SimTime started_at; /* `after` counts from this time on */
     SimTime from, to;   /* clients are active in this time */
+    bool scripted;      /* some clients are active until their last input */
     Tally whole, after;
     bool followed; /* `after` has an operation that is no step of the start */
     GArray *aside; /* Aside */
@@ -221,14 +222,14 @@ close_series(Steady *steady, unsigned index)
 }
 
 SteadyFigures
-steady_figures(const Steady *steady, SimTime now)
+steady_figures(const Steady *steady, SimTime now, SimTime step)
 {
     const Tally *after = &steady->after;
     bool later = steady->started_at == steady->startup->end &&
                  after->ok + after->other + after->outage.total > 0;
     const Tally *tally = later ? after : &steady->whole;
     SimTime from = MAX(later ? steady->started_at : 0, steady->from);
-    SimTime to = MIN(now, steady->to);
+    SimTime to = MIN(now, MAX(steady->to, steady->scripted ? step : 0));
     SimTime active = to > from ? to - from : 0;
     uint64_t ended = tally->ok + tally->other;
     SteadyFigures figures = {STEADY_NONE,
@@ -302,8 +303,13 @@ steady_new(const Scenario *scenario, Startup *startup)
     steady->from = groups > 0 ? SIM_NEVER : 0;
     steady->to = groups > 0 ? 0 : SIM_NEVER;
     for (unsigned i = 0; i < groups; i++) {
-        steady->from = MIN(steady->from, scenario->clients[i].start);
-        steady->to = MAX(steady->to, scenario->clients[i].stop);
+        const ClientGroup *group = &scenario->clients[i];
+        bool ends = group->script.text != NULL && !group->background &&
+                    group->stop == SIM_NEVER;
+
+        steady->scripted |= ends;
+        steady->from = MIN(steady->from, group->start);
+        steady->to = MAX(steady->to, ends ? 0 : group->stop);
     }
     steady->aside = g_array_new(FALSE, FALSE, sizeof(Aside));
     return steady;

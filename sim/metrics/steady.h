@@ -55,8 +55,8 @@ void steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
                 SteadyEnd end);
 /* Call it once, after steady_end() for all open operations. */
 void steady_close(Steady *steady, SimTime at);
-/* Returns the figures of the run up to @now. */
-SteadyFigures steady_figures(const Steady *steady, SimTime now);
+/* Returns the figures up to @now. A client last had an input at @step. */
+SteadyFigures steady_figures(const Steady *steady, SimTime now, SimTime step);
 /* Returns the latencies of the clients of group @index. Returns NULL if it
  * has none, or if it is the only group. Borrowed. */
 const SteadyTimes *steady_group(const Steady *steady, unsigned index);

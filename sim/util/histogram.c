@@ -96,3 +96,51 @@ bucket_top(unsigned bucket)
     shift = bucket / HISTOGRAM_STEPS - 1;
     return ((uint64_t)(bucket - shift * HISTOGRAM_STEPS + 1) << shift) - 1;
 }
+
+void
+pile_add(Pile *pile, uint64_t began, uint64_t wait)
+{
+    uint64_t slot = began >> PILE_SLOT_BITS >> pile->doublings;
+
+    for (; slot >= PILE_SLOTS; slot /= 2, pile->doublings++) {
+        for (unsigned i = 1; i < PILE_SLOTS; i++) {
+            pile->counts[i / 2] += pile->counts[i];
+            pile->sums_us[i / 2] += pile->sums_us[i];
+            pile->counts[i] = pile->sums_us[i] = 0;
+        }
+    }
+    pile->total++;
+    pile->counts[slot]++;
+    pile->sums_us[slot] += wait / 1000;
+}
+
+uint64_t
+pile_time(const Pile *pile, unsigned percent)
+{
+    uint64_t slot = 0, seen = pile->counts[0];
+
+    while (100 * seen < percent * pile->total) {
+        seen += pile->counts[++slot];
+    }
+    return slot << PILE_SLOT_BITS << pile->doublings;
+}
+
+bool
+pile_grows(const Pile *pile)
+{
+    uint64_t counts[4] = {0}, mean[4] = {0}, seen = 0;
+    uint64_t span = pile_time(pile, 100) - pile_time(pile, 1);
+    bool grows = true;
+
+    for (unsigned i = 0; seen < pile->total; seen += pile->counts[i++]) {
+        counts[4 * seen / pile->total] += pile->counts[i];
+        mean[4 * seen / pile->total] += pile->sums_us[i];
+    }
+    for (unsigned i = 4; i-- > 0;) {
+        mean[i] /= counts[i] ?: 1;
+        grows &= i == 3 || mean[i] + mean[3] / 16 < mean[i + 1];
+    }
+    /* By Little's law, the length of a queue is the wait times the rate. */
+    return grows && mean[3] > 2 * mean[0] &&
+           (mean[3] - mean[0]) * 1000 > span / pile->total * PILE_MIN;
+}

@@ -147,6 +147,7 @@ typedef struct Meter {
     uint64_t term;               /* in which it began */
     bool serving;
     MeterChart *chart; /* NULL: nothing is drawn */
+    Pile pile;         /* of deliveries */
 } Meter;
 
 extern const Companion meter_companion;

@@ -151,13 +151,13 @@ const CompanionUnfinished meter_metrics_unfinished[] = {
 
 const CompanionTitle meter_metrics_titles[] = {
     {"steady_confirms_milli_per_s", "Confirmed messages", true},
+    {"steady_deliveries_milli_per_s", "Delivered messages", true},
     {"steady_end_to_end_p99_ns", "99th percentile of the end-to-end latency",
      true},
     {"steady_confirm_p50_ns", "Median time to confirm", true},
     {"steady_end_to_end_p50_ns", "Median end-to-end latency", true},
     {"broker_backlog_max", "Largest backlog", true},
     {"steady_gap_max_ns", "Longest gap in service", true},
-    {"steady_deliveries_milli_per_s", "Delivered messages", false},
     {"steady_confirm_mean_ns", "Mean time to confirm", false},
     {"steady_confirm_p99_ns", "99th percentile of the time to confirm", false},
     {"steady_confirm_max_ns", "Longest time to confirm", false},

@@ -116,6 +116,9 @@ add_task(Census *census, uint64_t id, const TaskSpec *spec)
 static void
 start_attempt(Census *census, CensusTask *task, const TaskEvent *event)
 {
+    if (!task->started && task->queued != SIM_NEVER) {
+        pile_add(&census->pile, task->queued, census->now - task->queued);
+    }
     end_wait(census, task);
     census->unstarted -= !task->started;
     task->started = true;

@@ -102,6 +102,7 @@ typedef struct Census {
     CensusChart *chart;      /* NULL: nothing is drawn */
     CensusListener listener; /* or NULL */
     void *listener_self;
+    Pile pile; /* of the waits of tasks that started */
 } Census;
 
 extern const Companion census_companion;

@@ -51,6 +51,7 @@ typedef struct ScriptChecks {
      * prefix of their metrics. */
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
+    Pile pile;       /* of the operations of load{} that began */
     int faults_in_force;
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
@@ -280,8 +281,12 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         begin_operation(self, host, text, values);
         break;
     case SCRIPT_OPERATION_TIME:
-        if (host_of(self, host)->open != NULL) {
-            g_tree_remove(host_of(self, host)->open, &values[SCRIPT_BEGUN_KEY]);
+        if (host_of(self, host)->open != NULL &&
+            g_tree_remove(host_of(self, host)->open,
+                          &values[SCRIPT_BEGUN_KEY])) {
+            SimTime now = checks_now(self->checks);
+
+            pile_add(&self->pile, now - MIN(values[0], now), values[0]);
         }
         if (text[0] != '\0') {
             add_time(self, host, text, values[0]);
@@ -434,6 +439,9 @@ totals(const void *family, MetricsEach function, void *data)
 {
     const ScriptChecks *self = family;
 
+    if (pile_grows(&self->pile)) {
+        function(data, "waits_grew", 1);
+    }
     for (unsigned i = 0; i < self->metrics->len; i++) {
         const ScriptMetric *metric = self->metrics->pdata[i];
         char steady[METRICS_NAME_SIZE];

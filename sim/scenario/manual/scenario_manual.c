@@ -79,7 +79,8 @@ static const char *const criteria[][2] = {
      "share of the ended operations that succeeded. Time counts, too: if no "
      "operation succeeded for 1 s or more although clients waited, the rest of "
      "the time must have this share. The start of the cluster (startup_ns) is "
-     "left out, and so is the time before clients start and after they stop."},
+     "left out, and so is the time before clients start and after they stop "
+     "or their scripts end."},
     {"error-rate <= 1%",
      "share of the ended operations that failed or got no answer, without the "
      "start of the cluster"},

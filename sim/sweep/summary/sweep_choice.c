@@ -216,6 +216,9 @@ add_part(GArray *choices, unsigned whole, const SweepTable *table,
 static void
 pick(GArray *choices, const SweepTable *table, bool compared)
 {
+    static const char *const rates[] = {"steady_confirms_milli_per_s",
+                                        "steady_deliveries_milli_per_s",
+                                        "tasks_completed", NULL};
     g_autoptr(GPtrArray) drawn = g_ptr_array_new();
     bool keys = table->paths[0] != NULL;
     unsigned columns = 0;
@@ -240,12 +243,13 @@ pick(GArray *choices, const SweepTable *table, bool compared)
                                (compared || table->variants->len > 1);
             continue;
         }
+        choice->column |= g_strv_contains(rates, choice->metric.name);
         if (choice->change !=
                 (clear ? SWEEP_CHANGE_CLEAR : SWEEP_CHANGE_UNCLEAR) ||
             (!clear && keys && !compared && drawn->len > 0)) {
             continue;
         }
-        choice->column = columns++ < SWEEP_CHOICE_FEW;
+        choice->column = choice->column || columns++ < SWEEP_CHOICE_FEW;
         choice->doubtful = !clear && (compared || table->variants->len > 1);
         choice->picture =
             drawn->len < SWEEP_CHOICE_FEW &&

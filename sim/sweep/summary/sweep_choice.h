@@ -8,7 +8,7 @@
 
 #define SWEEP_CHOICE_MAIN_MAX 40u
 #define SWEEP_CHOICE_FEW      6u /* columns or pictures that are picked */
-#define SWEEP_CHOICE_ALWAYS   2u /* further ones: throughput and outages */
+#define SWEEP_CHOICE_ALWAYS   5u /* further ones: throughput and outages */
 
 /* How a metric depends on the variants. */
 typedef enum SweepChange {

@@ -106,19 +106,16 @@ static void fill_time(Results *results, SweepTableMetric *metric,
                       const char *words, const char *prefix);
 
 /* A disk that always works may still have room, because one sync serves many
- * writes. If a queue grows steadily, the last wait is twice the median. */
+ * writes. */
 char *
 sweep_service_overloaded(Results *results)
 {
     return sweep_wait_sql(
         results, "runs",
+        "{waits_grew} OR "
         "max({busiest_cpu_ppb}, {busiest_link_ppb}, {busiest_uplink_ppb},"
         "  {busiest_disk_ppb} * ({steady_latency_p50_open_ns} > 0 OR"
-        "  max({latency_p90_ns}, {steady_confirm_p50_ns}) >= LONG)) >= 95e7 OR"
-        "  ({operations_open} > 20 + {operations_ok} / 50 AND"
-        "  {outage_open_ns} = 0 AND {latency_p90_ns} > 1.5 * {latency_p50_ns}"
-        "  AND {open_max_ns} BETWEEN {latency_p90_ns} AND"
-        "  4 * {latency_p50_ns} + {latency_p90_ns})");
+        "  max({latency_p90_ns}, {steady_confirm_p50_ns}) >= LONG)) >= 95e7");
 }
 
 /* Older builds did not store this metric. */

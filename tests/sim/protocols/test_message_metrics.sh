@@ -257,8 +257,8 @@ ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
 
 expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
-says 'other +[a-z.-]*confirm-rate  variant'
-says '166.../s  nodes.count=1'
+says 'other +[a-z.-]*confirm-rate +steady-delivery-rate  variant'
+says '166.../s .* nodes.count=1'
 says 'no clear difference: steady-confirm-rate '
 says '^    steady-end-to-end.p99 0.906 s to '
 says 'gap 6.0.. ms to '

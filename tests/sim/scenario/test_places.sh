@@ -60,9 +60,9 @@ done
 
 zones='nodes.zones=[a, a, b, b, c]'
 takes 50 "$zones" nodes.count=3 'network.rules=[{from: zone:a, to: zone:b, netem: delay 50ms}]'
-meets 'cross_zone_bytes >= 1 B, cross_region_bytes <= 0 B' "$zones" 'nodes.regions=[us-east-1]'
+meets 'cross_zone_bytes >= 67 B, cross_region_bytes <= 0 B' "$zones" 'nodes.regions=[us-east-1]'
 meets 'cross_zone_bytes <= 0 B' 'nodes.zones=[a, b]'
-meets 'cross_region_bytes >= 1 B' "$far"
+meets 'cross_region_bytes >= 67 B' "$far"
 for place in zone region; do
     meets 'crashes >= 2, crashes <= 2' nodes.count=6 'nodes.zones=[a, b, c]' \
         'nodes.regions=[Ohio, London, Tokyo]' "$(fault "kind: crash, nodes: $place:one")"

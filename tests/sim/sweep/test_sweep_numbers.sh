@@ -60,7 +60,23 @@ sweep full --set 'clients=[{start: 1 s, rate: 99/s, keys: 1000,
     --vary 'network.links=rate 20kbit,rate 1gbit'
 says '/s ! .*20kbit$'
 says_not '!.*1gbit|identical'
-says '^  busiest +link from client 2 to n1, (99|100) % with .*20kbit$'
+says '^  busiest +link from (client 2 to n1|n1 to client 2), (99|100) % with .*20kbit$'
+
+sweep backlog --set nodes.program=broker --vary clients.0.config.processing=1ms,40ms \
+    --set 'clients=[{program: consumer, config: {topics: a}},
+        {program: producer, rate: 50/s, start: 1 s, stop: 5 s, config: {topics: a}}]'
+says ' steady-confirm-rate +steady-delivery-rate '
+says '/s ! .*=40ms$'
+says_not '!.*=1ms'
+
+# Neither the set-up nor the time after the script counts as load.
+put='require("kv").put("a", 1)'
+load="load{rate=\"80/s\", duration=\"2 s\", mix={put=function() $put end}}"
+sweep script --set "clients=[{start: 1 s, script: '$load'}]"
+says 'mean throughput (49|50)\../s'
+has script/summary.json '"runs_overloaded" *: 2'
+sweep warm --set "clients=[{start: 1 s, script: '$put sleep(\"3 s\") $load'}]"
+says 'disk of n1, 50 %'
 
 # The fault hits in a few of the seeds.
 sweep rare --seeds 1..12 --set clients.0.stop=9s --vary nodes.count=1 \
@@ -88,4 +104,4 @@ has rare/heat-outages_ns.svg ">0 \[$count\]<"
 has rare/line-latency_p99_ns.svg '>\?<'
 expect 0 "$seedbed" report full
 has full/report.html '/s !<'
-has full/report.html '<td>link from client 2 to n1, '
+has full/report.html '<td>link from (client 2 to n1|n1 to client 2), '
