@@ -220,7 +220,7 @@ on_send(Metrics *metrics, const Fact *fact)
 
     if (fact->node > metrics->node_count) {
         metrics->clients_from = metrics->clients_from ?: metrics->now;
-        pile_add(&metrics->requests, metrics->now, 0);
+        wait_trend_add(&metrics->requests, metrics->now, 0);
         metrics->clients_to = metrics->now;
     }
     metrics->total.sent++;
@@ -534,7 +534,7 @@ on_outcome(Metrics *metrics, const uint64_t *values, const Record *record)
         failover_time_success(&metrics->failover_time, operation->invoked_at,
                               metrics->now, record->peer);
         histogram_add(metrics->latency, latency);
-        pile_add(&metrics->waits, operation->invoked_at, latency);
+        wait_trend_add(&metrics->waits, operation->invoked_at, latency);
         if (metrics->rows != NULL) {
             GArray *row =
                 metrics->window_rows[metrics->row_count % WINDOW_ROWS];
@@ -610,7 +610,8 @@ metrics_find_busiest(Metrics *metrics, const struct CellWorld *world)
 {
     SimTime from = metrics->clients_from, start = SIM_NEVER;
     SimTime to = metrics->clients_to ?: metrics->now, stop = 0;
-    SimTime loaded = pile_time(&metrics->requests, 5); /* after a set-up */
+    SimTime loaded =
+        wait_trend_time(&metrics->requests, 5); /* after a set-up */
 
     for (unsigned i = 0; i < metrics->scenario->client_group_count; i++) {
         const ClientGroup *group = &metrics->scenario->clients[i];

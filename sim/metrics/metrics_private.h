@@ -10,6 +10,7 @@
 #include "sim/scenario/plan.h"
 #include "sim/util/histogram.h"
 #include "sim/util/whole_file.h"
+#include "sim/util/wait_trend.h"
 
 enum {
     ROLE_LEADER = 3,
@@ -97,8 +98,8 @@ struct Metrics {
     uint64_t disk_max_bytes, disk_max_files;
     /* When clients first sent a message, and last sent or got one; or 0. */
     SimTime clients_from, clients_to;
-    Pile requests, waits; /* messages of clients; answered operations */
-    SimTime client_step;  /* when a client last did anything */
+    WaitTrend requests, waits; /* messages of clients; answered operations */
+    SimTime client_step;       /* when a client last did anything */
     Busiest busiest;
     uint64_t reads, removals, streams_opened;
     uint64_t faults[FAULT_KIND_COUNT];

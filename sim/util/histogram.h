@@ -6,14 +6,10 @@
 #ifndef SEEDBED_HISTOGRAM_H
 #define SEEDBED_HISTOGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HISTOGRAM_STEPS   128u
 #define HISTOGRAM_BUCKETS (58u * HISTOGRAM_STEPS)
-#define PILE_SLOTS        128u
-#define PILE_SLOT_BITS    26 /* 67 ms */
-#define PILE_MIN          20 /* a smaller queue may be chance */
 
 /* All zero is an empty histogram. About 58 KiB. */
 typedef struct Histogram {
@@ -31,17 +27,5 @@ void histogram_remove(Histogram *histogram, uint64_t value);
 uint64_t histogram_quantile(const Histogram *histogram, unsigned ppm);
 /* Returns the mean, rounded down, or 0 if there are no values. */
 uint64_t histogram_mean(const Histogram *histogram);
-
-/* A histogram of when waits began, in ns. All zero is an empty one. */
-typedef struct Pile {
-    uint64_t total, counts[PILE_SLOTS], sums_us[PILE_SLOTS];
-    unsigned doublings; /* of the time that a slot covers */
-} Pile;
-
-void pile_add(Pile *pile, uint64_t began, uint64_t wait);
-/* Returns when @percent of the waits had begun, rounded down to a slot. */
-uint64_t pile_time(const Pile *pile, unsigned percent);
-/* Returns the value of the metric waits_grew. */
-bool pile_grows(const Pile *pile);
 
 #endif

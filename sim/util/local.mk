@@ -50,3 +50,4 @@ HOST_FILES += %D%/whole_file
 
 EXTRA_DIST += %D%/README.md
 libsim_a_SOURCES += %D%/bind_dates.c %D%/bind_dates.h %D%/mount_wire.h
+libsim_a_SOURCES += %D%/wait_trend.c %D%/wait_trend.h

@@ -86,7 +86,7 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
     long refusal;
 
     if (transfer->bytes->partly_sent && sock->error != 0) {
-        return -EIO; /* the call returns its count, and the next one the error */
+        return -EIO; /* this call returns its count, the next the error */
     }
     refusal = may_send_tcp(sock);
     if (refusal < 0 || size == 0) {

@@ -10,6 +10,7 @@
 #include "sim/checks/checks.h"
 #include "sim/metrics/outage.h"
 #include "sim/util/histogram.h"
+#include "sim/util/wait_trend.h"
 
 typedef enum MeterCount {
     METER_PUBLISHED,
@@ -147,7 +148,7 @@ typedef struct Meter {
     uint64_t term;               /* in which it began */
     bool serving;
     MeterChart *chart; /* NULL: nothing is drawn */
-    Pile pile;         /* of deliveries */
+    WaitTrend trend;   /* of deliveries */
 } Meter;
 
 extern const Companion meter_companion;

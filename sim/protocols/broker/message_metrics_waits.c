@@ -80,8 +80,8 @@ void
 meter_waits_taken(Meter *meter, const MeterMessage *message,
                   const MeterClient *consumer)
 {
-    pile_add(&meter->pile, message->due,
-             checks_now(meter->checks) - message->due);
+    wait_trend_add(&meter->trend, message->due,
+                   checks_now(meter->checks) - message->due);
     add(meter, METER_DELIVERY, consumer, message->topic, message->due,
         checks_now(meter->checks), false);
 }
@@ -291,7 +291,7 @@ meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
 {
     const Scenario *scenario = checks_scenario(meter->checks);
 
-    if (pile_grows(&meter->pile)) {
+    if (wait_trend_grows(&meter->trend)) {
         function(data, "waits_grew", 1);
     }
     report_topics(meter, function, data);

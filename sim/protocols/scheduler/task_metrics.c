@@ -117,7 +117,8 @@ static void
 start_attempt(Census *census, CensusTask *task, const TaskEvent *event)
 {
     if (!task->started && task->queued != SIM_NEVER) {
-        pile_add(&census->pile, task->queued, census->now - task->queued);
+        wait_trend_add(&census->trend, task->queued,
+                       census->now - task->queued);
     }
     end_wait(census, task);
     census->unstarted -= !task->started;

@@ -10,6 +10,7 @@
 #include "sim/checks/checks.h"
 #include "sim/metrics/charts/curve.h"
 #include "sim/util/histogram.h"
+#include "sim/util/wait_trend.h"
 
 /* A task that has not ended. */
 typedef struct CensusTask {
@@ -102,7 +103,7 @@ typedef struct Census {
     CensusChart *chart;      /* NULL: nothing is drawn */
     CensusListener listener; /* or NULL */
     void *listener_self;
-    Pile pile; /* of the waits of tasks that started */
+    WaitTrend trend; /* of the waits of tasks that started */
 } Census;
 
 extern const Companion census_companion;

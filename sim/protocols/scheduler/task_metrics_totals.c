@@ -217,7 +217,7 @@ census_metrics_totals(const void *family, MetricsEach function, void *data)
     if (census->nodes != NULL) {
         report(census, function, data);
     }
-    if (pile_grows(&census->pile)) {
+    if (wait_trend_grows(&census->trend)) {
         function(data, "waits_grew", 1);
     }
 }

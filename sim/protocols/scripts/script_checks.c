@@ -13,6 +13,7 @@
 #include "sim/metrics/lower_bounds.h"
 #include "sim/scenario/scenario.h"
 #include "sim/util/histogram.h"
+#include "sim/util/wait_trend.h"
 
 #define SCRIPT_METRICS_MAX   128u
 #define SUMMARY_METRICS_SIZE 1000u /* bytes of their lines */
@@ -51,7 +52,7 @@ typedef struct ScriptChecks {
      * prefix of their metrics. */
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
-    Pile pile;       /* of the operations of load{} that began */
+    WaitTrend trend; /* of the operations of load{} that began */
     int faults_in_force;
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
@@ -286,7 +287,7 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
                           &values[SCRIPT_BEGUN_KEY])) {
             SimTime now = checks_now(self->checks);
 
-            pile_add(&self->pile, now - MIN(values[0], now), values[0]);
+            wait_trend_add(&self->trend, now - MIN(values[0], now), values[0]);
         }
         if (text[0] != '\0') {
             add_time(self, host, text, values[0]);
@@ -439,7 +440,7 @@ totals(const void *family, MetricsEach function, void *data)
 {
     const ScriptChecks *self = family;
 
-    if (pile_grows(&self->pile)) {
+    if (wait_trend_grows(&self->trend)) {
         function(data, "waits_grew", 1);
     }
     for (unsigned i = 0; i < self->metrics->len; i++) {
