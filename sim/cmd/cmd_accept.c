@@ -6,7 +6,6 @@
 
 #include "sim/cmd/command.h"
 #include "sim/findings/findings.h"
-#include "sim/scenario/catalogue.h"
 #include "sim/util/whole_file.h"
 
 /* Leaves @path alone unless it can be read back with @text. */
@@ -142,12 +141,6 @@ cmd_accept(int argc, char **argv)
             command_complain(
                 "accept",
                 "%s: found no such file of the test; use --known FILE", file);
-            return RUN_BAD_ARGUMENTS;
-        }
-        if (part->known == NULL && catalogue_is_installed(file)) {
-            command_complain("accept",
-                             "%s: found a built-in scenario; use --known FILE",
-                             file);
             return RUN_BAD_ARGUMENTS;
         }
         path = g_strdup(part->known) ?: known_failures_path(file);
