@@ -8,10 +8,10 @@
 static void draw(const Cell *cell, NodeId peer, CellLink *link);
 static bool is_local(const Cell *cell, NodeId peer);
 
-static SimTime
-delay_from(const Cell *cell, NodeId peer)
+SimTime
+cell_link_delay(const Cell *cell, NodeId from, NodeId to)
 {
-    const NetemConfig *config = ways_between(cell->world->ways, peer, cell->id);
+    const NetemConfig *config = ways_between(cell->world->ways, from, to);
 
     return MAX(cell->world->scenario->floor,
                config != NULL ? config->distance + config->delay : 0);
@@ -42,7 +42,7 @@ cell_link(Cell *cell, NodeId peer)
             scenario_machine(cell->world->scenario, cell->id)) {
         link->link.uplink = &cell->uplink;
     }
-    link->delay_back = delay_from(cell, peer);
+    link->delay_back = cell_link_delay(cell, peer, cell->id);
     draw(cell, peer, link);
     return link;
 }
@@ -102,7 +102,7 @@ cell_links_changed(Cell *cell)
             ways_between(cell->world->ways, cell->id, peer);
         SimTime before = link->delay_back;
 
-        link->delay_back = delay_from(cell, peer);
+        link->delay_back = cell_link_delay(cell, peer, cell->id);
         if (link->delay_back < before && cell->only_link == 0) {
             tcp_burst_hasten(cell, peer, before);
         }

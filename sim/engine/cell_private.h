@@ -87,6 +87,8 @@ bool cell_knows_answer(const Cell *cell);
 bool cell_take_answer(Cell *cell);
 void cell_forget_answers(Cell *cell);
 void cell_ahead_free(Cell *cell);
+/* Returns the delay between two hosts, without jitter. */
+SimTime cell_link_delay(const Cell *cell, NodeId from, NodeId to);
 /* Gives new random streams to all links. */
 void cell_links_redraw(Cell *cell);
 void cell_links_free(Cell *cell);

@@ -3,6 +3,7 @@
  * to the program. */
 #include "sim/engine/tcp.h"
 
+#include "sim/engine/cell_private.h"
 #include "sim/engine/tcp_flow.h"
 #include "sim/util/streams.h"
 
@@ -408,10 +409,7 @@ tcp_answer_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
 SimTime
 tcp_delay(const Cell *cell, NodeId peer)
 {
-    const NetemConfig *config = ways_between(cell->world->ways, cell->id, peer);
-
-    return MAX(cell->world->scenario->floor,
-               config != NULL ? config->distance + config->delay : 0);
+    return cell_link_delay(cell, cell->id, peer);
 }
 
 /* Sends a reset once, as one packet. Returns false if it was lost. */

@@ -58,7 +58,7 @@ waits() {
 waits 1 'failover-time <= 400 ms'
 waits 1 'failover_max_ns <= 400 ms'
 waits 1 'outage <= 400 ms'
-says 'steady-outage 0.(4[89]|5.). s; the run ends in an outage$'
+says 'steady-outage 0.485 s; the run ends in an outage$'
 waits 2 'failover_max_ns <= 2 s'
 says 'not judged, no node leads at the end of the run'
 for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \

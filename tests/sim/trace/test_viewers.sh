@@ -144,7 +144,7 @@ judge "$run"
 capinfos "$run/capture.pcapng" >"$folder/infos"
 grep -q 'seed 7; virtual time 0' "$folder/infos" || fail "no word of the seed"
 grep -q 'Time resolution = 0x09' "$folder/infos" || fail "no nanoseconds"
-for what in 'name: "faults"' 'name: "partition n' 'name: "leader, term [2-9]"' \
+for what in 'name: "faults"' 'name: "partition n' 'name: "leader, term 3"' \
     'name: "n1 commit index"' 'name: "messages on their way"' \
     'name: "client 6 operations"' 'name: "write .* without an answer"'; do
     grep -q "$what" "$folder/decoded" || fail "Perfetto: no $what"
