@@ -230,6 +230,7 @@ typedef struct Expect {
     SimTime back_within;      /* for Linux programs; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */
+    bool liveness_lasting;    /* until the end, and at each node of the core */
     ScenarioScript observer;
     const NodeGroup *hosts; /* Scenario.hosts, for the observer */
     unsigned host_group_count;
