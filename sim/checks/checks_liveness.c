@@ -13,10 +13,13 @@
 #include "nodes/probes.h"
 #include "nodes/quantity.h"
 #include "sim/checks/core_quorum.h"
+#include "sim/checks/lasting.h"
 #include "sim/scenario/plan.h"
 
 /* Clients use only smaller process numbers. */
 #define PROCESSES_MAX (1u << 24)
+/* Lasting progress is judged this often in the time that it may take. */
+#define LOOKS 64u
 
 /* The messages of a node to the core since the healing. */
 typedef enum Contact { CONTACT_NONE, CONTACT_LOST, CONTACT_MADE } Contact;
@@ -45,6 +48,9 @@ typedef struct ChecksLiveness {
     uint64_t invoked_count;
     bool has_operation;
     bool had_clients; /* a client began an operation before */
+    Lasting *lasting; /* NULL: not asked for */
+    SimTime look_at, longest;
+    bool links_faulty; /* outside of the core, for good */
 } ChecksLiveness;
 
 static void note_contacts(ChecksLiveness *live, const Record *record);
@@ -64,6 +70,10 @@ on_fact(void *family, const Fact *fact)
     ChecksLiveness *live = family;
     SimTime within = checks_expect(live->checks)->liveness_within;
 
+    if (fact->kind == FACT_RELEASE || live->core != NULL) {
+        live->links_faulty |= fact->fault_kind != FAULT_NONE &&
+                              fault_kind_is(fact->fault_kind, FAULT_LINKS);
+    }
     if (fact->fault_kind != FAULT_HEAL_CORE || fact->hosts == NULL ||
         live->core != NULL) {
         return;
@@ -73,6 +83,11 @@ on_fact(void *family, const Fact *fact)
     live->until = live->since + within;
     live->lacks = "the run ended before the time was up";
     checks_alarm(live->checks, live->until);
+    if (checks_expect(live->checks)->liveness_lasting) {
+        live->lasting =
+            lasting_new(checks_cluster(live->checks), live->core, within);
+        checks_alarm(live->checks, live->since);
+    }
     come_true(live, &live->has_leader, finds_leader(live, CONTACT_MADE));
 }
 
@@ -165,7 +180,7 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         return; /* see record_administers() */
     }
     live->had_clients = live->had_clients || probe == PROBE_CLIENT_INVOKE;
-    if (live->core == NULL || live->judged) {
+    if (live->core == NULL || (live->judged && live->lasting == NULL)) {
         return;
     }
     switch (probe) {
@@ -190,6 +205,10 @@ on_invoke(ChecksLiveness *live, uint64_t process)
     if (process >= live->invoked->len) {
         g_array_set_size(live->invoked, (guint)process + 1);
     }
+    if (live->lasting != NULL &&
+        g_array_index(live->invoked, uint8_t, process) == 0) {
+        lasting_invoke(live->lasting, checks_now(live->checks));
+    }
     g_array_index(live->invoked, uint8_t, process) = 1;
     live->invoked_count++;
 }
@@ -199,10 +218,13 @@ on_outcome(ChecksLiveness *live, const uint64_t *values)
 {
     uint64_t process = values[0];
 
-    if (process < live->invoked->len) {
-        come_true(live, &live->has_operation,
-                  g_array_index(live->invoked, uint8_t, process) != 0 &&
-                      client_answered(values[1]));
+    if (process < live->invoked->len &&
+        g_array_index(live->invoked, uint8_t, process) != 0) {
+        come_true(live, &live->has_operation, client_answered(values[1]));
+        if (live->lasting != NULL) {
+            lasting_outcome(live->lasting, checks_now(live->checks),
+                            client_answered(values[1]));
+        }
         g_array_index(live->invoked, uint8_t, process) = 0;
     }
 }
@@ -239,14 +261,8 @@ come_true(ChecksLiveness *live, bool *what, bool true_now)
 /* The time is over. Reports only the first missing step, because the later ones
  * follow from it. */
 static void
-alarm_rings(void *family)
+judge_first(ChecksLiveness *live)
 {
-    ChecksLiveness *live = family;
-
-    if (live->core == NULL || live->judged ||
-        checks_now(live->checks) < live->until) {
-        return;
-    }
     live->judged = true;
     live->lacks = excuse(live);
     if (live->lacks != NULL) {
@@ -274,17 +290,86 @@ alarm_rings(void *family)
 }
 
 static void
+judge_lasting(ChecksLiveness *live, SimTime now)
+{
+    const ClusterNode *nodes = checks_cluster(live->checks)->nodes;
+    g_autofree char *what = NULL;
+    NodeId leader = 0;
+
+    for (NodeId id = 1; id <= live->node_count; id++) {
+        if (leads_core(live, id) &&
+            (leader == 0 || nodes[id].term > nodes[leader].term)) {
+            leader = id;
+        }
+    }
+    what =
+        lasting_judge(live->lasting, now, leader,
+                      leader != 0 && !live->core[leader] && live->links_faulty);
+    live->longest = lasting_longest(live->lasting);
+    if (what != NULL && !live->missed && live->lacks == NULL) {
+        live->until = now;
+        live->lacks = excuse(live);
+        if (live->lacks == NULL) {
+            miss(live, "%s", what);
+        }
+    }
+}
+
+static void
+alarm_rings(void *family)
+{
+    ChecksLiveness *live = family;
+    SimTime now = checks_now(live->checks);
+
+    if (live->core != NULL && !live->judged) {
+        if (now >= live->until) {
+            judge_first(live);
+        } else {
+            checks_alarm(live->checks, live->until);
+        }
+    }
+    if (live->lasting == NULL) {
+        return;
+    }
+    if (now >= live->look_at) {
+        judge_lasting(live, now);
+        live->look_at =
+            now + checks_expect(live->checks)->liveness_within / LOOKS;
+    }
+    checks_alarm(live->checks, live->look_at);
+}
+
+static void
+finish(void *family, SimTime at)
+{
+    ChecksLiveness *live = family;
+
+    if (live->lasting == NULL) {
+        return;
+    }
+    judge_lasting(live, at);
+    if (!live->missed && live->lacks == NULL &&
+        !lasting_worked(live->lasting, at)) {
+        live->lacks = "the core had no work towards the end";
+    }
+}
+
+static void
 fill_result(const void *family, CriterionResult *result)
 {
     const ChecksLiveness *live = family;
     SimTime within = checks_expect(live->checks)->liveness_within;
     g_autofree char *text = quantity_text_duration(within);
 
-    g_snprintf(result->text, sizeof(result->text), "liveness within %s", text);
+    g_snprintf(result->text, sizeof(result->text), "%sliveness within %s",
+               checks_expect(live->checks)->liveness_lasting ? "lasting " : "",
+               text);
     g_strlcpy(result->check, "liveness", sizeof(result->check));
     result->unit = CRITERION_DURATION;
     result->bound = within;
-    result->measured = live->missed ? UINT64_MAX : live->last - live->since;
+    result->measured = live->missed
+                           ? UINT64_MAX
+                           : MAX(live->last - live->since, live->longest);
     result->holds = !live->missed;
     result->judged = live->lacks == NULL;
     /* If the seed's own random choices excuse the core, the scenario need not
@@ -374,6 +459,7 @@ destroy(void *family)
     ChecksLiveness *live = family;
 
     g_array_free(live->invoked, TRUE);
+    g_free(live->lasting);
     g_free(live->contacts);
     g_free(live->core);
     g_free(live);
@@ -384,7 +470,7 @@ const CheckFamily checks_liveness_family = {
     .asked = asked,
     .make = make,
     .observe = on_record,
-    .facts = CHECK_BIT(FACT_FAULT),
+    .facts = CHECK_BIT(FACT_FAULT) | CHECK_BIT(FACT_RELEASE),
     .fact = on_fact,
     .probes =
         CHECK_PROBES(PROBE_CLIENT_INVOKE, PROBE_CLIENT_OUTCOME, PROBE_BUGGIFY),
@@ -394,6 +480,7 @@ const CheckFamily checks_liveness_family = {
                   STATEMENT_BIT(STATEMENT_COMMIT),
     .statement = on_statement,
     .alarm = alarm_rings,
+    .finish = finish,
     .result = fill_result,
     .free = destroy,
 };

@@ -6,6 +6,7 @@ libsim_a_SOURCES += %D%/checks.c %D%/checks.h %D%/checks.def
 libsim_a_SOURCES += %D%/checks_answers.c %D%/checks_answers.h
 libsim_a_SOURCES += %D%/checks_leaders.c %D%/checks_leaders.h
 libsim_a_SOURCES += %D%/checks_liveness.c %D%/checks_liveness.h
+libsim_a_SOURCES += %D%/lasting.c %D%/lasting.h
 libsim_a_SOURCES += %D%/checks_private.h %D%/checks_setup.c
 libsim_a_SOURCES += %D%/core_quorum.c %D%/core_quorum.h
 libsim_a_SOURCES += %D%/criteria.c %D%/criteria.h

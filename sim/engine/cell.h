@@ -326,6 +326,8 @@ void cell_facts_clear(FactList *facts);
 /* From @now on, each new SYNC and READ takes @extra longer. If that is less
  * than before, those that wait for the disk get faster, too. */
 void cell_slow_disk(Cell *cell, SimTime now, SimTime extra);
+/* Ends each SYNC and READ that is under way, however slow it began. */
+void cell_heal_disk(Cell *cell, SimTime now);
 /* If events wait in the inbox, makes sure that the CPU will take the next. */
 void cell_wake(Cell *cell);
 /* Returns the link to @peer, or NULL if there is none. */

@@ -191,6 +191,27 @@ cell_slow_disk(Cell *cell, SimTime now, SimTime extra)
 }
 
 void
+cell_heal_disk(Cell *cell, SimTime now)
+{
+    SimTime gain = SIM_NEVER;
+
+    for (unsigned i = 0; i < cell->operations->len; i++) {
+        CellDiskOperation *operation =
+            &g_array_index(cell->operations, CellDiskOperation, i);
+
+        operation->extra = 0;
+        if (operation->due > now + 1 + i) {
+            gain = operation->due - (now + 1 + i);
+            operation->due -= gain;
+            emit(cell, operation, cell_seq(cell));
+        }
+    }
+    if (cell->disk != NULL) {
+        disk_free_earlier(cell->disk, gain);
+    }
+}
+
+void
 cell_disk_abandon(Cell *cell)
 {
     /* The first one has begun. */

@@ -8,6 +8,49 @@ static void release(World *world, Active *active, NodeId id);
 static void tell(World *world, const Active *active, const uint8_t *core);
 static bool is_of_links(FaultKind kind);
 
+/* A clock that jumps this far stays wrong. */
+#define WRONG_CLOCK ((int64_t)(60 * SIM_S))
+
+static unsigned
+count_nodes(const World *world, const uint8_t *set)
+{
+    unsigned count = 0;
+
+    for (unsigned id = 1; id <= world->shared->scenario->cluster_count; id++) {
+        count += set[id] != 0;
+    }
+    return count;
+}
+
+/* Marks the nodes whose faults have no end, as long as a majority is left. Of a
+ * fault of links, only a side that is a minority counts. */
+static void
+mark_lasting(const World *world, uint8_t *unfit)
+{
+    unsigned nodes = world->shared->scenario->cluster_count;
+    unsigned most = (nodes - 1) / 2;
+
+    for (NodeId id = 1; id <= nodes && count_nodes(world, unfit) < most; id++) {
+        for (unsigned i = 0; i < world->plan->count; i++) {
+            const Active *active = &world->actives[i];
+            const Fault *fault = active->fault;
+            const uint8_t *side = active->nodes;
+
+            if (!active->applied ||
+                (fault->kind == FAULT_CLOCK_STEP
+                     ? ABS(fault->amount) < WRONG_CLOCK
+                     : !active->in_force || fault->duration > 0 ||
+                           fault->kind == FAULT_UPGRADE)) {
+                continue;
+            }
+            if (!side[id] && is_of_links(fault->kind)) {
+                side = active->peers;
+            }
+            unfit[id] |= side[id] && count_nodes(world, side) <= most;
+        }
+    }
+}
+
 /* Marks the nodes that a quorum must not need: those that may have forgotten
  * acknowledged data, refuse their disk, or crashed by themselves. */
 void
@@ -30,18 +73,16 @@ world_core_unfit(const World *world, uint8_t *unfit)
             }
         }
     }
+    if (world->shared->scenario->expect.liveness_lasting) {
+        mark_lasting(world, unfit);
+    }
 }
 
 bool
 world_core_is_quorum(const World *world, const Active *active)
 {
-    unsigned nodes = world->shared->scenario->cluster_count;
-    unsigned count = 0;
-
-    for (unsigned id = 1; id <= nodes; id++) {
-        count += active->nodes[id] != 0;
-    }
-    return count >= nodes / 2 + 1;
+    return count_nodes(world, active->nodes) >
+           world->shared->scenario->cluster_count / 2;
 }
 
 void
@@ -58,6 +99,13 @@ world_core_heal(World *world, Active *heal)
         Active *active = &world->actives[i];
         bool freed;
 
+        if (active->applied && active->fault->kind == FAULT_DISK_SLOW) {
+            for (unsigned id = 1; id <= nodes; id++) {
+                if (active->nodes[id] && heal->nodes[id]) {
+                    cell_heal_disk(shared->cells[id], world->now);
+                }
+            }
+        }
         if (active == heal || !active->in_force) {
             continue;
         }

@@ -129,6 +129,39 @@ static const Nemesis packages[] = {
      " for: 0.5..3 s}\n"
      "- {kind: segment, every: 12 s, nodes: clients, amount: 536..1448 B,"
      " for: 0.5..3 s}\n"},
+    {"gray",
+     "node 1 half works, for good: its links lose one direction or large "
+     "packets, its disk hangs or damages files, its clock is hours off",
+     "- {kind: partition-one-way, every: 20 s, nodes: n1, to: one}\n"
+     "- {kind: partition-one-way, every: 20 s, nodes: one, to: n1}\n"
+     "- {kind: partition-one-way, every: 90 s, nodes: n1}\n"
+     "- {kind: partition-one-way, every: 90 s, nodes: rest, to: n1}\n"
+     "- {kind: partition, every: 30 s, nodes: n1, to: one}\n"
+     "- {kind: flap, every: 40 s, nodes: n1, period: 400 ms}\n"
+     "- {kind: flap, every: 60 s, nodes: n1, period: 3 s}\n"
+     "- {kind: clog, every: 60 s, nodes: n1, to: one}\n"
+     "- {kind: link, every: 10 s, nodes: n1, netem: mtu 1400 drop}\n"
+     "- {kind: link, every: 40 s, nodes: n1, netem: loss 30%}\n"
+     "- {kind: link, every: 40 s, nodes: n1, netem: delay +100ms}\n"
+     "- {kind: link, every: 40 s, nodes: n1, netem: rate 100kbit}\n"
+     "- {kind: block, every: 60 s, nodes: n1, period: 1 s,"
+     " amount: 100..900 ms}\n"
+     "- {kind: block-send, every: 120 s, nodes: n1}\n"
+     "- {kind: block-receive, every: 120 s, nodes: n1}\n"
+     "- {kind: crash, every: 120 s, nodes: n1}\n"
+     "- {kind: pause, every: 120 s, nodes: n1}\n"
+     "- {kind: slow, every: 30 s, nodes: n1, amount: 1..50 ms}\n"
+     "- {kind: memory, every: 30 s, nodes: n1, amount: 1..64 KiB}\n"
+     "- {kind: clock-step, every: 10 s, nodes: n1, amount: -24..24 h}\n"
+     "- {kind: clock-drift, every: 40 s, nodes: n1, amount: -1000..1000 ppm}\n"
+     "- {kind: disk-slow, every: 20 s, nodes: n1, amount: 0.1..5 s}\n"
+     "- {kind: disk-slow, every: 15 s, nodes: n1, amount: 1 h}\n"
+     "- {kind: disk-full, every: 90 s, nodes: n1}\n"
+     "- {kind: disk-eio, every: 90 s, nodes: n1}\n"
+     "- {kind: disk-bit-flip, every: 1 s, nodes: n1}\n"
+     "- {kind: disk-misdirect, every: 30 s, nodes: n1}\n"
+     "- {kind: disk-lost-sync, every: 60 s, nodes: n1}\n"
+     "- {kind: disk-wipe, every: 60 s, nodes: n1}\n"},
 };
 
 const Nemesis *

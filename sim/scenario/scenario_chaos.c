@@ -360,22 +360,23 @@ swarm(ScenarioReader *reader, Scenario *scenario, unsigned first, Swarm how)
 }
 
 /* Returns the name of what is drawn together: a package, or a single entry, by
- * its kind and its index among the entries of this kind. */
+ * its kind and its index among the entries of this kind. The entries of `gray`
+ * are single, because together they would only kill their node. */
 static char *
 unit_of(const Scenario *scenario, unsigned index)
 {
     const FaultRate *rate = &scenario->rates[index];
     unsigned twins = 0;
 
-    if (rate->package != NULL) {
+    if (rate->package != NULL && strcmp(rate->package, "gray") != 0) {
         return g_strdup_printf("faults.swarm nemesis %s", rate->package);
     }
     for (unsigned i = 0; i < index; i++) {
-        twins += scenario->rates[i].package == NULL &&
+        twins += scenario->rates[i].package == rate->package &&
                  scenario->rates[i].kind == rate->kind;
     }
-    return g_strdup_printf("faults.swarm %s %u", fault_kind_name(rate->kind),
-                           twins);
+    return g_strdup_printf("faults.swarm %s%s %u", rate->package ?: "",
+                           fault_kind_name(rate->kind), twins);
 }
 
 /* Draws from @low to @high thousandths, uniform in the logarithm, so that twice

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds work that a healed core leaves undone, for expect.liveness.lasting:
+ * operations of clients, entries to commit, and nodes that lag. */
+#ifndef SEEDBED_LASTING_H
+#define SEEDBED_LASTING_H
+
+#include "sim/metrics/cluster_view.h"
+
+typedef struct Lasting Lasting;
+
+/* No work may wait for @within. @view and @core (flags by node) are borrowed
+ * until the result is freed with g_free(). */
+Lasting *lasting_new(const ClusterView *view, const uint8_t *core,
+                     SimTime within);
+/* Call these two for the operations that begin after the healing. */
+void lasting_invoke(Lasting *lasting, SimTime now);
+void lasting_outcome(Lasting *lasting, SimTime now, bool answered);
+/* Call it often, and at the end. @leader leads the core, or is 0. @cut_off says
+ * that its links are faulty, so that nodes may lag. Returns what has waited too
+ * long, which the caller owns, or NULL. */
+char *lasting_judge(Lasting *lasting, SimTime now, NodeId leader, bool cut_off);
+/* Returns the longest wait so far. */
+SimTime lasting_longest(const Lasting *lasting);
+/* Returns true if any work was done in the time `within` before @now. */
+bool lasting_worked(const Lasting *lasting, SimTime now);
+
+#endif
