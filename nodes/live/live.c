@@ -457,9 +457,9 @@ open_all(Live *live)
     live_leader_init(&live->leader, &live->loop, live->config, live->net);
     if (live->config->task != LIVE_RUN ||
         live_network_listen(live->net, &error)) {
-        live->disk =
-            live_disk_open(live->config->data, live->config->io_threads,
-                           &live->traits, live_events_wake, live, &error);
+        live->disk = live_disk_open(
+            live->config->data, live->config->io_threads, &live->traits,
+            live->config->task == LIVE_RECOVER, live_events_wake, live, &error);
     }
     if (live->disk != NULL && live_program_claim(live->config, &error)) {
         live->folders = live_folders_open(

@@ -15,6 +15,7 @@ libnodes_a_SOURCES += %D%/raft_read.c %D%/raft_read.h
 libnodes_a_SOURCES += %D%/raft_record.c %D%/raft_record.h
 libnodes_a_SOURCES += %D%/raft_recovery.c %D%/raft_recovery.h
 libnodes_a_SOURCES += %D%/raft_replication.c %D%/raft_replication.h
+libnodes_a_SOURCES += %D%/raft_scrub.c
 libnodes_a_SOURCES += %D%/raft_snapshot.c %D%/raft_snapshot.h
 libnodes_a_SOURCES += %D%/raft_storage.c %D%/raft_storage.h
 libnodes_a_SOURCES += %D%/raft_transfer.c %D%/raft_transfer.h

@@ -4,6 +4,7 @@
 #include "nodes/raft/raft.h"
 
 #include <string.h>
+#include <xxhash.h>
 
 #include "nodes/bugs.h"
 #include "nodes/cold.h"
@@ -72,6 +73,7 @@ raft_handle(Raft *raft, const Input *input, Effects *fx)
     case INPUT_START:
         g_assert(raft->phase == RAFT_STARTING);
         raft->incarnation = input->start.incarnation;
+        raft->scrub.idle_since = raft->now;
         if (raft->witness) {
             effects_probe(fx, PROBE_RAFT_WITNESS, NULL, 0, slice_of(NULL, 0));
         }
@@ -151,6 +153,9 @@ raft_end(Raft *raft, Effects *fx)
         }
         if (!raft->stopping) {
             raft_snapshot_flush(raft, fx);
+            if (RARE(raft->now >= raft->scrub.due_at)) {
+                raft_scrub_flush(raft, fx);
+            }
         } else if (may_stop(raft)) {
             raft_halt(raft, "stopped", fx);
         }
@@ -302,6 +307,18 @@ raft_strange(Raft *raft, NodeId from, unsigned reason, Effects *fx)
 
     g_assert(raft->phase != RAFT_HALTED);
     effects_probe(fx, PROBE_RAFT_STRANGE, values, 2, slice_of(NULL, 0));
+}
+
+void
+raft_say(Effects *fx, uint64_t level, const char *format, ...)
+{
+    char *line = effects_alloc(fx, RAFT_REASON_MAX);
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_vsnprintf(line, RAFT_REASON_MAX, format, arguments);
+    va_end(arguments);
+    effects_probe(fx, PROBE_LOG, &level, 1, slice_text(line));
 }
 
 void
@@ -510,8 +527,8 @@ on_read(Raft *raft, const Input *input, Effects *fx)
 {
     if (raft->phase == RAFT_RECOVERING) {
         raft_recovery_read(raft, input, fx);
-    } else {
-        (void)raft_install_read(raft, input, fx);
+    } else if (!raft_install_read(raft, input, fx)) {
+        raft_scrub_read(raft, input, fx);
     }
 }
 
@@ -570,6 +587,7 @@ raft_settings_init(RaftSettings *settings)
         .snapshot_trailing = 1024,
         .snapshot_chunk = 256 * 1024,
         .segment_size = 1024 * 1024,
+        .scrub_interval = 60 * SIM_S,
         .sync_max_in_flight = 1,
         .pre_vote = true,
         .check_quorum = true,
@@ -661,6 +679,7 @@ raft_free(Raft *raft)
     raft_recovery_free(raft);
     raft_snapshot_free(raft);
     raft_install_free(raft);
+    XXH3_freeState(raft->scrub.hash);
     for (unsigned i = 1; i <= raft->node_count; i++) {
         g_free(raft->peers[i].inflight);
         frame_clear(&raft->peers[i].stream_frame);

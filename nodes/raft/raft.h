@@ -24,6 +24,7 @@
  * - raft_log, raft_record: entries in memory and on disk
  * - raft_storage: term and vote on disk, SYNCs, and answers that wait for them
  * - raft_recovery: what a restart reads
+ * - raft_scrub: checking and replacing files while the node runs
  * - raft_snapshot, raft_install: taking a snapshot; sending and receiving one
  * - raft_witness: voters without data
  * - raft_live: backups, and folders that are copies
@@ -125,6 +126,7 @@ typedef struct RaftSettings {
     uint64_t snapshot_trailing;  /* entries kept although a snapshot has them */
     uint64_t snapshot_chunk;     /* bytes written or sent at a time */
     uint64_t segment_size;       /* bytes after which a new log file begins */
+    uint64_t scrub_interval;     /* ns between two checks of all files */
     uint64_t sync_max_in_flight;
     bool pre_vote;
     bool check_quorum;
@@ -251,7 +253,23 @@ typedef struct RaftSnapshot {
     uint64_t index, term;
     uint64_t size;     /* bytes of the file */
     uint64_t checksum; /* its last word */
+    bool damaged;
 } RaftSnapshot;
+
+/* The check of the files. */
+typedef struct RaftScrub {
+    SimTime due_at, idle_since;
+    unsigned file; /* the one being checked; 0: none */
+    char name[RAFT_LOG_NAME_MAX];
+    uint64_t version;
+    Token token;           /* the READ under way, or 0 */
+    uint64_t offset, size; /* bytes found good; bytes that the READ asks for */
+    uint64_t index, last;  /* the entries that are left in a log file */
+    void *hash;            /* XXH3_state_t of a snapshot */
+    bool large;            /* the next record is longer than a chunk */
+    bool urgent, repairing;
+    uint64_t damaged_count;
+} RaftScrub;
 
 /* An AppendRequest that was packed in step @step. */
 typedef struct RaftPacked {
@@ -350,6 +368,7 @@ typedef struct Raft {
 
     RaftReads *reads;
     RaftSnapshot snapshot;
+    RaftScrub scrub;
     RaftRecovery *recovery;
     RaftSaving *saving;
     RaftReceiving *receiving;
@@ -397,6 +416,9 @@ Token raft_token(Raft *raft);
 void raft_send(Raft *raft, NodeId to, const RaftMessage *message, Token after,
                Effects *fx);
 COLD void raft_strange(Raft *raft, NodeId from, unsigned reason, Effects *fx);
+/* Writes a line to the log of the node. @level is a ProbeLog. */
+COLD void raft_say(Effects *fx, uint64_t level, const char *format, ...)
+    G_GNUC_PRINTF(3, 4);
 COLD void raft_halt(Raft *raft, const char *reason, Effects *fx);
 /* Returns true if this site of nodes/buggify.def fires now. */
 COLD bool raft_buggify(Raft *raft, unsigned site, Effects *fx);

@@ -80,7 +80,16 @@ raft_install_heartbeat(Raft *raft, NodeId id, Effects *fx)
 {
     RaftPeer *peer = &raft->peers[id];
 
-    if (++peer->install_quiet < RAFT_QUIET_HEARTBEATS) {
+    if (peer->install_read != 0) {
+        return; /* the follower waits for this node's disk */
+    }
+    /* A follower drops a snapshot with a wrong checksum without an answer. */
+    if (++peer->install_quiet == RAFT_PATIENT_HEARTBEATS &&
+        peer->install_index != 0 &&
+        peer->install_offset >= raft->snapshot.size) {
+        raft_scrub_suspect(raft);
+    }
+    if (peer->install_quiet < RAFT_QUIET_HEARTBEATS) {
         return;
     }
     peer->install_quiet = 0;
@@ -156,9 +165,9 @@ raft_install_read(Raft *raft, const Input *input, Effects *fx)
             send_chunk(raft, i, input->read.bytes, fx);
             peer->install_offset += input->read.bytes.size;
             pump(raft, i, fx);
+        } else {
+            raft_scrub_suspect(raft);
         }
-        /* If this node's disk has failed to read, a later heartbeat offers the
-         * snapshot again. */
         return true;
     }
     return false;

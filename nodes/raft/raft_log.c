@@ -83,9 +83,6 @@ raft_log_truncate(RaftLog *log, uint64_t from)
 void
 raft_log_compact(RaftLog *log, uint64_t first_index, Effects *fx)
 {
-    unsigned keep = 0;
-    uint64_t limit = UINT64_MAX;
-
     g_assert(first_index <= log->written_index + 1);
     if (first_index <= log->first_index) {
         return;
@@ -96,12 +93,21 @@ raft_log_compact(RaftLog *log, uint64_t first_index, Effects *fx)
     }
     log->first_index = first_index;
     tell_first(log, fx);
+    raft_log_remove_files(log, fx);
+}
+
+void
+raft_log_remove_files(RaftLog *log, Effects *fx)
+{
+    unsigned keep = 0;
+    uint64_t limit = UINT64_MAX;
+
     /* Entries of a file are valid up to the smallest index at which a later
      * file begins. */
     for (unsigned i = log->segments->len; i > 0; i--) {
         RaftSegment *segment = g_ptr_array_index(log->segments, i - 1);
 
-        if (limit <= first_index) {
+        if (limit <= log->first_index) {
             keep = i;
             break;
         }

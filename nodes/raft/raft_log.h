@@ -25,6 +25,7 @@
 #include "nodes/raft/raft_wire.h"
 
 #define RAFT_LOG_PREFIX   "raft-log-"
+#define RAFT_BAD_PREFIX   "raft-bad-" /* log files that --unsafe-recover kept */
 #define RAFT_LOG_NAME_MAX 32u
 #define RAFT_LOG_HEADER   64u
 #define RAFT_LOG_RECORD   56u
@@ -37,7 +38,8 @@ typedef struct RaftSegment {
     char name[RAFT_LOG_NAME_MAX];
     uint64_t first_index;
     uint32_t epoch;
-    bool dirty;          /* has bytes that may not be durable */
+    bool dirty; /* has bytes that may not be durable */
+    bool damaged;
     uint64_t last_write; /* the last valid index in it */
     uint64_t offset;     /* where in the log it begins */
 } RaftSegment;
@@ -105,6 +107,8 @@ void raft_log_truncate(RaftLog *log, uint64_t from);
 /* Drops the entries before @first_index from memory, and removes files that
  * have no others. */
 void raft_log_compact(RaftLog *log, uint64_t first_index, Effects *fx);
+/* Removes the files that have only entries before first_index. */
+void raft_log_remove_files(RaftLog *log, Effects *fx);
 /* Drops everything. The log continues after a snapshot that ends with entry
  * @index of term @term. @durable is the last index that is durable already, in
  * the log or in a snapshot. */

@@ -97,6 +97,10 @@ write_metrics(const void *self, SimTime now, MonitorPut put,
         "Last committed entry.");
     put(page, "seedbed_raft_applied_index", 0, raft->applied_index,
         "Last applied entry.");
+    put(page, "seedbed_raft_damaged_files_total", 0, raft->scrub.damaged_count,
+        "Files found damaged or unreadable.");
+    put(page, "seedbed_raft_repairing", 0, raft->scrub.repairing,
+        "1 while a damaged file is not yet replaced.");
     put(page, "seedbed_raft_log_bytes", 0, raft->applied_bytes,
         "Size of the entries applied since the last snapshot began.");
     put(page, "seedbed_raft_log_limit_bytes", 0, raft_snapshot_log_limit(raft),

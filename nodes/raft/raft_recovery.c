@@ -63,6 +63,11 @@ struct RaftRecovery {
     /* The largest and smallest durable offset found behind the damage, in files
      * of the same epoch or later. */
     uint64_t stamp, least_stamp;
+    /* For --unsafe-recover: the last entry found behind the damage, and the
+     * file that has a good beginning. */
+    uint64_t lost_index;
+    Slice bad_bytes;
+    char bad_name[RAFT_LOG_NAME_MAX];
 };
 
 static void list_files(Raft *raft, const Input *input);
@@ -232,6 +237,7 @@ raft_recovery_free(Raft *raft)
     if (recovery != NULL) {
         g_byte_array_unref(recovery->snapshot);
         g_array_unref(recovery->files);
+        slice_drop(&recovery->bad_bytes);
         g_ptr_array_unref(recovery->removals);
         g_free(recovery);
     }
@@ -366,6 +372,14 @@ choose_first(Raft *raft)
     recovery->cursor = 0;
 }
 
+static const char *
+bad_name(char out[RAFT_LOG_NAME_MAX], const char *name)
+{
+    g_snprintf(out, RAFT_LOG_NAME_MAX, RAFT_BAD_PREFIX "%s",
+               name + strlen(RAFT_LOG_PREFIX));
+    return out;
+}
+
 static void
 take_file(Raft *raft, LogFile *file, Slice bytes, Effects *fx)
 {
@@ -402,6 +416,10 @@ take_file(Raft *raft, LogFile *file, Slice bytes, Effects *fx)
     }
     if (recovery->damaged) {
         find_stamps(recovery, file, bytes, at);
+    }
+    if (recovery->damaged && at > 0 && raft->unsafe_recover) {
+        recovery->bad_bytes = slice_keep(bytes);
+        bad_name(recovery->bad_name, file->name);
     }
     if (at > 0) {
         keep_file(raft, file);
@@ -517,8 +535,33 @@ find_stamps(RaftRecovery *recovery, const LogFile *file, Slice bytes,
         if (raft_record_read_head(slice_sub(bytes, at, SIZE_MAX), &record) &&
             record.epoch == file->epoch) {
             recovery->stamp = MAX(recovery->stamp, record.durable);
+            recovery->lost_index = MAX(recovery->lost_index, record.index);
             recovery->least_stamp = MIN(recovery->least_stamp, record.durable);
         }
+    }
+}
+
+/* Copies the damaged log file, and renames those behind it. The next entry
+ * begins a new file, so later starts do not read up to the damage. */
+static void
+keep_damaged(Raft *raft, Effects *fx)
+{
+    RaftRecovery *recovery = raft->recovery;
+    uint64_t last = MAX(raft->log.last_index, raft->snapshot.index);
+
+    raft_say(fx, PROBE_LOG_WARNING,
+             "raft: the log is damaged: all entries after %" G_GUINT64_FORMAT
+             " are lost, at least %" G_GUINT64_FORMAT
+             "; their files are kept as " RAFT_BAD_PREFIX "*",
+             last, MAX(recovery->lost_index, last) - last);
+    if (recovery->bad_bytes.size > 0) {
+        effects_write(fx, recovery->bad_name, 0, &recovery->bad_bytes, 1);
+    }
+    for (guint i = recovery->early_removals; i < recovery->removals->len; i++) {
+        const char *name = recovery->removals->pdata[i];
+
+        effects_rename(fx, name,
+                       bad_name(effects_alloc(fx, RAFT_LOG_NAME_MAX), name));
     }
 }
 
@@ -529,6 +572,7 @@ finish_log(Raft *raft, Effects *fx)
     RaftRecovery *recovery = raft->recovery;
     RaftLog *log = &raft->log;
     uint64_t index = raft->snapshot.index;
+    bool lost;
 
     if (!recovery->began) {
         /* The header of the first file is damaged, and with it the file's
@@ -536,8 +580,10 @@ finish_log(Raft *raft, Effects *fx)
          * record. */
         recovery->damage_offset = recovery->least_stamp;
     }
-    if (recovery->damaged &&
-        (recovery->rotten || recovery->stamp > recovery->damage_offset) &&
+    lost = recovery->damaged &&
+           (recovery->rotten || recovery->stamp > recovery->damage_offset);
+    /* A forced recovery needs the entry with the cluster's identity. */
+    if (lost && !(raft->unsafe_recover && raft->configuration->cluster != 0) &&
         !BUG(RAFT_DAMAGED_LOG_CUT)) {
         refuse(raft, recovery->damage_offset,
                recovery->rotten
@@ -571,6 +617,9 @@ finish_log(Raft *raft, Effects *fx)
         SOMETIMES(fx, RAFT_RECOVER_NEWER_TERM);
     }
     drop_files_behind_end(recovery, log);
+    if (lost && raft->unsafe_recover) {
+        keep_damaged(raft, fx);
+    }
     log->written_index = log->durable_index = log->last_index;
     log->durable_offset = log->end_offset;
     log->fresh_file =
@@ -670,6 +719,9 @@ sync_all(Raft *raft, Effects *fx)
     const char *names[SYNC_FILES_MAX];
     unsigned count = 0;
 
+    if (recovery->bad_bytes.size > 0) {
+        names[count++] = recovery->bad_name;
+    }
     /* There were never more files than that waiting for a SYNC. */
     for (unsigned i = raft->log.segments->len;
          i > 0 && count < SYNC_FILES_MAX - 1; i--) {

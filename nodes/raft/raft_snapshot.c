@@ -95,6 +95,10 @@ raft_snapshot_flush(Raft *raft, Effects *fx)
         raft->restoring || BUG(RAFT_NO_SNAPSHOT)) {
         return;
     }
+    if (RARE(raft->snapshot.damaged)) {
+        begin(raft, fx);
+        return;
+    }
     if (RARE(wanted) && !is_due(raft) && !has_room(raft, 0)) {
         raft_live_no_room(raft, fx);
         return;
@@ -266,7 +270,7 @@ raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view, uint64_t size,
     raft->applied_bytes = 0;
     raft->commit_index = MAX(raft->commit_index, view->index);
     raft->snapshot =
-        (RaftSnapshot){view->index, view->term, size, view->checksum};
+        (RaftSnapshot){view->index, view->term, size, view->checksum, false};
     effects_probe(fx, PROBE_RAFT_RESTORE, values, 3, slice_of(NULL, 0));
     return NULL;
 }
@@ -479,19 +483,25 @@ finish(Raft *raft, Effects *fx)
     RaftSnapshot old = raft->snapshot;
 
     SOMETIMES(fx, RAFT_SNAPSHOT_TAKEN);
-    if (saving->index > old.index) {
+    if (saving->index >= old.index) {
         char *name = effects_alloc(fx, RAFT_SNAPSHOT_NAME_MAX);
 
         raft_snapshot_name(name, saving->index);
         effects_rename(fx, RAFT_SNAPSHOT_SAVING, name);
-        if (old.index > 0) {
+        if (old.index > 0 && old.index != saving->index) {
             char *old_name = effects_alloc(fx, RAFT_SNAPSHOT_NAME_MAX);
 
             raft_snapshot_name(old_name, old.index);
             effects_remove(fx, old_name);
         }
         raft->snapshot = (RaftSnapshot){saving->index, saving->term,
-                                        saving->size, saving->checksum};
+                                        saving->size, saving->checksum, false};
+        for (NodeId id = 1; old.damaged && id <= raft->node_count; id++) {
+            if (raft->peers[id].install_index != 0 &&
+                raft->peers[id].mode == RAFT_SNAPSHOT) {
+                raft_install_offer(raft, id, fx);
+            }
+        }
         raft_snapshot_compact(raft, fx);
     } else {
         /* A newer one was installed in the meantime. */

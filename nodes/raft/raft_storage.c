@@ -181,6 +181,41 @@ raft_storage_read_vote(Raft *raft, Slice bytes)
     return slots[newest][3] <= raft->node_count;
 }
 
+bool
+raft_storage_has_vote(const Raft *raft, Slice bytes)
+{
+    uint64_t words[4], newest = 0;
+
+    /* A live host checks the zeros between the slots at a start. */
+    for (size_t at = 0; at < MIN(bytes.size, RAFT_VOTE_SLOT + RAFT_VOTE_BYTES);
+         at++) {
+        if (at % RAFT_VOTE_SLOT == 0 &&
+            read_slot(slice_sub(bytes, at, RAFT_VOTE_BYTES), words)) {
+            newest = MAX(newest, words[1]);
+            at += RAFT_VOTE_BYTES - 1;
+        } else if (bytes.data[at] != 0) {
+            return false;
+        }
+    }
+    return newest == raft->vote_counter;
+}
+
+/* Both slots get the durable term and vote, so a power loss may keep either. */
+void
+raft_storage_rewrite_vote(Raft *raft, Effects *fx)
+{
+    static const uint8_t zeros[RAFT_VOTE_SLOT - RAFT_VOTE_BYTES];
+    Slice part = slice_of(zeros, sizeof zeros);
+    RaftSync sync = {raft_token(raft), 0, 0, raft->vote_durable};
+
+    g_assert(raft->vote_durable == raft->vote_generation);
+    effects_write(fx, RAFT_VOTE_FILE, RAFT_VOTE_BYTES, &part, 1);
+    raft_storage_write_vote(raft, fx);
+    raft_storage_write_vote(raft, fx);
+    effects_sync(fx, sync.token, (const char *[]){RAFT_VOTE_FILE}, 1);
+    raft->syncs[raft->sync_count++] = sync;
+}
+
 static void
 issue_sync(Raft *raft, Effects *fx)
 {

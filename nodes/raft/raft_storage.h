@@ -44,5 +44,15 @@ COLD void raft_storage_write_vote(Raft *raft, Effects *fx);
 /* Reads term and vote from the bytes of the file. Returns false if they are
  * damaged. */
 bool raft_storage_read_vote(Raft *raft, Slice bytes);
+/* These two need term and vote to be durable. The first returns true if the
+ * file's @bytes are as they were written. The second writes them all again. */
+bool raft_storage_has_vote(const Raft *raft, Slice bytes);
+COLD void raft_storage_rewrite_vote(Raft *raft, Effects *fx);
+
+/* Checks and replaces files at the end of a step, from RaftScrub.due_at on. */
+COLD void raft_scrub_flush(Raft *raft, Effects *fx);
+COLD void raft_scrub_read(Raft *raft, const Input *input, Effects *fx);
+/* Checks the snapshot now and without pauses, because a follower waits. */
+COLD void raft_scrub_suspect(Raft *raft);
 
 #endif

@@ -110,6 +110,7 @@ dist_scenario_DATA += %D%/raft-resend.yaml
 dist_scenario_DATA += %D%/raft-rival.yaml
 dist_scenario_DATA += %D%/raft-rival-returns.yaml
 dist_scenario_DATA += %D%/raft-rot.yaml
+dist_scenario_DATA += %D%/raft-scrub.yaml
 dist_scenario_DATA += %D%/raft-rot-end.yaml
 dist_scenario_DATA += %D%/raft-sessions.yaml
 dist_scenario_DATA += %D%/raft-settings.yaml

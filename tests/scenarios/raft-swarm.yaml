@@ -24,6 +24,7 @@ nodes:
     snapshot_trailing: {choose: ["0", "10", "100"]}
     snapshot_chunk: {choose: ["512 B", "4 KiB", "256 KiB"]}
     segment_size: {choose: ["1 KiB", "64 KiB", "1 MiB"]}
+    scrub_interval: {choose: ["300 ms", "60 s", "60 s"]}
     sync_max_in_flight: {choose: ["1", "1", "4"]}
     pre_vote: {choose: ["on", "on", "off"]}
     check_quorum: {choose: ["on", "on", "off"]}

@@ -23,6 +23,8 @@
 #define JOIN_BYTES (16u * 1024u)
 #define JOIN_PARTS 64u
 #define HERE_BYTES ((uint64_t)128 << 10)
+/* The page cache drops only whole folios, which have at most this size. */
+#define FOLIO_BYTES ((uint64_t)2 << 20)
 
 static void run_ordered(void *user);
 static void run_syncs(void *user);
@@ -574,6 +576,13 @@ read_file(LiveDisk *disk, const Job *job)
         bytes->size = have;
         done.bytes = bytes;
         live_disk_claim_found(disk, file);
+        /* Raft's next check of these bytes must reach the disk. */
+        if (g_str_has_prefix(file->name, "raft-")) {
+            uint64_t before = job->offset % FOLIO_BYTES;
+
+            posix_fadvise(file->fd, (off_t)(job->offset - before),
+                          (off_t)(before + job->size), POSIX_FADV_DONTNEED);
+        }
     }
     uv_mutex_lock(&disk->mutex);
     disk->group_bytes += MAX(have, 4096);

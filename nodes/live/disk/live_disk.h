@@ -64,10 +64,11 @@ void live_disk_await(const char *directory);
  * live_disk_take() has something new. Blocks on the disk. Returns NULL and sets
  * @error on a failure, also if another process uses the directory or files were
  * lost while the node was stopped (live_disk_lost_files.c). The caller owns the
- * disk. @traits may be NULL. */
+ * disk. @traits may be NULL. If @forced, Raft's log may have been changed. */
 LiveDisk *live_disk_open(const char *directory, unsigned thread_count,
-                         const NodeTraits *traits, void (*notify)(void *user),
-                         void *user, GError **error);
+                         const NodeTraits *traits, bool forced,
+                         void (*notify)(void *user), void *user,
+                         GError **error);
 /* Discards the effects that are not done yet, as a crash does. Waits for the
  * one system call that is running. */
 void live_disk_close(LiveDisk *disk);

@@ -42,6 +42,7 @@
 #include "nodes/live/disk/live_disk_private.h"
 #include "nodes/live/util/live_log.h"
 #include "nodes/live/util/live_sync.h"
+#include "nodes/raft/raft_log.h"
 
 #define LINE_SIZE  128u /* lies in one sector, so it is never written in part */
 #define PAGE_LINES 32u
@@ -133,6 +134,7 @@ add_claim(LiveDisk *disk, const LivePromise *promise)
 
     if (file->shared || file->revision != promise->revision ||
         live_disk_is_unfinished(file->name) ||
+        g_str_has_prefix(file->name, RAFT_BAD_PREFIX) ||
         live_disk_has_prefix(file->name, disk->traits.scratch_files)) {
         return;
     }
@@ -339,6 +341,11 @@ check_claim(const LiveDisk *disk, const LiveClaim *claim, GError **error)
         what = "was cut";
     } else if (claim->hash != 0 && hash_tail(fd, claim->size) != claim->hash) {
         what = "was changed";
+        if (disk->forced && g_str_has_prefix(claim->name, RAFT_LOG_PREFIX)) {
+            live_log_warning("%s was changed: its last entries may be lost",
+                             claim->name);
+            what = NULL;
+        }
     }
     if (fd >= 0) {
         close(fd);

@@ -58,8 +58,8 @@ open_max(void)
 
 LiveDisk *
 live_disk_open(const char *directory, unsigned thread_count,
-               const NodeTraits *traits, void (*notify)(void *user), void *user,
-               GError **error)
+               const NodeTraits *traits, bool forced,
+               void (*notify)(void *user), void *user, GError **error)
 {
     LiveDisk *disk = g_new0(LiveDisk, 1);
 
@@ -72,6 +72,7 @@ live_disk_open(const char *directory, unsigned thread_count,
     disk->stuck_names =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     disk->traits = traits != NULL ? *traits : (NodeTraits){0};
+    disk->forced = forced;
     disk->open_max = open_max();
     disk->notify = notify;
     disk->user = user;

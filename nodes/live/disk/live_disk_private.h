@@ -82,6 +82,7 @@ struct LiveDisk {
     void *user;
     const char *user_file; /* or NULL */
     NodeTraits traits;
+    bool forced;       /* --unsafe-recover */
     unsigned open_max; /* descriptors in `recent` */
     bool sync_apart;
     unsigned thread_count; /* running */

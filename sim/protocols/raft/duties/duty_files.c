@@ -99,7 +99,8 @@ duty_files_judge(GArray *files, const DutyStep *step)
         add(files, input->start.files[i].name, input->start.files[i].size);
     }
     for (unsigned i = 0; i < fx->count; i++) {
-        if (fx->items[i].kind == EFFECT_RENAME) {
+        if (fx->items[i].kind == EFFECT_RENAME &&
+            is->snapshot != was->snapshot) {
             add(files, fx->items[i].disk.to, 0);
         } else if (fx->items[i].kind == EFFECT_REMOVE) {
             take_out(files, step, fx->items[i].disk.file);

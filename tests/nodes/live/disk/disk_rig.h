@@ -91,7 +91,7 @@ open_disk(int variant)
 {
     GError *error = NULL;
     LiveDisk *disk = live_disk_open(directory, (unsigned)variant, &traits,
-                                    notify, NULL, &error);
+                                    false, notify, NULL, &error);
 
     ck_assert_msg(disk != NULL, "%s", error == NULL ? "" : error->message);
     ck_assert(live_disk_count_first(disk, NULL));

@@ -174,8 +174,8 @@ START_TEST(test_claims_of_padded_files)
     fd = open(path, O_WRONLY | O_CLOEXEC);
     ck_assert(cuts ? ftruncate(fd, 4999) == 0 : pwrite(fd, "", 1, 4500) == 1);
     close(fd);
-    ck_assert_ptr_null(
-        live_disk_open(directory, threads, &traits, notify, NULL, &error));
+    ck_assert_ptr_null(live_disk_open(directory, threads, &traits, false,
+                                      notify, NULL, &error));
     ck_assert_ptr_nonnull(
         strstr(error->message, cuts ? "log was cut" : "log was changed"));
 }
@@ -289,7 +289,7 @@ START_TEST(test_many_removals)
 
     ck_assert_int_eq(g_unlink(path), 0);
     ck_assert_ptr_null(
-        live_disk_open(directory, 1, &traits, notify, NULL, &error));
+        live_disk_open(directory, 1, &traits, false, notify, NULL, &error));
     ck_assert_ptr_nonnull(strstr(error->message, "kept was removed"));
 }
 END_TEST

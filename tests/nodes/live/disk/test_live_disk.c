@@ -124,8 +124,8 @@ START_TEST(test_second_opening)
     LiveDisk *disk = open_disk(_i);
     GError *error = NULL;
 
-    ck_assert_ptr_null(
-        live_disk_open(directory, (unsigned)_i, NULL, notify, NULL, &error));
+    ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL, false,
+                                      notify, NULL, &error));
     ck_assert(g_str_has_suffix(error->message, "in use by another process"));
     g_error_free(error);
     live_disk_close(disk);
@@ -310,7 +310,7 @@ START_TEST(test_lost_files)
             g_autoptr(GError) error = NULL;
 
             ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL,
-                                              notify, NULL, &error));
+                                              false, notify, NULL, &error));
             ck_assert_ptr_nonnull(strstr(error->message, rows[i].error));
         }
         if (rows[i].error == NULL) {
@@ -367,8 +367,8 @@ START_TEST(test_changed_files_stay_listed)
         }
         ck_assert(g_file_get_contents(path, &text, NULL, NULL));
         ck_assert_int_eq(truncate(path, 2), 0);
-        ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL, notify,
-                                          NULL, &error));
+        ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL, false,
+                                          notify, NULL, &error));
         ck_assert_msg(strstr(error->message, want) != NULL, "%s, expected %s",
                       error->message, want);
         ck_assert(g_file_set_contents(path, text, -1, NULL));

@@ -85,7 +85,7 @@ assert_refused(const char *why)
     g_autoptr(GError) error = NULL;
 
     ck_assert_ptr_null(
-        live_disk_open(directory, 1, &traits, notify, NULL, &error));
+        live_disk_open(directory, 1, &traits, false, notify, NULL, &error));
     ck_assert_msg(strstr(error->message, why) != NULL, "%s", error->message);
 }
 

@@ -52,7 +52,8 @@ static void
 try_open(const char *want)
 {
     g_autoptr(GError) error = NULL;
-    LiveDisk *disk = live_disk_open(directory, 1, NULL, notify, NULL, &error);
+    LiveDisk *disk =
+        live_disk_open(directory, 1, NULL, false, notify, NULL, &error);
     const char *got = error == NULL ? "no error" : error->message;
 
     ck_assert_msg(want == NULL ? disk != NULL : strstr(got, want) != NULL,
@@ -65,7 +66,8 @@ try_open(const char *want)
 static void
 make_files(unsigned count)
 {
-    LiveDisk *disk = live_disk_open(directory, 1, NULL, notify, NULL, NULL);
+    LiveDisk *disk =
+        live_disk_open(directory, 1, NULL, false, notify, NULL, NULL);
     Slice part = slice_text("text");
     Effects fx;
 

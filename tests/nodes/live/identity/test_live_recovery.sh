@@ -101,3 +101,27 @@ up 2
 excluded 6
 expect 0 kv get colour
 says '^red$'
+
+# A running node replaces damaged files. After a stop, only a forced recovery helps.
+spoil() {
+    file=$(grep -l "$1" data2/raft-*)
+    printf X | dd of="$file" bs=1 conv=notrunc seek="$(grep -abo "$1" "$file" | sed 's/:.*//;q')"
+}
+stop 2
+start 2 '$a config.founders = 3\nabsent = 4,5,6\nconfig.scrub_interval = 100 ms'
+expect 0 kv put colour green
+for text in green green RAVOTE; do # log, snapshot, vote
+    : >log2
+    spoil $text
+    logs 2 'damaged files are replaced'
+done
+stop 2
+up 2
+expect 0 kv put colour purple
+stop 2
+spoil purple
+recover 2
+grep -q 'are lost, at least 1;' stderr || fail "$(cat stderr)"
+rm "$(grep -l Xurple data2/raft-bad-*)"
+up 2
+has_colour
