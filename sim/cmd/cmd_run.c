@@ -8,9 +8,38 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/output_file.h"
 #include "sim/cmd/summary.h"
+#include "sim/run/run_baseline.h"
 #include "sim/run/run_interrupt.h"
+#include "sim/run/signature.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/compose/compose_build.h"
+
+/* A longer run is not repeated without its faults. */
+#define BASELINE_EVENTS_MAX 200000u
+
+/* Skips the user's own programs, whose output would appear again. */
+static void
+print_baseline(const RunOptions *options, const RunResult *result)
+{
+    char signature[SIGNATURE_SIZE];
+    Scenario *scenario;
+
+    if (result->verdict != RUN_VIOLATED || result->interrupted ||
+        result->calls > 0 || result->events > BASELINE_EVENTS_MAX ||
+        !g_file_test(options->scenario, G_FILE_TEST_IS_REGULAR)) {
+        return;
+    }
+    fflush(stdout);
+    signature_of(result, signature);
+    scenario = scenario_load(
+        options->scenario, (const char *const *)options->sets,
+        options->sets ? g_strv_length(options->sets) : 0, options->seed, NULL);
+    if (scenario != NULL && !scenario_has_own_code(scenario) &&
+        run_baseline_fails(options, scenario, signature, result->events)) {
+        puts("  baseline    it also fails without faults");
+    }
+    scenario_free(scenario);
+}
 
 int
 cmd_run(int argc, char **argv)
@@ -79,6 +108,7 @@ cmd_run(int argc, char **argv)
         puts(json);
     } else if (!given.quiet) {
         summary_print(stdout, &options, &result);
+        print_baseline(&options, &result);
     }
     if (!given.quiet) {
         output_file_warn_build("run", result.out, options.out != NULL);

@@ -15,6 +15,7 @@ libsim_a_SOURCES += %D%/conditions/conditions_scenario.c
 libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
 libsim_a_SOURCES += %D%/run_archive.c %D%/run_archive.h
+libsim_a_SOURCES += %D%/run_baseline.c %D%/run_baseline.h
 libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
 libsim_a_SOURCES += %D%/run_child.c %D%/run_child.h
 libsim_a_SOURCES += %D%/run_clients.c %D%/run_clients.h

@@ -25,6 +25,9 @@
 #define TICK_MS    100
 #define SHORT_RUNS 32u /* see sweep_is_short() */
 
+/* So many of the most frequent kinds of failure also run without faults. */
+#define BASELINES_MAX 10u
+
 static volatile sig_atomic_t interrupts;
 
 static bool load(Sweep *sweep, GError **error);
@@ -40,6 +43,7 @@ static void fill_pool(Sweep *sweep);
 static SweepJob *next_job(Sweep *sweep);
 static void capsule_job(Sweep *sweep, SweepJob *job);
 static void final_capsules(Sweep *sweep);
+static void run_baselines(Sweep *sweep);
 static void add_storm(Sweep *sweep);
 static void report(Sweep *sweep);
 static bool is_complete(Sweep *sweep, bool *complete, GError **error);
@@ -263,6 +267,7 @@ run_all(Sweep *sweep)
     sweep->outcome->interrupted = interrupts > 0;
     sweep->outcome->elsewhere = sweep->held->len;
     if (sweep->status == 0 && interrupts <= 1) {
+        run_baselines(sweep);
         final_capsules(sweep);
     }
     report(sweep);
@@ -462,6 +467,28 @@ capsule_job(Sweep *sweep, SweepJob *job)
     job->checks = !sweep->replayed && job->signature[0] != '\0';
     sweep->replayed |= job->checks;
     g_array_remove_index(sweep->capsules, 0);
+}
+
+/* Notes the kinds of failure that need no fault. */
+static void
+run_baselines(Sweep *sweep)
+{
+    Results *results = sweep->folder.results;
+    g_autoptr(GArray) groups = results_groups(results, NULL);
+    unsigned count = groups != NULL ? MIN(groups->len, BASELINES_MAX) : 0;
+    GError *error = NULL;
+
+    for (unsigned i = 0; i < count && interrupts == 0; i++) {
+        const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
+        g_autofree char *name =
+            g_strdup_printf(RESULTS_BASELINE, group->slug,
+                            group->fastest_variant, group->fastest_seed);
+
+        if (!group->without_faults && sweep_job_baseline(&sweep->work, group) &&
+            !results_set_value(results, name, "yes", &error)) {
+            sweep_fail(sweep, RUN_INTERNAL, g_steal_pointer(&error));
+        }
+    }
 }
 
 /* Makes capsules that are missing, because they were never made or somebody

@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "sim/run/run_baseline.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
@@ -199,6 +200,28 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
         g_strlcpy(reply->changed_file, result.changed_file, RUN_FILE_SIZE);
     }
     reply->row.cpu_ns = real_clock_used() - cpu;
+}
+
+bool
+sweep_job_baseline(const SweepWork *work, const ResultsGroup *group)
+{
+    RunOptions run = *work->options->run;
+    g_auto(GStrv) sets = sweep_job_sets(work->options, group->fastest_variant);
+    Scenario *scenario =
+        scenario_parse(work->scenario_text, work->scenario_size, run.scenario,
+                       (const char *const *)sets, g_strv_length(sets),
+                       group->fastest_seed, NULL);
+    bool fails;
+
+    run.seed = group->fastest_seed;
+    run.plan_given = work->plan;
+    setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+    fails = scenario != NULL &&
+            work->options->variants[group->fastest_variant - 1].build == 'A' &&
+            run_baseline_fails(&run, scenario, group->signature,
+                               group->fastest_events);
+    scenario_free(scenario);
+    return fails;
 }
 
 /* Capsules have the files of --trace and --capture, other runs don't. */

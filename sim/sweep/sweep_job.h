@@ -67,6 +67,9 @@ void sweep_job_free(void *job);
 /* Does a job in a worker. A PoolWork. */
 void sweep_job(void *job, GByteArray *reply);
 
+/* Returns run_baseline_fails() for the fastest run of @group. */
+bool sweep_job_baseline(const SweepWork *work, const ResultsGroup *group);
+
 /* Runs @variant with @seed up to its first event, to find mistakes in the
  * scenario. Returns an exit code as run_scenario() does. The caller frees
  * @name, the name of the scenario. */

@@ -24,6 +24,9 @@
 /* In the table `sweep`: the verdict of the run without faults, and then a line
  * for each kind of failure in it. Only sweeps of Compose files have it. */
 #define RESULTS_WITHOUT_FAULTS "without_faults"
+/* In the table `sweep`, for the slug, variant and seed of a kind's fastest run:
+ * "yes" if run_baseline_fails(). */
+#define RESULTS_BASELINE "without_faults %s %u %" G_GUINT64_FORMAT
 /* In the table `sweep`: the seed of a test's tries; "" for a plain sweep. */
 #define RESULTS_TEST_SEED "test_seed"
 /* The table `sweep` has this name for each shard that has ended its tries. */
@@ -170,6 +173,7 @@ typedef struct ResultsGroup {
     /* The run whose capsule is in the folder. Variant 0: there is none. */
     unsigned capsule_variant;
     uint64_t capsule_seed;
+    bool without_faults; /* the fastest run has RESULTS_BASELINE */
 } ResultsGroup;
 
 /* Returns the groups, largest first. The caller owns the array (of

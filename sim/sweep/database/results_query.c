@@ -72,8 +72,14 @@ results_groups(Results *results, GError **error)
     }
     good = results_end(results, list, error);
     for (unsigned i = 0; good && i < groups->len; i++) {
-        good = find_fastest(results, &g_array_index(groups, ResultsGroup, i),
-                            error);
+        ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
+        g_autofree char *name = NULL, *value = NULL;
+
+        good = find_fastest(results, group, error);
+        name = g_strdup_printf(RESULTS_BASELINE, group->slug,
+                               group->fastest_variant, group->fastest_seed);
+        good = good && results_value(results, name, &value, error);
+        group->without_faults = value != NULL;
     }
     if (!good) {
         g_array_unref(groups);

@@ -70,7 +70,7 @@ put_kind(const SweepReport *report, const ResultsGroup *group)
     g_autofree char *replay = unsteady ? NULL : replay_of(report, group);
 
     begin_kind(report, group->signature, group->message, group->count, fastest);
-    if (sweep_known_without_faults(report->summary, group->signature)) {
+    if (sweep_known_without_faults(report->summary, group)) {
         g_string_append(report->out, "<p>It also fails without faults.</p>\n");
     }
     if (replay != NULL) {

@@ -185,7 +185,7 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     MEMBER("message", string, group->message);
     MEMBER("capsule", string, capsule);
     MEMBER("entry", string, entry ?: "");
-    if (sweep_known_without_faults(summary, group->signature)) {
+    if (sweep_known_without_faults(summary, group)) {
         MEMBER("without_faults", boolean, true);
     }
     MEMBER("run", string, command);

@@ -17,10 +17,12 @@ sweep_known_occurred(const SweepSummary *summary)
 }
 
 bool
-sweep_known_without_faults(const SweepSummary *summary, const char *signature)
+sweep_known_without_faults(const SweepSummary *summary,
+                           const ResultsGroup *group)
 {
-    return g_strv_contains((const char *const *)summary->without_faults,
-                           signature);
+    return group->without_faults ||
+           g_strv_contains((const char *const *)summary->without_faults,
+                           group->signature);
 }
 
 void

@@ -10,9 +10,9 @@
 
 /* Returns true if a run had a known failure. */
 bool sweep_known_occurred(const SweepSummary *summary);
-/* Returns true if the run without faults has failed with @signature. */
+/* Returns true if a run without faults has the failure of @group. */
 bool sweep_known_without_faults(const SweepSummary *summary,
-                                const char *signature);
+                                const ResultsGroup *group);
 /* Prints the run without faults, and how often each entry matched. */
 void sweep_known_print(FILE *stream, const SweepSummary *summary);
 /* Prints the entries that would accept the new kinds. */

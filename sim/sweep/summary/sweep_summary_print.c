@@ -242,7 +242,7 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
         fprintf(stream, " with %s",
                 summary->options->variants[group->fastest_variant - 1].name);
     }
-    if (sweep_known_without_faults(summary, group->signature)) {
+    if (sweep_known_without_faults(summary, group)) {
         fputs("\n    it also fails without faults", stream);
     }
     fprintf(stream, "\n    %s\n\n", command);

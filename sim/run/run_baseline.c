@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The plan keeps heal-core, because liveness is not judged without it. */
+#include "sim/run/run_baseline.h"
+
+#include "sim/run/signature.h"
+
+/* Nodes do more work without faults, so the same failure takes more events. */
+#define EVENTS_FACTOR 4u
+#define EVENTS_MIN    20000u
+
+static bool
+is_fault(FaultKind kind)
+{
+    return kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW;
+}
+
+/* Copies the lines that are no faults. Returns true if the run has faults. */
+static bool
+strip_plan(const RunOptions *failed, const Scenario *scenario, Plan *into)
+{
+    Plan *own = failed->plan_given != NULL ? NULL
+                : failed->plan != NULL ? plan_load(failed->plan, scenario, NULL)
+                                       : scenario_plan(scenario, failed->seed);
+    const Plan *plan = failed->plan_given ?: own;
+    bool found = scenario->rate_count > 0;
+
+    for (unsigned i = 0; plan != NULL && i < plan->count; i++) {
+        if (is_fault(plan->faults[i].kind)) {
+            found = true;
+        } else {
+            plan_add(into, &plan->faults[i]);
+        }
+    }
+    plan_free(own);
+    return found;
+}
+
+bool
+run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
+                   const char *signature, uint64_t events)
+{
+    g_autofree RunResult *result = g_new0(RunResult, 1);
+    g_autoptr(GError) error = NULL;
+    Plan *plan = plan_new();
+    char found[SIGNATURE_SIZE] = "";
+    RunOptions run;
+
+    run_options_init(&run);
+    run.scenario = failed->scenario;
+    run.seed = failed->seed;
+    run.isolation = failed->isolation;
+    run.explore = failed->explore;
+    run.bugs = failed->bugs;
+    run.known = failed->known;
+    run.keep_going = failed->keep_going;
+    run.scenario_given = scenario;
+    run.plan_given = plan;
+    run.signature = signature;
+    run.no_folder = true;
+    run.event_limit = MAX(EVENTS_FACTOR * events, EVENTS_MIN);
+    if (!scenario->expect.commands && strip_plan(failed, scenario, plan) &&
+        run_scenario(&run, result, &error) == RUN_VIOLATED) {
+        signature_of(result, found);
+    }
+    plan_free(plan);
+    for (FaultKind kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        if (is_fault(kind) && result->faults[kind].applied > 0) {
+            return false; /* a program has ordered this fault */
+        }
+    }
+    /* The messages of these two deadlines vary with what was left undone. */
+    return signature_alike(found, signature,
+                           g_str_has_prefix(signature, "liveness:") ||
+                               g_str_has_prefix(signature, "drained:"));
+}
