@@ -100,6 +100,7 @@ read_tree(YamlTree *tree, const char *path, uint64_t start, uint64_t seed,
     reader.draws = true;
     reader.seed = start;
     reader.files = scenario->files;
+    scenario_read_network(&reader, yaml_tree_root(tree));
     good = read_all(&reader, yaml_tree_root(tree), seed, scenario);
     if (good && scenario->name == NULL) {
         scenario->name = scenario_name_of(path);

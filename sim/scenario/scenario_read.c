@@ -12,6 +12,9 @@
 #include "sim/scenario/scenario_read_private.h"
 #include "sim/scenario/scenario_value.h"
 
+#define LINKS     "network.links"
+#define WAN_DELAY (10 * SIM_MS)
+
 static bool check_keys(ScenarioReader *reader, const char *section,
                        const char *prefix, const YamlNode *node);
 static bool read_key(ScenarioReader *reader, const ScenarioField *field,
@@ -355,7 +358,32 @@ is_forgotten(const YamlNode *node)
     return yaml_tree_is_null(node) && node->text[0] == '\0' && node->line == 0;
 }
 
-/* Returns the value that is drawn from {choose: [...]}, or @node itself.
+void
+scenario_read_network(ScenarioReader *reader, const YamlNode *root)
+{
+    const YamlNode *node = scenario_read_find(root, LINKS);
+    ScenarioReader quiet = *reader;
+    NetemConfig links;
+
+    quiet.error = NULL;
+    node = node != NULL ? scenario_read_choose(&quiet, LINKS, node) : NULL;
+    reader->wan = node != NULL &&
+                  scenario_read_netem(&quiet, LINKS, node, &links) &&
+                  links.delay >= WAN_DELAY;
+}
+
+/* Returns the value of {lan: A, wan: B} that applies, or @node itself. */
+static const YamlNode *
+for_network(const ScenarioReader *reader, const char *key, const YamlNode *node)
+{
+    bool fits = reader->draws && node->kind == YAML_KIND_MAP &&
+                node->count == 2 && yaml_tree_get(node, "lan") != NULL &&
+                yaml_tree_get(node, "wan") != NULL && strcmp(key, LINKS) != 0;
+
+    return fits ? yaml_tree_get(node, reader->wan ? "wan" : "lan") : node;
+}
+
+/* Returns the value of {choose: [...]} or {lan: A, wan: B}, or @node itself.
  * Returns NULL after an error. */
 const YamlNode *
 scenario_read_choose(ScenarioReader *reader, const char *key,
@@ -365,6 +393,7 @@ scenario_read_choose(ScenarioReader *reader, const char *key,
     g_autofree char *path = NULL;
     uint64_t word = 0;
 
+    node = for_network(reader, key, node);
     if (!reader->draws || node->kind != YAML_KIND_MAP) {
         return node;
     }
@@ -376,7 +405,7 @@ scenario_read_choose(ScenarioReader *reader, const char *key,
     }
     path = g_strconcat(reader->path->str, key, NULL);
     word = scenario_read_word(reader->seed, path, 1);
-    return list->items[dice_below(word, list->count)];
+    return for_network(reader, key, list->items[dice_below(word, list->count)]);
 }
 
 bool

@@ -12,6 +12,7 @@ typedef struct ScenarioReader {
     GString *path; /* of the current map, with a dot: "clients.0." */
     bool draws;    /* ranges and choices are allowed, drawn from ... */
     uint64_t seed;
+    bool wan;                 /* selects from {lan: A, wan: B} */
     const Scenario *scenario; /* for selectors; NULL: its hosts are not known */
     DistributionFiles *files; /* for netem words; NULL: none */
     FaultKind kind;           /* the last one read, for the amounts after it */
@@ -23,6 +24,8 @@ typedef struct ScenarioReader {
 void scenario_read_init(ScenarioReader *reader, const char *path,
                         GError **error);
 void scenario_read_clear(ScenarioReader *reader);
+/* Sets @reader->wan from network.links of @root. Reports no errors. */
+void scenario_read_network(ScenarioReader *reader, const YamlNode *root);
 
 /* Reads the keys of @section from the map @node into the struct @into, and
  * fills in defaults. A null counts as an empty map. Lists of maps are skipped.

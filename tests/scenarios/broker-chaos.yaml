@@ -4,7 +4,7 @@
 # caches and buffers are tiny, so that their limits are reached.
 
 title: A single broker with faults of all kinds
-duration: "11 s"
+duration: {lan: "11 s", wan: "31 s"}
 
 nodes:
   count: 1
@@ -28,7 +28,9 @@ nodes:
     topic.news.live.durable: "no"
 
 network:
-  links: "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%"
+  links:
+    choose: [&lan "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%", *lan, *lan, *lan,
+             *lan, *lan, *lan, "delay 40ms 10ms loss 1%"]
   stream: {retry: "30 ms", reset: {choose: ["200 ms", "1 s"]}, read: {choose: [none, none, "2 KiB"]}}
 
 disk:
@@ -95,4 +97,5 @@ faults:
 expect:
   safety: true
   # Delayed messages can fill a buffer of 16, so a backlog may need 4 s to get in.
-  drained_within: "5 s"
+  # On a WAN, the small windows pass only a few messages in each round trip.
+  drained_within: {lan: "5 s", wan: "25 s"}

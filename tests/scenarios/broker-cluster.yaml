@@ -3,7 +3,7 @@
 # from the other nodes. The checks of Raft and those of the broker judge each run.
 
 title: A cluster of brokers with faults of all kinds
-duration: "10 s"
+duration: {lan: "10 s", wan: "31 s"}
 
 nodes:
   count: 3
@@ -13,6 +13,8 @@ nodes:
     snapshot_threshold: {choose: ["20", "100"]}
     snapshot_trailing: {choose: ["0", "16"]}
     segment_size: "16 KiB"
+    # With buggify, a leader lasts about four of these, and clients must find it in that time.
+    election_timeout: {lan: "150..300 ms", wan: "400..800 ms"}
     check_quorum: {choose: ["on", "off"]}
     connection_timeout: {choose: ["600 ms", "1500 ms", "2200 ms"]}
     drain_timeout: "100 ms"
@@ -41,23 +43,23 @@ clients:
   - program: producer
     rate: "48/s"
     stop: "4 s"
-    timeout: "200 ms"
+    timeout: &timeout {lan: "200 ms", wan: "1 s"}
     config: {topics: jobs, batch: 3, size: "0 B", size_max: "200 B", priorities: {choose: ["1", "3"]},
              delayed: "10%", scheduled: "5%", delay: {choose: ["10..300 ms", "10..1500 ms"]}, backoff: "100 ms"}
   - program: producer
     rate: "24/s"
     stop: "4 s"
-    timeout: "200 ms"
+    timeout: *timeout
     config: {topics: "jobs news.kept", level: {choose: [received, majority]}, batch: 2,
              crash_every: "4 s", backoff: "100 ms"}
   - program: producer
     rate: "24/s"
     stop: "5500 ms"
-    timeout: "200 ms"
+    timeout: *timeout
     config: {topics: "news.kept news.live", batch: 4, leave_every: "4 s", backoff: "100 ms"}
   - count: 2
     program: consumer
-    timeout: "200 ms"
+    timeout: *timeout
     config: {topics: jobs, acks: {choose: [single, cumulative, shuffled]}, prefetch: {choose: ["2", "16"]},
              processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..800 ms"]},
              poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms",
@@ -66,18 +68,18 @@ clients:
              stall_every: "2 s", stall: {choose: ["50..400 ms", "145..200 ms"]},
              calm: "4 s", backoff: "100 ms"}
   - program: consumer
-    timeout: "200 ms"
+    timeout: *timeout
     config: {topics: "news.* dead.>", group: archive, from: oldest, acks: cumulative,
              leave_every: "2 s", calm: "4 s", backoff: "100 ms"}
   - program: consumer
     start: "0..1 s"
-    timeout: "200 ms"
+    timeout: *timeout
     config: {topics: "news.>", from: {choose: [new, oldest]}, acks: {choose: [none, single]}, prefetch: 3,
              processing: "0..20 ms", stall_every: "1 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
   - program: consumer
     config: {topics: "news.>", acks: {choose: [single, cumulative, shuffled]}, prefetch: 16,
              processing: "0..4 ms", nack: "3%", nack_delay: "0..300 ms", backoff: "100 ms"}
-  - {program: lister, stop: "5 s", timeout: "200 ms", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
+  - {program: lister, stop: "5 s", timeout: *timeout, config: {downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:
   start: "50 ms"
@@ -107,4 +109,5 @@ expect:
   safety: true
   elections: "1.."
   # The clients alone may delay a message by 1.5 s, and then three times by 0.8 s.
-  drained_within: "4 s"
+  # On a WAN, the small windows pass only a few messages in each round trip.
+  drained_within: {lan: "4 s", wan: "25 s"}

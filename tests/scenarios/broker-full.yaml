@@ -3,7 +3,7 @@
 # consumers have to be told how many. Most seeds keep the topics in memory.
 
 title: Full topics and slow consumers
-duration: "8 s"
+duration: {lan: "8 s", wan: "30 s"}
 
 nodes:
   count: 1
@@ -26,7 +26,9 @@ nodes:
     topic.spill.when_full: spill
 
 network:
-  links: "delay 1ms 500us loss 0.5%"
+  links:
+    choose: [&lan "delay 1ms 500us loss 0.5%", *lan, *lan, *lan,
+             *lan, *lan, *lan, "delay 40ms 10ms loss 1%"]
   stream: {retry: "30 ms", reset: "1 s"}
 
 clients:
@@ -62,4 +64,5 @@ faults:
 
 expect:
   safety: true
-  drained_within: "3 s"
+  # On a WAN, the small windows pass only a few messages in each round trip.
+  drained_within: {lan: "3 s", wan: "25 s"}

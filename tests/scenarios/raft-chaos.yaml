@@ -5,7 +5,7 @@
 # network may still split it.
 
 title: Five Raft nodes with faults of all kinds
-duration: "12 s"
+duration: {lan: "12 s", wan: "15 s"}
 
 nodes:
   count: 5
@@ -17,7 +17,8 @@ nodes:
   # of snapshots.
   config:
     batch_max_entries: {choose: ["1", "2", "64"]}
-    inflight_max: {choose: ["1", "4", "64"]}
+    # On a WAN, a small window carries too few entries for any timely answer.
+    inflight_max: {choose: [{lan: "1", wan: "16"}, {lan: "4", wan: "32"}, "64"]}
     snapshot_threshold: {choose: ["50", "300", "8192"]}
     snapshot_trailing: {choose: ["8", "100"]}
     segment_size: {choose: ["4 KiB", "1 MiB"]}
@@ -76,4 +77,4 @@ faults:
 expect:
   safety: true
   elections: "1.."
-  liveness: {within: "2.5 s", core: all}
+  liveness: {within: {lan: "2.5 s", wan: "5.5 s"}, core: all}

@@ -87,6 +87,7 @@ has_parts(const YamlNode *node)
     }
     return node->kind == YAML_KIND_MAP &&
            yaml_tree_get(node, "choose") == NULL &&
+           !(yaml_tree_get(node, "lan") && yaml_tree_get(node, "wan")) &&
            yaml_tree_get(node, "draw") == NULL;
 }
 

@@ -41,6 +41,11 @@ static const char *const quantities[][2] = {
      "{choose: [1 ms, 5 ms]} for any value. The seed then decides the value. "
      "It does so for each key separately, so a new range changes no other "
      "key."},
+    {"networks",
+     "{lan: 3 s, wan: 20 s} lets a deadline or a window fit the network. The "
+     "second value applies if the delay of network.links is at least 10 ms; "
+     "regions, rules and faults do not count. It may contain a choice, or be "
+     "an item of one."},
 };
 
 static const char *const selectors[][2] = {

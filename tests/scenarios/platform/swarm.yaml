@@ -21,7 +21,8 @@ nodes:
     gateway_users: >-
       admin:pw:admin viewer:pw:viewer user_1:pw:experimenter:user_1
       user_2:pw:experimenter:user_2 user_3:pw:experimenter:user_3
-    election_timeout: {choose: [100..200 ms, 150..300 ms, 300..900 ms]}
+    # Buggify drops messages for ever. If a time-out is about a round trip, no leader lasts.
+    election_timeout: {choose: [{lan: 100..200 ms, wan: 250..500 ms}, 150..300 ms, 300..900 ms]}
     batch_max_entries: {choose: [1, 3, 1024]}
     snapshot_threshold: {choose: [30, 200, 8192]}
     snapshot_trailing: {choose: [0, 10, 100]}
@@ -43,7 +44,7 @@ disk:
   sync: 0.2..8 ms
 
 clients:
-  - {name: users, count: 3, script_file: swarm.lua, timeout: {choose: [500 ms, 1 s, 3 s]}}
+  - {name: users, count: 3, script_file: swarm.lua, timeout: {choose: [{lan: 500 ms, wan: 2 s}, 1 s, 3 s]}}
 
 faults:
   start: 1 s

@@ -31,7 +31,7 @@ done
 for row in chaos:4s cluster:3s; do
     expect 0 "$seedbed" sweep "$scenarios/broker-${row%:*}.yaml" --no-out --jobs 1 --seeds "$seeds" \
         --set 'clients[0].config.delay=10..300 ms' --set 'clients[3].config.nack_delay=0..100 ms' \
-        --set "expect.drained_within=${row#*:}"
+        --set "expect.drained_within.lan=${row#*:}"
 done
 
 # Two leaders serve for seconds, and clients move between them.
@@ -63,6 +63,19 @@ says_not 'faults.budget'
 run 1 --beyond-budget --set 'faults.timed=[{at: 1 s, kind: disk-lost-sync, nodes: n1, for: 1100 ms},
     {at: 2 s, kind: crash, nodes: n1, for: 300 ms}]'
 says '(offset-unique|message-lost|group-position) at .*topic '
+
+# With lasting liveness, later messages and refusals do not hide a stall.
+for row in '115ms orders:after the deadline' '0 tiny:no message was confirmed since'; do
+    how=${row%:*}
+    for lasting in 0:false 1:true; do
+        run "${lasting%:*}" --set nodes.count=3 --set duration=20s --set 'faults={}' \
+            --set "expect.liveness={within: 5 s, lasting: ${lasting#*:}}" --set nodes.config.topic.tiny.max_message_size=1B \
+            --set "clients=[{program: producer, rate: 1/s, config: {topics: orders ${how#* }}},
+                {program: producer, config: {topics: orders, messages: 50}},
+                {program: consumer, config: {processing: ${how% *}}}]"
+    done
+    says "${row#*:}"
+done
 
 # exit code, settings
 queue() {

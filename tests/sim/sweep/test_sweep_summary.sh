@@ -22,6 +22,18 @@ says_not 'hit no node'
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out --json
 json faults.crash.after_end=3 faults.pause.cut_short=3
 
+# Only a failure that needs no fault is marked. On a WAN, a window of 1 is too small.
+set -- "$scenarios/raft-chaos.yaml" --no-out --seed 15 --set 'network.links=delay 40ms 10ms loss 1%'
+expect 0 "$seedbed" run "$@"
+for verb in run 'sweep --repeat 1'; do
+    # shellcheck disable=SC2086
+    expect 1 "$seedbed" $verb "$@" --set nodes.config.inflight_max=1
+    says 'it also fails without faults'
+    # shellcheck disable=SC2086
+    expect 1 "$seedbed" $verb "$@" --set network.links.delay=1ms --set expect.elections=1..1
+    says_not 'without faults'
+done
+
 # Without clients there is no latency.
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --out varied \
     --vary nodes.count=3,5
