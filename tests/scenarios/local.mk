@@ -8,6 +8,7 @@ dist_scenario_DATA += %D%/broker-cost.yaml
 dist_scenario_DATA += %D%/broker-cost-cluster.yaml
 dist_scenario_DATA += %D%/broker-cost-full.yaml
 dist_scenario_DATA += %D%/broker-full.yaml
+dist_scenario_DATA += %D%/broker-gray.yaml
 dist_scenario_DATA += %D%/broker-reload.yaml
 dist_scenario_DATA += %D%/broker-rot.yaml
 dist_scenario_DATA += %D%/broker-cluster-tour.yaml %D%/broker-damage-tour.yaml

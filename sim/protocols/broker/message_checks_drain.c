@@ -2,6 +2,7 @@
 /* Judges expect.drained_within at the end of the run. */
 #include "nodes/quantity.h"
 #include "nodes/broker/topics/range_tree.h"
+#include "sim/checks/core_quorum.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
 typedef struct Drain {
@@ -15,6 +16,7 @@ typedef struct Drain {
     bool any_due;
     const char *lacks;
     bool broken;
+    uint8_t *core; /* by node; NULL unless lasting liveness is asked for */
 } Drain;
 
 static SimTime
@@ -36,8 +38,12 @@ is_owed(const Drain *drain, const TrackedMessage *message)
 static void
 measure(Drain *drain, TrackedPlace at, SimTime done)
 {
-    SimTime start = MAX(drain->start, at.group != NULL ? at.group->founded : 0);
+    /* If progress has to last, later messages do not move the deadline. */
+    SimTime start = drain->core != NULL
+                        ? MAX(drain->calm, due_at(drain, at.message))
+                        : drain->start;
 
+    start = MAX(start, at.group != NULL ? at.group->founded : 0);
     if (done > start + drain->longest) {
         drain->longest = done - start;
         drain->slowest = at;
@@ -224,6 +230,7 @@ static void
 check_topic(Drain *drain, const TrackedTopic *topic)
 {
     const Tracker *tracker = drain->tracker;
+    SimTime failing = SIM_NEVER; /* the first message after a confirmed one */
 
     drain->start = drain->calm;
     /* Each message that counts may move the start. */
@@ -240,6 +247,16 @@ check_topic(Drain *drain, const TrackedTopic *topic)
 
         if (message->published <= drain->start) {
             measure(drain, tracker_at_message(message), message->answered);
+        }
+        failing = message->pledge.tenure != NULL
+                      ? SIM_NEVER
+                      : MIN(failing, message->published);
+        if (drain->core != NULL && failing != SIM_NEVER &&
+            message->published > MAX(failing, drain->calm) + drain->within &&
+            !topic->dead) {
+            tracker_violate(
+                drain->tracker, "drained", tracker_at_message(message),
+                "no message was confirmed since %.3f s", (double)failing / 1e9);
         }
     }
     check_members(drain, topic);
@@ -525,12 +542,15 @@ finish(void *family, SimTime at)
     Drain *drain = family;
     Tracker *tracker = drain->tracker;
 
-    drain->lacks = tracker->nodes == NULL ? "the nodes are no brokers"
-                   : tracker->stopped || !checks_whole(tracker->checks)
-                       ? "the broker was not judged to the end"
-                   : at - drain->calm < drain->within
-                       ? "the run ends too soon after the last fault"
-                       : NULL;
+    drain->lacks =
+        tracker->nodes == NULL ? "the nodes are no brokers"
+        : tracker->stopped || !checks_whole(tracker->checks)
+            ? "the broker was not judged to the end"
+        : at - drain->calm < drain->within
+            ? "the run ends too soon after the last fault"
+        : drain->core != NULL
+            ? core_quorum_lack(checks_cluster(tracker->checks), drain->core)
+            : NULL;
     if (drain->lacks != NULL) {
         return;
     }
@@ -587,11 +607,16 @@ fill_result(const void *family, CriterionResult *result)
 /* A fault without an end counts from its start: a cluster has to do without a
  * node that never comes back. */
 static void
-on_fault(void *family, G_GNUC_UNUSED const Fact *fact)
+on_fault(void *family, const Fact *fact)
 {
     Drain *drain = family;
+    Checks *checks = drain->tracker->checks;
 
-    drain->calm = checks_now(drain->tracker->checks);
+    drain->calm = checks_now(checks);
+    if (fact->fault_kind == FAULT_HEAL_CORE && fact->hosts != NULL &&
+        drain->core == NULL && checks_expect(checks)->liveness_lasting) {
+        drain->core = g_memdup2(fact->hosts, checks_node_count(checks) + 1);
+    }
 }
 
 static bool
@@ -610,11 +635,18 @@ make(Checks *checks, void *shared)
     return drain;
 }
 
+static void
+destroy(void *family)
+{
+    g_free(((Drain *)family)->core);
+    g_free(family);
+}
+
 const CheckFamily tracker_drain_family = {
     .name = "drained",
     .asked = asked,
     .make = make,
-    .free = g_free,
+    .free = destroy,
     .facts = CHECK_BIT(FACT_FAULT) | CHECK_BIT(FACT_HEAL),
     .fact = on_fault,
     .finish = finish,

@@ -1,0 +1,48 @@
+# As raft-gray, for brokers. While a minority stays faulty, the others must confirm
+# messages until the end, and every group must get them. No message has a delay,
+# because delays follow the leader's clock, however wrong it is.
+
+title: A healthy majority of brokers beside brokers that half work
+duration: 32 s
+
+nodes:
+  count: {choose: [3, 3, 3, 4, 5]}
+  program: broker
+  clock: {offset: 0..1 s, drift: 0..500 ppm}
+  config:
+    snapshot_threshold: {choose: [30, 150, 150, 8192]}
+    snapshot_spacing: {choose: [0, 64 MiB]}
+    snapshot_trailing: {choose: [0, 5, 100]}
+    durable: "yes"
+    topic.jobs.routing: queue
+    topic.news.live.durable: "no"
+
+network:
+  links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}
+  stream: {datagrams: {choose: [false, false, true]}}
+
+clients:
+  # Load, and then too little for another snapshot, which would hide damage.
+  - {program: producer, rate: 40/s, stop: 3..6 s, config: {topics: jobs news.kept news.live, batch: 2}}
+  - {program: producer, rate: 1/s, config: {topics: jobs news.kept}}
+  - {program: producer, start: 1..10 s, config: {topics: jobs, messages: 1, size: {choose: [2 KiB, 70 KiB]}}}
+  - {count: 2, program: consumer, config: {topics: jobs, nack: 5%, leave_every: 5 s, calm: 6 s}}
+  - {program: consumer, config: {topics: news.* dead.>, group: archive, from: oldest, acks: cumulative}}
+  # It makes node 1 the leader. With 0, members leave and come back.
+  - {program: members, think: 700 ms, stop: 2..8 s, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+
+faults:
+  start: 1 s
+  stop: 6 s
+  nemesis: [gray, partition, kill, pause, clock, packet, slow-disk, upkeep, reset]
+  random:
+    # A node is away until the healing, and then needs a snapshot.
+    - {kind: kill, every: 2 s, nodes: n2, for: 5 s}
+    - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
+    - {kind: disk-eio, every: 20 s, nodes: n1, file: raft-snapshot}
+  swarm: {on: 40%, strength: 0.5..2}
+
+expect:
+  safety: true
+  liveness: {within: 15 s, lasting: true}
+  drained_within: 15 s
