@@ -69,7 +69,7 @@ static const struct {
      "s\" (ns us ms s min h d)"},
     {"duration: {choose: []}\n", NULL,
      "x.yaml:1:11: duration: found a map, expected a value or {choose: [...]}"},
-    {"network: {links: {lan: delay 1ms, wan: delay 1s}}",
+    {"network: {links: {lan: delay 1ms, wan: delay 1s}}", NULL,
      "x.yaml:1:18: network.links: found a map, expected a value or {choose: "
      "[...]}"},
     {"duration: {chose: [1 s]}\n", NULL,
