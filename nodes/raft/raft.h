@@ -192,6 +192,17 @@ typedef struct RaftAnswer {
     RaftMessage message;
 } RaftAnswer;
 
+/* What the leader saw at its last look at a member, for raft_headway.h. */
+typedef struct RaftHeadway {
+    uint64_t position; /* changes when it takes entries or a chunk */
+    uint64_t wanted;   /* the leader's last index */
+    uint64_t received; /* RaftPeer.received_index */
+    Token read;        /* RaftPeer.install_read */
+    SimTime moved_at;  /* it last took something, or lacked nothing */
+    SimTime read_at;   /* the READ was first seen */
+    SimTime slow_at;   /* its disk was last seen to be slow; 0: never */
+} RaftHeadway;
+
 typedef struct RaftPeer {
     bool witness;
     /* As candidate. */
@@ -213,6 +224,8 @@ typedef struct RaftPeer {
     bool upgraded;              /* of its last AppendReply; see raft.proto */
     SimTime wall_behind;        /* its Raft.wall_behind, as last heard */
     SimTime heard_at, sent_at;
+    uint64_t received_index; /* the end of its log, durable or not */
+    RaftHeadway headway;
     /* This node's stream to the peer, for messages that do not fit into a
      * datagram. */
     RaftStreamState stream_state;
@@ -346,6 +359,8 @@ typedef struct Raft {
     SimTime timer_base;     /* when the current election timeout began */
     SimTime timeout;        /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
+    SimTime gave_way_at; /* see raft_headway.h */
+    unsigned gave_way_count;
     bool
         watches_leader; /* idle_heartbeat is set; the leader's stream is open */
     bool resting;       /* leader: the heartbeat timer uses idle_heartbeat */

@@ -7,6 +7,7 @@
 
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
+#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_replication.h"
@@ -31,7 +32,8 @@ static void tell_role(Raft *raft, Effects *fx);
 void
 raft_election_timer(Raft *raft, Effects *fx)
 {
-    SimTime base = raft->timer_base + raft_idle_patience(raft);
+    SimTime base =
+        raft->timer_base + raft_idle_patience(raft) + raft_headway_delay(raft);
     SimTime least = base + raft->settings.election_timeout.low;
 
     if (raft->role == RAFT_LEADER) {
@@ -241,7 +243,7 @@ raft_election_flush(Raft *raft, Effects *fx)
 }
 
 /* A leader that has not heard a quorum for the time of an election timeout
- * steps down: thesis 6.2. */
+ * steps down: thesis 6.2. So does one that makes no headway. */
 static void
 check_quorum(Raft *raft, Effects *fx)
 {
@@ -258,7 +260,8 @@ check_quorum(Raft *raft, Effects *fx)
     if (quorum_heard + raft->settings.election_timeout.high < raft->now) {
         SOMETIMES(fx, RAFT_LEADER_WITHOUT_QUORUM);
         raft_election_follow(raft, raft->term, 0, fx);
-    } else if (RAFT_BUGGIFY(raft, STEP_DOWN, fx)) {
+    } else if (raft_headway_gives_way(raft) ||
+               RAFT_BUGGIFY(raft, STEP_DOWN, fx)) {
         raft_election_follow(raft, raft->term, 0, fx);
     }
 }

@@ -61,6 +61,8 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->inflight_first = peer->inflight_count = 0;
     peer->heard_at = raft->now;
     peer->sent_at = 0;
+    peer->received_index = 0;
+    peer->headway = (RaftHeadway){0};
     peer->stream_index = 0;
     peer->install_index = 0;
     peer->install_read = 0;
@@ -182,6 +184,7 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         return;
     }
     peer->heard_at = raft->now;
+    peer->received_index = m->append_reply.last_index;
     peer->answered_sequence = MAX(
         peer->answered_sequence,
         BUG(RAFT_READ_OLD_ROUND) ? raft->sequence : m->append_reply.sequence);

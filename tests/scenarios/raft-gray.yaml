@@ -10,9 +10,9 @@ nodes:
   program: raft-kv
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
-    snapshot_threshold: {choose: [30, 70, 70, 8192]}
+    snapshot_threshold: {choose: [30, 60, 60, 8192]}
     snapshot_spacing: {choose: [0, 64 MiB]}
-    snapshot_trailing: {choose: [0, 5, 100]}
+    snapshot_trailing: {choose: [0, 5, 20]}
     reads: {choose: [log, index, lease]}
     follower_reads: {choose: [on, off]}
 
@@ -22,10 +22,10 @@ network:
 
 clients:
   # Load, and then too little for another snapshot, which would hide damage.
-  - {count: 2, rate: 20/s, keys: 500, stop: 3..6 s, config: {sessions: {choose: [on, off]}}}
-  - {think: 0.3..1 s, keys: 500}
+  - {count: 2, rate: 20/s, keys: 500, stop: 3..5 s, config: {sessions: {choose: [on, off]}}}
+  - {think: 0.5..2 s, keys: 500}
   - {start: 1..10 s, think: {choose: [5 s, 1 h]}, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
-  - {program: members, think: 1 s, stop: {choose: [1 ms, 2 s, 6 s]}, config: {transfer: 1}}
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: 1}}
   # Members leave and come back.
   - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms}
 
@@ -33,13 +33,14 @@ faults:
   start: 1 s
   stop: 6 s
   nemesis: [gray, partition, kill, pause, clock, packet, slow-disk, upkeep, reset]
+  # A node may be away until the healing, and then need a snapshot.
+  timed: [{at: 1 s, kind: kill, nodes: n2, for: {choose: [1 ms, 6 s]}}]
   random:
-    # A node is away until the healing, and then needs a snapshot.
-    - {kind: kill, every: 2 s, nodes: n2, for: 5 s}
+    - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
     - {kind: disk-eio, every: 20 s, nodes: n1, file: raft-snapshot}
     - {kind: config, every: 8 s, nodes: one, config: {heartbeat: 20 ms}, for: 0.2..2 s}
     - {kind: upgrade, every: 10 s, nodes: one, program: raft-kv}
-  swarm: {on: 40%, strength: 0.5..2}
+  swarm: {on: 25..50%, strength: 0.5..2}
 
 expect:
   safety: true

@@ -92,10 +92,13 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
                        MAX(heard, leader->changed_at) + 2 * step->timeout_max,
                "duty-quorum", "still leads although it hears no quorum");
     } else if (duty_is_voter(&is->members, step->self)) {
+        SimTime worked = MIN(leader->commits_at, leader->rests_at);
+
         DEMAND(step,
                is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
                    (settings->check_quorum &&
-                    heard + settings->election_timeout.high <= step->now),
+                    MIN(heard, worked) + settings->election_timeout.high <=
+                        step->now),
                "duty-quorum", "stepped down without a reason");
     }
 }
@@ -154,6 +157,13 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
 
     leader->sequence = leader->newest;
     leader->heard_at[step->self] = step->now;
+    if (was->role != RAFT_LEADER || was->commit == was->last ||
+        is->commit > was->commit) {
+        leader->commits_at = step->now;
+    }
+    if (was->syncs == 0 && was->reads == 0) {
+        leader->rests_at = step->now;
+    }
     if (was->role == RAFT_LEADER) {
         if (take_replies(leader, step)) {
             judge_commit(leader, step);

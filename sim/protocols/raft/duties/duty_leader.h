@@ -11,6 +11,8 @@ typedef struct DutyLeader {
     uint64_t sequence;   /* of the last AppendRequest before this step */
     uint64_t newest;     /* the same after this step */
     SimTime changed_at;  /* members or settings */
+    SimTime commits_at;  /* it last committed, or had nothing to commit */
+    SimTime rests_at;    /* it last waited for nothing from its disk */
     DutySet upgraded;    /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
      * the last sequence that it has answered, and when it was last heard. */

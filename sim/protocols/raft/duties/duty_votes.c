@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_votes.h"
 
+#include "nodes/raft/raft_headway.h"
+
 #define CANDIDACY (1u << RAFT_PRE_CANDIDATE | 1u << RAFT_CANDIDATE)
 
 /* Judges a request for a vote. Returns the term that the node must take. */
@@ -186,12 +188,13 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
 {
     const DutyState *is = &step->after;
     SimTime since = MAX(votes->waits_since, votes->votes_since);
+    unsigned timeouts = 1 + (votes->gave_way ? RAFT_HEADWAY_DELAY : 0);
 
     DEMAND(step, !is->rests || votes->owed == 0 || votes->excused, "duty-vote",
            "did not answer a request for a vote");
     DEMAND(step,
            is->role == RAFT_LEADER || is->stopping ||
-               is->wakes <= since + step->timeout_max,
+               is->wakes <= since + timeouts * step->timeout_max,
            "duty-candidacy", "waits for a leader beyond its election timeout");
     /* If it heard a leader now, the shortest timeout could be the next one. */
     DEMAND(step,
@@ -228,6 +231,9 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     if (!was->active || was->role == RAFT_LEADER) {
         votes->waits_since = step->now;
     }
+    votes->gave_way |= was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
+                       is->term == was->term &&
+                       (was->commit < was->last || was->syncs + was->reads > 0);
     if (!was->stands || !is->stands) {
         votes->votes_since = step->now;
     }

@@ -12,6 +12,7 @@ typedef struct DutyVotes {
     SimTime leader_heard; /* or the node started */
     DutySet owed, yes;    /* candidates that wait for an answer; for a vote */
     bool excused;         /* a snapshot replaced the log while they waited */
+    bool gave_way;        /* it has stepped down with work left */
     SimTime timeout;      /* before its last candidacy */
     unsigned repeats;     /* how often in a row that was the same */
     /* Of its own candidacy. */

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A leader cannot tell its own bad links from a network that is slow for all.
+ * So its patience doubles each time that it gives way, until it is enough. */
+#include "nodes/raft/raft_headway.h"
+
+#include "nodes/bugs.h"
+
+#define DOUBLINGS_MAX 8u
+/* A node forgets that it gave way after so many times its patience. By then the
+ * other nodes have had their turns. */
+#define MEMORY 16u
+
+static SimTime
+patience(const Raft *raft)
+{
+    return RAFT_HEADWAY_PATIENCE * raft->settings.election_timeout.high
+           << raft->gave_way_count;
+}
+
+static bool
+remembers(const Raft *raft)
+{
+    return raft->gave_way_count > 0 &&
+           (raft->now - raft->gave_way_at) / MEMORY < patience(raft);
+}
+
+/* Compares member @id with the last look at it. */
+static void
+look(Raft *raft, NodeId id)
+{
+    RaftPeer *peer = &raft->peers[id];
+    RaftHeadway *seen = &peer->headway;
+    uint64_t position = peer->match_index + peer->install_held;
+
+    if (position != seen->position || peer->match_index >= seen->wanted) {
+        seen->moved_at = raft->now;
+    }
+    if (peer->install_read == 0 || peer->install_read != seen->read) {
+        seen->read_at = raft->now;
+    }
+    /* It has had entries since the last look, and they are not durable yet.
+     * Before it has one of this term, its last entries may be stale ones. */
+    if (peer->match_index < seen->received &&
+        peer->heard_at + raft->settings.election_timeout.high >= raft->now &&
+        peer->match_index + 1 >= raft->log.first_index &&
+        raft_log_term(&raft->log, peer->match_index) == raft->term) {
+        seen->slow_at = raft->now;
+    }
+    seen->position = position;
+    seen->wanted = raft->log.last_index;
+    seen->received = peer->received_index;
+    seen->read = peer->install_read;
+}
+
+static uint64_t
+moves(const Raft *raft, NodeId id)
+{
+    return raft->now < raft->peers[id].headway.moved_at + patience(raft);
+}
+
+/* A node whose syncs outlast an election timeout cannot vote in time. */
+static uint64_t
+may_elect_another(const Raft *raft, NodeId id)
+{
+    SimTime slow_at = raft->peers[id].headway.slow_at;
+
+    return id != raft->self &&
+           (slow_at == 0 || raft->now >= slow_at + patience(raft));
+}
+
+bool
+raft_headway_gives_way(Raft *raft)
+{
+    bool read_hangs = false;
+
+    g_assert(raft->role == RAFT_LEADER);
+    if (!remembers(raft)) {
+        raft->gave_way_count = 0;
+    }
+    for (unsigned i = 0; i < raft->configuration->count; i++) {
+        NodeId id = raft->configuration->members[i].id;
+
+        look(raft, id);
+        read_hangs |=
+            raft->now >= raft->peers[id].headway.read_at + patience(raft);
+    }
+    /* Followers can commit without the leader's disk, but it can then neither
+     * compact its log nor send a snapshot. */
+    if (BUG(RAFT_STUCK_LEADER_STAYS) ||
+        (raft_quorum_votes(raft, moves) && !read_hangs &&
+         (!raft->votes || moves(raft, raft->self))) ||
+        !raft_quorum_votes(raft, may_elect_another)) {
+        return false;
+    }
+    raft->gave_way_count = MIN(raft->gave_way_count + 1, DOUBLINGS_MAX);
+    raft->gave_way_at = raft->now;
+    return true;
+}
+
+SimTime
+raft_headway_delay(const Raft *raft)
+{
+    return remembers(raft)
+               ? RAFT_HEADWAY_DELAY * raft->settings.election_timeout.high
+               : 0;
+}

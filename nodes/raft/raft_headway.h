@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides when a leader gives way although it hears a quorum. Heartbeats are
+ * small and need no disk, so they pass where entries and snapshots do not. */
+#ifndef SEEDBED_RAFT_HEADWAY_H
+#define SEEDBED_RAFT_HEADWAY_H
+
+#include "nodes/raft/raft.h"
+
+/* In longest election timeouts: how long a leader waits for headway at first,
+ * and how much later than the others it stands after it has given way. */
+#define RAFT_HEADWAY_PATIENCE 10u
+#define RAFT_HEADWAY_DELAY    5u
+
+/* The leader calls this once in each election timeout. If it returns true, the
+ * leader must step down. */
+bool raft_headway_gives_way(Raft *raft);
+/* Returns how much longer than usual this node waits before it stands. */
+SimTime raft_headway_delay(const Raft *raft);
+
+#endif
