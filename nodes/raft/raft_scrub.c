@@ -169,25 +169,6 @@ check_log(RaftScrub *scrub, const RaftSegment *segment, Slice bytes)
     return UNFINISHED;
 }
 
-static void
-begin_repair(Raft *raft, int error, Effects *fx)
-{
-    RaftScrub *scrub = &raft->scrub;
-
-    raft_say(fx, PROBE_LOG_WARNING, "raft: %s %s; replacing it from memory",
-             scrub->name, error != 0 ? "cannot be read" : "is damaged");
-    scrub->damaged_count++;
-    scrub->repairing = true;
-    if (scrub->file == SNAPSHOT) {
-        raft->snapshot.damaged = true;
-    } else if (scrub->file == VOTE) {
-        raft_storage_rewrite_vote(raft, fx);
-    } else {
-        segment_at(raft, scrub->file)->damaged = true;
-        raft_log_end_file(&raft->log);
-    }
-}
-
 void
 raft_scrub_read(Raft *raft, const Input *input, Effects *fx)
 {
@@ -222,7 +203,18 @@ raft_scrub_read(Raft *raft, const Input *input, Effects *fx)
         effects_probe(fx, PROBE_RAFT_CORRUPT, &scrub->offset, 1, (Slice){0});
     }
     if (verdict == DAMAGED || RAFT_BUGGIFY(raft, NEEDLESS_REPAIR, fx)) {
-        begin_repair(raft, error, fx);
+        raft_say(fx, PROBE_LOG_WARNING, "raft: %s %s; replacing it from memory",
+                 scrub->name, error != 0 ? "cannot be read" : "is damaged");
+        scrub->damaged_count++;
+        scrub->repairing = true;
+        if (scrub->file == SNAPSHOT) {
+            raft->snapshot.damaged = true;
+        } else if (scrub->file == VOTE) {
+            raft_storage_rewrite_vote(raft, fx);
+        } else {
+            segment_at(raft, scrub->file)->damaged = true;
+            raft_log_end_file(&raft->log);
+        }
     }
     go_to(raft, scrub->file - 1);
 }

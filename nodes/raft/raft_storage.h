@@ -48,7 +48,6 @@ bool raft_storage_read_vote(Raft *raft, Slice bytes);
  * file's @bytes are as they were written. The second writes them all again. */
 bool raft_storage_has_vote(const Raft *raft, Slice bytes);
 COLD void raft_storage_rewrite_vote(Raft *raft, Effects *fx);
-
 /* Checks and replaces files at the end of a step, from RaftScrub.due_at on. */
 COLD void raft_scrub_flush(Raft *raft, Effects *fx);
 COLD void raft_scrub_read(Raft *raft, const Input *input, Effects *fx);

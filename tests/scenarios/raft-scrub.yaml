@@ -9,8 +9,7 @@ nodes:
     snapshot_threshold: {choose: ["20", "8192"]}
     snapshot_chunk: {choose: ["2 KiB", "256 KiB"]}
     segment_size: {choose: ["8 KiB", "1 MiB"]}
-clients:
-  - {rate: "20/s", keys: 8, value_size: {choose: ["16 B", "3 KiB"]}, stop: {choose: ["2 s", "8 s"]}}
+clients: [{rate: "20/s", keys: 8, value_size: {choose: ["16 B", "3 KiB"]}, stop: {choose: ["2 s", "8 s"]}}]
 faults:
   beyond_budget: true
   timed:

@@ -105,7 +105,7 @@ says '^red$'
 # A running node replaces damaged files. After a stop, only a forced recovery helps.
 spoil() {
     file=$(grep -l "$1" data2/raft-*)
-    printf X | dd of="$file" bs=1 conv=notrunc seek="$(grep -abo "$1" "$file" | sed 's/:.*//;q')"
+    printf X | dd of="$file" status=none bs=1 conv=notrunc seek="$(grep -abo "$1" "$file" | sed 's/:.*//;q')"
 }
 stop 2
 start 2 '$a config.founders = 3\nabsent = 4,5,6\nconfig.scrub_interval = 100 ms'
