@@ -38,7 +38,7 @@ jobs:
           restore-keys: nightly-
       # Without SEED, the seeds follow from the time, so a second attempt has new ones.
       - name: sweep
-        run: tests/nightly/nightly.sh raft-chaos raft-swarm
+        run: tests/nightly/nightly.sh
         env:
           SEEDBED: build/seedbed
           FOR: ${{ inputs.for || '5h' }}

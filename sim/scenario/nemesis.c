@@ -151,7 +151,7 @@ static const Nemesis packages[] = {
      "- {kind: crash, every: 120 s, nodes: n1}\n"
      "- {kind: pause, every: 120 s, nodes: n1}\n"
      "- {kind: slow, every: 30 s, nodes: n1, amount: 1..50 ms}\n"
-     "- {kind: memory, every: 30 s, nodes: n1, amount: 1..64 KiB}\n"
+     "- {kind: memory, every: 30 s, nodes: n1, amount: 1..4 MiB}\n"
      "- {kind: clock-step, every: 10 s, nodes: n1, amount: -24..24 h}\n"
      "- {kind: clock-drift, every: 40 s, nodes: n1, amount: -1000..1000 ppm}\n"
      "- {kind: disk-slow, every: 20 s, nodes: n1, amount: 0.1..5 s}\n"

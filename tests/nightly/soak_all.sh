@@ -25,7 +25,7 @@ for path in "$source"/tests/scenarios/*.yaml; do
     range=$others
     case $name in
     canary) continue ;;
-    *-chaos | *-swarm | broker-cluster | raft-liveness) range=$seeds ;;
+    *-chaos | *-swarm | *-gray | broker-cluster | raft-liveness) range=$seeds ;;
     swim-thousand | jobs-trace) range=1..100 ;; # a run takes half a second
     cluster-*-*) range=1..1000 ;;
     esac

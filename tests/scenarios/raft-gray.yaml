@@ -23,6 +23,7 @@ network:
 clients:
   # Load, and then too little for another snapshot, which would hide damage.
   - {count: 2, rate: 20/s, keys: 500, stop: 3..5 s, config: {sessions: {choose: [on, off]}}}
+  - {rate: {choose: [1/s, 1/s, 1/s, 100/s]}, start: 3 s, stop: 5 s, keys: 500, mix: {write: 1}, config: {sessions: on}}
   - {think: 0.5..2 s, keys: 500}
   - {start: 1..10 s, think: {choose: [5 s, 1 h]}, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
   - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: 1}}
@@ -38,6 +39,7 @@ faults:
   random:
     - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
     - {kind: disk-eio, every: 20 s, nodes: n1, file: raft-snapshot}
+    - {kind: memory, every: 30 s, nodes: n1, amount: 1..64 KiB}
     - {kind: config, every: 8 s, nodes: one, config: {heartbeat: 20 ms}, for: 0.2..2 s}
     - {kind: upgrade, every: 10 s, nodes: one, program: raft-kv}
   swarm: {on: 25..50%, strength: 0.5..2}

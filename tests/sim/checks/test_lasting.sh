@@ -1,0 +1,58 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# expect.liveness.lasting fails where one success hides that the work has stopped.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+# Without check_quorum, a leader never gives way.
+cat >stays.yaml <<'EOF'
+duration: 30 s
+nodes: {count: 3, config: {check_quorum: off, reads: index, snapshot_threshold: 20, snapshot_trailing: 0}}
+clients:
+  - {think: 100 ms, keys: 500, mix: {write: 1}}
+  - {program: members, stop: 1 s, think: 100 ms, config: {transfer: 1}}
+  - {start: 10 s, think: 1 h, mix: {write: 1}, value_size: 70 KiB}
+faults: {timed: [{at: 2 s, kind: link, nodes: n1, netem: mtu 1400 drop}]}
+expect: {liveness: {within: 6 s, lasting: true}}
+EOF
+run() {
+    code=$1
+    shift
+    expect "$code" "$seedbed" run stays.yaml --no-out "$@"
+}
+# Only the lasting check sees $1 in the core $2, and a leader that gives way ends it.
+stuck() {
+    text=$1 core=$2
+    shift 2
+    run 1 "$@"
+    says "$text"
+    run 0 "$@" --set expect.liveness.lasting=false --set "expect.liveness.core=$core"
+    run 0 "$@" --set nodes.config.check_quorum=on
+}
+stuck 'waited for its commit since 10' '[n2, n3]' --set 'clients.0.mix={read: 1}'
+stuck 'n2 had applied only' '[n2, n3, n4]' --set nodes.count=5 --set 'faults.timed=[
+    {at: 1 s, kind: kill, nodes: n2, for: 9 s}, {at: 8 s, kind: disk-slow, nodes: n1, amount: 1 h}]'
+
+# raft-kv answers no client of the counter.
+run 1 --set 'clients=[{rate: 9/s, stop: 5 s}, {program: counter, rate: 9/s}]' --set expect.linearizable=false
+says 'no client had been served'
+run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]'
+says 'no work towards the end'
+# A node may lag if it is cut off from a working leader.
+run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
+# The healing ends a sync that hangs, also that of a process that was killed.
+hang='{at: 2 s, kind: disk-slow, nodes: all, amount: 1 h}'
+run 0 --set "faults.timed=[$hang, {at: 4 s, kind: heal-core, nodes: all}]"
+run 0 --set "faults.timed=[$hang, {at: 3 s, kind: kill, nodes: all, for: 1 ms}, {at: 4 s, kind: heal-core}]"
+
+# If all disks are slow, no other leader could be elected. If all links are, a leader
+# becomes patient enough for the large entry.
+all_slow() {
+    run 0 --set nodes.config.check_quorum=on --set 'duration=5 min' \
+        --set "clients=[{start: 3 s, think: 1 s, timeout: 1 min, mix: {write: 1}, value_size: $2}]" \
+        --set "faults.timed=[{at: 2 s, nodes: all, $1}]" \
+        --set "expect={elections: 1..$3, criteria: [operations_ok >= 10]}"
+}
+all_slow 'kind: disk-slow, amount: 5 s' '16 B' 1
+all_slow 'kind: link, to: all, netem: rate 1mbit limit 10' '600 KiB' 10
