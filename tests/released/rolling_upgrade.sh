@@ -1,25 +1,31 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Simulated nodes begin with raft-kv or the broker of the release f72ba251, and
-# get today's program one by one, while the faults of a scenario go on. They
-# also take the way back, from today's program to that release.
+# Simulated nodes begin with a program of an earlier release, and get today's
+# one by one, while the faults of a scenario go on. They also take the way back.
 #
-# OLD_BUILD may name a folder in which that release is built already, inside its
-# source. SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
+#     rolling_upgrade.sh [RELEASE]
+#
+# With a RELEASE, OLD_BUILD may name a folder in which it is built already.
+# SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
 set -eu
+if [ $# = 0 ]; then
+    OLD_BUILD='' "$0" 6eb69f6b
+    OLD_BUILD='' exec "$0" f72ba251
+fi
 . "${srcdir:-.}/tests/helpers/command.sh"
 cd "$folder"
 
-release=f72ba251
+release=$1
+out=$build/rolling-upgrade/$release
 history=${SEEDBED_HISTORY:-$srcdir}/.git
 old=${OLD_BUILD:-$folder/old/build}
 if [ -z "${OLD_BUILD:-}" ]; then
     if ! git --git-dir="$history" cat-file -e "$release^{commit}" 2>/dev/null; then
-        echo "$name: skipped: it needs a git checkout with commit $release"
+        echo "not judged: $name needs a git checkout with commit $release"
         exit 77
     fi
     mkdir -p "$old"
-    git --git-dir="$history" archive $release | tar -x -C old
+    git --git-dir="$history" archive "$release" | tar -x -C old
     (cd "$old" && autoreconf -i .. && ../configure CFLAGS=-O1 --disable-lto &&
         make -j "$(nproc)" libproto.a && make -j "$(nproc)" libnodes.a) \
         >build.log 2>&1 || fail "cannot build $release: $(tail -n 30 build.log)"
@@ -31,11 +37,16 @@ wrap() {
     printf '%s\n' "extern const char $1[];" \
         "const void *seedbed_node_program(void) { return $1; }" >wrap.c
     ${CC:-cc} -w -O1 -shared -fPIC -Wl,-z,defs -o "$2" wrap.c "$old/libnodes.a" \
-        "$old/libproto.a" $(pkg-config --libs glib-2.0 libprotobuf-c libxxhash) \
-        -ldeflate
+        "$old/libproto.a" $(pkg-config --libs glib-2.0 libprotobuf-c libxxhash \
+            json-glib-1.0 lua5.4) -ldeflate -lhttp_parser -lwslay -lm
 }
 wrap raft_kv_program old-raft-kv.so
 wrap broker_program old-broker.so
+if [ "$release" != f72ba251 ]; then
+    wrap roster_program old-cluster.so
+    wrap platform_program old-platform.so
+    cp -r "$scenarios/platform" .
+fi
 
 # Sweeps scenario $1 with the old program $2 on its $3 nodes. Each node changes
 # its program at a time in the range $4, and $way is up or back. The scenario's
@@ -49,14 +60,18 @@ roll() {
     # The old broker cannot list its topics.
     grep -v '^  - {program: lister' "$scenarios/$1.yaml" >"$1.yaml"
     "$seedbed" sweep "$1.yaml" --seeds "${SEEDS:-1..2000}" \
-        --out "$build/rolling-upgrade/$1-$way" --set "faults.timed=[$timed]" \
+        --out "$out/$1-$way" --jobs "${JOBS:-$(nproc)}" --set "faults.timed=[$timed]" \
         --set "faults.programs=[./$2]" || failed="$failed $1-$way"
 }
 failed=
-rm -rf "$build/rolling-upgrade"
+rm -rf "$out"
 for way in up back; do
     roll raft-chaos old-raft-kv.so 5 '1..8 s'
     roll broker-chaos old-broker.so 1 '0.5..3.5 s'
     roll broker-cluster old-broker.so 3 '0.5..3.5 s'
+    [ "$release" != f72ba251 ] || continue
+    roll members-swarm old-cluster.so 5 '3..15 s'
+    roll tasks-swarm old-cluster.so 4 '3..15 s'
+    roll platform/locks old-platform.so 3 '1..20 s'
 done
 [ -z "$failed" ] || fail "failed:$failed"
