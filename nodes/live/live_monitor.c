@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Only SYNCs are measured as they happen; all else is read for a request. */
+/* Only SYNCs are measured as they happen; all else is read when needed. */
 #include "config.h"
 
 #include <dirent.h>
@@ -8,8 +8,10 @@
 #include <sys/statvfs.h>
 
 #include "nodes/live/live_private.h"
+#include "nodes/live/util/live_log.h"
 
 #define SYNC_PATIENCE (10 * SIM_S)
+#define WATCH_MS      1000u
 
 void
 live_monitor_begin_sync(LiveMonitor *monitor)
@@ -50,11 +52,11 @@ trouble(Monitor *shown)
     const LiveMonitor *monitor = (LiveMonitor *)shown;
     const Live *live = monitor->live;
 
-    if (live->stopping || !live->ready) {
-        return live->stopping ? "the node is stopping" : "the node is starting";
-    }
     if (sync_wait(monitor) >= SYNC_PATIENCE) {
         return "the disk has not finished a sync for 10 s";
+    }
+    if (live->stopping || !live->ready) {
+        return live->stopping ? "the node is stopping" : "the node is starting";
     }
     if (shown->raft != NULL) {
         return shown->raft_trouble(shown->raft, live_clock_ns(NODE_CLOCK));
@@ -65,6 +67,29 @@ trouble(Monitor *shown)
         return "the node hears no leader";
     }
     return NULL;
+}
+
+/* Logs a trouble that lasts, and its end. Other lines of the log say that the
+ * node starts, stops or knows no leader. */
+static void
+on_watch(uv_timer_t *timer)
+{
+    LiveMonitor *monitor = timer->data;
+    const Live *live = monitor->live;
+    const char *reason =
+        live->halted ? monitor->logged : trouble(&monitor->shown);
+    bool said = (!live->ready || live->stopping || live->leader.missing) &&
+                sync_wait(monitor) < SYNC_PATIENCE;
+
+    if (reason == monitor->seen && reason != monitor->logged && !said) {
+        monitor->logged = reason;
+        if (reason != NULL) {
+            live_log_warning("unhealthy: %s", reason);
+        } else {
+            live_log("healthy again");
+        }
+    }
+    monitor->seen = reason;
 }
 
 static void
@@ -239,6 +264,9 @@ live_monitor_open(LiveMonitor *monitor, Live *live)
     monitor->live = live;
     monitor->started = live_clock_ns(CLOCK_REALTIME);
     monitor->waiting = g_array_new(false, false, sizeof(SimTime));
+    uv_timer_init(&live->loop, &monitor->watch);
+    monitor->watch.data = monitor;
+    uv_timer_start(&monitor->watch, on_watch, WATCH_MS, WATCH_MS);
     if (live->config->listen_http_count > 0 && !live->traits.serves_http) {
         monitor->server =
             web_server_new(&handler, monitor, &limits, LIVE_MONITOR_TIMER);

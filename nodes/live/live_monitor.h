@@ -4,6 +4,8 @@
 #ifndef SEEDBED_LIVE_MONITOR_H
 #define SEEDBED_LIVE_MONITOR_H
 
+#include <uv.h>
+
 #include "nodes/web/monitor.h"
 #include "nodes/web/prometheus.h"
 #include "nodes/web/web_server.h"
@@ -21,6 +23,8 @@ typedef struct LiveMonitor {
     GArray *waiting;   /* SimTime: when each unanswered SYNC was issued */
     PrometheusHistogram syncs;
     uint64_t failed_syncs;
+    uv_timer_t watch;
+    const char *seen, *logged; /* troubles, or NULL */
 } LiveMonitor;
 
 /* Call it after the program was made, and before its first step. */

@@ -23,6 +23,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot serve. Its /health has the reason."
+      # It looks back over all nodes, because stuck leaders give way in turn.
+      - alert: SeedbedCommitsStall
+        expr: max without (instance) (max_over_time(seedbed_raft_commit_wait_seconds[1m])) >= 10
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A node of {{ $labels.job }} cannot commit its entries. Its log and /health have the reason."
+      - alert: SeedbedDiskHangs
+        expr: seedbed_disk_sync_wait_seconds >= 30
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not finish a sync. Check or replace it."
       - alert: SeedbedFrequentRestarts
         expr: changes(process_start_time_seconds{job=~"seedbed.*"}[15m]) > 2
         labels: {severity: warning}

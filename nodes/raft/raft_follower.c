@@ -42,6 +42,7 @@ raft_replication_request(Raft *raft, NodeId from, const RaftMessage *m,
     if (!raft_replication_accept_leader(raft, from, m, fx)) {
         return;
     }
+    raft->live.leader_commit = m->append_request.commit_index;
     if (conflicts(raft, m, &reply)) {
         if (m->append_request.previous_index > raft->log.last_index) {
             keep_early(raft, m);

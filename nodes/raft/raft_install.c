@@ -303,6 +303,12 @@ answer_done(Raft *raft, NodeId to, uint64_t index, uint64_t offset)
     reply->snapshot_reply.done = true;
 }
 
+uint64_t
+raft_install_received(const Raft *raft)
+{
+    return raft->receiving != NULL ? raft->receiving->bytes->len : 0;
+}
+
 void
 raft_install_free(Raft *raft)
 {

@@ -33,6 +33,8 @@ bool raft_install_synced(Raft *raft, Token token, int error, Effects *fx);
  * there. */
 void raft_install_send_reply(Raft *raft, NodeId to, const RaftMessage *m,
                              Token after, Effects *fx);
+/* Returns how many bytes of an unfinished snapshot have arrived, or 0. */
+uint64_t raft_install_received(const Raft *raft);
 void raft_install_free(Raft *raft);
 
 #endif

@@ -36,11 +36,23 @@ typedef struct RaftNote {
     uint64_t kind, serial, index;
 } RaftNote;
 
+/* What raft_monitor.c saw when it last looked. */
+typedef struct RaftHeadway {
+    SimTime at;
+    uint64_t commit_index, commit_term;
+    uint64_t received;  /* most bytes of a snapshot since the last commit */
+    bool waiting;       /* for a commit */
+    SimTime stalled_at; /* the last look that found no headway */
+    SimTime stalled;    /* the sum of the times without headway */
+} RaftHeadway;
+
 typedef struct RaftLive {
-    uint64_t serial;       /* of the last RAFT_NOTE_BACKUP */
-    uint64_t read;         /* the raft_read() that it waits for; 0: none */
-    uint64_t backup_index; /* a snapshot is due until one has this entry */
-    uint64_t room;         /* most bytes of a snapshot only for the backup */
+    RaftHeadway headway;
+    uint64_t leader_commit; /* in the last AppendRequest of a leader */
+    uint64_t serial;        /* of the last RAFT_NOTE_BACKUP */
+    uint64_t read;          /* the raft_read() that it waits for; 0: none */
+    uint64_t backup_index;  /* a snapshot is due until one has this entry */
+    uint64_t room;          /* most bytes of a snapshot only for the backup */
     bool doubts;
     bool heard_all;     /* raft_live_may_elect() has returned true */
     NodeSet heard;      /* nodes whose term is not news to this one */

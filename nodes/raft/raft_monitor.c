@@ -1,10 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads only what Raft keeps anyway, so steps do no work for it. */
+/* Samples the state of Raft, so that steps need not measure anything. */
 #include "nodes/raft/raft_monitor.h"
 
 #include "nodes/raft/raft_idle.h"
+#include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_snapshot.h"
 #include "nodes/web/monitor.h"
+
+#define COMMIT_PATIENCE (10 * SIM_S)
+#define SAMPLE_PAUSE    (SIM_S / 2)
+/* Stalls that are further apart do not add up. */
+#define STALL_MEMORY (60 * SIM_S)
 
 /* With check_quorum, a leader that is cut off steps down within this time. */
 static bool
@@ -20,19 +26,79 @@ heard_at(const Raft *raft, NodeId id)
     return id == raft->self ? SIM_NEVER : raft_idle_heard_at(raft, id);
 }
 
+/* Leaders that give way in turn may each commit their first entry, and nothing
+ * else. So only a further commit in the same term clears the sum of stalls. */
+static void
+sample(Raft *raft, SimTime now)
+{
+    RaftHeadway *last = &raft->live.headway;
+    uint64_t commit = raft->commit_index;
+    uint64_t received = raft_install_received(raft);
+    bool waiting =
+        MAX(raft->log.last_index, raft->live.leader_commit) > commit &&
+        raft_members_part(raft, raft->self) >= 0;
+
+    if (now - last->stalled_at > STALL_MEMORY) {
+        last->stalled = 0;
+    }
+    if (commit != last->commit_index) {
+        last->stalled = raft->term == last->commit_term ? 0 : last->stalled;
+        last->commit_index = commit;
+        last->commit_term = raft->term;
+        last->received = 0;
+    } else if (received > last->received) {
+        last->received = received;
+        last->stalled = 0;
+    } else if (waiting && last->waiting) {
+        last->stalled += now - last->at;
+        last->stalled_at = now;
+    }
+    last->waiting = waiting;
+    last->at = now;
+}
+
+/* Returns how long entries have waited without a commit, or 0. */
+static SimTime
+commit_wait(const Raft *raft)
+{
+    const RaftHeadway *last = &raft->live.headway;
+
+    return last->stalled_at == last->at &&
+                   last->commit_index == raft->commit_index
+               ? last->stalled
+               : 0;
+}
+
+/* Returns why the node commits nothing, or NULL if it is not stuck. */
+static const char *
+stall(const Raft *raft)
+{
+    if (commit_wait(raft) < COMMIT_PATIENCE) {
+        return NULL;
+    }
+    return raft->live.leader_commit > raft->commit_index
+               ? "the node has not caught up for 10 s: it hears the leader, "
+                 "but gets no entries and no usable snapshot"
+               : "entries have waited 10 s for a commit: no majority stores "
+                 "them; check the disks, and whether large packets arrive";
+}
+
 /* A node that may not begin an election never forgets its leader. Without
  * check_quorum, a leader never steps down. */
 static const char *
-trouble(const void *self, SimTime now)
+trouble(void *self, SimTime now)
 {
-    const Raft *raft = self;
+    Raft *raft = self;
 
     if (raft->phase != RAFT_ACTIVE) {
         return "the node is starting";
     }
+    if (now - raft->live.headway.at >= SAMPLE_PAUSE) {
+        sample(raft, now);
+    }
     if (raft->role == RAFT_LEADER) {
         return is_recent(raft, raft_quorum_value(raft, heard_at), now)
-                   ? NULL
+                   ? stall(raft)
                    : "the leader is cut off from the majority";
     }
     if (raft_members_part(raft, raft->self) < 0) {
@@ -42,7 +108,7 @@ trouble(const void *self, SimTime now)
                    is_recent(raft,
                              raft->leader_heard_at + raft_idle_patience(raft),
                              now)
-               ? NULL
+               ? stall(raft)
                : "the node hears no leader";
 }
 
@@ -95,6 +161,8 @@ write_metrics(const void *self, SimTime now, MonitorPut put,
     put(page, "seedbed_raft_voters", 0, voters, "Members that vote.");
     put(page, "seedbed_raft_commit_index", 0, raft->commit_index,
         "Last committed entry.");
+    put(page, "seedbed_raft_commit_wait_seconds", 0, commit_wait(raft),
+        "Time for which entries have waited without a commit, or 0.");
     put(page, "seedbed_raft_applied_index", 0, raft->applied_index,
         "Last applied entry.");
     put(page, "seedbed_raft_damaged_files_total", 0, raft->scrub.damaged_count,
@@ -108,7 +176,7 @@ write_metrics(const void *self, SimTime now, MonitorPut put,
 }
 
 void
-raft_monitor_attach(const Raft *raft, Monitor *monitor)
+raft_monitor_attach(Raft *raft, Monitor *monitor)
 {
     if (monitor != NULL) {
         monitor->raft = raft;

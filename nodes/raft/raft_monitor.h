@@ -6,6 +6,6 @@
 #include "nodes/raft/raft.h"
 
 /* Lets @monitor read @raft whenever it is asked. Does nothing if it is NULL. */
-void raft_monitor_attach(const Raft *raft, struct Monitor *monitor);
+void raft_monitor_attach(Raft *raft, struct Monitor *monitor);
 
 #endif

@@ -16,9 +16,10 @@ typedef void (*MonitorPut)(struct Prometheus *page, const char *name,
 /* The host owns it. It stays valid until the node is freed. A "trouble" is a
  * constant line that says why the node cannot serve, or NULL if it can. */
 typedef struct Monitor {
-    /* make() sets these if the program has a Raft. */
-    const void *raft;
-    const char *(*raft_trouble)(const void *raft, SimTime now);
+    /* make() sets these if the program has a Raft. The host calls
+     * raft_trouble() at least once a second. */
+    void *raft;
+    const char *(*raft_trouble)(void *raft, SimTime now);
     void (*raft_write)(const void *raft, SimTime now, MonitorPut put,
                        struct Prometheus *page);
     /* The host sets these, for programs that serve HTTP themselves. write()

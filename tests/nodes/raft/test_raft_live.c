@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests what Raft does only for a live host: backups, and folders that are
+/* Tests what Raft does only for a live host: health, backups, and folders that are
  * older copies. */
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "nodes/raft/raft_live.h"
+#include "nodes/raft/raft.h"
+#include "nodes/web/monitor.h"
 #include "tests/nodes/raft/raft_net_kv.h"
 
 static const char *const prefixes[2] = {"raft-vote", "raft-log-"};
 static RaftNet *net;
 static NodeId first, other, copied; /* the first leader, and its followers */
 static GBytes *copy[2];
+static Monitor monitors[4];
 
 static void *
 make_with_host(const NodeSetup *setup, char *error, size_t size)
@@ -21,6 +23,7 @@ make_with_host(const NodeSetup *setup, char *error, size_t size)
     NodeSetup live = *setup;
 
     live.peers = &peers;
+    live.monitor = &monitors[setup->self];
     return raft_kv_program.make(&live, error, size);
 }
 
@@ -153,6 +156,39 @@ START_TEST(backup_stays_within_its_room)
 }
 END_TEST
 
+/* A follower that always hears a leader, for 20 s. */
+static const struct {
+    unsigned stored, lacked; /* entries beyond its commit index */
+    unsigned commit_seconds, new_terms;
+    const char *health;
+} stalls[] = {
+    {0, 0, 99, 0, "ok"},  /* idle */
+    {50, 50, 7, 0, "ok"}, /* busy and slow */
+    {1, 0, 99, 0, "entries have waited"},
+    {1, 0, 7, 1, "entries have waited"}, /* each leader commits only once */
+    {0, 1, 99, 0, "the node has not caught up"},
+};
+
+START_TEST(only_a_stall_is_unhealthy)
+{
+    Raft raft = *(Raft *)monitors[other].raft;
+    const char *health = NULL;
+
+    ck_assert_uint_eq(raft.live.leader_commit, raft_net_commit(net, first));
+    for (unsigned second = 1; second <= 20; second++) {
+        if (second % stalls[_i].commit_seconds == 0) {
+            raft.commit_index++;
+            raft.term += stalls[_i].new_terms;
+        }
+        raft.log.last_index = raft.commit_index + stalls[_i].stored;
+        raft.live.leader_commit = raft.commit_index + stalls[_i].lacked;
+        raft.leader_heard_at += SIM_S;
+        health = monitors[other].raft_trouble(&raft, raft.leader_heard_at);
+    }
+    ck_assert(g_str_has_prefix(health ?: "ok", stalls[_i].health));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -166,6 +202,8 @@ main(void)
     tcase_add_test(cases, copy_follows_the_present_leader);
     tcase_add_test(cases, node_with_a_lost_write_halts);
     tcase_add_test(cases, backup_stays_within_its_room);
+    tcase_add_loop_test(cases, only_a_stall_is_unhealthy, 0,
+                        G_N_ELEMENTS(stalls));
     suite_add_tcase(suite, cases);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

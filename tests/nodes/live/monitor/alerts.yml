@@ -78,6 +78,20 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="SeedbedReplicaLagging",peer="3"}', value: 1}
+  - name: a stall moves with the leader; a short one does not count
+    interval: 1m
+    input_series:
+      - {series: 'seedbed_raft_commit_wait_seconds{job="seedbed",instance="a"}', values: 20 2 2 20 0 40}
+      - {series: 'seedbed_raft_commit_wait_seconds{job="seedbed",instance="b"}', values: 0 0 0 0 30 0}
+      - {series: 'seedbed_disk_sync_wait_seconds{job="seedbed",instance="c"}', values: 0 0 20 0 0 40}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="SeedbedCommitsStall"}', value: 1}
+          - {labels: '{alertname="SeedbedDiskHangs",instance="c"}', value: 1}
   - name: elections
     interval: 1m
     input_series:

@@ -156,23 +156,31 @@ while read -r metric; do
 done <all
 
 # failing_sync.so hangs in a sync if its list is a pipe that nobody reads.
-printf '%s\n' 'self = 1' 'program = raft-kv' 'data = slow' 'peer.1 = unix:peer1' \
-    'listen.clients = unix:client1' 'listen.http = unix:http1' >conf1
+# Node 2 then has an entry that it cannot commit.
+rm -r data?
+program=raft-kv
+begin 2
+configure 1 '/^self/a listen.http = unix:http1\nconfig.check_quorum = off'
 launch ASAN_OPTIONS="${ASAN_OPTIONS:-}:verify_asan_link_order=0" \
     LD_PRELOAD="$build/tests/nodes/live/disk/failing_sync.so"
 expect 0 kv put colour green
 mkfifo pipe
 mv pipe syncs
 "$build/seedbed-kv" --timeout 600000 put colour red >/dev/null &
-echo $! >pid2
+echo $! >pid3
 await health 1 503 'the disk has not finished a sync for 10 s'
 await shows 1 'v("disk_sync_wait_seconds") >= 10'
+logs 1 'unhealthy: the disk has not finished'
+logs 2 'unhealthy: entries have waited 10 s for a commit'
+await shows 2 'v("raft_commit_wait_seconds") >= 10 && !v("node_healthy")'
 exec 3<>syncs
+logs 2 'healthy again'
+await shows 2 'v("raft_commit_wait_seconds") == 0 && v("node_healthy")'
 await health 1 200 ok
 await shows 1 'v("disk_sync_wait_seconds") == 0 &&
     v("disk_sync_duration_seconds_sum") >= 10 &&
     v("disk_sync_duration_seconds_bucket,10") < v("disk_sync_duration_seconds_count")'
-ends 2 0
+ends 3 0
 
 # Only /metrics needs a permission.
 echo "permit = user:$(id -un) write" >>conf1
@@ -182,4 +190,4 @@ is_refused() {
 }
 await is_refused
 await health 1 200 ok
-stop 1
+stop 1 2
