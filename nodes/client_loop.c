@@ -57,6 +57,16 @@ note_wait(ClientLoop *loop, SimTime waited)
     }
 }
 
+/* To leave a busy node and come back would only double its work. */
+static void
+reset_patience(ClientLoop *loop)
+{
+    SimTime least =
+        loop->now < loop->busy_until ? 4 * loop->retry : loop->retry;
+
+    loop->patience = MIN(MAX(least, 2 * loop->slowest), loop->timeout / 2);
+}
+
 void
 client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
 {
@@ -405,6 +415,8 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     wait_to_send(loop, (unsigned)number);
     if (node == loop->search.server || loop->lane.node != 0) {
         loop->send_at = loop->now + BACKOFF;
+        loop->busy_until = loop->now + loop->timeout;
+        reset_patience(loop);
     } else {
         client_loop_prefer(loop, node);
     }
@@ -479,8 +491,7 @@ take_answer(ClientLoop *loop, uint64_t id)
         return -1;
     }
     note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
-    loop->patience =
-        MIN(MAX(loop->retry, 2 * loop->slowest), loop->timeout / 2);
+    reset_patience(loop);
     return (int)number;
 }
 

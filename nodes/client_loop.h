@@ -17,6 +17,7 @@
  *              (default 250 ms). Each further node has twice as much time, up
  *              to half of clients[].timeout, until one answers. A request that
  *              cannot be repeated is not given up before clients[].timeout.
+ *              A node that was recently busy has four times `retry`.
  *              An answer that only names another node also resets the time.
  *              So a client may never reach a leader whose round trip is longer
  *              than `retry`, or than half of clients[].timeout. */

@@ -72,9 +72,10 @@ struct ClientLoop {
     bool broken;  /* leave at once */
     NodeId leave_for;
     SimTime connect_at;
-    SimTime opened_at; /* when the loop asked for the stream */
-    SimTime send_at;   /* the node is busy: nothing is sent before */
-    SimTime patience;  /* a node that is silent for so long is left */
+    SimTime opened_at;  /* when the loop asked for the stream */
+    SimTime send_at;    /* the node is busy: nothing is sent before */
+    SimTime busy_until; /* the node was busy: it gets more patience */
+    SimTime patience;   /* a node that is silent for so long is left */
 };
 
 static inline Process *

@@ -252,6 +252,12 @@ service_protocol_request(const MemberProtocol *protocol, Slice request,
     service_server_handle(((Replica *)protocol->self)->server, &input, fx);
 }
 
+bool
+service_protocol_is_behind(const MemberProtocol *protocol)
+{
+    return service_server_is_behind(((const Replica *)protocol->self)->server);
+}
+
 void
 service_protocol_end(const MemberProtocol *protocol, Effects *fx)
 {

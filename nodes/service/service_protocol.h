@@ -48,5 +48,7 @@ void service_protocol_begin(const MemberProtocol *protocol, const Input *input,
 void service_protocol_request(const MemberProtocol *protocol, Slice request,
                               Effects *fx);
 void service_protocol_end(const MemberProtocol *protocol, Effects *fx);
+/* Returns true while the wrapper should pass on no requests of clients. */
+bool service_protocol_is_behind(const MemberProtocol *protocol);
 
 #endif

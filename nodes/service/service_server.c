@@ -26,6 +26,7 @@ typedef struct Pending {
     LinkId link;
     uint64_t serial; /* see service_clients_serial() */
     size_t size;
+    SimTime proposed_at;
     char *audit;                      /* from permit_describe() */
     uint64_t (*created)(Slice value); /* as in ServiceRequest */
 } Pending;
@@ -149,6 +150,28 @@ is_too_new(const ServiceServer *server, unsigned revision, ServiceReply *reply)
     return false;
 }
 
+static uint64_t
+heard_at(const Raft *raft, NodeId id)
+{
+    return id == raft->self ? raft->now : raft->peers[id].heard_at;
+}
+
+/* Clients stay with a busy node, so a leader that is cut off is not busy. */
+bool
+service_server_is_behind(const ServiceServer *server)
+{
+    const Raft *raft = server->raft;
+    SimTime timeout = raft->settings.election_timeout.high;
+    const Pending *oldest =
+        &server->pending[server->pending_first & server->pending_mask];
+
+    return server->pending_first != server->pending_end &&
+           raft->now - oldest->proposed_at >
+               (server->settings->pending_wait ?: timeout) &&
+           raft->now - raft_quorum_value(raft, heard_at) <= timeout &&
+           !BUG(KV_BACKLOG_GROWS);
+}
+
 /* As service_permit(). Appends request->redaction to @bytes if it applies. */
 static bool
 is_allowed(ServiceServer *server, const ServicePart *part, LinkId link,
@@ -225,11 +248,17 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
             server->reads,
             (ServiceRead){number, request.id, link, serial, bytes, part}, fx);
         return;
+    } else if (link_is_stream(link) && service_server_is_behind(server)) {
+        /* Heartbeats and leases of members come from within the node. */
+        reply.status = SERVICE_BUSY;
+        reply.value = slice_text("earlier requests wait too long for a commit");
+        SOMETIMES(fx, KV_BUSY);
     } else if ((index = propose(server, part->service->number, &request, bytes,
                                 fx)) != 0) {
         if (!BUG(KV_ANSWER_EARLY) || !request.blind) {
             push(server,
                  (Pending){index, request.id, link, serial, bytes.size,
+                           server->raft->now,
                            permit_describe(server->permits, &request.permit),
                            request.created});
             return;

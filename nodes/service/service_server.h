@@ -25,6 +25,9 @@ struct ServiceClients *service_server_clients(ServiceServer *server);
 void service_server_attach(ServiceServer *server, Raft *raft);
 extern const RaftMachine service_server_machine;
 
+/* Returns true while the setting pending_max_wait keeps clients out. */
+bool service_server_is_behind(const ServiceServer *server);
+
 void service_server_begin(ServiceServer *server);
 /* Handles the messages and stream events of clients, and ignores most other
  * inputs. After INPUT_MEMORY, requests may take a quarter of the budget while

@@ -180,6 +180,11 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"pending_max_bytes", CONFIG_SIZE, &settings->pending_max, 1, gib,
          "Maximum size of all requests that wait to be committed. Further "
          "requests are answered with BUSY."},
+        {"pending_max_wait", CONFIG_DURATION, &settings->pending_wait, 0, hour,
+         "While a request has waited longer than this for its commit, the "
+         "leader takes no more from clients. Choose more than a commit "
+         "normally takes, and less than clients wait. 0: the longest "
+         "election_timeout."},
         {"session_timeout", CONFIG_DURATION, &settings->session_timeout, SIM_MS,
          UINT64_C(8766) * hour,
          "A session of a client ends if it is unused for longer. The leader "
@@ -200,6 +205,7 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
     G_STATIC_ASSERT(G_N_ELEMENTS(table) == SERVICE_SETTINGS_KEYS);
     raft_settings_init(raft);
     settings->pending_max = 16 * 1024 * 1024;
+    settings->pending_wait = 0;
     settings->session_timeout = hour;
     settings->subscriber_timeout = hour;
     settings->drift_margin = QUANTITY_ONE / 1000;

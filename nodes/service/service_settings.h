@@ -8,14 +8,15 @@
 
 typedef struct ServiceSettings {
     RaftSettings raft;
-    uint64_t pending_max; /* the most bytes of requests that wait for a
+    uint64_t pending_max;  /* the most bytes of requests that wait for a
                            * commit */
+    uint64_t pending_wait; /* ns; 0: the longest election timeout */
     uint64_t session_timeout, sessions_max;
     uint64_t subscriber_timeout;
     uint64_t drift_margin; /* parts per billion */
 } ServiceSettings;
 
-#define SERVICE_SETTINGS_KEYS 26u
+#define SERVICE_SETTINGS_KEYS 27u
 
 /* Sets @settings to the defaults. Fills @keys, which has SERVICE_SETTINGS_KEYS
  * elements, with the table for config_parse(), whose targets are in @settings.

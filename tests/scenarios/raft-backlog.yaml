@@ -1,10 +1,10 @@
 # A metastable failure. Without batching, the cluster handles about 35 writes a
 # second, and the clients send half as many. Then the disks are slow for a while.
 # If answers come too late, the clients repeat their requests, and this load keeps
-# the answers late after the disks are well again. A small pending_max_bytes
-# prevents it. docs/design-reviews.md varies the length of the fault.
+# the answers late after the disks are well again. The default pending_max_wait
+# prevents it. docs/design-reviews.md varies that, and the length of the fault.
 
-title: Clients that repeat requests keep three Raft nodes overloaded
+title: Clients that repeat requests can keep three Raft nodes overloaded
 duration: "20 s"
 
 nodes:

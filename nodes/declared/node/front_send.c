@@ -69,6 +69,14 @@ send_held(Front *front, Effects *fx)
     if (!here && !front_forward_ready(front, fx)) {
         return false;
     }
+    if (service_protocol_is_behind(&front->service) &&
+        (!query || raft->settings.reads.chosen == RAFT_READS_LOG)) {
+        if (call->done != NULL) {
+            return false; /* the guest does not repeat calls, so they wait */
+        }
+        front_calls_give_up(call, SERVICE_BUSY, fx);
+        return true;
+    }
     if (call->done != NULL && front_is_command(call)) {
         call = join_session(call, fx);
     }

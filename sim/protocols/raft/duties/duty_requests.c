@@ -6,6 +6,7 @@
 typedef struct Proposed {
     DutyRequest request;
     uint64_t index;
+    SimTime at;
 } Proposed;
 
 /* Returns the answer to @request, or NULL. */
@@ -51,6 +52,27 @@ is_busy(const DutyRequests *requests, const DutyStep *step, uint64_t waiting,
             waiting + size > requests->budget / 4);
 }
 
+/* Returns true if pending_max_wait lets the node refuse @request, and it did.
+ * It need not: it may be cut off, or run an earlier release. */
+static bool
+is_shed(DutyRequests *requests, const DutyStep *step,
+        const DutyRequest *request)
+{
+    const Proposed *oldest = g_queue_peek_head(&requests->proposed);
+    SimTime limit = step->settings.pending_wait
+                        ?: step->settings.raft.election_timeout.high;
+
+    if (oldest == NULL || step->now - oldest->at <= limit) {
+        return false;
+    }
+    DUTY_EACH (const DutyReply, reply, step->replies) {
+        if (!reply->claimed && reply->service.id == request->service.id) {
+            return reply->service.status == SERVICE_BUSY;
+        }
+    }
+    return false;
+}
+
 void
 duty_requests_take(DutyRequests *requests, DutyReads *reads, DutyIdeal *ideal,
                    const DutyStep *step, bool hands_over)
@@ -76,13 +98,14 @@ duty_requests_take(DutyRequests *requests, DutyReads *reads, DutyIdeal *ideal,
             refusal = SERVICE_INVALID;
         } else if (is_busy(requests, step, requests->bytes + reads->bytes,
                            request->bytes.size) ||
+                   is_shed(requests, step, request) ||
                    (request->service.once && was->role == RAFT_LEADER &&
                     !was->founded)) {
             refusal = SERVICE_BUSY;
         } else if (duty_reads_take(reads, step, request)) {
             continue;
         } else if (was->role == RAFT_LEADER && !was->stopping && !hands_over) {
-            Proposed one = {*request, ++index};
+            Proposed one = {*request, ++index, step->now};
 
             g_queue_push_tail(&requests->proposed,
                               g_memdup2(&one, sizeof(one)));
