@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tests what Raft does only for a live host: health, backups, and folders that are
- * older copies. */
+/* Tests what Raft does only for a live host: health, backups, and folders that
+ * are older copies. */
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>

@@ -190,4 +190,4 @@ is_refused() {
 }
 await is_refused
 await health 1 200 ok
-stop 1 2
+stop 2 1
