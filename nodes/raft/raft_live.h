@@ -37,17 +37,17 @@ typedef struct RaftNote {
 } RaftNote;
 
 /* What raft_monitor.c saw when it last looked. */
-typedef struct RaftHeadway {
+typedef struct RaftSample {
     SimTime at;
     uint64_t commit_index, commit_term;
     uint64_t received;  /* most bytes of a snapshot since the last commit */
     bool waiting;       /* for a commit */
     SimTime stalled_at; /* the last look that found no headway */
     SimTime stalled;    /* the sum of the times without headway */
-} RaftHeadway;
+} RaftSample;
 
 typedef struct RaftLive {
-    RaftHeadway headway;
+    RaftSample sample;
     uint64_t leader_commit; /* in the last AppendRequest of a leader */
     uint64_t serial;        /* of the last RAFT_NOTE_BACKUP */
     uint64_t read;          /* the raft_read() that it waits for; 0: none */

@@ -31,7 +31,7 @@ heard_at(const Raft *raft, NodeId id)
 static void
 sample(Raft *raft, SimTime now)
 {
-    RaftHeadway *last = &raft->live.headway;
+    RaftSample *last = &raft->live.sample;
     uint64_t commit = raft->commit_index;
     uint64_t received = raft_install_received(raft);
     bool waiting =
@@ -61,7 +61,7 @@ sample(Raft *raft, SimTime now)
 static SimTime
 commit_wait(const Raft *raft)
 {
-    const RaftHeadway *last = &raft->live.headway;
+    const RaftSample *last = &raft->live.sample;
 
     return last->stalled_at == last->at &&
                    last->commit_index == raft->commit_index
@@ -93,7 +93,7 @@ trouble(void *self, SimTime now)
     if (raft->phase != RAFT_ACTIVE) {
         return "the node is starting";
     }
-    if (now - raft->live.headway.at >= SAMPLE_PAUSE) {
+    if (now - raft->live.sample.at >= SAMPLE_PAUSE) {
         sample(raft, now);
     }
     if (raft->role == RAFT_LEADER) {
