@@ -60,8 +60,7 @@
  * They are large. */
 #define RAFT_STREAM_INFLIGHT_MAX 4u
 #define RAFT_CHUNKS_AHEAD        4u
-/* Heartbeats without progress until entries that went over a stream are sent
- * again, or a snapshot is offered again. */
+/* Heartbeats without progress until a follower is asked for the entries that went over a stream, or a snapshot is offered again. */
 #define RAFT_QUIET_HEARTBEATS 40u
 /* The next snapshot waits while the last one is sent, unless the follower is
  * silent for so many heartbeats. */
@@ -236,6 +235,7 @@ typedef struct RaftPeer {
                             * acknowledged, all later entries go over the
                             * stream, too. 0: none */
     unsigned stream_quiet; /* heartbeats since its last progress */
+    uint64_t stream_asked; /* the sequence of the last heartbeat over it */
     /* The snapshot that it is being sent. */
     uint64_t install_index;  /* 0: none */
     uint64_t install_offset; /* bytes read and sent */
@@ -359,7 +359,7 @@ typedef struct Raft {
     SimTime timer_base;     /* when the current election timeout began */
     SimTime timeout;        /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
-    SimTime gave_way_at; /* see raft_headway.h */
+    SimTime stalled_at; /* see raft_headway.h */
     unsigned gave_way_count;
     bool
         watches_leader; /* idle_heartbeat is set; the leader's stream is open */

@@ -6,7 +6,7 @@
 #include "nodes/bugs.h"
 
 #define DOUBLINGS_MAX 8u
-/* A node forgets that it gave way after so many times its patience. By then the
+/* A node forgets that it gave way after so many times its patience without a stall. By then the
  * other nodes have had their turns. */
 #define MEMORY 16u
 
@@ -21,7 +21,7 @@ static bool
 remembers(const Raft *raft)
 {
     return raft->gave_way_count > 0 &&
-           (raft->now - raft->gave_way_at) / MEMORY < patience(raft);
+           (raft->now - raft->stalled_at) / MEMORY < patience(raft);
 }
 
 /* Compares member @id with the last look at it. */
@@ -53,9 +53,9 @@ look(Raft *raft, NodeId id)
 }
 
 static uint64_t
-moves(const Raft *raft, NodeId id)
+moved_at(const Raft *raft, NodeId id)
 {
-    return raft->now < raft->peers[id].headway.moved_at + patience(raft);
+    return raft->peers[id].headway.moved_at;
 }
 
 /* A node whose syncs outlast an election timeout cannot vote in time. */
@@ -71,7 +71,7 @@ may_elect_another(const Raft *raft, NodeId id)
 bool
 raft_headway_gives_way(Raft *raft)
 {
-    bool read_hangs = false;
+    SimTime since = raft->now;
 
     g_assert(raft->role == RAFT_LEADER);
     if (!remembers(raft)) {
@@ -81,19 +81,22 @@ raft_headway_gives_way(Raft *raft)
         NodeId id = raft->configuration->members[i].id;
 
         look(raft, id);
-        read_hangs |=
-            raft->now >= raft->peers[id].headway.read_at + patience(raft);
+        since = MIN(since, raft->peers[id].headway.read_at);
     }
+    since = MIN(since, raft_quorum_value(raft, moved_at));
     /* Followers can commit without the leader's disk, but it can then neither
      * compact its log nor send a snapshot. */
-    if (BUG(RAFT_STUCK_LEADER_STAYS) ||
-        (raft_quorum_votes(raft, moves) && !read_hangs &&
-         (!raft->votes || moves(raft, raft->self))) ||
+    if (raft->votes) {
+        since = MIN(since, moved_at(raft, raft->self));
+    }
+    if (raft->now - since >= patience(raft) >> raft->gave_way_count) {
+        raft->stalled_at = raft->now;
+    }
+    if (raft->now - since < patience(raft) || BUG(RAFT_STUCK_LEADER_STAYS) ||
         !raft_quorum_votes(raft, may_elect_another)) {
         return false;
     }
     raft->gave_way_count = MIN(raft->gave_way_count + 1, DOUBLINGS_MAX);
-    raft->gave_way_at = raft->now;
     return true;
 }
 

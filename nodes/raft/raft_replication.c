@@ -61,7 +61,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->inflight_first = peer->inflight_count = 0;
     peer->heard_at = raft->now;
     peer->sent_at = 0;
-    peer->received_index = 0;
+    peer->received_index = peer->stream_asked = 0;
     peer->headway = (RaftHeadway){0};
     peer->stream_index = 0;
     peer->install_index = 0;
@@ -99,6 +99,26 @@ raft_replication_stop(Raft *raft, Effects *fx)
     }
 }
 
+/* The follower may have lost power after the entries had reached its machine.
+ * Or the link is slow, and a second copy would make it slower. A heartbeat behind
+ * the entries finds out: it is refused, or breaks the stream, if they are lost. */
+static void
+ask_over_stream(Raft *raft, NodeId id, Effects *fx)
+{
+    RaftPeer *peer = &raft->peers[id];
+    const RaftPacked *packed;
+
+    if (peer->stream_index < raft->log.first_index) {
+        raft_replication_probe(raft, id, peer->match_index);
+        send_empty(raft, id, fx);
+        return;
+    }
+    packed = pack(raft, peer->stream_index, 0, false);
+    peer->stream_asked = packed->sequence;
+    peer->stream_quiet = 0;
+    raft_replication_stream(raft, id, packed->message, fx);
+}
+
 void
 raft_replication_heartbeat(Raft *raft, Effects *fx)
 {
@@ -126,8 +146,8 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         }
         if (peer->stream_index > 0 &&
             ++peer->stream_quiet == RAFT_QUIET_HEARTBEATS) {
-            /* It lost power after the entries had reached its machine. */
-            raft_replication_probe(raft, id, peer->match_index);
+            ask_over_stream(raft, id, fx);
+            continue;
         }
         if (peer->mode == RAFT_PROBE && peer->stream_index == 0 &&
             raft->now >= peer->reopen_at) {
@@ -571,7 +591,10 @@ refused(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     uint64_t next = m->append_reply.conflict_index;
 
     if (peer->mode == RAFT_REPLICATE && peer->stream_index > 0) {
-        return; /* a stream loses nothing: what it lacks is on the way */
+        if (m->append_reply.sequence == peer->stream_asked) {
+            raft_replication_probe(raft, id, peer->match_index);
+        }
+        return; /* otherwise what it lacks is on the way */
     }
     if (peer->mode == RAFT_SNAPSHOT ||
         (m->append_reply.sequence < peer->valid_sequence &&

@@ -52,7 +52,7 @@ all_slow() {
     run 0 --set nodes.config.check_quorum=on --set 'duration=5 min' \
         --set "clients=[{start: 3 s, think: 1 s, timeout: 1 min, mix: {write: 1}, value_size: $2}]" \
         --set "faults.timed=[{at: 2 s, nodes: all, $1}]" \
-        --set "expect={elections: 1..$3, criteria: [operations_ok >= 10]}"
+        --set "expect={elections: 1..$3, criteria: [operations_ok >= 20]}"
 }
 all_slow 'kind: disk-slow, amount: 5 s' '16 B' 1
-all_slow 'kind: link, to: all, netem: rate 1mbit limit 10' '600 KiB' 10
+all_slow 'kind: link, to: all, netem: rate 1mbit limit 10' '600 KiB' 7
