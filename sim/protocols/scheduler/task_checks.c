@@ -160,6 +160,10 @@ on_command(void *data, ServiceNumber service, const AuditCommand *command,
     if (ledger->violated) {
         return;
     }
+    ledger->last_leader = command->leader;
+    if (node_set_count(&ledger->audit->raft.voters) == 1) {
+        node_set_add(&ledger->alone, command->leader);
+    }
     if (service == SERVICE_CLOCK) {
         ledger_submit_rewind(ledger->model, command->wall);
         ledger_leader_rewind(ledger->leader, command);
@@ -286,7 +290,7 @@ destroy(void *family)
     g_free(ledger);
 }
 
-static const CheckFamily family = {
+const CheckFamily ledger_family = {
     .name = "scheduler",
     .make = make,
     .free = destroy,
@@ -294,6 +298,7 @@ static const CheckFamily family = {
     .start = start,
 };
 
-static const CheckFamily *const families[] = {&family, NULL};
+static const CheckFamily *const families[] = {&ledger_family,
+                                              &ledger_liveness_family, NULL};
 
 const CheckGroup ledger_checks = {.families = families};

@@ -90,7 +90,11 @@ typedef struct Ledger {
     GArray *events;          /* LedgerNote with a hash */
     GHashTable *submissions; /* GBytes: session and serial number */
     uint64_t output_max;     /* the lowest one so far */
+    NodeId last_leader;      /* of a committed command */
+    NodeSet alone;           /* the nodes that have led as the only voter */
 } Ledger;
+
+extern const CheckFamily ledger_family, ledger_liveness_family;
 
 /* task_checks.c: reports the first violation. */
 COLD void ledger_violate(Ledger *ledger, const char *check, NodeId node,

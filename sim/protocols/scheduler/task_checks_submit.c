@@ -152,6 +152,7 @@ ledger_submit_fire(LedgerModel *model, LedgerTask *source)
     bool missed = source->fire < recent && spec->missed != TASK_MISSED_ALL;
     LedgerTask task = {.spec = spec,
                        .recurring = source->id,
+                       .fire = source->fire,
                        .lease = source->lease,
                        .backoff = source->backoff};
 

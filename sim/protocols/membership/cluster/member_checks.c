@@ -255,6 +255,11 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
             audit->nodes[values[0]].stored_at = checks_now(audit->checks);
         }
         break;
+    case PROBE_VIEW_START:
+        for (NodeId known = 1; known <= values[1]; known++) {
+            node_set_add(&audit->nodes[id].alive, known);
+        }
+        break;
     case PROBE_VIEW:
         audit_members_view(audit, id, probe);
         break;
@@ -286,7 +291,7 @@ on_start(Audit *audit, NodeId id, const Record *record)
     }
     audit_settings_read(audit, id, record);
     audit->nodes[id].probe_period = audit->nodes[id].settings.swim.probe_period;
-    audit->nodes[id].suspects = (NodeSet){0};
+    audit->nodes[id].suspects = audit->nodes[id].alive = (NodeSet){0};
     for (NodeId node = 1; first && node <= count; node++) {
         if (node <= audit->nodes[id].settings.founders) {
             node_set_add(&audit->founders, node);

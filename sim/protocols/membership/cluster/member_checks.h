@@ -49,6 +49,7 @@ typedef struct AuditNode {
     AuditAgent agent;
     SimTime probe_period; /* as at its start; a reload does not change it */
     NodeSet suspects;     /* known to its SWIM, but not as alive */
+    NodeSet alive;        /* in its SWIM */
     RosterSettings settings;
     SimTime configured; /* when it got them */
     SimTime stepped,

@@ -424,10 +424,12 @@ audit_members_view(Audit *audit, NodeId id, const Effect *probe)
     audit->members[node].accurate.at = 0;
     if (probe->probe.values[5] == PROBE_VIEW_ALIVE) {
         node_set_remove(suspects, node);
+        node_set_add(&audit->nodes[id].alive, node);
     } else if (node == id) {
         *suspects = (NodeSet){0};
     } else {
         node_set_add(suspects, node);
+        node_set_remove(&audit->nodes[id].alive, node);
     }
 }
 
