@@ -221,7 +221,7 @@ typedef struct RaftPeer {
     uint64_t empty_commit;      /* the commit index in the last heartbeat */
     uint64_t answered_sequence; /* the last AppendRequest that it answered */
     bool upgraded;              /* of its last AppendReply; see raft.proto */
-    SimTime wall_behind;        /* its Raft.wall_behind, as last heard */
+    SimTime wall, wall_at;      /* its Raft.wall, and when that was heard */
     SimTime heard_at, sent_at;
     uint64_t received_index; /* the end of its log, durable or not */
     RaftHeadway headway;
@@ -364,9 +364,9 @@ typedef struct Raft {
     bool
         watches_leader; /* idle_heartbeat is set; the leader's stream is open */
     bool resting;       /* leader: the heartbeat timer uses idle_heartbeat */
-    /* The state machine sets this to the wall clock while its own time is far
-     * ahead of that, and else to 0. Raft only takes it to the leader. */
-    SimTime wall_behind;
+    /* The state machine sets this to the wall clock if the leader needs it,
+     * and else to 0. Raft only takes it to the leader. */
+    SimTime wall;
     bool restoring;     /* the state machine has no digest, and cannot freeze */
     bool votes_blindly; /* only a planted bug sets this */
     bool self_vote;     /* this node's own vote is durable and counts */

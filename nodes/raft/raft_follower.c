@@ -145,7 +145,7 @@ succeeded(const Raft *raft, const RaftMessage *m, uint64_t match,
     reply->append_reply.success = true;
     reply->append_reply.upgraded =
         raft->configuration->cluster == 0 || raft->offers_upgrade;
-    reply->append_reply.wall = raft->wall_behind;
+    reply->append_reply.wall = raft->wall;
     reply->append_reply.match_index = match;
     reply->append_reply.conflict_term = 0;
     reply->append_reply.conflict_index = 0;

@@ -68,7 +68,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->install_read = 0;
     peer->round_end = 0;
     peer->upgraded = id == raft->self;
-    peer->wall_behind = 0;
+    peer->wall = 0;
     if (peer->inflight == NULL) {
         peer->inflight = g_new(uint64_t, raft->settings.inflight_max);
     }
@@ -555,7 +555,10 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     peer->upgraded =
         m->append_reply.upgraded && (raft->configuration->cluster == 0 ||
                                      match >= raft->configuration->index);
-    peer->wall_behind = m->append_reply.wall;
+    if (match >= peer->match_index) {
+        peer->wall = m->append_reply.wall;
+        peer->wall_at = raft->now;
+    }
     if (BUG(RAFT_MATCH_FOLLOWER_LAST)) {
         match = MIN(m->append_reply.last_index, raft->log.last_index);
     }

@@ -115,6 +115,12 @@ fit_score(const Task *task, const TaskWorker *worker, const TaskResources *used,
     if (last != NULL && last->node == worker->node && !BUG(TASK_SAME_NODE)) {
         score -= 40 * POINT;
     }
+    for (size_t i = 0; i < task->n_attempts && !BUG(TASK_NEVER_STARTED); i++) {
+        const TaskAttempt *past = task->attempts[i];
+        bool expired = past->life == 0 && past->cause == TASK_CAUSE_LEASE;
+
+        score -= expired && past->node == worker->node ? 1000000 * POINT : 0;
+    }
     return score;
 }
 

@@ -22,8 +22,7 @@ typedef struct SchedulerMember {
 typedef struct SchedulerContext {
     const TaskRules *rules;
     /* Stores the member at @place, from 0. Returns false if there are fewer. */
-    bool (*member)(const ServiceLead *lead, size_t place,
-                   SchedulerMember *member);
+    bool (*member)(ServiceLead *lead, size_t place, SchedulerMember *member);
 } SchedulerContext;
 
 extern const Service scheduler_service;

@@ -55,6 +55,8 @@
  * - If all services of the node have Service.rewind(), the leader sets it back
  *   when it is more than 5 s ahead of the clocks of all members. The highest of
  *   these clocks is the new time.
+ * - If a service has lead() or steady time, the leader and a majority suffice.
+ *   And a leader that is over 5 s from the voters' median uses their clocks.
  * - A member that has not answered for 10 s is not asked.
  * - Sessions keep the lifetime that they have left.
  *

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets THE TIME OF COMMANDS (service.h) back after a wall clock was ahead.
+/* Keeps wrong clocks out of THE TIME OF COMMANDS (service.h), and sets that
+ * time back if it got ahead.
  *
- * A follower whose clock is far behind that time says so in its answers to the
- * leader. The leader waits for all members, for two reasons. Its own clock may
- * be the wrong one. And earlier releases, which never say so, cannot apply the
- * entry: they halt at it, because they lack the service SERVICE_CLOCK. */
+ * A follower puts its clock into its answers to the leader: always with
+ * ServiceGroup.leads, and else while the clock is far behind the log. A member
+ * that answers without a clock keeps the time from being set back. It may have
+ * an early release, which halts at an entry of the service SERVICE_CLOCK. */
 #ifndef SEEDBED_SERVICE_CLOCK_H
 #define SEEDBED_SERVICE_CLOCK_H
 
@@ -14,6 +15,8 @@
 /* Clocks may differ by this much without being wrong. */
 #define SERVICE_CLOCK_TOLERANCE (5 * SIM_S)
 
+/* Returns the wall clock, unless this node leads and the voters outvote it. */
+SimTime service_clock_now(const ServiceGroup *group, const Raft *raft);
 /* Proposes to set the time back, if this node leads and the members agree. */
 void service_clock_propose(ServiceGroup *group, Raft *raft, Effects *fx);
 /* Carries out the SERVICE_CLOCK entry at @index, which has the time @to. */
@@ -26,10 +29,10 @@ service_clock_step(ServiceGroup *group, Raft *raft, Effects *fx)
 {
     SimTime wall = raft->input->wall;
 
-    raft->wall_behind = 0;
+    raft->wall = group->leads ? wall : 0;
     if (G_UNLIKELY(group->time > wall + SERVICE_CLOCK_TOLERANCE) &&
         group->rewinds) {
-        raft->wall_behind = wall;
+        raft->wall = wall;
         service_clock_propose(group, raft, fx);
     }
 }

@@ -19,9 +19,8 @@
 struct ServiceLead {
     NodeId self;
     uint64_t term;
-    /* The leader's wall clock, or the time of the last command if that is
-     * later. It jumps if the clock does. The commands of this step get this
-     * time or a later one. */
+    /* THE TIME OF COMMANDS (service.h) as of now. It jumps if the clocks do.
+     * The commands of this step get this time or a later one. */
     SimTime time;
     /* The time of the first step in this term. Clients may have had no leader
      * before, so count their silence from here at the earliest. */
@@ -51,6 +50,10 @@ ServiceRole service_lead_role(const ServiceLead *lead, NodeId node);
 /* Returns true if @node is the leader, or has answered it within the shortest
  * "election_timeout". A new leader at first assumes that all members answer. */
 bool service_lead_hears(const ServiceLead *lead, NodeId node);
+
+/* Returns for how long @node has lacked a committed entry, in steady time. It
+ * counts from an earlier call in this term, so call it in each step. */
+SimTime service_lead_lag(ServiceLead *lead, NodeId node);
 
 /* Moves @node towards @role among Raft's members. Returns
  *

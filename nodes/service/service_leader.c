@@ -4,6 +4,7 @@
  * due. That also notices jumps of the wall clock at the next heartbeat. */
 #include "nodes/service/service_leader.h"
 
+#include "nodes/probes.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/service/service_clock.h"
 #include "nodes/service/service_lead.h"
@@ -15,6 +16,8 @@
 #define PAUSE SIM_MS
 /* A longer wait takes several timers, so that no sum overflows. */
 #define WAIT_MAX (3600 * SIM_S)
+/* The leader warns each time that its clock was outvoted for this long. */
+#define WARN_AFTER (60 * SIM_S)
 
 /* The step of one service in one term. */
 typedef struct Turn {
@@ -27,15 +30,20 @@ typedef struct Turn {
     SimTime retry;     /* for a change of members; monotonic clock */
     /* By node: the applied index when its removal was first asked for, or 0. */
     uint64_t removals[RAFT_MEMBERS_MAX + 1];
+    /* By node: a committed index, and the steady time since which it is due. */
+    uint64_t due[RAFT_MEMBERS_MAX + 1];
+    SimTime due_since[RAFT_MEMBERS_MAX + 1];
 } Turn;
 
 struct ServiceLeader {
     ServiceGroup *group;
     const void *const *contexts;
     Raft *raft;
-    Effects *fx;   /* of the current step */
-    SimTime timer; /* its deadline, or SIM_NEVER */
-    Turn turns[];  /* one for each of ServiceGroup.parts */
+    Effects *fx;         /* of the current step */
+    SimTime timer;       /* its deadline, or SIM_NEVER */
+    SimTime wall;        /* service_clock_now() in this step */
+    SimTime quiet_since; /* steady: it last used its own clock, or warned */
+    Turn turns[];        /* one for each of ServiceGroup.parts */
 };
 
 static SimTime take_turn(ServiceLeader *leader, unsigned place);
@@ -82,6 +90,16 @@ service_leader_flush(ServiceLeader *leader, Effects *fx)
         return;
     }
     leader->fx = fx;
+    leader->wall = service_clock_now(leader->group, leader->raft);
+    if (leader->wall == leader->raft->input->wall) {
+        leader->quiet_since = leader->group->steady.time;
+    } else if (leader->group->steady.time > leader->quiet_since + WARN_AFTER) {
+        leader->quiet_since = leader->group->steady.time;
+        effects_probe(
+            fx, PROBE_LOG, (uint64_t[]){PROBE_LOG_WARNING}, 1,
+            slice_text("this node's clock differs from the other voters', so "
+                       "it uses theirs; check all clocks"));
+    }
     leader->group->steady.term = leader->raft->term;
     for (unsigned i = 0; i < leader->group->count; i++) {
         if (leader->group->parts[i].service->lead != NULL) {
@@ -113,7 +131,7 @@ take_turn(ServiceLeader *leader, unsigned place)
 {
     const Raft *raft = leader->raft;
     Turn *turn = &leader->turns[place];
-    SimTime wall = raft->input->wall, time = MAX(wall, leader->group->time);
+    SimTime wall = leader->wall, time = MAX(wall, leader->group->time);
     bool steady = leader->group->parts[place].service->steady;
     SimTime now = steady ? leader->group->steady.time : time;
     SimTime wait;
@@ -233,6 +251,22 @@ service_lead_hears(const ServiceLead *lead, NodeId node)
     return node == raft->self || (raft_members_part(raft, node) >= 0 &&
                                   raft->now - raft_idle_heard_at(raft, node) <
                                       raft->settings.election_timeout.low);
+}
+
+SimTime
+service_lead_lag(ServiceLead *lead, NodeId node)
+{
+    Turn *turn = (Turn *)lead;
+    const Raft *raft = turn->leader->raft;
+    SimTime now = turn->leader->group->steady.time;
+
+    g_assert(node <= RAFT_MEMBERS_MAX);
+    if (node == raft->self || raft_members_part(raft, node) < 0 ||
+        raft->peers[node].match_index >= turn->due[node]) {
+        turn->due[node] = raft->commit_index;
+        turn->due_since[node] = now;
+    }
+    return now - turn->due_since[node];
 }
 
 /* Returns true if @node answers, knows the members and has the entry @index. */

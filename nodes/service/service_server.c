@@ -232,7 +232,8 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
         SOMETIMES(fx, MEMORY_SHORT);
     } else if (request.once && service_members_outdated(server->raft, &reply)) {
         g_ptr_array_add(server->trash, reply.value.owner);
-    } else if (G_UNLIKELY(part->service->steady) &&
+    } else if (G_UNLIKELY(server->group.leads) &&
+               (part->service->steady || request.once) &&
                server->raft->role == RAFT_LEADER &&
                !service_steady_leads(&server->group.steady, server->raft)) {
         reply.status = SERVICE_BUSY;
@@ -309,14 +310,15 @@ propose(ServiceServer *server, ServiceNumber number,
     if (number == SERVICE_KV && !request->once) {
         return raft_propose(server->raft, RAFT_COMMAND, bytes, fx);
     }
-    command = (ServiceCommand){.request = bytes,
-                               .session = request->session,
-                               .serial = request->serial,
-                               .subscribes = request->subscribes,
-                               .after = request->after,
-                               .once = request->once,
-                               .acknowledged = request->acknowledged,
-                               .time = server->raft->input->wall};
+    command = (ServiceCommand){
+        .request = bytes,
+        .session = request->session,
+        .serial = request->serial,
+        .subscribes = request->subscribes,
+        .after = request->after,
+        .once = request->once,
+        .acknowledged = request->acknowledged,
+        .time = service_clock_now(&server->group, server->raft)};
     if (server->group.by_number[number]->service->steady) {
         command.steady = server->group.steady.time;
         command.lifetime =

@@ -36,6 +36,6 @@ expect:
     - commits <= 168
     - node_inputs <= 4150
     - messages_sent <= 2900
-    - sent_bytes <= 106 KiB
+    - sent_bytes <= 115 KiB
     - disk_syncs <= 290
     - late_stops <= 0

@@ -9,25 +9,18 @@ nodes:
   program: cluster
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
-    founders: 3
-    approval: auto
-    role-n4-n5: {choose: [worker, voter]}
-    join_after-n5: {choose: [0 s, 5 s, 12 s]}
-    member_heartbeat: 2 s
-    offline_after: 6 s
-    exchange_interval: 3 s
-    reconnect_interval: 3 s
-    snapshot_threshold: {choose: [30, 70, 8192]}
-    snapshot_trailing: {choose: [0, 100]}
-
-network:
-  links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}
+    {founders: 3, approval: auto, role-n4-n5: {choose: [worker, voter]},
+     join_after-n5: {choose: [0 s, 5 s, 12 s]}, member_heartbeat: 2 s, offline_after: 6 s,
+     exchange_interval: 3 s, reconnect_interval: 3 s, snapshot_threshold: {choose: [30, 70, 8192]},
+     snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
+network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
 
 clients:
   - {program: kv, rate: 20/s, keys: 500, stop: 3..6 s}
-  - {program: kv, think: 1 s, keys: 500}
+  - {program: kv, think: 1 s, timeout: 3 s, keys: 500, config: {retry: 1 s}}
   - {program: kv, start: 1..10 s, think: 1 h, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
   - {program: cluster-operator, start: 2 s, think: 500 ms, stop: {choose: [3 s, 3 s, 8 s]}}
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 10 s]}, config: {transfer: 1}}
 
 faults:
   start: 2 s

@@ -2,44 +2,30 @@
 # Then the others are healed. Tasks that fit them must start, and crons must fire by true time.
 
 title: Tasks and crons beside nodes that half work
-duration: 32 s
+duration: 29 s
 
 nodes:
   count: 5
   program: cluster
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
-    founders: 3
-    approval: auto
-    role-n4: worker
-    role-n5: {choose: [worker, voter]}
-    cpus: 16
-    policy: {choose: [first-fit, first-fit, fcfs, easy]}
-    task_lease: 5 s
-    member_heartbeat: 2 s
-    offline_after: 6 s
-    exchange_interval: 3 s
-    reconnect_interval: 3 s
-    snapshot_threshold: {choose: [70, 200, 8192]}
-    snapshot_trailing: {choose: [0, 100]}
-
-network:
-  links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}
+    {founders: 3, approval: auto, role-n4: worker, role-n5: {choose: [worker, voter]}, cpus: 16,
+     policy: {choose: [first-fit, first-fit, fcfs, easy]}, task_lease: 5 s, member_heartbeat: 2 s,
+     offline_after: 6 s, exchange_interval: 3 s, reconnect_interval: 3 s,
+     snapshot_threshold: {choose: [70, 200, 8192]}, snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
+network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
 
 clients:
   - program: cluster-tasks
     think: 0.2..1 s
     config:
-      tasks: 20
-      duration: {choose: [0.1..2 s, 1..5 min]}
-      nodes: {choose: [1, 1, 2]}
-      retries: {choose: [0, 3, 3]}
-      failing: {choose: [0%, 60%]}
-      constrained: 30%
-      noisy: {choose: [0%, 20%]}
-  - {program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}
+      {tasks: 20, duration: {choose: [0.1..2 s, 1..5 min]}, nodes: {choose: [1, 1, 2]},
+       retries: {choose: [0, 3, 3]}, failing: {choose: [0%, 60%]}, constrained: 30%,
+       noisy: {choose: [0%, 20%]}}
+  - {program: cluster-tasks, think: 5 s, timeout: 3 s, config: {tasks: 1, recurring: 100%, retry: 1 s}}
   - {program: kv, start: 1..10 s, think: 1 h, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
   - {program: cluster-operator, start: 4 s, think: 1 s, stop: {choose: [5 s, 9 s]}, config: {drain: 2, resume: 2}}
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 10 s]}, config: {transfer: 1}}
 
 faults:
   start: 3 s
@@ -50,9 +36,10 @@ faults:
     - {kind: partition-one-way, every: 20 s, nodes: n4, to: leader}
     - {kind: link, every: 20 s, nodes: n4, netem: mtu 1400 drop}
     - {kind: disk-slow, every: 20 s, nodes: n4, amount: 1 h}
+    - {kind: clock-step, every: 4 s, nodes: n1, amount: -24..24 h}
   swarm: {on: 40%, strength: 0.5..2}
 
 expect:
   safety: true
-  liveness: {within: 18 s, lasting: true, core: [n2, n3, n5]}
+  liveness: {within: 16 s, lasting: true, core: [n2, n3, n5]}
   criteria: [task-attempts >= 1]

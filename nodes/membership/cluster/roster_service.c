@@ -8,6 +8,10 @@
 
 #include "nodes/bugs.h"
 
+/* A member learns of its tasks from the log. If it lacks an entry this long,
+ * it is suspected, although its heartbeats may arrive. */
+#define LAG_MAX (3 * SIM_S)
+
 const Roster *
 roster_service_state(const ServiceLead *lead)
 {
@@ -32,8 +36,7 @@ mode_of(const RosterMember *member)
 }
 
 bool
-roster_service_member(const ServiceLead *lead, size_t place,
-                      SchedulerMember *out)
+roster_service_member(ServiceLead *lead, size_t place, SchedulerMember *out)
 {
     const Roster *roster = roster_service_state(lead);
     const RosterMember *member;
@@ -49,6 +52,13 @@ roster_service_member(const ServiceLead *lead, size_t place,
                              .memory = member->offer->memory,
                              .gpus = member->offer->gpus,
                              .slots = member->offer->slots};
+    /* Some tasks wait for a suspected node, so a suspicion must not last. */
+    if (service_lead_lag(lead, member->node) > roster->rules->offline_after &&
+        out->mode == TASK_MODE_SUSPECT && member->unheard &&
+        !member->cordoned && !scheduler_lead_uses(lead, member->node) &&
+        !BUG(TASK_AWAITS_LAGGARD)) {
+        out->mode = TASK_MODE_OFFLINE;
+    }
     out->cordoned = member->cordoned && out->mode == TASK_MODE_SUSPECT;
     return true;
 }
@@ -101,8 +111,10 @@ keep(const RosterMember *member, ServiceLead *lead)
         propose(lead, roster_wire_ask(ROSTER_RELEASE, member->node));
         return;
     }
-    request.unheard = request.raft == SERVICE_VOTER &&
-                      !service_lead_hears(lead, member->node);
+    request.unheard = (service_lead_lag(lead, member->node) > LAG_MAX &&
+                       !BUG(TASK_NEVER_STARTED)) ||
+                      (request.raft == SERVICE_VOTER &&
+                       !service_lead_hears(lead, member->node));
     if (request.raft != member->raft || request.unheard != member->unheard ||
         request.swim != member->swim) {
         propose(lead, request);

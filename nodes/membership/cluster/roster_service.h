@@ -18,7 +18,7 @@ extern const Service roster_service;
 /* Returns the roster, for the step of any service on the same log. */
 const Roster *roster_service_state(const ServiceLead *lead);
 /* For SchedulerContext.member. */
-bool roster_service_member(const ServiceLead *lead, size_t place,
+bool roster_service_member(ServiceLead *lead, size_t place,
                            SchedulerMember *out);
 
 #endif

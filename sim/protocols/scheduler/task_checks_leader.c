@@ -10,6 +10,7 @@
 typedef struct Offer {
     TaskMode mode;
     bool cordoned;
+    bool unheard; /* it may also count as offline while it has no attempts */
     LedgerAmount capacity;
     char tags[TAGS_MAX + 8];
 } Offer;
@@ -59,6 +60,7 @@ offer_of(const AuditMember *member, NodeId node)
 
     if (active && (!member->draining || member->cordoned)) {
         offer.cordoned = member->cordoned && !member->offline;
+        offer.unheard = member->unheard && !member->cordoned;
         offer.mode = member->offline                         ? TASK_MODE_OFFLINE
                      : member->suspected || member->cordoned ? TASK_MODE_SUSPECT
                                                              : TASK_MODE_OPEN;
@@ -74,7 +76,11 @@ offer_of(const AuditMember *member, NodeId node)
 static bool
 matches(const Offer *offer, const LedgerWorker *worker)
 {
-    return offer->mode == worker->mode && offer->cordoned == worker->cordoned &&
+    bool lags = offer->unheard && worker->mode == TASK_MODE_OFFLINE &&
+                worker->attempts.length == 0;
+
+    return (offer->mode == worker->mode || lags) &&
+           offer->cordoned == worker->cordoned &&
            (offer->mode == TASK_MODE_GONE ||
             (strcmp(offer->tags, worker->tags) == 0 &&
              memcmp(&offer->capacity, &worker->capacity,

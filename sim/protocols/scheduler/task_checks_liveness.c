@@ -67,9 +67,7 @@ judge_member(Liveness *live, const ClusterView *view, NodeId id)
                       !is_cut(live, view, viewer) &&
                       !node_set_has(&audit->nodes[viewer].alive, id))) {
             ledger_violate(live->ledger, "liveness", viewer,
-                           "its SWIM does not see member %u of the core as "
-                           "alive",
-                           id);
+                           "core member %u is not alive in its SWIM", id);
         }
     }
 }
@@ -138,9 +136,7 @@ judge_tasks(Liveness *live, bool timely)
         if (timely && id >= known && task->recurring != 0) {
             if (task->fire <= all[task->recurring].fired) {
                 ledger_violate(live->ledger, "liveness", 0,
-                               "cron %" PRIu64
-                               " repeats its times with task %u",
-                               task->recurring, id);
+                               "task %u repeats a time of its cron", id);
             }
             all[task->recurring].fired = task->fire;
         }

@@ -355,6 +355,8 @@ score(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
                         (spec->prefer_local && task->submitter == node);
     int64_t avoided = tags_any(worker->tags, spec->avoid);
     int64_t tried = task->last != NULL && task->last->node == node;
+    const LedgerAttempt *past = task->last;
+    int64_t expired = 0;
     int64_t tasks =
         (int64_t)(worker->capacity.of[LEDGER_SLOTS] - room.of[LEDGER_SLOTS]);
 
@@ -365,8 +367,14 @@ score(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
         room = ledger_model_less(worker->capacity, room);
         tasks = 0;
     }
+    for (unsigned i = 0; past != NULL && i < TASK_ATTEMPTS_KEPT; i++) {
+        expired += past->node == node && past->life == 0 &&
+                   past->cause == TASK_CAUSE_LEASE;
+        past = past->previous;
+    }
     return sum_of_shares(weights, room, worker->capacity) +
-           1000 * (50 * preferred - 40 * avoided - 40 * tried - 10 * tasks);
+           1000 * (50 * preferred - 40 * avoided - 40 * tried - 10 * tasks -
+                   1000000 * expired);
 }
 
 /* The node that lacks the least has the highest value. */

@@ -19,17 +19,39 @@ passes() {
     expect 0 "$seedbed" sweep "$folder/steps.yaml" --seeds 1..3 --jobs 1 --no-out
 }
 
-# jump AMOUNT: the leader's clock is ahead from 3 s to 6 s.
+# jump AMOUNT: all clocks are ahead from 3 s to 6 s.
 jump() {
-    echo "{at: 3 s, kind: clock-step, nodes: leader, amount: $1},
-        {at: 6 s, kind: clock-step, nodes: leader, amount: -$1}"
+    echo "{at: 3 s, kind: clock-step, nodes: all, amount: $1},
+        {at: 6 s, kind: clock-step, nodes: all, amount: -$1}"
 }
 
-# Crons go on after the clock is corrected, also while a member is down.
+# Crons go on after the clocks are corrected, also while a member is down.
 passes 'count: 3' "$(jump '1 d')" "submit old --cron '@every 10s' true" \
     'await old fired' 'await old fired' 'within 13s await old fired'
 passes 'count: 3' "$(jump '1 d')" 'kill follower' 'sleep 7s' \
     "submit new --cron '@every 1s' true" 'await new fired' 'start all' 'await new fired'
+
+# One wrong clock makes no cron early or late, under its node or the next leader.
+for amount in '1 d' '-1 d'; do
+    passes 'count: 3' "{at: 3 s, kind: clock-step, nodes: leader, amount: $amount}" \
+        "submit hourly --cron @hourly true" 'sleep 4s' "submit tick --cron '@every 2s' true" \
+        'await tick fired' 'kill leader' 'sleep 2s' 'start all' "submit new --cron '@every 2s' true" \
+        'await new fired' 'next hourly submitted' 'quiet hourly'
+done
+# All clocks were ahead, and one stays so.
+passes 'count: 3' '{at: 1 s, kind: clock-step, nodes: all, amount: 1 d},
+    {at: 7 s, kind: clock-step, nodes: [n2, n3], amount: -1 d}, {at: 7 s, kind: kill, nodes: n1, for: 1 s}' \
+    'sleep 9s' "submit new --cron '@every 1s' true" 'within 3s await new fired'
+
+# A worker that cannot hear the leader gets no task, and no retry waits for it. Later it works again.
+passes 'count: 3, config: {founders: 1, role-n2-n3: worker, approval: auto, run_tasks-n3: off}' \
+    '{at: 2 s, kind: partition-one-way, nodes: n1, to: n2, for: 28 s}' 'sleep 2s' \
+    'submit job --prefer n2 --retries 1 false' 'within 25s await job dead-letter node=1' \
+    'submit back --on n2 true' 'await back completed'
+# A task does not return to a node whose room is taken by a process that does not end.
+passes 'count: 2, config: {slots: "1", kill_after: 1 h}' '' \
+    "submit stuck --on n2 sh -c \"trap '' TERM; sleep 1h\"" 'await stuck started' 'sleep 1s' 'cancel stuck' \
+    'submit job --prefer n2 true' 'within 20s await job completed node=1'
 
 # The counter's duties follow its time, and its lease changes hands again.
 expect 0 "$seedbed" run "$scenarios/counter-lease.yaml" --out "$folder/counter" \

@@ -124,10 +124,14 @@ START_TEST(clocks_jump)
 
     begin(tick, 15 * SIM_S, 3, "");
     old = raft_net_leader(net);
-    raft_net_clock(net, old, 20 * SIM_S);
-    raft_net_run(net, 100 * SIM_MS);
+    for (NodeId id = old; id <= old + 1; id++) { /* one clock is outvoted */
+        ck_assert_uint_eq(test.ticks.count, 0);
+        raft_net_clock(net, (id - 1) % 3 + 1, 20 * SIM_S);
+        raft_net_run(net, 100 * SIM_MS);
+    }
     ck_assert_uint_eq(test.ticks.count, 1);
     /* The clock of the next leader is behind the log. */
+    raft_net_clock(net, old % 3 + 1, 0);
     raft_net_crash(net, old);
     raft_net_run(net, 34 * SIM_S);
     ck_assert_uint_eq(test.lead.self, raft_net_leader(net));
