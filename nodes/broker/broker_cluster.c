@@ -8,6 +8,7 @@
 #include "nodes/broker/broker_topic.h"
 #include "nodes/hash.h"
 #include "nodes/raft/raft_monitor.h"
+#include "nodes/raft/raft_transfer.h"
 #include "nodes/raft/raft_witness.h"
 #include "nodes/service/service_members.h"
 
@@ -21,6 +22,11 @@
 
 /* A follower compares its settings with the leader's so often. */
 #define COMPARE_EVERY SIM_S
+
+/* A leader that lacks memory for this time hands over. The time doubles with
+ * each attempt, because all nodes may lack it. */
+#define SHORT_TIME      (2 * SIM_S)
+#define SHORT_DOUBLINGS 8u
 
 /* An item of BrokerCluster.differences. */
 typedef struct Difference {
@@ -57,6 +63,8 @@ struct BrokerCluster {
     GTree *differences; /* a ladder of the nodes that have other settings */
     NodeId asked;       /* the leader that last got SETTINGS */
     SimTime ask_at;     /* when that leader gets the next */
+    SimTime short_since, short_at; /* the first and last lack of memory */
+    unsigned handovers;            /* attempts for lack of memory */
 };
 
 /* ---- the state machine ---- */
@@ -547,6 +555,25 @@ broker_cluster_leads(const BrokerCluster *cluster)
 {
     return cluster->raft->role == RAFT_LEADER &&
            cluster->raft->transfer_to == 0 && !cluster->refused;
+}
+
+void
+broker_cluster_lacks_memory(BrokerCluster *cluster)
+{
+    Turn *turn = &cluster->broker->turn;
+
+    if (turn->now - cluster->short_at > SHORT_TIME) {
+        cluster->short_since = turn->now;
+    }
+    cluster->short_at = turn->now;
+    if (turn->now - cluster->short_since >= SHORT_TIME << cluster->handovers &&
+        !BUG(BROKER_SHORT_LEADER_STAYS) &&
+        raft_transfer_begin(cluster->raft, 0) == NULL) {
+        turn_log(turn, PROBE_LOG_WARNING,
+                 "the leader lacks memory, and hands over");
+        cluster->handovers = MIN(cluster->handovers + 1, SHORT_DOUBLINGS);
+        cluster->short_since = turn->now;
+    }
 }
 
 /* A new leader appends an entry, so its log ends in its own term. */

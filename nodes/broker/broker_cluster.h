@@ -50,6 +50,10 @@ void broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record);
 bool broker_cluster_administer(BrokerCluster *cluster, LinkId link,
                                Slice bytes);
 
+/* Call it while the host's memory holds up a producer. If that lasts, the
+ * leader hands over. */
+void broker_cluster_lacks_memory(BrokerCluster *cluster);
+
 /* Lets a follower send SETTINGS and PATTERNS to its leader, if that is due. */
 void broker_cluster_tick(BrokerCluster *cluster);
 /* Handles a datagram with PATTERNS or SETTINGS. Logs if the settings differ

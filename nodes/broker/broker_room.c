@@ -2,6 +2,7 @@
 /* The limits of topics and of the memory, and slow consumers. */
 #include "nodes/broker/broker_room.h"
 
+#include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_topic.h"
 
@@ -302,6 +303,11 @@ broker_room(BrokerTopic *topic, uint64_t count)
         if (memory_limit(topic->broker) <
             topic->broker->settings.memory_limit) {
             SOMETIMES(topic->broker->turn.fx, MEMORY_SHORT);
+            /* Without a backlog, no consumer can make room. */
+            if (topic->broker->cluster != NULL &&
+                broker_room_backlog(topic) == 0) {
+                broker_cluster_lacks_memory(topic->broker->cluster);
+            }
         }
         return when_full(topic, count, true);
     }

@@ -40,6 +40,7 @@ faults:
     - {kind: kill, every: 2 s, nodes: n2, for: 5 s}
     - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
     - {kind: disk-eio, every: 20 s, nodes: n1, file: raft-snapshot}
+    - {kind: memory, every: 10 s, nodes: n1, amount: 1..4 KiB}
   swarm: {on: 40%, strength: 0.5..2}
 
 expect:

@@ -183,8 +183,11 @@ static void
 on_broker_probe(Tracker *tracker, const Effect *effect)
 {
     const uint64_t *values = effect->probe.values;
+    Tenure *last = tracker->nodes[tracker->node].tenure;
 
-    if (effect->probe.id == PROBE_BROKER_TOPIC) {
+    if (effect->probe.id == PROBE_BROKER_SERVING && values[0] && last != NULL) {
+        last->ended = true; /* after a failed handover, the term is the same */
+    } else if (effect->probe.id == PROBE_BROKER_TOPIC) {
         tracker_log_created(tracker, tracker_topic(tracker, effect->parts[0]),
                             values[0] != 0);
     } else if (effect->probe.id == PROBE_BROKER_GROUP &&

@@ -16,7 +16,8 @@ typedef struct Drain {
     bool any_due;
     const char *lacks;
     bool broken;
-    uint8_t *core; /* by node; NULL unless lasting liveness is asked for */
+    bool lasting;   /* a core was healed, and its progress has to last */
+    uint8_t core[]; /* by node */
 } Drain;
 
 static SimTime
@@ -39,9 +40,8 @@ static void
 measure(Drain *drain, TrackedPlace at, SimTime done)
 {
     /* If progress has to last, later messages do not move the deadline. */
-    SimTime start = drain->core != NULL
-                        ? MAX(drain->calm, due_at(drain, at.message))
-                        : drain->start;
+    SimTime start = drain->lasting ? MAX(drain->calm, due_at(drain, at.message))
+                                   : drain->start;
 
     start = MAX(start, at.group != NULL ? at.group->founded : 0);
     if (done > start + drain->longest) {
@@ -251,7 +251,7 @@ check_topic(Drain *drain, const TrackedTopic *topic)
         failing = message->pledge.tenure != NULL
                       ? SIM_NEVER
                       : MIN(failing, message->published);
-        if (drain->core != NULL && failing != SIM_NEVER &&
+        if (drain->lasting && failing != SIM_NEVER &&
             message->published > MAX(failing, drain->calm) + drain->within &&
             !topic->dead) {
             tracker_violate(
@@ -548,7 +548,7 @@ finish(void *family, SimTime at)
             ? "the broker was not judged to the end"
         : at - drain->calm < drain->within
             ? "the run ends too soon after the last fault"
-        : drain->core != NULL
+        : drain->lasting
             ? core_quorum_lack(checks_cluster(tracker->checks), drain->core)
             : NULL;
     if (drain->lacks != NULL) {
@@ -614,8 +614,9 @@ on_fault(void *family, const Fact *fact)
 
     drain->calm = checks_now(checks);
     if (fact->fault_kind == FAULT_HEAL_CORE && fact->hosts != NULL &&
-        drain->core == NULL && checks_expect(checks)->liveness_lasting) {
-        drain->core = g_memdup2(fact->hosts, checks_node_count(checks) + 1);
+        !drain->lasting && checks_expect(checks)->liveness_lasting) {
+        drain->lasting = true;
+        memcpy(drain->core, fact->hosts, checks_node_count(checks) + 1);
     }
 }
 
@@ -628,25 +629,18 @@ asked(const Expect *expect)
 static void *
 make(Checks *checks, void *shared)
 {
-    Drain *drain = g_new0(Drain, 1);
+    Drain *drain = g_malloc0(sizeof(Drain) + checks_node_count(checks) + 1);
 
     drain->tracker = shared;
     drain->within = checks_expect(checks)->drained_within;
     return drain;
 }
 
-static void
-destroy(void *family)
-{
-    g_free(((Drain *)family)->core);
-    g_free(family);
-}
-
 const CheckFamily tracker_drain_family = {
     .name = "drained",
     .asked = asked,
     .make = make,
-    .free = destroy,
+    .free = g_free,
     .facts = CHECK_BIT(FACT_FAULT) | CHECK_BIT(FACT_HEAL),
     .fact = on_fault,
     .finish = finish,

@@ -98,7 +98,7 @@ static const struct {
      "x.yaml:1:31: faults.nemesis.1: found \"earthquake\", expected one of "
      "partition, kill, pause, clock, packet, disk, upkeep, upgrade, "
      "reset, slow-disk, blackout, loss, stall, isolate, outage, platform, "
-     "segment, all, or "
+     "segment, gray, all, or "
      "no-NAME beside all"},
     {"faults: {nemesis: [blackout], budget: quorum}\n", NULL,
      "x.yaml:1:20: faults.nemesis.0: found \"blackout\", expected a package "
