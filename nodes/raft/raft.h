@@ -237,12 +237,14 @@ typedef struct RaftPeer {
     unsigned stream_quiet; /* heartbeats since its last progress */
     uint64_t stream_asked; /* the sequence of the last heartbeat over it */
     /* The snapshot that it is being sent. */
-    uint64_t install_index;  /* 0: none */
-    uint64_t install_offset; /* bytes read and sent */
-    uint64_t install_held;   /* bytes that the follower has */
-    Token install_read;      /* the READ under way, or 0 */
-    bool install_offered;    /* its next answer says where to continue */
-    unsigned install_quiet;  /* heartbeats since its last answer */
+    uint64_t install_index;   /* 0: none */
+    uint64_t install_offset;  /* bytes read and sent */
+    uint64_t install_held;    /* bytes that the follower has */
+    Token install_read;       /* the READ under way, or 0 */
+    bool install_offered;     /* its next answer says where to continue */
+    unsigned install_quiet;   /* heartbeats since its last answer */
+    unsigned install_repeats; /* of the offer; each doubles the wait */
+    SimTime installed_at;     /* 0: not from this leader */
     /* A new member catches up in rounds. */
     uint64_t round_end; /* the index that ends this round; 0: none began */
     SimTime round_began;

@@ -12,6 +12,9 @@
 #include "nodes/raft/raft_storage.h"
 #include "nodes/raft/raft_witness.h"
 
+/* After so many repeated offers, a follower is stuck, and not just slow. */
+#define REPEATS_MAX 4u
+
 /* A snapshot that is being received. */
 struct RaftReceiving {
     NodeId from;
@@ -47,7 +50,7 @@ raft_install_begin(Raft *raft, NodeId id, Effects *fx)
     peer->inflight_count = 0;
     peer->stream_index = 0;
     peer->install_index = 0;
-    peer->install_quiet = 0;
+    peer->install_quiet = peer->install_repeats = 0;
     if (peer->stream_state == RAFT_STREAM_UP && !peer->install_offered) {
         raft_install_offer(raft, id, fx);
         return;
@@ -75,6 +78,15 @@ raft_install_offer(Raft *raft, NodeId id, Effects *fx)
     send_chunk(raft, id, slice_of(NULL, 0), fx);
 }
 
+/* A follower answers heartbeats while a chunk crosses a slow link. */
+static bool
+answers(const Raft *raft, const RaftPeer *peer)
+{
+    return raft->now < peer->heard_at +
+                           RAFT_QUIET_HEARTBEATS * raft->settings.heartbeat &&
+           !BUG(RAFT_SLOW_INSTALL_RESTARTS);
+}
+
 void
 raft_install_heartbeat(Raft *raft, NodeId id, Effects *fx)
 {
@@ -89,9 +101,13 @@ raft_install_heartbeat(Raft *raft, NodeId id, Effects *fx)
         peer->install_offset >= raft->snapshot.size) {
         raft_scrub_suspect(raft);
     }
-    if (peer->install_quiet < RAFT_QUIET_HEARTBEATS) {
+    if (peer->stream_state != RAFT_STREAM_UP || !answers(raft, peer)) {
+        peer->install_repeats = 0;
+    }
+    if (peer->install_quiet < RAFT_QUIET_HEARTBEATS << peer->install_repeats) {
         return;
     }
+    peer->install_repeats = MIN(peer->install_repeats + 1, REPEATS_MAX);
     peer->install_quiet = 0;
     if (peer->stream_state == RAFT_STREAM_UP) {
         raft_install_offer(raft, id, fx);
@@ -130,6 +146,7 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
 
         peer->install_index = 0;
         peer->install_read = 0;
+        peer->installed_at = raft->now;
         raft_replication_probe(raft, from, match);
         raft_replication_tell(raft, from, fx);
         return;
@@ -180,7 +197,16 @@ raft_install_active(const Raft *raft)
         const RaftPeer *peer = &raft->peers[i];
 
         if (peer->install_index != 0 &&
-            peer->install_quiet < RAFT_PATIENT_HEARTBEATS) {
+            (peer->install_quiet < RAFT_PATIENT_HEARTBEATS ||
+             (answers(raft, peer) && peer->install_repeats < REPEATS_MAX))) {
+            return true;
+        }
+        /* Then it needs the entries that came meanwhile. */
+        if (raft->role == RAFT_LEADER && peer->installed_at != 0 &&
+            peer->next_index <= raft->applied_index && answers(raft, peer) &&
+            raft->now - peer->installed_at <
+                (RAFT_QUIET_HEARTBEATS << REPEATS_MAX) *
+                    raft->settings.heartbeat) {
             return true;
         }
     }

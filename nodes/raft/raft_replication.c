@@ -66,6 +66,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->stream_index = 0;
     peer->install_index = 0;
     peer->install_read = 0;
+    peer->installed_at = 0;
     peer->round_end = 0;
     peer->upgraded = id == raft->self;
     peer->wall = 0;
@@ -108,7 +109,8 @@ ask_over_stream(Raft *raft, NodeId id, Effects *fx)
     RaftPeer *peer = &raft->peers[id];
     const RaftPacked *packed;
 
-    if (peer->stream_index < raft->log.first_index) {
+    if (peer->stream_index < raft->log.first_index ||
+        BUG(RAFT_COPIES_FILL_STREAM)) {
         raft_replication_probe(raft, id, peer->match_index);
         send_empty(raft, id, fx);
         return;

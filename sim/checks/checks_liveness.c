@@ -24,6 +24,10 @@
 /* The messages of a node to the core since the healing. */
 typedef enum Contact { CONTACT_NONE, CONTACT_LOST, CONTACT_MADE } Contact;
 
+/* The operation of a process. Those from before the healing count only for lasting progress. */
+typedef enum Open { OPEN_NONE, OPEN_READ, OPEN_OTHER } Open;
+#define OPEN(live, process) g_array_index((live)->invoked, uint8_t, process)
+
 typedef struct ChecksLiveness {
     Checks *checks;
     unsigned node_count;
@@ -44,7 +48,7 @@ typedef struct ChecksLiveness {
     uint64_t proposed; /* first index proposed in the core; 0: none */
     uint64_t proposed_term;
     bool has_commit;
-    GArray *invoked; /* uint8_t by process: has an open operation begun since */
+    GArray *invoked; /* see OPEN() */
     uint64_t invoked_count;
     bool has_operation;
     bool had_clients; /* a client began an operation before */
@@ -55,7 +59,8 @@ typedef struct ChecksLiveness {
 
 static void note_contacts(ChecksLiveness *live, const Record *record);
 static bool finds_leader(const ChecksLiveness *live, Contact contact);
-static void on_invoke(ChecksLiveness *live, uint64_t process);
+static void count_open(ChecksLiveness *live, Open open);
+static void on_invoke(ChecksLiveness *live, const uint64_t *values);
 static void on_outcome(ChecksLiveness *live, const uint64_t *values);
 static bool roles_are_stated(const ChecksLiveness *live);
 static const char *excuse(const ChecksLiveness *live);
@@ -87,6 +92,11 @@ on_fact(void *family, const Fact *fact)
         live->lasting =
             lasting_new(checks_cluster(live->checks), live->core, within);
         checks_alarm(live->checks, live->since);
+        for (unsigned i = 0; i < live->invoked->len; i++) {
+            if (OPEN(live, i) != OPEN_NONE) {
+                count_open(live, OPEN(live, i));
+            }
+        }
     }
     come_true(live, &live->has_leader, finds_leader(live, CONTACT_MADE));
 }
@@ -180,15 +190,16 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         return; /* see record_administers() */
     }
     live->had_clients = live->had_clients || probe == PROBE_CLIENT_INVOKE;
-    if (live->core == NULL || (live->judged && live->lasting == NULL)) {
+    if ((live->core == NULL || live->judged) &&
+        !checks_expect(live->checks)->liveness_lasting) {
         return;
     }
     switch (probe) {
     case PROBE_BUGGIFY:
-        live->unusual = live->unusual || live->core[id];
+        live->unusual |= live->core != NULL && live->core[id];
         break;
     case PROBE_CLIENT_INVOKE:
-        on_invoke(live, values[0]);
+        on_invoke(live, values);
         break;
     default:
         on_outcome(live, values);
@@ -197,36 +208,51 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 }
 
 static void
-on_invoke(ChecksLiveness *live, uint64_t process)
+count_open(ChecksLiveness *live, Open open)
 {
+    live->invoked_count++;
+    if (live->lasting != NULL) {
+        lasting_invoke(live->lasting, open == OPEN_READ,
+                       checks_now(live->checks));
+    }
+}
+
+static void
+on_invoke(ChecksLiveness *live, const uint64_t *values)
+{
+    uint64_t process = values[0];
+
     if (process > PROCESSES_MAX) {
         return;
     }
     if (process >= live->invoked->len) {
         g_array_set_size(live->invoked, (guint)process + 1);
     }
-    if (live->lasting != NULL &&
-        g_array_index(live->invoked, uint8_t, process) == 0) {
-        lasting_invoke(live->lasting, checks_now(live->checks));
+    /* An operation that the process has left open ends here. */
+    on_outcome(live, (const uint64_t[]){process, CLIENT_INFO});
+    OPEN(live, process) = (values[1] & CLIENT_OPERATION_MAX) == CLIENT_READ
+                              ? OPEN_READ
+                              : OPEN_OTHER;
+    if (live->core != NULL) {
+        count_open(live, OPEN(live, process));
     }
-    g_array_index(live->invoked, uint8_t, process) = 1;
-    live->invoked_count++;
 }
 
 static void
 on_outcome(ChecksLiveness *live, const uint64_t *values)
 {
     uint64_t process = values[0];
+    bool answered = client_answered(values[1]);
 
-    if (process < live->invoked->len &&
-        g_array_index(live->invoked, uint8_t, process) != 0) {
-        come_true(live, &live->has_operation, client_answered(values[1]));
-        if (live->lasting != NULL) {
-            lasting_outcome(live->lasting, checks_now(live->checks),
-                            client_answered(values[1]));
-        }
-        g_array_index(live->invoked, uint8_t, process) = 0;
+    if (process >= live->invoked->len || OPEN(live, process) == OPEN_NONE) {
+        return;
     }
+    come_true(live, &live->has_operation, answered && live->core != NULL);
+    if (live->lasting != NULL) {
+        lasting_outcome(live->lasting, OPEN(live, process) == OPEN_READ,
+                        checks_now(live->checks), answered);
+    }
+    OPEN(live, process) = OPEN_NONE;
 }
 
 static bool

@@ -9,14 +9,19 @@ typedef struct Wait {
     uint64_t index;
 } Wait;
 
+typedef struct Calls {
+    SimTime asked_at; /* the first operation after the last answer; 0: none */
+    SimTime failed_at;
+    uint64_t open_count;
+} Calls;
+
 struct Lasting {
     const ClusterView *view;
     const uint8_t *core;
     SimTime within, longest;
     SimTime worked_at; /* the last answer or commit; 0: none */
-    SimTime asked_at;  /* the first operation after the last answer; 0: none */
-    SimTime failed_at;
-    uint64_t open_count, committed;
+    Calls calls[2];    /* other operations, and reads */
+    uint64_t committed;
     Wait commit;
     Wait applied[]; /* by node */
 };
@@ -35,27 +40,31 @@ lasting_new(const ClusterView *view, const uint8_t *core, SimTime within)
 }
 
 void
-lasting_invoke(Lasting *lasting, SimTime now)
+lasting_invoke(Lasting *lasting, bool reads, SimTime now)
 {
-    lasting->open_count++;
-    lasting->asked_at = lasting->asked_at ?: now;
+    Calls *calls = &lasting->calls[reads];
+
+    calls->open_count++;
+    calls->asked_at = calls->asked_at ?: now;
     /* Clients that rest after a failure do not wait. */
-    if (lasting->open_count == 1 &&
-        now > lasting->failed_at + lasting->within / 2) {
-        lasting->asked_at = now;
+    if (calls->open_count == 1 &&
+        now > calls->failed_at + lasting->within / 2) {
+        calls->asked_at = now;
     }
 }
 
 void
-lasting_outcome(Lasting *lasting, SimTime now, bool answered)
+lasting_outcome(Lasting *lasting, bool reads, SimTime now, bool answered)
 {
-    g_assert(lasting->open_count > 0);
-    lasting->open_count--;
+    Calls *calls = &lasting->calls[reads];
+
+    g_assert(calls->open_count > 0);
+    calls->open_count--;
     if (answered) {
         lasting->worked_at = now;
-        lasting->asked_at = lasting->open_count > 0 ? now : 0;
+        calls->asked_at = calls->open_count > 0 ? now : 0;
     } else {
-        lasting->failed_at = now;
+        calls->failed_at = now;
     }
 }
 
@@ -101,10 +110,16 @@ lasting_judge(Lasting *lasting, SimTime now, NodeId leader, bool cut_off)
                                "since %.3f s",
                                next, (double)lasting->commit.since / 1e9);
     }
-    if (is_late(lasting, lasting->asked_at,
-                lasting->open_count > 0 ? now : lasting->failed_at)) {
-        return g_strdup_printf("no client had been served since %.3f s",
-                               (double)lasting->asked_at / 1e9);
+    for (unsigned reads = 0; reads < 2; reads++) {
+        const Calls *calls = &lasting->calls[reads];
+
+        if (is_late(lasting, calls->asked_at,
+                    calls->open_count > 0 ? now : calls->failed_at)) {
+            return g_strdup_printf("no %s had succeeded since %.3f s",
+                                   reads ? "read"
+                                         : "operation that is not a read",
+                                   (double)calls->asked_at / 1e9);
+        }
     }
     for (NodeId id = 1; applies && id <= view->node_count; id++) {
         Wait *wait = &lasting->applied[id];

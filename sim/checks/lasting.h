@@ -12,9 +12,9 @@ typedef struct Lasting Lasting;
  * until the result is freed with g_free(). */
 Lasting *lasting_new(const ClusterView *view, const uint8_t *core,
                      SimTime within);
-/* Call these two for the operations that begin after the healing. */
-void lasting_invoke(Lasting *lasting, SimTime now);
-void lasting_outcome(Lasting *lasting, SimTime now, bool answered);
+/* Reads are judged apart, because they may succeed while writes are stuck. */
+void lasting_invoke(Lasting *lasting, bool reads, SimTime now);
+void lasting_outcome(Lasting *lasting, bool reads, SimTime now, bool answered);
 /* Call it often, and at the end. @leader leads the core, or is 0. @cut_off says
  * that its links are faulty, so that nodes may lag. Returns what has waited too
  * long, which the caller owns, or NULL. */

@@ -285,7 +285,7 @@ core_at(const Scenario *scenario, const Plan *plan)
     /* A script or a command may order faults at any time, and a healed core is
      * spared. With faults.start `ready`, the time that is left is not known. */
     if (has_scripts(scenario) && !scenario->faults_wait &&
-        scenario->duration > needed) {
+        !scenario->expect.liveness_lasting && scenario->duration > needed) {
         at = MAX(at, scenario->duration - needed);
     }
     return at;

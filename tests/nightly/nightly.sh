@@ -30,7 +30,7 @@ set -eu
 seedbed=${SEEDBED:-seedbed}
 results=${RESULTS:-nightly}
 [ $# -gt 0 ] || set -- raft-chaos raft-swarm swim-swarm members-swarm tasks-swarm \
-    broker-chaos broker-cluster broker-full broker-reload broker-rot raft-scrub raft-burst \
+    broker-chaos broker-cluster broker-full broker-reload broker-rot raft-scrub raft-burst raft-narrow \
     raft-gray members-gray tasks-gray broker-gray platform/gray
 
 refuse() {

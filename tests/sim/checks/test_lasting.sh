@@ -36,7 +36,16 @@ stuck 'n2 had applied only' '[n2, n3, n4]' --set nodes.count=5 --set 'faults.tim
 
 # raft-kv answers no client of the counter.
 run 1 --set 'clients=[{rate: 9/s, stop: 5 s}, {program: counter, rate: 9/s}]' --set expect.linearizable=false
-says 'no client had been served'
+says 'had succeeded since'
+# Reads hide no write that hangs, even if it began before the healing.
+cat >hang.lua <<'EOF'
+local history = require "history"
+history.model("none")
+spawn(function() history.invoke("write", "k", 1) sleep("1 h") end)
+while true do history.invoke("read", "k"):ok() sleep("1 s") end
+EOF
+run 1 --set 'clients=[{script_file: hang.lua, background: true}]'
+says 'no operation that is not a read had succeeded since 2'
 run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]'
 says 'no work towards the end'
 # A node may lag if it is cut off from a working leader.
