@@ -12,6 +12,7 @@
 #include "nodes/client.h"
 #include "nodes/probes.h"
 #include "nodes/quantity.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/checks/core_quorum.h"
 #include "sim/checks/lasting.h"
 #include "sim/scenario/plan.h"
@@ -217,6 +218,20 @@ count_open(ChecksLiveness *live, Open open)
     }
 }
 
+static bool
+is_read(const ChecksLiveness *live, const uint64_t *values)
+{
+    uint64_t operation = values[1] & CLIENT_OPERATION_MAX;
+    Slice name;
+
+    if (operation != SCRIPT_OPERATION) {
+        return operation == CLIENT_READ;
+    }
+    name = script_operation_word(checks_payload(live->checks, values),
+                                 values[2] + values[3], SCRIPT_NAME);
+    return slice_equal(name, slice_text("read"));
+}
+
 static void
 on_invoke(ChecksLiveness *live, const uint64_t *values)
 {
@@ -230,9 +245,7 @@ on_invoke(ChecksLiveness *live, const uint64_t *values)
     }
     /* An operation that the process has left open ends here. */
     on_outcome(live, (const uint64_t[]){process, CLIENT_INFO});
-    OPEN(live, process) = (values[1] & CLIENT_OPERATION_MAX) == CLIENT_READ
-                              ? OPEN_READ
-                              : OPEN_OTHER;
+    OPEN(live, process) = is_read(live, values) ? OPEN_READ : OPEN_OTHER;
     if (live->core != NULL) {
         count_open(live, OPEN(live, process));
     }
@@ -337,6 +350,9 @@ judge_lasting(ChecksLiveness *live, SimTime now)
         live->lacks = excuse(live);
         if (live->lacks == NULL) {
             miss(live, "%s", what);
+        }
+        if (live->missed) {
+            checks_since(live->checks, now); /* the text says when it began */
         }
     }
 }

@@ -17,6 +17,7 @@ nodes:
     gateway_secret: only-for-this-scenario-0123456789
     gateway_users: admin:pw:admin viewer:pw:viewer user_1:pw:experimenter:user_1 user_2:pw:experimenter:user_2
     gateway_token_lifetime: 30 d  # each node judges tokens by its own clock
+    drift_margin: 1%
     snapshot_threshold: {choose: [60, 200, 8192]}
     snapshot_trailing: {choose: [0, 5, 20]}
     reads: {choose: [log, index]}
