@@ -229,7 +229,7 @@ is_read(const ChecksLiveness *live, const uint64_t *values)
     }
     name = script_operation_word(checks_payload(live->checks, values),
                                  values[2] + values[3], SCRIPT_NAME);
-    return slice_equal(name, slice_text("read"));
+    return name.size == 4 && memcmp(name.data, "read", 4) == 0;
 }
 
 static void
