@@ -200,6 +200,9 @@ typedef struct RaftHeadway {
     SimTime moved_at;  /* it last took something, or lacked nothing */
     SimTime read_at;   /* the READ was first seen */
     SimTime slow_at;   /* its disk was last seen to be slow; 0: never */
+    /* Only of the leader itself: commits wait for its disk, and at so many looks since the last prompt one. */
+    bool late;
+    unsigned late_count;
 } RaftHeadway;
 
 typedef struct RaftPeer {
@@ -363,6 +366,7 @@ typedef struct Raft {
     SimTime leader_heard_at;
     SimTime stalled_at; /* see raft_headway.h */
     unsigned gave_way_count;
+    uint64_t slow_term; /* it last gave way in this term, for its slow disk */
     bool
         watches_leader; /* idle_heartbeat is set; the leader's stream is open */
     bool resting;       /* leader: the heartbeat timer uses idle_heartbeat */

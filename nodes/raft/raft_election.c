@@ -40,7 +40,9 @@ raft_election_timer(Raft *raft, Effects *fx)
         check_quorum(raft, fx);
         return;
     }
-    if (!raft_members_may_stand(raft)) { /* that may change */
+    if (!raft_members_may_stand(raft) || /* that may change */
+        (raft->role == RAFT_CANDIDATE && !raft->self_vote &&
+         raft_headway_abstains(raft))) {
         raft_election_wait(raft);
         set_timer(raft, SIM_NEVER, fx);
         return;
@@ -101,6 +103,8 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
          * nothing has to be durable. If the answer is yes, it has the term that
          * was asked for. */
         grant = m->term > raft->term && current && !hears_leader(raft) &&
+                (!raft_headway_abstains(raft) ||
+                 m->vote_request.last_log_term > raft->slow_term) &&
                 !RAFT_BUGGIFY(raft, REFUSE_PRE_VOTE, fx);
         raft_send(raft, from,
                   &(RaftMessage){.kind = RAFT_VOTE_REPLY,

@@ -52,6 +52,23 @@ look(Raft *raft, NodeId id)
     seen->read = peer->install_read;
 }
 
+/* Returns how long commits have waited for the leader's own disk, since that
+ * was last prompt. Call it before look(). */
+static SimTime
+held_up(Raft *raft)
+{
+    RaftPeer *own = &raft->peers[raft->self];
+    RaftHeadway *seen = &own->headway;
+    bool late = raft->votes && own->match_index < seen->wanted;
+
+    if (!late && !seen->late && own->match_index != seen->position) {
+        seen->late_count = 0;
+    }
+    seen->late = late;
+    seen->late_count += late && raft->commit_index < seen->wanted;
+    return late ? seen->late_count * raft->settings.election_timeout.high : 0;
+}
+
 static uint64_t
 moved_at(const Raft *raft, NodeId id)
 {
@@ -64,14 +81,17 @@ may_elect_another(const Raft *raft, NodeId id)
 {
     SimTime slow_at = raft->peers[id].headway.slow_at;
 
-    return id != raft->self &&
-           (slow_at == 0 || raft->now >= slow_at + patience(raft));
+    if (id == raft->self) {
+        /* The others may still have members who do without this node. */
+        return raft->configuration->index > raft->commit_index;
+    }
+    return slow_at == 0 || raft->now >= slow_at + patience(raft);
 }
 
 bool
 raft_headway_gives_way(Raft *raft)
 {
-    SimTime since = raft->now;
+    SimTime held = held_up(raft), since = raft->now - MIN(held, raft->now);
 
     g_assert(raft->role == RAFT_LEADER);
     if (!remembers(raft)) {
@@ -97,7 +117,15 @@ raft_headway_gives_way(Raft *raft)
         return false;
     }
     raft->gave_way_count = MIN(raft->gave_way_count + 1, DOUBLINGS_MAX);
+    raft->slow_term = raft->peers[raft->self].headway.late ? raft->term : 0;
     return true;
+}
+
+bool
+raft_headway_abstains(const Raft *raft)
+{
+    return remembers(raft) && raft_members_may_stand(raft) &&
+           raft_log_term(&raft->log, raft->log.last_index) == raft->slow_term;
 }
 
 SimTime

@@ -41,6 +41,8 @@ faults:
     - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
     - {kind: disk-eio, every: 20 s, nodes: n1, file: raft-snapshot}
     - {kind: memory, every: 10 s, nodes: n1, amount: 1..4 KiB}
+    - {kind: config, every: 8 s, nodes: one, config: {heartbeat: 20 ms}, for: 0.2..2 s}
+    - {kind: upgrade, every: 10 s, nodes: one, program: broker}
   swarm: {on: 40%, strength: 0.5..2}
 
 expect:

@@ -29,6 +29,7 @@ faults:
   random:
     - {kind: partition, every: 8 s, nodes: one, for: 5..10 s}
     - {kind: config, every: 8 s, nodes: n4, config: {leave: on}, for: 0.1..2 s}
+    - {kind: upgrade, every: 10 s, nodes: one, program: cluster}
   swarm: {on: 40%, strength: 0.5..2}
 
 expect:

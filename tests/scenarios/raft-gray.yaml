@@ -25,7 +25,7 @@ clients:
   - {count: 2, rate: 20/s, keys: 500, stop: 3..5 s, config: {sessions: {choose: [on, off]}}}
   - {rate: {choose: [1/s, 1/s, 1/s, 100/s]}, start: 3 s, stop: 5 s, keys: 500, mix: {write: 1}, config: {sessions: on}}
   - {think: 0.5..2 s, keys: 500}
-  - {start: 1..10 s, think: {choose: [5 s, 1 h]}, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
+  - {start: 1..10 s, think: {choose: [5 s, 1 h]}, timeout: 5 s, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
   - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: 1}}
   # Members leave and come back.
   - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms}

@@ -30,13 +30,15 @@ clients:
 faults:
   start: 3 s
   stop: 9 s
-  nemesis: [gray, partition, kill, pause, packet, slow-disk, reset]
+  nemesis: [gray, partition, kill, pause, packet, slow-disk, upkeep, reset]
   random:
     - {kind: partition-one-way, every: 8 s, nodes: leader, to: n4}
     - {kind: partition-one-way, every: 20 s, nodes: n4, to: leader}
     - {kind: link, every: 20 s, nodes: n4, netem: mtu 1400 drop}
     - {kind: disk-slow, every: 20 s, nodes: n4, amount: 1 h}
     - {kind: clock-step, every: 4 s, nodes: n1, amount: -24..24 h}
+    - {kind: config, every: 8 s, nodes: one, config: {heartbeat: 20 ms}, for: 0.2..2 s}
+    - {kind: upgrade, every: 10 s, nodes: one, program: cluster}
   swarm: {on: 40%, strength: 0.5..2}
 
 expect:

@@ -33,6 +33,13 @@ stuck() {
 stuck 'waited for its commit since 10' '[n2, n3]' --set 'clients.0.mix={read: 1}'
 stuck 'n2 had applied only' '[n2, n3, n4]' --set nodes.count=5 --set 'faults.timed=[
     {at: 1 s, kind: kill, nodes: n2, for: 9 s}, {at: 8 s, kind: disk-slow, nodes: n1, amount: 1 h}]'
+slow='{at: 2 s, kind: disk-slow, nodes: n1, amount: 2 s}'
+run 0 --set nodes.config.check_quorum=on \
+    --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]"
+# If the others need the slow node, it leads again, and ever longer.
+run 0 --set nodes.config.check_quorum=on --set 'duration=2 min' --set 'clients.0.timeout=10 s' \
+    --set "faults.timed=[$slow, {at: 2 s, kind: kill, nodes: n2}]" \
+    --set 'expect={duties: true, elections: 1..8, criteria: [outage <= 15 s]}'
 
 # raft-kv answers no client of the counter.
 run 1 --set 'clients=[{rate: 9/s, stop: 5 s}, {program: counter, rate: 9/s}]' --set expect.linearizable=false

@@ -26,6 +26,10 @@ on_request(DutyVotes *votes, const DutyStep *step, NodeId from,
         const RaftMessage *reply = duty_step_sent(step, from, RAFT_VOTE_REPLY);
 
         yes = yes && newer && !led && !DUTY_TURN(step, REFUSE_PRE_VOTE);
+        if (votes->gave_way_term == m->vote_request.last_log_term &&
+            reply != NULL && votes->gave_way_term != 0) {
+            yes &= reply->vote_reply.granted; /* it may abstain */
+        }
         DEMAND(step,
                reply != NULL && reply->vote_reply.pre_vote &&
                    reply->vote_reply.granted == yes,
@@ -188,7 +192,8 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
 {
     const DutyState *is = &step->after;
     SimTime since = MAX(votes->waits_since, votes->votes_since);
-    unsigned timeouts = 1 + (votes->gave_way ? RAFT_HEADWAY_DELAY : 0);
+    unsigned timeouts =
+        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY : 0);
 
     DEMAND(step, !is->rests || votes->owed == 0 || votes->excused, "duty-vote",
            "did not answer a request for a vote");
@@ -231,10 +236,14 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     if (!was->active || was->role == RAFT_LEADER) {
         votes->waits_since = step->now;
     }
-    votes->gave_way |= was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
-                       is->term == was->term &&
-                       (was->commit < was->last || was->syncs + was->reads > 0);
-    if (!was->stands || !is->stands) {
+    if (was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
+        is->term == was->term &&
+        (was->commit < was->last || was->syncs + was->reads > 0)) {
+        votes->gave_way_term = was->term;
+    }
+    if (!was->stands || !is->stands ||
+        (was->role == RAFT_CANDIDATE && !was->rests && was->last_term != 0 &&
+         was->last_term == votes->gave_way_term)) {
         votes->votes_since = step->now;
     }
     if (is->term != was->term) {

@@ -7,14 +7,14 @@
 #include "sim/protocols/raft/duties/duty_step.h"
 
 typedef struct DutyVotes {
-    SimTime waits_since;  /* its election timeout began */
-    SimTime votes_since;  /* the last step in which it was no voter */
-    SimTime leader_heard; /* or the node started */
-    DutySet owed, yes;    /* candidates that wait for an answer; for a vote */
-    bool excused;         /* a snapshot replaced the log while they waited */
-    bool gave_way;        /* it has stepped down with work left */
-    SimTime timeout;      /* before its last candidacy */
-    unsigned repeats;     /* how often in a row that was the same */
+    SimTime waits_since;    /* its election timeout began */
+    SimTime votes_since;    /* the last step in which it was no voter */
+    SimTime leader_heard;   /* or the node started */
+    DutySet owed, yes;      /* candidates that wait for an answer; for a vote */
+    bool excused;           /* a snapshot replaced the log while they waited */
+    uint64_t gave_way_term; /* it stepped down with work left; 0: never */
+    SimTime timeout;        /* before its last candidacy */
+    unsigned repeats;       /* how often in a row that was the same */
     /* Of its own candidacy. */
     uint64_t members; /* the index of the configuration at its beginning */
     bool handed;      /* a leader has handed over */
