@@ -27,6 +27,7 @@
  * each attempt, because all nodes may lack it. */
 #define SHORT_TIME      (2 * SIM_S)
 #define SHORT_DOUBLINGS 8u
+#define SHORT_RESET     (3600 * SIM_S) /* without a lack; ends the doubling */
 
 /* An item of BrokerCluster.differences. */
 typedef struct Difference {
@@ -564,6 +565,9 @@ broker_cluster_lacks_memory(BrokerCluster *cluster)
 
     if (turn->now - cluster->short_at > SHORT_TIME) {
         cluster->short_since = turn->now;
+    }
+    if (turn->now - cluster->short_at > SHORT_RESET) {
+        cluster->handovers = 0;
     }
     cluster->short_at = turn->now;
     if (turn->now - cluster->short_since >= SHORT_TIME << cluster->handovers &&

@@ -11,6 +11,7 @@
 
 #include "nodes/host/programs.h"
 #include "nodes/live/util/live_log.h"
+#include "nodes/live/util/live_text_file.h"
 #include "nodes/live/backup/live_backup.h"
 #include "nodes/live/identity/live_copy_mark.h"
 #include "nodes/live/identity/live_found_mark.h"
@@ -472,6 +473,7 @@ open_all(Live *live)
         refuse_start(live, error);
         return false;
     }
+    live_lines_limit_wait();
     live_network_check(live->net, live->folders, on_lost);
     live_network_learn(live->net, &live->peers);
     return true;

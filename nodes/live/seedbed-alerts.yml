@@ -24,12 +24,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot serve. Its /health has the reason."
       # It looks back over all nodes, because stuck leaders give way in turn.
+      # A node that only lags is left out: SeedbedNodeUnhealthy names it.
       - alert: SeedbedCommitsStall
-        expr: max without (instance) (max_over_time(seedbed_raft_commit_wait_seconds[1m])) >= 10
+        expr: >-
+          max without (instance) (max_over_time(seedbed_raft_commit_wait_seconds[1m]) unless
+          seedbed_raft_commit_index < ignoring (instance) group_left max without (instance) (seedbed_raft_commit_index)) >= 10
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "A node of {{ $labels.job }} cannot commit its entries. Its log and /health have the reason."
+          summary: "The cluster {{ $labels.job }} cannot commit its entries. The logs and /health of its nodes have the reason."
+      - alert: SeedbedFilesDamaged
+        expr: increase(seedbed_raft_damaged_files_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged files. Check its disk."
+      - alert: SeedbedRepairStalls
+        expr: seedbed_raft_repairing == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has not replaced its damaged files, and may not start again. Check its log."
       - alert: SeedbedDiskHangs
         expr: seedbed_disk_sync_wait_seconds >= 30
         labels: {severity: critical}

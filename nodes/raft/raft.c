@@ -513,12 +513,18 @@ on_synced(Raft *raft, const Input *input, Effects *fx)
         raft_recovery_synced(raft, token, error, fx);
         return;
     }
-    if (!raft_storage_synced(raft, token, error, fx) &&
-        !raft_snapshot_synced(raft, token, error, fx) &&
-        !raft_install_synced(raft, token, error, fx) && error != 0) {
+    if (raft_storage_synced(raft, token, error, fx) ||
+        raft_snapshot_synced(raft, token, error, fx) ||
+        raft_install_synced(raft, token, error, fx)) {
+        return;
+    }
+    if (error != 0) {
         /* A failed SYNC of an abandoned snapshot halts the node, too, because
          * the disk has failed. */
         raft_halt(raft, "raft: the disk cannot make a snapshot durable", fx);
+    } else if (token == raft->scrub.token) {
+        raft->scrub.token = 0;
+        raft_scrub_repaired(raft, fx);
     }
 }
 

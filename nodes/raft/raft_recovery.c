@@ -25,6 +25,7 @@ typedef enum Stage {
     READ_SNAPSHOT,
     READ_HEADERS,
     READ_LOG,
+    SYNC_COPY, /* of a damaged file, before its original may go */
     SYNC_ALL,
 } Stage;
 
@@ -185,6 +186,7 @@ raft_recovery_read(Raft *raft, const Input *input, Effects *fx)
         }
         recovery->cursor++;
         break;
+    case SYNC_COPY:
     case SYNC_ALL:
         g_assert_not_reached();
     }
@@ -196,12 +198,17 @@ raft_recovery_synced(Raft *raft, Token token, int error, Effects *fx)
 {
     uint64_t values[4];
 
-    if (token != raft->recovery->token || raft->recovery->stage != SYNC_ALL) {
+    if (token != raft->recovery->token || raft->recovery->stage < SYNC_COPY) {
         raft_strange(raft, raft->self, RAFT_STRANGE_INPUT, fx);
         return;
     }
     if (error != 0) {
         raft_halt(raft, "raft: the disk cannot make log or vote durable", fx);
+        return;
+    }
+    if (raft->recovery->stage == SYNC_COPY) {
+        raft->recovery->stage = SYNC_ALL;
+        next_read(raft, fx);
         return;
     }
     raft_recovery_free(raft);
@@ -323,7 +330,7 @@ next_read(Raft *raft, Effects *fx)
         return;
     }
     finish_log(raft, fx);
-    if (raft->phase != RAFT_HALTED) {
+    if (raft->phase != RAFT_HALTED && recovery->stage != SYNC_COPY) {
         recovery->stage = SYNC_ALL;
         sync_all(raft, fx);
     }
@@ -541,7 +548,7 @@ find_stamps(RaftRecovery *recovery, const LogFile *file, Slice bytes,
     }
 }
 
-/* Copies the damaged log file, and renames those behind it. The next entry
+/* Renames the log files behind the damaged one. The next entry
  * begins a new file, so later starts do not read up to the damage. */
 static void
 keep_damaged(Raft *raft, Effects *fx)
@@ -554,15 +561,14 @@ keep_damaged(Raft *raft, Effects *fx)
              " are lost, at least %" G_GUINT64_FORMAT
              "; their files are kept as " RAFT_BAD_PREFIX "*",
              last, MAX(recovery->lost_index, last) - last);
-    if (recovery->bad_bytes.size > 0) {
-        effects_write(fx, recovery->bad_name, 0, &recovery->bad_bytes, 1);
-    }
     for (guint i = recovery->early_removals; i < recovery->removals->len; i++) {
-        const char *name = recovery->removals->pdata[i];
+        char *name = effects_alloc(fx, RAFT_LOG_NAME_MAX);
 
+        g_strlcpy(name, recovery->removals->pdata[i], RAFT_LOG_NAME_MAX);
         effects_rename(fx, name,
                        bad_name(effects_alloc(fx, RAFT_LOG_NAME_MAX), name));
     }
+    g_ptr_array_set_size(recovery->removals, (int)recovery->early_removals);
 }
 
 /* All files are read: is the log complete, and does it fit the snapshot? */
@@ -608,6 +614,14 @@ finish_log(Raft *raft, Effects *fx)
         (BUG(RAFT_TORN_TERM_REFUSED) ? UINT64_MAX : recovery->taken_stamp)) {
         refuse(raft, recovery->newer_offset,
                "raft: raft-vote is older than the log; refusing to start", fx);
+        return;
+    }
+    if (lost && recovery->bad_bytes.size > 0 && recovery->stage == READ_LOG) {
+        recovery->stage = SYNC_COPY;
+        recovery->token = raft_token(raft);
+        effects_write(fx, recovery->bad_name, 0, &recovery->bad_bytes, 1);
+        effects_sync(fx, recovery->token, (const char *[]){recovery->bad_name},
+                     1);
         return;
     }
     if (recovery->damaged) {
@@ -719,9 +733,6 @@ sync_all(Raft *raft, Effects *fx)
     const char *names[SYNC_FILES_MAX];
     unsigned count = 0;
 
-    if (recovery->bad_bytes.size > 0) {
-        names[count++] = recovery->bad_name;
-    }
     /* There were never more files than that waiting for a SYNC. */
     for (unsigned i = raft->log.segments->len;
          i > 0 && count < SYNC_FILES_MAX - 1; i--) {

@@ -203,8 +203,11 @@ raft_scrub_read(Raft *raft, const Input *input, Effects *fx)
         effects_probe(fx, PROBE_RAFT_CORRUPT, &scrub->offset, 1, (Slice){0});
     }
     if (verdict == DAMAGED || RAFT_BUGGIFY(raft, NEEDLESS_REPAIR, fx)) {
-        raft_say(fx, PROBE_LOG_WARNING, "raft: %s %s; replacing it from memory",
-                 scrub->name, error != 0 ? "cannot be read" : "is damaged");
+        raft_say(fx, PROBE_LOG_WARNING, "raft: %s %s; %s", scrub->name,
+                 error != 0 ? "cannot be read" : "is damaged",
+                 scrub->file == VOTE || raft->settings.snapshot_threshold > 0
+                     ? "replacing it from memory"
+                     : "snapshot_threshold is 0, so replace this node");
         scrub->damaged_count++;
         scrub->repairing = true;
         if (scrub->file == SNAPSHOT) {
@@ -217,6 +220,29 @@ raft_scrub_read(Raft *raft, const Input *input, Effects *fx)
         }
     }
     go_to(raft, scrub->file - 1);
+}
+
+void
+raft_scrub_repaired(Raft *raft, Effects *fx)
+{
+    raft_say(fx, PROBE_LOG_INFO, "raft: the damaged files are replaced");
+    raft->scrub.repairing = false;
+}
+
+/* An idle node has no other SYNC that makes the new names durable. Operators
+ * act on the news, so a live node awaits the SYNC in place of a READ. */
+static void
+sync_names(Raft *raft, Effects *fx)
+{
+    const char *names[] = {RAFT_SNAPSHOT_SAVING, RAFT_VOTE_FILE};
+
+    if (raft->host == NULL) {
+        effects_sync(fx, raft_token(raft), names, 1);
+        raft_scrub_repaired(raft, fx);
+    } else if (raft->scrub.token == 0) {
+        raft->scrub.token = raft_token(raft);
+        effects_sync(fx, raft->scrub.token, names, 2);
+    }
 }
 
 /* A damaged log file goes when a snapshot has all its entries. */
@@ -235,11 +261,7 @@ repair(Raft *raft, Effects *fx)
         (raft->snapshot.index < last && last <= raft->applied_index)) {
         raft->snapshot.damaged = true; /* that asks for a new one */
     } else if (file == 0) {
-        /* An idle node has no other SYNC that makes the new names durable. */
-        effects_sync(fx, raft_token(raft),
-                     (const char *[]){RAFT_SNAPSHOT_SAVING}, 1);
-        raft_say(fx, PROBE_LOG_INFO, "raft: the damaged files are replaced");
-        raft->scrub.repairing = false;
+        sync_names(raft, fx);
     } else if (raft->snapshot.index >= last && log->durable_index > last) {
         raft_log_compact(log, last + 1, fx);
         raft_log_remove_files(log, fx);

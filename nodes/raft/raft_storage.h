@@ -50,6 +50,7 @@ bool raft_storage_has_vote(const Raft *raft, Slice bytes);
 COLD void raft_storage_rewrite_vote(Raft *raft, Effects *fx);
 /* Checks and replaces files at the end of a step, from RaftScrub.due_at on. */
 COLD void raft_scrub_flush(Raft *raft, Effects *fx);
+COLD void raft_scrub_repaired(Raft *raft, Effects *fx);
 COLD void raft_scrub_read(Raft *raft, const Input *input, Effects *fx);
 /* Checks the snapshot now and without pauses, because a follower waits. */
 COLD void raft_scrub_suspect(Raft *raft);

@@ -16,8 +16,9 @@
 #define PAUSE SIM_MS
 /* A longer wait takes several timers, so that no sum overflows. */
 #define WAIT_MAX (3600 * SIM_S)
-/* The leader warns each time that its clock was outvoted for this long. */
-#define WARN_AFTER (60 * SIM_S)
+/* The leader warns when its clock was outvoted for a while, but seldom. */
+#define WARN_AFTER (3 * SIM_S)
+#define WARN_EVERY (600 * SIM_S)
 
 /* The step of one service in one term. */
 typedef struct Turn {
@@ -42,7 +43,8 @@ struct ServiceLeader {
     Effects *fx;         /* of the current step */
     SimTime timer;       /* its deadline, or SIM_NEVER */
     SimTime wall;        /* service_clock_now() in this step */
-    SimTime quiet_since; /* steady: it last used its own clock, or warned */
+    SimTime quiet_since; /* steady: it last used its own clock */
+    SimTime warn_at;     /* steady: no warning comes earlier */
     Turn turns[];        /* one for each of ServiceGroup.parts */
 };
 
@@ -93,12 +95,13 @@ service_leader_flush(ServiceLeader *leader, Effects *fx)
     leader->wall = service_clock_now(leader->group, leader->raft);
     if (leader->wall == leader->raft->input->wall) {
         leader->quiet_since = leader->group->steady.time;
-    } else if (leader->group->steady.time > leader->quiet_since + WARN_AFTER) {
-        leader->quiet_since = leader->group->steady.time;
+    } else if (leader->group->steady.time > leader->quiet_since + WARN_AFTER &&
+               leader->group->steady.time >= leader->warn_at) {
+        leader->warn_at = leader->group->steady.time + WARN_EVERY;
         effects_probe(
             fx, PROBE_LOG, (uint64_t[]){PROBE_LOG_WARNING}, 1,
-            slice_text("this node's clock differs from the other voters', so "
-                       "it uses theirs; check all clocks"));
+            slice_text("the voters' clocks differ, and this leader uses "
+                       "another voter's; check all clocks"));
     }
     leader->group->steady.term = leader->raft->term;
     for (unsigned i = 0; i < leader->group->count; i++) {

@@ -145,7 +145,8 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "A leader that hears no majority steps down (Raft thesis, section "
          "6.2), and followers that hear a leader do not vote (section "
          "4.2.3). With reads=index or lease, they do not vote even if this is "
-         "off."},
+         "off. A leader also gives way if it cannot commit, or its disk hangs, "
+         "for ten of the longest election timeouts."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
          "The cluster begins with the nodes 1 to this one, as soon as they all "
          "run. The others wait until they are added. 0: with all nodes; "

@@ -197,7 +197,7 @@ store_peers(const LiveFolders *folders, GError **error)
             g_string_append_c(text, '\n');
         }
     }
-    return live_lines_store(folders->peers_path, true, text, error);
+    return live_lines_try_store(folders->peers_path, true, text, error);
 }
 
 static bool
@@ -213,7 +213,7 @@ store_peer_starts(const LiveFolders *folders, GError **error)
             g_string_append_c(text, '\n');
         }
     }
-    return live_lines_store(folders->peer_starts_path, true, text, error);
+    return live_lines_try_store(folders->peer_starts_path, true, text, error);
 }
 
 /* Files of earlier versions have none. */

@@ -196,7 +196,7 @@ store(const LivePeers *peers, const List *list)
     g_autoptr(GString) text = g_string_new(NULL);
 
     print(text, list->count, list->addresses, &list->witnesses);
-    return live_lines_store(path, false, text, NULL);
+    return live_lines_try_store(path, false, text, NULL);
 }
 
 /* Reads the @first line of a note, and the end of its @rest. */

@@ -153,6 +153,69 @@ live_lines_store(const char *path, bool editable, const GString *text,
     return change_file(path, out, error);
 }
 
+/* The write of live_lines_try_store(). */
+static struct {
+    GAsyncQueue *ended; /* NULL: the wait has no limit */
+    GThread *thread;    /* NULL: no write is under way */
+    char *path;
+    GString *text;
+    bool editable, good;
+    unsigned late; /* writes in a row that took too long */
+} job;
+
+static void *
+run_job(G_GNUC_UNUSED void *unused)
+{
+    job.good = live_lines_store(job.path, job.editable, job.text, NULL);
+    g_free(job.path);
+    g_string_free(job.text, TRUE);
+    g_async_queue_push(job.ended, &job);
+    return NULL;
+}
+
+static bool
+job_ends_within(guint64 microseconds)
+{
+    if (job.thread != NULL &&
+        g_async_queue_timeout_pop(job.ended, microseconds) != NULL) {
+        g_thread_join(g_steal_pointer(&job.thread));
+    }
+    return job.thread == NULL;
+}
+
+void
+live_lines_limit_wait(void)
+{
+    job.ended = job.ended ?: g_async_queue_new();
+}
+
+bool
+live_lines_try_store(const char *path, bool editable, const GString *text,
+                     GError **error)
+{
+    if (job.ended == NULL || error != NULL) {
+        return live_lines_store(path, editable, text, error);
+    }
+    if (!job_ends_within(0)) {
+        return false;
+    }
+    job.path = g_strdup(path);
+    job.text = g_string_new(text->str);
+    job.editable = editable;
+    job.thread = g_thread_try_new("store", run_job, NULL, NULL);
+    if (job.thread == NULL) {
+        run_job(NULL);
+        g_async_queue_pop(job.ended);
+    }
+    /* The wait grows, so that a disk that is only slow succeeds in the end. */
+    if (!job_ends_within((guint64)G_USEC_PER_SEC / 4 << job.late)) {
+        job.late++;
+        return false;
+    }
+    job.late = 0;
+    return job.good;
+}
+
 bool
 live_lines_remove(const char *path, GError **error)
 {

@@ -23,6 +23,12 @@ char *live_lines_load(const char *path, bool editable, GError **error);
  * false and sets @error, which may be NULL. */
 bool live_lines_store(const char *path, bool editable, const GString *text,
                       GError **error);
+/* The same for the loop, which must outlive a disk that hangs. After
+ * live_lines_limit_wait(), a call whose @error is NULL fails if the disk is
+ * late. The write then goes on, and such calls fail until it ends. */
+bool live_lines_try_store(const char *path, bool editable, const GString *text,
+                          GError **error);
+void live_lines_limit_wait(void);
 /* Removes the file at @path durably, if it exists. On an error, returns false
  * and sets @error. */
 bool live_lines_remove(const char *path, GError **error);

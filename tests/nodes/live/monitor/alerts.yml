@@ -92,6 +92,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="SeedbedCommitsStall"}', value: 1}
           - {labels: '{alertname="SeedbedDiskHangs",instance="c"}', value: 1}
+  - name: a follower that lags with damaged files is no stall of commits
+    interval: 1m
+    input_series:
+      - {series: 'seedbed_raft_commit_index{job="seedbed",instance="a"}', values: 9x12}
+      - {series: 'seedbed_raft_commit_index{job="seedbed",instance="b"}', values: 5x12}
+      - {series: 'seedbed_raft_commit_wait_seconds{job="seedbed",instance="b"}', values: 0+60x12}
+      - {series: 'seedbed_raft_damaged_files_total{job="seedbed",instance="b"}', values: 0 1x11}
+      - {series: 'seedbed_raft_repairing{job="seedbed",instance="b"}', values: 0 1x11}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="SeedbedFilesDamaged",instance="b"}', value: 1}
+          - {labels: '{alertname="SeedbedRepairStalls",instance="b"}', value: 1}
   - name: elections
     interval: 1m
     input_series:

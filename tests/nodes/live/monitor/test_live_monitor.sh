@@ -182,6 +182,15 @@ await shows 1 'v("disk_sync_wait_seconds") == 0 &&
     v("disk_sync_duration_seconds_bucket,10") < v("disk_sync_duration_seconds_count")'
 ends 3 0
 
+# The restart of a peer does not freeze a node whose disk hangs.
+stop 2
+exec 3>&-
+begin 2
+logs 1 'node 2: cannot store its new'
+get 1 metrics
+exec 3<>syncs
+expect 0 kv put colour blue
+
 # Only /metrics needs a permission.
 echo "permit = user:$(id -un) write" >>conf1
 kill -HUP "$(cat pid1)"
