@@ -156,20 +156,38 @@ heard_at(const Raft *raft, NodeId id)
     return id == raft->self ? raft->now : raft->peers[id].heard_at;
 }
 
-/* Clients stay with a busy node, so a leader that is cut off is not busy. */
-bool
-service_server_is_behind(const ServiceServer *server)
+/* Returns true if pending request @first waits too long. Clients stay with a busy node, so a leader that is cut off is not busy. */
+static bool
+waits_too_long(const ServiceServer *server, uint64_t first)
 {
     const Raft *raft = server->raft;
     SimTime timeout = raft->settings.election_timeout.high;
-    const Pending *oldest =
-        &server->pending[server->pending_first & server->pending_mask];
+    const Pending *oldest = &server->pending[first & server->pending_mask];
 
-    return server->pending_first != server->pending_end &&
+    return first != server->pending_end &&
            raft->now - oldest->proposed_at >
                (server->settings->pending_wait ?: timeout) &&
            raft->now - raft_quorum_value(raft, heard_at) <= timeout &&
            !BUG(KV_BACKLOG_GROWS);
+}
+
+bool
+service_server_is_behind(const ServiceServer *server)
+{
+    return waits_too_long(server, server->pending_first);
+}
+
+/* Heartbeats and leases of members come from within the node, and are never
+ * refused. If they counted, they would keep clients out of a slow cluster. */
+static bool
+clients_wait_too_long(const ServiceServer *server)
+{
+    for (uint64_t i = server->pending_first; waits_too_long(server, i); i++) {
+        if (link_is_stream(server->pending[i & server->pending_mask].link)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* As service_permit(). Appends request->redaction to @bytes if it applies. */
@@ -249,8 +267,7 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
             server->reads,
             (ServiceRead){number, request.id, link, serial, bytes, part}, fx);
         return;
-    } else if (link_is_stream(link) && service_server_is_behind(server)) {
-        /* Heartbeats and leases of members come from within the node. */
+    } else if (link_is_stream(link) && clients_wait_too_long(server)) {
         reply.status = SERVICE_BUSY;
         reply.value = slice_text("earlier requests wait too long for a commit");
         SOMETIMES(fx, KV_BUSY);

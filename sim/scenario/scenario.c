@@ -367,6 +367,13 @@ judge_core(ScenarioReader *reader, const YamlNode *root,
     Selector selector = {0};
     g_autoptr(GError) reason = NULL;
 
+    if (scenario->expect.liveness_lasting &&
+        scenario->expect.liveness_within == 0) {
+        const char *path = "expect.liveness.lasting";
+
+        return scenario_read_fail(reader, scenario_read_find(root, path), path,
+                                  "it only beside expect.liveness.within");
+    }
     if (node == NULL) {
         return true;
     }

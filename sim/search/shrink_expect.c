@@ -63,7 +63,9 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
         {"unanswered", &expect->answer_within, 0},
         {"view-wrong", &expect->views_within, 0},
         {"drained", &expect->drained_within, 0},
-        {"liveness", &expect->liveness_within, 0},
+        /* `lasting` needs this time, and also changes other checks. */
+        {"liveness", &expect->liveness_within,
+         expect->liveness_lasting ? expect->liveness_within : 0},
     };
     const char *colon = strstr(folder->signature, ": ");
 

@@ -39,7 +39,7 @@ run 0 --set nodes.config.check_quorum=on \
 # If the others need the slow node, it leads again, and ever longer.
 run 0 --set nodes.config.check_quorum=on --set 'duration=2 min' --set 'clients.0.timeout=10 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: kill, nodes: n2}]" \
-    --set 'expect={duties: true, elections: 1..8, criteria: [outage <= 15 s]}'
+    --set 'expect={duties: true, elections: 1..8, criteria: [operations_ok >= 30]}'
 
 # raft-kv answers no client of the counter.
 run 1 --set 'clients=[{rate: 9/s, stop: 5 s}, {program: counter, rate: 9/s}]' --set expect.linearizable=false
@@ -55,12 +55,19 @@ run 1 --set 'clients=[{script_file: hang.lua, background: true}]'
 says 'no operation that is not a read had succeeded since 2'
 run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]'
 says 'no work towards the end'
+run 254 --set 'expect.liveness={lasting: true}'
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
 hang='{at: 2 s, kind: disk-slow, nodes: all, amount: 1 h}'
 run 0 --set "faults.timed=[$hang, {at: 4 s, kind: heal-core, nodes: all}]"
 run 0 --set "faults.timed=[$hang, {at: 3 s, kind: kill, nodes: all, for: 1 ms}, {at: 4 s, kind: heal-core}]"
+
+# The heartbeats of members keep no client out of a slow cluster.
+run 0 --set 'nodes={count: 3, program: cluster, config: {member_heartbeat: 200 ms}}' \
+    --set 'clients=[{program: kv, start: 4 s, think: 1 ms, timeout: 3 s}]' \
+    --set 'faults.timed=[{at: 2 s, kind: disk-slow, nodes: all, amount: 500 ms}]' \
+    --set 'expect={criteria: [operations_ok >= 20]}'
 
 # If all disks are slow, no other leader could be elected. If all links are, a leader
 # becomes patient enough for the large entry.

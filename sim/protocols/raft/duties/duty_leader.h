@@ -12,8 +12,10 @@ typedef struct DutyLeader {
     uint64_t newest;     /* the same after this step */
     SimTime changed_at;  /* members or settings */
     SimTime commits_at;  /* it last committed, or had nothing to commit */
-    SimTime rests_at;    /* it last waited for nothing from its disk */
-    DutySet upgraded;    /* they have said that they can read an identity */
+    SimTime rests_at;    /* its disk has done all work up to this time */
+    SimTime counted_at;  /* the next value of that for a busy disk */
+    unsigned sync_count;
+    DutySet upgraded; /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
      * the last sequence that it has answered, and when it was last heard. */
     uint64_t match[DUTY_NODES_MAX + 1];
