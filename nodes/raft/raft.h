@@ -60,7 +60,8 @@
  * They are large. */
 #define RAFT_STREAM_INFLIGHT_MAX 4u
 #define RAFT_CHUNKS_AHEAD        4u
-/* Heartbeats without progress until a follower is asked for the entries that went over a stream, or a snapshot is offered again. */
+/* Heartbeats without progress until a follower is asked for the entries that
+ * went over a stream, or a snapshot is offered again. */
 #define RAFT_QUIET_HEARTBEATS 40u
 /* The next snapshot waits while the last one is sent, unless the follower is
  * silent for so many heartbeats. */
@@ -200,7 +201,8 @@ typedef struct RaftHeadway {
     SimTime moved_at;  /* it last took something, or lacked nothing */
     SimTime read_at;   /* the READ was first seen */
     SimTime slow_at;   /* its disk was last seen to be slow; 0: never */
-    /* Only of the leader itself: commits wait for its disk, and at so many looks since the last prompt one. */
+    /* Only of the leader itself: commits wait for its disk, and at so many
+     * looks since the last prompt one. */
     bool late;
     unsigned late_count;
 } RaftHeadway;
@@ -247,7 +249,7 @@ typedef struct RaftPeer {
     bool install_offered;     /* its next answer says where to continue */
     unsigned install_quiet;   /* heartbeats since its last answer */
     unsigned install_repeats; /* of the offer; each doubles the wait */
-    SimTime installed_at;     /* 0: not from this leader */
+    SimTime installed_at;     /* 0: it has caught up since */
     /* A new member catches up in rounds. */
     uint64_t round_end; /* the index that ends this round; 0: none began */
     SimTime round_began;

@@ -6,8 +6,8 @@
 #include "nodes/bugs.h"
 
 #define DOUBLINGS_MAX 8u
-/* A node forgets that it gave way after so many times its patience without a stall. By then the
- * other nodes have had their turns. */
+/* A node forgets that it gave way after so many times its patience without a
+ * stall. By then the other nodes have had their turns. */
 #define MEMORY 16u
 
 static SimTime

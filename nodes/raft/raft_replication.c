@@ -101,8 +101,9 @@ raft_replication_stop(Raft *raft, Effects *fx)
 }
 
 /* The follower may have lost power after the entries had reached its machine.
- * Or the link is slow, and a second copy would make it slower. A heartbeat behind
- * the entries finds out: it is refused, or breaks the stream, if they are lost. */
+ * Or the link is slow, and a second copy would make it slower. A heartbeat
+ * behind the entries finds out: it is refused, or breaks the stream, if they
+ * are lost. */
 static void
 ask_over_stream(Raft *raft, NodeId id, Effects *fx)
 {
@@ -567,6 +568,9 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     if (match > peer->match_index || BUG(RAFT_MATCH_GOES_BACK)) {
         peer->match_index = match;
         peer->stream_quiet = 0;
+        if (match >= raft->commit_index) {
+            peer->installed_at = 0;
+        }
         inflight_pop(raft, peer);
         if (peer->next_index <= match) {
             peer->next_index = BUG(RAFT_NEXT_IS_MATCH) ? match : match + 1;

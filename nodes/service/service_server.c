@@ -156,7 +156,8 @@ heard_at(const Raft *raft, NodeId id)
     return id == raft->self ? raft->now : raft->peers[id].heard_at;
 }
 
-/* Returns true if pending request @first waits too long. Clients stay with a busy node, so a leader that is cut off is not busy. */
+/* Returns true if pending request @first waits too long. Clients stay with a
+ * busy node, so a leader that is cut off is not busy. */
 static bool
 waits_too_long(const ServiceServer *server, uint64_t first)
 {

@@ -25,7 +25,8 @@
 /* The messages of a node to the core since the healing. */
 typedef enum Contact { CONTACT_NONE, CONTACT_LOST, CONTACT_MADE } Contact;
 
-/* The operation of a process. Those from before the healing count only for lasting progress. */
+/* The operation of a process. Those from before the healing count only for
+ * lasting progress. */
 typedef enum Open { OPEN_NONE, OPEN_READ, OPEN_OTHER } Open;
 #define OPEN(live, process) g_array_index((live)->invoked, uint8_t, process)
 

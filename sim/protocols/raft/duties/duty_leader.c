@@ -165,7 +165,8 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         leader->rests_at = step->now;
     } else if (was->reads == 0 && step->input->kind == INPUT_SYNCED &&
                ++leader->sync_count % (2 * RAFT_SYNCS_MAX) == 0) {
-        /* A busy disk never rests, but has done what it had so many SYNCs ago. */
+        /* A busy disk never rests, but has done what it had so many SYNCs
+         * ago. */
         leader->rests_at = MAX(leader->rests_at, leader->counted_at);
         leader->counted_at = step->now;
     }
