@@ -331,6 +331,9 @@ START_TEST(every_key_has_an_example_that_parses)
             set = g_strdup_printf("%.*s.0.%s=%s", (int)(item - path), path, key,
                                   keys[i].example);
         }
+        if (strcmp(path, "expect.liveness.lasting") == 0) {
+            sets[0] = "expect.liveness.within=3 s";
+        }
         sets[1] = set;
         scenario = scenario_parse("", 0, "memory", sets, 2, 1, &error);
         ck_assert_msg(scenario != NULL, "%s: %s", path,
@@ -416,8 +419,9 @@ START_TEST(examples_of_the_manual_can_be_copied_into_a_file)
             GError *error = NULL;
             Scenario *scenario =
                 scenario_parse(text, strlen(text), "memory",
-                               (const char *[]){"nodes.command=true"},
-                               needs_command(keys[i].path), 1, &error);
+                               (const char *[]){"expect.liveness.within=3 s",
+                                                "nodes.command=true"},
+                               1u + needs_command(keys[i].path), 1, &error);
 
             ck_assert_msg(scenario != NULL, "%s: %s", text,
                           error != NULL ? error->message : "");

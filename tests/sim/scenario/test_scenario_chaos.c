@@ -36,12 +36,13 @@ START_TEST(packages_are_what_they_say)
                          : strcmp(name, "loss") == 0      ? "packet"
                          : strcmp(name, "slow-disk") == 0 ? "disk-slow"
                                                           : name;
+    bool gray = strcmp(name, "gray") == 0; /* all kinds, and for good */
     unsigned own = 0;
 
     ck_assert_uint_ge(scenario->rate_count, 2);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
-        bool is_own = strcmp(nemesis_of(rate->kind), family) == 0 ||
+        bool is_own = gray || strcmp(nemesis_of(rate->kind), family) == 0 ||
                       strcmp(fault_kind_name(rate->kind), family) == 0 ||
                       (strcmp(name, "platform") == 0 &&
                        (rate->kind == FAULT_MOVE || rate->kind == FAULT_DNS ||
@@ -54,7 +55,7 @@ START_TEST(packages_are_what_they_say)
         ck_assert(is_own || rate->kind == FAULT_CRASH);
         /* All heal by themselves, but those that have no end. */
         ck_assert((fault_kind_needs(rate->kind) & FAULT_FOR) == 0 ||
-                  rate->duration_max > 0);
+                  (rate->duration_max == 0) == gray);
     }
     ck_assert_uint_ge(own + 1, scenario->rate_count);
     scenario_free(scenario);
