@@ -27,7 +27,7 @@ set -- "$scenarios/raft-chaos.yaml" --no-out --seed 15 --set 'network.links=dela
 expect 0 "$seedbed" run "$@"
 for verb in run 'sweep --repeat 1'; do
     # shellcheck disable=SC2086
-    expect 1 "$seedbed" $verb "$@" --set nodes.config.inflight_max=1
+    expect 1 "$seedbed" $verb "$@" --set 'expect.criteria=[latency.p50 <= 20 ms]'
     says 'it also fails without faults'
     # shellcheck disable=SC2086
     expect 1 "$seedbed" $verb "$@" --set network.links.delay=1ms --set expect.elections=1..1
