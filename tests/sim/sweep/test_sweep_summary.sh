@@ -22,7 +22,7 @@ says_not 'hit no node'
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out --json
 json faults.crash.after_end=3 faults.pause.cut_short=3
 
-# Only a failure that needs no fault is marked. On a WAN, a window of 1 is too small.
+# Only a failure that needs no fault is marked. On a WAN, no answer is quick.
 set -- "$scenarios/raft-chaos.yaml" --no-out --seed 15 --set 'network.links=delay 40ms 10ms loss 1%'
 expect 0 "$seedbed" run "$@"
 for verb in run 'sweep --repeat 1'; do
