@@ -59,7 +59,8 @@ done
 
 # While the disk stalls, a subscription begins, gets an event, expires and begins again.
 # The subscriber gets all answers at once, and must still get the last event.
-run 0 outage --set duration=15s --set nodes.config.subscriber_timeout=1s \
+run 0 outage --set nodes.config.pending_max_wait=1h \
+    --set duration=15s --set nodes.config.subscriber_timeout=1s \
     --set 'faults.timed=[{at: 2900 ms, kind: disk-slow, nodes: n1, amount: 6 s, for: 1 s},
                          {at: 5 s, kind: pause, nodes: c4, for: 3 s}]' \
     --set 'clients=[{program: cluster-events, start: 3 s, rate: 10/s, timeout: 1 min, config: {retry: 1 min}},
