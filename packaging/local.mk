@@ -25,10 +25,18 @@ $(bin_PROGRAMS): $(TARBALL_START)
 $(bin_PROGRAMS): private LIBS += $(TARBALL_START) && $(COMMIT_SH) stamp $@
 all-local: $(bin_PROGRAMS)
 	@$(COMMIT_SH) stamp $(bin_PROGRAMS)
-dist-hook:
+dist-hook: dist-sources
 	rm -f $(distdir)/%D%/commit
 	$(COMMIT_SH) record >$(distdir)/%D%/commit
 EXTRA_DIST += %D%/commit %D%/commit.sh
+
+# Automake puts DISTFILES into one argument, which Linux limits to 128 KiB.
+override DISTFILES = $(DIST_COMMON) $(EXTRA_DIST)
+.PHONY: dist-sources
+dist-sources:
+	$(file >$@.list,$(sort $(DIST_SOURCES)))
+	(cd $(srcdir) && xargs cp -pf --parents -t '$(abspath $(distdir))') <$@.list
+	rm $@.list
 
 # A build for another kind of machine cannot run the programs, and lacks these.
 bashdir = $(datadir)/bash-completion/completions
