@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_leader.h"
 
+#include "nodes/raft/raft_headway.h"
 #include "sim/protocols/raft/duties/duty_links.h"
 
 /* The leader begins to lead the nodes @fresh. */
@@ -92,7 +93,11 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
                        MAX(heard, leader->changed_at) + 2 * step->timeout_max,
                "duty-quorum", "still leads although it hears no quorum");
     } else if (duty_is_voter(&is->members, step->self)) {
-        SimTime worked = MIN(leader->commits_at, leader->rests_at);
+        /* Its own disk may be slow, or it has long committed nothing. */
+        SimTime worked =
+            MIN(leader->rests_at,
+                leader->commits_at + RAFT_HEADWAY_PATIENCE / 2 *
+                                         settings->election_timeout.high);
 
         DEMAND(step,
                is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
