@@ -12,17 +12,23 @@ static char *record;
 static bool
 go_on(void *sweep, const TriesProgress *progress)
 {
+    g_autofree char *routes =
+        g_strdup_printf("%" PRIu64 " of %" PRIu64 " writing routes  ",
+                        progress->routes[0], progress->routes[1]);
     g_autofree char *text =
         progress->baseline_ns > 0
             ? g_strdup_printf("running the tests without faults for %" PRIu64
                               "s",
                               progress->baseline_ns / SIM_S)
-            : g_strdup_printf(
-                  "%s%" PRIu64 "/%" PRIu64 " tries  bugs: %u  suspects: %u",
-                  progress->thorough ? "second pass: " : "", progress->done,
-                  progress->total, progress->bugs, progress->suspects);
+            : g_strdup_printf("%s%" PRIu64 "/%" PRIu64
+                              " tries  bugs: %u  suspects: %u",
+                              progress->thorough        ? "second pass: "
+                              : progress->routes[1] > 0 ? routes
+                                                        : "",
+                              progress->done, progress->total, progress->bugs,
+                              progress->suspects);
 
-    return sweep_goes_on(sweep, text);
+    return sweep_goes_on(sweep, text, progress->news);
 }
 
 static int

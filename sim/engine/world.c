@@ -161,6 +161,7 @@ apply(World *world, unsigned index)
     case FAULT_REPLACE:
     case FAULT_CONFIG:
     case FAULT_DROP_IDLE:
+    case FAULT_END_TESTS:
         world_apply_life(world, active);
         if (world->multi_hop && fault->kind == FAULT_CRASH) {
             world_network_changed(world);

@@ -6,6 +6,7 @@
 #include "sim/engine/world_private.h"
 #include "sim/image/image.h"
 #include "sim/linux/mailbox.h"
+#include "sim/linux/tap_wire.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
@@ -79,6 +80,17 @@ world_apply_life(World *world, Active *active)
             break;
         case FAULT_CONFIG:
             world_apply_config(world, cell);
+            break;
+        case FAULT_END_TESTS:
+            if (scenario_command_of(shared->scenario, id) != NULL) {
+                cell_emit(cell, id, EVENT_CLASS_LINK, world->now + 1,
+                          cell_seq(cell), 0,
+                          &(Event){.kind = EVENT_VISIT,
+                                   .a = TAP_CHANNEL,
+                                   .data = bytes_copy(
+                                       &(TapOrder){.kind = TAP_END_TESTS},
+                                       sizeof(TapOrder))});
+            }
             break;
         default:
             world_apply_memory(world, cell);

@@ -13,7 +13,7 @@
 #include "sim/util/json_read.h"
 
 const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT] = {
-    "bug", "suspect", "survived", "admitted", "missed", "error"};
+    "bug", "suspect", "survived", "admitted", "unconfirmed", "missed", "error"};
 
 /* Takes @text, and returns it. */
 static const char *
@@ -239,6 +239,25 @@ take_missed(Findings *findings, sqlite3_stmt *row)
 }
 
 static void
+take_routes(Findings *findings, sqlite3_stmt *row)
+{
+    findings->surveyed = NUMBER(0);
+    findings->routes = NUMBER(1);
+}
+
+static void
+take_unconfirmed(Findings *findings, sqlite3_stmt *row)
+{
+    json_object_set_int_member(
+        try_limits_add(json_node_get_array(findings->limits), "unconfirmed", "",
+                       "%" PRIu64
+                       " %s unconfirmed, as at %s: %s; a longer --for decides",
+                       NUMBER(0), NUMBER(0) == 1 ? "try is" : "tries are",
+                       TEXT(1), TEXT(2)),
+        "count", (gint64)NUMBER(0));
+}
+
+static void
 take_unrepeated(Findings *findings, sqlite3_stmt *row)
 {
     for (unsigned i = 0; i < findings->all->len; i++) {
@@ -300,6 +319,11 @@ static const Query queries[] = {
     {take_outcome,
      "SELECT outcome, what, count(*), experiment(fault) FROM request_tries"
      "  WHERE request > 0 GROUP BY 1, 2, 4 ORDER BY 3 DESC, 2"},
+    {take_routes, "SELECT sum(surveyed), count(*) FROM " TRIES_ROUTES},
+    {take_unconfirmed,
+     "SELECT count(*), ifnull(min(nullif(test_request, '')), statement), what"
+     "  FROM request_tries JOIN requests USING(request)"
+     "  WHERE outcome = 'unconfirmed' GROUP BY what"},
     {take_missed,
      "SELECT method, sum(tries), max(tries), what FROM (SELECT what,"
      "  experiment(fault) AS method, count(*) AS tries FROM request_tries"
@@ -471,6 +495,7 @@ limits_of(JsonNode *baseline)
         add_older_limits(limits, baseline);
     } else {
         json_object_remove_member(json_node_get_object(baseline), "limits");
+        json_object_remove_member(json_node_get_object(baseline), "survey");
     }
     if (json_read_number(baseline, "own")) {
         try_limits_add(
@@ -500,7 +525,7 @@ findings_limit_label(JsonNode *limit)
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
                  "parallel-tests outside-requests experiments-off no-race "
-                 "twins-error missed-tries")
+                 "twins-error missed-tries unconfirmed")
                ? "note"
                : "not read";
 }
@@ -621,9 +646,10 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
         return NULL;
     }
     g_array_sort(findings->all, by_level); /* it is stable */
-    findings->partial =
-        findings->left + findings->outcomes[FINDINGS_ERROR] > 0 ||
-        findings->reached < findings->requests->len;
+    findings->partial = findings->left + findings->outcomes[FINDINGS_ERROR] +
+                                findings->outcomes[FINDINGS_UNCONFIRMED] >
+                            0 ||
+                        findings->reached < findings->requests->len;
     for (unsigned i = 0; json_read_item(findings->limits, i); i++) {
         const char *type =
             json_read_text(json_read_item(findings->limits, i), "type");

@@ -13,6 +13,7 @@ typedef enum FindingsOutcome {
     FINDINGS_SUSPECT,
     FINDINGS_SURVIVED,
     FINDINGS_ADMITTED,
+    FINDINGS_UNCONFIRMED,
     FINDINGS_MISSED,
     FINDINGS_ERROR,
     FINDINGS_OUTCOME_COUNT,
@@ -60,12 +61,13 @@ typedef struct FindingsExperiment {
 typedef struct Findings {
     /* Of Finding: bugs, suspects, red tests and known ones, each by rank. */
     GArray *all;
-    unsigned bugs, suspects; /* findings that are not known */
-    unsigned failing;        /* findings that fail the test */
-    unsigned red;            /* the red tests among the bugs */
-    GArray *requests;        /* of FindingsRequest */
-    uint64_t reached;        /* requests at which a fault struck */
-    uint64_t inferred;       /* other requests, whose result is inferred */
+    unsigned bugs, suspects;   /* findings that are not known */
+    unsigned failing;          /* findings that fail the test */
+    unsigned red;              /* the red tests among the bugs */
+    GArray *requests;          /* of FindingsRequest */
+    uint64_t reached;          /* requests at which a fault struck */
+    uint64_t inferred;         /* other requests, whose result is inferred */
+    uint64_t routes, surveyed; /* routes that write */
     uint64_t fresh, fresh_reached; /* new requests */
     bool unrecorded; /* no record tells whether some untried request is new */
     bool partial;    /* a try was not judged, or a request got no fault */

@@ -71,6 +71,8 @@ findings_json(const Findings *findings)
     json_text_number(json, "suspects", findings->suspects);
     json_text_number(json, "requests", findings->requests->len);
     json_text_number(json, "tries", (gint64)findings->tries);
+    json_text_number(json, "routes", (gint64)findings->routes);
+    json_text_number(json, "routes_surveyed", (gint64)findings->surveyed);
     json_text_number(json, "tries_left", (gint64)findings->left);
     json_builder_add_boolean_value(NAMED("partial"), findings->partial);
     json_text_number(json, "requests_inferred", (gint64)findings->inferred);

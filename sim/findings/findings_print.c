@@ -273,7 +273,8 @@ put_next(GString *out, const Findings *findings)
     put_command(out, "accept",
                 entries->len + findings->red > 0 ? part->folder : NULL);
     if (findings->interrupted ||
-        (findings->left > 0 && part->own_shards == 1)) {
+        (findings->left + findings->outcomes[FINDINGS_UNCONFIRMED] > 0 &&
+         part->own_shards == 1)) {
         g_string_append_printf(out, "continue %s --resume\n",
                                part->options.command);
     }
@@ -322,6 +323,11 @@ findings_coverage(const Findings *findings)
     if (others > 0) {
         g_string_append_printf(out, " Other experiments made %" PRIu64 " %s.",
                                others, others == 1 ? "try" : "tries");
+    }
+    if (findings->routes > 0) {
+        g_string_append_printf(
+            out, " Surveyed %" PRIu64 " of %" PRIu64 " writing route%s.",
+            findings->surveyed, COUNT(findings->routes));
     }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");

@@ -5,7 +5,7 @@ HOOK_FILES = %D%/sitecustomize.py %D%/seedbed_marks.py %D%/seedbed_rows.py
 HOOK_FILES += %D%/seedbed_django.py %D%/seedbed_httpx.py %D%/fastify.cjs
 HOOK_FILES += %D%/seedbed_sqlalchemy.py %D%/seedbed_werkzeug.py
 
-HOOK_FILES += %D%/preload.cjs
+HOOK_FILES += %D%/preload.cjs %D%/runners.cjs %D%/seedbed_runners.py
 
 EXTRA_DIST += $(HOOK_FILES) %D%/hook_names.h %D%/hooks.def %D%/README.md
 

@@ -8,3 +8,6 @@ if (require('module').builtinModules.includes('diagnostics_channel')) {
   exports.channel = require('diagnostics_channel').channel('fastify.initialization');
   exports.channel.subscribe(({ fastify }) => require('./fastify.cjs')(fastify));
 }
+
+const runner = /\/_?(mocha|jest)(\.js)?$/.exec(process.argv[1] || '');
+if (runner) require('./runners.cjs')(runner[1]);

@@ -13,12 +13,14 @@ if MYPY:
 
 # For each module of a framework, the hook and its function.
 HOOKS = {
+    "_pytest.runner": ("runners", "pytest"),
     "celery.app.task": ("marks", "celery"),
     "django.test": ("django", "client"),
     "httpx": ("httpx", "transport"),
     "httpx2": ("httpx", "transport"),
     "sqlalchemy.orm": ("sqlalchemy", "orm"),
     "starlette.testclient": ("httpx", "starlette"),
+    "unittest.result": ("runners", "unittest"),
     "werkzeug.test": ("werkzeug", "client"),
 }  # type: dict[str, tuple[str, str]]
 if os.environ.get("SEEDBED_HOOKS") == "off":  # but SEEDBED_HASHES is set

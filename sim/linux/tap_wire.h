@@ -49,6 +49,7 @@ typedef enum TapOrderKind {
      * for that tap's server may follow the order. */
     TAP_TWIN,
     TAP_TWIN_ENDS,
+    TAP_END_TESTS, /* the fault end-tests */
 } TapOrderKind;
 
 typedef struct TapOrder {

@@ -275,6 +275,7 @@ fault_kind_example(FaultKind kind)
         [FAULT_REQUEST_TWIN] =
             "{at: \"5 s\", kind: request-twin, nodes: all, before: \"request "
             "* COMMIT\", for: \"2 s\"}",
+        [FAULT_END_TESTS] = "{at: \"5 s\", kind: end-tests, nodes: clients}",
         [FAULT_RESET] =
             "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
         [FAULT_REPLACE] =

@@ -170,12 +170,13 @@ try_variants(Sweep *sweep, GError **error)
 }
 
 bool
-sweep_goes_on(Sweep *sweep, const char *progress)
+sweep_goes_on(Sweep *sweep, const char *progress, const char *news)
 {
     sweep->first_ns = sweep->first_ns ?: real_clock_now() - sweep->began;
     sweep->progress.test = progress;
+    sweep->progress.news = news;
     report(sweep);
-    sweep->progress.test = NULL;
+    sweep->progress.test = sweep->progress.news = NULL;
     look_for_folder(sweep);
     return interrupts == 0 && sweep->status == 0;
 }

@@ -86,8 +86,9 @@ typedef struct SweepOutcome {
 int sweep_run(const SweepOptions *options, SweepOutcome *outcome,
               GError **error);
 
-/* Shows the @progress of SweepOptions.test. Returns false if that must stop. */
-bool sweep_goes_on(Sweep *sweep, const char *progress);
+/* Shows the @progress of SweepOptions.test, and the line @news unless that is
+ * NULL. Returns false if the test must stop. */
+bool sweep_goes_on(Sweep *sweep, const char *progress, const char *news);
 
 /* Looks for the mistakes that sweep_run() reports before its first run, and
  * writes nothing. With `resume`, compares the options with those in the folder.

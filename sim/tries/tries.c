@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "sim/protocols/commands/commands_companion.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
@@ -18,6 +19,10 @@
 #include "sim/util/real_clock.h"
 
 #define TICK_MS 100
+/* A batch reports after the try that ends this time. */
+#define BATCH_TIME (3 * SIM_S)
+/* A try that still runs so long after the deadline is given up. */
+#define GRACE (5 * SIM_S)
 /* SQL. The failures without faults are of one run, and share its folder. */
 #define GETS_FOLDER "(request <> 0 OR fault = 'none-1')"
 
@@ -44,6 +49,10 @@ typedef struct Tries {
     bool replayed; /* a finding has been run from the beginning */
     bool unsteady; /* a run has not repeated */
     bool stopped;
+    bool searches; /* tries are still being made */
+    bool found;    /* since the folders were last made */
+    bool hurried;  /* a folder was made during the search */
+    unsigned told; /* 1 after the news of a suspect, 2 after that of a bug */
     GError *error;
 } Tries;
 
@@ -59,20 +68,27 @@ static void
 work_on(void *data, GByteArray *reply)
 {
     Tries *self = data;
-    uint64_t run_ns = self->runs->baseline.wall_ns, folder_ns = 0;
+    uint64_t end = MIN(self->stop_at, real_clock_now() + BATCH_TIME);
 
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
     for (unsigned i = 0;
-         i < self->batch_size &&
-         (i == 0 || real_clock_now() + folder_ns < self->stop_at);
-         i++) {
+         i < self->batch_size && (i == 0 || real_clock_now() < end); i++) {
         g_autoptr(JsonNode) row = try_judge_one(
             self->runs, self->batch[i], self->progress.thorough, self->memory);
 
+        /* The try has a row already, which says as much. */
+        if (self->batch[i]->effort == TRY_PROVE
+                ? g_str_equal(json_read_text(row, "outcome"), "error")
+                : self->progress.thorough &&
+                      !reader_is_among(json_read_text(row, "outcome"),
+                                       "bug suspect unconfirmed")) {
+            json_object_set_int_member(json_node_get_object(row), "needless",
+                                       1);
+        }
         try_judge_remember(self->memory, row);
         reply_with(reply, row);
-        folder_ns = json_read_member(row, "kind") != NULL ? run_ns : folder_ns;
+        end = json_read_text(row, "detail")[0] != '\0' ? 0 : end;
     }
 }
 
@@ -87,8 +103,9 @@ detail_of(Tries *self, JsonNode *example)
     g_autoptr(JsonNode) row = NULL;
 
     for (unsigned i = 0; !detail && !row && i < self->runs->tries->len; i++) {
-        const Try *try = &g_array_index(self->runs->tries, Try, i);
+        Try *try = &g_array_index(self->runs->tries, Try, i);
 
+        try->effort = TRY_CONFIRM;
         if ((int64_t)try->request->key ==
                 json_read_number(example, "request") &&
             g_str_equal(try->fault->name, json_read_text(example, "fault"))) {
@@ -108,16 +125,21 @@ detail_of(Tries *self, JsonNode *example)
 }
 
 /* One run from the beginning vouches for the snapshots of all others. */
+static bool
+hurries(const Tries *self)
+{
+    return !self->unsteady && (self->replayed || self->searches ||
+                               real_clock_now() + self->runs->baseline.wall_ns >
+                                   self->deadline + self->options->for_ns / 10);
+}
+
 static void
 work_on_folder(void *data, GByteArray *reply)
 {
     Tries *self = data;
     JsonNode *example = self->example;
     g_autoptr(JsonNode) detail = NULL;
-    bool hurries =
-        !self->unsteady &&
-        (self->replayed || real_clock_now() + self->runs->baseline.wall_ns >
-                               self->deadline + self->options->for_ns / 10);
+    bool hurry = hurries(self);
     g_autoptr(GError) error = NULL;
 
     signal(SIGINT, SIG_IGN);
@@ -126,11 +148,11 @@ work_on_folder(void *data, GByteArray *reply)
     if (detail == NULL && json_read_number(example, "request") != 0) {
         return;
     }
-    if (detail != NULL) {
+    if (detail != NULL && json_read_member(detail, "stack") == NULL) {
         try_lines_add(self->runs, detail);
     }
     if (!try_runs_keep(self->runs, json_read_text(example, "kind"), detail,
-                       json_read_text(example, "out"), hurries, &error)) {
+                       json_read_text(example, "out"), hurry, &error)) {
         json_object_set_string_member(json_node_get_object(example), "failure",
                                       error->message);
         reply_with(reply, example);
@@ -144,6 +166,41 @@ work_on_folder(void *data, GByteArray *reply)
                                       text);
         reply_with(reply, example);
     }
+}
+
+/* Tells the first finding that is not accepted, and the first bug. */
+static void
+tell(Tries *self, JsonNode *row)
+{
+    JsonNode *one;
+
+    for (unsigned i = 0;
+         (one = json_read_item(json_read_member(row, "symptoms"), i)); i++) {
+        const char *level = json_read_text(one, "level");
+        unsigned weight = g_str_equal(level, "bug") ? 2 : 1;
+
+        self->found = true;
+        if (weight > self->told &&
+            !try_judge_accepts(self->runs, one, json_read_text(one, "route"))) {
+            g_autofree char *text = g_strdup_printf(
+                "first %s: %.300s %.200s", level, json_read_text(one, "what"),
+                json_read_text(one, "cause"));
+            g_autofree char *news = commands_companion_clean(slice_text(text));
+            TriesProgress progress = self->progress;
+
+            progress.news = news;
+            self->stopped |= !self->go_on(self->user, &progress);
+            self->told = weight;
+        }
+    }
+}
+
+static void
+count_routes(Tries *self)
+{
+    (void)results_numbers(self->results,
+                          "SELECT sum(surveyed), count(*) FROM " TRIES_ROUTES,
+                          self->progress.routes, 2, NULL);
 }
 
 static void
@@ -170,16 +227,19 @@ take(Tries *self, const PoolAnswer *answer)
         } else if (json_read_member(row, "out") != NULL) {
             self->unsteady |= json_read_number(row, TRIES_UNREPEATED) != 0;
             (void)try_rows_set_detail(self->results, row, &self->error);
-        } else if ((self->progress.thorough &&
-                    json_read_member(row, "kind") == NULL) ||
+        } else if (json_read_member(row, "needless") != NULL ||
                    try_rows_add(self->results, row, &self->error)) {
             try_judge_remember(self->memory, row);
             self->progress.done++;
+            tell(self, row);
         }
     }
     if (self->example == NULL) {
         try_queue_end(self->queue, answer->id,
                       (unsigned)(self->progress.done - done));
+        self->progress.total =
+            self->progress.done + try_queue_left(self->queue, TRY_LAST);
+        count_routes(self);
     }
     (void)results_numbers(
         self->results,
@@ -205,33 +265,46 @@ await_fewer(Tries *self, unsigned count)
         if (self->stopped || pool_running(self->pool) < count) {
             return !self->stopped;
         }
-        if (pool_wait(self->pool, TICK_MS, &answer)) {
+        if (self->example == NULL &&
+            real_clock_now() > self->deadline + GRACE) {
+            pool_free(self->pool);
+            self->pool = pool_new(self->options->jobs);
+        } else if (pool_wait(self->pool, TICK_MS, &answer)) {
             take(self, &answer);
             g_byte_array_unref(answer.reply);
         }
     }
 }
 
-/* Leaves time for the missing run folders: a run for each bug, and one for all
- * suspects. */
+static void make_folders(Tries *self);
+
+/* In a long suite, a finding gets its folder while its snapshot is there. Else
+ * this leaves time for them: a run for each bug, and one for all suspects. */
 static void
 make_tries(Tries *self, uint64_t deadline)
 {
     unsigned jobs = pool_jobs(self->pool), room = jobs;
 
-    self->example = NULL;
+    self->searches = true;
     for (uint64_t job = 1; room > 0 && await_fewer(self, room); job++) {
-        unsigned bugs =
-            self->bug_folders - MIN(self->bug_folders, self->bugs_kept);
-        unsigned turns = (bugs + jobs - 1) / jobs +
-                         (self->progress.suspects > self->suspects_kept);
+        unsigned bugs, turns;
+        uint64_t now;
 
+        if (self->found && try_queue_is_long(self->queue)) {
+            make_folders(self);
+        }
+        bugs = self->bug_folders - MIN(self->bug_folders, self->bugs_kept);
+        turns = try_queue_is_long(self->queue)
+                    ? 0
+                    : (bugs + jobs - 1) / jobs +
+                          (self->progress.suspects > self->suspects_kept);
         self->stop_at =
             deadline - MIN(deadline, turns * self->runs->baseline.wall_ns);
-        if (real_clock_now() >= self->stop_at) {
+        if ((now = real_clock_now()) >= self->stop_at || self->stopped) {
             break;
         }
-        self->batch_size = try_queue_next(self->queue, job, self->batch);
+        self->batch_size =
+            try_queue_next(self->queue, job, self->stop_at - now, self->batch);
         room = self->batch_size > 0 ? jobs : pool_running(self->pool);
         if (self->batch_size > 0) {
             pool_start(self->pool, job, work_on, self);
@@ -246,6 +319,7 @@ make_tries(Tries *self, uint64_t deadline)
         }
     }
     (void)await_fewer(self, 1);
+    self->searches = false;
 }
 
 /* Starts the job for @example, unless its folder is there. After a run that did
@@ -264,13 +338,15 @@ make_folder(Tries *self, JsonNode *example, unsigned id)
     path = g_build_filename(out, TRIES_FINDING_FILE, NULL);
     (void)g_file_get_contents(path, &stored, NULL, NULL);
     if (g_strcmp0(stored, text) != 0 ||
+        (self->hurried && !self->replayed && !hurries(self)) ||
         (self->unsteady &&
          json_read_member(detail, TRIES_UNREPEATED) == NULL)) {
         json_object_set_string_member(json_node_get_object(example), "out",
                                       out);
         self->example = example;
         pool_start(self->pool, id, work_on_folder, self);
-        self->replayed |= detail != NULL;
+        self->replayed |= detail != NULL && !self->searches;
+        self->hurried |= self->searches;
     }
 }
 
@@ -279,7 +355,17 @@ make_folders(Tries *self)
 {
     g_autoptr(GPtrArray) examples =
         g_ptr_array_new_with_free_func((GDestroyNotify)json_node_unref);
-    sqlite3_stmt *rows =
+    sqlite3_stmt *rows;
+
+    (void)await_fewer(self, 1);
+    self->found = false;
+    if (self->error != NULL ||
+        !results_known_match_tries(self->results, self->options->run->known,
+                                   &self->error) ||
+        self->stopped || self->options->no_capsules) {
+        return;
+    }
+    rows =
         results_prepare(self->results,
                         RESULTS_SYMPTOMS
                         "SELECT json_object('kind', kind, 'detail', detail,"
@@ -297,9 +383,14 @@ make_folders(Tries *self)
     (void)results_end(self->results, rows, &self->error);
     for (unsigned i = 0;
          i < examples->len && await_fewer(self, pool_jobs(self->pool)); i++) {
-        make_folder(self, examples->pdata[i], i + 1);
+        /* The run without faults is long, and needs no snapshot. */
+        if (!self->searches ||
+            json_read_number(examples->pdata[i], "request") != 0) {
+            make_folder(self, examples->pdata[i], i + 1);
+        }
     }
     (void)await_fewer(self, 1);
+    self->example = NULL;
 }
 
 static void
@@ -308,6 +399,7 @@ begin_pass(Tries *self, TryQueue *queue)
     self->queue = queue;
     self->progress.done = 0;
     self->progress.total = try_queue_left(queue, TRY_LAST);
+    count_routes(self);
 }
 
 /* If the folders leave time over, the tries go on. */
@@ -328,7 +420,7 @@ search(Tries *self, const char *record)
             make_tries(self, self->deadline);
         }
         if (first != NULL && !self->stopped &&
-            progress->done == progress->total) {
+            try_queue_left(first, TRY_LAST) == 0) {
             progress->thorough = true;
             second = try_queue_new(self->runs, options, self->results, record,
                                    true, &self->error);
@@ -338,14 +430,9 @@ search(Tries *self, const char *record)
                                  ? self->deadline
                                  : real_clock_now() / 2 + self->deadline / 2);
         }
-        if (self->error == NULL &&
-            results_known_match_tries(self->results, options->run->known,
-                                      &self->error) &&
-            !self->stopped && !options->no_capsules) {
-            make_folders(self);
-            if (self->unsteady && !self->stopped) {
-                make_folders(self); /* some may have come from a snapshot */
-            }
+        make_folders(self);
+        if (self->unsteady) {
+            make_folders(self); /* some may have come from a snapshot */
         }
         self->bugs_kept = self->bug_folders;
         self->suspects_kept = progress->suspects;

@@ -28,17 +28,36 @@
     "  AND fault = 'lost-request') AND " TRIES_BESIDE(                         \
         "<", "DESC") " = " TRIES_BESIDE(">", "")
 #define TRIES_BESIDE(side, order)                                              \
-    "(SELECT nullif(nullif(outcome, 'missed'), 'error') || (SELECT"            \
+    "(SELECT iif(outcome IN ('missed', 'error', 'unconfirmed'), NULL,"         \
+    "  outcome) || (SELECT"                                                    \
     "  json_group_array(kind) FROM try_symptoms WHERE request = try.request"   \
     "  AND fault = try.fault) FROM request_order JOIN request_tries AS try"    \
     "  USING(request) WHERE fault = 'lost-request' AND stretch = own.stretch"  \
     "  AND place " side " own.place ORDER BY place " order " LIMIT 1)"
+
+/* SQL for a table with a row for each writing route. The survey lists the
+ * requests that get `closed`, and as negative numbers those that get twins. */
+#define TRIES_ROUTES                                                           \
+    "(SELECT test_request AS route, sum(planned.value > 0) AS commits,"        \
+    "  total(fault = 'closed' AND outcome NOT IN ('missed', 'error'))"         \
+    "    AS struck,"                                                           \
+    "  max(iif(planned.value < 0, ifnull(outcome, 'not tried'), ''))"          \
+    "    AS twins, count(nullif(outcome, 'error')) = count(*) AND"             \
+    "    max(outcome <> 'missed') AS surveyed"                                 \
+    "  FROM sweep, json_each(iif(json_valid(sweep.value), sweep.value,"        \
+    "    '{}'), '$.survey') AS planned"                                        \
+    "  CROSS JOIN requests ON requests.request = abs(planned.value)"           \
+    "  LEFT JOIN request_tries AS try ON try.request = requests.request"       \
+    "    AND fault = iif(planned.value < 0, 'twins', 'closed')"                \
+    "  WHERE name = '" TRIES_BASELINE "' GROUP BY 1)"
 
 typedef struct TriesProgress {
     uint64_t baseline_ns;    /* its real time so far; 0 once it has ended */
     bool thorough;           /* tries that have found nothing are made again */
     uint64_t done, total;    /* tries */
     unsigned bugs, suspects; /* findings */
+    uint64_t routes[2];      /* that write: those that are surveyed, and all */
+    const char *news;        /* a line about the first finding, once; or NULL */
 } TriesProgress;
 
 /* Is called every 100 ms or so. Returns false to stop the tries. */

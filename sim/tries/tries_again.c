@@ -262,30 +262,6 @@ needed_retry(const Retest *self, const Try *try, JsonNode *symptom)
     return found;
 }
 
-static bool
-is_accepted(const Retest *self, JsonNode *symptom, const char *message)
-{
-    const KnownFailures *known = self->runs->options.known;
-    g_auto(GStrv) was = json_read_texts(symptom, "was");
-
-    for (unsigned i = 0; known != NULL && i < known->count; i++) {
-        const KnownFailure *entry = &known->entries[i];
-        bool fits =
-            known_failures_match(entry, json_read_text(symptom, "kind"),
-                                 message, json_read_text(symptom, "route"));
-
-        for (char **kind = was; *kind != NULL; kind++) {
-            fits |= known_failures_match(entry, *kind, message, NULL);
-        }
-        if (fits &&
-            known_failures_match_part(entry, json_read_text(symptom, "part")) &&
-            known_failures_apply(entry, self->runs->scenario->name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
 judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
               JsonNode *symptom)
@@ -304,7 +280,9 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
                      !reader_is_among(json_read_text(symptom, "class"),
                                       "wrong-value left-behind needs-retry"))));
     const char *excuse =
-        !same && is_accepted(self, symptom, words) ? "accepted"
+        !same && try_judge_accepts(self->runs, symptom,
+                                   json_read_text(symptom, "route"))
+            ? "accepted"
         : had(self, try, old, symptom) ||
                 (!same && needed_retry(self, try, symptom))
             ? "another finding"
@@ -326,7 +304,8 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
             g_strlcat(again->others, line, sizeof again->others);
         }
         if (nearness == OWN && json_read_number(self->record, "partial") &&
-            !is_accepted(self, symptom, words)) {
+            !try_judge_accepts(self->runs, symptom,
+                               json_read_text(symptom, "route"))) {
             doubt(self,
                   "the folder does not tell whether this is new: ", words);
         }
@@ -361,13 +340,29 @@ takes_place(const Retest *self, const TryRequest *request, JsonNode *own,
                       has(own, "statement", request->statement));
 }
 
+/* If only tests beyond the horizon have shown the finding, they must run. */
+static JsonNode *
+row_of(const Retest *self, Try try, Nearness nearness, bool thorough)
+{
+    g_autoptr(JsonObject) empty = json_object_new();
+    g_autoptr(JsonNode) row = NULL;
+
+    if (nearness > CHANGED || json_read_number(self->finding, "horizon") ||
+        json_read_item(json_read_member(self->finding, "tables"), 0)) {
+        row = try_judge_one(self->runs, &try, thorough,
+                            thorough ? empty : self->memory);
+    }
+    try.effort = TRY_PROVE;
+    return row != NULL && !has(row, "outcome", "unconfirmed")
+               ? g_steal_pointer(&row)
+               : try_judge_one(self->runs, &try, thorough, empty);
+}
+
 static void
 judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
 {
-    g_autoptr(JsonObject) empty = json_object_new();
     bool thorough = nearness <= CHANGED || try->late != NULL;
-    g_autoptr(JsonNode) row = try_judge_one(self->runs, try, thorough,
-                                            thorough ? empty : self->memory);
+    g_autoptr(JsonNode) row = row_of(self, *try, nearness, thorough);
     JsonNode *symptom;
 
     try_judge_remember(self->memory, row);
@@ -673,7 +668,9 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     }
     good = out == NULL || self.detail == NULL ||
            try_runs_keep(runs, "", self.detail, out,
-                         json_read_number(self.detail, "cut_ns") != 0, error);
+                         json_read_number(self.detail, "cut_ns") != 0 ||
+                             json_read_number(self.detail, "horizon"),
+                         error);
     g_clear_pointer(&self.detail, json_node_unref);
     return good;
 }

@@ -129,7 +129,7 @@ try_act_resend(Look *self)
     for (unsigned i = 0; self->watch.asked != NULL && seen->resendable &&
                          !seen->moved && i < self->watch.look->sends;
          i++) {
-        unsigned partner = (unsigned)self->watch.look->partner;
+        unsigned partner = self->watch.look->partner;
 
         seen->retry = try_act_send(
             self, partner != 0 ? try_record_write(self->baseline, partner)
@@ -157,7 +157,8 @@ try_act_list(Look *self, unsigned first)
         g_autofree char *call = g_strjoin(" ", name_of(self, one->caller),
                                           name_of(self, one->service), NULL);
 
-        if (is_test(self, one)) {
+        if (is_test(self, one) && (watch->look->script.cut != TRY_CUT_END ||
+                                   seen->n_later < TRY_LOOK_LATER_MAX)) {
             TryAsked *asked = try_watch_asked(watch, one);
 
             if (watch->look->script.cut == TRY_CUT_BASELINE &&

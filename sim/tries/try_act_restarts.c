@@ -127,6 +127,10 @@ try_act_follow(Look *self)
         SimTime began;
         TryAsked *got;
 
+        if (watch->look->ahead != 0 && self->count++ == watch->look->ahead) {
+            try_hold_tests(watch, TAP_HOLD_ANSWER);
+            break;
+        }
         self->at = at;
         try_watch_until(watch, end, has_next, self);
         if ((watch->asked = exchange_at(self, at = self->at)) == NULL) {

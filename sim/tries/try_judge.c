@@ -15,13 +15,15 @@
 typedef struct Trial {
     Arena *arena;
     TryRuns *runs;
-    const Try *try;
+    Try *try;
     TryEvidence evidence;
     TryRuling ruling;
     const char *cause;
     /* Of the run of WHOLE. */
     char digest[DIGEST_TEXT_SIZE];
     GError *error;
+    const char *glimpse;     /* the key of its first signs, without the route */
+    const char *unconfirmed; /* why it is, unless it has a symptom; or NULL */
 } Trial;
 
 static TryEvidence
@@ -122,6 +124,79 @@ choose_run(const Trial *self, Try *try)
                                   TRY_SIDE__TRIED);
 }
 
+bool
+try_judge_accepts(const TryRuns *runs, JsonNode *symptom, const char *route)
+{
+    const KnownFailures *known = runs->options.known;
+    g_auto(GStrv) was = json_read_texts(symptom, "was");
+    g_autofree char *message =
+        g_strjoin(" ", json_read_text(symptom, "what"),
+                  json_read_text(symptom, "cause"), NULL);
+
+    for (unsigned i = 0; known != NULL && i < known->count; i++) {
+        const KnownFailure *entry = &known->entries[i];
+        bool fits = known_failures_match(entry, json_read_text(symptom, "kind"),
+                                         message, route);
+
+        for (char **kind = was; *kind != NULL; kind++) {
+            fits |= known_failures_match(entry, *kind, message, NULL);
+        }
+        if (fits &&
+            known_failures_match_part(entry, json_read_text(symptom, "part")) &&
+            known_failures_apply(entry, runs->scenario->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if a try at any route has begun like this one. If that try's
+ * finding is accepted only there, this one could be new, and cannot wait. */
+static bool
+can_wait(Trial *self, JsonObject *memory)
+{
+    const Try *try = self->try;
+    bool is_fault = try->fault->method == TRY_METHOD__FAULTS;
+    g_autoptr(JsonNode) symptoms = NULL;
+    JsonNode *one;
+
+    self->glimpse = try_record_text(self->arena, "%s\n%s %s %s",
+        is_fault ? self->ruling.signs : self->ruling.awaited ?: self->ruling.signs,
+        try->fault->name, is_fault ? try->request->statement : "", is_fault ? try->request->write : "");
+    one = json_object_get_member(memory, self->glimpse);
+    if (one == NULL || try->effort != TRY_GLANCE) {
+        return false;
+    }
+    symptoms = json_read_parse(json_node_get_string(one));
+    for (unsigned i = 0;
+         (one = json_read_item(json_read_member(symptoms, "symptoms"), i));
+         i++) {
+        if (try_judge_accepts(self->runs, one, json_read_text(one, "route")) &&
+            !try_judge_accepts(self->runs, one, self->evidence.route)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Stands in for a run to the end of a long suite, as if all had gone well.
+ * Returns NULL if the run is short, or only the tests can read the answer. */
+static TryObservation *
+defer(Trial *self, TryScript script)
+{
+    const TryAsked *usual = self->evidence.usual;
+    TryObservation *seen;
+
+    if (script.cut != TRY_CUT_END || !try_runs_defers(self->runs, self->try) ||
+        self->evidence.own || (usual != NULL && !usual->readable)) {
+        return NULL;
+    }
+    seen = TRY_RECORD_NEW(self->arena, try_observation);
+    seen->back = true;
+    self->unconfirmed = TRY_JUDGE_DEFERRED;
+    return seen;
+}
+
 /* Returns the row of a try that was alike, or NULL after a ruling. */
 static JsonNode *
 investigate(Trial *self, JsonObject *memory)
@@ -140,6 +215,7 @@ investigate(Trial *self, JsonObject *memory)
         bool whole = ruling->experiment == TRY_EXPERIMENT__WHOLE &&
                      ruling->side == TRY_SIDE__TRIED;
         TryObservation *seen;
+        TryScript script;
 
         if (!ruling->wants) {
             duration = ruling->hold;
@@ -147,13 +223,18 @@ investigate(Trial *self, JsonObject *memory)
             self->evidence.n_observations = 0;
             continue;
         }
-        if (ruling->signs != NULL) {
+        if (ruling->signs != NULL && try.effort != TRY_PROVE) {
             JsonNode *alike =
                 json_object_get_member(memory, key_of(self, false))
                     ?: json_object_get_member(memory, key_of(self, true));
 
             if (alike != NULL) {
                 return alike;
+            }
+            if (self->glimpse == NULL && can_wait(self, memory)) {
+                *ruling = (TryRuling){0};
+                self->unconfirmed = TRY_JUDGE_ALIKE;
+                break;
             }
             if (ruling->experiment > TRY_EXPERIMENT__THOROUGH &&
                 !self->evidence.lasting &&
@@ -164,12 +245,18 @@ investigate(Trial *self, JsonObject *memory)
                 continue;
             }
         }
-        seen = try_runs_look(
-            self->runs, self->arena, &try, choose_run(self, &try),
-            whole || ruling->experiment == TRY_EXPERIMENT__TWINS_ALONE
-                ? duration_of(self)
-                : duration,
-            &self->error);
+        if (whole && !self->evidence.own) {
+            self->try->delay = try.delay =
+                shown_side(self, TRY_SIDE__TRIED)->waited_ns;
+        }
+        script = choose_run(self, &try);
+        seen = defer(self, script)
+                   ?: try_runs_look(self->runs, self->arena, &try, script,
+                                    whole || ruling->experiment ==
+                                                 TRY_EXPERIMENT__TWINS_ALONE
+                                        ? duration_of(self)
+                                        : duration,
+                                    &self->error);
         if (seen == NULL) {
             *ruling =
                 (TryRuling){.outcome = "error", .error = self->error->message};
@@ -243,6 +330,13 @@ add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
                      ? self->try->moment->before
                      : self->try->moment->at));
     json_object_set_string_member(detail, "plan", plan);
+    json_object_set_int_member(detail, "before_ns",
+                               (gint64)self->try->moment->before);
+    if (try_order_has_horizon(self->try)) {
+        json_object_set_int_member(detail, "horizon", 1);
+        json_object_set_int_member(detail, "unproven",
+                                   whole != NULL && whole->n_failures == 0);
+    }
     if (!symptom->fails_tests) {
         json_object_set_int_member(
             detail, "cut_ns",
@@ -306,13 +400,21 @@ shared_of(const Trial *self)
     const TryObservation *tried = shown_side(self, TRY_SIDE__TRIED);
     g_autoptr(JsonObject) row = json_object_new();
     JsonArray *symptoms = add_array(row, "symptoms");
+    const char *unconfirmed = ruling->n_symptoms == 0 && ruling->error == NULL
+                                  ? self->unconfirmed
+                                  : NULL;
 
     for (size_t i = 0; i < ruling->n_symptoms; i++) {
-        json_array_add_element(symptoms, try_record_json(ruling->symptoms[i]));
+        JsonNode *one = try_record_json(ruling->symptoms[i]);
+
+        json_object_set_string_member(json_node_get_object(one), "cause",
+                                      self->cause);
+        json_array_add_element(symptoms, one);
     }
-    json_object_set_string_member(row, "outcome", ruling->outcome);
+    json_object_set_string_member(
+        row, "outcome", unconfirmed ? "unconfirmed" : ruling->outcome);
     json_object_set_string_member(row, "what",
-                                  ruling->error ?: (ruling->missed ?: ""));
+                                  ruling->error ?: unconfirmed ?: ruling->missed ?: "");
     json_object_set_string_member(row, "error", ruling->error ?: "");
     json_object_set_int_member(row, "back", tried != NULL && tried->back);
     return json_node_init_object(json_node_alloc(), row);
@@ -332,6 +434,9 @@ add_memo(const Trial *self, JsonObject *row, const char *text)
                              reader_is_among(ruling->symptoms[0]->class_,
                                              "wrong-content wrong-later")),
             text);
+        if (self->glimpse != NULL) {
+            json_object_set_string_member(memo, self->glimpse, text);
+        }
         if (ruling->lasting) {
             json_object_set_string_member(memo, ruling->awaited, "");
         }
@@ -347,7 +452,8 @@ try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
     const TryRequest *request = try->request;
     uint64_t cpu_ns = real_clock_used();
     g_auto(Arena) arena = {0};
-    Trial self = {&arena, runs, try, .evidence = evidence_of(runs, try)};
+    Try copy = *try;
+    Trial self = {&arena, runs, &copy, .evidence = evidence_of(runs, try)};
     JsonNode *alike, *root, *one;
     JsonObject *row;
 
@@ -415,7 +521,8 @@ TryEvidence *
 try_judge_evidence(TryRuns *runs, Arena *arena, const Try *try)
 {
     g_autoptr(JsonObject) memory = json_object_new();
-    Trial self = {arena, runs, try, .evidence = evidence_of(runs, try)};
+    Try copy = *try;
+    Trial self = {arena, runs, &copy, .evidence = evidence_of(runs, try)};
 
     (void)investigate(&self, memory);
     g_clear_error(&self.error);

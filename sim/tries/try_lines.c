@@ -89,6 +89,11 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
 {
     JsonNode *named = json_read_member(finding, "request"), *stack;
     SimTime at = (SimTime)json_read_number(finding, "at_ns");
+    SimTime before = json_read_number(finding, "horizon")
+                         ? (SimTime)json_read_number(finding, "before_ns")
+                         : 0;
+    JsonNode *usual =
+        json_read_member(json_read_member(finding, "without"), "exchanges");
     const TryRequest *best = NULL;
     TryRequest turn;
 
@@ -128,6 +133,20 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
             turn = g_array_index(runs->requests, TryRequest, late->request);
             turn.moments[0] = late->moment;
             turn.key += at;
+            best = &turn;
+        }
+    }
+    /* To go back to an earlier test would cost a replay. */
+    for (unsigned i = 0;
+         exchange != NULL && best != NULL && best->moments[0].before < before &&
+         json_read_item(usual, i);
+         i++) {
+        if (has(json_read_item(usual, i), "name", best->statement)) {
+            turn = *best;
+            turn.moments[0].before = before;
+            turn.moments[0].at =
+                (SimTime)json_read_number(json_read_item(usual, i), "began_ns");
+            turn.key += turn.moments[0].at;
             best = &turn;
         }
     }

@@ -115,6 +115,7 @@ static bool
 has_seen_enough(void *user)
 {
     Look *self = user;
+    unsigned all = self->watch.look->ahead ?: EXCHANGES_MAX;
 
     if (self->handled && is_back(self, false)) {
         return true;
@@ -130,7 +131,7 @@ has_seen_enough(void *user)
         }
         if (++self->count >= (self->action == TRY_NEXT_FEW   ? LATER_FEW
                               : self->handled                ? LATER_AWAY
-                              : self->action == TRY_NEXT_ALL ? EXCHANGES_MAX
+                              : self->action == TRY_NEXT_ALL ? all
                               : is_back(self, false)         ? LATER_SOME
                                                              : LATER_AWAY)) {
             return true;

@@ -8,6 +8,9 @@
 #include "sim/tries/try_experiments.h"
 #include "sim/tries/try_order.h"
 
+/* A try lists at most so many later requests of the tests. */
+#define TRY_LOOK_LATER_MAX 1500u
+
 typedef struct TryLook {
     TryScript script;
     unsigned from, asked;          /* as in TryMoment */
@@ -18,7 +21,8 @@ typedef struct TryLook {
     TryGate gate;
     SimTime duration; /* of the fault */
     SimTime until;    /* the time for settling counts from then or later */
-    uint64_t partner; /* if not 0, TRY_RESEND sends this request instead */
+    unsigned partner; /* if not 0, TRY_RESEND sends this request instead */
+    unsigned ahead;   /* requests of the tests up to the horizon; 0: all */
 } TryLook;
 
 /* Carries out the actions of @look. Those that use the tests' other requests

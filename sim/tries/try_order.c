@@ -66,6 +66,7 @@ static const TryFault faults[] = {
 typedef struct Stretch {
     unsigned size, listed;
     bool distinct; /* one of its statements is not common */
+    bool first;    /* one of them has no forerunner */
 } Stretch;
 
 const char *
@@ -255,6 +256,34 @@ by_round(gconstpointer one, gconstpointer other)
                       (a->moment->before < b->moment->before);
 }
 
+/* Each writing route loses the answer to each commit, and gets twins once.
+ * Routes with several commits come first. */
+static void
+choose_survey(GArray *tries)
+{
+    g_autoptr(GHashTable) commits = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) raced = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (unsigned i = 0; i < 2 * tries->len; i++) {
+        Try *try = &g_array_index(tries, Try, i % tries->len);
+        char *route = (char *)try->request->test_request;
+        unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(commits, route));
+
+        if (route[0] == '\0' || try->request->is_setup) {
+            continue;
+        }
+        if (i >= tries->len) {
+            try->surveys |= try->fault->heals == TRY_HEALS_LEVEL &&
+                            g_hash_table_add(raced, route);
+            try->staleness = try->surveys ? count < 2 : try->staleness;
+        } else if (try->fault == &faults[CLOSED] &&
+                   try->request->role == READER_COMMITS) {
+            try->surveys = true;
+            g_hash_table_insert(commits, route, GUINT_TO_POINTER(count + 1));
+        }
+    }
+}
+
 GArray *
 try_order_list(const GArray *requests, const GArray *lates, bool every,
                const Scenario *scenario)
@@ -269,6 +298,7 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
 
         stretch->size++;
         stretch->distinct |= !is_common(&all[i]);
+        stretch->first |= !is_common(&all[i]) && all[i].forerunners == 0;
     }
     for (unsigned i = 0; i < requests->len; i++) {
         unsigned number = stretch_of(numbers, &all[i]);
@@ -277,9 +307,12 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
 
         add_twins(tries, requests, i, number, every, scenario);
         for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
-            Try try = {&all[i], &faults[k], &all[i].moments[faults[k].after],
+            Try try = {&all[i],
+                       &faults[k],
+                       &all[i].moments[faults[k].after],
                        .stretch = number,
-                       .depth = k == LOST_REQUEST ? depth : 0};
+                       .depth = k == LOST_REQUEST ? depth : 0,
+                       .staleness = !stretch->first};
 
             choose_rounds(&try, k, stretch);
             g_array_append_vals(tries, &try,
@@ -318,5 +351,6 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
         g_array_append_vals(tries, &try, every || late->score > 0);
     }
     g_array_sort(tries, by_round); /* it is stable */
+    choose_survey(tries);
     return tries;
 }

@@ -39,6 +39,13 @@ typedef struct TryFault {
     SimTime lag;   /* delays the twin; only a retest tries such a fault */
 } TryFault;
 
+/* How far a try goes, if its moment has a horizon. */
+typedef enum TryEffort {
+    TRY_CONFIRM, /* up to the horizon */
+    TRY_GLANCE,  /* likewise, unless it first looks like a confirmed try */
+    TRY_PROVE,   /* to the end of the tests */
+} TryEffort;
+
 typedef struct Try {
     const TryRequest *request;
     const TryFault *fault;
@@ -53,7 +60,18 @@ typedef struct Try {
     /* For one run of `late`: the index of the point that is held, and how many
      * writes the tests must send. */
     unsigned point, writes;
+    TryEffort effort;
+    SimTime delay; /* for one run: how long the fault keeps the tests waiting */
+    bool surveys;  /* it is part of the survey of the writing routes */
+    unsigned staleness; /* in a long suite, the lowest of a round come first */
 } Try;
+
+/* The moment of `late` is near that of its request. */
+static inline bool
+try_order_has_horizon(const Try *try)
+{
+    return (try->late != NULL ? try->request->moments : try->moment)->horizon != 0 && try->effort != TRY_PROVE;
+}
 
 /* Returns an array of Try, the most promising first. The caller owns it. It
  * points into @requests and @lates. With @every, it includes the holds that

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A try that can be postponed has two turns. The first is skipped if other
  * tries predict its result. So the turns of a stretch, sorted by their depth,
- * bisect it. */
+ * bisect it.
+ *
+ * In a long suite, each wave is one pass through the tests, and the survey is
+ * the first. A try that leaves a question open gets a sequel in a later one. */
 #include "sim/tries/try_queue.h"
 
 #include <string.h>
@@ -12,17 +15,26 @@
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_history.h"
+#include "sim/tries/try_judge.h"
 #include "sim/tries/try_rows.h"
+#include "sim/util/real_clock.h"
+
+/* The first wave has so many steps, and one more for so many exchanges. */
+#define WAVE_STEPS 32u
+/* The cost of a try is estimated from at least so many. */
+#define SAMPLE 8u
 
 /* The keys of the order, and the values of the first. */
-enum { RANK, WAVE, STAGE, TRIED, ROUND, TIME, DEPTH, KEYS };
+enum { RANK, WAVE, PLACE, STAGE, TRIED, ROUND, SPREAD, TIME, DEPTH, KEYS };
 enum { UNSEEN, STILL_NEW, CHANGED, NEW_RARE, FINDING, OLD };
 
 typedef struct Turn {
     const Try *try;
     TryRound round;
-    bool skipped;
-    uint64_t job; /* that makes it now, or 0 */
+    bool skipped, is_sequel;
+    bool passed;    /* the present pass has no time for it */
+    unsigned worth; /* if time is short, the highest of a wave are made */
+    uint64_t job;   /* that makes it now, or 0 */
     uint64_t keys[KEYS];
 } Turn;
 
@@ -38,20 +50,31 @@ struct TryQueue {
     const SweepOptions *options;
     Results *results;
     const char *record;
-    bool had_record;
+    bool had_record, thorough;
     GArray *turns;
     GHashTable *open;  /* the tries that have neither ended nor a job */
     GHashTable *names; /* TryRequest.test_request -> its Route */
     GPtrArray *routes;
     unsigned tried[TRY_LAST + 1]; /* of the latest turn in each round */
     unsigned *running;            /* tries in each stretch */
+    GPtrArray *copies;            /* of tries, with their efforts */
+    GString *proofs;              /* SQL: the rows that have got a long proof */
+    unsigned length;              /* of a long suite, in exchanges; else 0 */
+    /* For the pace: the real time at the start, the tries and the exchanges
+     * since then, and the exchange of the latest try. */
+    uint64_t began, made, way;
+    unsigned at;
 };
 
 /* The bounds of the turns. */
 #define FIRST (&g_array_index(self->turns, Turn, 0))
 #define END   (FIRST + self->turns->len)
 /* SQL, for try_rows_has(). */
-#define STRUCK "outcome NOT IN ('missed', 'error')"
+#define STRUCK "outcome NOT IN ('missed', 'error', 'unconfirmed')"
+#define UNPROVEN                                                               \
+    "(outcome = 'unconfirmed' OR outcome = 'suspect'"                          \
+    "  AND instr(detail, '\"unproven\":1') AND (SELECT min(entry) = 0"         \
+    "  AND min(level) <> 'bug' FROM try_symptoms WHERE kind = own.kind))"
 
 static Route *
 route_of(const TryQueue *self, const TryRequest *request)
@@ -138,7 +161,7 @@ start_of(const TryRuns *runs)
 /* The turns of one rank follow the tests from the start on, and then from their
  * beginning, because going back costs a replay. */
 static void
-add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
+add_turn(TryQueue *self, TryHistory *history, Try *try, TryRound round)
 {
     uint64_t key = try->request->key;
     unsigned rank = OLD, stage = MAX(round, TRY_COMMON);
@@ -157,16 +180,25 @@ add_turn(TryQueue *self, TryHistory *history, const Try *try, TryRound round)
                entry_of(history, try, try->round)->urgent) {
         rank = FINDING;
     }
+    try->effort = self->length > 0 && rank == OLD && !self->thorough
+                      ? TRY_GLANCE
+                      : TRY_CONFIRM;
     /* A renamed route has waited as long as its neighbour. */
     if (!route_of(self, try->request)->renamed) {
         self->tried[round] = entry_of(history, try, round)->tried;
     }
     g_array_append_vals(
         self->turns,
-        &(Turn){try, round,
-                .keys = {rank, 0, stage, rank == OLD ? self->tried[round] : 0,
-                         round, try->moment->before - start_of(self->runs),
-                         try->depth}},
+        &(Turn){
+            try, round,
+            .keys = {rank, 0, 0, stage, rank == OLD ? self->tried[round] : 0,
+                     self->length > 0 && try->surveys ? 0 : 1 + round,
+                     self->length > 0
+                         ? (uint64_t)try->staleness << 32 |
+                               (uint32_t)text_key(self->runs->options.seed,
+                                                  try->request->test_request)
+                         : 0,
+                     try->moment->before - start_of(self->runs), try->depth}},
         1);
 }
 
@@ -188,7 +220,6 @@ by_keys(gconstpointer one, gconstpointer other)
 static void
 make_waves(TryQueue *self)
 {
-    /* The first wave has 32 steps. */
     static const unsigned steps[SCENARIO_EXPERIMENTS] = {
         [TRY_METHOD__FAULTS] = 2,       [TRY_METHOD__TWINS] = 1,
         [TRY_METHOD__PAIRS] = 8,        [TRY_METHOD__AGAIN] = 8,
@@ -206,15 +237,76 @@ make_waves(TryQueue *self)
             head = turn;
             memset(gone, 0, sizeof gone);
         }
+        turn->worth = (unsigned)(END - turn);
+        turn->keys[PLACE] = self->length > 0 ? turn->try->moment->before : 0;
+        if (turn->keys[ROUND] == 0 && turn->keys[RANK] == OLD &&
+            turn->keys[TRIED] <= head->keys[TRIED]) {
+            continue; /* the survey is wave 0 */
+        }
         g_assert(steps[method] > 0);
         gone[method] += turn->round == turn->try->postponed ? steps[method] : 0;
         place = gone[TRY_METHOD__FAULTS];
         if (turn->round <= best && turn->keys[TRIED] <= head->keys[TRIED]) {
             place = MIN(place, gone[method]);
         }
-        turn->keys[WAVE] = g_bit_storage(1 + place / 32);
+        turn->worth = UINT_MAX - place;
+        turn->keys[WAVE] =
+            (uint64_t)2 *
+            g_bit_storage(1 + place / (WAVE_STEPS + self->length / WAVE_STEPS));
     }
     g_array_sort(self->turns, by_keys);
+}
+
+/* Adds a sequel if the result of @turn needs one. Where the tests have passed
+ * up to the horizon, a long proof seldom tells more. Where they have not run,
+ * a finding's first proof is urgent, and those at other routes come last. */
+static void
+add_sequel(TryQueue *self, Turn turn)
+{
+    Try try = *turn.try;
+
+    if (self->length == 0 || try.effort == TRY_PROVE) {
+        return;
+    }
+    try.effort = TRY_PROVE;
+    turn.worth = 0;
+    if (try_rows_has(self->results, &try, "what = '" TRY_JUDGE_ALIKE "'")) {
+        try.effort = TRY_CONFIRM;
+        turn.keys[WAVE] += 2;
+        turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;
+    } else if (try_rows_has(self->results, &try, UNPROVEN)) {
+        g_autofree char *is_first =
+            g_strdup_printf("kind NOT IN (SELECT kind FROM request_tries WHERE "
+                            "(request, fault) IN (VALUES %s))",
+                            self->proofs->str);
+        bool defers = try_runs_defers(self->runs, turn.try);
+
+        if (try_rows_has(self->results, &try, is_first)) {
+            g_string_append_printf(self->proofs, ", (%lld, '%s')",
+                                   (long long)try.request->key,
+                                   try.fault->name);
+            turn.keys[RANK] = defers ? turn.keys[RANK] : OLD;
+            turn.keys[WAVE] += defers ? 1 : 5;
+        } else if (defers) {
+            turn.keys[RANK] = OLD + 1;
+        } else {
+            return;
+        }
+    } else {
+        return;
+    }
+    turn.round = try.round = try.postponed = TRY_LAST;
+    turn.try = g_memdup2(&try, sizeof try);
+    turn.is_sequel = true;
+    g_ptr_array_add(self->copies, (Try *)turn.try);
+    g_hash_table_add(self->open, (Try *)turn.try);
+    g_array_append_val(self->turns, turn);
+}
+
+bool
+try_queue_is_long(const TryQueue *self)
+{
+    return self->length > 0;
 }
 
 TryQueue *
@@ -233,13 +325,21 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
                        results,
                        record,
                        history.now > 1,
+                       thorough,
                        g_array_sized_new(FALSE, FALSE, sizeof(Turn), 1),
                        g_hash_table_new(NULL, NULL),
                        g_hash_table_new(g_str_hash, g_str_equal),
                        g_ptr_array_new_with_free_func(g_free),
-                       .running = g_new0(unsigned, runs->requests->len)};
+                       .running = g_new0(unsigned, runs->requests->len),
+                       g_ptr_array_new_with_free_func(g_free),
+                       g_string_new("(0, '')"),
+                       .began = real_clock_now()};
     for (unsigned i = 0; i < runs->requests->len; i++) {
         add_to_route(self, &all[i]);
+        if (all[i].moments[0].horizon != 0) {
+            g_assert(runs->seen->n_later > 0);
+            self->length = runs->seen->later[runs->seen->n_later - 1]->number;
+        }
     }
     find_renamed(self, &history);
     for (unsigned i = 0; i < runs->tries->len; i++) {
@@ -271,6 +371,13 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
     }
     try_history_close(&history, false);
     make_waves(self);
+    for (unsigned i = thorough ? 0 : self->turns->len; i-- > 0;) {
+        if (FIRST[i].round == FIRST[i].try->round &&
+            !g_hash_table_contains(self->open, FIRST[i].try)) {
+            add_sequel(self, FIRST[i]);
+        }
+    }
+    g_array_sort(self->turns, by_keys);
     if (!results_execute(results, g_string_append(rows, "COMMIT")->str,
                          error)) {
         results_rollback(results);
@@ -286,6 +393,8 @@ try_queue_free(TryQueue *self)
     g_hash_table_unref(self->names);
     g_ptr_array_unref(self->routes);
     g_free(self->running);
+    g_ptr_array_unref(self->copies);
+    g_string_free(self->proofs, TRUE);
     g_free(self);
 }
 
@@ -313,30 +422,105 @@ is_left(const TryQueue *self, const Turn *turn)
            (!turn->skipped && g_hash_table_contains(self->open, turn->try));
 }
 
+static bool
+is_in_wave(const Turn *one, const Turn *other)
+{
+    return one->keys[RANK] == other->keys[RANK] &&
+           one->keys[WAVE] == other->keys[WAVE];
+}
+
+/* Returns the real time for so many exchanges of a long suite. */
+static uint64_t
+time_of(const TryQueue *self, uint64_t exchanges)
+{
+    return self->runs->baseline.wall_ns / self->length * exchanges;
+}
+
+/* Returns true if the time @left is enough for @turn and all better ones of its
+ * pass. The way to these may take two thirds of it. */
+static bool
+has_time(const TryQueue *self, const Turn *turn, uint64_t left)
+{
+    uint64_t spent = real_clock_now() - self->began, better = 0;
+    unsigned last = self->at;
+
+    if (self->length == 0 || self->made < SAMPLE) {
+        return true;
+    }
+    for (const Turn *one = turn; one < END && is_in_wave(one, turn); one++) {
+        if (one->worth > turn->worth && one->round == one->try->postponed &&
+            is_left(self, one) &&
+            time_of(self, one->try->moment->from) <=
+                time_of(self, turn->try->moment->from) + left / 3 * 2) {
+            better++;
+            last = MAX(last, one->try->moment->from);
+        }
+    }
+    spent -= MIN(time_of(self, self->way), spent / 3 * 2);
+    return better * (spent / self->made) <=
+           left - MIN(time_of(self, last - self->at), left / 3 * 2);
+}
+
+/* Begins another pass if the first wave has only turns that were passed. */
+static void
+turn_back(TryQueue *self)
+{
+    const Turn *head = NULL;
+
+    for (const Turn *turn = FIRST; turn < END; turn++) {
+        if (turn->job == 0 && is_left(self, turn)) {
+            head = head ?: turn;
+            if (!turn->passed && is_in_wave(turn, head)) {
+                return;
+            }
+        }
+    }
+    for (Turn *turn = FIRST; turn < END; turn++) {
+        turn->passed = false;
+    }
+}
+
+/* A long proof needs time for the whole suite. */
+static bool
+is_needless(const TryQueue *self, const Turn *turn, uint64_t left)
+{
+    return turn->try->effort == TRY_PROVE
+               ? left < self->runs->baseline.wall_ns ||
+                     !try_rows_has(self->results, turn->try, UNPROVEN)
+               : turn->round != turn->try->postponed &&
+                     is_predicted(self, turn->try);
+}
+
 unsigned
-try_queue_next(TryQueue *self, uint64_t job, const Try *batch[TRY_QUEUE_BATCH])
+try_queue_next(TryQueue *self, uint64_t job, uint64_t left,
+               const Try *batch[TRY_QUEUE_BATCH])
 {
     const Turn *first = NULL;
     unsigned count = 0;
 
     g_assert(job != 0);
+    turn_back(self);
     for (Turn *turn = FIRST; turn < END && count < TRY_QUEUE_BATCH; turn++) {
         const Try *try = turn->try;
 
-        if (turn->job != 0 || !is_left(self, turn)) {
+        if (turn->job != 0 || turn->passed || !is_left(self, turn)) {
             continue;
         }
         if (first != NULL &&
             (try->moment->before != first->try->moment->before ||
-             turn->round != first->round)) {
+             (self->length > 0 ? !is_in_wave(turn, first)
+                               : turn->round != first->round))) {
             break;
         }
         if (try->round != try->postponed && self->running[try->stretch] > 0) {
             continue;
         }
-        turn->skipped =
-            turn->round != try->postponed && is_predicted(self, try);
-        if (!turn->skipped) {
+        turn->skipped = is_needless(self, turn, left);
+        turn->passed = !turn->skipped && !has_time(self, turn, left);
+        if (!turn->skipped && !turn->passed) {
+            self->way += try->moment->from -
+                         (try->moment->from >= self->at ? self->at : 0);
+            self->at = try->moment->from;
             g_hash_table_remove(self->open, try);
             self->running[try->stretch] += turn->round < TRY_SECOND;
             turn->job = job;
@@ -350,18 +534,26 @@ try_queue_next(TryQueue *self, uint64_t job, const Try *batch[TRY_QUEUE_BATCH])
 void
 try_queue_end(TryQueue *self, uint64_t job, unsigned count)
 {
-    unsigned place = 0;
+    unsigned place = 0, size = self->turns->len;
 
-    for (Turn *turn = FIRST; turn < END; turn++) {
+    for (unsigned i = 0; i < size; i++) {
+        Turn *turn = &FIRST[i];
+
         if (turn->job == job) {
             turn->job = 0;
             self->running[turn->try->stretch] -= turn->round < TRY_SECOND;
             if (place++ >= count) {
                 g_hash_table_add(self->open, (Try *)turn->try);
+            } else {
+                add_sequel(self, *turn);
             }
         }
     }
     g_assert(count <= place);
+    self->made += count;
+    if (self->turns->len > size) {
+        g_array_sort(self->turns, by_keys);
+    }
 }
 
 unsigned
@@ -410,7 +602,11 @@ try_queue_save(TryQueue *self)
         TryHistoryEntry *entry = entry_of(&history, try, turn->round);
 
         entry->seen = history.now;
-        if (!is_left(self, turn)) {
+        if (turn->is_sequel) {
+            continue;
+        }
+        if (!is_left(self, turn) &&
+            !try_rows_has(self->results, try, "outcome = 'unconfirmed'")) {
             entry->tried = history.now & INT32_MAX;
             entry->urgent =
                 entry->urgent && !try_rows_has(self->results, try, STRUCK);

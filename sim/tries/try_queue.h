@@ -21,9 +21,11 @@ TryQueue *try_queue_new(const TryRuns *runs, const SweepOptions *options,
 void try_queue_free(TryQueue *self);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(TryQueue, try_queue_free)
 
+/* Returns true if it is costly to go back in the suite. */
+bool try_queue_is_long(const TryQueue *self);
 /* Fills @batch for @job, which is not 0. Returns the number of tries; 0 if all
- * others wait for running jobs. */
-unsigned try_queue_next(TryQueue *self, uint64_t job,
+ * others wait for running jobs, or do not fit into the real time @left. */
+unsigned try_queue_next(TryQueue *self, uint64_t job, uint64_t left,
                         const Try *batch[TRY_QUEUE_BATCH]);
 /* The first @count tries of @job are in the results. The others stay open. */
 void try_queue_end(TryQueue *self, uint64_t job, unsigned count);

@@ -8,6 +8,9 @@
 #include "nodes/tables/message_json.h"
 #include "sim/util/json_read.h"
 
+/* Beyond so many later requests, a finding keeps only those that differ. */
+#define LATER_KEPT 100u
+
 void *
 try_record_new(Arena *arena, const ProtobufCMessageDescriptor *type)
 {
@@ -216,14 +219,18 @@ prune_later(TryObservation *tried, TryObservation *after)
         }
     }
     for (size_t k = 0; k < G_N_ELEMENTS(both); k++) {
-        for (size_t i = 0; i < both[k]->n_later; i++) {
-            TryAsked *one = both[k]->later[i];
+        size_t count = 0;
 
+        for (size_t i = 0; i < both[k]->n_later; i++) {
+            TryAsked *one = both[k]->later[count] = both[k]->later[i];
+
+            count += i < LATER_KEPT || g_hash_table_contains(needed, one);
             one->request.len = one->write.len = 0;
             if (!g_hash_table_contains(needed, one)) {
                 one->content = one->headers = one->touches = (char *)"";
             }
         }
+        both[k]->n_later = count;
     }
 }
 

@@ -17,8 +17,13 @@
 #define LARGE      65536u
 /* So many statements before a new change of the schema are migrations, too. */
 #define MIGRATION 50u
-#define BUILDS    "CREATE ALTER createIndexes"
-#define SETS_UP   BUILDS " " TRY_REQUESTS_CLEARS
+/* The horizon is so many HTTP requests of the tests away, within these bounds
+ * for the number of all exchanges. */
+#define HORIZON_REQUESTS 5u
+#define HORIZON_MIN      250u
+#define HORIZON_MAX      1000u
+#define BUILDS           "CREATE ALTER createIndexes"
+#define SETS_UP          BUILDS " " TRY_REQUESTS_CLEARS
 
 typedef struct Listing {
     const World *world;
@@ -131,6 +136,29 @@ add_gate(TryMoment *moment, const Exchange *exchange, const Exchange *asked,
            !near->overlapped && !near->uncommitted && near->from.tap <= 0x1ffff;
 }
 
+/* @next is the index of the tests' first request after @moment. */
+static void
+add_horizon(const Listing *self, TryMoment *moment, unsigned next)
+{
+    const Exchange **tests = (const Exchange **)self->tests->pdata;
+    unsigned count = self->tests->len;
+
+    for (unsigned i = next;
+         i < count && tests[i]->number + HORIZON_MIN < tests[count - 1]->number;
+         i++) {
+        if (moment->ahead >= HORIZON_REQUESTS &&
+            tests[i]->number - tests[next]->number >=
+                (self->own || moment->ahead_http >= HORIZON_REQUESTS
+                     ? HORIZON_MIN
+                     : HORIZON_MAX)) {
+            moment->horizon = tests[i]->began;
+            return;
+        }
+        moment->ahead++;
+        moment->ahead_http += g_str_has_prefix(tests[i]->protocol, "http") != 0;
+    }
+}
+
 static TryMoment
 moment_of(const Listing *self, const Exchange *exchange, SimTime at)
 {
@@ -147,6 +175,7 @@ moment_of(const Listing *self, const Exchange *exchange, SimTime at)
             moment.after = one->began;
             moment.opens =
                 one->opened >= moment.struck ? one->opened : SIM_NEVER;
+            add_horizon(self, &moment, i);
             break;
         }
         if ((one->from.tap != 0 ? one->answering : one->ended) + 1 >=

@@ -45,6 +45,10 @@ typedef struct TryMoment {
     bool writes;    /* by its method or name */
     SimTime wait;   /* from `at` to its answer */
     TryGate gate;   /* with a tap, `after` is when that answer begins */
+    /* When a try has seen enough of the tests; 0 if they end soon anyway. Until
+     * then, they send so many requests, and so many of HTTP. */
+    SimTime horizon;
+    unsigned ahead, ahead_http;
 } TryMoment;
 
 /* Another request of the tests that updates what a commit does. */

@@ -71,6 +71,13 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
     JsonNode *symptoms = json_read_member(row, "symptoms"), *one;
     bool good =
         results_begin(results, error) &&
+        execute(
+            results,
+            sqlite3_mprintf(
+                "DELETE FROM try_symptoms WHERE request = %lld AND fault = %Q",
+                (long long)json_read_number(row, "request"),
+                json_read_text(row, "fault")),
+            error) &&
         execute(results,
                 sqlite3_mprintf(
                     "INSERT OR REPLACE INTO request_tries VALUES (%lld, %Q, "
@@ -114,7 +121,7 @@ bool
 try_rows_has(Results *results, const Try *try, const char *condition)
 {
     char *query = sqlite3_mprintf(
-        "SELECT 1 FROM request_tries WHERE request = %lld AND "
+        "SELECT 1 FROM request_tries AS own WHERE request = %lld AND "
         "fault = %Q AND %s",
         (long long)try->request->key, try->fault->name, condition);
     uint64_t found = 0;
@@ -233,6 +240,17 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "early", runs->seen->early);
     json_text_number(json, "tables", (gint64)runs->seen->state->n_tables);
     try_limits_write(json, runs);
+    json_builder_begin_array(json_builder_set_member_name(json, "survey"));
+    for (unsigned i = 0; i < runs->tries->len; i++) {
+        const Try *try = &g_array_index(runs->tries, Try, i);
+
+        if (try->surveys) {
+            json_builder_add_int_value(
+                json, (gint64)try->request->key *
+                          (try->fault->method == TRY_METHOD__TWINS ? -1 : 1));
+        }
+    }
+    json_builder_end_array(json);
     return json_text(json_builder_end_object(json));
 }
 

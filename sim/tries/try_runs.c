@@ -249,8 +249,9 @@ lock(const TryRuns *runs, uint64_t key, short type)
     (void)fcntl(runs->cache, F_SETLKW, &byte);
 }
 
+/* A suite that has ended @early may fail as a whole, as for its coverage. */
 static void
-add_failures(const TryRuns *runs, Arena *arena, uint64_t key,
+add_failures(const TryRuns *runs, Arena *arena, uint64_t key, bool early,
              TryObservation *seen)
 {
     g_autoptr(GArray) all =
@@ -275,7 +276,9 @@ add_failures(const TryRuns *runs, Arena *arena, uint64_t key,
             try_record_text(arena, "%s", text + strspn(text, ": "));
         failure->signature = arena_alloc(arena, SIGNATURE_SIZE);
         signature_of_violation(one, failure->signature);
-        if (!try_failures_has(runs, one)) {
+        if (!try_failures_has(runs, one) &&
+            (!early || failure->is_test ||
+             one->node <= runs->scenario->node_count)) {
             TRY_RECORD_ADD(arena, seen, failures, failure);
         }
     }
@@ -308,7 +311,8 @@ look_at(TryRuns *runs, Arena *arena, const char *plan, RunStops stops,
         seen = fetch_look(runs, arena, order.key, stays);
     }
     if (seen != NULL && look->script.cut == TRY_CUT_END) {
-        add_failures(runs, arena, order.key, seen);
+        add_failures(runs, arena, order.key,
+                     runs->result.faults[FAULT_END_TESTS].applied > 0, seen);
     }
     lock(runs, order.key, F_UNLCK);
     if (status >= RUN_BAD_ARGUMENTS) {
@@ -459,7 +463,7 @@ try_runs_keep(TryRuns *runs, const char *kind, JsonNode *root, const char *out,
         runs->base != SIM_NEVER) {
         options.stops.base = runs->base;
         options.stops.snapshot = options.stops.close =
-            MAX(runs->base, MIN((SimTime)json_read_number(root, "at_ns"),
+            MAX(runs->base, MIN((SimTime)json_read_number(root, "before_ns"),
                                 runs->baseline.virtual_ns));
     } else {
         options.snapshots = NULL;
@@ -558,6 +562,9 @@ try_runs_new(const RunOptions *run, bool own, unsigned jobs, TryRunsGoOn go_on,
     runs->tries =
         try_order_list(runs->requests, runs->lates, false, runs->scenario);
     runs->routine = try_requests_routine(runs->requests);
+    for (size_t i = 0; i < runs->seen->n_notes; i++) {
+        runs->ends |= g_str_has_prefix(runs->seen->notes[i], "#ends ");
+    }
     runs->base = SIM_NEVER;
     for (unsigned i = 0; i < runs->tries->len; i++) {
         runs->base =

@@ -29,6 +29,7 @@ typedef struct TryRuns {
     TryObservation *seen; /* the look at the baseline */
     TryState *origin;     /* at `base`, once a try has needed it */
     bool own;             /* hooks are off, and marks are ignored */
+    bool ends;            /* the test runner heeds the fault end-tests */
     char *routine;
     GArray *unseen;   /* of TryUnseen */
     GArray *requests; /* of TryRequest */
@@ -56,6 +57,9 @@ TryObservation *try_runs_make(TryRuns *runs, Arena *arena, const char *plan,
                               RunStops stops, const TryLook *look,
                               GError **error);
 RunStops try_runs_stops(const TryRuns *runs, const Try *try, SimTime end);
+/* Returns true if the tests of @try must wait for a try with TRY_PROVE, because
+ * they cannot be ended at its horizon. */
+bool try_runs_defers(const TryRuns *runs, const Try *try);
 /* Returns the plan of @try as text, which the caller owns. */
 char *try_runs_plan(const TryRuns *runs, const Try *try, SimTime duration);
 /* Returns the "stack" of a finding at @request, which the caller owns, or NULL

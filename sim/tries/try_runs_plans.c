@@ -186,6 +186,36 @@ static const struct {
     [TRY_METHOD__REPEAT] = {add_repeat, true},
 }; /* the others use add_fault() */
 
+/* `late` compares the failures of runs whose tests go at different paces. */
+static bool
+can_end(const TryRuns *runs, const Try *try)
+{
+    return runs->ends && try->late == NULL;
+}
+
+bool
+try_runs_defers(const TryRuns *runs, const Try *try)
+{
+    return try_order_has_horizon(try) && !can_end(runs, try);
+}
+
+/* The tests come to the horizon late by the time for which they were held. */
+static void
+end_tests(Plan *plan, const TryRuns *runs, const Try *try)
+{
+    SimTime delay = try->delay;
+
+    for (unsigned i = 0; i < plan->count; i++) {
+        if (plan->faults[i].kind == FAULT_PAUSE) {
+            delay = plan->faults[i].duration;
+        }
+    }
+    plan_add(plan,
+             &(Fault){0, FAULT_END_TESTS,
+                      try->moment->horizon + delay - runs->baseline.plan_origin,
+                      .nodes = (char *)"clients"});
+}
+
 static char *
 plan_of(const TryRuns *runs, const Try *try, bool tried, TryLook *look,
         SimTime *cut)
@@ -195,6 +225,10 @@ plan_of(const TryRuns *runs, const Try *try, bool tried, TryLook *look,
     char *text;
 
     *cut = (methods[method].add ?: add_fault)(plan, runs, try, tried, look);
+    if (look->script.cut == TRY_CUT_END && try_order_has_horizon(try) &&
+        can_end(runs, try)) {
+        end_tests(plan, runs, try);
+    }
     text = plan_text(plan);
     plan_free(plan);
     return text;
@@ -293,6 +327,14 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
     Try early = {&first, try->fault, .moment = first.moments};
     TryObservation *rest;
 
+    if (try_order_has_horizon(try) && try_look_does(&look, TRY_FOLLOW)) {
+        look.ahead = try->moment->ahead;
+    } else if (try_order_has_horizon(try) &&
+               try_look_does(&look, TRY_NEXT_ALL)) {
+        look.ahead = try->moment->gate.host != 0
+                         ? MAX(try->moment->ahead_http, 1)
+                         : try->moment->ahead;
+    }
     switch (script.cut) {
     case TRY_CUT_BEFORE:
     case TRY_CUT_AFTER:
@@ -314,7 +356,8 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
     case TRY_CUT_BASELINE:
         rest = TRY_RECORD_NEW(arena, try_observation);
         for (size_t i = 0; i < runs->seen->n_later; i++) {
-            if (runs->seen->later[i]->number >= look.from) {
+            if (runs->seen->later[i]->number >= look.from &&
+                rest->n_later / 2 < TRY_LOOK_LATER_MAX) {
                 TRY_RECORD_ADD(arena, rest, later, runs->seen->later[i]);
             }
         }

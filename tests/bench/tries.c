@@ -85,23 +85,46 @@ measure(BenchReport *report)
     bench_shell(folder, "rm -rf \"$PWD\"");
 }
 
+/* Ten times the tests give the same tries. Reports how often each added test
+ * is paid for; the run without faults alone makes that 1. */
+static void
+measure_growth(BenchReport *report)
+{
+    g_autofree char *folder = g_dir_make_tmp("seedbed-bench-XXXXXX", NULL);
+    double seconds[2][2];
+
+    for (unsigned i = 0; i < 4; i++) {
+        g_autofree char *command = g_strdup_printf(
+            "\"$S\" test '%s/tests/sim/tries/long.yaml' -q -j1 --repeat 0 --record /dev/null --restart --out out --for %s --set clients.0.variables.MORE=%u >&2 || [ $? -le 2 ]",
+            BENCH_SOURCE_TOP, i % 2 ? "1h" : "1ms", i / 2 ? 10000u : 1000u);
+
+        seconds[i / 2][i % 2] = bench_shell(folder, command);
+    }
+    bench_report_metric(report, "growth_with_ten_times_the_tests", seconds[1][1] / seconds[0][1]);
+    bench_report_metric(report, "passes_of_added_tests", (seconds[1][1] - seconds[0][1]) / (seconds[1][0] - seconds[0][0]));
+    bench_shell(folder, "rm -rf \"$PWD\"");
+}
+
 int
 main(G_GNUC_UNUSED int argc, char **argv)
 {
     const char *given = g_getenv("SEEDBED_BENCH_SHOP");
+    g_autofree char *program = g_canonicalize_filename("seedbed", NULL);
     BenchReport report;
 
     bench_report_init(&report, "tries");
+    g_setenv("S", program, TRUE);
+    if (!bench_tiny()) {
+        measure_growth(&report);
+    }
     if (given == NULL || bench_tiny()) {
         g_printerr("%s: needs SEEDBED_BENCH_SHOP and the shop's images, and "
                    "has no tiny form\n",
                    argv[0]);
     } else {
         g_autofree char *shop = g_canonicalize_filename(given, NULL);
-        g_autofree char *program = g_canonicalize_filename("seedbed", NULL);
 
         g_setenv("SHOP", shop, TRUE);
-        g_setenv("S", program, TRUE);
         g_setenv("MORE", "--record /dev/null", TRUE);
         measure(&report);
     }

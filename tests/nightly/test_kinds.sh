@@ -7,6 +7,7 @@ cd "$folder"
 
 cat >reasons <<'EOF'
 heal-core                       is no fault, but the end of faults
+end-tests                       is no fault, but the end of a suite
 redraw                          only changes random numbers
 call-slow call-error stall      need the calls and threads of a Linux program
 move replace                    are the same as stop, except for containers

@@ -3,6 +3,7 @@
 #include "sim/findings/page/findings_overview.h"
 
 #include "sim/sweep/database/results_private.h"
+#include "sim/tries/tries.h"
 #include "sim/util/html.h"
 
 #define OPEN_ROWS 150
@@ -36,6 +37,7 @@ static const char *const signs[FINDINGS_OUTCOME_COUNT][2] = {
     {"?", "It may be a bug; the number leads to the finding."},
     {"✓", "The try did no harm."},
     {"○", "The test got an error, and the state that was read is sound."},
+    {"…", "Something looked unusual, and there was no time to confirm it."},
     {"–", "The try did not strike, or the twins did not overlap."},
     {"!", "Seedbed could not judge the try; point at the sign to see why."}};
 
@@ -146,6 +148,36 @@ put_group(GString *out, const Findings *findings, const char *name,
     g_string_append_printf(out, "%s</table></details>\n", rows->str);
 }
 
+static void
+put_routes(GString *out, const Findings *findings, Results *results)
+{
+    sqlite3_stmt *row = results_prepare(
+        results,
+        "SELECT route, printf('%d of %d', struck, commits),"
+        "  iif(twins = '', 'not planned', twins), count(fault),"
+        "  count(nullif(kind, '')),"
+        "  count(*) FILTER (WHERE outcome = 'unconfirmed') FROM " TRIES_ROUTES
+        "  JOIN requests ON test_request = route"
+        "  LEFT JOIN request_tries USING(request) GROUP BY 1",
+        NULL);
+
+    html_markup(
+        out,
+        "<section id=\"routes\"><h2>Writing routes</h2><details%s><summary>%u "
+        "of %u were surveyed</summary><table><tr><th>route<th>commits with a "
+        "fault<th>first twins<th>all tries<th>with findings<th>unconfirmed",
+        findings->routes <= OPEN_ROWS ? " open" : "",
+        (unsigned)findings->surveyed, (unsigned)findings->routes);
+    while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
+        g_string_append(out, "\n<tr>");
+        for (int i = 0; i < sqlite3_column_count(row); i++) {
+            html_markup(out, "<td>%s", results_column(row, i));
+        }
+    }
+    sqlite3_finalize(row);
+    g_string_append(out, "</table></details></section>\n");
+}
+
 bool
 findings_overview(GString *out, const Findings *findings, Results *results,
                   GError **error)
@@ -157,9 +189,13 @@ findings_overview(GString *out, const Findings *findings, Results *results,
         "  WHERE request = ?1 AND instr(fault, ?2) = 1), what FROM "
         "request_tries"
         "  WHERE request = ?1 AND instr(fault, ?2) = 1 ORDER BY"
-        "  instr('bug suspect error admitted survived missed', outcome), fault",
+        "  instr('bug suspect unconfirmed error admitted survived missed',"
+        "    outcome), fault",
         error);
 
+    if (findings->routes > 0) {
+        put_routes(out, findings, results);
+    }
     put_legend(out, findings);
     for (unsigned i = 0; try != NULL && i < findings->requests->len; i++) {
         const char *name =

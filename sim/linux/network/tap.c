@@ -327,6 +327,19 @@ end_twin(ThreadAlarm *alarm)
     release(old.first, false);
 }
 
+static File *marks_open(int flags);
+
+static void
+end_tests(void)
+{
+    static bool ended;
+
+    if (deeds != NULL && !ended) {
+        filesystem_add_device(HOOK_NAMES_MARKS_FILE "-end", marks_open);
+    }
+    ended = true;
+}
+
 bool
 tap_input(const Input *input)
 {
@@ -337,8 +350,13 @@ tap_input(const Input *input)
     if (input->kind != INPUT_LOCAL || input->local.from != TAP_CHANNEL) {
         return false;
     }
-    assert(deeds != NULL && bytes->size >= sizeof order);
+    assert(bytes->size >= sizeof order);
     memcpy(&order, bytes->data, sizeof order);
+    if (order.kind == TAP_END_TESTS) {
+        end_tests();
+        return true;
+    }
+    assert(deeds != NULL);
     request = slice_of(bytes->data + sizeof order, bytes->size - sizeof order);
     if (order.kind < TAP_RESEND) {
         hold = order;

@@ -61,6 +61,7 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_MOVE] = "move of %n to another address, with all its files",
     [FAULT_REPLACE] = "replacement of %n, which keeps only its volumes",
     [FAULT_DNS] = "%n: look-ups of names fail",
+    [FAULT_END_TESTS] = "%n: the remaining tests are skipped",
     [FAULT_DROP_IDLE] = "%n: connections that are idle for %a are dropped",
     [FAULT_SEGMENT] = "%n: writes are cut into segments of %a",
     [FAULT_STALL] = "stall of %n in %f (up to %a)",

@@ -97,6 +97,7 @@ static const struct {
     {FAULT_REPLACE, "nodes: n1, amount: 50 ms, for: 300 ms", "n1 stop", true},
     /* The next four need Linux programs. */
     {FAULT_DNS, "nodes: n1, for: 300 ms", NULL, false},
+    {FAULT_END_TESTS, "nodes: n1", NULL, false},
     {FAULT_DROP_IDLE, "nodes: n1, amount: 1 ms, for: 300 ms", NULL, false},
     {FAULT_SEGMENT, "nodes: n1, amount: 1 B, for: 300 ms", NULL, false},
     {FAULT_STALL, "nodes: n1, amount: 1 s, for: 300 ms", NULL, false},

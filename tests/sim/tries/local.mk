@@ -15,7 +15,8 @@ SHELL_TESTS += %D%/test_twins.sh
 EXTRA_DIST += %D%/twins.py
 SHELL_TESTS += %D%/test_restarts.sh
 EXTRA_DIST += %D%/restarts.py
-
+SHELL_TESTS += %D%/test_long.sh
+EXTRA_DIST += %D%/long.py %D%/long.yaml
 
 check_PROGRAMS += %D%/ask_stacks
 SHELL_TESTS += %D%/test_source_line.sh

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ends a test runner between two tests, so that it prints its usual report.
+'use strict';
+const { existsSync, realpathSync, writeFileSync } = require('fs');
+
+const ends = () => existsSync('/dev/seedbed-marks-end');
+/** @type {Record<string, (load: (name: string) => any) => void>} */
+const runners = {
+  mocha(load) {
+    const { prototype } = load('mocha').Runner;
+    const { emit } = prototype;
+    prototype.emit = function (/** @type {any[]} */ ...args) {
+      if (args[0] === 'test end' && ends()) {
+        this.abort(); // only takes effect after the present group
+        for (const test of args[1].parent.tests) test.pending = test.pending || !test.state;
+      }
+      return emit.apply(this, args);
+    };
+  },
+  jest(load) {
+    load('jest-watcher').TestWatcher.prototype.isInterrupted = ends;
+  },
+};
+
+module.exports = (/** @type {string} */ name) => {
+  try {
+    runners[name](require('module').createRequire(realpathSync(process.argv[1])));
+    writeFileSync('/dev/seedbed-marks', `#ends ${name}\n`);
+  } catch {
+    // Without the note, Seedbed does not count on an early end.
+  }
+};

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A store, an API, and a suite of any length. Only the route /safe admits a lost write."""
+import os
+import socket
+import sys
+
+rows = set()
+
+
+def call(host, line):
+    try:
+        with socket.create_connection((host, 80), 2 if host == "store" else 9) as peer:
+            peer.send(f"{line} HTTP/1.1\r\nContent-Length: 0\r\n\r\n".encode())
+            return int(peer.recv(999)[9:12] or 503)
+    except OSError:
+        return 503
+
+
+def store(method, path):
+    if method == "POST":
+        rows.add(path)
+    return 200 if path in rows else 404
+
+
+def api(method, path):
+    status = call("store", f"{method} /rows/{path.split('/')[2]}")
+    return status if method == "GET" or "safe" in path else 200
+
+
+def add_test(suite, *lines):
+    def test(self):
+        for line in lines:
+            self.assertEqual(call("api", line), 200)
+    setattr(suite, f"test_{len(vars(suite)):05}", test)
+
+
+if sys.argv[1] == "tests":
+    import unittest
+
+    class Tests(unittest.TestCase):
+        pass
+
+    # With FAR, only the last tests read what was written.
+    routes, far = list(enumerate(os.environ["ROUTES"].split(), 1)), "FAR" in os.environ
+    add_test(Tests, "POST /safe/0")
+    for number, route in routes:
+        add_test(Tests, f"POST /{route}/{number}", f"GET /rows/{0 if far else number}")
+    for _ in range(int(os.environ["MORE"])):
+        add_test(Tests, "GET /rows/0")
+    for number, _ in routes:
+        add_test(Tests, f"GET /rows/{number}")
+    unittest.main(argv=["tests"])
+
+server = socket.create_server(("", 80))
+while True:
+    with server.accept()[0] as client:
+        try:
+            answer = globals()[sys.argv[1]](*client.recv(999).decode().split()[:2])
+            client.send(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % answer)
+        except (OSError, TypeError):
+            pass

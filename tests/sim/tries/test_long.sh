@@ -1,0 +1,62 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A long suite: the horizon, the survey, and sequels.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+here=$(cd "${srcdir:-.}/tests/sim/tries" && pwd)
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+[ -x /usr/bin/python3 ] || exit 77
+cp "$here/long.py" "$here/long.yaml" .
+
+# exit code, options
+try() {
+    code=$1 && shift
+    expect "$code" "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --restart \
+        --set 'experiments={default: off, faults: on, restart-app: on}' "$@"
+}
+# A try that is made again gets a later row.
+order() {
+    sqlite3 out/results.sqlite "SELECT test_request || ' ' || fault FROM request_tries
+        JOIN requests USING(request) ORDER BY request_tries.rowid" | tr '\n' ' ' >order
+    grep -q "$1" order || fail "the order is $(cat order), expected $1"
+}
+# The bug's run has so many failed tests: one soon after the fault, and one at the end.
+fails() {
+    expect 1 "$seedbed" replay out/findings/lost*
+    says "tests .* $1 failed"
+}
+
+try 1
+says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
+says_not unconfirmed
+grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
+grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
+order '^\(POST [^ ]* closed \)\{3\}.* restart-app .*south[^ ]* lost-request'
+fails 1
+expect 1 "$seedbed" retest out
+
+# Alike tries wait, and are told. --resume confirms them.
+sqlite3 out/results.sqlite "DELETE FROM try_symptoms; UPDATE request_tries SET outcome = 'unconfirmed',
+    kind = '', what = 'it begins like a try at another route' WHERE kind <> ''"
+expect 0 "$seedbed" merge merged out
+says 'The pass is partial'
+says 'tries are unconfirmed, as at POST /north'
+expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --resume \
+    --set 'experiments={default: off, faults: on, restart-app: on}'
+
+# A finding that is accepted at one route does not let the next one wait.
+expect 0 "$seedbed" accept out --known known.yaml
+try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west'
+order 'north[^ ]* lost-request .*west[^ ]* lost-request POST /west'
+
+# Damage that only the last test meets is a suspect first.
+try 1 --set clients.0.variables.FAR=1
+grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
+fails 1
+
+# So is any damage if no hook can end the runner.
+try 1 --set clients.0.variables.SEEDBED_HOOKS=off
+grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
+fails 2
+sed -i 's/or "safe" in path/or True/' long.py
+expect 0 "$seedbed" retest out
