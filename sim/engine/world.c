@@ -518,8 +518,8 @@ resolve(World *world, Active *active)
 static bool
 hits_clients(FaultKind kind)
 {
-    return kind == FAULT_SLOW || kind == FAULT_DNS || kind == FAULT_DROP_IDLE ||
-           kind == FAULT_SEGMENT ||
+    return kind == FAULT_END_TESTS || kind == FAULT_SLOW || kind == FAULT_DNS ||
+           kind == FAULT_DROP_IDLE || kind == FAULT_SEGMENT ||
            fault_kind_is(kind, FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS |
                                    FAULT_CALL | FAULT_REQUEST);
 }

@@ -23,7 +23,7 @@ order() {
 # The bug's run has so many failed tests: one soon after the fault, and one at the end.
 fails() {
     expect 1 "$seedbed" replay out/findings/lost*
-    says "tests .* $1 failed"
+    says "FAILED .failures=$1"
 }
 
 try 1
@@ -31,7 +31,7 @@ says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
 says_not unconfirmed
 grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
 grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
-order '^\(POST [^ ]* closed \)\{3\}.* restart-app .*south[^ ]* lost-request'
+order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-request'
 fails 1
 expect 1 "$seedbed" retest out
 
@@ -47,7 +47,7 @@ expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out -
 # A finding that is accepted at one route does not let the next one wait.
 expect 0 "$seedbed" accept out --known known.yaml
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west'
-order 'north[^ ]* lost-request .*west[^ ]* lost-request POST /west'
+order 'west[^ ]* lost-request .*west[^ ]* silence'
 
 # Damage that only the last test meets is a suspect first.
 try 1 --set clients.0.variables.FAR=1
