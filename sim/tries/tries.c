@@ -88,7 +88,7 @@ work_on(void *data, GByteArray *reply)
         }
         try_judge_remember(self->memory, row);
         reply_with(reply, row);
-        end = json_read_text(row, "detail")[0] != '\0' ? 0 : end;
+        end = json_read_member(row, "kind") != NULL ? 0 : end;
     }
 }
 

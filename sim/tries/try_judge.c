@@ -22,7 +22,9 @@ typedef struct Trial {
     /* Of the run of WHOLE. */
     char digest[DIGEST_TEXT_SIZE];
     GError *error;
-    const char *glimpse;     /* the key of its first signs, without the route */
+    /* Keys without the route: the statement with its answer, and these with
+     * the first signs. The former is noted once it has shown nothing new. */
+    const char *place, *glimpse;
     const char *unconfirmed; /* why it is, unless it has a symptom; or NULL */
 } Trial;
 
@@ -157,13 +159,18 @@ can_wait(Trial *self, JsonObject *memory)
 {
     const Try *try = self->try;
     bool is_fault = try->fault->method == TRY_METHOD__FAULTS;
+    const TryObservation *quick = try_record_find(
+        &self->evidence, TRY_EXPERIMENT__QUICK, TRY_SIDE__TRIED);
     g_autoptr(JsonNode) symptoms = NULL;
     JsonNode *one;
 
-    self->glimpse = try_record_text(self->arena, "%s\n%s %s %s",
-        is_fault ? self->ruling.signs : self->ruling.awaited ?: self->ruling.signs,
-        try->fault->name, is_fault ? try->request->statement : "", is_fault ? try->request->write : "");
-    one = json_object_get_member(memory, self->glimpse);
+    self->place = try_record_text(self->arena, "%s %s %s %s", try->fault->name,
+        is_fault ? try->request->statement : self->ruling.awaited ?: self->ruling.signs,
+        is_fault ? try->request->write : "", quick != NULL && quick->answer != NULL ? quick->answer->status : "");
+    self->glimpse = try_record_text(self->arena, "%s\n%s", self->place,
+                                    is_fault ? self->ruling.signs : "");
+    one = json_object_get_member(memory, self->glimpse)
+              ?: json_object_get_member(memory, self->place);
     if (one == NULL || try->effort != TRY_GLANCE) {
         return false;
     }
@@ -172,7 +179,8 @@ can_wait(Trial *self, JsonObject *memory)
          (one = json_read_item(json_read_member(symptoms, "symptoms"), i));
          i++) {
         if (try_judge_accepts(self->runs, one, json_read_text(one, "route")) &&
-            !try_judge_accepts(self->runs, one, self->evidence.route)) {
+            (!json_object_has_member(memory, self->glimpse) ||
+             !try_judge_accepts(self->runs, one, self->evidence.route))) {
             return false;
         }
     }
@@ -420,12 +428,35 @@ shared_of(const Trial *self)
     return json_node_init_object(json_node_alloc(), row);
 }
 
+static const char *
+symptom_key(const Trial *self, size_t index)
+{
+    const TrySymptom *one = self->ruling.symptoms[index];
+
+    return try_record_text(self->arena, "%s %s %d", one->level, one->kind,
+                           one->rank);
+}
+
+/* A further detail of a finding would only cost a new folder. */
+static bool
+needs_detail(const Trial *self, JsonObject *memory, size_t index)
+{
+    return !try_order_has_horizon(self->try) || self->unconfirmed != NULL ||
+           !json_object_has_member(memory, symptom_key(self, index));
+}
+
 static void
-add_memo(const Trial *self, JsonObject *row, const char *text)
+add_memo(const Trial *self, JsonObject *memory, JsonObject *row,
+         const char *text)
 {
     const TryRuling *ruling = &self->ruling;
     JsonObject *memo = json_object_new();
+    bool is_new = false;
 
+    for (size_t i = 0; i < ruling->n_symptoms; i++) {
+        is_new |= !json_object_has_member(memory, symptom_key(self, i));
+        json_object_set_string_member(memo, symptom_key(self, i), "");
+    }
     if (ruling->signs != NULL && ruling->error == NULL &&
         ruling->depth != TRY_EXPERIMENT__QUICK) {
         json_object_set_string_member(
@@ -436,6 +467,9 @@ add_memo(const Trial *self, JsonObject *row, const char *text)
             text);
         if (self->glimpse != NULL) {
             json_object_set_string_member(memo, self->glimpse, text);
+        }
+        if (self->place != NULL && !is_new) {
+            json_object_set_string_member(memo, self->place, text);
         }
         if (ruling->lasting) {
             json_object_set_string_member(memo, ruling->awaited, "");
@@ -481,12 +515,14 @@ try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
     if (alike == NULL) {
         g_autofree char *text = json_to_string(root, FALSE);
 
-        add_memo(&self, row, text);
+        add_memo(&self, memory, row, text);
     }
     for (unsigned i = 0;
          (one = json_read_item(json_read_member(root, "symptoms"), i)); i++) {
         g_autofree char *detail =
-            alike == NULL ? detail_of(&self, self.ruling.symptoms[i]) : NULL;
+            alike == NULL && needs_detail(&self, memory, i)
+                ? detail_of(&self, self.ruling.symptoms[i])
+                : NULL;
 
         json_object_set_string_member(json_node_get_object(one), "cause",
                                       self.cause);

@@ -235,6 +235,7 @@ static void
 add_turn(const Listing *self, TryRequest *request, const Exchange *exchange)
 {
     const Exchange *root = try_requests_root(exchange);
+    const GPtrArray *all = world_requests_all(self->world);
 
     request->times++;
     request->last = exchange->began;
@@ -242,13 +243,28 @@ add_turn(const Listing *self, TryRequest *request, const Exchange *exchange)
         self->red || root->number == request->moments[0].from) {
         return;
     }
-    request->later = moment_of(self, exchange, exchange->began);
-    for (unsigned i = self->tests->len;
-         i-- > 0 && self->tests->pdata[i] != root;) {
-        const Exchange *next = self->tests->pdata[i];
+    request->later.from = exchange->number; /* until add_later() */
+    for (unsigned i = root->number + 1; i < all->len; i++) {
+        const Exchange *next = all->pdata[i];
 
-        if (strcmp(next->name, root->name) == 0) {
+        if (try_requests_is_test(next) && next->end != EXCHANGE_REFUSED &&
+            strcmp(next->name, root->name) == 0) {
             request->at_limit = next->answer[0] == '4';
+            break;
+        }
+    }
+}
+
+/* A moment for each turn would take quadratic time. */
+static void
+add_later(const Listing *self, const GPtrArray *all)
+{
+    for (unsigned i = 0; i < self->found->len; i++) {
+        TryMoment *later = &g_array_index(self->found, TryRequest, i).later;
+        const Exchange *turn = all->pdata[later->from];
+
+        if (later->from != 0) {
+            *later = moment_of(self, turn, turn->began);
         }
     }
 }
@@ -479,6 +495,7 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
     }
     self.red = false;
     add_periodic(&self, all, start);
+    add_later(&self, all);
     return self.found;
 }
 
