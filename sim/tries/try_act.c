@@ -87,7 +87,8 @@ has_arrived(void *user)
         if (self->awaited != NULL
                 ? is_test(self, one) && strcmp(one->name, self->awaited) == 0
                 : one->resent) {
-            return one->end != EXCHANGE_WAITS;
+            return one->end != EXCHANGE_WAITS ||
+                   (one->resent && self->watch.seen->moved);
         }
     }
     return false;
@@ -115,6 +116,9 @@ try_act_send(Look *self, Slice bytes)
     sent = try_act_await(self, first, NULL);
     if (sent != NULL && sent->end != EXCHANGE_WAITS) {
         try_hold_send(&self->watch, slice_text(""));
+    }
+    if (sent != NULL && self->watch.seen->moved) {
+        self->watch.seen->waited_ns = self->watch.now - sent->began;
     }
     none->trouble = none->waits = true;
     return sent != NULL ? try_watch_asked(&self->watch, sent) : none;

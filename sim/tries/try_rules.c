@@ -519,7 +519,7 @@ judge_at(TryCase *self, TryExperiment depth)
     }
     /* Other tests have changed the state, so it cannot be judged. */
     if (self->tried->moved || self->after->moved) {
-        const TryAsked *answer = self->tried->answer;
+        const TryAsked *answer = self->tried->retry ?: self->tried->answer;
 
         self->moved = true;
         if (!self->after->moved && answer != NULL &&

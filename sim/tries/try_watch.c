@@ -163,21 +163,26 @@ note_move(TryWatch *self)
     for (; self->checked < self->all->len; self->checked++) {
         const Exchange *one = self->all->pdata[self->checked];
         const Exchange *root = try_requests_root(one);
+        bool late = self->ran > TIME_OUT_MIN;
         bool clears = asked != NULL &&
                       one->hash != (self->struck ?: asked)->hash &&
-                      exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS);
+                      (exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS) ||
+                       (late && exchange_log_does(one, "DEL UNLINK")));
 
-        if (one->caller != self->look->gate.host || root == NULL ||
-            root->resent) {
+        if (one->caller != self->look->gate.host || root == NULL) {
+            continue;
+        }
+        if (root->resent) { /* while it hangs, it seems to send everything */
+            self->seen->moved |= late && one->began > root->began + SIM_S &&
+                                 (clears || root->overlapped);
             continue;
         }
         self->cleared |= clears;
         if (asked == NULL
                 ? self->held == TAP_HOLD_REQUEST && root->answering == SIM_NEVER
                 : root->number > asked->number ||
-                      (clears &&
-                       (self->ran > TIME_OUT_MIN ||
-                        (self->struck != NULL && is_fixture(self, one))))) {
+                      (clears && (late || (self->struck != NULL &&
+                                           is_fixture(self, one))))) {
             self->seen->moved = true;
             break;
         }

@@ -18,7 +18,8 @@
 enum {
     CONNECTS = 1, /* or a descendant has */
     ASKS = 2,
-    SERVES = 4
+    SERVES = 4,
+    USES_NETWORK = 8
 };
 
 typedef struct MarksFile {
@@ -123,6 +124,43 @@ note_asking(unsigned tap)
     hold.caller = is_held(tap, TAP_HOLD_REQUEST) ? process->id : hold.caller;
 }
 
+/* Returns an end of @tap, or NULL. */
+static Sock *
+end_of(unsigned tap, bool serves)
+{
+    Sock *sock = tap != 0 ? TAILQ_FIRST(&sock_all) : NULL;
+
+    while (sock && (sock->tap != tap || sock->tap_serves != serves)) {
+        sock = TAILQ_NEXT(sock, next);
+    }
+    return sock;
+}
+
+static MarksFile *
+marks_of(unsigned tap)
+{
+    MarksFile *marks = LIST_FIRST(&files);
+
+    while (marks != NULL && marks->tap != tap) {
+        marks = LIST_NEXT(marks, link);
+    }
+    return marks;
+}
+
+/* Returns true while the held request or a copy of it has no answer. */
+static bool
+is_serving(void)
+{
+    const Sock *sock = sender ?: end_of(hold.tap, false);
+    const MarksFile *marks = marks_of(hold.tap);
+
+    return hold.kind == TAP_HOLD_ANSWER &&
+           (twin.copy != 0 ||
+            (marks != NULL ? !marks->answered || marks->offers
+                           : sock != NULL && sock->peer != NULL &&
+                                 sock->inbox.bytes.size == 0));
+}
+
 static bool
 is_frozen(const Process *process)
 {
@@ -134,6 +172,16 @@ is_frozen(const Process *process)
         if (at->id == hold.caller) {
             return false;
         }
+    }
+    /* A handler may need the runner and its compiler, as for import() under
+     * Vitest. Another worker stops before it can reach a service. */
+    if (hold.alone && is_serving()) {
+        const Process *at = thread_find_process(hold.caller);
+
+        while (at != NULL && at != process) {
+            at = at->parent;
+        }
+        return at == NULL && (*deeds_of(process) & USES_NETWORK) != 0;
     }
     return hold.alone || (*deeds_of(process) & CONNECTS) != 0;
 }
@@ -159,6 +207,9 @@ tap_connect(Sock *sock, bool within)
 {
     const Process *at = thread_current ? thread_current->process : NULL;
 
+    if (deeds != NULL && at != NULL) {
+        *deeds_of(at) |= USES_NETWORK;
+    }
     if (deeds != NULL && !within) {
         tell((TapReport){.news = TAP_SENDS}, NULL, 0);
     } else if (deeds != NULL && at && !at->is_visitor && !at->is_check) {
@@ -220,18 +271,6 @@ tap_receive(const Sock *sock)
     }
 }
 
-/* Returns an end of @tap, or NULL. */
-static Sock *
-end_of(unsigned tap, bool serves)
-{
-    Sock *sock = tap != 0 ? TAILQ_FIRST(&sock_all) : NULL;
-
-    while (sock && (sock->tap != tap || sock->tap_serves != serves)) {
-        sock = TAILQ_NEXT(sock, next);
-    }
-    return sock;
-}
-
 void
 tap_end(const Sock *sock, bool closes)
 {
@@ -266,12 +305,9 @@ static Sock *
 resend(unsigned tap, Slice bytes, bool is_twin)
 {
     const Sock *like = end_of(tap, false);
-    MarksFile *marks = LIST_FIRST(&files);
+    MarksFile *marks = marks_of(tap);
     Sock *sock = NULL;
 
-    while (marks != NULL && marks->tap != tap) {
-        marks = LIST_NEXT(marks, link);
-    }
     marks = marks != NULL && is_twin && !marks->answered ? marks->other ?: marks
                                                          : marks;
     tap = marks != NULL ? marks->tap : ++taps;
