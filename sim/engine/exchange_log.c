@@ -608,6 +608,27 @@ exchange_log_remarks(const ExchangeLog *log)
     return log->remarks;
 }
 
+/* A mail that the tests keep in memory is an effect, but gets no fault. */
+static void
+add_mail(ExchangeLog *log, NodeId id, TapReport report, Slice text)
+{
+    Connection own = {
+        ports_stream(id, 0, 0), id, log,
+        .from = {.flags = report.flags, .process = report.process}};
+    Exchange *one = add(&own, EXCHANGE_SENT);
+    ReaderMessage mail = {.whole = g_string_new(NULL)};
+
+    reader_add(&mail, text);
+    one->content = keep_long(&own, mail.whole, "", &(bool){true});
+    one->hash = mail.hash;
+    one->protocol = reader_smtp.name;
+    one->name = one->name_was = one->title = "mail";
+    one->role = one->of_tests ? READER_PREPARES : READER_COMMITS;
+    one->writes = one->publishes = true;
+    exchange_origin_compare(&log->hosts[id].origin, one);
+    reader_clear(&mail);
+}
+
 /* A tap is a connection of host @id with itself. */
 static void
 on_tap(ExchangeLog *log, NodeId id, TapReport report, Slice bytes)
@@ -626,7 +647,11 @@ on_tap(ExchangeLog *log, NodeId id, TapReport report, Slice bytes)
     if (report.thread != 0 && bytes.data[0] == '#' &&
         (connection == NULL ||
          conversation_partial(connection->conversation, answers) == NULL)) {
-        add_remark(log, bytes);
+        if (bytes.size > 6 && memcmp(bytes.data, "#mail ", 6) == 0) {
+            add_mail(log, id, report, slice_sub(bytes, 6, bytes.size));
+        } else {
+            add_remark(log, bytes);
+        }
     } else if (report.news == TAP_WRITES && !answers) {
         connection = connection ?: add_connection(log, id, link);
         connection->up = true;

@@ -7,11 +7,12 @@ from contextlib import suppress
 from copy import copy
 from functools import lru_cache
 from threading import get_ident
+from traceback import walk_stack
 from typing import Any
 from django.conf import settings
 from django.contrib.auth import hashers
 from django.db import connections, transaction
-from seedbed_marks import Message, around, asgi, libraries, note, running, served, wsgi
+from seedbed_marks import Message, around, asgi, libraries, note, running, served, write_note, wsgi
 from seedbed_rows import restore, save
 
 # The rows at the start of each atomic block of TestCase, the outermost first.
@@ -149,6 +150,25 @@ async def handle_async(old: Any, self: Any, scope: Any) -> Any:
         return fill(answer, await old(self, scope))
 
     return await asgi("django", scope, scope["_body_file"].read() if "_body_file" in scope else b"", call)
+
+
+def mails(module: Any) -> None:
+    """Django's test runner keeps mails in memory, whatever the settings say."""
+    known: set[tuple[str, str]] = set()
+
+    @around(module.EmailBackend, "send_messages")
+    def send(old: Any, self: Any, messages: Any) -> Any:
+        messages = list(messages)
+        count = old(self, messages)
+        # A logger's report of an error is no effect of the request.
+        if running and all(frame.f_globals.get("__name__") != "logging" for frame, _ in walk_stack(None)):
+            for one in messages:
+                text = f"mail to {', '.join(map(str, one.recipients()))}: {one.subject} {one.body}"
+                ids = {(value, text) for name, value in one.extra_headers.items() if name.lower() == "message-id"}
+                if one.recipients() and not ids & known:
+                    write_note(text, 4000)
+                known.update(ids)
+        return count
 
 
 def client(module: Any) -> None:

@@ -3,15 +3,19 @@
 from __future__ import annotations
 import _thread
 import re
+import sys
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from io import BytesIO, FileIO
+from time import sleep
 from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 from weakref import WeakSet
 
 FILE = "/dev/seedbed-marks"
 PLAIN = "/:@!$&'()*+,;="
+OUTAGE = 0.6  # seconds that outlast any fault within a request
+BEFORE_COPY = 599  # a status for `tidy`: a copy must inherit nothing from the last request
 notes: set[str] = set()
 running: list[FileIO] = []
 # Each database library has `commit`, which returns False if a transaction of
@@ -20,11 +24,15 @@ running: list[FileIO] = []
 libraries: list[Any] = []
 
 
+def write_note(text: str, size: int) -> None:
+    with FileIO(FILE, "w") as file:
+        file.write(f"#{' '.join(text.split())[:size]}\n".encode(errors="replace"))
+
+
 def note(text: str) -> None:
     if text not in notes:
         notes.add(text)
-        with FileIO(FILE, "w") as file:
-            file.write(f"#{' '.join(text.split())[:200]}\n".encode())
+        write_note(text, 200)
 
 
 def around(owner: Any, name: str) -> Callable[[Callable[..., Any]], None]:
@@ -106,9 +114,17 @@ def celery(module: Any) -> None:
     @around(module.Task, "apply")
     def apply(old: Any, task: Any, *args: Any, **keys: Any) -> Any:
         """The tests run it eagerly, but a worker may run one task at a time."""
-        used = use(task)
+        used, as_worker = use(task), running and task.app.conf.task_always_eager
         try:
+            if as_worker and keys.get("retries"):  # a worker waits, and replaces broken connections
+                sleep(OUTAGE if keys.get("eta") else max(0, min(keys.get("countdown") or 0, OUTAGE)))
+                if "seedbed_django" in sys.modules:
+                    sys.modules["seedbed_django"].tidy(500)
             return old(task, *args, **keys)
+        except module.Retry as retry:  # with task_eager_propagates
+            if not as_worker or not getattr(retry, "sig", None):
+                raise
+            return retry.sig.apply()
         finally:
             used.discard(task)
 
@@ -166,6 +182,8 @@ def wsgi(name: str, environ: dict[str, Any], call: Callable[[Any, Message, bool]
                 for key, value in headers:
                     key = key.upper().replace("-", "_")
                     environ["HTTP_" * (key not in ("CONTENT_TYPE", "CONTENT_LENGTH")) + key] = value
+                for library in own * (file is not twin):
+                    library.tidy(BEFORE_COPY)
                 serve(file, environ, False)
 
     # With gevent, the read of another thread would block all of them.
@@ -207,6 +225,8 @@ async def asgi(name: str, scope: dict[str, Any], body: bytes,
             scope = dict(rest, method=method, path=unquote(path), raw_path=path.encode(),
                          query_string=query.encode(), state=dict(state),
                          headers=[(key.lower().encode(), value.encode("latin-1")) for key, value in headers])
+            for library in own * (file is not twin):
+                await library.run(library.tidy, BEFORE_COPY)
             await serve(file, scope, body, False)
 
     def start_twin() -> None:

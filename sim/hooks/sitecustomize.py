@@ -14,6 +14,7 @@ if MYPY:
 # For each module of a framework, the hook and its function.
 HOOKS = {
     "celery.app.task": ("marks", "celery"),
+    "django.core.mail.backends.locmem": ("django", "mails"),
     "django.test": ("django", "client"),
     "httpx": ("httpx", "transport"),
     "httpx2": ("httpx", "transport"),

@@ -19,6 +19,8 @@ const shared = new WeakSet();
 const maps = new Map();
 /** The callback that has left a queue, and the user's frames at that time. */
 let taken = /** @type {{site: string, under: string} | null} */ (null);
+/** The global objects. @type {any[]} */
+const realms = [];
 let latest = '';
 let busy = false;
 
@@ -27,7 +29,11 @@ const pathOf = (/** @type {string} */ url) => (url.startsWith('file:') ? fileURL
 
 /** @param {string} file @param {number} line @param {number} column @param {string} name */
 function frameAt(file, line, column, name) {
-  if (typeof maps.get(file) === 'string') {
+  if (maps.get(file) === '') {
+    const json = realms.map((one) => one.__vitest_worker__?.evaluatedModules?.getModuleSourceMapById?.(file)?.map).find(Boolean);
+    if (!json) return `<generated>\t0\t${name}\n`;
+    maps.set(file, { map: new modules.SourceMap(json), base: pathToFileURL(file) });
+  } else if (typeof maps.get(file) === 'string') {
     const url = new URL(maps.get(file), pathToFileURL(file));
     const inline = url.protocol === 'data:';
     maps.delete(file);
@@ -121,7 +127,8 @@ const files = new Map();
 session.connect();
 session.on('Debugger.scriptParsed', (/** @type {any} */ { params }) => {
   files.set(params.scriptId, pathOf(params.url));
-  if (params.sourceMapURL && own(pathOf(params.url))) maps.set(pathOf(params.url), params.sourceMapURL);
+  // Vitest's code begins at a negative column, and its worker may keep the map.
+  if ((params.sourceMapURL || params.startColumn < 0) && own(pathOf(params.url))) maps.set(pathOf(params.url), params.sourceMapURL || '');
 });
 session.post('Debugger.enable');
 
@@ -175,6 +182,7 @@ hooks.createHook({
     // Jest gives each file its own built-in types.
     if (type === 'PROMISE' && !shared.has(resource.constructor)) {
       shared.add(resource.constructor);
+      realms.push(resource.constructor.constructor('return this')());
       follow(resource.constructor.constructor('return Array.prototype')());
       followYield(resource.constructor.constructor('return (function* () {}).constructor.prototype.prototype')());
     }

@@ -65,10 +65,14 @@ try_failures_control(const TryRuns *runs)
 TryRuns *
 try_failures_compare(TryRuns *runs, TryRuns *plain)
 {
-    bool works = try_rows_obstacle(plain)[0] == '\0';
+    bool works = try_rows_obstacle(plain)[0] == '\0', differs = false;
 
     g_assert(runs->hooked->len == 0 && plain->hooked->len == 0);
-    if (works && try_rows_obstacle(runs)[0] != '\0') {
+    for (unsigned i = 0; plain->red->len > 0 && i < runs->red->len; i++) {
+        differs |=
+            !is_among(plain->red, &g_array_index(runs->red, RunViolation, i));
+    }
+    if ((works || differs) && try_rows_obstacle(runs)[0] != '\0') {
         try_runs_free(runs);
         plain->unhooked = true;
         return plain;

@@ -6,6 +6,7 @@
 #include "sim/hooks/hook_names.h"
 #include "sim/linux/base/setting_readers.h"
 #include "sim/linux/files/content.h"
+#include "sim/linux/tap_wire.h"
 
 #define HOOK(...) {__VA_ARGS__},
 
@@ -97,6 +98,13 @@ add_hook(const Hook *hook, const char *value, bool loads,
         add((const char *)fifo_bytes(&text));
     }
     fifo_clear(&text);
+    if (loads) { /* a runtime may fail before its hook can write a note */
+        static const char note[] = "#hook loader";
+        TapReport report = {TAP_READS, .thread = 1};
+
+        border_probe(TAP_PROBE, (const uint64_t *)&report,
+                     sizeof report / sizeof(uint64_t), note, sizeof note - 1);
+    }
 }
 
 void

@@ -153,6 +153,40 @@ def runner():
         os._exit(0)
 
 
+def importing():
+    """The handler needs an answer of the runner, as import() does under Vitest."""
+    own, other = socket.socketpair()
+    if os.fork():
+        own.close()
+        while other.recv(1):
+            other.send(b"!")
+        os._exit(0)
+    serve(80, lambda _: (order("/loud"), own.send(b"?"), own.recv(1))[0])
+
+
+def impatient():
+    """After an error, the handler hangs until the test has timed out and cleaned up."""
+    def handle(_):
+        if 500 in statuses:
+            time.sleep(9)
+            return 401
+        statuses.append(order("/loud"))
+        return statuses[-1]
+
+    statuses = []
+    serve(80, handle)
+    beside(lambda: time.sleep(5) or redis("DEL login"))
+
+
+def mailing():
+    def handle(_):
+        with open(os.environ["SEEDBED_MARKS"], "w") as marks:
+            marks.write("#mail to a@example.com: Thanks\n")
+        return order("/loud")
+
+    serve(80, handle)
+
+
 def clean():
     redis("FLUSHALL")
 

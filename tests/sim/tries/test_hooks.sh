@@ -35,22 +35,25 @@ tested() {
 expect 0 "$seedbed" run s.yaml --out run
 # Without requests there is no verdict, but a failed test would give 1.
 tested 2 --set clients.0.variables.SEEDBED_HOOKS=off
+says_not 'stepped aside'
 tested 2 --set clients.0.variables.LOADS=1 --set 'clients.0.command=sleep 999' \
     --set 'clients.0.exec=sh own/tests.sh'
-tested 1
+says_not 'stepped aside'
+# This suite also fails without hooks. Its plan loads them into the first suite.
+tested 1 --set clients.0.variables.LOADS=2
 expect 1 "$seedbed" replay out/findings/*/
 expect 1 "$seedbed" run s.yaml --plan out/findings/*/plan.yaml --out run
 expect 1 "$seedbed" sweep s.yaml --plan out/findings/*/plan.yaml --seeds 1..1 \
     --out sweep
 
-# The real frameworks are in tests/frameworks. These tests only write notes.
+# The real frameworks are in tests/frameworks. These tests fail if hooks are loaded.
 cp "$srcdir/tests/sim/tries/services.py" own
 echo >own/httpx.py
 cat >own/tests.sh <<'END'
 cd own
 hooked=$(python3 -c 'import httpx, sys; print("not " * ("seedbed_site" in sys.modules))')
-[ -z "$hooked" ] || echo '#hook own' >"$SEEDBED_MARKS"
 [ -z "$hooked" ] || [ -z "$BREAKS" ] || exit 3
+[ "$BREAKS" != 4 ] || exec printf '1..1\nnot ok 1 - real\n'
 echo "1..$((RED + 2))"
 n=0
 for name in $(seq "$RED" | tr 0-9 g-p); do echo "not ok $((n += 1)) - red_$name"; done
@@ -80,6 +83,8 @@ says "left out 1 test that fails only with Seedbed's hooks: needs_rollback"
 says 'stepped aside.* httpx: .*ASGITransport'
 says 'idle got no request to try; if the tests use SQLite or mocks'
 tested 0 --set nodes.variables.FIXED=1 --set clients.0.variables.BREAKS=1
+says 'all hooks have stepped aside'
+tested 1 --set nodes.variables.FIXED=1 --set clients.0.variables.BREAKS=4
 says 'all hooks have stepped aside'
 # An entry also accepts a test behind the first sixteen.
 echo '- {kind: "test: red_ig", reason: old}' >seedbed-known.yaml

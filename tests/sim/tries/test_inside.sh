@@ -75,6 +75,15 @@ tries 0 'runner api /loud'
 says ' 0 bugs, 0 suspects'
 says_not 'partial|not judged'
 
+tries 0 'importing /orders'
+says ' 0 bugs, 0 suspects'
+says_not 'partial|not judged'
+tries 0 'impatient /orders'
+says '^SUSPECT  *POST /orders is not answered before the tests give up'
+tries 0 'mailing /orders'
+says 'takes effect in api mail, but not in redis orders'
+has "$requests" 'POST /orders: SADD orders'
+
 # A finding from tries without marks is retested without them.
 tries 0 'api threads hidden'
 says '^SUSPECT  *test1 fails, and not with the error'
