@@ -36,6 +36,12 @@ life_new_id(void)
     return ++past.last_id;
 }
 
+void
+life_renew_ids(void)
+{
+    past.last_id = process_count == 0 ? FIRST_ID - 1 : past.last_id;
+}
+
 LifeTotals
 life_totals(void)
 {

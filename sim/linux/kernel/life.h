@@ -7,6 +7,8 @@
 
 /* Returns a new id for a process or a thread. */
 int life_new_id(void);
+/* Lets the ids begin anew, unless a process is left. */
+void life_renew_ids(void);
 /* Returns a process without threads and without a space. It is a copy of
  * @parent, or has the defaults if that is NULL. */
 Process *life_begin(Process *parent, int id);

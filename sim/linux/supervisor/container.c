@@ -8,6 +8,7 @@
 #include "sim/linux/files/lookup.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/ipc.h"
+#include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/machine_facts.h"
 #include "sim/linux/network/network.h"
 
@@ -26,6 +27,9 @@ container_renew(void)
     if (settings_namespaces()) {
         network_renew();
         ipc_renew();
+        if (settings_exec() == NULL) { /* taps know the tests by their ids */
+            life_renew_ids();
+        }
         machine_facts_start();
         filesystem_write_names();
     }

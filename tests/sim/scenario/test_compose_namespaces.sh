@@ -120,7 +120,7 @@ cat >app/write <<'END'
 for file in changed removed new/log data/first data/log data/moved/log own/log bound/log single; do
     printf '%s,' "$(cat $file 2>&- | tr -d '\n')"
 done
-echo; mkdir -p new moved; rm -f removed
+echo; echo pid $$; mkdir -p new moved; rm -f removed
 printf x | tee -a changed new/log data/log moved/log own/log bound/log single >/dev/null
 [ -e data/moved ] || mv moved data
 sync; exec sleep 99
@@ -140,6 +140,7 @@ END
 for line in 1,1,,1,x,x,x,0x,0x 1x,,x,1,xx,x,xx,0xx,0xx 2,2,,1,xxx,x,xxx,0xxx,0xxx 2x,,x,1,xxxx,x,xxxx,0xxxx,0xxxx; do
     printed " $line,"
 done
+printed ' 4\..* pid 100' # the ids begin anew after the kill
 [ "$(grep -c 'hook$' run/output.txt)" = 3 ] || fail "post_start does not run once in each container"
 expect 0 "$seedbed" replay run
 
