@@ -76,11 +76,7 @@ report_data_load(const char *folder, GError **error)
     read_members(data, folder);
     data->scenario = read_text(folder, "scenario.yaml", false);
     if (data->has_commands) {
-        g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
-        YamlTree *tree = yaml_tree_load(path, NULL);
-
-        scenario_secrets_mask(tree, path);
-        yaml_tree_free(tree);
+        scenario_secrets_mask_run(folder);
     }
     data->plan = read_text(folder, "plan.yaml", false);
     data->story = read_text(folder, "story.txt", false);

@@ -15,6 +15,12 @@
     "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
     "://([-\\w]{20,})@|[?&][-\\w]*(?:token|secret|key|sig)=([^\\s&'\"$]+)|"    \
     "(?:pass(?:word)?=|" OPTION " +['\"]?(?!-))([^\\s&;'\"$]+))"
+#define ENV_DEPTH 3u /* as in apps/api/.env */
+#define ENV_FILE  "\\.env(\\.(?!example|sample|dist|template)\\w+)*$"
+#define ENV_LINE                                                               \
+    "(?m)^[^\\w#\\n]*(?:export +)?([\\w.]+) *= *"                              \
+    "(?|\"((?:\\\\.|[^\"])*+)\"|'([^']*)'|(.*?)(?: #|$))"
+#define RANDOM_VALUE "(?i)(?=[a-z]*\\d+[a-z])[a-z\\d]{12}"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
 
@@ -72,11 +78,64 @@ add(const YamlNode *root, const char *name, const char *value)
             mask_add(common ? "password=" : "", quoted->str, "");
             g_string_replace(quoted, "\\", "\\\\", 0);
         }
+        /* The command line is shown as a shell reads it. */
+        if (g_string_replace(g_string_assign(quoted, *line), "'", "'\\''", 0)) {
+            mask_add("", quoted->str, "");
+        }
         for (unsigned i = 0; common && i < 4; i++) {
             g_autofree char *before = g_strconcat(
                 name, (const char *[]){"=", ": ", ": \"", "\": \""}[i], NULL);
 
             mask_add(before, *line, "");
+        }
+    }
+}
+
+static void
+add_within(const YamlNode *root, const char *text)
+{
+    g_auto(GStrv) parts = g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
+
+    for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
+        g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
+
+        add(root, "PASSWORD", parts[k]);
+        add(root, "PASSWORD",
+            plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
+    }
+}
+
+/* Adds the secrets of the files like .env at @path, and @depth folders below.
+ * Dialects differ, so a line that is not understood is no error. */
+static void
+add_env_files(const YamlNode *root, const char *path, unsigned depth)
+{
+    g_autoptr(GDir) folder = depth > 0 ? g_dir_open(path, 0, NULL) : NULL;
+    g_autofree char *text = NULL;
+    g_auto(GStrv) parts = NULL;
+
+    for (const char *name; folder && (name = g_dir_read_name(folder));) {
+        g_autofree char *below = g_build_filename(path, name, NULL);
+
+        if (strstr(name, ".env") ||
+            (*name != '.' && !g_str_equal(name, "node_modules"))) {
+            add_env_files(root, below, depth - 1);
+        }
+    }
+    if (!strstr(path, ".env") || !MATCHES(ENV_FILE, path) ||
+        !g_file_test(path, G_FILE_TEST_IS_REGULAR) ||
+        !g_file_get_contents(path, &text, NULL, NULL)) {
+        return;
+    }
+    parts = g_regex_split_simple(ENV_LINE, text, G_REGEX_RAW, 0);
+    for (char **at = parts; at[0] && at[1] && at[2]; at += 3) {
+        g_autoptr(GString) value = g_string_new(at[2]);
+
+        g_string_replace(value, "\\n", "\n", 0);
+        add_within(root, value->str);
+        if (MATCHES(SECRET_NAME "|SALT$|WEBHOOK(_URL)?$", at[1]) ||
+            MATCHES(RANDOM_VALUE, value->str)) {
+            add(root, at[1], value->str);
         }
     }
 }
@@ -112,6 +171,12 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                 }
                 add(root, key, content);
             }
+        } else if (g_strcmp0(node->key, "share") == 0) {
+            g_autofree char *path = g_canonicalize_filename(text, folder);
+
+            add_env_files(root, path, ENV_DEPTH);
+        } else if (g_str_has_prefix(key, SCENARIO_SECRETS_PREFIX)) {
+            add(root, key + strlen(SCENARIO_SECRETS_PREFIX), text);
         } else if (g_strcmp0(node->key, is_file ? "texts" : "variables") == 0 &&
                    (is_file || MATCHES(SECRET_NAME, key))) {
             add(root, key, text);
@@ -120,16 +185,7 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                     MATCHES("^" OPTION "$", previous))) {
             add(root, "password", text);
         } else if (strpbrk(text, "@?") != NULL || strcasestr(text, "pass")) {
-            g_auto(GStrv) parts =
-                g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
-
-            for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
-                g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
-
-                add(root, "PASSWORD", parts[k]);
-                add(root, "PASSWORD",
-                    plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
-            }
+            add_within(root, text);
         }
         previous = text ?: "";
     }
@@ -147,5 +203,19 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
     }
     if (tree != NULL) {
         walk(yaml_tree_root(tree), yaml_tree_root(tree), folder, "");
+        /* An image may have a copy of the project's file. */
+        add_env_files(yaml_tree_root(tree), folder,
+                      compose_tree_get(yaml_tree_root(tree),
+                                       "network.containers") != NULL);
     }
+}
+
+void
+scenario_secrets_mask_run(const char *folder)
+{
+    g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
+    YamlTree *tree = yaml_tree_load(path, NULL);
+
+    scenario_secrets_mask(tree, path);
+    yaml_tree_free(tree);
 }

@@ -7,8 +7,12 @@
 
 /* A variable with the paths of secret files outside /run/secrets. */
 #define SCENARIO_SECRETS_PATHS "SEEDBED_MASKED"
+/* Begins the name of a variable with a secret of a workflow. */
+#define SCENARIO_SECRETS_PREFIX "SEEDBED_SECRET_"
 
 /* Gives them to mask.h. @tree is of the file @path, and may be NULL. */
 void scenario_secrets_mask(const YamlTree *tree, const char *path);
+/* Does so for the scenario of a run @folder. */
+void scenario_secrets_mask_run(const char *folder);
 
 #endif

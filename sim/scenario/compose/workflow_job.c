@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/scenario/compose/compose_keys.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/scenario/compose/workflow_value.h"
 
 #define ROWS_MAX 4096u /* GitHub allows 256 after `exclude` */
@@ -267,6 +268,10 @@ likeness(Compose *compose, const YamlNode *step)
         g_regex_split_simple("(?m)(?:^|&&)[^&\n]*\\binstall\\b[^&\n]*|[\\s/]",
                              compose_tree_text(step, "run") ?: "", 0, 0);
     g_autofree char *text = g_strjoinv(" ", words);
+    g_autofree char *plain =
+        g_regex_escape_string(compose_tree_join(compose, command), -1);
+    const char *exact = compose_tree_printf(
+        compose, "(?m)(^|&&|;) *(\\w+=\\S* +)*%s *($|&&|[;|>])", plain);
     int points =
         4 * g_regex_match_simple("test|spec\\b|jest|mocha|unit\\b|\\b[nt]ox\\b",
                                  text, 0, 0);
@@ -275,6 +280,9 @@ likeness(Compose *compose, const YamlNode *step)
         points += 2 * (g_ascii_isalpha(**word) &&
                        g_strv_contains((const char *const *)words, *word));
     }
+    points += 4 * (command != NULL &&
+                   g_regex_match_simple(
+                       exact, compose_tree_text(step, "run") ?: "", 0, 0));
     return points < 4 ? 0 : points + (compose_tree_get(step, "env") != NULL);
 }
 
@@ -336,6 +344,37 @@ choose_job(Compose *compose, const YamlNode *jobs)
                                compose_tree_text(compose->settings, "job"));
 }
 
+/* Adds those of GitHub's variables that are the same in each run of a job. */
+static void
+add_defaults(WorkflowScope *scope, YamlNode *into)
+{
+    compose_tree_set(scope->compose, into, "CI", "true");
+    COMPOSE_EACH (item, scope->contexts) {
+        g_autofree char *name = g_ascii_strup(item->key, -1);
+
+        if (g_regex_match_simple("^(GITHUB|RUNNER)\\.(?!TOKEN)\\w+$", name, 0,
+                                 0)) {
+            compose_tree_put(scope->compose, into, g_strdelimit(name, ".", '_'),
+                             item);
+        }
+    }
+}
+
+/* A stored scenario must tell which values are secret. */
+static void
+add_secrets(Compose *compose, YamlNode *service)
+{
+    COMPOSE_EACH (item, compose_tree_get(compose->settings, "matrix")) {
+        if (g_regex_match_simple("^(secrets\\.\\w+|github\\.token)$", item->key,
+                                 0, 0)) {
+            add_option(
+                compose, service, (char[]){"e"},
+                compose_tree_printf(compose, SCENARIO_SECRETS_PREFIX "%s=%s",
+                                    strchr(item->key, '.') + 1, item->text));
+        }
+    }
+}
+
 YamlNode *
 workflow_job_read(Compose *compose, const YamlNode *workflow)
 {
@@ -348,7 +387,8 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
     WorkflowScope scope = {
         compose,
         compose_tree_yaml(compose, root,
-                          "{runner.os: Linux, runner.temp: /tmp}"),
+                          "{runner.os: Linux, runner.temp: /tmp, "
+                          "runner.arch: X64, github.actions: 'true'}"),
         compose_tree_new(compose, root, YAML_KIND_LIST), NULL};
     g_autofree char *top = g_canonicalize_filename(
         compose_tree_path(compose, workflow->source, "../../.."), NULL);
@@ -357,6 +397,8 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
         return root;
     }
     compose_tree_set(compose, scope.contexts, "github.workspace", top);
+    compose_tree_set(compose, scope.contexts, "github.job", job->key);
+    compose_tree_set(compose, scope.contexts, "github.workflow", compose_tree_text(workflow, "name") ?: strstr(workflow->source, ".github/") ?: workflow->source);
     COMPOSE_EACH (event, compose_tree_get(workflow, "on")) {
         COMPOSE_EACH (input, compose_tree_get(event, "inputs")) {
             define(&scope, "inputs.", input->key,
@@ -367,6 +409,7 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
     COMPOSE_EACH (given, compose_tree_get(compose->settings, "matrix")) {
         narrow(&scope, given);
     }
+    add_defaults(&scope, variables);
     add_variables(&scope, workflow, variables);
     add_variables(&scope, job, variables);
     COMPOSE_EACH (node, compose_tree_get(job, "services")) {
@@ -375,6 +418,7 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
     }
     COMPOSE_EACH (service, services) {
         publish(&scope, service, false);
+        add_secrets(compose, (YamlNode *)service);
     }
     COMPOSE_EACH (service, services) {
         publish(&scope, service, true);
