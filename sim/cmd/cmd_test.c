@@ -4,19 +4,43 @@
 
 #include "sim/cmd/cmd_sweep.h"
 #include "sim/tries/tries.h"
+#include "sim/util/suite_progress.h"
 
 #define VERB "test"
 
 static char *record;
+
+/* Names parallel tests once. Returns the progress, which the caller owns. */
+static char *
+follow_baseline(Sweep *sweep, uint64_t wall_ns)
+{
+    static bool told;
+    unsigned tests = suite_progress->tests;
+    unsigned count = tests ?: suite_progress->requests;
+    g_autofree char *so_far =
+        g_strdup_printf(": %u %s%s so far", count,
+                        tests > 0 ? "test" : "request", count == 1 ? "" : "s");
+
+    if (suite_progress->parallel && !told) {
+        g_autofree char *news =
+            g_strconcat("the tests run in parallel, so requests may not be "
+                        "judged; run them one by one: ",
+                        suite_progress_serial_option(), NULL);
+
+        sweep_tell(sweep, news);
+        told = true;
+    }
+    return g_strdup_printf("running the tests without faults for %" PRIu64
+                           "s%s",
+                           wall_ns / SIM_S, count > 0 ? so_far : "");
+}
 
 static bool
 go_on(void *sweep, const TriesProgress *progress)
 {
     g_autofree char *text =
         progress->baseline_ns > 0
-            ? g_strdup_printf("running the tests without faults for %" PRIu64
-                              "s",
-                              progress->baseline_ns / SIM_S)
+            ? follow_baseline(sweep, progress->baseline_ns)
             : g_strdup_printf(
                   "%s%" PRIu64 "/%" PRIu64 " tries  bugs: %u  suspects: %u",
                   progress->thorough ? "second pass: " : "", progress->done,
@@ -29,6 +53,7 @@ static int
 try_requests(Sweep *sweep, const SweepWork *work, Results *results,
              uint64_t deadline, GError **error)
 {
+    suite_progress_share();
     return tries_run(work, results, record, deadline, go_on, sweep, error);
 }
 

@@ -9,6 +9,7 @@
 #include "sim/requests/conversation.h"
 #include "sim/engine/world_sender.h"
 #include "sim/scenario/plan_point.h"
+#include "sim/util/suite_progress.h"
 
 /* After the tests, a run goes on until such a fault is this long over. */
 #define AFTERMATH (2 * SIM_S)
@@ -127,6 +128,12 @@ on_news(void *data, ExchangeNews news, Exchange *exchange)
 
     exchange->resent |= cell_sender(world->shared->cells[exchange->caller],
                                     exchange->link) != NULL;
+    if (news == EXCHANGE_ANSWERS && exchange->of_tests) {
+        suite_progress->requests +=
+            g_str_has_prefix(exchange->protocol, "http") != 0;
+        suite_progress->parallel |=
+            exchange->overlapped && !exchange->uncommitted;
+    }
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];
 

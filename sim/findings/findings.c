@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/protocols/commands/command_crashes.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
@@ -70,6 +71,8 @@ add_finding(Findings *findings, Finding one)
     if (g_file_test(path, G_FILE_TEST_IS_DIR)) {
         one.folder = folder;
         one.path = path;
+        /* The folder has the .env, which this machine may lack. */
+        scenario_secrets_mask_run(path);
     }
     if (one.known == NULL) {
         one.fails = one.level == FINDINGS_BUG ||
@@ -511,6 +514,7 @@ why_unknown(const Findings *findings)
     const MergePart *part = findings->part;
     const GArray *unknowns = findings->sweep->unknowns;
     const char *impossible = json_read_text(findings->baseline, "unknown");
+    const char *unjudged = json_read_text(findings->baseline, "unjudged");
     FindingsExperiment judged = findings->experiments[TRY_METHOD__FAULTS];
     bool waiting =
         judged.tries == 0 && judged.planned > 0 && findings->left > 0;
@@ -533,6 +537,9 @@ why_unknown(const Findings *findings)
     }
     if (findings->interrupted) {
         return "the test was interrupted; continue it with --resume";
+    }
+    if (unjudged[0] != '\0' && impossible[0] == '\0') {
+        return unjudged;
     }
     if (2 * judged.errors > judged.tries) {
         return "most tries could not be judged; remove the cause of the errors";

@@ -108,6 +108,9 @@ JsonNode *findings_source(const Finding *finding);
 char *findings_headline(const Finding *finding);
 /* Returns `cause`, or the read and the write of a race. The caller owns it. */
 char *findings_cause(const Finding *finding);
+/* Returns the notes of @finding, or the errors of a command that has failed
+ * without faults. The caller owns the list. */
+char **findings_notes(const Finding *finding);
 
 void findings_print(FILE *stream, const Findings *findings);
 /* These return texts that the caller owns: the lines of the summary about

@@ -90,7 +90,7 @@ findings_describe(const Finding *finding)
                                             {"seeds", "seed"}};
     JsonNode *test =
         json_read_item(json_read_member(finding->detail, "tests"), 0);
-    g_auto(GStrv) notes = json_read_texts(finding->detail, "notes");
+    g_auto(GStrv) notes = findings_notes(finding);
     g_autofree char *headline = findings_headline(finding);
     g_autofree char *cause = findings_cause(finding);
     GString *out = g_string_new(NULL);
@@ -354,6 +354,11 @@ findings_print(FILE *stream, const Findings *findings)
     g_string_printf(out, "%s  %s: %" PRIu64 " bug%s, %" PRIu64 " suspect%s. ",
                     words[findings->verdict], findings->sweep->scenario,
                     COUNT(findings->bugs), COUNT(findings->suspects));
+    if (findings->verdict == RUN_UNKNOWN) {
+        g_string_append_printf(out, "No verdict: %.*s. ",
+                               (int)strcspn(findings->unknown, ";\n"),
+                               findings->unknown);
+    }
     if (passed > 0) {
         g_string_append_printf(
             out, "%" PRIu64 " test%s passed without faults. ", COUNT(passed));

@@ -180,6 +180,15 @@ sweep_goes_on(Sweep *sweep, const char *progress)
     return interrupts == 0 && sweep->status == 0;
 }
 
+void
+sweep_tell(Sweep *sweep, const char *news)
+{
+    if (sweep->options->progress != NULL) {
+        sweep->options->progress(sweep->options->user,
+                                 &(SweepProgress){.news = news, .test = ""});
+    }
+}
+
 /* Random faults say nothing about tests that do not pass without them. */
 static void
 run_test(Sweep *sweep)

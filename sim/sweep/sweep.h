@@ -88,6 +88,8 @@ int sweep_run(const SweepOptions *options, SweepOutcome *outcome,
 
 /* Shows the @progress of SweepOptions.test. Returns false if that must stop. */
 bool sweep_goes_on(Sweep *sweep, const char *progress);
+/* Prints @news above the next progress of SweepOptions.test. */
+void sweep_tell(Sweep *sweep, const char *news);
 
 /* Looks for the mistakes that sweep_run() reports before its first run, and
  * writes nothing. With `resume`, compares the options with those in the folder.

@@ -23,8 +23,11 @@ sweep_progress_show(void *user, const SweepProgress *progress)
     g_autoptr(GString) text = NULL;
     g_autoptr(GString) bar = NULL;
 
-    if (progress->news != NULL && !view->quiet && view->width == 0) {
+    if (progress->news != NULL && !view->quiet &&
+        (view->width == 0 || progress->test != NULL)) {
+        sweep_progress_clear(view);
         fprintf(stderr, "%s\n", progress->news);
+        return;
     }
     if (view->quiet || progress->seconds - view->last <
                            (view->width > 0 ? REDRAW_SECONDS : LOG_SECONDS)) {

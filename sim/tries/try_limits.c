@@ -6,8 +6,10 @@
 #include "sim/scenario/scenario_experiments.h"
 #include "sim/stores/store_client.h"
 #include "sim/util/json_text.h"
+#include "sim/util/suite_progress.h"
 
 #define REDIS_PORT 6379
+#define UNJUDGED   "no request of the tests was judged, because "
 #define HOST(id)   exchange_log_host(runs->scenario, id)
 
 JsonObject *
@@ -158,10 +160,10 @@ add_run(JsonArray *limits, const TryRuns *runs)
         json_object_set_int_member(
             try_limits_add(limits, "parallel-tests", "",
                            "%u request%s of the tests overlapped others; run "
-                           "the tests one by one: pytest -n 0, jest "
-                           "--runInBand, go test -p 1 -parallel 1",
+                           "the tests one by one: %s",
                            runs->seen->overlaps,
-                           runs->seen->overlaps == 1 ? "" : "s"),
+                           runs->seen->overlaps == 1 ? "" : "s",
+                           suite_progress_serial_option()),
             "count", runs->seen->overlaps);
     }
     for (char **line = lines; *line != NULL; line++) {
@@ -294,6 +296,35 @@ add_experiments(JsonBuilder *json, JsonArray *limits, const TryRuns *runs)
     }
 }
 
+/* Returns "" if a request of the tests can be judged, or if they made none. */
+static const char *
+why_unjudged(const TryRuns *runs)
+{
+    bool served = false, open = false;
+
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+
+        if (one->test_request[0] != '\0' && one->role != READER_PREPARES) {
+            return "";
+        }
+        served |= one->own && one->served;
+    }
+    for (size_t i = 0; i < runs->seen->n_notes; i++) {
+        open |= g_str_has_prefix(runs->seen->notes[i], "#transaction ");
+    }
+    return open ? UNJUDGED
+               "they ran inside open transactions; let the tests commit"
+           : runs->seen->overlaps > 0 ? UNJUDGED
+               "they overlapped; run the tests one by one"
+           : served ? UNJUDGED
+               "their answers came before their work; let the handlers await it"
+           : runs->unhooked && runs->requests->len > 0 ? UNJUDGED
+               "the suite fails with hooks; mark its requests, see "
+               "seedbed-marks(7)"
+                                                       : "";
+}
+
 void
 try_limits_write(JsonBuilder *json, const TryRuns *runs)
 {
@@ -301,6 +332,7 @@ try_limits_write(JsonBuilder *json, const TryRuns *runs)
     g_autoptr(JsonObject) unread = json_object_new();
     const char *restless = "it changes all the time";
 
+    json_text_member(json, "unjudged", why_unjudged(runs));
     add_experiments(json, limits, runs);
     add_run(limits, runs);
     add_hooks(limits, runs);

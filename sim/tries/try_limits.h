@@ -17,7 +17,7 @@
 JsonObject *try_limits_add(JsonArray *limits, const char *type,
                            const char *service, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-/* Adds `experiments`, `limits` and `unread` of TRIES_BASELINE to an object. */
+/* Adds `unjudged`, `experiments`, `limits` and `unread` of TRIES_BASELINE. */
 void try_limits_write(JsonBuilder *json, const TryRuns *runs);
 
 #endif

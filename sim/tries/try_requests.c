@@ -208,6 +208,7 @@ add_turn(const Listing *self, TryRequest *request, const Exchange *exchange)
     const Exchange *root = try_requests_root(exchange);
 
     request->times++;
+    request->served |= is_marked(exchange);
     request->last = exchange->began;
     if (root == NULL || request->role != READER_COMMITS || request->at_limit ||
         self->red || root->number == request->moments[0].from) {
@@ -240,6 +241,7 @@ add(Listing *self, const Exchange *exchange)
         .resendable = root != NULL && root->request.size > 0 &&
                       root->from.tap == 0 && !try_requests_has_failed(root),
         .own = own,
+        .served = is_marked(exchange),
         .is_http = strcmp(exchange->protocol, reader_http.name) == 0};
     uint64_t key = hash_text(exchange->name,
                              hash_text(write ? write->name : "", request.role));

@@ -68,6 +68,7 @@ typedef struct TryRequest {
     bool resendable;   /* its request of the tests, over the network */
     unsigned commits;  /* beginnings and ends of any commits before it */
     bool own;      /* the tests send it, and no marks show their application */
+    bool served;   /* it has served a request within the tests' host */
     bool is_setup; /* it is part of a migration, a clean-up or a failed test */
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */

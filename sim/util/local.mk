@@ -28,6 +28,7 @@ libsim_a_SOURCES += %D%/scratch.c %D%/scratch.h
 libsim_a_SOURCES += %D%/shell_word.c %D%/shell_word.h
 libsim_a_SOURCES += %D%/statistics.c %D%/statistics.h
 libsim_a_SOURCES += %D%/streams.c %D%/streams.h
+libsim_a_SOURCES += %D%/suite_progress.c %D%/suite_progress.h
 libsim_a_SOURCES += %D%/terminal.c %D%/terminal.h
 libsim_a_SOURCES += %D%/untar.c %D%/untar.h
 libsim_a_SOURCES += %D%/utf16.h

@@ -233,7 +233,7 @@ put_badge(GString *out, const Finding *one)
 static void
 begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
 {
-    g_auto(GStrv) notes = json_read_texts(one->detail, "notes");
+    g_auto(GStrv) notes = findings_notes(one);
     g_autofree char *headline = findings_headline(one);
     g_autofree char *cause = findings_cause(one);
 

@@ -12,6 +12,7 @@
 #include "sim/protocols/commands/test_tolerance.h"
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/suite_progress.h"
 
 typedef struct Judged {
     NodeId client;
@@ -542,8 +543,15 @@ command_tests_new(Checks *checks, unsigned host_count)
                        .own_panics = g_ptr_array_new(),
                        .firsts = g_string_new(NULL),
                        .judged = g_array_new(FALSE, FALSE, sizeof(Judged))};
+    *suite_progress = (SuiteProgress){0};
     for (NodeId id = 1; id <= host_count; id++) {
+        const ScenarioCommand *command =
+            scenario_command_of(checks_scenario(checks), id);
+
         tests->clients[id].junit = test_report_make();
+        if (command != NULL && is_awaited(tests, id)) {
+            suite_progress_line(command->exec ?: command->text);
+        }
     }
     return tests;
 }

@@ -9,6 +9,7 @@
 #include "sim/protocols/commands/test_times.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/json_read.h"
+#include "sim/util/suite_progress.h"
 
 #define REASON_SIZE 400u
 #define SOURCE_SIZE 100u
@@ -83,7 +84,9 @@ static const struct {
     {PYTEST, false, RESULT,
      "^(?<name>\\S+\\.py::[^\\s[]+(\\[.*?\\])?)( " PYTEST_OUTCOME "\\b|$)"},
     {PYTEST, false, RESULT, "^" PYTEST_OUTCOME "( \\(.*\\))?( +\\[.*\\])?$"},
-    {ANY, true, PARALLEL, "^(\\d+ workers \\[|gw0 |bringing up nodes)"},
+    {ANY, true, PARALLEL,
+     "^((?<name>\\d+ workers \\[|gw0 .* gw1 |Cloning test database )|gw0 |"
+     "bringing up nodes)"},
     {PYTEST, false, ABOUT, "^_+ (ERROR at \\w+ of )?(?<name>[^_ ].*) _+$"},
     {PYTEST, false, REASON, "^E   +(?<text>\\S.*)"},
     {PYTEST, false, SOURCE, "^(> +| {4})(?<text>(assert |self\\.assert).*)"},
@@ -521,6 +524,7 @@ on_detail(TestOutput *output, Action action, const GMatchInfo *match,
                               (gssize)strnlen(text, SOURCE_SIZE)));
     }
     output->parallel |= action == PARALLEL;
+    suite_progress->parallel |= action == PARALLEL && *name != '\0';
     note_duration(output, match);
 }
 
@@ -688,6 +692,7 @@ read_line(TestOutput *output, Slice line, SimTime now)
     }
     set_text(&output->open_line, NULL);
     test_times_dots(output->times, text, true, now);
+    suite_progress_line(text);
     keep_last_words(output, text + strspn(text, " "));
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
         g_autoptr(GMatchInfo) match = NULL;

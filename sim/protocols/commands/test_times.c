@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "sim/util/suite_progress.h"
+
 /* More than a step of a kernel, and less than a round trip. */
 #define TOGETHER (300 * SIM_US)
 /* Durations leave out the runner's own work between two tests. */
@@ -43,6 +45,7 @@ test_times_mark(TestTimes *times, const char *title, SimTime now)
                           GUINT_TO_POINTER(times->marks->len));
     }
     g_array_append_val(times->marks, mark);
+    suite_progress->tests++;
 }
 
 void

@@ -50,6 +50,7 @@ jobs:
     steps:
       - {run: pip install pytest, env: {WRONG: 1}}
       - {run: pytest, if: matrix.db.tag == 17, env: {WRONG: 2}}
+      - {run: pytest offline, if: matrix.db.tag == 16, env: {WRONG: 3}}
       - run: pytest
         if: ${{ !endsWith(matrix.db.tag, '7') }}
         env:
@@ -63,11 +64,12 @@ refuses 'found --matrix db.tag=14' -f $ci --job test --matrix db.tag=14
 expect 0 "$seedbed" translate -f $ci --job test --matrix db.tag=15 -- WHO=me true
 for part in '"db:15"' '"redis"' 'OWNER: "ann"' 'PRICE: ".5"' 'MORE: "1"' 'ready -U .OWNER' 'interval: 3 s' \
     'init: true' '5433:5432/tcp' 'PORT: "5433"' 'AGE: "old"' 'LEVEL: "job"' "WORD: \"it's\"" 'WHO: "me"' \
-    'secrets.TOKEN.*--log-driver'; do
+    ' CI: "true"' 'GITHUB_ACTIONS: "true"' "GITHUB_WORKFLOW: .$ci" 'secrets.TOKEN.*--log-driver'; do
     says "$part"
 done
 says_not 'WRONG|TOKEN:'
-expect 0 "$seedbed" translate $ci --job test --matrix db.tag=16 -- true
+ln -s /bin/true pytest
+expect 0 env PATH="$PWD" "$seedbed" translate $ci --job test --matrix db.tag=16 -- pytest
 says 'AGE: "new"' && says_not '"cache"'
 refuses 'add --matrix vars.TAG=VALUE' -f $ci --job boxed
 refuses "--step 'a b', --step 'make test'" -f $ci --job boxed --matrix vars.TAG=1
@@ -138,6 +140,13 @@ expect 1 "$seedbed" retest --jobs 1 --repeat 1 out/ci/1
 sed -i s/wrong/right/ $ci
 expect 0 "$seedbed" retest --jobs 1 --repeat 1 out/ci/1
 expect 0 "$seedbed" run $calm --matrix box=box "$@"
+# A failed set-up shows its error, but no secret.
+mkdir api && printf 'export A_KEY="zebra one" # mail\nB=zebra4567abcd\nC=plain\n' >api/.env.test
+echo 'echo error: $(cat api/.env.test) "$1"; seq 9; exit 1' >setup
+expect 1 "$seedbed" test -f $ci -f here.yaml -j1 -o test --junit test.xml --matrix box= \
+    --matrix "secrets.HOOK=it's-zebra" -- sh setup "it's-zebra"
+says '\| error: .*C=plain \*\*\*'
+expect 1 grep -o '.\{30\}zebra' test.xml test/summary.json test/report.html test/findings/*/report.html
 # GitHub would take a list of known failures beside the workflow for another one.
 echo '[' >seedbed-known.yaml
 expect 254 "$seedbed" run $calm --matrix box= "$@"

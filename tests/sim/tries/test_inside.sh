@@ -49,15 +49,15 @@ for way in threads workers; do
     has "$requests" 'POST /orders: SADD orders'
 done
 
-# If no request can be judged, the suite is tried as one without marks.
-tries 0 'api threads'
-says 'overlapped others.*--runInBand'
+# If no request can be judged, the suite is tried as one without marks, and cannot pass.
+tries 2 'api threads; jest'
+says 'overlapped others.*one: jest --runInBand$'
+says '^UNKNOWN.*they overlapped'
+tries 2 hasty
 says 'no state was compared'
-tries 0 hasty
-says 'no state was compared'
-tries 0 rolled_back --set 'nodes.share=[inside.py]' \
+tries 2 rolled_back --set 'nodes.share=[inside.py]' \
     --set "nodes.groups.0.command=$python postgres" --set nodes.groups.0.name=db
-says 'open transaction'
+says '^UNKNOWN.*open transaction'
 says 'no state was compared'
 
 # A runner abandons its test, and then cleans up or finishes.
@@ -85,7 +85,7 @@ says 'takes effect in api mail, but not in redis orders'
 has "$requests" 'POST /orders: SADD orders'
 
 # A finding from tries without marks is retested without them.
-tries 0 'api threads hidden'
+tries 2 'api threads hidden'
 says '^SUSPECT  *test1 fails, and not with the error'
 sed -i 's/beside(post, /post(/' inside.py
 expect 1 "$seedbed" retest out/findings/hidden-error-*

@@ -174,7 +174,7 @@ ours, theirs = pty.openpty()
 termios.tcsetwinsize(theirs, (24, 80))
 test, shown = subprocess.Popen(sys.argv[1:], stderr=theirs), b""
 os.close(theirs)
-while shown.count(b"without faults for") < 3:
+while shown.count(b"s: 2 tests so far") < 3 or b"one by one: pytest -n 0\r" not in shown:
     shown += os.read(ours, 999)
 test.terminate()
 sys.exit(test.wait())
@@ -182,6 +182,6 @@ END
 for memory in 0 1GiB; do
     expect 2 env TERM=xterm SEEDBED_SNAPSHOT_MEMORY=$memory timeout -s KILL 100 /usr/bin/python3 stop.py \
         "$seedbed" test s.yaml -j1 --restart --set duration=1000h \
-        --set 'clients.0.command=while :; do sleep 0.01; done'
+        --set 'clients.0.command=printf "pytest\n2 workers [9]\n.."; while :; do sleep 0.01; done'
     says 'interrupted; continue'
 done
