@@ -15,6 +15,7 @@ if MYPY:
 HOOKS = {
     "_pytest.runner": ("runners", "pytest"),
     "celery.app.task": ("marks", "celery"),
+    "django.core.mail.backends.locmem": ("django", "mails"),
     "django.test": ("django", "client"),
     "httpx": ("httpx", "transport"),
     "httpx2": ("httpx", "transport"),

@@ -170,15 +170,23 @@ try_variants(Sweep *sweep, GError **error)
 }
 
 bool
-sweep_goes_on(Sweep *sweep, const char *progress, const char *news)
+sweep_goes_on(Sweep *sweep, const char *progress)
 {
     sweep->first_ns = sweep->first_ns ?: real_clock_now() - sweep->began;
     sweep->progress.test = progress;
-    sweep->progress.news = news;
     report(sweep);
-    sweep->progress.test = sweep->progress.news = NULL;
+    sweep->progress.test = NULL;
     look_for_folder(sweep);
     return interrupts == 0 && sweep->status == 0;
+}
+
+void
+sweep_tell(Sweep *sweep, const char *news)
+{
+    if (sweep->options->progress != NULL) {
+        sweep->options->progress(sweep->options->user,
+                                 &(SweepProgress){.news = news, .test = ""});
+    }
 }
 
 /* Random faults say nothing about tests that do not pass without them. */

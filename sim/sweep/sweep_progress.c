@@ -27,6 +27,7 @@ sweep_progress_show(void *user, const SweepProgress *progress)
         (view->width == 0 || progress->test != NULL)) {
         sweep_progress_clear(view);
         fprintf(stderr, "%s\n", progress->news);
+        return;
     }
     if (view->quiet || progress->seconds - view->last <
                            (view->width > 0 ? REDRAW_SECONDS : LOG_SECONDS)) {
