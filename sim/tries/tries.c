@@ -15,6 +15,7 @@
 #include "sim/tries/try_queue.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"
+#include "sim/util/mask.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
 
@@ -185,7 +186,8 @@ tell(Tries *self, JsonNode *row)
             g_autofree char *text = g_strdup_printf(
                 "first %s: %.300s %.200s", level, json_read_text(one, "what"),
                 json_read_text(one, "cause"));
-            g_autofree char *news = commands_companion_clean(slice_text(text));
+            g_autofree char *news =
+                mask_text(commands_companion_clean(slice_text(text)));
             TriesProgress progress = self->progress;
 
             progress.news = news;

@@ -21,6 +21,8 @@
 
 /* The first wave has so many steps, and one more for so many exchanges. */
 #define WAVE_STEPS 32u
+/* A try costs about as much as a replay of so many exchanges. */
+#define TRY_EXCHANGES 100u
 /* The cost of a try is estimated from at least so many. */
 #define SAMPLE 8u
 
@@ -226,6 +228,8 @@ make_waves(TryQueue *self)
         [TRY_METHOD__LATE] = 32,        [TRY_METHOD__REPEAT] = 64,
         [TRY_METHOD__RESTART_APP] = 64, [TRY_METHOD__RESTART_STORE] = 64};
     unsigned gone[SCENARIO_EXPERIMENTS] = {0};
+    /* The survey gets no pass of its own if that costs more than all tries. */
+    bool splits = self->runs->tries->len > self->length / TRY_EXCHANGES;
 
     g_array_sort(self->turns, by_keys); /* it is stable */
     for (Turn *turn = FIRST, *head = turn; turn < END; turn++) {
@@ -239,7 +243,7 @@ make_waves(TryQueue *self)
         }
         turn->worth = (unsigned)(END - turn);
         turn->keys[PLACE] = self->length > 0 ? turn->try->moment->before : 0;
-        if (turn->keys[ROUND] == 0 && turn->keys[RANK] == OLD &&
+        if (splits && turn->keys[ROUND] == 0 && turn->keys[RANK] == OLD &&
             turn->keys[TRIED] <= head->keys[TRIED]) {
             continue; /* the survey is wave 0 */
         }
