@@ -29,7 +29,7 @@ findings_notes(const Finding *finding)
         return json_read_texts(finding->detail, "notes");
     }
     notes = g_ptr_array_new();
-    /* The headline begins with the host, such as "(api:1)", if that has a name. */
+    /* A host with a name begins the headline, as in "(api:1)". */
     host = g_strdup_printf(
         "%.*s | ", *finding->what == '(' ? (int)strcspn(finding->what, " ") : 0,
         finding->what);

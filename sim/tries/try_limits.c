@@ -313,10 +313,11 @@ why_unjudged(const TryRuns *runs)
     for (size_t i = 0; i < runs->seen->n_notes; i++) {
         open |= g_str_has_prefix(runs->seen->notes[i], "#transaction ");
     }
-    return open ? UNJUDGED
-               "they ran inside open transactions; let the tests commit"
-           : runs->seen->overlaps > 0 ? UNJUDGED
+    /* Parallel tests may only seem to share a transaction. */
+    return runs->seen->overlaps > 0 ? UNJUDGED
                "they overlapped; run the tests one by one"
+           : open ? UNJUDGED
+               "they ran inside open transactions; let the tests commit"
            : served ? UNJUDGED
                "their answers came before their work; let the handlers await it"
            : runs->unhooked && runs->requests->len > 0 ? UNJUDGED

@@ -7,8 +7,8 @@ set -eu
 cp -r "$srcdir/tests/frameworks/loopback" app
 
 in_parallel() {
-    tested 0 --set clients.0.variables.FIXED=1
-    says ' 0 bugs, 0 suspects'
+    tested 2 --set clients.0.variables.FIXED=1
+    says ' 0 bugs, 0 suspects.*they overlapped'
     says 'overlapped others'
 }
 

@@ -384,6 +384,7 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
     YamlNode *root = compose_tree_yaml(
         compose, workflow, "{services: {}, volumes: {}, x-job: {env: {}}}");
     YamlNode *services = root->items[0], *variables = root->items[2]->items[0];
+    const char *file = strstr(workflow->source, ".github/") ?: workflow->source;
     WorkflowScope scope = {
         compose,
         compose_tree_yaml(compose, root,
@@ -398,7 +399,8 @@ workflow_job_read(Compose *compose, const YamlNode *workflow)
     }
     compose_tree_set(compose, scope.contexts, "github.workspace", top);
     compose_tree_set(compose, scope.contexts, "github.job", job->key);
-    compose_tree_set(compose, scope.contexts, "github.workflow", compose_tree_text(workflow, "name") ?: strstr(workflow->source, ".github/") ?: workflow->source);
+    compose_tree_set(compose, scope.contexts, "github.workflow",
+                     compose_tree_text(workflow, "name") ?: file);
     COMPOSE_EACH (event, compose_tree_get(workflow, "on")) {
         COMPOSE_EACH (input, compose_tree_get(event, "inputs")) {
             define(&scope, "inputs.", input->key,

@@ -64,6 +64,7 @@ refuses 'found --matrix db.tag=14' -f $ci --job test --matrix db.tag=14
 expect 0 "$seedbed" translate -f $ci --job test --matrix db.tag=15 -- WHO=me true
 for part in '"db:15"' '"redis"' 'OWNER: "ann"' 'PRICE: ".5"' 'MORE: "1"' 'ready -U .OWNER' 'interval: 3 s' \
     'init: true' '5433:5432/tcp' 'PORT: "5433"' 'AGE: "old"' 'LEVEL: "job"' "WORD: \"it's\"" 'WHO: "me"' \
+    'GITHUB_JOB: .test' 'GITHUB_WORKSPACE: .*/app' 'RUNNER_OS: .Linux' 'RUNNER_ARCH: .X64' \
     ' CI: "true"' 'GITHUB_ACTIONS: "true"' "GITHUB_WORKFLOW: .$ci" 'secrets.TOKEN.*--log-driver'; do
     says "$part"
 done
