@@ -26,6 +26,28 @@ with_jest() {
     races
 }
 
+with_vitest() {
+    need_npm vitest vitest pg
+    node=$FRAMEWORKS/vitest/node # npm has chosen the newest Vitest for this Node.js
+    cp "$(command -v node)" "$node"
+    cat >app/line.test.ts <<'END'
+import http from 'node:http';
+import pg from 'pg';
+type Lines =
+  'that the compiler removes';
+const pool = new pg.Pool({ host: 'db', user: 'postgres' });
+await pool.query('CREATE TABLE orders (id int)');
+http.createServer(async (_, answer) => {
+  await pool.query('INSERT INTO orders VALUES (1)').catch(() => {});
+  answer.end();
+}).listen(8000);
+test('orders', () => fetch('http://127.0.0.1:8000/orders', { method: 'POST' }));
+END
+    with_postgres "ln -s $FRAMEWORKS/vitest/node_modules . && $node node_modules/.bin/vitest run --globals --no-cache line"
+    tested 1 --strict
+    says 'answers 200, but.*line.test.ts:8\)'
+}
+
 with_go() {
     command -v go >/dev/null || need_debian golang-go
     (cd app && go mod init orders && go get github.com/lib/pq@v1.10.9 && go vet && go test -c)
@@ -48,7 +70,7 @@ with_spring() {
     half_done /orders
 }
 
-[ $# -gt 0 ] || set -- jest go spring
+[ $# -gt 0 ] || set -- jest vitest go spring
 for runner; do
     "with_$runner"
 done

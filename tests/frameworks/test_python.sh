@@ -5,7 +5,7 @@
 set -eu
 . "${srcdir:-.}/tests/frameworks/common.sh"
 need_pip python 'django==5.2.*' djangorestframework pytest pytest-django 'psycopg[binary]' \
-    psycopg2-binary asyncpg pymysql flask 'sqlalchemy[asyncio]' fastapi httpx celery
+    psycopg2-binary asyncpg pymysql flask flask-sqlalchemy 'sqlalchemy[asyncio]' fastapi httpx celery
 python="PYTHONPATH=$FRAMEWORKS/python DJANGO_SETTINGS_MODULE=settings python3"
 
 # TESTS ROUTE...
@@ -17,7 +17,7 @@ finds() {
     says " $count tests passed"
 }
 
-[ $# -gt 0 ] || set -- django hashes sqlite mysql rest sqlalchemy django-races sqlalchemy-races
+[ $# -gt 0 ] || set -- django hashes sqlite mysql rest sqlalchemy django-races sqlalchemy-races harness mails
 for part; do
     rm -rf app
     cp -r "$srcdir/tests/frameworks/django" app
@@ -57,6 +57,19 @@ for part; do
         cp "$srcdir/tests/frameworks/sqlalchemy/test_shop.py" app
         with_postgres "$python -m pytest -p no:django test_shop.py"
         finds 3 /flask /transport /starlette
+        ;;
+    harness)
+        cp "$srcdir/tests/frameworks/sqlalchemy/test_harness.py" app
+        with_postgres "$python -m pytest -p no:django test_harness.py"
+        tested 0
+        says ' 0 suspects. 2 tests passed'
+        says_not 'hooks|open transaction'
+        ;;
+    mails)
+        with_postgres "$python -m django test test_mails"
+        experiment='twins: on, faults' && tested 1 && experiment=faults
+        says '^BUG +POST /remind twice at once: .* mail arrives 2 times'
+        says ' 1 bug, 1 suspect'
         ;;
     django-races)
         with_postgres "$python -m django test test_races"
