@@ -18,7 +18,11 @@ const runners = {
     };
   },
   jest(load) {
-    load('jest-watcher').TestWatcher.prototype.isInterrupted = ends;
+    load('jest-watcher').TestWatcher.prototype.isInterrupted = ends; // between files
+    const environment = load('jest-environment-node');
+    (environment.default || environment).prototype.handleTestEvent = (/** @type {any} */ event) => {
+      if (/^(test|run_describe)_start$/.test(event.name) && ends()) (event.test || event.describeBlock).mode = 'skip';
+    };
   },
 };
 
