@@ -18,9 +18,11 @@ const runners = {
     };
   },
   jest(load) {
-    load('jest-watcher').TestWatcher.prototype.isInterrupted = ends; // between files
+    let over = false; // Jest drops the results of the file that it interrupts
+    load('jest-watcher').TestWatcher.prototype.isInterrupted = () => over;
     const environment = load('jest-environment-node');
     (environment.default || environment).prototype.handleTestEvent = (/** @type {any} */ event) => {
+      if (event.name === 'setup') over = ends();
       if (/^(test|run_describe)_start$/.test(event.name) && ends()) (event.test || event.describeBlock).mode = 'skip';
     };
   },

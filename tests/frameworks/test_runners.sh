@@ -22,4 +22,5 @@ for command in 'python3 -m unittest' "PYTHONPATH=$FRAMEWORKS/runners-python pyth
     with_postgres "$command"
     expect 1 "$seedbed" run s.yaml --plan plan.yaml --no-out
     says ' 0 passed, [23] failed'
+    says_not seedbed-marks
 done

@@ -61,7 +61,7 @@ static const struct {
 /* clang-format off */
 /* Requests that also fail on Linux, or that no program depends on. */
 static const char *const ignored[] = {
-    "/dev/fd/*", "/dev/log", "/dev/mqueue/*", "/dev/pts/*", "/dev/shm/*",
+    "/dev/fd/*", "/dev/log", "/dev/mqueue/*", "/dev/pts/*", "/dev/seedbed-*", "/dev/shm/*",
     "/dev/tty", "/etc/gai.conf", "/etc/host.conf", "/etc/ld.so.*",
     "/etc/gnutls/config", "/etc/terminfo",
     "/proc/*/fd/*", "/run/*", "/sys/fs/selinux", "/usr/local/lib/python3*",
