@@ -10,6 +10,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
+#include "sim/tries/try_judge.h"
 #include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 
@@ -251,6 +252,7 @@ take_routes(Findings *findings, sqlite3_stmt *row)
 static void
 take_unconfirmed(Findings *findings, sqlite3_stmt *row)
 {
+    findings->unconfirmed += NUMBER(0);
     json_object_set_int_member(
         try_limits_add(json_node_get_array(findings->limits), "unconfirmed", "",
                        "%" PRIu64
@@ -324,9 +326,10 @@ static const Query queries[] = {
      "  WHERE request > 0 GROUP BY 1, 2, 4 ORDER BY 3 DESC, 2"},
     {take_routes, "SELECT sum(surveyed), count(*) FROM " TRIES_ROUTES},
     {take_unconfirmed,
-     "SELECT count(*), ifnull(min(nullif(test_request, '')), statement), what"
-     "  FROM request_tries JOIN requests USING(request)"
-     "  WHERE outcome = 'unconfirmed' GROUP BY what"},
+     "SELECT count(*), ifnull(min(nullif(test_request, '')), statement),"
+     "  iif(kind = '', what, '" TRY_JUDGE_DEFERRED "')"
+     "  FROM request_tries AS own JOIN requests USING(request)"
+     "  WHERE outcome = 'unconfirmed' OR " TRIES_UNPROVEN("2") " GROUP BY 3"},
     {take_missed,
      "SELECT method, sum(tries), max(tries), what FROM (SELECT what,"
      "  experiment(fault) AS method, count(*) AS tries FROM request_tries"
@@ -654,7 +657,7 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
     }
     g_array_sort(findings->all, by_level); /* it is stable */
     findings->partial = findings->left + findings->outcomes[FINDINGS_ERROR] +
-                                findings->outcomes[FINDINGS_UNCONFIRMED] >
+                                findings->unconfirmed >
                             0 ||
                         findings->reached < findings->requests->len;
     for (unsigned i = 0; json_read_item(findings->limits, i); i++) {

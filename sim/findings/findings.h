@@ -68,6 +68,7 @@ typedef struct Findings {
     uint64_t reached;          /* requests at which a fault struck */
     uint64_t inferred;         /* other requests, whose result is inferred */
     uint64_t routes, surveyed; /* routes that write */
+    uint64_t unconfirmed;      /* tries, also those whose tests were not run */
     uint64_t fresh, fresh_reached; /* new requests */
     bool unrecorded; /* no record tells whether some untried request is new */
     bool partial;    /* a try was not judged, or a request got no fault */

@@ -273,8 +273,7 @@ put_next(GString *out, const Findings *findings)
     put_command(out, "accept",
                 entries->len + findings->red > 0 ? part->folder : NULL);
     if (findings->interrupted ||
-        (findings->left + findings->outcomes[FINDINGS_UNCONFIRMED] > 0 &&
-         part->own_shards == 1)) {
+        (findings->left + findings->unconfirmed > 0 && part->own_shards == 1)) {
         g_string_append_printf(out, "continue %s --resume\n",
                                part->options.command);
     }

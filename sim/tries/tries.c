@@ -78,9 +78,10 @@ work_on(void *data, GByteArray *reply)
         g_autoptr(JsonNode) row = try_judge_one(
             self->runs, self->batch[i], self->progress.thorough, self->memory);
 
-        /* The try has a row already, which says as much. */
+        /* Such a result must not replace the try's earlier row. */
         if (self->batch[i]->effort == TRY_PROVE
-                ? g_str_equal(json_read_text(row, "outcome"), "error")
+                ? reader_is_among(json_read_text(row, "outcome"),
+                                  "error missed")
                 : self->progress.thorough &&
                       !reader_is_among(json_read_text(row, "outcome"),
                                        "bug suspect unconfirmed")) {
@@ -180,7 +181,7 @@ tell(Tries *self, JsonNode *row)
         const char *level = json_read_text(one, "level");
         unsigned weight = g_str_equal(level, "bug") ? 2 : 1;
 
-        self->found = true;
+        self->found |= json_read_text(one, "detail")[0] != '\0';
         if (weight > self->told &&
             !try_judge_accepts(self->runs, one, json_read_text(one, "route"))) {
             g_autofree char *text = g_strdup_printf(
@@ -237,6 +238,10 @@ take(Tries *self, const PoolAnswer *answer)
         }
     }
     if (self->example == NULL) {
+        if (self->error == NULL && try_queue_is_long(self->queue)) {
+            (void)results_known_match_tries(
+                self->results, self->options->run->known, &self->error);
+        }
         try_queue_end(self->queue, answer->id,
                       (unsigned)(self->progress.done - done));
         self->progress.total =

@@ -35,6 +35,14 @@
     "  USING(request) WHERE fault = 'lost-request' AND stretch = own.stretch"  \
     "  AND place " side " own.place ORDER BY place " order " LIMIT 1)"
 
+/* SQL about `own`, a row of request_tries: it has an `unproven` of at least
+ * @least, and its kind is no open bug yet. */
+#define TRIES_UNPROVEN(least)                                                  \
+    "(iif(json_valid(detail), json_extract(detail, '$.unproven'), 0) "         \
+    ">= " least                                                                \
+    "  AND NOT EXISTS(SELECT 1 FROM try_symptoms WHERE kind = own.kind"        \
+    "    AND entry = 0 AND level = 'bug'))"
+
 /* SQL for a table with a row for each writing route. The survey lists the
  * requests that get `closed`, and as negative numbers those that get twins. */
 #define TRIES_ROUTES                                                           \
@@ -43,7 +51,7 @@
     "    AS struck,"                                                           \
     "  max(iif(planned.value < 0, ifnull(outcome, 'not tried'), ''))"          \
     "    AS twins, count(nullif(outcome, 'error')) = count(*) AND"             \
-    "    max(outcome <> 'missed') AS surveyed"                                 \
+    "    min(outcome <> 'missed' OR fault = 'twins') AS surveyed"              \
     "  FROM sweep, json_each(iif(json_valid(sweep.value), sweep.value,"        \
     "    '{}'), '$.survey') AS planned"                                        \
     "  CROSS JOIN requests ON requests.request = abs(planned.value)"           \

@@ -340,6 +340,18 @@ takes_place(const Retest *self, const TryRequest *request, JsonNode *own,
                       has(own, "statement", request->statement));
 }
 
+static bool
+shows_finding(const Retest *self, JsonNode *row)
+{
+    JsonNode *symptom;
+    bool shows = false;
+
+    EACH (symptom, json_read_member(row, "symptoms")) {
+        shows |= is_finding(self, symptom, false);
+    }
+    return shows;
+}
+
 /* If only tests beyond the horizon have shown the finding, they must run. */
 static JsonNode *
 row_of(const Retest *self, Try try, Nearness nearness, bool thorough)
@@ -353,7 +365,10 @@ row_of(const Retest *self, Try try, Nearness nearness, bool thorough)
                             thorough ? empty : self->memory);
     }
     try.effort = TRY_PROVE;
-    return row != NULL && !has(row, "outcome", "unconfirmed")
+    return row != NULL && !has(row, "outcome", "unconfirmed") &&
+                   (nearness > CHANGED ||
+                    json_read_number(row, "unproven") < 2 ||
+                    shows_finding(self, row))
                ? g_steal_pointer(&row)
                : try_judge_one(self->runs, &try, thorough, empty);
 }

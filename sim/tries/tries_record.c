@@ -28,7 +28,8 @@ static const char of_database[] = RESULTS_SYMPTOMS
     "          'own', mine AND entry = 0, 'shown', shown))"
     "        FROM owned WHERE request = try.request AND fault = try.fault))"
     "      FROM request_tries AS try WHERE request = requests.request"
-    "      AND outcome NOT IN ('missed', 'error')))) FROM requests))"
+    "      AND outcome NOT IN ('missed', 'error', 'unconfirmed')))) FROM "
+    "requests))"
     "  WHERE EXISTS(SELECT 1 FROM owned WHERE mine AND entry = 0)";
 
 /* An archive of an older build has one try, and the requests around it. Only

@@ -164,9 +164,17 @@ can_wait(Trial *self, JsonObject *memory)
     g_autoptr(JsonNode) symptoms = NULL;
     JsonNode *one;
 
-    self->place = try_record_text(self->arena, "%s %s %s %s", try->fault->name,
-        is_fault ? try->request->statement : self->ruling.awaited ?: self->ruling.signs,
-        is_fault ? try->request->write : "", quick != NULL && quick->answer != NULL ? quick->answer->status : "");
+    if (!is_fault) {
+        self->place = self->ruling.awaited ?: self->ruling.signs;
+    } else {
+        self->place = try_record_text(
+            self->arena, "%s %s %s %zu", try->request->statement,
+            try->request->write,
+            quick != NULL && quick->answer != NULL ? quick->answer->status : "",
+            quick != NULL ? quick->n_exits : 0);
+    }
+    self->place =
+        try_record_text(self->arena, "%s %s", try->fault->name, self->place);
     self->glimpse = try_record_text(self->arena, "%s\n%s", self->place,
                                     is_fault ? self->ruling.signs : "");
     one = json_object_get_member(memory, self->glimpse)
@@ -319,6 +327,21 @@ story_of(const Trial *self, const TryObservation *seen)
     return story;
 }
 
+/* Returns 1 if the tests have passed up to the horizon, 2 if they were not run,
+ * and 0 if a long proof would add nothing. */
+static int
+unproven_of(const Trial *self)
+{
+    const TryObservation *whole = try_record_find(
+        &self->evidence, TRY_EXPERIMENT__WHOLE, TRY_SIDE__TRIED);
+
+    if (whole == NULL || whole->n_failures > 0 ||
+        !try_order_has_horizon(self->try)) {
+        return 0;
+    }
+    return self->unconfirmed != NULL ? 2 : self->ruling.n_symptoms > 0;
+}
+
 /* The run of a finding ends with the tests if they show it. Otherwise it is cut
  * after the request. */
 static void
@@ -342,8 +365,7 @@ add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
                                (gint64)self->try->moment->before);
     if (try_order_has_horizon(self->try)) {
         json_object_set_int_member(detail, "horizon", 1);
-        json_object_set_int_member(detail, "unproven",
-                                   whole != NULL && whole->n_failures == 0);
+        json_object_set_int_member(detail, "unproven", unproven_of(self));
     }
     if (!symptom->fails_tests) {
         json_object_set_int_member(
@@ -421,8 +443,8 @@ shared_of(const Trial *self)
     }
     json_object_set_string_member(
         row, "outcome", unconfirmed ? "unconfirmed" : ruling->outcome);
-    json_object_set_string_member(row, "what",
-                                  ruling->error ?: unconfirmed ?: ruling->missed ?: "");
+    json_object_set_string_member(
+        row, "what", (ruling->error ?: unconfirmed) ?: (ruling->missed ?: ""));
     json_object_set_string_member(row, "error", ruling->error ?: "");
     json_object_set_int_member(row, "back", tried != NULL && tried->back);
     return json_node_init_object(json_node_alloc(), row);
@@ -432,16 +454,20 @@ static const char *
 symptom_key(const Trial *self, size_t index)
 {
     const TrySymptom *one = self->ruling.symptoms[index];
+    g_autoptr(JsonNode) json = try_record_json(one);
 
-    return try_record_text(self->arena, "%s %s %d", one->level, one->kind,
-                           one->rank);
+    json_object_set_string_member(json_node_get_object(json), "cause",
+                                  self->cause);
+    return try_record_text(self->arena, "%s %s %d %d", one->level, one->kind,
+                           one->rank,
+                           try_judge_accepts(self->runs, json, one->route));
 }
 
 /* A further detail of a finding would only cost a new folder. */
 static bool
 needs_detail(const Trial *self, JsonObject *memory, size_t index)
 {
-    return !try_order_has_horizon(self->try) || self->unconfirmed != NULL ||
+    return !try_order_has_horizon(self->try) ||
            !json_object_has_member(memory, symptom_key(self, index));
 }
 
@@ -512,7 +538,7 @@ try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
     root = alike != NULL ? json_read_parse(json_node_get_string(alike))
                          : shared_of(&self);
     row = json_node_get_object(root);
-    if (alike == NULL) {
+    if (alike == NULL && try->effort != TRY_PROVE) {
         g_autofree char *text = json_to_string(root, FALSE);
 
         add_memo(&self, memory, row, text);
@@ -533,6 +559,13 @@ try_judge_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
                 row, highest[k],
                 json_node_copy(json_read_member(one, highest[k])));
         }
+    }
+    json_object_set_int_member(row, "unproven", unproven_of(&self));
+    if (json_read_text(root, "detail")[0] == '\0' &&
+        (try->effort == TRY_PROVE || unproven_of(&self) != 0)) {
+        json_object_set_string_member(
+            row, "detail",
+            try_record_text(&arena, "{\"unproven\":%d}", unproven_of(&self)));
     }
     json_object_set_int_member(row, "request", (gint64)request->key);
     json_object_set_string_member(row, "fault", try->fault->name);

@@ -42,7 +42,7 @@ typedef struct TryFault {
 /* How far a try goes, if its moment has a horizon. */
 typedef enum TryEffort {
     TRY_CONFIRM, /* up to the horizon */
-    TRY_GLANCE,  /* likewise, unless it first looks like a confirmed try */
+    TRY_GLANCE,  /* as far, but it may be left unconfirmed */
     TRY_PROVE,   /* to the end of the tests */
 } TryEffort;
 
@@ -70,7 +70,10 @@ typedef struct Try {
 static inline bool
 try_order_has_horizon(const Try *try)
 {
-    return (try->late != NULL ? try->request->moments : try->moment)->horizon != 0 && try->effort != TRY_PROVE;
+    const TryMoment *near =
+        try->late != NULL ? try->request->moments : try->moment;
+
+    return near->horizon != 0 && try->effort != TRY_PROVE;
 }
 
 /* Returns an array of Try, the most promising first. The caller owns it. It

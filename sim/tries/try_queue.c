@@ -19,7 +19,7 @@
 #include "sim/tries/try_rows.h"
 #include "sim/util/real_clock.h"
 
-/* The first wave has so many steps, and one more for so many exchanges. */
+/* The steps of the first wave. A long suite adds its length divided by this. */
 #define WAVE_STEPS 32u
 /* A try costs about as much as a replay of so many exchanges. */
 #define TRY_EXCHANGES 100u
@@ -29,12 +29,14 @@
 /* The keys of the order, and the values of the first. */
 enum { RANK, WAVE, PLACE, STAGE, TRIED, ROUND, SPREAD, TIME, DEPTH, KEYS };
 enum { UNSEEN, STILL_NEW, CHANGED, NEW_RARE, FINDING, OLD };
+/* Waves have even numbers. A sequel adds one of these to that of its try. */
+enum { AFTER_THIS = 1, IN_NEXT = 2, AFTER_TWO_MORE = 5 };
 
 typedef struct Turn {
     const Try *try;
     TryRound round;
     bool skipped, is_sequel;
-    bool passed;    /* the present pass has no time for it */
+    bool put_off;   /* the present pass has no time for it */
     unsigned worth; /* if time is short, the highest of a wave are made */
     uint64_t job;   /* that makes it now, or 0 */
     uint64_t keys[KEYS];
@@ -62,21 +64,20 @@ struct TryQueue {
     GPtrArray *copies;            /* of tries, with their efforts */
     GString *proofs;              /* SQL: the rows that have got a long proof */
     unsigned length;              /* of a long suite, in exchanges; else 0 */
-    /* For the pace: the real time at the start, the tries and the exchanges
-     * since then, and the exchange of the latest try. */
-    uint64_t began, made, way;
-    unsigned at;
+    uint64_t began;               /* in real time */
+    uint64_t made, way;           /* tries and replayed exchanges since then */
+    unsigned at;                  /* the exchange of the latest try */
 };
 
 /* The bounds of the turns. */
 #define FIRST (&g_array_index(self->turns, Turn, 0))
 #define END   (FIRST + self->turns->len)
 /* SQL, for try_rows_has(). */
-#define STRUCK "outcome NOT IN ('missed', 'error', 'unconfirmed')"
-#define UNPROVEN                                                               \
-    "(outcome = 'unconfirmed' OR outcome = 'suspect'"                          \
-    "  AND instr(detail, '\"unproven\":1') AND (SELECT min(entry) = 0"         \
-    "  AND min(level) <> 'bug' FROM try_symptoms WHERE kind = own.kind))"
+#define STRUCK   "outcome NOT IN ('missed', 'error', 'unconfirmed')"
+#define UNPROVEN "(outcome = 'unconfirmed' OR " TRIES_UNPROVEN("1") ")"
+#define UNACCEPTED                                                             \
+    "EXISTS(SELECT 1 FROM try_symptoms WHERE entry = 0"                        \
+    "  AND (request, fault) = (own.request, own.fault))"
 
 static Route *
 route_of(const TryQueue *self, const TryRequest *request)
@@ -276,13 +277,13 @@ add_sequel(TryQueue *self, Turn turn)
     turn.worth = 0;
     if (try_rows_has(self->results, &try, "what = '" TRY_JUDGE_ALIKE "'")) {
         try.effort = TRY_CONFIRM;
-        turn.keys[WAVE] += 2;
+        turn.keys[WAVE] += IN_NEXT;
         turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;
     } else if (try_rows_has(self->results, &try, UNPROVEN)) {
-        g_autofree char *is_first =
-            g_strdup_printf("kind NOT IN (SELECT kind FROM request_tries WHERE "
-                            "(request, fault) IN (VALUES %s))",
-                            self->proofs->str);
+        g_autofree char *is_first = g_strdup_printf(
+            UNACCEPTED " AND kind NOT IN (SELECT kind FROM request_tries WHERE "
+                       "(request, fault) IN (VALUES %s))",
+            self->proofs->str);
         bool defers = try_runs_defers(self->runs, turn.try);
 
         if (try_rows_has(self->results, &try, is_first)) {
@@ -290,7 +291,10 @@ add_sequel(TryQueue *self, Turn turn)
                                    (long long)try.request->key,
                                    try.fault->name);
             turn.keys[RANK] = defers ? turn.keys[RANK] : OLD;
-            turn.keys[WAVE] += defers ? 1 : 5;
+            turn.keys[WAVE] += defers ? AFTER_THIS : AFTER_TWO_MORE;
+        } else if (try_rows_has(self->results, &try, "kind = ''")) {
+            turn.keys[WAVE] +=
+                turn.keys[RANK] < OLD ? AFTER_THIS : AFTER_TWO_MORE;
         } else if (defers) {
             turn.keys[RANK] = OLD + 1;
         } else {
@@ -352,12 +356,13 @@ try_queue_new(const TryRuns *runs, const SweepOptions *options,
         if (try->stretch % options->shards + 1 != options->shard) {
             continue;
         }
-        if (thorough ? try->round < TRY_SECOND &&
-                           try->request->forerunners < TRY_ORDER_FORERUNNERS &&
-                           !try->request->own &&
-                           try->fault->method == TRY_METHOD__FAULTS &&
-                           try_rows_has(results, try, "kind = ''")
-                     : !try_rows_has(results, try, "outcome <> 'error'")) {
+        if (thorough
+                ? try->round < TRY_SECOND &&
+                      try->request->forerunners < TRY_ORDER_FORERUNNERS &&
+                      !try->request->own &&
+                      try->fault->method == TRY_METHOD__FAULTS &&
+                      try_rows_has(results, try, "kind = '' AND detail = ''")
+                : !try_rows_has(results, try, "outcome <> 'error'")) {
             g_hash_table_add(self->open, try);
         }
         add_turn(self, &history, try, try->round);
@@ -465,7 +470,7 @@ has_time(const TryQueue *self, const Turn *turn, uint64_t left)
            left - MIN(time_of(self, last - self->at), left / 3 * 2);
 }
 
-/* Begins another pass if the first wave has only turns that were passed. */
+/* Begins another pass if the first wave has only turns that were put off. */
 static void
 turn_back(TryQueue *self)
 {
@@ -474,22 +479,22 @@ turn_back(TryQueue *self)
     for (const Turn *turn = FIRST; turn < END; turn++) {
         if (turn->job == 0 && is_left(self, turn)) {
             head = head ?: turn;
-            if (!turn->passed && is_in_wave(turn, head)) {
+            if (!turn->put_off && is_in_wave(turn, head)) {
                 return;
             }
         }
     }
     for (Turn *turn = FIRST; turn < END; turn++) {
-        turn->passed = false;
+        turn->put_off = false;
     }
 }
 
-/* A long proof needs time for the whole suite. */
+/* A long proof needs time for the whole suite, and so does its folder. */
 static bool
 is_needless(const TryQueue *self, const Turn *turn, uint64_t left)
 {
     return turn->try->effort == TRY_PROVE
-               ? left < self->runs->baseline.wall_ns ||
+               ? left < 2 * self->runs->baseline.wall_ns ||
                      !try_rows_has(self->results, turn->try, UNPROVEN)
                : turn->round != turn->try->postponed &&
                      is_predicted(self, turn->try);
@@ -507,7 +512,7 @@ try_queue_next(TryQueue *self, uint64_t job, uint64_t left,
     for (Turn *turn = FIRST; turn < END && count < TRY_QUEUE_BATCH; turn++) {
         const Try *try = turn->try;
 
-        if (turn->job != 0 || turn->passed || !is_left(self, turn)) {
+        if (turn->job != 0 || turn->put_off || !is_left(self, turn)) {
             continue;
         }
         if (first != NULL &&
@@ -520,8 +525,8 @@ try_queue_next(TryQueue *self, uint64_t job, uint64_t left,
             continue;
         }
         turn->skipped = is_needless(self, turn, left);
-        turn->passed = !turn->skipped && !has_time(self, turn, left);
-        if (!turn->skipped && !turn->passed) {
+        turn->put_off = !turn->skipped && !has_time(self, turn, left);
+        if (!turn->skipped && !turn->put_off) {
             self->way += try->moment->from -
                          (try->moment->from >= self->at ? self->at : 0);
             self->at = try->moment->from;

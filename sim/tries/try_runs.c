@@ -563,7 +563,8 @@ try_runs_new(const RunOptions *run, bool own, unsigned jobs, TryRunsGoOn go_on,
         try_order_list(runs->requests, runs->lates, false, runs->scenario);
     runs->routine = try_requests_routine(runs->requests);
     for (size_t i = 0; i < runs->seen->n_notes; i++) {
-        runs->ends |= g_str_has_prefix(runs->seen->notes[i], "#ends ");
+        runs->ends |= runs->baseline.commands.tests_passed > 0 &&
+                      g_str_has_prefix(runs->seen->notes[i], "#ends ");
     }
     runs->base = SIM_NEVER;
     for (unsigned i = 0; i < runs->tries->len; i++) {

@@ -54,7 +54,11 @@ try 1 --set clients.0.variables.FAR=1
 grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
 fails 1
 
-# So is any damage if no hook can end the runner.
+# An accepted bug does not stand in for the proof at another route.
+try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west' --set clients.0.variables.FAR=1
+says '^BUG +POST /west'
+
+# Any damage is a suspect first if no hook can end the runner.
 try 1 --set clients.0.variables.SEEDBED_HOOKS=off
 grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
 fails 2

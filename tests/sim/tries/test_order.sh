@@ -86,7 +86,7 @@ results out >whole
 only 1 "rowid <= (SELECT json_extract(value, '$.tries') FROM sweep WHERE name = 'test_covered')"
 says '^VIOLATED.* 10 faults at 9 of 11 requests. Inferred 2 more requests.'
 only 0 'rowid IN (1, 2, 7, 10)'
-says '^PASS.* Inferred 1 more request. The pass is partial. No record tells'
+says '^PASS.* Inferred 1 more request. Surveyed 0 of 1 writing route. The pass is partial. No record tells'
 grep -q 'title="inferred"' judged/report.html || fail "the page hides the inference"
 sqlite3 out/results.sqlite "UPDATE request_tries SET outcome = 'missed' WHERE rowid < 3"
 only 1 'rowid < 5'
