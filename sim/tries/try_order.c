@@ -257,29 +257,39 @@ by_round(gconstpointer one, gconstpointer other)
 }
 
 /* Each writing route loses the answer to each commit, and gets twins once.
- * Routes with several commits come first. */
+ * Refused calls add only the commits that others lack. Routes with several
+ * commits come first. */
 static void
 choose_survey(GArray *tries)
 {
     g_autoptr(GHashTable) commits = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) seen =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GHashTable) raced = g_hash_table_new(g_str_hash, g_str_equal);
 
-    for (unsigned i = 0; i < 2 * tries->len; i++) {
+    for (unsigned i = 0; i < 3 * tries->len; i++) {
         Try *try = &g_array_index(tries, Try, i % tries->len);
+        unsigned pass = i / tries->len;
         char *route = (char *)try->request->test_request;
         unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(commits, route));
 
         if (route[0] == '\0' || try->request->is_setup) {
             continue;
         }
-        if (i >= tries->len) {
+        if (pass == 2) {
             try->surveys |= try->fault->heals == TRY_HEALS_LEVEL &&
                             g_hash_table_add(raced, route);
             try->staleness = try->surveys ? count < 2 : try->staleness;
         } else if (try->fault == &faults[CLOSED] &&
-                   try->request->role == READER_COMMITS) {
-            try->surveys = true;
-            g_hash_table_insert(commits, route, GUINT_TO_POINTER(count + 1));
+                   try->request->role == READER_COMMITS &&
+                   pass == (try->moment->asker == 0)) {
+            try->surveys =
+                g_hash_table_add(seen,
+                                 g_strjoin("\n", route, try->request->statement,
+                                           try->request->write, NULL)) ||
+                pass == 0;
+            g_hash_table_insert(commits, route,
+                                GUINT_TO_POINTER(count + try->surveys));
         }
     }
 }

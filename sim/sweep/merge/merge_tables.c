@@ -101,7 +101,7 @@ static const char helpers[] =
     "CREATE TEMP TABLE shown(part, kind, request, fault);"
     "CREATE TEMP TRIGGER better_try BEFORE INSERT ON request_tries BEGIN"
     "  DELETE FROM request_tries WHERE request = new.request"
-    "  AND fault = new.fault AND (outcome = 'error' OR"
+    "  AND fault = new.fault AND (outcome IN ('error', 'unconfirmed') OR"
     "    (new.outcome = 'bug', new.kind <> '', new.detail <> '')"
     "    > (outcome = 'bug', kind <> '', detail <> ''));"
     "END;"
