@@ -329,7 +329,7 @@ static const Query queries[] = {
      "SELECT count(*), ifnull(min(nullif(test_request, '')), statement),"
      "  iif(kind = '', what, '" TRY_JUDGE_DEFERRED "')"
      "  FROM request_tries AS own JOIN requests USING(request)"
-     "  WHERE outcome = 'unconfirmed' OR " TRIES_UNPROVEN("2") " GROUP BY 3"},
+     "  WHERE " TRIES_UNPROVEN " GROUP BY 3"},
     {take_missed,
      "SELECT method, sum(tries), max(tries), what FROM (SELECT what,"
      "  experiment(fault) AS method, count(*) AS tries FROM request_tries"

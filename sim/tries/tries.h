@@ -35,11 +35,14 @@
     "  USING(request) WHERE fault = 'lost-request' AND stretch = own.stretch"  \
     "  AND place " side " own.place ORDER BY place " order " LIMIT 1)"
 
-/* SQL about `own`, a row of request_tries: it has an `unproven` of at least
- * @least, and its kind is no open bug yet. */
-#define TRIES_UNPROVEN(least)                                                  \
-    "(iif(json_valid(detail), json_extract(detail, '$.unproven'), 0) "         \
-    ">= " least                                                                \
+/* SQL about `own`, a row of request_tries: it has a symptom that is not
+ * accepted; a longer try could still change the verdict. */
+#define TRIES_UNACCEPTED                                                       \
+    "EXISTS(SELECT 1 FROM try_symptoms WHERE entry = 0"                        \
+    "  AND (request, fault) = (own.request, own.fault))"
+#define TRIES_UNPROVEN                                                         \
+    "(outcome = 'unconfirmed' OR iif(json_valid(detail),"                      \
+    "  json_extract(detail, '$.unproven'), 0) >= 2 - " TRIES_UNACCEPTED        \
     "  AND NOT EXISTS(SELECT 1 FROM try_symptoms WHERE kind = own.kind"        \
     "    AND entry = 0 AND level = 'bug'))"
 

@@ -273,7 +273,7 @@ choose_survey(GArray *tries)
         char *route = (char *)try->request->test_request;
         unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(commits, route));
 
-        if (route[0] == '\0' || try->request->is_setup) {
+        if (route[0] == '\0') {
             continue;
         }
         if (pass == 2) {

@@ -73,11 +73,7 @@ struct TryQueue {
 #define FIRST (&g_array_index(self->turns, Turn, 0))
 #define END   (FIRST + self->turns->len)
 /* SQL, for try_rows_has(). */
-#define STRUCK   "outcome NOT IN ('missed', 'error', 'unconfirmed')"
-#define UNPROVEN "(outcome = 'unconfirmed' OR " TRIES_UNPROVEN("1") ")"
-#define UNACCEPTED                                                             \
-    "EXISTS(SELECT 1 FROM try_symptoms WHERE entry = 0"                        \
-    "  AND (request, fault) = (own.request, own.fault))"
+#define STRUCK "outcome NOT IN ('missed', 'error', 'unconfirmed')"
 
 static Route *
 route_of(const TryQueue *self, const TryRequest *request)
@@ -195,7 +191,9 @@ add_turn(TryQueue *self, TryHistory *history, Try *try, TryRound round)
         &(Turn){
             try, round,
             .keys = {rank, 0, 0, stage, rank == OLD ? self->tried[round] : 0,
-                     self->length > 0 && try->surveys ? 0 : 1 + round,
+                     self->length > 0 && try->surveys && round != TRY_LAST
+                         ? 0
+                         : 1 + round,
                      self->length > 0
                          ? (uint64_t)try->staleness << 32 |
                                (uint32_t)text_key(self->runs->options.seed,
@@ -264,7 +262,7 @@ make_waves(TryQueue *self)
 
 /* Adds a sequel if the result of @turn needs one. Where the tests have passed
  * up to the horizon, a long proof seldom tells more. Where they have not run,
- * a finding's first proof is urgent, and those at other routes come last. */
+ * a finding's first proof is urgent. Those at its other routes come last. */
 static void
 add_sequel(TryQueue *self, Turn turn)
 {
@@ -279,10 +277,11 @@ add_sequel(TryQueue *self, Turn turn)
         try.effort = TRY_CONFIRM;
         turn.keys[WAVE] += IN_NEXT;
         turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;
-    } else if (try_rows_has(self->results, &try, UNPROVEN)) {
+    } else if (try_rows_has(self->results, &try, TRIES_UNPROVEN)) {
         g_autofree char *is_first = g_strdup_printf(
-            UNACCEPTED " AND kind NOT IN (SELECT kind FROM request_tries WHERE "
-                       "(request, fault) IN (VALUES %s))",
+            TRIES_UNACCEPTED
+            " AND kind NOT IN (SELECT kind FROM request_tries WHERE "
+            "(request, fault) IN (VALUES %s))",
             self->proofs->str);
         bool defers = try_runs_defers(self->runs, turn.try);
 
@@ -295,10 +294,8 @@ add_sequel(TryQueue *self, Turn turn)
         } else if (try_rows_has(self->results, &try, "kind = ''")) {
             turn.keys[WAVE] +=
                 turn.keys[RANK] < OLD ? AFTER_THIS : AFTER_TWO_MORE;
-        } else if (defers) {
-            turn.keys[RANK] = OLD + 1;
         } else {
-            return;
+            turn.keys[RANK] = OLD + 1;
         }
     } else {
         return;
@@ -495,7 +492,7 @@ is_needless(const TryQueue *self, const Turn *turn, uint64_t left)
 {
     return turn->try->effort == TRY_PROVE
                ? left < 2 * self->runs->baseline.wall_ns ||
-                     !try_rows_has(self->results, turn->try, UNPROVEN)
+                     !try_rows_has(self->results, turn->try, TRIES_UNPROVEN)
                : turn->round != turn->try->postponed &&
                      is_predicted(self, turn->try);
 }

@@ -40,14 +40,14 @@ if sys.argv[1] == "tests":
     class Tests(unittest.TestCase):
         pass
 
-    # With FAR, only the last tests read what was written.
+    # With FAR, only the last test reads, and only what the last route has written.
     routes, far = list(enumerate(os.environ["ROUTES"].split(), 1)), "FAR" in os.environ
     add_test(Tests, "POST /safe/0")
     for number, route in routes:
         add_test(Tests, f"POST /{route}/{number}", f"GET /rows/{0 if far else number}")
     for _ in range(int(os.environ["MORE"])):
         add_test(Tests, "GET /rows/0")
-    for number, _ in routes:
+    for number, _ in routes[-1 if far else 0:]:
         add_test(Tests, f"GET /rows/{number}")
     unittest.main(argv=["tests"])
 

@@ -12,7 +12,7 @@ cp "$here/long.py" "$here/long.yaml" .
 try() {
     code=$1 && shift
     expect "$code" "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --restart \
-        --set 'experiments={default: off, faults: on, restart-app: on}' "$@"
+        --set 'experiments={default: off, faults: on}' "$@"
 }
 # A try that is made again gets a later row.
 order() {
@@ -26,7 +26,7 @@ fails() {
     says "FAILED .failures=$1"
 }
 
-try 1
+try 1 --set experiments.restart-app=on
 says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
 says_not unconfirmed
 grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
@@ -42,14 +42,14 @@ expect 0 "$seedbed" merge merged out
 says 'The pass is partial'
 says 'tries are unconfirmed, as at POST /north'
 expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --resume \
-    --set 'experiments={default: off, faults: on, restart-app: on}'
+    --set 'experiments={default: off, faults: on}' --set experiments.restart-app=on
 
 # A finding that is accepted at one route does not let the next one wait.
 expect 0 "$seedbed" accept out --known known.yaml
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west'
 order 'west[^ ]* lost-request .*west[^ ]* silence'
 
-# Damage that only the last test meets is a suspect first.
+# Damage that only the last test meets is a suspect first. Its first proof fails.
 try 1 --set clients.0.variables.FAR=1
 grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
 fails 1
