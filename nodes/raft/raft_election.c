@@ -40,9 +40,10 @@ raft_election_timer(Raft *raft, Effects *fx)
         check_quorum(raft, fx);
         return;
     }
+    /* A candidate waits for its disk. Otherwise its terms would run ahead of
+     * those in which the others stand. */
     if (!raft_members_may_stand(raft) || /* that may change */
-        (raft->role == RAFT_CANDIDATE && !raft->self_vote &&
-         raft_headway_abstains(raft))) {
+        (raft->role == RAFT_CANDIDATE && !raft->self_vote)) {
         raft_election_wait(raft);
         set_timer(raft, SIM_NEVER, fx);
         return;

@@ -64,8 +64,11 @@ held_up(Raft *raft)
     if (!late && !seen->late && own->match_index != seen->position) {
         seen->late_count = 0;
     }
+    /* The first look at a wait could not yet call it late. */
+    if (late && raft->commit_index < seen->wanted) {
+        seen->late_count += seen->late ? 1 : 2;
+    }
     seen->late = late;
-    seen->late_count += late && raft->commit_index < seen->wanted;
     return late ? seen->late_count * raft->settings.election_timeout.high : 0;
 }
 

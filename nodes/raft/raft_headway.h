@@ -18,8 +18,7 @@ bool raft_headway_gives_way(Raft *raft);
 SimTime raft_headway_delay(const Raft *raft);
 /* Returns true if this node gave way for its slow disk, and knows of no later
  * leader. Its vote would come too late for any candidate. So it grants no
- * pre-vote, and if the others elect nobody without it, it stands itself and
- * waits for its disk. */
+ * pre-vote, and if the others elect nobody without it, it stands itself. */
 bool raft_headway_abstains(const Raft *raft);
 
 #endif

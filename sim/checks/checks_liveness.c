@@ -311,6 +311,8 @@ judge_first(ChecksLiveness *live)
     if (!live->has_leader && roles_are_stated(live) &&
         !finds_leader(live, CONTACT_NONE)) {
         miss(live, "none of them had a leader");
+    } else if (live->lasting != NULL && live->has_operation) {
+        return; /* a first write may come only now, and gets its own time */
     } else if (live->proposed != 0 && !live->has_commit &&
                (checks_cluster(live->checks)->stated &
                 STATEMENT_BIT(STATEMENT_COMMIT)) != 0) {

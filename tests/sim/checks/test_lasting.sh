@@ -79,3 +79,8 @@ all_slow() {
 }
 all_slow 'kind: disk-slow, amount: 5 s' '16 B' 1
 all_slow 'kind: link, to: all, netem: rate 1mbit limit 10' '600 KiB' 7
+
+# A candidate whose disk hangs begins no further terms.
+run 0 --set 'nodes={count: 3, program: raft-kv, config: {pre_vote: off}}' --set 'clients=[]' \
+    --set "faults.timed=[$hang, {at: 2 s, kind: partition, groups: [[n1], [n2], [n3]]}]" \
+    --set 'expect={criteria: [highest_term <= 3]}'

@@ -242,8 +242,7 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
         votes->gave_way_term = was->term;
     }
     if (!was->stands || !is->stands ||
-        (was->role == RAFT_CANDIDATE && !was->rests && was->last_term != 0 &&
-         was->last_term == votes->gave_way_term)) {
+        (was->role == RAFT_CANDIDATE && !was->rests)) {
         votes->votes_since = step->now;
     }
     if (is->term != was->term) {
