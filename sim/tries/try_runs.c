@@ -383,7 +383,8 @@ try_runs_stack(TryRuns *runs, const TryRequest *request)
     RunOptions options = runs->options;
 
     /* Without a known cause, the work has probably begun just now. */
-    if (moment.before == moment.at && moment.at > runs->base) {
+    if (moment.cause[0] == '\0' && moment.before == moment.at &&
+        moment.at > runs->base) {
         query.before = moment.before -= MIN(moment.at - runs->base, SIM_S / 10);
     }
     g_strlcpy(query.name, request->statement, sizeof query.name);
