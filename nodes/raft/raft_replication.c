@@ -110,8 +110,7 @@ ask_over_stream(Raft *raft, NodeId id, Effects *fx)
     RaftPeer *peer = &raft->peers[id];
     const RaftPacked *packed;
 
-    if (peer->stream_index < raft->log.first_index ||
-        BUG(RAFT_COPIES_FILL_STREAM)) {
+    if (peer->stream_index < raft->log.first_index) {
         raft_replication_probe(raft, id, peer->match_index);
         send_empty(raft, id, fx);
         return;
