@@ -328,6 +328,11 @@ findings_coverage(const Findings *findings)
             out, " Surveyed %" PRIu64 " of %" PRIu64 " writing route%s.",
             findings->surveyed, COUNT(findings->routes));
     }
+    if (findings->unconfirmed > 0) {
+        g_string_append_printf(out, " Left %" PRIu64 " unusual %s unconfirmed.",
+                               findings->unconfirmed,
+                               findings->unconfirmed == 1 ? "try" : "tries");
+    }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");
     }
