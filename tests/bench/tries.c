@@ -95,13 +95,18 @@ measure_growth(BenchReport *report)
 
     for (unsigned i = 0; i < 4; i++) {
         g_autofree char *command = g_strdup_printf(
-            "\"$S\" test '%s/tests/sim/tries/long.yaml' -q -j1 --repeat 0 --record /dev/null --restart --out out --for %s --set clients.0.variables.MORE=%u >&2 || [ $? -le 2 ]",
+            "\"$S\" test '%s/tests/sim/tries/long.yaml' -q -j1 --repeat 0 "
+            "--record /dev/null --restart --out out --for %s --set "
+            "clients.0.variables.MORE=%u >&2 || [ $? -le 2 ]",
             BENCH_SOURCE_TOP, i % 2 ? "1h" : "1ms", i / 2 ? 10000u : 1000u);
 
         seconds[i / 2][i % 2] = bench_shell(folder, command);
     }
-    bench_report_metric(report, "growth_with_ten_times_the_tests", seconds[1][1] / seconds[0][1]);
-    bench_report_metric(report, "passes_of_added_tests", (seconds[1][1] - seconds[0][1]) / (seconds[1][0] - seconds[0][0]));
+    bench_report_metric(report, "growth_with_ten_times_the_tests",
+                        seconds[1][1] / seconds[0][1]);
+    bench_report_metric(report, "passes_of_added_tests",
+                        (seconds[1][1] - seconds[0][1]) /
+                            (seconds[1][0] - seconds[0][0]));
     bench_shell(folder, "rm -rf \"$PWD\"");
 }
 
