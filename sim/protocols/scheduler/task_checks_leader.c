@@ -237,6 +237,11 @@ judge_placement(LedgerLeader *leader, const AuditCommand *command,
     for (size_t i = 0; i < request->n_others; i++) {
         node_set_add(&nodes, request->others[i]);
     }
+    if (memcmp(&choice.nodes, &nodes, sizeof(nodes)) != 0 &&
+        checks_scenario(leader->ledger->checks)->programs != NULL) {
+        choice = ledger_queue_choose_as_before(
+            leader->queue, policy, note.drift_margin, command->steady);
+    }
     if (choice.task == request->task &&
         memcmp(&choice.nodes, &nodes, sizeof(nodes)) == 0) {
         ledger_queue_take(leader->queue, choice);

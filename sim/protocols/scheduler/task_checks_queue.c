@@ -29,6 +29,7 @@ typedef struct Entry {
 } Entry;
 
 struct LedgerQueue {
+    bool forgives; /* during ledger_queue_choose_as_before() */
     const LedgerModel *model;
     unsigned node_count;
     GPtrArray *entries; /* by the id of the task */
@@ -374,7 +375,7 @@ score(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
     }
     return sum_of_shares(weights, room, worker->capacity) +
            1000 * (50 * preferred - 40 * avoided - 40 * tried - 10 * tasks -
-                   1000000 * expired);
+                   (queue->forgives ? 0 : 1000000 * expired));
 }
 
 /* The node that lacks the least has the highest value. */
@@ -573,4 +574,16 @@ ledger_queue_free(LedgerQueue *queue)
     g_tree_unref(queue->shapes);
     g_array_unref(queue->taken);
     g_free(queue);
+}
+
+LedgerChoice
+ledger_queue_choose_as_before(LedgerQueue *queue, TaskPolicy policy,
+                              uint64_t drift_margin, SimTime steady)
+{
+    LedgerChoice choice;
+
+    queue->forgives = true;
+    choice = ledger_queue_choose(queue, policy, drift_margin, steady);
+    queue->forgives = false;
+    return choice;
 }

@@ -27,6 +27,12 @@ const LedgerTask *ledger_queue_due(const LedgerQueue *queue, SimTime steady,
  * combination of CPUs, GPUs and constraints in the queue. */
 LedgerChoice ledger_queue_choose(LedgerQueue *queue, TaskPolicy policy,
                                  uint64_t drift_margin, SimTime steady);
+/* Returns the choice of an earlier release, which may place a task again on a
+ * node that has never started it. */
+LedgerChoice ledger_queue_choose_as_before(LedgerQueue *queue,
+                                           TaskPolicy policy,
+                                           uint64_t drift_margin,
+                                           SimTime steady);
 /* Treats @choice as carried out, until ledger_queue_undo(). */
 void ledger_queue_take(LedgerQueue *queue, LedgerChoice choice);
 void ledger_queue_undo(LedgerQueue *queue);
