@@ -184,11 +184,11 @@ tell(Tries *self, JsonNode *row)
         self->found |= json_read_text(one, "detail")[0] != '\0';
         if (weight > self->told &&
             !try_judge_accepts(self->runs, one, json_read_text(one, "route"))) {
-            g_autofree char *text = g_strdup_printf(
-                "first %s: %.300s %.200s", level, json_read_text(one, "what"),
-                json_read_text(one, "cause"));
+            g_autofree char *text = mask_text(g_strdup_printf(
+                "first %s: %s %s", level, json_read_text(one, "what"),
+                json_read_text(one, "cause")));
             g_autofree char *news =
-                mask_text(commands_companion_clean(slice_text(text)));
+                commands_companion_clean(slice_of(text, strnlen(text, 500)));
             TriesProgress progress = self->progress;
 
             progress.news = news;
