@@ -10,7 +10,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
-#include "sim/tries/try_judge.h"
+#include "sim/tries/run/try_trial.h"
 #include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 
@@ -327,7 +327,7 @@ static const Query queries[] = {
     {take_routes, "SELECT sum(surveyed), count(*) FROM " TRIES_ROUTES},
     {take_unconfirmed,
      "SELECT count(*), ifnull(min(nullif(test_request, '')), statement),"
-     "  iif(kind = '', what, '" TRY_JUDGE_DEFERRED "')"
+     "  iif(kind = '', what, '" TRY_TRIAL_DEFERRED "')"
      "  FROM request_tries AS own JOIN requests USING(request)"
      "  WHERE " TRIES_UNPROVEN " GROUP BY 3"},
     {take_missed,

@@ -6,7 +6,7 @@
 #include "sim/findings/findings.h"
 #include "sim/report/report.h"
 #include "sim/run/run_cost.h"
-#include "sim/tries/try_record.h"
+#include "sim/tries/judge/try_record.h"
 #include "sim/util/json_read.h"
 #include "sim/util/shell_word.h"
 

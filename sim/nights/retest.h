@@ -10,7 +10,7 @@
 
 #include "sim/run/run_folder.h"
 #include "sim/run/signature.h"
-#include "sim/tries/try_runs.h"
+#include "sim/tries/run/try_runs.h"
 #include "sim/tries/tries.h"
 
 #define RETEST_FILE       "retest.json"

@@ -3,8 +3,11 @@
 #include "sim/scenario/scenario_experiments.h"
 
 const char *const scenario_experiments_names[] = {
-    "faults", "twins", "late",  "restart-app", "restart-store",
-    "repeat", "again", "pairs", "default"};
+
+#define EXPERIMENT(name, ...) name,
+#include "sim/scenario/experiments.def"
+#undef EXPERIMENT
+    "default"};
 
 static const char *const settings[] = {"on", "off", "strict", NULL};
 

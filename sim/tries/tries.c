@@ -10,8 +10,8 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/sweep/sweep_private.h"
-#include "sim/tries/try_judge.h"
-#include "sim/tries/try_lines.h"
+#include "sim/tries/run/try_trial.h"
+#include "sim/tries/run/try_lines.h"
 #include "sim/tries/try_queue.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/json_read.h"
@@ -75,7 +75,7 @@ work_on(void *data, GByteArray *reply)
     signal(SIGTERM, SIG_IGN);
     for (unsigned i = 0;
          i < self->batch_size && (i == 0 || real_clock_now() < end); i++) {
-        g_autoptr(JsonNode) row = try_judge_one(
+        g_autoptr(JsonNode) row = try_trial_one(
             self->runs, self->batch[i], self->progress.thorough, self->memory);
 
         /* Such a result must not replace the try's earlier row. */
@@ -88,7 +88,7 @@ work_on(void *data, GByteArray *reply)
             json_object_set_int_member(json_node_get_object(row), "needless",
                                        1);
         }
-        try_judge_remember(self->memory, row);
+        try_trial_remember(self->memory, row);
         reply_with(reply, row);
         end = json_read_member(row, "kind") != NULL ? 0 : end;
     }
@@ -111,7 +111,7 @@ detail_of(Tries *self, JsonNode *example)
         if ((int64_t)try->request->key ==
                 json_read_number(example, "request") &&
             g_str_equal(try->fault->name, json_read_text(example, "fault"))) {
-            row = try_judge_one(self->runs, try, true, memory);
+            row = try_trial_one(self->runs, try, true, memory);
         }
     }
     for (unsigned i = 0;
@@ -183,7 +183,7 @@ tell(Tries *self, JsonNode *row)
 
         self->found |= json_read_text(one, "detail")[0] != '\0';
         if (weight > self->told &&
-            !try_judge_accepts(self->runs, one, json_read_text(one, "route"))) {
+            !try_trial_accepts(self->runs, one, json_read_text(one, "route"))) {
             g_autofree char *text = mask_text(g_strdup_printf(
                 "first %s: %s %s", level, json_read_text(one, "what"),
                 json_read_text(one, "cause")));
@@ -232,7 +232,7 @@ take(Tries *self, const PoolAnswer *answer)
             (void)try_rows_set_detail(self->results, row, &self->error);
         } else if (json_read_member(row, "needless") != NULL ||
                    try_rows_add(self->results, row, &self->error)) {
-            try_judge_remember(self->memory, row);
+            try_trial_remember(self->memory, row);
             self->progress.done++;
             tell(self, row);
         }
@@ -417,7 +417,7 @@ search(Tries *self, const char *record)
     TriesProgress *progress = &self->progress;
     g_autoptr(TryQueue) first = NULL, second = NULL;
 
-    if (try_rows_obstacle(self->runs)[0] == '\0') {
+    if (try_failures_obstacle(self->runs)[0] == '\0') {
         first = try_queue_new(self->runs, options, self->results, record, false,
                               &self->error);
         begin_pass(self, first);

@@ -7,15 +7,8 @@
 #include <json-glib/json-glib.h>
 
 #include "sim/sweep/sweep_job.h"
+#include "sim/tries/run/try_files.h"
 
-/* In each run folder below SWEEP_FINDINGS_FOLDER. */
-#define TRIES_FINDING_FILE "finding.json"
-#define TRIES_RECORD_FILE  "tries.json"
-/* The member of a finding that says why its run did not repeat. */
-#define TRIES_UNREPEATED "unrepeated"
-#define TRIES_OTHER_DIGEST                                                     \
-    "the run did not repeat, so a replay may not show this; `seedbed verify` " \
-    "finds the first difference"
 /* In the table `sweep`: an object about the run without faults. */
 #define TRIES_BASELINE "test_baseline"
 /* The cause of a failure of the run without faults. */

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_TRY_LIMITS_H
 #define SEEDBED_TRY_LIMITS_H
 
-#include "sim/tries/try_runs.h"
+#include "sim/tries/run/try_runs.h"
 
 /* The types with which --strict does not pass. */
 #define TRY_LIMITS_NOT_STARTED  "not-started"

@@ -15,7 +15,7 @@
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
 #include "sim/tries/try_history.h"
-#include "sim/tries/try_judge.h"
+#include "sim/tries/run/try_trial.h"
 #include "sim/tries/try_rows.h"
 #include "sim/util/real_clock.h"
 
@@ -222,10 +222,11 @@ static void
 make_waves(TryQueue *self)
 {
     static const unsigned steps[SCENARIO_EXPERIMENTS] = {
-        [TRY_METHOD__FAULTS] = 2,       [TRY_METHOD__TWINS] = 1,
-        [TRY_METHOD__PAIRS] = 8,        [TRY_METHOD__AGAIN] = 8,
-        [TRY_METHOD__LATE] = 32,        [TRY_METHOD__REPEAT] = 64,
-        [TRY_METHOD__RESTART_APP] = 64, [TRY_METHOD__RESTART_STORE] = 64};
+
+#define EXPERIMENT(name, judge, pace, ...) pace,
+#include "sim/scenario/experiments.def"
+#undef EXPERIMENT
+    };
     unsigned gone[SCENARIO_EXPERIMENTS] = {0};
     /* The survey gets no pass of its own if that costs more than all tries. */
     bool splits = self->runs->tries->len > self->length / TRY_EXCHANGES;
@@ -273,7 +274,7 @@ add_sequel(TryQueue *self, Turn turn)
     }
     try.effort = TRY_PROVE;
     turn.worth = 0;
-    if (try_rows_has(self->results, &try, "what = '" TRY_JUDGE_ALIKE "'")) {
+    if (try_rows_has(self->results, &try, "what = '" TRY_TRIAL_ALIKE "'")) {
         try.effort = TRY_CONFIRM;
         turn.keys[WAVE] += IN_NEXT;
         turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;

@@ -5,7 +5,7 @@
 #define SEEDBED_TRY_QUEUE_H
 
 #include "sim/sweep/sweep.h"
-#include "sim/tries/try_runs.h"
+#include "sim/tries/run/try_runs.h"
 
 #define TRY_QUEUE_BATCH 8u
 

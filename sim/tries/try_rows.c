@@ -131,21 +131,6 @@ try_rows_has(Results *results, const Try *try, const char *condition)
     return found != 0;
 }
 
-const char *
-try_rows_obstacle(const TryRuns *runs)
-{
-    const RunResult *baseline = &runs->baseline;
-
-    for (unsigned i = 0; i < runs->red->len; i++) {
-        if (strcmp(g_array_index(runs->red, RunViolation, i).check,
-                   PROPERTIES_TEST) != 0 ||
-            baseline->commands.tests_passed == 0) {
-            return "the run fails without faults";
-        }
-    }
-    return baseline->verdict == RUN_UNKNOWN ? baseline->unknown : "";
-}
-
 static bool
 add_requests(Results *results, const TryRuns *runs, GError **error)
 {
@@ -233,7 +218,7 @@ baseline_text(const TryRuns *runs)
     json_text_number(json, "passed",
                      (gint64)runs->baseline.commands.tests_passed);
     json_text_number(json, "failed", runs->red->len);
-    json_text_member(json, "unknown", try_rows_obstacle(runs));
+    json_text_member(json, "unknown", try_failures_obstacle(runs));
     json_text_member(json, "omitted", runs->baseline.omitted);
     json_text_number(json, "own", own);
     json_text_number(json, "compiles", runs->baseline.mostly_compiles);

@@ -5,13 +5,11 @@
 #define SEEDBED_TRY_ROWS_H
 
 #include "sim/sweep/database/results.h"
-#include "sim/tries/try_runs.h"
+#include "sim/tries/run/try_failures.h"
 
-/* Returns why the baseline allows no tries, or "". Borrowed from @runs. */
-const char *try_rows_obstacle(const TryRuns *runs);
 bool try_rows_add_baseline(Results *results, const TryRuns *runs,
                            GError **error);
-/* @row comes from try_judge_one(). */
+/* @row comes from try_trial_one(). */
 bool try_rows_add(Results *results, JsonNode *row, GError **error);
 /* Replaces the detail that has the `request`, `fault` and `kind` of @row. */
 bool try_rows_set_detail(Results *results, JsonNode *row, GError **error);

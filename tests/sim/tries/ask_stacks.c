@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/findings/findings.h"
-#include "sim/tries/try_runs.h"
+#include "sim/tries/run/try_runs.h"
 #include "sim/util/json_read.h"
 
 int

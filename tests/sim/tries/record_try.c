@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "nodes/tables/message_json.h"
-#include "sim/tries/try_judge.h"
+#include "sim/tries/run/try_trial.h"
 
 /* Members that have their default are left out. */
 static void
@@ -45,7 +45,7 @@ main(int argc, char **argv)
 
         if (g_str_equal(try->fault->name, argv[3]) &&
             g_str_has_prefix(try->request->statement, argv[4])) {
-            print(out, try_judge_evidence(runs, &runs->arena, try));
+            print(out, try_trial_evidence(runs, &runs->arena, try));
             return 0;
         }
     }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/tables/message_json.h"
-#include "sim/tries/try_rules.h"
+#include "sim/tries/judge/try_rules.h"
 
 static Arena arena;
 static char **labels, **records;

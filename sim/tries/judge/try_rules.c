@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What all experiments have in common after their judge has spoken. */
+#include <string.h>
+
+#include "sim/tries/judge/try_case.h"
+
+static const struct {
+    void (*judge)(TryCase *self);
+    const char *reference, *tried;
+} experiments[] = {
+#define EXPERIMENT(name, judge, pace, plan, reference, tried)                  \
+    {judge, reference, tried},
+#include "sim/scenario/experiments.def"
+#undef EXPERIMENT
+};
+
+static int
+by_weight(const void *left, const void *right, G_GNUC_UNUSED void *unused)
+{
+    const TrySymptom *one = *(TrySymptom *const *)left,
+                     *other = *(TrySymptom *const *)right;
+
+    return strcmp(one->level, other->level) ?: other->rank - one->rank;
+}
+
+/* Tests may give their database another name with each seed. An accepted
+ * finding must keep its kind. */
+static void
+mask_database(TryCase *self, TrySymptom *symptom)
+{
+    g_autoptr(GRegex) random =
+        g_regex_new("(?<= )(?=([a-zA-Z_-]*\\d){2})[\\w-]{12,}(?=\\.\\w)",
+                    G_REGEX_RAW, 0, NULL);
+    g_autofree char *kind =
+        g_regex_replace_literal(random, symptom->kind, -1, 0, "#", 0, NULL);
+    g_autofree char *part =
+        g_regex_replace_literal(random, symptom->part, -1, 0, "#", 0, NULL);
+
+    if (!g_str_equal(kind, symptom->kind)) {
+        TRY_CASE_ADD(self, symptom, was, "%s", symptom->kind);
+    }
+    symptom->kind = TRY_CASE_TEXT(self, "%s", kind);
+    symptom->part = TRY_CASE_TEXT(self, "%s", part);
+}
+
+TryRuling
+try_rules_judge(Arena *arena, const TryEvidence *evidence)
+{
+    TryCase self = {arena, .evidence = evidence};
+    TryRuling *ruling = &self.ruling;
+
+    g_assert(evidence->method < G_N_ELEMENTS(experiments));
+    experiments[evidence->method].judge(&self);
+    for (size_t i = 0; i < ruling->n_symptoms; i++) {
+        if (ruling->symptoms[i]->n_tables > 0) {
+            mask_database(&self, ruling->symptoms[i]);
+        }
+    }
+    if (ruling->n_symptoms > 0) {
+        g_qsort_with_data(ruling->symptoms, (int)ruling->n_symptoms,
+                          sizeof(void *), by_weight, NULL);
+    }
+    ruling->lasting &=
+        ruling->n_symptoms > 0 &&
+        (try_record_find(evidence, TRY_EXPERIMENT__LONG, TRY_SIDE__TRIED) ||
+         try_record_find(evidence, TRY_EXPERIMENT__TWINS_LONG,
+                         TRY_SIDE__TRIED) ||
+         try_record_find(evidence, TRY_EXPERIMENT__REST, TRY_SIDE__TRIED));
+    ruling->outcome = ruling->n_symptoms > 0  ? ruling->symptoms[0]->level
+                      : ruling->error != NULL ? "error"
+                      : !self.tried->struck || self.moved ? "missed"
+                      : self.failed                       ? "admitted"
+                                                          : "survived";
+    g_assert(!ruling->wants ||
+             !try_record_find(evidence, ruling->experiment, ruling->side));
+    return *ruling;
+}

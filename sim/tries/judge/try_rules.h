@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The judge: a pure function from the observations of a try to all of its
+ * symptoms. docs/test.md has the rules. */
+#ifndef SEEDBED_TRY_RULES_H
+#define SEEDBED_TRY_RULES_H
+
+#include "sim/tries/judge/try_state.h"
+
+typedef struct TryRuling {
+    /* Look longer: add this observation, and ask again. Until then, only
+     * `signs` and `awaited` count. */
+    bool wants;
+    TryExperiment experiment;
+    TrySide side;
+    /* Equal for tries that look alike so far; NULL if it is too early. */
+    const char *signs;
+    const char *awaited; /* likewise for tries that share a long wait */
+    SimTime hold;        /* not 0: begin anew, with a fault of this duration */
+    bool lasting;        /* the long wait has changed nothing */
+
+    const char *outcome; /* as in the table request_tries */
+    const char *error;   /* why symptoms may be missing, or NULL */
+    TryExperiment depth; /* the experiment that shows the symptoms */
+    size_t n_symptoms;
+    TrySymptom **symptoms; /* bugs first, and then by rank */
+    size_t n_excused;
+    TryExcused **excused;
+    TryDifferences tables;
+    const char *missed; /* the likely reason for that outcome, or NULL */
+} TryRuling;
+
+/* The result lives in @arena, and points into @evidence. */
+TryRuling try_rules_judge(Arena *arena, const TryEvidence *evidence);
+
+#endif

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A fault is shown where it has struck. A request that comes twice is shown at
+ * the write that does the harm, wherever it was held. A restart is shown at
+ * the statement that then fails, or else at the first one of that route, or
+ * else at the one beside the restart. */
+#include "sim/tries/run/try_lines.h"
+
+#include <string.h>
+
+#include "sim/util/json_read.h"
+
+static bool
+has(JsonNode *node, const char *name, const char *text)
+{
+    return g_str_equal(json_read_text(node, name), text);
+}
+
+/* Says how well an exchange of the story fits the first table of @finding. */
+static int
+fit_of(JsonNode *finding, JsonNode *exchange)
+{
+    const char *name = json_read_text(exchange, "name");
+    const char *kind = json_read_text(finding, "kind");
+    g_autofree char *table = g_strndup(kind, strcspn(kind, ",#"));
+    const char *word = strrchr(g_strdelimit(table, ".", ' '), ' ');
+
+    return 2 * ((strcasestr(name, word + 1) != NULL) +
+                reader_is_among(word + 1, name)) +
+           (strcasestr(name, "INSERT") == name &&
+            strstr(json_read_text(finding, "what"), " gains ") != NULL);
+}
+
+/* Returns the first write that fits best, or NULL. */
+static JsonNode *
+write_of(JsonNode *finding, JsonNode *story)
+{
+    JsonNode *one, *best = NULL;
+
+    for (unsigned i = 0; (one = json_read_item(story, i)) != NULL; i++) {
+        if (!json_read_number(one, "of_test") &&
+            (has(one, "role", "writes") || has(one, "role", "commits")) &&
+            (best == NULL || fit_of(finding, one) > fit_of(finding, best))) {
+            best = one;
+        }
+    }
+    return best;
+}
+
+/* Returns a read that both twins pass before @write is committed, or NULL. */
+static JsonNode *
+read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
+{
+    JsonNode *one, *other, *best = NULL;
+    uint64_t committed = UINT64_MAX;
+
+    for (unsigned i = 0; (one = json_read_item(story, i)) != NULL; i++) {
+        if (has(one, "role", "commits") &&
+            json_read_number(one, "twin") == json_read_number(write, "twin") &&
+            has(one, "service", json_read_text(write, "service")) &&
+            json_read_number(one, "number") >=
+                json_read_number(write, "number")) {
+            committed =
+                MIN(committed, (uint64_t)json_read_number(one, "ended_ns"));
+        }
+    }
+    for (unsigned i = 0; (one = json_read_item(story, i)) != write; i++) {
+        for (unsigned k = 0;
+             has(one, "role", "reads") && !json_read_number(one, "of_test") &&
+             (other = json_read_item(story, k)) != NULL;
+             k++) {
+            if (json_read_number(one, "twin") +
+                        json_read_number(other, "twin") ==
+                    3 &&
+                has(other, "name", json_read_text(one, "name")) &&
+                (uint64_t)json_read_number(other, "ended_ns") < committed &&
+                (best == NULL ||
+                 fit_of(finding, one) >= fit_of(finding, best))) {
+                best = one;
+            }
+        }
+    }
+    return best;
+}
+
+/* Adds the stack of @exchange, or else of the finding's own request. */
+static void
+add_stack(TryRuns *runs, JsonNode *finding, const char *member,
+          JsonNode *exchange)
+{
+    JsonNode *named = json_read_member(finding, "request"), *stack;
+    SimTime at = (SimTime)json_read_number(finding, "at_ns");
+    SimTime before = json_read_number(finding, "horizon")
+                         ? (SimTime)json_read_number(finding, "before_ns")
+                         : 0;
+    JsonNode *usual =
+        json_read_member(json_read_member(finding, "without"), "exchanges");
+    const TryRequest *best = NULL;
+    TryRequest turn;
+
+    for (unsigned i = 0, most = 0; i < runs->requests->len; i++) {
+        const TryRequest *one = &g_array_index(runs->requests, TryRequest, i);
+        bool of_route = has(named, "test_request", one->test_request);
+
+        if (g_str_has_prefix(json_read_text(finding, "class"), "restart-")) {
+            unsigned fit =
+                (of_route && has(named, "statement", one->statement)) +
+                4u * has(finding, "statement", one->statement) +
+                2u * (one->test_request[0] != '\0' &&
+                      one->role != READER_PREPARES &&
+                      has(finding, "route", one->test_request));
+
+            best = fit > most ? one : best;
+            most = MAX(most, fit);
+        } else if (exchange == NULL
+                       ? of_route && has(named, "statement", one->statement) &&
+                             (one->moments[0].at == at ||
+                              one->moments[1].at == at)
+                       : (of_route || one->test_request[0] == '\0') &&
+                             has(exchange, "name", one->statement) &&
+                             (best == NULL ||
+                              (int64_t)one->moments[0].at <=
+                                  MIN((int64_t)at,
+                                      json_read_number(exchange,
+                                                       "began_ns")))) {
+            best = one;
+        }
+    }
+    for (unsigned i = 0; has(finding, "class", "late") && i < runs->lates->len;
+         i++) {
+        const TryLate *late = &g_array_index(runs->lates, TryLate, i);
+
+        if (best == NULL && late->moment.at == at) {
+            turn = g_array_index(runs->requests, TryRequest, late->request);
+            turn.moments[0] = late->moment;
+            turn.key += at;
+            best = &turn;
+        }
+    }
+    /* To go back to an earlier test would cost a replay. */
+    for (unsigned i = 0;
+         exchange != NULL && best != NULL && best->moments[0].before < before &&
+         json_read_item(usual, i);
+         i++) {
+        if (has(json_read_item(usual, i), "name", best->statement)) {
+            turn = *best;
+            turn.moments[0].before = before;
+            turn.moments[0].at =
+                (SimTime)json_read_number(json_read_item(usual, i), "began_ns");
+            turn.key += turn.moments[0].at;
+            best = &turn;
+        }
+    }
+    if (best != NULL && (stack = try_runs_stack(runs, best)) != NULL) {
+        json_object_set_member(json_node_get_object(finding), member, stack);
+    }
+}
+
+/* A line that sends both statements is in a helper. Its callers tell more. */
+static void
+skip_helper(JsonNode *one, JsonNode *other)
+{
+    for (unsigned i = 0; other != NULL && json_read_item(one, i) != NULL &&
+                         !json_node_equal(one, other);
+         i++) {
+        JsonNode *pair[] = {json_read_item(one, i), json_read_item(other, i)};
+        JsonNode *next[] = {json_read_item(one, i + 1),
+                            json_read_item(other, i + 1)};
+        bool shared = json_read_number(pair[0], "is_source") &&
+                      json_read_number(next[0], "own") &&
+                      json_read_number(next[1], "own") &&
+                      json_node_equal(pair[0], pair[1]);
+
+        for (size_t k = 0; shared && k < G_N_ELEMENTS(pair); k++) {
+            json_object_remove_member(json_node_get_object(pair[k]),
+                                      "is_source");
+            json_object_set_int_member(json_node_get_object(next[k]),
+                                       "is_source", 1);
+        }
+    }
+}
+
+void
+try_lines_add(TryRuns *runs, JsonNode *finding)
+{
+    JsonNode *story =
+        json_read_member(json_read_member(finding, "with"), "exchanges");
+    JsonNode *write =
+        reader_is_among(json_read_text(finding, "class"), "twins again pairs")
+            ? write_of(finding, story)
+            : NULL;
+    JsonNode *read = write != NULL ? read_of(finding, story, write) : NULL;
+
+    add_stack(runs, finding, "stack", write);
+    if (read != NULL) {
+        add_stack(runs, finding, "other_stack", read);
+        skip_helper(json_read_member(finding, "stack"),
+                    json_read_member(finding, "other_stack"));
+        json_object_set_string_member(json_node_get_object(finding), "read",
+                                      json_read_text(read, "name"));
+        json_object_set_string_member(json_node_get_object(finding), "write",
+                                      json_read_text(write, "name"));
+    }
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses the statements whose lines of source a finding shows. */
+#ifndef SEEDBED_TRY_LINES_H
+#define SEEDBED_TRY_LINES_H
+
+#include "sim/tries/run/try_runs.h"
+
+/* Adds "stack", and for a race "other_stack", "read" and "write". */
+void try_lines_add(TryRuns *runs, JsonNode *finding);
+
+#endif
