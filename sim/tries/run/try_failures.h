@@ -5,6 +5,8 @@
 
 #include "sim/tries/run/try_runs.h"
 
+/* Returns why the baseline allows no tries, or "". Borrowed from @runs. */
+const char *try_failures_obstacle(const TryRuns *runs);
 /* Returns true if @one also fails in the baseline. */
 bool try_failures_has(const TryRuns *runs, const RunViolation *one);
 /* Returns a copy of the scenario without hooks, if the baseline has failed with
