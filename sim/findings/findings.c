@@ -115,7 +115,6 @@ take_example(Findings *findings, sqlite3_stmt *row)
 static void
 take_kind(Findings *findings, sqlite3_stmt *row)
 {
-
     Finding *one = findings_of_kind(findings, results_column(row, 0));
     g_autofree char *text = g_utf8_make_valid(results_column(row, 3), -1);
     g_autoptr(JsonNode) open = json_read_parse(text);
@@ -197,7 +196,7 @@ take_outcome(Findings *findings, sqlite3_stmt *row)
     }
 }
 
-/* @row has routes whose twins have ended alike without a finding. */
+/* @row has routes whose twins have all missed for one reason. */
 static void
 take_twins(Findings *findings, sqlite3_stmt *row)
 {
@@ -209,16 +208,11 @@ take_twins(Findings *findings, sqlite3_stmt *row)
                                              NUMBER(1), TEXT(2)));
 
     json_object_set_int_member(
-        NUMBER(0) ? try_limits_add(limits, "twins-error", "",
-                                   "twice at once, a request gets a 5xx but "
-                                   "leaves the right state, at %s",
-                                   routes)
-                  : try_limits_add(
-                        limits, "no-race", "", "no race was tried%s %s: %s",
-                        findings->experiments[TRY_METHOD__TWINS].struck > 0
-                            ? " at"
-                            : " at all; at",
-                        routes, TEXT(3)),
+        try_limits_add(limits, "no-race", "", "no race was tried%s %s: %s",
+                       findings->experiments[TRY_METHOD__TWINS].struck > 0
+                           ? " at"
+                           : " at all; at",
+                       routes, TEXT(0)),
         "count", (gint64)NUMBER(1));
 }
 
@@ -240,6 +234,12 @@ take_missed(Findings *findings, sqlite3_stmt *row)
             *TEXT(3) ? TEXT(3)
                      : "the fault did not strike, or the tests did not wait"),
         "count", (gint64)NUMBER(1));
+}
+
+static void
+take_excused(Findings *findings, sqlite3_stmt *row)
+{
+    findings->excused = json_read_parse(results_column(row, 0));
 }
 
 static void
@@ -335,11 +335,18 @@ static const Query queries[] = {
      "  experiment(fault) AS method, count(*) AS tries FROM request_tries"
      "  WHERE outcome = 'missed' GROUP BY 1, 2) GROUP BY 1"},
     {take_twins,
-     "SELECT admits, count(*), min(test_request), iif(admits, '', why) FROM"
-     "  (SELECT test_request, max(outcome = 'admitted') AS admits,"
-     "    max(what) AS why FROM request_tries JOIN requests USING(request)"
-     "    WHERE fault GLOB 'twins*' GROUP BY 1 HAVING max(kind) = ''"
-     "    AND (admits OR min(outcome = 'missed'))) GROUP BY 1, 4"}};
+     "SELECT why, count(*), min(test_request) FROM (SELECT test_request,"
+     "  max(what) AS why FROM request_tries JOIN requests USING(request) WHERE"
+     "  fault GLOB 'twins*' GROUP BY 1 HAVING min(outcome = 'missed'))"
+     "  GROUP BY 1"},
+    /* In older databases, which lack the column, the outer NULL stands in. */
+    {take_excused,
+     "SELECT (SELECT json_group_array(json(one)) FROM (SELECT json_insert("
+     "  value, '$.guessed', json('false'), '$.route', test_request, '$.tries',"
+     "  count(DISTINCT request || fault)) AS one FROM request_tries"
+     "  JOIN requests USING(request), json_each(replace(excused, char(31), ''))"
+     "  GROUP BY value, test_request ORDER BY json_extract(value, '$.guessed')"
+     "  DESC, value, test_request)) FROM (SELECT NULL AS excused)"}};
 
 static bool
 ask(Findings *findings, Results *results, const Query *query, GError **error)
@@ -531,7 +538,7 @@ findings_limit_label(JsonNode *limit)
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
                  "parallel-tests outside-requests experiments-off no-race "
-                 "twins-error missed-tries unconfirmed")
+                 "missed-tries unconfirmed")
                ? "note"
                : "not read";
 }
@@ -689,6 +696,7 @@ findings_free(Findings *findings)
         g_ptr_array_unref(one->signatures);
         g_string_free(one->entries, TRUE);
     }
+    g_clear_pointer(&findings->excused, json_node_unref);
     g_clear_pointer(&findings->limits, json_node_unref);
     g_array_unref(findings->all);
     g_array_unref(findings->requests);

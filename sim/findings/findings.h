@@ -83,6 +83,7 @@ typedef struct Findings {
     SweepSummary *sweep; /* the random seeds; its `known` counts tries, too */
     GPtrArray *texts;    /* owns all texts */
     JsonNode *limits;    /* an array of all that a pass does not show */
+    JsonNode *excused;   /* as in summary.json */
 } Findings;
 
 /* Returns true if `seedbed test` has made the database in @folder. */

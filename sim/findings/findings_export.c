@@ -79,6 +79,7 @@ findings_json(const Findings *findings)
     json_text_number(json, "requests_new", (gint64)findings->fresh);
     json_text_member(json, "error", findings->error);
     add_copy(json, "limits", findings->limits);
+    add_copy(json, "excused", findings->excused);
     add_copy(json, "baseline", findings->baseline);
     json_builder_begin_object(NAMED("experiments"));
     for (unsigned i = 0; i < SCENARIO_EXPERIMENTS; i++) {

@@ -189,6 +189,29 @@ put_untried(GString *out, const Findings *findings)
 }
 
 static void
+put_excused(GString *out, JsonNode *excused)
+{
+    const char *names[GROUPS_SHOWN + 2] = {NULL};
+    g_autofree char *list = NULL;
+    unsigned count = 0, named = 0;
+
+    for (JsonNode *one; (one = json_read_item(excused, count)); count++) {
+        const char *subject = json_read_text(one, "subject");
+
+        if (json_read_number(one, "guessed") && named <= GROUPS_SHOWN &&
+            !g_strv_contains(names, subject)) {
+            names[named] = named < GROUPS_SHOWN ? subject : "and more";
+            named++;
+        }
+    }
+    list = g_strjoinv(", ", (char **)names);
+    if (count > 0) {
+        line(out, "excused", "%" PRIu64 " difference%s, listed on the page%s%s",
+             COUNT(count), named > 0 ? "; only by a name or word: " : "", list);
+    }
+}
+
+static void
 put_notes(GString *out, const Findings *findings)
 {
     const SweepSummary *sweep = findings->sweep;
@@ -198,6 +221,7 @@ put_notes(GString *out, const Findings *findings)
     JsonNode *limit;
 
     line(out, "tries", "%s", experiments);
+    put_excused(out, findings->excused);
     if (findings->strict && spared > 0) {
         line(out, "note",
              "--strict leaves out %" PRIu64

@@ -32,38 +32,32 @@ end_transaction(Results *results, bool good, GError **error)
     return false;
 }
 
-/* The caller owns the text. */
-static char *
-list_of(JsonNode *symptom, const char *name)
-{
-    JsonNode *list = json_read_member(symptom, name);
-
-    return list != NULL ? json_to_string(list, FALSE) : g_strdup("[]");
-}
-
+/* Runs the statement @text. Its parameters name members of @row after a colon,
+ * and of @symptom after a dollar sign. A missing member is "". */
 static bool
-add_symptom(Results *results, JsonNode *row, JsonNode *one, GError **error)
+store(Results *results, const char *text, JsonNode *row, JsonNode *symptom,
+      GError **error)
 {
-    g_autofree char *tables = list_of(one, "tables"),
-                    *was = list_of(one, "was");
+    sqlite3_stmt *statement = results_prepare(results, text, error);
 
-    g_assert(json_read_text(one, "kind")[0] != '\0');
-    return execute(
-        results,
-        sqlite3_mprintf(
-            "INSERT OR IGNORE INTO try_symptoms VALUES (%lld, %Q, %Q, %Q, %Q, "
-            "%Q, %Q, %Q, %Q, %Q, %d, %Q, %Q, %Q, %Q, 0, %Q, %Q)",
-            (long long)json_read_number(row, "request"),
-            json_read_text(row, "fault"), json_read_text(one, "level"),
-            json_read_text(one, "class"), json_read_text(one, "service"),
-            json_read_text(one, "peer"), tables, json_read_text(one, "route"),
-            json_read_text(one, "kind"), was,
-            (int)json_read_number(one, "rank"), json_read_text(one, "what"),
-            json_read_text(one, "cause"), json_read_text(one, "error"),
-            json_read_text(one, "frame"), json_read_text(one, "detail"),
-            json_read_text(one, "part")),
-        error);
+    for (int i = sqlite3_bind_parameter_count(statement); i > 0; i--) {
+        const char *name = sqlite3_bind_parameter_name(statement, i);
+        JsonNode *from = *name++ == ':' ? row : symptom;
+        JsonNode *value = json_read_member(from, name);
+
+        sqlite3_bind_text(statement, i,
+                          value == NULL || json_node_get_value_type(value) ==
+                                               G_TYPE_STRING
+                              ? g_strdup(json_read_text(from, name))
+                              : json_to_string(value, FALSE),
+                          -1, g_free);
+    }
+    (void)sqlite3_step(statement);
+    return results_end(results, statement, error);
 }
+
+#define OF_TRY " WHERE request = :request AND fault = :fault"
+#define DETAIL " SET detail = :detail" OF_TRY " AND kind = :kind"
 
 bool
 try_rows_add(Results *results, JsonNode *row, GError **error)
@@ -71,31 +65,23 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
     JsonNode *symptoms = json_read_member(row, "symptoms"), *one;
     bool good =
         results_begin(results, error) &&
-        execute(
-            results,
-            sqlite3_mprintf(
-                "DELETE FROM try_symptoms WHERE request = %lld AND fault = %Q",
-                (long long)json_read_number(row, "request"),
-                json_read_text(row, "fault")),
-            error) &&
-        execute(results,
-                sqlite3_mprintf(
-                    "INSERT OR REPLACE INTO request_tries VALUES (%lld, %Q, "
-                    "%Q, %Q, "
-                    "%d, %Q, %Q, %Q, %lld)",
-                    (long long)json_read_number(row, "request"),
-                    json_read_text(row, "fault"),
-                    json_read_text(row, "outcome"), json_read_text(row, "kind"),
-                    (int)json_read_number(row, "rank"),
-                    json_read_text(row, "what"), json_read_text(row, "cause"),
-                    json_read_text(row, "detail"),
-                    (long long)json_read_number(row, "cpu_ns")),
-                error);
+        store(results, "DELETE FROM try_symptoms" OF_TRY, row, NULL, error) &&
+        store(results,
+              "REPLACE INTO request_tries VALUES (:request, :fault, :outcome,"
+              "  :kind, :rank + 0, :what, :cause, :detail, :cpu_ns, :excused)",
+              row, NULL, error);
 
     g_assert(json_read_text(row, "kind")[0] == '\0' ||
              json_read_item(symptoms, 0) != NULL);
     for (unsigned i = 0; good && (one = json_read_item(symptoms, i)); i++) {
-        good = add_symptom(results, row, one, error);
+        g_assert(json_read_text(one, "kind")[0] != '\0');
+        good = store(
+            results,
+            "INSERT OR IGNORE INTO try_symptoms VALUES (:request, :fault,"
+            "  $level, $class, $service, $peer, iif($tables = '', '[]',"
+            "  $tables), $route, $kind, iif($was = '', '[]', $was), $rank + 0,"
+            "  $what, $cause, $error, $frame, 0, $detail, $part)",
+            row, one, error);
     }
     return end_transaction(results, good, error);
 }
@@ -103,18 +89,8 @@ try_rows_add(Results *results, JsonNode *row, GError **error)
 bool
 try_rows_set_detail(Results *results, JsonNode *row, GError **error)
 {
-    char *change = sqlite3_mprintf(
-        "SET detail = %Q WHERE request = %lld AND fault = %Q AND kind = %Q",
-        json_read_text(row, "detail"),
-        (long long)json_read_number(row, "request"),
-        json_read_text(row, "fault"), json_read_text(row, "kind"));
-
-    /* %z frees its text. */
-    return execute(
-        results,
-        sqlite3_mprintf("UPDATE request_tries %s; UPDATE try_symptoms %z",
-                        change, change),
-        error);
+    return store(results, "UPDATE request_tries" DETAIL, row, NULL, error) &&
+           store(results, "UPDATE try_symptoms" DETAIL, row, NULL, error);
 }
 
 bool
@@ -189,7 +165,7 @@ add_failures(Results *results, const TryRuns *runs, GError **error)
             results,
             sqlite3_mprintf(
                 "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
-                "200, '%q%s%q', '" TRIES_NO_FAULT "', '', 0)",
+                "200, '%q%s%q', '" TRIES_NO_FAULT "', '', 0, '[]')",
                 i + 1, kind, one->member + strspn(one->member, " "),
                 one->member[0] != '\0' ? " " : "", what),
             error);

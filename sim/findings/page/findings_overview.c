@@ -5,6 +5,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/tries/tries.h"
 #include "sim/util/html.h"
+#include "sim/util/json_read.h"
 
 #define OPEN_ROWS 150
 
@@ -178,6 +179,31 @@ put_routes(GString *out, const Findings *findings, Results *results)
     g_string_append(out, "</table></details></section>\n");
 }
 
+static void
+put_excused(GString *out, JsonNode *excused)
+{
+    JsonNode *one, *last = NULL;
+
+    for (unsigned i = 0; (one = json_read_item(excused, i)); i++, last = one) {
+        const char *reason = json_read_text(one, "reason");
+        bool guessed = json_read_number(one, "guessed");
+
+        if (i == 0 || !g_str_equal(reason, json_read_text(last, "reason"))) {
+            g_string_append(out, i > 0 ? "</table></details>\n"
+                                       : "<h2>Excused differences</h2>");
+            html_markup(out,
+                        "<details class=\"excused\"%s><summary>%s%s: %s"
+                        "</summary><table><tr><th>route<th>difference<th>tries",
+                        guessed ? " open" : "", json_read_text(one, "excuse"),
+                        guessed ? " (a guess)" : "", reason);
+        }
+        html_markup(out, "\n<tr><td>%s<td>%s<td>%u",
+                    json_read_text(one, "route"), json_read_text(one, "what"),
+                    (unsigned)json_read_number(one, "tries"));
+    }
+    g_string_append(out, last != NULL ? "</table></details>\n" : "");
+}
+
 bool
 findings_overview(GString *out, const Findings *findings, Results *results,
                   GError **error)
@@ -193,6 +219,7 @@ findings_overview(GString *out, const Findings *findings, Results *results,
         "    outcome), fault",
         error);
 
+    put_excused(out, findings->excused);
     if (findings->routes > 0) {
         put_routes(out, findings, results);
     }

@@ -64,7 +64,7 @@ static const char schema[] =
     "CREATE TABLE request_tries(request INTEGER NOT NULL, fault TEXT NOT NULL,"
     "  outcome TEXT NOT NULL, kind TEXT NOT NULL, rank INTEGER NOT NULL,"
     "  what TEXT NOT NULL, cause TEXT NOT NULL, detail TEXT NOT NULL,"
-    "  cpu_ns INTEGER NOT NULL, PRIMARY KEY(request, fault));"
+    "  cpu_ns INTEGER NOT NULL, excused TEXT, PRIMARY KEY(request, fault));"
     "CREATE TABLE try_symptoms(request INTEGER NOT NULL, fault TEXT NOT NULL,"
     "  level TEXT, class TEXT, service TEXT, peer TEXT, tables TEXT,"
     "  route TEXT, kind TEXT, was TEXT, rank INTEGER, what TEXT, cause TEXT,"

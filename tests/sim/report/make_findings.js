@@ -27,7 +27,7 @@ const detail = JSON.stringify({
 const add = (table, ...values) => console.log(`INSERT INTO ${table} VALUES ('${values.join("','")}');`);
 
 // As in an older database, the symptoms are those of request_tries.
-console.log("BEGIN; DROP TABLE try_symptoms;");
+console.log("BEGIN; DROP TABLE try_symptoms; ALTER TABLE request_tries DROP excused;");
 for (let n = 1; n <= 3000; n++) {
   add("requests", n, n, `POST /${n % 30} ${odd}`, "api", "db", `SELECT ${n} ${odd}`, 1, 3);
   add("request_tries", n, "lost-request", n > 1 ? "survived" : "admitted", "", 0, "", "", "", 0);
