@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/database/results_symptoms.h"
 #include "sim/util/network_fs.h"
 
 #define STRING_OF(text)  #text
@@ -173,6 +174,8 @@ set_up(Results *results, bool create, GError **error)
     bool empty;
 
     sqlite3_busy_timeout(results->database, BUSY_MS);
+    sqlite3_create_function(results->database, "finding_of", 2, SQLITE_UTF8,
+                            results, results_symptoms_call, NULL, NULL);
     results->on_network = network_fs_has(results->path);
     /* With an exclusive lock, SQLite reads a database in WAL mode without
      * shared memory. */

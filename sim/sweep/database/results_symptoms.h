@@ -1,55 +1,39 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SQL that groups the table try_symptoms into findings. */
+/* Groups the table try_symptoms into findings, as seedbed-sweep(5) says. */
 #ifndef SEEDBED_RESULTS_SYMPTOMS_H
 #define SEEDBED_RESULTS_SYMPTOMS_H
 
+#include <glib.h>
+#include <sqlite3.h>
+#include <stdbool.h>
+
+/* A row of try_symptoms, once for each of its tables. No text is NULL. */
+typedef struct ResultsSymptom {
+    const char *kind, *class, *table, *error, *route;
+    const char *fault, *service, *peer, *cause;
+    bool is_bug;
+    gint64 request;
+} ResultsSymptom;
+
+/* Returns the groups of @all, which the caller owns. */
+GHashTable *results_symptoms_group(const ResultsSymptom *all, size_t count);
+/* Returns the least kind in the finding of @kind, or NULL if it is left out. */
+const char *results_symptoms_finding(GHashTable *groups, const char *kind);
+/* SQL's finding_of(KIND, 0). A query keeps the groups with the constant. */
+void results_symptoms_call(sqlite3_context *call, int count,
+                           sqlite3_value **values);
+
 /* Begins a query, which can then use three tables:
  *
- *   kinds     has the `finding` of each `kind`. Two kinds are one finding if
- *             they do the same harm to one table at one route. Other values
- *             that only ever come with lost or doubled rows, or with a wrong
- *             success, belong to these. So do all ways to ask for a login
- *             after one fault. A finding is named after the first of its
- *             kinds in the alphabet.
- *             A restart's kind is left out if a single fault shows the mistake.
- *             A suspect does not hide the bug of a restart between requests.
+ *   kinds     has the `finding` of each `kind`.
  *   symptoms  is try_symptoms with the column `finding`.
  *   examples  has the row of `symptoms` that each finding shows. Its `entry` is
  *             0 unless all symptoms of the finding are accepted.
  *
  * CROSS makes SQLite index `kinds`, of which red tests may give thousands. */
 #define RESULTS_SYMPTOMS                                                       \
-    "WITH RECURSIVE harms AS (SELECT DISTINCT kind, class, route, value"       \
-    "  FROM try_symptoms, json_each(tables) WHERE class IN"                    \
-    "  ('lost', 'doubled', 'other', 'wrong-value', 'left-behind')),"           \
-    "sequels AS (SELECT one.kind AS here, min(other.kind) AS there"            \
-    "  FROM try_symptoms AS one LEFT JOIN try_symptoms AS other"               \
-    "  ON (other.request, other.fault) = (one.request, one.fault)"             \
-    "    AND (other.class IN ('lost', 'doubled')"                              \
-    "      OR other.class = 'wrong-status' AND other.error GLOB '2*')"         \
-    "  WHERE one.class IN ('other', 'wrong-value') GROUP BY one.kind"          \
-    "  HAVING count(other.kind) = count(*)),"                                  \
-    "logins AS (SELECT DISTINCT kind, cause FROM try_symptoms"                 \
-    "  WHERE class = 'wrong-status' AND error IN ('302', '303', '401', "       \
-    "'403')),"                                                                 \
-    "links AS (SELECT here, there FROM sequels"                                \
-    "  UNION SELECT logins.kind, other.kind"                                   \
-    "  FROM logins JOIN logins AS other USING(cause)"                          \
-    "  UNION SELECT there, here FROM sequels UNION SELECT harms.kind AS "      \
-    "here, other.kind AS there"                                                \
-    "  FROM harms JOIN harms AS other USING(class, route, value)),"            \
-    "reach(kind, here) AS (SELECT kind, kind FROM try_symptoms AS own"         \
-    "  WHERE class NOT IN ('restart-app', 'restart-store') OR NOT EXISTS("     \
-    "    SELECT 1 FROM try_symptoms WHERE service = own.service"               \
-    "    AND (level = 'bug' OR own.level <> 'bug'"                             \
-    "      OR own.fault = 'restart-store-first')"                              \
-    "    AND (peer = own.peer OR fault = 'dead-caller' AND service = "         \
-    "own.peer)"                                                                \
-    "    AND (class IN ('exit', 'no-recovery') AND own.error = ''"             \
-    "      OR class = 'restart' AND level = 'bug'"                             \
-    "      OR class IN ('lost', 'doubled') AND tables = own.tables))"          \
-    "  UNION SELECT kind, there FROM reach JOIN links USING(here)),"           \
-    "kinds AS (SELECT kind, min(here) AS finding FROM reach GROUP BY kind),"   \
+    "WITH kinds AS MATERIALIZED (SELECT kind, finding_of(kind, 0) AS finding"  \
+    "  FROM try_symptoms GROUP BY kind HAVING finding NOT NULL),"              \
     "symptoms AS (SELECT * FROM try_symptoms CROSS JOIN kinds USING(kind)),"   \
     "examples AS (SELECT * FROM (SELECT request, fault, kind, route, finding," \
     "  row_number() OVER (PARTITION BY finding ORDER BY entry <> 0,"           \

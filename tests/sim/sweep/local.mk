@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-UNIT_TESTS += %D%/test_results
+UNIT_TESTS += %D%/test_results %D%/test_results_symptoms
 UNIT_TESTS += %D%/test_sweep_choice
 UNIT_TESTS += %D%/test_sweep_junit_csv
 UNIT_TESTS += %D%/test_sweep_plot

@@ -149,19 +149,10 @@ says ' 1 bug, 0 suspects' && says '^ +1 try;' && says 'routes: \["", "/x"\]'
 [ "$(grep -c '^- kind' stdout)" = 3 ] || fail "entries are missing: $(cat stdout)"
 changed 1 "$harmless $chain UPDATE try_symptoms SET entry = 1 WHERE route = '/x'"
 says '^BUG +lost b' && says_not '"/x"|lost: a'
-changed 1 "$harmless $(symptom lost a /x; symptom lost 'a b' /y; symptom lost c /x; symptom doubled a /x)"
-says ' 4 bugs'
 changed 1 "$harmless $(symptom exit a /x)"
 says 'routes: \["/x"\]'
 changed 1 "$harmless $(symptom exit a /x) UPDATE try_symptoms SET part = 'pay (a.py)'"
 says 'parts: \["pay \(a.py\)"\]'
-changed 1 "$harmless $(for status in 302 401 404; do symptom wrong-status $status /$status; done)
-    UPDATE try_symptoms SET error = substr(route, 2)"
-says ' 2 bugs'
-for case in '200:1 bug' '404:2 bugs'; do
-    changed 1 "$harmless $(symptom wrong-status a /x; symptom other b /x) UPDATE try_symptoms SET error = '${case%:*}'"
-    says " ${case#*:},"
-done
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'

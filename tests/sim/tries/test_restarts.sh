@@ -93,10 +93,6 @@ tries 1 restart-store 'pool crash'
 says '^BUG  *after a restart of redis, api exits .restarts.py:'
 tries 1 restart-store 'pool crash' --set experiments.faults=on
 says ' 1 bug, 0 suspects'
-# A mere suspect does not hide that bug.
-sqlite3 out/results.sqlite "UPDATE try_symptoms SET level = 'suspect' WHERE class = 'exit'"
-expect 1 "$seedbed" merge merged out
-says '^BUG  *after a restart of redis, api exits'
 
 # Only a 503 loses the slot. The mock is not restarted.
 tries 1 repeat 'mock script' --set experiments.restart-store=on

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which symptoms are one finding, and which are left out. */
+#include "sim/sweep/database/results_symptoms.h"
+
+/* Each row has: kind, class, table, error, place, level, and its finding. */
+static const char *const rows[][7] = {
+    {"a", "lost", "t", "", "1", "", "a"},
+    {"b", "lost", "t", "", "1", "", "a"},
+    {"c", "lost", "t", "", "2", "", "c"},
+    {"d", "doubled", "t", "", "1", "", "d"},
+    {"e", "other", "u", "", "1", "", "a"},
+    {"e", "other", "u", "", "2", "", "a"},
+    {"f", "other", "v", "", "1", "", "f"},
+    {"f", "other", "v", "", "3", "", "f"},
+    {"g", "wrong-status", "", "302", "3", "", "g"},
+    {"h", "wrong-status", "", "401", "3", "", "g"},
+    {"i", "wrong-status", "", "404", "3", "", "i"},
+    {"j", "wrong-status", "", "200", "4", "", "j"},
+    {"k", "other", "v", "", "4", "", "j"},
+    {"l", "no-recovery", "", "", "1", "", "l"},
+    {"m", "restart-store", "", "", "1", "", NULL},
+    {"n", "restart-store", "", "", "1", "bug", "n"},
+    {"o", "restart-store", "", "NOSCRIPT", "1", "", "o"},
+    {"p", "restart-app", "t", "", "1", "", "p"},
+    {"q", "restart-app", "", "", "2", "", "q"}};
+
+int
+main(void)
+{
+    ResultsSymptom all[G_N_ELEMENTS(rows)];
+    g_autoptr(GHashTable) groups = NULL;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        const char *const *row = rows[i], *at = row[4];
+
+        all[i] = (ResultsSymptom){row[0], row[1], row[2], row[3],  at, at,
+                                  at,     at,     at,     *row[5], 1};
+    }
+    groups = results_symptoms_group(all, G_N_ELEMENTS(all));
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_assert_cmpstr(results_symptoms_finding(groups, *rows[i]), ==,
+                        rows[i][6]);
+    }
+}
