@@ -103,7 +103,7 @@ retest_finding(const RetestPlan *plan, RunOptions run, TryRuns *shared,
     } else if (again.still[0] != '\0') {
         message = again.still;
         result->suspect =
-            !plan->named && !(again.differs && again.is_bug) &&
+            !plan->named && !again.is_bug &&
             strcmp(json_read_text(finding, "level"), "suspect") == 0;
         result->outcome = result->suspect ? RETEST_PASSES
                           : again.differs ? RETEST_DIFFERS

@@ -86,9 +86,10 @@ typedef struct TryRuns TryRuns;
 typedef struct TriesAgain {
     unsigned struck;             /* faults */
     char still[1024], kind[512]; /* a symptom that is no fix, or "" */
-    bool differs, is_bug; /* that symptom is not the finding's; it is a bug */
-    char unknown[512];    /* why nothing can be said, or "" */
-    char others[2048];    /* a line for each symptom that does not count */
+    bool differs;                /* that symptom is not the finding's */
+    bool is_bug;       /* a new symptom is a bug, a hang, a crash or a loss */
+    char unknown[512]; /* why nothing can be said, or "" */
+    char others[2048]; /* lines for failing routes and other symptoms */
 } TriesAgain;
 
 /* Looks for @finding, the content of a TRIES_FINDING_FILE, in the code of

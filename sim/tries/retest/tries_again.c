@@ -36,8 +36,9 @@ typedef struct Retest {
     GPtrArray *own;     /* the old requests of the finding */
     GHashTable *struck; /* an old try -> the Try that has struck in its place */
     JsonObject *memory;
-    JsonNode *detail; /* of TriesAgain.still, or NULL */
-    bool is_back;     /* a caller has reached its service again after a fault */
+    GHashTable *failing; /* the routes that still show the finding */
+    JsonNode *detail;    /* of TriesAgain.still, or NULL */
+    bool is_back; /* a caller has reached its service again after a fault */
     TriesAgain *again;
     const GArray *tries;
     char missed[200]; /* why the latest missed try was not judged */
@@ -177,38 +178,50 @@ is_own(JsonNode *symptoms)
     return own;
 }
 
-/* Returns true if @symptom is @old, or is that harm to some of its tables. */
 static bool
-is_same(const Retest *self, JsonNode *old, JsonNode *symptom)
+is_class(JsonNode *symptom, const char *classes)
+{
+    return reader_is_among(json_read_text(symptom, "class"), classes);
+}
+
+/* The 5xx of a race may have the kind of a worse symptom at its route. */
+static bool
+is_5xx(JsonNode *symptom)
+{
+    return has(symptom, "part", "server-error");
+}
+
+static bool
+has_kind(const Retest *self, JsonNode *old, JsonNode *symptom)
+{
+    return is_5xx(old) == is_5xx(symptom) &&
+           (has(symptom, "kind", json_read_text(old, "kind")) ||
+            (json_read_number(self->record, "older") &&
+             lists(symptom, "was", json_read_text(old, "kind"))));
+}
+
+/* Returns true if @symptom is the harm of @old to some of its tables. */
+static bool
+is_within(JsonNode *old, JsonNode *symptom)
 {
     g_auto(GStrv) tables = json_read_texts(symptom, "tables");
-    bool within =
-        *tables != NULL && has(old, "class", json_read_text(symptom, "class"));
+    bool within = *tables != NULL && is_5xx(old) == is_5xx(symptom) &&
+                  has(old, "class", json_read_text(symptom, "class"));
 
     for (char **table = tables; *table != NULL; table++) {
         within &= lists(old, "tables", *table);
     }
-    /* A fix with a key lets a retry repair work that stayed half done. */
-    within |=
-        has(old, "class", "half-done") && has(symptom, "class", "needs-retry");
-    return within || has(symptom, "kind", json_read_text(old, "kind")) ||
-           (json_read_number(self->record, "older") &&
-            lists(symptom, "was", json_read_text(old, "kind")));
+    return within;
 }
 
-/* Returns true if @symptom is the finding's, or with @loosely a lost or
- * doubled effect in one of its tables. */
+/* Returns true if @symptom is the one that the finding shows, or with @loosely
+ * any harm to one of its tables. */
 static bool
 is_finding(const Retest *self, JsonNode *symptom, bool loosely)
 {
-    const char *kind = json_read_text(self->finding, "kind");
-    bool found = has(symptom, "kind", kind) ||
-                 (json_read_number(self->record, "older") &&
-                  lists(symptom, "was", kind));
+    bool found = has_kind(self, self->finding, symptom);
     JsonNode *table;
 
-    loosely &=
-        reader_is_among(json_read_text(symptom, "class"), "lost doubled");
     EACH (table, json_read_member(self->finding, "tables")) {
         found |= lists(symptom, "tables", json_read_text(table, "table")) &&
                  (loosely ||
@@ -217,49 +230,113 @@ is_finding(const Retest *self, JsonNode *symptom, bool loosely)
     return found;
 }
 
-/* Returns true if @try had @symptom as another finding. A changed request takes
- * the place of the finding's requests, and of those that are gone. */
+/* All half-done work of a route has one kind. A suspect about another table
+ * than the bug's is still a mistake of its own. */
 static bool
-had(const Retest *self, const Try *try, JsonNode *old, JsonNode *symptom)
+is_beside(const Retest *self, JsonNode *symptom)
 {
-    JsonNode *other, *one;
-    bool found = false;
-
-    EACH (other, self->requests) {
-        if (old != NULL ? other == old
-                        : has_route(other, try->request) &&
-                              has_ends(self, other, try->request) &&
-                              (json_read_number(other, "own") ||
-                               is_gone(self, other))) {
-            EACH (one, old_try(other, try->fault->name)) {
-                found |= !json_read_number(one, "own") &&
-                         is_same(self, one, symptom);
-            }
-        }
-    }
-    return found;
+    return is_class(symptom, "half-done") && has(symptom, "level", "suspect") &&
+           has_kind(self, self->finding, symptom) &&
+           has(self->finding, "level", "bug") &&
+           !has(self->finding, "part", "") &&
+           !has(self->finding, "part", json_read_text(symptom, "part"));
 }
 
-/* A fix that admits an error leaves the work to a retry, as the old code may
- * have done after other faults. */
-static bool
-needed_retry(const Retest *self, const Try *try, JsonNode *symptom)
+/* What the old test knows about a symptom of one of today's tries. */
+typedef struct Past {
+    bool tried; /* it has made the try, and would have seen the symptom */
+    bool own;   /* it had the symptom in this finding, at any of its routes */
+    bool here;  /* the try had the symptom as another finding */
+    bool elsewhere; /* any try with this fault had it as another finding */
+} Past;
+
+/* A changed request has no @old one. It counts as tried if the finding's
+ * requests had its fault, and inherits the other findings of its route. */
+static Past
+past_of(const Retest *self, const Try *try, JsonNode *old, Nearness nearness,
+        JsonNode *symptom)
 {
+    Past past = {.own = is_finding(self, symptom, false)};
     JsonNode *other, *one;
-    bool found = false;
 
-    EACH (other, has(symptom, "class", "needs-retry") ? self->requests : NULL) {
-        g_auto(GStrv) faults = json_read_texts(other, "tries");
+    EACH (other, self->requests) {
+        JsonNode *then = old_try(other, try->fault->name);
+        bool here = old != NULL ? other == old
+                                : has_route(other, try->request) &&
+                                      has_ends(self, other, try->request);
 
-        for (char **fault = faults; *fault != NULL; fault++) {
-            EACH (one, old_try(other, *fault)) {
-                found |= has_route(other, try->request) &&
-                         !json_read_number(one, "own") &&
-                         is_same(self, one, symptom);
+        /* Older builds kept one symptom of a try, and knew fewer classes. */
+        past.tried |=
+            (old != NULL
+                 ? here
+                 : nearness == CHANGED && json_read_number(other, "own")) &&
+            then != NULL &&
+            (is_own(then) || !json_read_number(self->record, "older") ||
+             (!json_read_item(then, 0) &&
+              !is_class(symptom, "wrong-value left-behind")));
+        EACH (one, then) {
+            if (json_read_number(one, "own") &&
+                !(is_within(one, symptom) && is_beside(self, symptom))) {
+                past.own |= has_kind(self, one, symptom) &&
+                            (!is_5xx(one) || is_5xx(self->finding));
+            } else if (has_kind(self, one, symptom) ||
+                       is_within(one, symptom)) {
+                past.here |=
+                    here &&
+                    (old != NULL || !is_finding(self, symptom, false) ||
+                     json_read_number(other, "own") || is_gone(self, other));
+                past.elsewhere = true;
             }
         }
     }
-    return found;
+    return past;
+}
+
+/* Returns why @symptom does not count against the fix, or NULL. */
+static const char *
+excuse_of(const Retest *self, Past past, Nearness nearness, JsonNode *symptom)
+{
+    /* The request admits its failure, and a retry works. */
+    bool admitted = is_5xx(symptom) || is_class(symptom, "needs-retry");
+    /* It is no hang, crash or loss, and not the old mistake in a new form. */
+    bool unrelated =
+        is_class(symptom,
+                 "wrong-status wrong-content half-done hidden-error") &&
+        !has(self->record, "class", json_read_text(symptom, "class")) &&
+        !is_finding(self, symptom, true);
+
+    if (past.here || past.own) {
+        return past.here ? "another finding" : NULL;
+    }
+    if (try_trial_accepts(self->runs, symptom,
+                          json_read_text(symptom, "route"))) {
+        return "accepted";
+    }
+    if (admitted ? !is_5xx(self->finding)
+                 : unrelated &&
+                       (past.elsewhere || has(symptom, "level", "suspect"))) {
+        return "another finding";
+    }
+    /* Only faults have the same names at each request; holds do not. */
+    return past.tried ||
+                   (nearness == CHANGED && !is_of(self, TRY_METHOD__FAULTS)) ||
+                   is_finding(self, symptom,
+                              nearness != FAR &&
+                                  is_class(symptom, "lost doubled twins"))
+               ? NULL
+               : "not tried before";
+}
+
+/* Adds a line below the verdict, once. */
+static void
+mention(TriesAgain *again, const char *label, const char *text)
+{
+    g_autofree char *line = g_strdup_printf("    %s: %s\n", label, text);
+
+    if (text[0] != '\0' && strstr(again->others, line) == NULL &&
+        strlen(again->others) + strlen(line) < sizeof again->others) {
+        g_strlcat(again->others, line, sizeof again->others);
+    }
 }
 
 static void
@@ -267,56 +344,42 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
               JsonNode *symptom)
 {
     TriesAgain *again = self->again;
-    JsonNode *then = old_try(old, try->fault->name);
     g_autofree char *words = g_strjoin(" ", json_read_text(symptom, "what"),
                                        json_read_text(symptom, "cause"), NULL);
-    g_autofree char *line = NULL;
-    bool same = is_finding(self, symptom, false);
-    /* Older builds kept one symptom of a try, and knew fewer classes. */
-    bool is_new = nearness == CHANGED || is_own(then) ||
-                  (then != NULL &&
-                   (!json_read_number(self->record, "older") ||
-                    (!json_read_item(then, 0) &&
-                     !reader_is_among(json_read_text(symptom, "class"),
-                                      "wrong-value left-behind needs-retry"))));
-    const char *excuse =
-        !same && try_trial_accepts(self->runs, symptom,
-                                   json_read_text(symptom, "route"))
-            ? "accepted"
-        : had(self, try, old, symptom) ||
-                (!same && needed_retry(self, try, symptom))
-            ? "another finding"
-        : !is_new && !is_finding(self, symptom, nearness != FAR)
-            ? "not tried before"
-            : NULL;
+    Past past = past_of(self, try, old, nearness, symptom);
+    const char *excuse = excuse_of(self, past, nearness, symptom);
+    const char *kind = json_read_text(symptom, "kind");
 
     if (excuse != NULL) {
-        if ((nearness == CHANGED || is_own(then)) &&
-            !had(self, try, old, symptom) &&
-            reader_is_among(json_read_text(symptom, "class"),
-                            "exit no-recovery no-answer")) {
-            doubt(self, "an accepted failure now takes its place: ", words);
-        }
-        line = g_strdup_printf("    %s: %s\n", excuse,
-                               json_read_text(symptom, "kind"));
-        if (strstr(again->others, line) == NULL &&
-            strlen(again->others) + strlen(line) < sizeof again->others) {
-            g_strlcat(again->others, line, sizeof again->others);
-        }
-        if (nearness == OWN && json_read_number(self->record, "partial") &&
-            !try_trial_accepts(self->runs, symptom,
-                               json_read_text(symptom, "route"))) {
+        mention(again, excuse,
+                past.own || is_5xx(symptom) ? json_read_text(symptom, "what")
+                                            : kind);
+        if (g_str_equal(excuse, "accepted")) {
+            if ((nearness == CHANGED ||
+                 is_own(old_try(old, try->fault->name))) &&
+                is_class(symptom, "exit no-recovery no-answer")) {
+                doubt(self, "an accepted failure now takes its place: ", words);
+            }
+        } else if (nearness <= CHANGED &&
+                   json_read_number(self->record, "partial")) {
             doubt(self,
                   "the folder does not tell whether this is new: ", words);
         }
-    } else if (again->still[0] == '\0' || (same && again->differs)) {
+        return;
+    }
+    if (past.own) {
+        g_hash_table_add(self->failing, (void *)try->request->test_request);
+        mention(again, "still at", try->request->test_request);
+    } else {
+        again->is_bug |=
+            has(symptom, "level", "bug") || has(symptom, "part", "no-answer") ||
+            is_class(symptom, "lost doubled wrong-value no-answer restart");
+        mention(again, "new", kind);
+    }
+    if (again->still[0] == '\0' || (past.own && again->differs)) {
         g_strlcpy(again->still, words, sizeof again->still);
-        g_strlcpy(again->kind, json_read_text(symptom, "kind"),
-                  sizeof again->kind);
-        again->differs = !same;
-        again->is_bug |= has(symptom, "level", "bug") ||
-                         reader_is_among(json_read_text(symptom, "class"),
-                                         "lost doubled wrong-value no-answer");
+        g_strlcpy(again->kind, kind, sizeof again->kind);
+        again->differs = !past.own;
         g_clear_pointer(&self->detail, json_node_unref);
         self->detail = json_read_parse(json_read_text(symptom, "detail"));
     }
@@ -534,10 +597,7 @@ judge_writes(Retest *self, const Try *try, JsonNode *then)
 
     EACH (one, then) {
         g_auto(GStrv) tables = json_read_texts(
-            reader_is_among(json_read_text(one, "class"), "lost doubled")
-                ? one
-                : NULL,
-            "tables");
+            is_class(one, "lost doubled") ? one : NULL, "tables");
 
         if (json_read_number(one, "shown") &&
             try->fault->kind == FAULT_REQUEST_TWIN) {
@@ -617,7 +677,11 @@ make_tries(Retest *self, TriesProgress *progress)
         const Try *try = chosen->pdata[i];
         JsonNode *old = self->old[try->request - first];
 
-        if (self->again->still[0] == '\0') {
+        /* After a failure, each route of the finding still gets a verdict. */
+        if (self->again->still[0] == '\0' ||
+            (is_own(old_try(old, try->fault->name)) &&
+             !g_hash_table_contains(self->failing,
+                                    try->request->test_request))) {
             judge_try(self, try, old, nearness_of(self, try, old));
         }
         __sync_add_and_fetch(&progress->done, 1);
@@ -631,18 +695,15 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     g_autofree JsonNode **old = g_new0(JsonNode *, runs->requests->len);
     g_autoptr(GPtrArray) own = g_ptr_array_new();
     g_autoptr(GHashTable) struck = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) failing = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(JsonObject) memory = json_object_new();
     g_autoptr(GArray) tries =
         try_order_list(runs->requests, runs->lates, true, runs->scenario);
-    Retest self = {runs,
-                   finding,
-                   record,
-                   json_read_member(record, "requests"),
-                   old,
-                   own,
-                   struck,
-                   memory,
-                   .again = again,
+    Retest self = {runs,    finding,
+                   record,  json_read_member(record, "requests"),
+                   old,     own,
+                   struck,  memory,
+                   failing, .again = again,
                    tries};
     unsigned method = scenario_experiments_of(json_read_text(finding, "fault"));
     JsonNode *one;

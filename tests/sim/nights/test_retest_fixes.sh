@@ -71,6 +71,9 @@ old=old.tar.gz
 fix 0 'pay = tip = charge' 'is fixed'
 fix 0 "tip = charge; pay = then(lambda e: $dies throw(e))" 'another finding: exit: api'
 fix 0 'put = lambda: call(b"bank", "PUT /charges/%d" % count); pay = tip = then(lambda e: put(), put)' 'is fixed'
+# A new crash at an earlier try does not hide the finding at either route.
+fix 1 'pay = tip = then(lambda e: charge() if type(e) is TimeoutError else sys.exit(1))' 'still fails as before'
+for line in 'new: exit: api' 'still at: POST /pay' 'still at: POST /tip'; do says "$line"; done
 fix 1 'pay = charge' 'POST /tip .* 2 times'
 fix 1 'tip = charge' 'POST /pay .* 2 times'
 fix 1 'pay = tip = then(lambda e: time.sleep(1e6))' 'never answered'
@@ -88,6 +91,9 @@ fix 2 'pay = charge; tip = lambda: call(b"bank", "GET /charges")' 'no verdict'
 
 # Older builds listed the tries only in their database, and not in archives.
 old=$(echo old/findings/doubled-*)
+# The old test had no time for a 503, so a crash at a changed request may be old.
+sed -i 's/"503":/"other":/g' "$old/tries.json"
+fix 0 "pay = tip = then(lambda e: $dies throw(e), lambda: call(b'bank', 'POST /debits'))" 'not tried before: exit: api'
 echo '{' >"$old/tries.json"
 fix 254 '' 'tries.json is damaged'
 rm "$old/tries.json"

@@ -40,6 +40,8 @@ def teams():
         return 201 if redis("SADD teams a") == "1" else 409
     if FIX.startswith("lease") and redis(f"SET lease 1 NX PX {FIX[5:]}") != "OK":
         return 409
+    if FIX == "index":
+        return unique("teams", lambda: 500)
     if FIX == "unchecked":
         return redis(f"SADD teams u1x{os.urandom(4).hex()}") and 201
     if FIX == "hang" and mutex.locked():
