@@ -100,7 +100,13 @@ append_scalar(GString *out, uint8_t type, Slice value)
                                              : (int64_t)wide.bits);
     } else if (type == BOOLEAN) {
         g_string_append(out, value.data[0] != 0 ? "true" : "false");
-    } else if (type == DATE || type == STAMP || type == NOTHING) {
+    } else if (type == DATE) {
+        g_autoptr(GDateTime) date =
+            g_date_time_new_from_unix_utc(MAX((int64_t)wide.bits / 1000, 0));
+        g_autofree char *text = date ? g_date_time_format_iso8601(date) : NULL;
+
+        g_string_append(out, text ?: "TIME");
+    } else if (type == STAMP || type == NOTHING) {
         g_string_append(out, type == NOTHING ? "NULL" : "TIME");
     } else {
         /* An ObjectId begins with a time. */

@@ -16,9 +16,11 @@ fi
 [ $((attempt % 2)) = 0 ] || set -- -h 127.0.0.1 ${port:+-P "$port"}
 case $main in *[\'\\]*) main= ;; esac
 own="table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
-field="CONCAT(IF(data_type LIKE '%time%', 'IF(', 'IFNULL(CAST('), '\`', REPLACE(column_name, '\`', '\`\`'), '\`',
-  IF(data_type LIKE '%time%', ' IS NULL,', ' AS BINARY),'), IF(HEX(LEFT(column_name, 4)) = HEX('last'), '''TIME''', '''NULL'''),
-  IF(data_type LIKE '%time%', ',''TIME'')', ')'))"
+column="'\`', REPLACE(column_name, '\`', '\`\`'), '\`'"
+null="IF(HEX(LEFT(column_name, 4)) = HEX('last'), '''TIME''', '''NULL''')"
+field="IF(data_type LIKE '%time%', CONCAT('IF(', $column, ' IS NULL,', $null, ',CONCAT_WS(''+'',''TIME'',
+  CONCAT(NULLIF(GREATEST((TO_SECONDS(', $column, ') - TO_SECONDS(19700101) - $origin) DIV 86400, 1), 1), '' days'')))'),
+  CONCAT('IFNULL(CAST(', $column, ' AS BINARY),', $null, ')'))"
 order="ORDER BY column_key <> 'PRI', ordinal_position SEPARATOR ''"
 # MySQL 5 cannot replace a pattern, and MySQL 8 gives up on a long text.
 masked="IF(@@version LIKE '5.%', $field, CONCAT('IF(LENGTH(', $field, ') BETWEEN 10 AND 20000,

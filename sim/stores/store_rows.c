@@ -3,6 +3,7 @@
 #include "sim/stores/store_rows.h"
 
 #include <inttypes.h>
+#include <time.h>
 
 #include "nodes/hash.h"
 
@@ -20,13 +21,13 @@ typedef struct Table {
 
 struct StoreRows {
     GTree *tables; /* name -> Table */
-    const GRegex *times;
+    SimTime date;
     bool plain;
 };
 
 /* An ISO time, or a number that begins with the seconds since 1970. */
-GRegex *
-store_rows_times(SimTime date)
+static GRegex *
+times_new(SimTime date)
 {
     int64_t now = (int64_t)(date / SIM_S);
     g_autoptr(GString) text = g_string_new(
@@ -41,6 +42,48 @@ store_rows_times(SimTime date)
     g_string_append(g_string_truncate(text, text->len - 1),
                     ")[0-9]{7}(?:[0-9]{3}){0,3}(?:[.][0-9]+)?(?![0-9A-Za-z])");
     return g_regex_new(text->str, G_REGEX_RAW, 0, NULL);
+}
+
+const GRegex *
+store_rows_times(SimTime date)
+{
+    static GRegex *times;
+    static SimTime made_for;
+
+    if (times == NULL || made_for != date) {
+        g_clear_pointer(&times, g_regex_unref);
+        times = times_new(made_for = date);
+    }
+    return times;
+}
+
+static gboolean
+mask_time(const GMatchInfo *match, GString *out, void *date)
+{
+    g_autofree char *text = g_match_info_fetch(match, 0);
+    size_t digits = strspn(text, "0123456789");
+    struct tm parts = {0};
+    long seconds, days;
+
+    if (digits >= 10 && digits != strlen("YYYYmmddHHMMSS")) {
+        text[10] = '\0';
+        seconds = g_ascii_strtoll(text, NULL, 10);
+    } else {
+        (void)strptime(g_strdelimit(text, "-T:", ' '), "%Y %m %d %H %M",
+                       &parts);
+        seconds = timegm(&parts);
+    }
+    days = (seconds - STORE_ROWS_ORIGIN(*(SimTime *)date)) / 86400;
+    g_string_append_printf(out, days < 2 ? "TIME" : "TIME+%ld days", days);
+    return FALSE;
+}
+
+char *
+store_rows_mask(SimTime date, const char *text, size_t size)
+{
+    return g_regex_replace_eval(store_rows_times(date), text,
+                                (gssize)strnlen(text, size), 0, 0, mask_time,
+                                &date, NULL);
 }
 
 static int
@@ -61,12 +104,11 @@ table_free(void *data)
 }
 
 StoreRows *
-store_rows_new(const GRegex *times, bool plain)
+store_rows_new(SimTime date, bool plain)
 {
-    StoreRows rows = {g_tree_new_full(by_name, NULL, g_free, table_free), times,
+    StoreRows rows = {g_tree_new_full(by_name, NULL, g_free, table_free), date,
                       plain};
 
-    g_assert(times != NULL);
     return g_memdup2(&rows, sizeof rows);
 }
 
@@ -126,8 +168,7 @@ static void
 add_row(const StoreRows *rows, Table *table, const char *fields,
         const char *separator)
 {
-    g_autofree char *masked =
-        g_regex_replace_literal(rows->times, fields, -1, 0, "TIME", 0, NULL);
+    g_autofree char *masked = store_rows_mask(rows->date, fields, G_MAXINT);
     GString *row = ++table->count <= STORE_ROWS_MAX ? g_string_new(NULL) : NULL;
     unsigned unnamed = 0;
 

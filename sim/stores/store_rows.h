@@ -15,11 +15,18 @@
 
 typedef struct StoreRows StoreRows;
 
-/* Returns the pattern of times in a run at @date, which the caller owns. It has
+/* Returns the pattern of times in a run at @date, until the next call. It has
  * no quote or backslash, and PostgreSQL and MySQL understand it. */
-GRegex *store_rows_times(SimTime date);
-/* Borrows @times until the end. If the lines are @plain, a user prints them. */
-StoreRows *store_rows_new(const GRegex *times, bool plain);
+const GRegex *store_rows_times(SimTime date);
+/* The second since 1970 from which a run at @date counts days. It is fixed, so
+ * a row never changes by itself, and half an hour early, for clocks that lag.
+ * A deadline of whole days then looks the same if it is set hours later. */
+#define STORE_ROWS_ORIGIN(date) ((long)((date) / SIM_S) - 1800)
+/* Returns at most @size bytes of @text, with "TIME" for each time, or with
+ * "TIME+30 days" if it is two or more days ahead. The caller owns the text. */
+char *store_rows_mask(SimTime date, const char *text, size_t size);
+/* If the lines are @plain, a user prints them. */
+StoreRows *store_rows_new(SimTime date, bool plain);
 void store_rows_free(StoreRows *rows);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(StoreRows, store_rows_free)
 

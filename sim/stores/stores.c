@@ -23,12 +23,11 @@ typedef struct Service {
     NodeId host;
     GString *out, *errors; /* of the latest visit, unless they are rows now */
     StoreRows *rows;
-    const GRegex *times;
+    const char *variables;     /* for the script of a client */
     char *problem;             /* the first one, or NULL */
     const StoreClient *client; /* NULL unless the service is a database */
     Progress progress;
     MongoArchive archive;
-    const char *known;
     JsonObject *same;
     bool is_client;
 } Service;
@@ -132,9 +131,8 @@ read_database(Service *self, const StoreClient *client, const char *script)
     self->client = client;
     self->progress = NOTHING;
     for (unsigned i = 0; i < client->attempts; i++) {
-        g_autofree char *command = g_strdup_printf(
-            "attempt=%u host=%u known='%s' times='%s'\n%s", i, self->host,
-            self->known ?: "", g_regex_get_pattern(self->times), script);
+        g_autofree char *command =
+            g_strdup_printf("attempt=%u %s\n%s", i, self->variables, script);
         int status = visit(self, command);
         bool logged_in = self->progress != NOTHING;
 
@@ -213,14 +211,37 @@ read_service(Service *self, const ScenarioGroup *group, GHashTable *volumes,
     }
 }
 
+/* Returns the words with which a user may name tables of @service, quoted for
+ * a shell. The caller owns the text. */
+static char *
+named_tables(const ScenarioGroup *group, const char *service,
+             const KnownFailures *accepted)
+{
+    g_autofree char *ignored =
+        g_strjoinv(" ", group->state_ignore ?: (char *[]){NULL});
+    g_autoptr(GString) words = g_string_new(ignored);
+
+    for (unsigned i = 0; accepted != NULL && i < accepted->count; i++) {
+        const KnownFailure *entry = &accepted->entries[i];
+
+        for (unsigned k = 0; k <= (entry->parts ? entry->parts->len : 0); k++) {
+            const char *text = k > 0 ? entry->parts->pdata[k - 1] : entry->kind;
+
+            g_string_append_printf(words, " %s",
+                                   strstr(text ?: "", service) ?: "");
+        }
+    }
+    return g_shell_quote(words->str);
+}
+
 JsonNode *
 stores_read(World *world, const Scenario *scenario, const char *known,
-            NodeId inside)
+            NodeId inside, const KnownFailures *accepted)
 {
     g_autoptr(JsonObject) all = json_object_new();
     JsonObject *tables = json_object_new(), *unread = json_object_new(),
                *skipped = json_object_new(), *same = json_object_new();
-    g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
+    SimTime date = scenario_command_date(scenario);
     g_autoptr(GHashTable) volumes =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     ScenarioGroup client = {.first = inside, .count = 1};
@@ -238,11 +259,15 @@ stores_read(World *world, const Scenario *scenario, const char *known,
         g_autoptr(GString) out = g_string_new(NULL),
                            errors = g_string_new(NULL);
         g_autoptr(StoreRows) rows =
-            store_rows_new(times, group->state_command != NULL);
+            store_rows_new(date, group->state_command != NULL);
+        g_autofree char *named = named_tables(group, name, accepted);
+        g_autofree char *variables = g_strdup_printf(
+            "host=%u known='%s' times='%s' origin=%ld named=%s", group->first,
+            known ?: "", g_regex_get_pattern(store_rows_times(date)),
+            STORE_ROWS_ORIGIN(date), named);
         Service self = {
-            world,          group->first, out,
-            errors,         rows,         .times = times,
-            .known = known, .same = same, .is_client = group == &client};
+            world, group->first, out,          errors,
+            rows,  variables,    .same = same, .is_client = group == &client};
 
         if (group->state_ignore != NULL &&
             g_strv_contains((const char *const *)group->state_ignore, "*")) {

@@ -6,6 +6,7 @@
 #include <json-glib/json-glib.h>
 
 #include "sim/engine/world.h"
+#include "sim/run/known_failures.h"
 
 /* Visits each store of @world, which comes from engine_leave() and has read its
  * requests. The world goes on meanwhile, and may be read again later. Returns
@@ -33,8 +34,11 @@
  * object "same", beside "tables".
  *
  * @inside is 0, or a client with an application, whose files are read, too.
- * It may then no longer be held. */
+ * It may then no longer be held.
+ *
+ * Partitions count as their table, unless state.ignore or an entry of @accepted
+ * names one of them. @accepted may be NULL. */
 JsonNode *stores_read(World *world, const Scenario *scenario, const char *known,
-                      NodeId inside);
+                      NodeId inside, const KnownFailures *accepted);
 
 #endif

@@ -125,7 +125,7 @@ try_hold_read(TryWatch *watch)
     }
     state = try_tables_read(
         watch->arena, watch->world, watch->scenario, watch->known,
-        watch->look->gate.files ? watch->look->gate.host : 0);
+        watch->look->gate.files ? watch->look->gate.host : 0, watch->accepted);
     watch->now = MAX(watch->now, world_visit_now(watch->world));
     if (watch->look->gate.host != 0) {
         let_run(watch, !watch->look->gate.timed);

@@ -297,13 +297,14 @@ act(Look *self, SimTime began)
 TryObservation *
 try_look_at(Arena *arena, World *world, const Scenario *scenario,
             const TryLook *look, const TryObservation *baseline,
-            const char *known)
+            const char *known, const KnownFailures *accepted)
 {
     Look self = {try_watch_begin(arena, world, scenario, look), baseline,
                  .calm_at = look->until};
     SimTime began = self.watch.now;
 
     self.watch.known = known;
+    self.watch.accepted = accepted;
     if (look->script.cut == TRY_CUT_FAULT ||
         look->script.cut == TRY_CUT_ANSWER ||
         (look->script.cut == TRY_CUT_AFTER && look->gate.tap != 0)) {

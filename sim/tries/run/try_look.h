@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/run/known_failures.h"
 #include "sim/tries/judge/try_experiments.h"
 #include "sim/tries/plan/try_order.h"
 
@@ -30,7 +31,8 @@ typedef struct TryLook {
  * @world. */
 TryObservation *try_look_at(Arena *arena, World *world,
                             const Scenario *scenario, const TryLook *look,
-                            const TryObservation *baseline, const char *known);
+                            const TryObservation *baseline, const char *known,
+                            const KnownFailures *accepted);
 
 static inline bool
 try_look_does(const TryLook *look, TryAction action)

@@ -161,7 +161,8 @@ visit(const RunOptions *options, World *world, const RunResult *result)
     }
     seen = try_look_at(
         &arena, world, runs->scenario, &order.look, baseline,
-        order.look.script.actions[0] == TRY_READ ? NULL : (known ?: " "));
+        order.look.script.actions[0] == TRY_READ ? NULL : (known ?: " "),
+        runs->options.known);
     if (order.key == BASELINE_KEY) {
         GArray *requests =
             try_requests_list(world, runs->scenario, result->virtual_ns,

@@ -20,6 +20,10 @@
 #define FIELD                                                                  \
     "(?|\"([\\w.-]+)\"\\s*:\\s*(\"(?:[^\"\\\\]|\\\\.)*+\"|[\\w.+-]+)|(?<![^ "  \
     "?&])([\\w.%-]+)=([^ &]*))"
+/* An idempotency key, unless it is null or empty. */
+#define KEY                                                                    \
+    "(?i)idempoten[\\w-]*+(?![\\\\\"']*+\\s*[:=]?\\s*"                         \
+    "(null\\b|false\\b|(\\\\*[\"']){2}|&|$))"
 
 static void
 add_stored(Arena *arena, GTree *tables, const char *name, JsonNode *json)
@@ -50,12 +54,10 @@ is_document(const Exchange *one)
 /* The first field is only shown. An id may come from another service, which
  * gives a new one to each attempt. */
 static char *
-message_row(Arena *arena, const GRegex *times, const Exchange *one)
+message_row(Arena *arena, SimTime date, const Exchange *one)
 {
     static GRegex *field;
-    g_autofree char *text = g_regex_replace_literal(
-        times, one->content, (gssize)strnlen(one->content, FIELDS_SIZE), 0,
-        "TIME", 0, NULL);
+    g_autofree char *text = store_rows_mask(date, one->content, FIELDS_SIZE);
     g_autoptr(GString) row = g_string_new(NULL);
     g_autoptr(GMatchInfo) match = NULL;
 
@@ -78,8 +80,8 @@ message_row(Arena *arena, const GRegex *times, const Exchange *one)
 }
 
 static void
-add_message(Arena *arena, GTree *tables, const GRegex *times,
-            const char *service, const Exchange *one)
+add_message(Arena *arena, GTree *tables, SimTime date, const char *service,
+            const Exchange *one)
 {
     char *name = try_record_text(arena, "%s %s", service, one->name);
     TryTable *table = g_tree_lookup(tables, name);
@@ -98,7 +100,7 @@ add_message(Arena *arena, GTree *tables, const GRegex *times,
         TRY_RECORD_ADD(
             arena, table, rows,
             table->messages
-                ? message_row(arena, times, one)
+                ? message_row(arena, date, one)
                 : try_record_text(arena, "url=%s\trequest=%.400s 0x%016" PRIx64,
                                   one->target, one->content, one->hash));
     }
@@ -122,11 +124,14 @@ is_effect(const Exchange *one, const Scenario *scenario)
 static uint64_t
 identity_of(const Exchange *one)
 {
+    static GRegex *key;
+
+    key = key ?: g_regex_new(KEY, G_REGEX_RAW, 0, NULL);
     if (is_document(one)) {
         return hash_bytes(one->target, strlen(one->target), one->service);
     }
     return one->once != 0 || one->replaces ||
-                   strcasestr(one->content, "idempoten") != NULL
+                   g_regex_match(key, one->content, 0, NULL)
                ? hash_pair(one->once, one->hash)
                : one->number;
 }
@@ -136,7 +141,7 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
              const Scenario *scenario)
 {
     g_autoptr(GHashTable) latest = g_hash_table_new(NULL, NULL);
-    g_autoptr(GRegex) times = store_rows_times(scenario_command_date(scenario));
+    SimTime date = scenario_command_date(scenario);
     g_autofree bool *left_out = g_new0(bool, all->len + 1);
 
     for (unsigned i = 0; i < all->len; i++) {
@@ -162,7 +167,7 @@ add_messages(Arena *arena, GTree *tables, const GPtrArray *all,
         const Exchange *one = all->pdata[i];
 
         if (!left_out[i]) {
-            add_message(arena, tables, times,
+            add_message(arena, tables, date,
                         exchange_log_host(scenario, one->service), one);
         }
     }
@@ -176,9 +181,10 @@ by_text(const void *one, const void *other, G_GNUC_UNUSED void *unused)
 
 TryState *
 try_tables_read(Arena *arena, World *world, const Scenario *scenario,
-                const char *known, NodeId inside)
+                const char *known, NodeId inside, const KnownFailures *accepted)
 {
-    g_autoptr(JsonNode) json = stores_read(world, scenario, known, inside);
+    g_autoptr(JsonNode) json =
+        stores_read(world, scenario, known, inside, accepted);
     g_auto(GStrv) same = json_read_texts(json, "same");
     g_auto(GStrv) names = json_read_texts(json, "tables");
     g_auto(GStrv) unread = json_read_texts(json, "unread");

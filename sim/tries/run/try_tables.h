@@ -3,13 +3,14 @@
 #ifndef SEEDBED_TRY_TABLES_H
 #define SEEDBED_TRY_TABLES_H
 
-#include "sim/engine/world.h"
+#include "sim/stores/stores.h"
 #include "sim/tries/judge/try_record.h"
 
 /* Returns the tables of stores_read(), and one for each kind of message that a
  * service has published, mailed, or sent to an HTTP store. */
 TryState *try_tables_read(Arena *arena, World *world, const Scenario *scenario,
-                          const char *known, NodeId inside);
+                          const char *known, NodeId inside,
+                          const KnownFailures *accepted);
 /* Returns the stamps of @origin, which are @known to later reads (stores.h). */
 char *try_tables_stamps(Arena *arena, const TryState *origin);
 /* Lets @state share the tables that are the same as in @origin. */

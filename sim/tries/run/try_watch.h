@@ -12,7 +12,8 @@ typedef struct TryWatch {
     const TryLook *look;
     const GPtrArray *all; /* of Exchange */
     TryObservation *seen;
-    const Exchange *struck; /* may be NULL */
+    const Exchange *struck;        /* may be NULL */
+    const KnownFailures *accepted; /* may be NULL */
     SimTime now;
     JsonArray *lines, *exchanges; /* of the story */
     GPtrArray *outputs;           /* a GString for each host */

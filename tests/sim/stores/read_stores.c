@@ -113,8 +113,9 @@ on_stop(const RunOptions *options, World *world,
         world_visit_free(watch);
         began = world_visit_now(world);
         cpu_ns = process_tree_cpu_ns(getpid());
-        state = stores_read(world, options->scenario_given,
-                            first != NULL ? known->str : NULL, 0);
+        state =
+            stores_read(world, options->scenario_given,
+                        first != NULL ? known->str : NULL, 0, options->known);
         first = first ?: json_node_ref(state);
         dprintf(costs, "%.0f ms of CPU time, %.0f ms of virtual time\n",
                 (double)(int64_t)(process_tree_cpu_ns(getpid()) - cpu_ns) / 1e6,
@@ -129,6 +130,7 @@ main(int argc, char **argv)
 {
     static RunResult result;
     static RunOptions options;
+    static KnownFailures *accepted;
     g_autoptr(GError) error = NULL;
 
     g_assert(argc > 2);
@@ -138,6 +140,8 @@ main(int argc, char **argv)
     options.scenario = argv[1];
     options.scenario_given = scenario_load(argv[1], NULL, 0, 1, &error);
     g_assert_no_error(error);
+    known_failures_load(NULL, argv[1], &accepted, &error);
+    options.known = accepted;
     options.no_folder = options.reads_requests = true;
     options.workers = 1;
     options.stop_at = strtoul(argv[2], NULL, 10) * SIM_S;

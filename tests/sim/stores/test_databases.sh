@@ -109,6 +109,9 @@ if has /usr/lib/postgresql/*/bin/postgres; then
     CREATE TABLE mid AS SELECT generate_series(1, 1001) n;
     CREATE TABLE emptied AS SELECT n FROM big;
     DELETE FROM emptied WHERE n > 1;
+    SELECT format('CREATE TABLE %s (n int, until timestamptz) PARTITION BY LIST (n);
+      CREATE TABLE %1$s_1 PARTITION OF %1$s FOR VALUES IN (1); CREATE TABLE %1$s_2 PARTITION OF %1$s DEFAULT;
+      INSERT INTO %1$s VALUES (1, now()), (2, now() + ''30 days'')', unnest('{x,y}'::text[])) \gexec
     CREATE TABLE named AS SELECT 1 a;
     CREATE TABLE parent (n int PRIMARY KEY);
     CREATE TABLE child (n int REFERENCES parent ON UPDATE CASCADE);
@@ -116,11 +119,12 @@ if has /usr/lib/postgresql/*/bin/postgres; then
     SELECT pg_sleep_until('2026-01-01 00:00:09.5');
     UPDATE parent SET n = 2; ALTER TABLE named RENAME a TO b;
     UPDATE big SET v = 'b', t = now(), paid = NULL, last_use = NULL, note = 'at ' || now(), s = s + 1 WHERE n = 7;
-    UPDATE mid SET n = n;
+    UPDATE mid SET n = n; DELETE FROM x_1; UPDATE x SET until = until + '30 days';
     SELECT pg_sleep_until('2026-01-01 00:00:11');
     BEGIN; LOCK orders; SELECT pg_sleep(50);
     .
 END
+    echo '- {kind: "lost: n1 y_1, n1 z", reason: old}' >seedbed-known.yaml
     only='n1 [^m]|sums|mid [hi]' reads 9 10 12 <<'END'
 9 n1 big has 9000 rows
 9 n1 big has new sums: n v t paid last_use note s
@@ -132,15 +136,22 @@ END
 9 n1 orders: id=1 | note=NULL | paid=NULL
 9 n1 orders: id=2 | note=a\nb | paid=TIME
 9 n1 parent: n=1
+9 n1 x: n=1 | until=TIME
+9 n1 x: n=2 | until=TIME+30 days
+9 n1 y_1: n=1 | until=TIME
+9 n1 y_2: n=2 | until=TIME+30 days
 10 n1 emptied is the same
 10 n1 o'; `x` \\q.s.t"; %s' is the same
 10 n1 orders is the same
+10 n1 y_1 is the same
+10 n1 y_2 is the same
 10 n1 big has 9000 rows
 10 n1 big has new sums: v paid
 10 n1 child: n=2
 10 n1 mid has new sums:
 10 n1 named: b=1
 10 n1 parent: n=2
+10 n1 x: n=2 | until=TIME+60 days
 12 n1 is unread
 END
     says 'lock timeout'
@@ -165,8 +176,8 @@ if has mysqld mysql; then
     CREATE DATABASE other; CREATE TABLE other.`t``; '` AS SELECT 1 `c'```;
     CREATE DATABASE shop;
     USE shop
-    CREATE TABLE orders (note text, id int PRIMARY KEY, paid time, raw blob);
-    INSERT INTO orders VALUES ('a\nb', 2, now(), 0xff001f), (NULL, 1, NULL, '');
+    CREATE TABLE orders (note text, id int PRIMARY KEY, paid datetime, raw blob);
+    INSERT INTO orders VALUES ('a\nb', 2, now() + INTERVAL 30 DAY, 0xff001f), (NULL, 1, NULL, '');
     CREATE VIEW v AS SELECT * FROM orders;
     CREATE TABLE big (paid time, last_use time) AS WITH RECURSIVE r AS (SELECT 1 n UNION SELECT n + 1 FROM r WHERE n < 50)
       SELECT r.n, 'a' v, now() t, CONCAT('at ', now()) note, 1767225600 s FROM r, r s;
@@ -182,7 +193,7 @@ END
 36 n1 big has new sums: paid last_use n v t note s
 36 n1 mid has new sums: n
 36 n1 orders: id=1 | note=NULL | paid=NULL | raw=
-36 n1 orders: id=2 | note=a\nb | paid=TIME | raw=\xff\0^_
+36 n1 orders: id=2 | note=a\nb | paid=TIME+30 days | raw=\xff\0^_
 36 n1 other.t`; ': c'`=1
 40 n1 mid is the same
 40 n1 orders is the same
@@ -204,7 +215,7 @@ if has mongod mongo mongodump; then
     mongo admin --eval '
       db.createUser({user: "boss", pwd: "a b", roles: ["root"]}); db.auth("boss", "a b");
       db = db.getSiblingDB("shop");
-      db.orders.insert({_id: ObjectId("0123456789abcdef01234567"), paid: new Date(), r: /a/i, to: {a: {b: 1}, c: {}},
+      db.orders.insert({_id: ObjectId("0123456789abcdef01234567"), paid: new Date(Date.now() + 864e7), r: /a/i, to: {a: {b: 1}, c: {}},
         items: [{n: NumberInt(-1)}, 1.5, null, true, NumberLong(7)], note: "a\nb", raw: HexData(0, "ff")});
       db.createView("v", "orders", []);
       db.big.insert(Array.from(Array(2001), () => ({n: 1, t: new Date(), text: "x".repeat(34000)})));
@@ -214,7 +225,7 @@ END
     only='^(12|25)|sums' reads 12 20 25 <<'END'
 12 n1 shop.big has 2001 rows
 12 n1 shop.big has new sums: _id n t text
-12 n1 shop.orders: _id=TIME89abcdef01234567 | paid=TIME | r=0x61006900 | to.a.b=1 | to.c={} | items=[{n=-1}, 1.5, NULL, true, 7] | note=a\x0ab | raw=0xff
+12 n1 shop.orders: _id=TIME89abcdef01234567 | paid=TIME+100 days | r=0x61006900 | to.a.b=1 | to.c={} | items=[{n=-1}, 1.5, NULL, true, 7] | note=a\x0ab | raw=0xff
 20 n1 shop.big has new sums: n
 25 n1 is unread
 END

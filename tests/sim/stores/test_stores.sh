@@ -18,6 +18,7 @@ nodes:
           cat; echo z; printf 'b\377\0c\n'; printf 'cache 1\tx\n'
           printf 'times\t%s\t%s\n' $(date '+%s %s%3N %s%N %s.%N %FT%T.%NZ %FT%T+01:00')
           printf 'times\t1234567890 17672256001 x1767225600 2026-01-01\n'
+          for hours in 0 3 720; do date -d "30 days $hours hours" '+until%t%s%3N,%FT%TZ,%Y%m%d%H%M%S'; done
           printf 'long\t%0410d %s\n' 1 1767225600 1 1767225601 2 1767225600
           seq 2001 | sed 's/^/many\t/'
     - {name: fails, count: 1, state: {command: echo half; exit 3}}
@@ -43,6 +44,7 @@ $(printf '1 a long: %s\n' "$(long 1)" "$(long 1)" "$(long 2)" | sort)
 1 a times: value=TIME | value2=TIME
 1 a times: value=TIME | value2=TIME
 1 a times: value=TIME | value2=TIME
+$(for days in 30 30 60; do echo "1 a until: value=TIME+$days days,TIME+$days days,TIME+$days days"; done)
 1 web files /up[1]: path=.c
 1 web files /up[1]: path=a/b
 1 down is unread

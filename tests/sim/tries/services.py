@@ -79,7 +79,9 @@ def api(route, table=None):
     if route == "twice":
         insist("PUT /set/twice" if FIXED else "PUT /add/twice", 0.2)
     elif route == "pay":
-        insist("POST /count/pay", 0.2, "Idempotency-Key: 1\r\n" * FIXED)
+        body = '{"idempotency_key": null, "idempotencyKey": ""}'  # ask() ends it with a line break
+        head = "Idempotency-Key: 1\r\n" * FIXED + f"Content-Length: {len(body) + 2}\r\n"
+        insist("POST /count/pay", 0.2, f"{head}\r\n{body}")
     elif route == "half":
         for tables in ["left/right"] if FIXED else ["left", "right"]:
             ask("store", f"PUT /set/{tables}")
