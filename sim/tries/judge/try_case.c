@@ -55,9 +55,61 @@ try_case_is_blind(TryCase *self, const TryObservation *seen)
 TryDifferences
 try_case_compare(TryCase *self, const TryStates *states)
 {
-    return self->ruling.wants
-               ? (TryDifferences){0}
-               : try_state_compare(self->arena, self->evidence, states);
+    TryDifferences raw = self->ruling.wants
+                             ? (TryDifferences){0}
+                             : try_state_compare(self->arena, states);
+
+    return try_excuses_apply(self, states, &raw);
+}
+
+TryDifferences
+try_case_between(TryCase *self, const TryObservation *allowed,
+                 const TryObservation *tried)
+{
+    TryStates states = self->states;
+
+    if (self->races &&
+        (try_case_is_blind(self, allowed) || try_case_is_blind(self, tried))) {
+        return (TryDifferences){0};
+    }
+    states.without = allowed->state;
+    states.with = tried->state;
+    return try_case_compare(self, &states);
+}
+
+const TryDifference *
+try_case_unlike(TryCase *self, const TryObservation *allowed,
+                const TryObservation *tried, const TryDifference *table)
+{
+    TryDifferences found = try_case_between(self, allowed, tried);
+
+    for (size_t i = 0; table != NULL && i < found.n_all; i++) {
+        if (found.all[i]->fate != TRY_DONE &&
+            g_str_equal(found.all[i]->shown.table, table->shown.table)) {
+            return found.all[i];
+        }
+    }
+    return table == NULL ? try_state_weighty(&found, TRY_WRONG) : NULL;
+}
+
+const char *
+try_case_statuses(TryCase *self, const TryObservation *seen)
+{
+    const TryAsked *both[] = {seen->answer, seen->retry};
+    const char *words[2];
+
+    for (size_t i = 0; i < G_N_ELEMENTS(both); i++) {
+        const TryAsked *one = both[i];
+
+        words[i] =
+            one == NULL || one->status[0] == '\0' ? "none"
+            : one->status[0] != '3'
+                ? one->status
+                : TRY_CASE_TEXT(self, "%s to %.*s", one->status,
+                                (int)MIN(strcspn(one->location, "?#"), 60),
+                                one->location);
+    }
+    return TRY_CASE_TEXT(self, "%s and %s", words[0], words[1]);
 }
 
 bool
@@ -159,10 +211,18 @@ try_case_names_error(const TryFailure *failure)
 TrySymptom *
 try_case_add(TryCase *self, const char *class, const char *subject, int rank)
 {
+    static const char *const names[][3] = {
+#define EXPERIMENT(name, judge, pace, plan, ...) {name, __VA_ARGS__},
+#include "sim/scenario/experiments.def"
+#undef EXPERIMENT
+    };
+    const char *const *own = names[self->evidence->method];
     TrySymptom *symptom = TRY_RECORD_NEW(self->arena, try_symptom);
 
     g_assert(rank >= 0);
-    symptom->level = (char *)"suspect";
+    class = class ?: own[0];
+    symptom->reference = (char *)own[1];
+    symptom->tried = (char *)own[2];
     symptom->class_ = (char *)class;
     symptom->kind = TRY_CASE_TEXT(self, "%s: %.400s", class, subject);
     symptom->service = self->evidence->caller;
@@ -199,6 +259,7 @@ try_case_prove(TryCase *self, TrySymptom *symptom, bool doubtful)
         return false;
     }
     symptom->fails_tests = true;
-    symptom->level = (char *)(doubtful ? "suspect" : "bug");
+    symptom->proof = TRY_PROOF__FAILED_TEST;
+    symptom->doubtful = doubtful;
     return true;
 }

@@ -18,12 +18,15 @@
 typedef struct TryCase {
     Arena *arena;
     const TryEvidence *evidence;
+    TryBias bias;
     TryRuling ruling;
     const TryObservation *tried, *after; /* of TryRuling.depth */
     TryStates states;
     AnswerClaim claim;
     bool failed; /* the tests were not told that it has worked */
     bool moved;  /* they could not be held */
+    bool races;  /* there is a second request, and no fault */
+    bool proven; /* no guess may excuse a difference */
 } TryCase;
 
 /* The first later answer that differs from the reference without an error. */
@@ -39,8 +42,19 @@ const TryObservation *try_case_see(TryCase *self, TryExperiment experiment,
                                    TrySide side);
 /* Returns true if @seen lacks a store that the baseline has. */
 bool try_case_is_blind(TryCase *self, const TryObservation *seen);
-/* Finds nothing while an observation is missing, as all rows would differ. */
+/* Compares, and applies the excuses. Finds nothing while an observation is
+ * missing, as all rows would differ. */
 TryDifferences try_case_compare(TryCase *self, const TryStates *states);
+/* The same for two runs, with the other members of TryCase.states. */
+TryDifferences try_case_between(TryCase *self, const TryObservation *allowed,
+                                const TryObservation *tried);
+/* Returns how they differ in @table, or in any if that is NULL; else NULL. */
+const TryDifference *try_case_unlike(TryCase *self,
+                                     const TryObservation *allowed,
+                                     const TryObservation *tried,
+                                     const TryDifference *table);
+/* Returns the statuses of the request and of the second one, as words. */
+const char *try_case_statuses(TryCase *self, const TryObservation *seen);
 TryWrong try_case_wrong(TryCase *self, TryExperiment experiment);
 /* Returns true if @asked has got an error or a refusal in place of the usual
  * answer. */
@@ -54,7 +68,8 @@ bool try_case_differs(const TryCase *self, const TryAsked *got,
                       const TryAsked *usual);
 /* Returns true if a test fails with the error of a driver, or a time-out. */
 bool try_case_names_error(const TryFailure *failure);
-/* Adds a suspect with the kind "CLASS: SUBJECT". */
+/* Adds a suspect with the kind "CLASS: SUBJECT". If @class is NULL, it is the
+ * name of the experiment. */
 TrySymptom *try_case_add(TryCase *self, const char *class, const char *subject,
                          int rank);
 /* Lets the tests run. If they fail after a wrong answer, makes @symptom a bug

@@ -6,12 +6,10 @@
 #include <string.h>
 
 #include "nodes/node.h"
-#include "sim/protocols/commands/test_wording.h"
 #include "sim/requests/reader.h"
 
-#define THROTTLED "(?i)too.(many|fast|quickly)|rate.?limit|throttl"
-#define MISSING   (TRY_UNDONE | TRY_FEWER)
-#define PARTLY    (TRY_FEWER | TRY_OTHER | TRY_VALUES)
+#define MISSING (TRY_UNDONE | TRY_FEWER)
+#define PARTLY  (TRY_FEWER | TRY_OTHER | TRY_VALUES)
 
 /* What a failed request has left. Each member may be NULL. */
 typedef struct Remains {
@@ -20,25 +18,6 @@ typedef struct Remains {
     bool half;
 } Remains;
 
-static TryDifferences
-compare(TryCase *self, const TryObservation *without,
-        const TryObservation *with)
-{
-    TryStates states = self->states;
-
-    states.without = without->state;
-    states.with = with->state;
-    return try_case_compare(self, &states);
-}
-
-static const TryDifference *
-weighty(const TryDifferences *found, unsigned fates)
-{
-    const TryDifference *one = try_state_clearest(found, fates);
-
-    return one != NULL && one->shown.doubt < TRY_STATE_INCIDENTAL ? one : NULL;
-}
-
 /* Returns true if after the long wait, the @table is as on the given @side.
  * Rows that come late may have other values. */
 static bool
@@ -46,17 +25,12 @@ is_mended(TryCase *self, const TryDifference *table, TrySide side)
 {
     const TryObservation *reference =
         try_case_see(self, TRY_EXPERIMENT__LONG, side);
-    TryDifferences late =
-        compare(self, reference, TRY_CASE_SEE(self, LONG, TRIED));
-    bool mended = !try_case_is_blind(self, reference);
+    const TryDifference *late = try_case_unlike(
+        self, reference, TRY_CASE_SEE(self, LONG, TRIED), table);
 
-    for (size_t i = 0; i < late.n_all; i++) {
-        mended &=
-            late.all[i]->fate == TRY_DONE ||
-            (late.all[i]->fate == TRY_VALUES && table->got != table->wanted) ||
-            strcmp(late.all[i]->shown.table, table->shown.table) != 0;
-    }
-    return mended;
+    return !try_case_is_blind(self, reference) &&
+           (late == NULL ||
+            (late->fate == TRY_VALUES && table->got != table->wanted));
 }
 
 /* Returns true unless time makes both tables right. */
@@ -82,7 +56,10 @@ lasts(TryCase *self, const TryDifference *one, const TryDifference *other)
     }
     for (TrySide side = TRY_SIDE__AFTER;
          side >= (self->failed ? TRY_SIDE__BEFORE : TRY_SIDE__AFTER); side--) {
-        if (is_mended(self, one, side) && is_mended(self, other, side)) {
+        if (try_excuses_grant(self, TRY_EXCUSE_REPAIRED,
+                              is_mended(self, one, side) &&
+                                  is_mended(self, other, side),
+                              other)) {
             self->ruling.lasting = false;
             return false;
         }
@@ -256,7 +233,7 @@ ask_tests(TryCase *self, size_t first)
             (try_case_reads(self, held.answer, NULL)
                  ? touches(self, held.answer, one)
                  : one == highest &&
-                       weighty(&ruling->tables, TRY_WRONG) != NULL)) {
+                       try_state_weighty(&ruling->tables, TRY_WRONG) != NULL)) {
             try_case_prove(
                 self, one,
                 !ruling->lasting || (lost && may_come_later(self, one)) ||
@@ -275,7 +252,8 @@ backlog(TryCase *self)
     for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
         const TryDifference *one = self->ruling.tables.all[i];
 
-        if (one->queue && one->fate == TRY_EXTRA && one->got > 0 &&
+        if (one->fate == TRY_EXTRA && one->got > 0 &&
+            try_excuses_grant(self, TRY_EXCUSE_QUEUE, one->queue, one) &&
             lasts(self, one, one)) {
             return one;
         }
@@ -315,9 +293,10 @@ static Remains
 remains_of(const TryCase *self)
 {
     const TryDifferences *found = &self->ruling.tables;
-    Remains remains = {weighty(found, TRY_DONE | TRY_DOUBLED | PARTLY),
-                       try_state_clearest(found, TRY_UNDONE | PARTLY),
-                       .extra = weighty(found, TRY_EXTRA)};
+    Remains remains = {
+        try_state_weighty(found, TRY_DONE | TRY_DOUBLED | PARTLY),
+        try_state_clearest(found, TRY_UNDONE | PARTLY),
+        .extra = try_state_weighty(found, TRY_EXTRA)};
 
     for (size_t i = 0; i < found->n_all; i++) {
         const TryDifference *one = found->all[i];
@@ -383,6 +362,13 @@ add_remains(TryCase *self, const Remains *remains, int rank)
     return symptom;
 }
 
+static bool
+notes_failure(TryCase *self, const TryDifference *table)
+{
+    return try_excuses_grant(self, TRY_EXCUSE_FAILURE_NOTED,
+                             table->notes_failure, table);
+}
+
 /* Returns what is wrong after the retry if the state is neither that of one
  * request nor that of two, or NULL. An application may note each attempt. */
 static const TryDifference *
@@ -393,16 +379,17 @@ still_wrong(TryCase *self, bool refused, bool *twice)
     self->states.references[0] = self->after->state;
     self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
     for (TrySide side = TRY_SIDE__BEFORE; side <= TRY_SIDE__AFTER; side++) {
-        TryDifferences found =
-            compare(self, try_case_see(self, TRY_EXPERIMENT__RETRY, side),
-                    TRY_CASE_SEE(self, RETRY, TRIED));
+        TryDifferences found = try_case_between(
+            self, try_case_see(self, TRY_EXPERIMENT__RETRY, side),
+            TRY_CASE_SEE(self, RETRY, TRIED));
         const TryDifference *one;
 
         for (size_t i = 0; !refused && i < found.n_all; i++) {
-            found.all[i]->harmless |=
-                found.all[i]->confesses || found.all[i]->fate == TRY_EXTRA;
+            found.all[i]->harmless |= notes_failure(self, found.all[i]) ||
+                                      found.all[i]->fate == TRY_EXTRA;
         }
-        one = weighty(&found, TRY_WRONG) ?: try_state_clearest(&found, MISSING);
+        one = try_state_weighty(&found, TRY_WRONG)
+                  ?: try_state_clearest(&found, MISSING);
         if (one == NULL) {
             *twice = side == TRY_SIDE__AFTER;
             return NULL;
@@ -492,10 +479,10 @@ add_unrepaired(TryCase *self, const Remains *remains,
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
     }
-    if (blocked ? certain
-                : refused && shows != NULL &&
-                      wrong->shown.doubt < TRY_STATE_INCIDENTAL) {
-        symptom->level = (char *)"bug";
+    if (blocked || (refused && shows != NULL)) {
+        symptom->proof = TRY_PROOF__NO_RETRY;
+        symptom->doubtful =
+            blocked ? !certain : wrong->excuse != TRY_EXCUSE_NONE;
     }
 }
 
@@ -531,8 +518,8 @@ by_hasty_retry(TryCase *self, const Remains *remains)
         return;
     }
     hasty = TRY_CASE_SEE(self, HASTY, TRIED);
-    found = compare(self, TRY_CASE_SEE(self, HASTY, AFTER), hasty);
-    lost = weighty(&found, TRY_UNDONE);
+    found = try_case_between(self, TRY_CASE_SEE(self, HASTY, AFTER), hasty);
+    lost = try_state_weighty(&found, TRY_UNDONE);
     if (lost != NULL && !hasty->moved && hasty->retry != NULL &&
         try_record_claim(hasty->retry, self->evidence->usual) <= ANSWER_ALIKE) {
         TrySymptom *symptom =
@@ -568,10 +555,12 @@ after_failure(TryCase *self)
     second = refused ? TRY_CASE_SEE(self, RETRY, AFTER)->retry : NULL;
     /* A token for one use, or a rate limit, allows no second request. */
     if (again == NULL || again->retry == NULL || again->moved ||
-        ((strcmp(again->retry->status, "429") == 0 ||
-          (refused &&
-           test_wording_matches(again->retry->content, THROTTLED))) &&
-         !remains.extra) ||
+        (refused && !remains.extra &&
+         try_excuses_grant(self, TRY_EXCUSE_RATE_LIMIT,
+                           g_str_equal(again->retry->status, "429") ||
+                               try_excuses_match(TRY_EXCUSE_RATE_LIMIT,
+                                                 again->retry->content),
+                           NULL)) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
         TRY_CASE_SEE(self, RETRY, BEFORE)->moved ||
         (second != NULL && TRY_CASE_SEE(self, RETRY, AFTER)->moved) ||
@@ -580,7 +569,7 @@ after_failure(TryCase *self)
          reader_is_among(second->status, "401 403 419 429")) ||
         (try_case_is_blind(self, again) && !refused)) {
         if (remains.half ||
-            (remains.extra != NULL && !remains.extra->confesses)) {
+            (remains.extra != NULL && !notes_failure(self, remains.extra))) {
             (void)add_remains(self, &remains,
                               remains.half || remains.vanished ? 60 : 45);
         }
@@ -594,8 +583,8 @@ after_failure(TryCase *self)
         add_unrepaired(self, &remains, wrong, blocked);
     } else if (remains.vanished != NULL) {
         (void)add_remains(self, &remains, 60);
-    } else if (remains.half && !remains.undone->confesses &&
-               !remains.done->confesses &&
+    } else if (remains.half && !notes_failure(self, remains.undone) &&
+               !notes_failure(self, remains.done) &&
                lasts(self, remains.done, remains.undone)) {
         TrySymptom *symptom = add_half(self, &remains, 60);
 

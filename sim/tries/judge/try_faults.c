@@ -17,7 +17,7 @@
 static void
 make_bug(TryCase *self, TrySymptom *symptom)
 {
-    symptom->level = (char *)"bug";
+    symptom->proof = TRY_PROOF__OUTAGE;
     symptom->fails_tests = TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0;
 }
 
@@ -311,12 +311,10 @@ by_content(TryCase *self)
 static bool
 is_late(TryCase *self)
 {
-    TryStates states = self->states;
-    TryDifferences quick;
+    const TryObservation *tried = TRY_CASE_SEE(self, QUICK, TRIED);
+    TryDifferences quick =
+        try_case_between(self, TRY_CASE_SEE(self, QUICK, AFTER), tried);
 
-    states.with = TRY_CASE_SEE(self, QUICK, TRIED)->state;
-    states.without = TRY_CASE_SEE(self, QUICK, AFTER)->state;
-    quick = try_case_compare(self, &states);
     return try_state_clearest(&quick, TRY_WRONG) != NULL;
 }
 
@@ -491,7 +489,7 @@ signs_of(TryCase *self)
             one->fate != (self->failed ? TRY_UNDONE : TRY_DONE)) {
             g_string_append_printf(signs, "\n%s %u %" PRId64 " %s %d",
                                    one->shown.table, one->fate, one->got,
-                                   one->part, one->confesses);
+                                   one->part, one->notes_failure);
         }
     }
     return TRY_CASE_TEXT(self, "%s", signs->str);
@@ -501,7 +499,7 @@ signs_of(TryCase *self)
 static bool
 judge_at(TryCase *self, TryExperiment depth)
 {
-    *self = (TryCase){self->arena, self->evidence,
+    *self = (TryCase){self->arena, self->evidence, self->bias,
                       .ruling = {.signs = self->ruling.signs,
                                  .lasting = true,
                                  .depth = depth}};

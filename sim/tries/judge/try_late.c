@@ -98,19 +98,16 @@ fails_test(TryCase *self)
 }
 
 static TrySymptom *
-add(TryCase *self, const char *subject, const char *harm, bool proven)
+add(TryCase *self, const char *subject, const char *harm, TryProof proof)
 {
     const TryEvidence *evidence = self->evidence;
-    TrySymptom *symptom = try_case_add(self, "late", subject, proven ? 85 : 55);
+    TrySymptom *symptom = try_case_add(self, NULL, subject, proof ? 85 : 55);
 
-    symptom->level =
-        (char *)(proven && !evidence->guessed &&
-                         (evidence->background || !self->tried->unawaited)
-                     ? "bug"
-                     : "suspect");
+    symptom->proof = proof;
+    symptom->doubtful =
+        evidence->guessed || (!evidence->background && self->tried->unawaited);
     symptom->what = TRY_CASE_TEXT(self, "after %s, %s", evidence->route, harm);
     (void)TRY_CASE_SEE(self, LATE_HOLD, AFTER); /* for its story */
-    symptom->reference = (char *)"on time";
     symptom->tried = TRY_CASE_TEXT(self, "held for %.3g s",
                                    (double)self->tried->lasted_ns / SIM_S);
     TRY_CASE_ADD(self, symptom, notes, "%.160s overtakes %.160s",
@@ -138,19 +135,12 @@ static bool
 stays_wrong(TryCase *self, const TryDifference *table,
             const TryObservation *with, const TryObservation *without)
 {
-    TryDifferences found = try_case_compare(
-        self, &(TryStates){self->states.before,
-                           without->state,
-                           with->state,
-                           {self->after->state, without->state}});
+    const TryDifference *late;
 
-    for (size_t i = 0; i < found.n_all; i++) {
-        if (g_str_equal(found.all[i]->shown.table, table->shown.table)) {
-            return found.all[i]->fate != TRY_DONE &&
-                   found.all[i]->wanted == table->wanted;
-        }
-    }
-    return false;
+    self->states.references[0] = self->after->state;
+    self->states.references[1] = without->state;
+    late = try_case_unlike(self, without, with, table);
+    return late != NULL && late->wanted == table->wanted;
 }
 
 /* A late start is no excuse if two workers have done one job. Equal rows show
@@ -188,21 +178,29 @@ wrong_table(TryCase *self)
     while ((one = try_state_clearest(&self->ruling.tables, TRY_WRONG))) {
         g_autofree char *word = g_regex_escape_string(one->word, -1);
         bool twice = is_done_twice(self, one);
-        bool wrong =
-            (twice ||
-             !(one->queue || (one->shown.messages && one->fate == TRY_DOUBLED &&
-                              one->shown.doubt >= TRY_STATE_INCIDENTAL))) &&
-            !g_regex_match_simple(
-                TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
-                self->tried->read_writes, G_REGEX_RAW, 0);
+        bool wrong = !g_regex_match_simple(
+            TRY_CASE_TEXT(self, "(?i)(?<!\\w)%s(?!\\w)", word),
+            self->tried->read_writes, G_REGEX_RAW, 0);
 
+        one->harmless =
+            !twice &&
+            (try_excuses_grant(self, TRY_EXCUSE_QUEUE, one->queue, one) ||
+             (one->shown.messages && one->fate == TRY_DOUBLED &&
+              one->excuse != TRY_EXCUSE_NONE));
+        if (one->harmless) {
+            continue;
+        }
         for (unsigned i = 0; wrong && i < self->evidence->starts; i++) {
             wrong = twice ||
                     stays_wrong(self, one, self->tried, started_late(self, i));
         }
-        if (wrong && TRY_CASE_SEE(self, LATE_LONG, TRIED)->struck &&
-            stays_wrong(self, one, TRY_CASE_SEE(self, LATE_LONG, TRIED),
-                        TRY_CASE_SEE(self, LATE_LONG, AFTER))) {
+        if (!try_excuses_grant(self, TRY_EXCUSE_DELAY, !wrong, one) &&
+            TRY_CASE_SEE(self, LATE_LONG, TRIED)->struck &&
+            !try_excuses_grant(
+                self, TRY_EXCUSE_REPAIRED,
+                !stays_wrong(self, one, TRY_CASE_SEE(self, LATE_LONG, TRIED),
+                             TRY_CASE_SEE(self, LATE_LONG, AFTER)),
+                one)) {
             break;
         }
         one->harmless = true;
@@ -271,7 +269,9 @@ by_lasting(TryCase *self)
                         : TRY_CASE_TEXT(self, "%s %s", got->service, got->name),
                   table ? try_state_words(self->arena, table)
                         : answer_words(self, got, usual, "keeps answering"),
-                  fails || undone);
+                  fails    ? TRY_PROOF__FAILED_TEST
+                  : undone ? TRY_PROOF__REVERTED
+                           : TRY_PROOF__UNPROVEN);
     symptom->fails_tests = fails;
     if (twice && tried->shared) {
         TRY_CASE_ADD(self, symptom, notes, "two polls have found the same job");
@@ -309,7 +309,8 @@ by_stale(TryCase *self, size_t index, const TryAsked *usual)
     }
     if (stale && has_reference(self) && fails_test(self)) {
         add(self, TRY_CASE_TEXT(self, "%s %s", got->service, got->name),
-            answer_words(self, got, usual, "answers"), !job)
+            answer_words(self, got, usual, "answers"),
+            job ? TRY_PROOF__UNPROVEN : TRY_PROOF__FAILED_TEST)
             ->fails_tests = true;
     }
 }

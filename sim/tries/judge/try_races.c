@@ -1,70 +1,61 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Twins may leave any state that the application also reaches without overlap.
- * A request that has failed may count as never sent. */
-#include "sim/tries/judge/try_case.h"
-
+/* Two requests at once must give the responses and the state of one of their
+ * serial orders. A request that has failed may count as never sent. */
 #include <string.h>
 
 #include "nodes/node.h"
-#include "sim/protocols/commands/test_wording.h"
 #include "sim/requests/reader.h"
+#include "sim/tries/judge/try_case.h"
 
-/* Both twins may miss a cache, count that, and fetch what it lacks. */
-#define LOGINS                                                                 \
-    "(?i) POST .*(token|login|auth(enticate)?|(?<!checkout/)sessions?)$"
-#define MISSES "(?i)(?<![a-z])miss(es)?$"
-#define HITS   "(?i)(?<![a-z])hits?$"
-/* Tables in which an application notes the requests that it has had. */
-#define RECEIPTS "(?i)event|hook|idempot|seen|processed|inbox|deliver"
+#define EXCUSED(self, excuse, holds, table)                                    \
+    try_excuses_grant(self, TRY_EXCUSE_##excuse, holds, table)
 
-static TryDifferences
-compare(TryCase *self, const TryObservation *without,
-        const TryObservation *with)
+/* In each run, `answer` is the response to the held request, A, and `retry`
+ * that to the other, B. */
+typedef struct Race {
+    TryCase *base;
+    bool twins, quick;
+    TryObservation orders[2]; /* A first, and B first */
+    bool fits[2];             /* the responses are those of this order */
+    bool lost[2];   /* A or B gets another response than as the first */
+    bool explained; /* by evidence, so the responses do not matter */
+} Race;
+
+static TryAsked *
+response(const TryObservation *seen, unsigned index)
 {
-    TryStates states = self->states;
-    TryDifferences all, weighty = {0};
-    const char *refills = LOGINS;
-
-    if (try_case_is_blind(self, without) || try_case_is_blind(self, with)) {
-        return weighty;
-    }
-    states.without = without->state;
-    states.with = with->state;
-    all = try_case_compare(self, &states);
-    for (size_t i = 0; i < all.n_all; i++) {
-        if (test_wording_matches(all.all[i]->shown.table, MISSES)) {
-            refills = LOGINS "|" MISSES "|" HITS;
-        }
-    }
-    for (size_t i = 0; i < all.n_all; i++) {
-        TryDifference *one = all.all[i];
-
-        /* The loser of a race may note that it has failed. */
-        if ((one->shown.doubt < TRY_STATE_INCIDENTAL ||
-             (one->fate == TRY_DONE &&
-              test_wording_matches(one->word, RECEIPTS))) &&
-            !test_wording_matches(one->shown.table, refills) &&
-            !(one->confesses && one->got > one->wanted)) {
-            TRY_RECORD_ADD(self->arena, &weighty, all, one);
-        }
-    }
-    return weighty;
+    return index == 0 ? seen->answer : seen->retry;
 }
 
-/* Returns true if two runs agree on @table, or on all if that is NULL. */
+/* Compares the class of the status, errors in the body, and redirects. */
 static bool
-agree(TryCase *self, const TryObservation *one, const TryObservation *other,
-      const TryDifference *table)
+is_like(TryCase *self, const TryAsked *got, const TryAsked *usual)
 {
-    TryDifferences found = compare(self, one, other);
-    bool same = true;
+    TryAsked both[] = {*got, *usual};
+    bool redirects = got->status[0] == '3';
+    AnswerClaim claims[2];
 
-    for (size_t i = 0; i < found.n_all; i++) {
-        same &= found.all[i]->fate == TRY_DONE ||
-                (table != NULL &&
-                 strcmp(found.all[i]->shown.table, table->shown.table) != 0);
+    for (unsigned i = 0; redirects && i < 2; i++) {
+        both[i].location =
+            TRY_CASE_TEXT(self, "%.*s", (int)strcspn(both[i].location, "?#"),
+                          both[i].location);
+        both[i].shape = 0;
     }
-    return same;
+    for (unsigned i = 0; i < 2; i++) {
+        claims[i] = try_record_claim(&both[i], &both[1 - i]);
+    }
+    return got->status[0] == usual->status[0] && got->waits == usual->waits &&
+           (got->trouble || got->status[0] >= '4' ||
+            (try_record_claim(got, usual) != ANSWER_ADMITS &&
+             try_record_claim(usual, got) != ANSWER_ADMITS &&
+             !(redirects && MAX(claims[0], claims[1]) == ANSWER_OTHER_WORDS)));
+}
+
+static bool
+fits(TryCase *self, const TryObservation *order)
+{
+    return is_like(self, self->tried->answer, order->answer) &&
+           is_like(self, self->tried->retry, order->retry);
 }
 
 /* Returns the table to report, or NULL. Of doubled ones, those with more
@@ -82,27 +73,13 @@ culprit(const TryCase *self, unsigned other_fates)
             (strcasestr(self->evidence->route, one->word) == NULL) *
             (1000 * one->wanted + (int64_t)strlen(one->word));
 
-        if (one->fate == TRY_DOUBLED && distance < least) {
+        if (one->fate == TRY_DOUBLED && !one->harmless && !one->excuse &&
+            distance < least) {
             best = one;
             least = distance;
         }
     }
     return best ?: try_state_clearest(found, other_fates);
-}
-
-/* Returns true if a table that grows in the reference is right. Its name must
- * match @names. */
-static bool
-creates(const TryDifferences *found, const char *names)
-{
-    bool grows = false;
-
-    for (size_t i = 0; i < found->n_all; i++) {
-        grows |= found->all[i]->fate == TRY_DONE && found->all[i]->wanted > 0 &&
-                 !found->all[i]->queue &&
-                 test_wording_matches(found->all[i]->shown.table, names);
-    }
-    return grows;
 }
 
 static bool
@@ -129,8 +106,10 @@ begin(TryCase *self, TryExperiment depth)
     const TryObservation *before = TRY_CASE_SEE(self, QUICK, BEFORE);
 
     self->ruling.depth = depth;
-    self->ruling.n_symptoms = 0;
-    self->states.before = before->state;
+    self->ruling.n_symptoms = self->ruling.n_excused = 0;
+    self->races = true;
+    self->proven = false;
+    self->states = (TryStates){.before = before->state};
     self->tried = try_case_see(self, depth, TRY_SIDE__TRIED);
     self->moved =
         before->moved || !has_both(self->tried) ||
@@ -144,26 +123,20 @@ begin(TryCase *self, TryExperiment depth)
 static TrySymptom *
 add(TryCase *self, const TryDifference *table, const char *words, int rank)
 {
-    static const char *const names[][3] = {
-        [TRY_METHOD__TWINS] = {"twins", "twice in a row", "twice at once"},
-        [TRY_METHOD__AGAIN] = {"again", "once", "sent again"},
-        [TRY_METHOD__PAIRS] = {"pairs", "in a row", "at once"}};
-    const char *const *own = names[self->evidence->method];
+    bool pair = self->evidence->method == TRY_METHOD__PAIRS;
     const char *route = self->evidence->route;
     TrySymptom *symptom = try_case_add(
-        self, own[0],
+        self, NULL,
         table != NULL && table->fate == TRY_DOUBLED ? table->shown.table
-        : table != NULL && self->evidence->method != TRY_METHOD__PAIRS
+        : table != NULL && !pair
             ? TRY_CASE_TEXT(self, "%s, by %.*s", table->shown.table,
                             (int)strcspn(route, " "), route)
             : route,
         rank);
 
-    symptom->reference = (char *)own[1];
-    symptom->tried = (char *)own[2];
-    if (self->evidence->method == TRY_METHOD__PAIRS) {
-        route =
-            TRY_CASE_TEXT(self, "%s and %s", route, self->tried->retry->name);
+    if (pair) {
+        symptom->partner = self->tried->retry->name;
+        route = TRY_CASE_TEXT(self, "%s and %s", route, symptom->partner);
     }
     symptom->what =
         TRY_CASE_TEXT(self, "%s %s: %s", route, symptom->tried, words);
@@ -174,93 +147,13 @@ add(TryCase *self, const TryDifference *table, const char *words, int rank)
     for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
         TryDifference *one = self->ruling.tables.all[i];
 
-        one->shown.verdict = (char *)(one->fate == TRY_DONE      ? ""
-                                      : one->fate == TRY_DOUBLED ? "doubled"
-                                      : one->fate == TRY_VALUES  ? "wrong-value"
-                                                                 : "other");
+        one->shown.verdict =
+            (char *)(one->fate == TRY_DONE || one->harmless ? ""
+                     : one->fate == TRY_DOUBLED             ? "doubled"
+                     : one->fate == TRY_VALUES              ? "wrong-value"
+                                                            : "other");
     }
     return symptom;
-}
-
-static const char *
-answers_of(TryCase *self, const TryObservation *seen)
-{
-    const char *first = seen->answer->status, *second = seen->retry->status;
-
-    return TRY_CASE_TEXT(self, "%s and %s", *first != '\0' ? first : "none",
-                         *second != '\0' ? second : "none");
-}
-
-/* Returns true unless a periodic job repairs the @table. */
-static bool
-lasts(TryCase *self, const TryDifference *table)
-{
-    const TryObservation *late = TRY_CASE_SEE(self, TWINS_LONG, TRIED);
-
-    return late->state == NULL ||
-           !try_state_differs(self->tried->state, late->state,
-                              table->shown.table) ||
-           !agree(self, TRY_CASE_SEE(self, TWINS_LONG, AFTER), late, table);
-}
-
-/* Returns true if the request stores nothing, and only fills a cache with what
- * it asks of other services. */
-static bool
-fills_cache(const TryCase *self)
-{
-    bool only = strcasestr(self->evidence->usual->touches, "cache") != NULL;
-
-    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
-        only &= self->ruling.tables.all[i]->shown.messages != 0;
-    }
-    return only;
-}
-
-/* It is a bug if the application keeps a second request from having this
- * effect, unless that overlaps the first. */
-static void
-by_state(TryCase *self, unsigned failures)
-{
-    bool quick = self->ruling.depth == TRY_EXPERIMENT__TWINS_QUICK;
-    const TryObservation *once =
-        try_case_see(self, self->ruling.depth, TRY_SIDE__BEFORE);
-    const TryObservation *paused = quick ? NULL : with_pause(self);
-    const TryDifference *wrong;
-    TrySymptom *symptom;
-
-    if (paused != NULL) {
-        self->states.references[0] = self->after->state;
-        self->states.references[1] = paused->state;
-        self->ruling.tables = compare(self, self->after, self->tried);
-    }
-    wrong = culprit(self, TRY_WRONG);
-    if (wrong == NULL ||
-        (paused != NULL && agree(self, paused, self->tried, NULL)) ||
-        (failures > 0 && agree(self, once, self->tried, NULL)) ||
-        (failures > 1 &&
-         agree(self, TRY_CASE_SEE(self, QUICK, BEFORE), self->tried, NULL)) ||
-        (!quick && !self->evidence->lasting && !lasts(self, wrong))) {
-        return;
-    }
-    symptom = add(self, wrong, try_state_words(self->arena, wrong),
-                  failures > 0 ? 45 : 70);
-    if (!quick && self->tried->lasted_ns > SIM_S / 20 &&
-        has_both(TRY_CASE_SEE(self, TWINS_ALONE, TRIED)) &&
-        agree(self, TRY_CASE_SEE(self, TWINS_ALONE, TRIED), self->tried,
-              wrong)) {
-        /* A slow request alone does this, which is a matter for `late`. */
-        self->ruling.n_symptoms = 0;
-    } else if (fills_cache(self)) {
-        symptom->rank = 20;
-    } else if (once->state != NULL &&
-               (wrong->got != wrong->wanted || paused != NULL) &&
-               (failures == 0 || wrong->fate != TRY_EXTRA) &&
-               agree(self, once, self->after,
-                     wrong->fate == TRY_DOUBLED && failures == 0 ? wrong
-                                                                 : NULL)) {
-        symptom->level = (char *)"bug";
-        symptom->rank = 88;
-    }
 }
 
 /* Returns true if a service has ended. */
@@ -282,62 +175,352 @@ by_exit(TryCase *self)
     symptom->service = crash->service;
     symptom->error = crash->error;
     symptom->part = symptom->frame = crash->frame;
-    symptom->level = (char *)(crash->stays ? "bug" : "suspect");
+    symptom->proof = crash->stays ? TRY_PROOF__OUTAGE : TRY_PROOF__UNPROVEN;
     return true;
 }
 
-/* Returns true if the second request fails only for its old cookie, as after a
- * login. A client would have sent the new one. */
-static bool
-is_renewed(const TryObservation *seen)
+/* Returns the run with the same hold but no overlap, or NULL. */
+static const TryObservation *
+only_held(const Race *self)
 {
-    return reader_is_among(seen->retry->status, "401 403 419") &&
-           strcasestr(seen->answer->headers, "set-cookie") != NULL;
+    TryCase *base = self->base;
+
+    return !self->quick && base->tried->lasted_ns > SIM_S / 20 &&
+                   has_both(TRY_CASE_SEE(base, TWINS_ALONE, TRIED))
+               ? TRY_CASE_SEE(base, TWINS_ALONE, TRIED)
+               : NULL;
+}
+
+/* The failure matters most if the request succeeds in both orders. All that
+ * fail beside one deletion are one kind. */
+static void
+by_error(Race *self, unsigned index)
+{
+    TryCase *base = self->base;
+    const TryAsked *got = response(base->tried, index),
+                   *second = response(&self->orders[1 - index], index);
+    bool gone = !self->twins && reader_is_among(second->status, "404 410");
+    TrySymptom *symptom;
+
+    if (!got->trouble || got->status[0] == '4' || base->ruling.n_symptoms > 0 ||
+        response(&self->orders[index], index)->trouble ||
+        (second->trouble && second->status[0] != '4') ||
+        (index == 0 && only_held(self) != NULL &&
+         EXCUSED(base, DELAY, only_held(self)->answer->trouble, NULL))) {
+        return;
+    }
+    symptom = add(base, NULL,
+                  TRY_CASE_TEXT(base, "%s gets %s",
+                                self->twins  ? "one"
+                                : index == 0 ? "the first"
+                                             : "the second",
+                                got->status[0] ? got->status : "no response"),
+                  second->status[0] < '4' ? 55 : 28);
+    symptom->kind = TRY_CASE_TEXT(base, "%s: 5xx %s %s", symptom->class_,
+                                  gone ? "beside" : "at",
+                                  response(base->tried, index ^ gone)->name);
+    symptom->part = (char *)"server-error";
+    symptom->error = got->denial;
+    if (got->denial[0] != '\0') {
+        TRY_CASE_ADD(base, symptom, notes, "the store says: %s", got->denial);
+    }
+}
+
+/* Returns true if in each order, the second request loses. */
+static bool
+have_both_won(const Race *self)
+{
+    return !self->fits[0] && !self->fits[1] && !self->lost[0] &&
+           !self->lost[1] && self->orders[0].retry->status[0] != '5' &&
+           self->orders[1].answer->status[0] != '5';
+}
+
+/* A token for one use is deleted, too, but its user gets something for it. */
+static bool
+deletes(const TryCase *self)
+{
+    const TryObservation *tried = self->tried;
+    const TryDifference *done =
+        try_state_weighty(&self->ruling.tables, TRY_DONE);
+
+    return g_str_has_prefix(tried->answer->name, "DELETE ") ||
+           (done != NULL && done->wanted < 0 &&
+            g_str_equal(self->after->retry->status, "404") &&
+            g_str_equal(tried->answer->content, tried->retry->content) &&
+            !strcasestr(tried->answer->headers, "set-cookie"));
+}
+
+/* Returns true if the state is as if the losers had never been sent. */
+static bool
+is_unsent(const Race *self, const TryObservation *once)
+{
+    TryCase *base = self->base;
+    const TryObservation *allowed[] = {
+        self->lost[0] || self->lost[1] ? once : NULL,
+        self->lost[0] && self->lost[1] ? TRY_CASE_SEE(base, QUICK, BEFORE)
+                                       : NULL};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(allowed) && allowed[i] != NULL; i++) {
+        if (!try_case_unlike(base, allowed[i], base->tried, NULL)) {
+            base->ruling.tables =
+                try_case_between(base, allowed[i], base->tried);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns a table that is as in neither of two @allowed runs, or NULL. Columns
+ * in which @one and @other differ are left out. */
+static const TryDifference *
+unlike_both(TryCase *self, const TryObservation *const *allowed,
+            const TryObservation *one, const TryObservation *other)
+{
+    TryDifferences *found = &self->ruling.tables;
+
+    self->states.references[0] = one->state;
+    self->states.references[1] = one->state != NULL ? other->state : NULL;
+    *found = try_case_between(self, allowed[0], self->tried);
+    for (size_t i = 0; allowed[1] != allowed[0] && i < found->n_all; i++) {
+        TryDifference *table = found->all[i];
+        const TryDifference *there =
+            table->fate != TRY_DONE
+                ? try_case_unlike(self, allowed[1], self->tried, table)
+                : table;
+        bool shared = there != NULL && (!there->part[0] || !table->part[0]);
+
+        for (size_t k = 0; there != NULL && k < there->shown.n_columns; k++) {
+            shared |=
+                try_record_has(table->shown.columns, table->shown.n_columns,
+                               there->shown.columns[k]);
+        }
+        table->harmless |=
+            table->fate != TRY_DONE && EXCUSED(self, MIXTURE, !shared, table);
+    }
+    return culprit(self, TRY_WRONG);
+}
+
+/* Of twins, the second order is the first with other luck. The orders of a pair
+ * also differ where both requests write, so there, only the result of A alone
+ * shows that B is lost. */
+static const TryDifference *
+wrong_table(const Race *self, const TryObservation *once)
+{
+    TryCase *base = self->base;
+    const TryObservation *other = !self->twins ? &self->orders[1] : self->quick ? base->after : with_pause(base) ?: base->after;
+    bool either = self->twins || self->fits[0] == self->fits[1];
+    const TryObservation *allowed[] = {
+        either || self->fits[0] ? base->after : other,
+        either || self->fits[1] ? other : base->after};
+    const TryDifference *wrong = unlike_both(base, allowed, base->after, other);
+
+    if (wrong == NULL && !self->twins && !self->lost[1] &&
+        base->ruling.tables.n_removed > 0 &&
+        !TRY_CASE_SEE(base, RETRY, BEFORE)->moved) {
+        TryDifferences first = base->ruling.tables;
+
+        wrong =
+            unlike_both(base, allowed, once, TRY_CASE_SEE(base, RETRY, BEFORE));
+        if (wrong == NULL || try_case_unlike(base, once, base->tried, wrong)) {
+            base->ruling.tables = first;
+            return NULL;
+        }
+    }
+    return wrong;
+}
+
+static bool
+is_repaired(TryCase *self, const TryDifference *table)
+{
+    const TryObservation *late = TRY_CASE_SEE(self, TWINS_LONG, TRIED);
+
+    return late->state != NULL &&
+           try_state_differs(self->tried->state, late->state,
+                             table->shown.table) &&
+           !try_case_unlike(self, TRY_CASE_SEE(self, TWINS_LONG, AFTER), late,
+                            table);
+}
+
+/* It is a bug if the application keeps a second twin from having this effect,
+ * unless that overlaps the first. An excuse lowers the level by one. */
+static void
+by_state(Race *self)
+{
+    TryCase *base = self->base;
+    const TryObservation *once =
+        try_case_see(base, base->ruling.depth, TRY_SIDE__BEFORE);
+    const TryDifference *wrong = wrong_table(self, once);
+    bool lost = self->lost[0] || self->lost[1], guarded;
+    TrySymptom *symptom;
+
+    if (wrong == NULL || is_unsent(self, once)) {
+        return;
+    }
+    guarded =
+        self->twins && once->state != NULL &&
+        (wrong->got != wrong->wanted || self->quick || with_pause(base)) &&
+        (!lost || wrong->fate != TRY_EXTRA) &&
+        !try_case_unlike(base, once, base->after, wrong) &&
+        ((wrong->fate == TRY_DOUBLED && !lost) || base->proven ||
+         !try_case_unlike(base, once, base->after, NULL));
+    if (wrong->excuse && (!guarded || deletes(base))) {
+        return;
+    }
+    if ((!self->quick && !base->evidence->lasting &&
+         EXCUSED(base, REPAIRED, is_repaired(base, wrong), wrong)) ||
+        (self->twins && only_held(self) != NULL &&
+         EXCUSED(base, DELAY,
+                 !try_case_unlike(base, only_held(self), base->tried, wrong),
+                 wrong))) {
+        self->explained = true;
+        return;
+    }
+    symptom =
+        add(base, wrong, try_state_words(base->arena, wrong),
+            wrong->excuse                                              ? 20
+            : guarded                                                  ? 88
+            : lost || (!self->twins && self->fits[0] != self->fits[1]) ? 45
+                                                                       : 70);
+    symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
+    symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
+}
+
+/* Returns a read after the race that differs from that after @order, or NULL. */
+static const TryAsked *
+stale_read(const TryCase *self, const TryObservation *seen,
+           const TryObservation *order)
+{
+    for (size_t i = 0; i < MIN(seen->n_probes, order->n_probes); i++) {
+        if (try_case_differs(self, seen->probes[i], order->probes[i])) {
+            return seen->probes[i];
+        }
+    }
+    return NULL;
 }
 
 static void
-judge_twins(TryCase *self, TryExperiment depth)
+by_responses(const Race *self)
 {
-    const TryAsked *first, *second, *in_turn;
-    unsigned failures;
+    TryCase *base = self->base;
+    const TryAsked *stale = stale_read(base, base->tried, base->after);
 
-    if (!begin(self, depth) || (self->moved = !has_both(self->after))) {
+    if (have_both_won(self)) {
+        if (!EXCUSED(base, DELETED_TWICE, deletes(base), NULL)) {
+            (void)add(base, NULL,
+                      "both succeed, but in a row, the second is refused",
+                      self->twins ? 35 : 72);
+        }
+    } else if (!self->fits[0] && !self->fits[1] &&
+               (self->lost[0] || self->lost[1])) {
+        if (!EXCUSED(base, REFUSAL, !self->lost[0] || !self->lost[1], NULL)) {
+            add(base, NULL, "neither succeeds", 25)->part = (char *)"no-winner";
+        }
+    } else if (stale != NULL &&
+               !stale_read(base, &self->orders[1], base->after)) {
+        add(base, NULL,
+            TRY_CASE_TEXT(base, "%s keeps giving an old response", stale->name),
+            66)
+            ->part = (char *)"stale-read";
+    }
+}
+
+/* Returns true if the state and later reads are as after @order. */
+static bool
+ends_like(TryCase *self, const TryObservation *order)
+{
+    self->ruling.tables = try_case_between(self, order, self->tried);
+    return !try_state_clearest(&self->ruling.tables, TRY_WRONG) &&
+           !stale_read(self, self->tried, order);
+}
+
+/* Returns false if the outcome is that of an order, or one is unknown. */
+static bool
+is_unserial(Race *self)
+{
+    TryCase *base = self->base;
+    TryObservation *orders = self->orders;
+
+    orders[0] = orders[1] = *base->after;
+    if ((self->fits[0] = fits(base, &orders[0])) &&
+        ends_like(base, &orders[0])) {
+        return false;
+    }
+    if (self->twins) {
+        orders[1].answer = orders[0].retry;
+        orders[1].retry = orders[0].answer;
+    } else {
+        orders[1] = *TRY_CASE_SEE(base, SWAPPED, TRIED);
+        base->moved = !orders[1].passed || !has_both(&orders[1]);
+    }
+    if (base->moved || ((self->fits[1] = fits(base, &orders[1])) &&
+                        ends_like(base, &orders[1]))) {
+        return false;
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        self->lost[i] =
+            !is_like(base, response(base->tried, i), response(&orders[i], i)) &&
+            (self->twins || response(base->tried, i)->status[0] != '2');
+    }
+    return true;
+}
+
+static void
+judge_at(TryCase *base, TryExperiment depth)
+{
+    Race self = {base, base->evidence->method != TRY_METHOD__PAIRS,
+                 .quick = depth == TRY_EXPERIMENT__TWINS_QUICK};
+    const TryObservation *tried, *after;
+    size_t errors;
+
+    if (!begin(base, depth) || (base->moved = !has_both(base->after)) ||
+        by_exit(base)) {
         return;
     }
-    first = self->tried->answer;
-    second = self->tried->retry;
-    in_turn = self->after->retry;
-    failures = (unsigned)try_case_is_refused(self, first) +
-               try_case_is_refused(self, second);
-    self->failed = (first->status[0] == '5' || second->status[0] == '5') &&
-                   !in_turn->trouble;
-    self->ruling.tables = compare(self, self->after, self->tried);
-    if (by_exit(self)) {
-        return;
-    }
-    if ((first->waits || second->waits) && !in_turn->waits) {
+    tried = base->tried;
+    after = base->after;
+    if ((tried->answer->waits || tried->retry->waits) && !after->retry->waits) {
         /* One thread may still wait on the connection of the held tests. */
-        if (first->waits || self->tried->overlapped ||
-            TRY_CASE_SEE(self, TWINS_SERVED, TRIED)->overlapped) {
-            add(self, NULL, "a request is never answered", 62)->part =
+        if (tried->answer->waits || tried->overlapped ||
+            TRY_CASE_SEE(base, TWINS_SERVED, TRIED)->overlapped) {
+            add(base, NULL, "a request is never answered", 62)->part =
                 (char *)"no-answer";
         }
-    } else if (is_renewed(self->after)) {
         return;
-    } else if (try_state_clearest(&self->ruling.tables, TRY_WRONG) != NULL) {
-        by_state(self, failures);
-    } else if (failures == 0 && !in_turn->trouble &&
-               try_case_is_refused(self, in_turn) &&
-               !g_str_has_prefix(first->name, "DELETE ") &&
-               (creates(&self->ruling.tables, ".") ||
-                g_str_equal(first->status, "201"))) {
-        (void)add(self, NULL, "both succeed, but only one takes effect", 35);
     }
-    if (self->ruling.n_symptoms > 0) {
-        TRY_CASE_ADD(self, self->ruling.symptoms[0], notes,
-                     "the answers are %s; twice in a row, they are %s",
-                     answers_of(self, self->tried),
-                     answers_of(self, self->after));
+    if (!is_unserial(&self) ||
+        EXCUSED(base, NEW_COOKIE,
+                reader_is_among(after->retry->status, "401 403 419") &&
+                    strcasestr(after->answer->headers, "set-cookie"),
+                NULL)) {
+        return;
+    }
+    base->ruling.tables = (TryDifferences){0};
+    by_error(&self, 0);
+    by_error(&self, 1);
+    errors = base->ruling.n_symptoms;
+    /* No run shows B alone, unless A is refused after it. */
+    if (self.twins ? !ends_like(base, after) : !self.lost[0] || self.fits[1]) {
+        by_state(&self);
+    }
+    /* The application itself says that the second must have no effect. */
+    if (have_both_won(&self) && !deletes(base) &&
+        (base->ruling.n_symptoms == errors ||
+         base->ruling.symptoms[errors]->proof != TRY_PROOF__GUARD ||
+         base->ruling.symptoms[errors]->doubtful)) {
+        base->proven = true;
+        base->ruling.n_symptoms = errors;
+        by_state(&self);
+    }
+    if (base->ruling.n_symptoms == 0 && !self.explained) {
+        by_responses(&self);
+    }
+    for (size_t i = 0; i < base->ruling.n_symptoms; i++) {
+        TRY_CASE_ADD(
+            base, base->ruling.symptoms[i], notes,
+            "the responses are %s; in a row, they are %s%s%s",
+            try_case_statuses(base, tried), try_case_statuses(base, after),
+            self.twins ? "" : ", and in the other order ",
+            self.twins ? "" : try_case_statuses(base, &self.orders[1]));
     }
 }
 
@@ -348,7 +531,10 @@ doubt_race(TryCase *self)
     const TryObservation *tried = self->tried;
     /* A token for one use keeps the second out. A lock only lets it wait. */
     bool refused = tried->retry != NULL &&
-                   reader_is_among(tried->retry->status, "401 419");
+                   reader_is_among(tried->retry->status,
+                                   self->evidence->method == TRY_METHOD__PAIRS
+                                       ? "401 404 419 429"
+                                       : "401 419");
     bool serial = false;
 
     if (self->ruling.n_symptoms == 0 && !self->moved) {
@@ -379,103 +565,43 @@ try_races_judge(TryCase *self)
 {
     TryRuling *ruling = &self->ruling;
 
-    judge_twins(self, TRY_EXPERIMENT__TWINS_QUICK);
+    judge_at(self, TRY_EXPERIMENT__TWINS_QUICK);
     if (!ruling->wants && ruling->n_symptoms > 0) {
-        ruling->signs = TRY_CASE_TEXT(self, "%s %s", ruling->symptoms[0]->what,
-                                      answers_of(self, self->tried));
-        ruling->awaited = ruling->symptoms[0]->kind;
-        judge_twins(self, TRY_EXPERIMENT__TWINS_PATIENT);
+        const TrySymptom *last = ruling->symptoms[ruling->n_symptoms - 1];
+
+        ruling->signs = TRY_CASE_TEXT(self, "%s %s %s", last->what,
+                                      self->tried->answer->status,
+                                      self->tried->retry->status);
+        ruling->awaited = last->kind;
+        judge_at(self, TRY_EXPERIMENT__TWINS_PATIENT);
         ruling->lasting =
             ruling->n_symptoms > 0 &&
-            g_str_equal(ruling->awaited, ruling->symptoms[0]->kind);
+            g_str_equal(last->kind,
+                        ruling->symptoms[ruling->n_symptoms - 1]->kind);
     }
     doubt_race(self);
 }
 
-/* Of two routes, only one may answer with a redirect. */
-static bool
-both_succeed(const TryCase *self, const TryObservation *seen)
+/* Returns a table that gains its rows only once, or NULL. One that is named
+ * like a record of requests comes first, and one with an excuse last. */
+static const TryDifference *
+stored_once(const TryDifferences *found)
 {
-    const TryAsked *second = seen->retry, *usual = self->evidence->usual;
+    const TryDifference *best = NULL;
 
-    return has_both(seen) && !try_case_is_refused(self, seen->answer) &&
-           (!try_case_is_refused(self, second) ||
-            (try_record_claim(second, usual) == ANSWER_OTHER_STATUS &&
-             !g_str_equal(second->name, usual->name) &&
-             second->status[0] < '4' &&
-             try_record_claim(second, self->after->retry) <= ANSWER_ALIKE));
-}
+    for (size_t i = 0; i < found->n_all; i++) {
+        const TryDifference *one = found->all[i];
 
-static bool
-is_conflict(const TryAsked *asked)
-{
-    return asked->status[0] == '4' &&
-           !reader_is_among(asked->status, "401 404 429");
-}
-
-/* Only what both orders agree on counts. If one request depends on the other,
- * their race mostly leaves rows that nobody can reach. */
-static void
-judge_pair(TryCase *self)
-{
-    TryDifferences *found = &self->ruling.tables;
-    const TryObservation *swapped;
-    const TryDifference *wrong;
-
-    for (TryExperiment depth = TRY_EXPERIMENT__TWINS_QUICK;
-         depth <= TRY_EXPERIMENT__TWINS_PATIENT; depth++) {
-        if (!begin(self, depth) || (self->moved = !has_both(self->after))) {
-            return;
-        }
-        if (by_exit(self)) {
+        if (one->fate != TRY_DONE || one->wanted <= 0) {
             continue;
         }
-        self->moved = !both_succeed(self, self->after) &&
-                      !is_conflict(self->after->retry);
-        *found = compare(self, self->after, self->tried);
-        if (self->moved || !both_succeed(self, self->tried) ||
-            (both_succeed(self, self->after) &&
-             try_state_clearest(found, TRY_WRONG) == NULL)) {
-            return;
+        if (!one->queue &&
+            !try_excuses_match(TRY_EXCUSE_NO_RECEIPT, one->shown.table)) {
+            return one;
         }
+        best = best == NULL || best->excuse || best->queue ? one : best;
     }
-    if (self->ruling.n_symptoms > 0) {
-        return;
-    }
-    swapped = TRY_CASE_SEE(self, SWAPPED, TRIED);
-    if (!swapped->passed) {
-        self->moved = true; /* the other order is unknown */
-        return;
-    }
-    if (has_both(swapped) && is_conflict(swapped->answer) &&
-        is_conflict(self->after->retry) && !is_renewed(self->after) &&
-        !g_str_has_prefix(self->evidence->route, "DELETE ")) {
-        (void)add(self, NULL,
-                  "both succeed, but in a row, the second is refused", 72);
-    }
-    if (!both_succeed(self, self->after) || !both_succeed(self, swapped) ||
-        swapped->state == NULL) {
-        return;
-    }
-    self->states.references[0] = self->after->state;
-    self->states.references[1] = swapped->state;
-    *found = compare(self, self->after, self->tried);
-    wrong = try_state_clearest(found, TRY_WRONG);
-    if (wrong != NULL && agree(self, self->after, swapped, wrong) &&
-        !agree(self, swapped, self->tried, wrong) && lasts(self, wrong)) {
-        TrySymptom *symptom =
-            add(self, wrong, try_state_words(self->arena, wrong), 68);
-
-        TRY_CASE_ADD(self, symptom, notes,
-                     "both succeed, and neither order of the two gives this");
-    }
-}
-
-void
-try_races_judge_pair(TryCase *self)
-{
-    judge_pair(self);
-    doubt_race(self);
+    return best;
 }
 
 /* The application has recognised the request if it gives the same answer, and
@@ -485,7 +611,7 @@ try_races_judge_again(TryCase *self)
 {
     TryDifferences *found = &self->ruling.tables;
     const TryObservation *paused;
-    const TryDifference *wrong;
+    const TryDifference *wrong, *receipt = NULL;
 
     for (TryExperiment depth = TRY_EXPERIMENT__AGAIN_QUICK;
          depth <= TRY_EXPERIMENT__AGAIN_PATIENT; depth++) {
@@ -499,16 +625,17 @@ try_races_judge_again(TryCase *self)
             self->after = TRY_CASE_SEE(self, AGAIN_PATIENT, AFTER);
         }
         if (by_exit(self)) {
-            self->ruling.symptoms[0]->level = (char *)"suspect";
+            self->ruling.symptoms[0]->doubtful = true;
             continue;
         }
         first = self->tried->answer;
         second = self->tried->retry;
-        *found = compare(self, self->after, self->tried);
+        *found = try_case_between(self, self->after, self->tried);
         if (try_record_claim(second, first) != ANSWER_SAME ||
             !g_str_equal(first->content, second->content) ||
             !g_str_equal(first->location, second->location) ||
-            !creates(found, ".")) {
+            !(receipt = stored_once(found))) {
+            *found = (TryDifferences){0};
             return;
         }
     }
@@ -518,16 +645,21 @@ try_races_judge_again(TryCase *self)
     if (try_state_clearest(found, TRY_VALUES) != NULL) {
         self->states.references[0] = self->after->state;
         self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
-        *found = compare(self, self->after, self->tried);
+        *found = try_case_between(self, self->after, self->tried);
     }
     wrong = culprit(self, TRY_VALUES);
     /* A route may well add what it is named after, and a missing parent. */
-    if (wrong != NULL &&
-        (strcasestr(self->evidence->route, wrong->word) == NULL ||
-         creates(found, RECEIPTS)) &&
+    if (wrong != NULL && receipt != NULL && !wrong->excuse &&
         (wrong->fate == TRY_DOUBLED || wrong->wanted == 0) &&
+        !EXCUSED(self, NO_RECEIPT,
+                 receipt->queue ||
+                     (try_excuses_match(TRY_EXCUSE_NO_RECEIPT,
+                                        receipt->shown.table) &&
+                      (receipt->excuse ||
+                       strcasestr(self->evidence->route, wrong->word))),
+                 wrong) &&
         ((paused = with_pause(self)) == NULL ||
-         !agree(self, self->after, paused, wrong))) {
+         try_case_unlike(self, self->after, paused, wrong))) {
         TrySymptom *symptom =
             add(self, wrong, try_state_words(self->arena, wrong), 40);
 

@@ -7,10 +7,11 @@
 
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/requests/reader.h"
-#include "sim/scenario/scenario_experiments.h"
 
 /* A session in memory is gone, and the user logs in again. */
 #define LOGINS "302 303 307 401 403 419 440 UNAUTHENTICATED PERMISSION_DENIED"
+
+enum { RANK_OUTAGE = 90, RANK_WORKER = 70 };
 
 typedef struct Restart {
     TryCase *base;
@@ -25,19 +26,17 @@ typedef struct Restart {
 static TrySymptom *
 add(TryCase *self, char *service, const char *verb, char *peer, int rank)
 {
-    TryMethod method = self->evidence->method;
-    bool repeats = method == TRY_METHOD__REPEAT;
+    bool repeats = self->evidence->method == TRY_METHOD__REPEAT;
     TrySymptom *symptom =
-        try_case_add(self, scenario_experiments_names[method],
+        try_case_add(self, NULL,
                      TRY_CASE_TEXT(self, "%s %s, if %s %s", service, verb, peer,
                                    repeats ? "fails often" : "restarts"),
                      rank);
 
     symptom->service = service;
     symptom->peer = peer;
-    symptom->level = (char *)(rank >= 90 ? "bug" : "suspect");
-    symptom->reference = (char *)(repeats ? "one fault" : "no restart");
-    symptom->tried = (char *)(repeats ? "many faults" : "with the restart");
+    symptom->proof =
+        rank == RANK_OUTAGE ? TRY_PROOF__OUTAGE : TRY_PROOF__UNPROVEN;
     symptom->what = TRY_CASE_TEXT(self, "%s %s", service, verb);
     return symptom;
 }
@@ -164,13 +163,14 @@ by_exit(const Restart *self)
     TrySymptom *symptom = NULL;
 
     if (last != NULL && last->stays) {
-        symptom = add(base, last->service, "exits", self->host,
-                      g_str_equal(last->service, self->host) ? 50 : 90);
+        symptom =
+            add(base, last->service, "exits", self->host,
+                g_str_equal(last->service, self->host) ? 50 : RANK_OUTAGE);
     } else if (self->is_app && !deaf_of(base->after) &&
                g_strcmp0(deaf_of(tried), self->host) == 0 &&
                tried->later[0]->status[0] == '\0') {
-        symptom =
-            add(base, self->host, "does not listen again", self->host, 90);
+        symptom = add(base, self->host, "does not listen again", self->host,
+                      RANK_OUTAGE);
     }
     if (symptom != NULL && last != NULL && last->what[0] != '\0') {
         TRY_CASE_ADD(base, symptom, notes, "%.200s", last->what);
@@ -196,7 +196,7 @@ by_error(Restart *self, const TryAsked *got)
                   (denial == NULL && !g_str_equal(got->service, self->host))) {
         return NULL;
     }
-    symptom = blame(self, call, got->service, self->kept ? 90 : 75);
+    symptom = blame(self, call, got->service, self->kept ? RANK_OUTAGE : 75);
     symptom->route = got->name;
     symptom->what =
         TRY_CASE_TEXT(base, "%s%s", words_of(base, lasts ? got->retry : got),
@@ -264,7 +264,7 @@ by_worker(const Restart *self)
                      false)) {
             return blame(self,
                          call_of(tried, one->caller, NULL, NULL, true) ?: one,
-                         NULL, 70);
+                         NULL, RANK_WORKER);
         }
     }
     return NULL;
@@ -308,7 +308,9 @@ by_state(const Restart *self)
     TrySymptom *symptom;
 
     if (states.before == NULL || one == NULL || one->wanted <= 0 ||
-        one->shown.doubt >= TRY_STATE_INCIDENTAL) {
+        one->excuse != TRY_EXCUSE_NONE) {
+        base->ruling.tables =
+            states.before != NULL ? found : base->ruling.tables;
         return NULL;
     }
     one->shown.verdict =
@@ -404,8 +406,8 @@ try_restarts_judge(TryCase *self)
         (!symptom->fails_tests ||
          (symptom->statement[0] == '\0' && self->evidence->inside))) {
         self->ruling.n_symptoms = 0;
-    } else if (symptom->fails_tests && symptom->rank == 70) {
-        symptom->level = (char *)"bug";
+    } else if (symptom->fails_tests && symptom->rank == RANK_WORKER) {
+        symptom->proof = TRY_PROOF__FAILED_TEST;
     }
     symptom->rank = symptom->rank ?: symptom->statement[0] ? 65 : 35;
 }
@@ -424,7 +426,7 @@ try_restarts_judge_repeat(TryCase *self)
     if (tried->n_exits > 0 && tried->exits[0]->stays && tried->faults > 1 &&
         TRY_CASE_SEE(self, REPEATED, AFTER)->n_exits == 0) {
         symptom = add(self, tried->exits[0]->service, "exits",
-                      self->evidence->service, 90);
+                      self->evidence->service, RANK_OUTAGE);
         symptom->what = TRY_CASE_TEXT(self, "after %u faults, %s",
                                       tried->faults, symptom->what);
         symptom->fails_tests = TRY_CASE_SEE(self, WHOLE, TRIED)->n_failures > 0;
@@ -441,7 +443,8 @@ try_restarts_judge_repeat(TryCase *self)
     }
     /* A circuit breaker answers at once. A pool makes its callers wait. */
     symptom = add(self, self->evidence->caller, "stops working",
-                  self->evidence->service, tried->waited_ns >= SIM_S ? 90 : 65);
+                  self->evidence->service,
+                  tried->waited_ns >= SIM_S ? RANK_OUTAGE : 65);
     symptom->what = TRY_CASE_TEXT(
         self, "after %u faults, %s until %s is restarted", tried->faults,
         words_of(self, tried->retry), symptom->service);

@@ -4,12 +4,8 @@
 
 #include "sim/tries/judge/try_case.h"
 
-static const struct {
-    void (*judge)(TryCase *self);
-    const char *reference, *tried;
-} experiments[] = {
-#define EXPERIMENT(name, judge, pace, plan, reference, tried)                  \
-    {judge, reference, tried},
+static void (*const judges[])(TryCase *self) = {
+#define EXPERIMENT(name, judge, ...) judge,
 #include "sim/scenario/experiments.def"
 #undef EXPERIMENT
 };
@@ -43,15 +39,31 @@ mask_database(TryCase *self, TrySymptom *symptom)
     symptom->part = TRY_CASE_TEXT(self, "%s", part);
 }
 
+static const char *
+level_of(const TrySymptom *symptom)
+{
+    return symptom->proof != TRY_PROOF__UNPROVEN && !symptom->doubtful
+               ? "bug"
+               : "suspect";
+}
+
 TryRuling
 try_rules_judge(Arena *arena, const TryEvidence *evidence)
 {
-    TryCase self = {arena, .evidence = evidence};
+    return try_rules_judge_biased(arena, evidence, (TryBias){0});
+}
+
+TryRuling
+try_rules_judge_biased(Arena *arena, const TryEvidence *evidence, TryBias bias)
+{
+    TryCase self = {arena, evidence, .bias = bias};
     TryRuling *ruling = &self.ruling;
 
-    g_assert(evidence->method < G_N_ELEMENTS(experiments));
-    experiments[evidence->method].judge(&self);
+    g_assert(evidence->method < G_N_ELEMENTS(judges));
+    judges[evidence->method](&self);
+    try_excuses_list(&self);
     for (size_t i = 0; i < ruling->n_symptoms; i++) {
+        ruling->symptoms[i]->level = (char *)level_of(ruling->symptoms[i]);
         if (ruling->symptoms[i]->n_tables > 0) {
             mask_database(&self, ruling->symptoms[i]);
         }

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_TRY_RULES_H
 #define SEEDBED_TRY_RULES_H
 
-#include "sim/tries/judge/try_state.h"
+#include "sim/tries/judge/try_excuses.h"
 
 typedef struct TryRuling {
     /* Look longer: add this observation, and ask again. Until then, only
@@ -31,5 +31,7 @@ typedef struct TryRuling {
 
 /* The result lives in @arena, and points into @evidence. */
 TryRuling try_rules_judge(Arena *arena, const TryEvidence *evidence);
+TryRuling try_rules_judge_biased(Arena *arena, const TryEvidence *evidence,
+                                 TryBias bias);
 
 #endif

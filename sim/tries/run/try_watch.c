@@ -341,6 +341,14 @@ try_watch_tell(TryWatch *watch, unsigned most)
     }
 }
 
+static char *
+error_of(const TryWatch *watch, const Exchange *one)
+{
+    return try_record_text(watch->arena, "%.200s",
+                           one->answer_content[0] ? one->answer_content
+                                                  : one->answer);
+}
+
 TryAsked *
 try_watch_asked(const TryWatch *watch, const Exchange *exchange)
 {
@@ -374,6 +382,10 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
 
         if (one->began > exchange->ended) {
             break;
+        }
+        if (answer.trouble && !g_str_has_prefix(one->protocol, "http") &&
+            asked->denial[0] == '\0' && try_requests_is_denied(one)) {
+            asked->denial = error_of(watch, one);
         }
         if (one == exchange || try_requests_root(one) == exchange) {
             asked->served += one != exchange && one->role != READER_PREPARES &&
@@ -422,9 +434,7 @@ try_watch_uses(TryWatch *watch, unsigned first)
         if (try_requests_is_denied(one)) {
             call->denied++;
             call->fails = root != NULL && try_requests_has_failed(root);
-            call->error = try_record_text(
-                watch->arena, "%.200s",
-                one->answer_content[0] ? one->answer_content : one->answer);
+            call->error = error_of(watch, one);
         } else if (one->end == EXCHANGE_WAITS ||
                    !try_requests_has_failed(one)) {
             call->denied = 0;

@@ -33,12 +33,13 @@ try 1 'hits fragile left right seats seats coupon coupon?b prize prize?b watched
 sqlite3 all/results.sqlite 'SELECT DISTINCT level, what FROM try_symptoms ORDER BY what' >found
 diff - found <<'END'
 suspect|POST /coupon and POST /coupon at once: both succeed, but in a row, the second is refused
-suspect|POST /coupon twice at once: both succeed, but only one takes effect
+suspect|POST /coupon twice at once: both succeed, but in a row, the second is refused
 bug|POST /crash twice at once: api exits
 suspect|POST /fragile sent again: api exits
 suspect|POST /hits twice at once: redis hits has value=1 instead of 2
+suspect|POST /index twice at once: one gets 500
 bug|POST /left and POST /right at once: api exits
-suspect|POST /names twice at once: both succeed, but only one takes effect
+suspect|POST /names twice at once: both succeed, but in a row, the second is refused
 suspect|POST /paid sent again: redis paid-runs gains 2 rows instead of 1
 suspect|POST /quote twice at once: rates POST /free arrives 2 times instead of 1
 bug|POST /seats twice at once: redis seats gains 2 rows instead of 1

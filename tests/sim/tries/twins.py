@@ -113,6 +113,7 @@ ROUTES = {
     "fragile": lambda: 201 if redis("SADD fragile a") == "1" else os._exit(1),
     "left": lambda: claim("left"),
     "right": lambda: claim("right"),
+    "index": lambda: unique("index", lambda: 500),
     # The rest is correct.
     "watched": watched,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
@@ -125,7 +126,6 @@ ROUTES = {
     or redis("SET shade green") and 200,
     "grey": lambda: time.sleep(0.1) or redis("SET shade grey") and 200,
     "blue": lambda: redis("GET colour") and redis("SET colour blue") and 200,
-    "index": lambda: unique("index", lambda: 500),
     "sent": lambda: hook("sent", True),
     "notes": lambda: redis("SADD tags a") and redis("RPUSH notes a") and 201,
     "likes": lambda: redis("INCR likes") and 200,
