@@ -10,7 +10,7 @@
 typedef enum TryCut {
     TRY_CUT_NONE,   /* the experiment has no such run */
     TRY_CUT_FAULT,  /* then it awaits the answer, and heals the fault */
-    TRY_CUT_FIRST,  /* likewise, with the fault at TryPair.begins */
+    TRY_CUT_FIRST,  /* likewise, with the hold before all statements */
     TRY_CUT_ALONE,  /* likewise, with the hold of a twin but no twin */
     TRY_CUT_BEFORE, /* without the fault, before the request of the tests */
     TRY_CUT_AFTER,  /* likewise before their next one */

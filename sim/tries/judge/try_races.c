@@ -524,6 +524,17 @@ judge_at(TryCase *base, TryExperiment depth)
     }
 }
 
+/* Returns true if the partner of a pair has done its work in @order. */
+static bool
+is_bound(TryCase *self, const TryObservation *order)
+{
+    const TryAsked *got = order->retry, *usual = self->evidence->partner;
+
+    return got != NULL && (got->commits > 0 || !usual->writes) &&
+           (usual->status[0] == '4' ? got->status[0] < '4'
+                                    : is_like(self, got, usual));
+}
+
 /* A try that has found nothing counts only if the two requests could race. */
 static void
 doubt_race(TryCase *self)
@@ -531,13 +542,13 @@ doubt_race(TryCase *self)
     const TryObservation *tried = self->tried;
     /* A token for one use keeps the second out. A lock only lets it wait. */
     bool refused = tried->retry != NULL &&
-                   reader_is_among(tried->retry->status,
-                                   self->evidence->method == TRY_METHOD__PAIRS
-                                       ? "401 404 419 429"
-                                       : "401 419");
+                   reader_is_among(tried->retry->status, "401 419");
     bool serial = false;
 
     if (self->ruling.n_symptoms == 0 && !self->moved) {
+        refused |= self->evidence->partner != NULL &&
+                   !is_bound(self, self->after) &&
+                   !is_bound(self, TRY_CASE_SEE(self, SWAPPED, TRIED));
         self->moved =
             refused ||
             (serial = !tried->overlapped &&
@@ -551,8 +562,9 @@ doubt_race(TryCase *self)
             : !has_both(tried)
                 ? "the request could not be sent twice; that needs plain "
                   "HTTP/1, or a hook that can do it"
-            : refused
-                ? "the second request was refused; its token may be for one use"
+            : refused ? "the second request was refused or had no effect; it "
+                        "may need "
+                        "a new token, another login or other rows"
             : serial
                 ? "the two requests did not overlap; the server may have only "
                   "one thread"

@@ -84,19 +84,6 @@ try_record_find(const TryEvidence *evidence, TryExperiment experiment,
     return NULL;
 }
 
-Slice
-try_record_write(const TryObservation *baseline, unsigned number)
-{
-    size_t at = 0;
-
-    while (at < baseline->n_later && baseline->later[at]->number != number) {
-        at++;
-    }
-    g_assert(at < baseline->n_later && baseline->later[at]->write.len > 0);
-    return slice_of(baseline->later[at]->write.data,
-                    baseline->later[at]->write.len);
-}
-
 static int
 by_name(const void *name, const void *table)
 {

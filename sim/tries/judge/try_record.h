@@ -28,9 +28,6 @@ bool try_record_has(char *const *texts, size_t count, const char *text);
 /* The caller owns the result. */
 JsonNode *try_record_json(const void *message);
 
-/* Returns the TryAsked.write of the request @number, which must have one. */
-Slice try_record_write(const TryObservation *baseline, unsigned number);
-
 /* These return NULL if there is none. */
 TryObservation *try_record_find(const TryEvidence *evidence,
                                 TryExperiment experiment, TrySide side);

@@ -8,7 +8,12 @@
 enum { CLOSED, LOST_REQUEST, OUTAGE, REFUSED, DEAD, SILENCE, LOST_ANSWER };
 
 #define LATE(stream, words)                                                    \
-    FAULT_REQUEST_DELAY, stream, TRY_TIMES_HOLD, words, TRY_METHOD__LATE, 0, 0
+    FAULT_REQUEST_DELAY, stream, TRY_TIMES_HOLD, words,                        \
+        .method = TRY_METHOD__LATE
+#define HELD(method)                                                           \
+    FAULT_REQUEST_TWIN, false, 5 * SIM_S,                                      \
+        "serves the second while the first waits for", TRY_METHOD__##method,   \
+        .heals = TRY_HEALS_PASSED
 
 static const TryFault faults[] = {
     [CLOSED] = {"closed", FAULT_REQUEST_CLOSE, true, 0,
@@ -38,20 +43,18 @@ static const TryFault faults[] = {
      .method = TRY_METHOD__REPEAT},
     {"twins", FAULT_REQUEST_TWIN, false, 5 * SIM_S, "serves both in step from",
      TRY_METHOD__TWINS, .heals = TRY_HEALS_LEVEL},
-    {"twins-held", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
-     "serves the second while the first waits for", TRY_METHOD__TWINS,
-     .heals = TRY_HEALS_PASSED},
-    {"twins-last", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
-     "serves the second while the first waits for", TRY_METHOD__TWINS,
-     .heals = TRY_HEALS_PASSED},
+    {"twins-held", HELD(TWINS)},
+    {"twins-last", HELD(TWINS)},
     {"again", FAULT_REQUEST_TWIN, true, 0, "gets the request again after",
      .method = TRY_METHOD__AGAIN},
-    {"pairs", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
-     "serves the second while the first waits for", TRY_METHOD__PAIRS,
-     .heals = TRY_HEALS_PASSED},
+    {"pairs", HELD(PAIRS), .partner = TRY_NEIGHBOUR},
+    {"pairs-body", HELD(PAIRS), .partner = TRY_OTHER_BODY},
+    {"pairs-read", HELD(PAIRS), .partner = TRY_READER},
+    {"pairs-delete", HELD(PAIRS), .partner = TRY_DELETER},
+    {"pairs-update", HELD(PAIRS), .partner = TRY_UPDATER},
     {"twins-later", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
      "serves a later second one while the first waits up to 4.7 s for",
-     TRY_METHOD__TWINS, TRY_HEALS_PASSED, 1500 * SIM_MS},
+     TRY_METHOD__TWINS, TRY_HEALS_PASSED, .lag = 1500 * SIM_MS},
     {"again-later", FAULT_REQUEST_TWIN, true, 0,
      "gets the request again long after", TRY_METHOD__AGAIN, .lag = 30 * SIM_S},
     /* The last rows are for the values of TryLate.slot. */
@@ -188,61 +191,55 @@ is_awaited(const TryRequest *request)
            request->test_request[0] != '\0' && succeeds(&request->moments[0]);
 }
 
-/* A read has twins only if it creates what it does not find. */
-static bool
-is_write(const TryRequest *request)
-{
-    return is_awaited(request) && request->role == READER_COMMITS &&
-           (request->moments[0].writes ||
-            (!is_common(request) &&
-             g_ascii_strncasecmp(request->write[0] != '\0' ? request->write
-                                                           : request->statement,
-                                 "INSERT", 6) == 0));
-}
-
-/* A request of the tests gets twins if it has a commit that its route has not
- * had before. They meet at its first new statement, and at each new commit. */
+/* A request of the tests races at each hold that its route has not had before.
+ * Twins also meet in step, at its first new statement. */
 static void
-add_twins(GArray *tries, const GArray *requests, unsigned index,
+add_races(GArray *tries, const GArray *requests, unsigned index,
           unsigned stretch, bool every, const Scenario *scenario)
 {
     const TryRequest *all = (const void *)requests->data, *own = &all[index];
-    unsigned earlier = 0, writes = 0, writes_before = 0;
+    const TryRace *race = &own->race;
+    unsigned earlier = 0, commits = 0, commits_before = 0;
+    /* A hold at the first statement mostly gives a serial order. */
+    bool splits = every || race->begins < own->moments[0].at;
+    bool is_commit = own->role == READER_COMMITS;
 
     for (unsigned i = 0; is_awaited(own) && i < requests->len; i++) {
         if (all[i].moments[0].from == own->moments[0].from &&
             is_awaited(&all[i])) {
             earlier += i < index;
-            writes += is_write(&all[i]);
-            writes_before += i < index && is_write(&all[i]);
+            commits += all[i].race.holds && all[i].role == READER_COMMITS;
+            commits_before = i < index ? commits : commits_before;
         }
     }
-    for (unsigned k = 0; writes > 0 && k < G_N_ELEMENTS(faults); k++) {
-        bool held = faults[k].heals == TRY_HEALS_PASSED;
-        bool last = g_str_equal(faults[k].name, "twins-last");
-        const TryMoment *moment = last ? &own->later : &own->moments[0];
-        TryRound round = own->is_setup ? TRY_LAST
-                         : last        ? (own->at_limit ? TRY_LIKELY : TRY_RARE)
-                         : held && is_common(own) && writes > 1 ? TRY_SECOND
-                         : held && faults[k].method == TRY_METHOD__TWINS
-                             ? TRY_COMMON
-                             : TRY_LIKELY;
+    for (unsigned k = 0; is_awaited(own) && k < G_N_ELEMENTS(faults); k++) {
+        const TryFault *fault = &faults[k];
+        Try try = {own, fault, own->moments, TRY_LIKELY, .stretch = stretch};
+        bool fits = race->holds && (is_commit || splits);
 
-        if (faults[k].kind == FAULT_REQUEST_TWIN && succeeds(moment) &&
-            (faults[k].lag == 0 || every) &&
-            is_on(faults[k].method, scenario) &&
-            (faults[k].method != TRY_METHOD__PAIRS ||
-             (own->pair.partner != 0 &&
-              own->pair.begins > own->moments[0].before)) &&
-            (faults[k].heals == TRY_HEALS_LEVEL
-                 ? earlier == 0
-                 : is_write(own) && (held || (writes_before == 0 &&
-                                              own->moments[0].writes)))) {
-            g_array_append_vals(tries,
-                                &(Try){own, &faults[k], moment, round, round,
-                                       .stretch = stretch},
-                                1);
+        if (fault->method == TRY_METHOD__PAIRS) {
+            try.partner = race->partners[fault->partner];
+            fits =
+                try.partner != 0 && (splits || fault->partner == TRY_NEIGHBOUR);
+            try.round =
+                fault->partner == TRY_NEIGHBOUR ? TRY_LIKELY : TRY_SECOND;
+        } else if (fault->method == TRY_METHOD__AGAIN) {
+            fits = is_commit && commits_before == 0 && try.moment->writes;
+        } else if (fault->heals == TRY_HEALS_LEVEL) {
+            fits = commits > 0 && earlier == 0;
+        } else if (g_str_equal(fault->name, "twins-last")) {
+            try.moment = &own->later;
+            try.round = own->at_limit ? TRY_LIKELY : TRY_RARE;
+        } else {
+            try.round = !is_commit || (is_common(own) && commits > 1)
+                            ? TRY_SECOND
+                            : TRY_COMMON;
         }
+        try.round = try.postponed = own->is_setup ? TRY_LAST : try.round;
+        g_array_append_vals(
+            tries, &try,
+            fits && fault->kind == FAULT_REQUEST_TWIN && succeeds(try.moment) &&
+                (fault->lag == 0 || every) && is_on(fault->method, scenario));
     }
 }
 
@@ -315,7 +312,7 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
         Stretch *stretch = &stretches[number];
         unsigned depth = depth_of(stretch->listed++, stretch->size);
 
-        add_twins(tries, requests, i, number, every, scenario);
+        add_races(tries, requests, i, number, every, scenario);
         for (unsigned k = 0; k < G_N_ELEMENTS(faults); k++) {
             Try try = {&all[i],
                        &faults[k],

@@ -35,8 +35,9 @@ typedef struct TryFault {
     SimTime duration;
     const char *words; /* between the caller and the request */
     TryMethod method;
-    uint8_t heals; /* a TryHeals, or 0 if the request decides */
-    SimTime lag;   /* delays the twin; only a retest tries such a fault */
+    uint8_t heals;      /* a TryHeals, or 0 if the request decides */
+    SimTime lag;        /* delays the twin; only a retest tries such a fault */
+    TryPartner partner; /* of `pairs` */
 } TryFault;
 
 /* How far a try goes, if its moment has a horizon. */
@@ -64,6 +65,7 @@ typedef struct Try {
     SimTime delay; /* for one run: how long the fault keeps the tests waiting */
     bool surveys;  /* it is part of the survey of the writing routes */
     unsigned staleness; /* in a long suite, the lowest of a round come first */
+    unsigned partner;   /* as in TryRace */
 } Try;
 
 /* The moment of `late` is near that of its request. */

@@ -8,7 +8,6 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
-#include "sim/tries/plan/try_pairs.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
@@ -240,7 +239,7 @@ add_turn(const Listing *self, TryRequest *request, const Exchange *exchange)
     request->times++;
     request->served |= is_marked(exchange);
     request->last = exchange->began;
-    if (root == NULL || request->role != READER_COMMITS || request->at_limit ||
+    if (root == NULL || request->role > READER_WRITES || request->at_limit ||
         self->red || root->number == request->moments[0].from) {
         return;
     }
@@ -282,6 +281,7 @@ add(Listing *self, const Exchange *exchange)
         .service = exchange->service,
         .role = polls ? READER_PREPARES : exchange->role,
         .times = 1,
+        .race.exchange = exchange->number,
         .end = self->end,
         .resendable = root != NULL && root->request.size > 0 &&
                       root->from.tap == 0 && !try_requests_has_failed(root),
@@ -337,10 +337,6 @@ add(Listing *self, const Exchange *exchange)
     if (request.moments[0].at == 0 && request.moments[1].at == 0) {
         self->dropped |= exchange->from.process != 0;
         return;
-    }
-    if (root != NULL && request.role == READER_COMMITS) {
-        request.pair =
-            try_pairs_find(world_requests_all(self->world), exchange);
     }
     request.forerunners = count(self, statement) - 1;
     request.is_setup =

@@ -51,11 +51,23 @@ typedef struct TryMoment {
     unsigned ahead, ahead_http;
 } TryMoment;
 
-/* Another request of the tests that updates what a commit does. */
-typedef struct TryPair {
-    unsigned partner; /* its Exchange.number, or 0 */
-    SimTime begins;   /* the first statement on the way to the commit */
-} TryPair;
+typedef enum TryPartner {
+    TRY_NEIGHBOUR, /* follows soon, and shares a row or is refused; not bound */
+    TRY_OTHER_BODY, /* has the same route */
+    TRY_READER,     /* fills a cache that the request writes */
+    TRY_DELETER,    /* the one with the fewest writes */
+    TRY_UPDATER,    /* the most-called route */
+    TRY_PARTNERS,
+} TryPartner;
+
+/* The part of a statement in races of its request of the tests. */
+typedef struct TryRace {
+    unsigned exchange; /* its first turn */
+    bool holds;        /* it writes, locks or commits for a writing request */
+    SimTime begins;    /* its caller's first statement for that request */
+    NodeId service;    /* which gets that first statement */
+    unsigned partners[TRY_PARTNERS]; /* in the baseline's, from 1; or 0 */
+} TryRace;
 
 /* Plain data, because it comes from the process of the run. */
 typedef struct TryRequest {
@@ -81,7 +93,7 @@ typedef struct TryRequest {
      * limit, or else the last. */
     TryMoment later;
     bool at_limit;
-    TryPair pair;
+    TryRace race;
 } TryRequest;
 
 /* Returns an array of TryRequest, which the caller owns. The tests have ended

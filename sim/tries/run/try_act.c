@@ -6,7 +6,6 @@
 #include "sim/protocols/commands/test_faults.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/tries/run/try_overlap.h"
-#include "sim/tries/plan/try_pairs.h"
 
 #define HOUR (3600 * SIM_S)
 
@@ -133,11 +132,9 @@ try_act_resend(Look *self)
     for (unsigned i = 0; self->watch.asked != NULL && seen->resendable &&
                          !seen->moved && i < self->watch.look->sends;
          i++) {
-        unsigned partner = self->watch.look->partner;
-
-        seen->retry = try_act_send(
-            self, partner != 0 ? try_record_write(self->baseline, partner)
-                               : self->watch.asked->request);
+        seen->retry = try_act_send(self, self->partner.size > 0
+                                             ? self->partner
+                                             : self->watch.asked->request);
         if (self->watch.look->script.cut == TRY_CUT_ANSWER) {
             seen->struck = true;
             seen->calm_ns = self->watch.now + MOMENT;
@@ -166,11 +163,9 @@ try_act_list(Look *self, unsigned first)
             TryAsked *asked = try_watch_asked(watch, one);
 
             if (watch->look->script.cut == TRY_CUT_BASELINE &&
-                (one->role == READER_READS ||
-                 one->request.size <= TRY_PAIRS_SIZE_MAX)) {
-                *(one->role == READER_READS ? &asked->request : &asked->write) =
-                    (ProtobufCBinaryData){one->request.size,
-                                          (uint8_t *)one->request.data};
+                one->role == READER_READS) {
+                asked->request = (ProtobufCBinaryData){
+                    one->request.size, (uint8_t *)one->request.data};
             }
             asked->paused = one->began - TRY_JOBS_PAUSE > answered;
             answered = one->ended;

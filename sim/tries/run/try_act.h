@@ -13,6 +13,8 @@
 typedef struct Look {
     TryWatch watch;
     const TryObservation *baseline;
+    Slice partner; /* the bytes of TryLook.partner, if any */
+    bool rereads;  /* the partner fills a cache, and follows each TRY_READ */
     TryAction action;
     SimTime calm_at;     /* waiting counts from then */
     unsigned at, count;  /* the next exchange; those of the tests before it */

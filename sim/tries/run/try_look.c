@@ -244,6 +244,10 @@ act(Look *self, SimTime began)
     case TRY_READ:
         note_answers(self, began);
         self->watch.seen->state = try_hold_read(&self->watch);
+        if (self->rereads && self->watch.seen->resendable) {
+            TRY_RECORD_ADD(self->watch.arena, self->watch.seen, probes,
+                           try_act_send(self, self->partner));
+        }
         break;
     case TRY_TELL:
         try_watch_tell(&self->watch,
@@ -305,6 +309,12 @@ try_look_at(Arena *arena, World *world, const Scenario *scenario,
 
     self.watch.known = known;
     self.watch.accepted = accepted;
+    if (look->partner != 0) {
+        const TryAsked *partner = baseline->partners[look->partner - 1];
+
+        self.partner = slice_of(partner->write.data, partner->write.len);
+        self.rereads = !partner->writes;
+    }
     if (look->script.cut == TRY_CUT_FAULT ||
         look->script.cut == TRY_CUT_ANSWER ||
         (look->script.cut == TRY_CUT_AFTER && look->gate.tap != 0)) {

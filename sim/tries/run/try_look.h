@@ -22,7 +22,7 @@ typedef struct TryLook {
     TryGate gate;
     SimTime duration; /* of the fault */
     SimTime until;    /* the time for settling counts from then or later */
-    unsigned partner; /* if not 0, TRY_RESEND sends this request instead */
+    unsigned partner; /* as in TryRace; TRY_RESEND sends it instead */
     unsigned ahead;   /* requests of the tests up to the horizon; 0: all */
 } TryLook;
 

@@ -44,7 +44,7 @@ may_go_on(void *user)
 }
 
 /* Returns true if the second twin has sent a statement that the first has sent,
- * too. Other statements may be those of a job. */
+ * too. Other statements may be those of a job, except for a hook's partner. */
 static bool
 has_followed(const Overlap *self)
 {
@@ -57,7 +57,9 @@ has_followed(const Overlap *self)
             if (all[k]->parent != NULL &&
                 all[k]->caller == watch->struck->caller &&
                 all[k]->service == all[i]->service &&
-                strcmp(all[k]->name, all[i]->name) == 0) {
+                (strcmp(all[k]->name, all[i]->name) == 0 ||
+                 (watch->look->partner != 0 &&
+                  watch->asked->from.thread != 0))) {
                 return true;
             }
         }
@@ -112,8 +114,9 @@ try_overlap_await(TryWatch *watch, SimTime until)
     self.next = watch->struck->number + 1;
     /* A supposed fix may sleep, and longer in the second twin. */
     most += (began - watch->asked->began) * (watch->look->retests ? 20 : 1);
-    most = watch->look->lags ? LONG_HOLD
-                             : MIN(most, watch->look->duration - SIM_S);
+    most = watch->look->lags || watch->struck == watch->asked
+               ? LONG_HOLD
+               : MIN(most, watch->look->duration - SIM_S);
     try_watch_until(watch, began + most, may_go_on, &self);
     seen->overlapped =
         self.second != NULL &&

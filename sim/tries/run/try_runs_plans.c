@@ -56,10 +56,11 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
 
     g_assert(tried && moment->at > runs->baseline.plan_origin);
     line.lag = try->fault->lag;
-    if (try->fault->method == TRY_METHOD__PAIRS) {
-        Slice bytes = try_record_write(runs->seen, request->pair.partner);
+    if (try->partner != 0) {
+        ProtobufCBinaryData bytes =
+            runs->seen->partners[try->partner - 1]->write;
 
-        line.send = g_uri_escape_bytes(bytes.data, bytes.size, NULL);
+        line.send = g_uri_escape_bytes(bytes.data, bytes.len, NULL);
     }
     if (try->fault->method == TRY_METHOD__AGAIN) {
         line.at = moment->before;
@@ -293,14 +294,12 @@ look_without(TryRuns *runs, Arena *arena, const Try *try, TryLook look,
     look.until = until_of(runs, try, at);
     look.gate = moment->gate;
     if (look.script.cut == TRY_CUT_ANSWER) {
-        look.partner = try->fault->method == TRY_METHOD__PAIRS
-                           ? try->request->pair.partner
-                           : 0;
         look.asked = moment->asked;
         look.large = moment->large;
         at = look.gate.tap != 0 ? at : moment->at + moment->wait;
     } else {
         /* What does not matter must not keep tries from sharing the look. */
+        look.partner *= try_look_does(&look, TRY_RESEND);
         look.from *=
             try_look_does(&look, TRY_TELL) || try_look_does(&look, TRY_PROBE);
         look.script.cut = look.gate.tap != 0 ? look.script.cut : TRY_CUT_BEFORE;
@@ -318,10 +317,10 @@ TryObservation *
 try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
               SimTime duration, GError **error)
 {
-    TryLook look = {script, try->moment->from, TRY_REQUESTS_NONE, .sends = 1,
-                    .duration = duration};
+    TryLook look = {script,     try->moment->from,    TRY_REQUESTS_NONE,
+                    .sends = 1, .duration = duration, .partner = try->partner};
     TryRequest first = *try->request;
-    Try early = {&first, try->fault, .moment = first.moments};
+    Try early = {&first, try->fault, first.moments, .partner = try->partner};
     TryObservation *rest;
 
     if (try_order_has_horizon(try) && try_look_does(&look, TRY_FOLLOW)) {
@@ -339,8 +338,15 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
         return look_without(runs, arena, try, look, error);
     case TRY_CUT_FIRST:
         g_strlcpy(first.statement, "*", sizeof first.statement);
-        first.moments[0].at = first.pair.begins;
-        first.moments[0].struck -= try->moment->at - first.pair.begins;
+        first.service = first.race.service;
+        if (try->moment->gate.tap == 0) { /* the request itself can be held */
+            g_strlcpy(first.statement, first.test_request, READER_NAME_SIZE);
+            first.caller = try->moment->asker;
+            first.service = 0;
+            first.race.begins = try->moment->before;
+        }
+        first.moments[0].at = first.race.begins;
+        first.moments[0].struck -= try->moment->at - first.race.begins;
         look.script.cut = TRY_CUT_FAULT;
         return look_with(runs, arena, &early, true, look, error);
     case TRY_CUT_ALONE:

@@ -69,6 +69,8 @@ evidence_of(const TryRuns *runs, const Try *try)
             evidence.usual = baseline->later[i];
         }
     }
+    evidence.partner =
+        try->partner != 0 ? baseline->partners[try->partner - 1] : NULL;
     evidence.restless = baseline->restless;
     evidence.n_restless = baseline->n_restless;
     evidence.unread = baseline->state->unread;

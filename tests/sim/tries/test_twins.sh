@@ -44,11 +44,13 @@ suspect|POST /paid sent again: redis paid-runs gains 2 rows instead of 1
 suspect|POST /quote twice at once: rates POST /free arrives 2 times instead of 1
 bug|POST /seats twice at once: redis seats gains 2 rows instead of 1
 END
-# Holding its first statement does not delay this request, so one order is unknown.
-sqlite3 all/results.sqlite "SELECT test_request, fault FROM request_tries JOIN requests USING(request)
-    WHERE outcome IN ('missed', 'error')" >found
-echo 'POST /green|pairs' | diff - found
-says '^note +pairs: 1 try proved nothing: .* both orders'
+! sqlite3 all/results.sqlite 'SELECT * FROM request_tries' | grep -E '[|](missed|error)[|]' || fail "a try proved nothing"
+
+try 0 'get-count/11 edit/12=a edit/13=b drop/14 get-member/15 join/16' bound
+sqlite3 bound/results.sqlite "SELECT DISTINCT fault || ' ' || outcome || ' ' || test_request FROM request_tries
+    JOIN requests USING(request) WHERE fault LIKE 'pairs%' OR test_request LIKE 'GET%' ORDER BY 1" >found
+printf '%s\n' 'pairs-body suspect POST /edit/#' 'pairs-delete missed POST /edit/#' 'pairs-read suspect POST /join/#' \
+    'pairs-update suspect POST /edit/#' 'twins survived GET /get-count/#' 'twins-held survived GET /get-count/#' | diff - found
 
 try 1 teams out
 says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"

@@ -21,7 +21,9 @@ def redis(line):
 
 def post(host, route):
     with socket.create_connection((host, 80)) as link:
-        link.sendall(f"POST /{route} HTTP/1.1\r\nContent-Length: 2\r\n\r\n\0%".encode())
+        method, (path, _, body) = "GET" if route.startswith("get") else "POST", route.partition("=")
+        head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body) + 2}"
+        link.sendall(f"{method} /{path} HTTP/1.1\r\n{head}\r\n\r\n{body}\0%".encode())
         return link.recv(99)
 
 
@@ -95,8 +97,10 @@ def tidy():
 
 def serve(peer):
     with peer:
-        method, path = peer.recv(999).split()[:2]
-        status = ROUTES.get(path[1:].decode().partition("?")[0], teams if method != b"GET" else lambda: 404)()
+        method, path, *rest = peer.recv(999).decode().split()
+        name, *row = path[1:].partition("?")[0].split("/")
+        route = ROUTES.get(name, teams if method != "GET" else lambda: 404)
+        status = route() if not row else route(row[0], rest[-1][0]) if row[0] in rest else 403
         peer.sendall(b"HTTP/1.1 %d -\r\nSet-Cookie: a=b\r\nContent-Length: 0\r\n\r\n" % status)
 
 
@@ -114,6 +118,13 @@ ROUTES = {
     "left": lambda: claim("left"),
     "right": lambda: claim("right"),
     "index": lambda: unique("index", lambda: 500),
+    # Each row has its own user, so these meet only with other ids and credentials.
+    "edit": lambda row, field: edit(f"doc:{row}", field),
+    "get-count": lambda row, _: redis(f"HSET doc:{row} b 1") and 200,
+    "drop": lambda row, _: (row != "14" or redis(f"DEL doc:{row}")) and 200,  # cannot be bound
+    "join": lambda row, _: redis(f"DEL copy:{row}") and redis(f"SET member:{row} 1") and 200,
+    "get-member": lambda row, _: (redis(f"GET copy:{row}") != "$-1" or redis(
+        f"SETEX copy:{row} 99999 " + redis(f"EXISTS member:{row}"))) and 200 + int(redis(f"GET copy:{row}")),
     # The rest is correct.
     "watched": watched,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
