@@ -305,7 +305,8 @@ static const Query queries[] = {
      "  FROM symptoms CROSS JOIN examples USING(finding) WHERE " COUNTS
      "  GROUP BY finding, iif(symptoms.class IN ('exit', 'restart'),"
      "    symptoms.frame, symptoms.what)"
-     "  HAVING NOT max(symptoms.what = examples.what) ORDER BY 1, 2"},
+     "  HAVING NOT max(instr(examples.what || ',', symptoms.what || ',') = 1)"
+     "  ORDER BY 1, 2"},
     {take_signature,
      RESULTS_SYMPTOMS "SELECT DISTINCT kind, value FROM symptoms, json_tree("
                       "  iif(json_valid(detail), json_extract(detail, "

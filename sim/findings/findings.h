@@ -112,6 +112,8 @@ JsonNode *findings_source(const Finding *finding);
 char *findings_headline(const Finding *finding);
 /* Returns `cause`, or the read and the write of a race. The caller owns it. */
 char *findings_cause(const Finding *finding);
+/* Returns a static sentence on the usual cure, or "". */
+const char *findings_cure(const Finding *finding);
 /* Returns the notes of @finding, or the errors of a command that has failed
  * without faults. The caller owns the list. */
 char **findings_notes(const Finding *finding);

@@ -31,6 +31,7 @@ add_finding(JsonBuilder *json, const Finding *one)
     json_text_member(json, "headline", headline);
     add_copy(json, "source", findings_source(one));
     json_text_member(json, "cause", cause);
+    json_text_member(json, "cure", findings_cure(one));
     json_text_number(json, "rank", one->rank);
     json_text_number(json, "tries", (gint64)one->tries);
     json_builder_add_boolean_value(NAMED("random"), one->random);

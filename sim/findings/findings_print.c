@@ -5,6 +5,7 @@
 
 #include "sim/findings/findings.h"
 #include "sim/report/report.h"
+#include "sim/requests/reader.h"
 #include "sim/run/run_cost.h"
 #include "sim/tries/judge/try_record.h"
 #include "sim/util/json_read.h"
@@ -83,6 +84,48 @@ findings_cause(const Finding *finding)
                                  json_read_text(finding->detail, "write"));
 }
 
+/* For classes, and for the parts of races. */
+static const char *const cures[][2] = {
+    {"exit restart", "Handle the error, also on idle connections and in jobs."},
+    {"no-recovery", "Discard a broken connection, and open a new one."},
+    {"wrong-status wrong-content", "Return a 5xx, and cache no failed read."},
+    {"wrong-later", "Update caches and memory only after the commit."},
+    {"lost", "Fail the request, or commit the work to an outbox and retry."},
+    {"doubled again", "Make the work idempotent, with a key that is unique."},
+    {"other wrong-value", "Use one transaction, and make retries idempotent."},
+    {"half-done needs-retry", "Make all the changes in one transaction."},
+    {"left-behind", "Undo the change on errors, or let it expire."},
+    {"no-retry", "Mark a request as done only when its work is committed."},
+    {"no-answer", "Set time-outs, and respond on every error path."},
+    {"pending", "Let workers reclaim jobs that nobody has acknowledged."},
+    {"hidden-error", "Pass the error on instead of a default value."},
+    {"twins", "Use a unique index, an atomic update, or lock before reading."},
+    {"pairs", "Lock the row before reading, or write only changed columns."},
+    {"server-error", "Catch the conflict, and retry or return a 4xx."},
+    {"both-succeed", "Check and write in one statement, and test its count."},
+    {"stale-read", "Fill the cache only if the row's version is unchanged."},
+    {"late", "Publish after commits, claim jobs atomically, check versions."},
+    {"restart-app", "Keep progress in a store, and finish work on SIGTERM."},
+    {"restart-store", "Reconnect, and then restore scripts and subscriptions."},
+    {"repeat", "Release connections and locks on every error path."},
+    {"throttle", "Treat 429 as temporary: keep the work, and retry later."},
+    {"reorder", "Ignore events that are not newer than the stored state."}};
+
+const char *
+findings_cure(const Finding *finding)
+{
+    g_autofree char *class = g_strdelimit(g_strdup(finding->kind), ":", '\0');
+    const char *part = json_read_text(finding->detail, "part"), *cure = "";
+
+    for (size_t i = 0; !finding->random && i < G_N_ELEMENTS(cures); i++) {
+        if (strchr(part, '-') != NULL && g_str_equal(part, cures[i][0])) {
+            return cures[i][1];
+        }
+        cure = reader_is_among(class, cures[i][0]) ? cures[i][1] : cure;
+    }
+    return cure;
+}
+
 char *
 findings_describe(const Finding *finding)
 {
@@ -98,14 +141,15 @@ findings_describe(const Finding *finding)
     line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.*s",
          findings_source(finding) ? 600 : 300, headline);
     line(out, "", "%.*s", finding->experiment != 0 ? 800 : 200, cause);
-    for (char **note = notes; *note != NULL; note++) {
-        line(out, "", "%.200s", *note);
-    }
     /* The first line has the exception, which says more than the exit. */
     if (test != NULL && (json_read_number(test, "is_test") ||
                          !*json_read_text(finding->detail, "error"))) {
         line(out, "", "%s: %.200s", json_read_text(test, "name"),
-             json_read_text(test, "message"));
+             *json_read_text(test, "message") ? json_read_text(test, "message")
+                                              : "failed");
+    }
+    for (char **note = notes; *note != NULL; note++) {
+        line(out, "", "%.200s", *note);
     }
     for (unsigned i = 0; i < MIN(finding->also->len, GROUPS_SHOWN); i++) {
         line(out, "", "also: %.200s%s", (char *)finding->also->pdata[i],
@@ -118,6 +162,9 @@ findings_describe(const Finding *finding)
     }
     if (finding->unrepeated[0] != '\0') {
         line(out, "", "%s", finding->unrepeated);
+    }
+    if (*findings_cure(finding) != '\0') {
+        line(out, "", "usual cure: %s", findings_cure(finding));
     }
     line(out, "", "%" PRIu64 " %s; %s", finding->tries,
          units[finding->random][finding->tries == 1],

@@ -25,14 +25,6 @@
 #define PASSES                                                                 \
     "(^|\\.)([nN]ext|ServeHTTP|doFilter|__call__|call|handle|main|run|serve"   \
     "|serve_forever|execute_from_command_line|perform)$"
-/* All statements may pass through the user's own query(), and through these
- * functions around it. Their caller tells more. */
-#define WRAPS                                                                  \
-    "(?i)(^|\\.)(do\\w*)?query$|^(exec|exist|insert)\\b"                       \
-    "|(^|\\.)(run|with|in)?_?(sql|transaction|tx)$"
-#define WRAPS_MORE                                                             \
-    "(?i)query|^(do)?(__call|insert|update|upsert|replace|delete|select|"      \
-    "commit\\w*)$"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
 
@@ -258,7 +250,6 @@ stack_source_json(World *world, const Scenario *scenario, NodeId host,
     g_autoptr(JsonBuilder) json = json_builder_begin_array(json_builder_new());
     g_autoptr(JsonNode) stack = NULL;
     bool seeks = true, passes = false;
-    int source = -1, count = 0;
 
     list_files(&self, root);
     /* Beyond a hook for marks, the frames are those of the test. */
@@ -270,22 +261,14 @@ stack_source_json(World *world, const Scenario *scenario, NodeId host,
         if (g_strv_length(frame) > FUNCTION) {
             bool own = add_frame(&self, json_builder_begin_object(json), frame);
 
-            if (own && seeks) {
-                seeks = !passes && MATCHES(source < 0 ? WRAPS : WRAPS_MORE,
-                                           frame[FUNCTION]);
-                source = passes ? source : count;
+            if (own && seeks && !passes) {
+                json_text_number(json, "is_source", 1);
             }
+            seeks &= !own;
             passes = !own && MATCHES(PASSES, frame[FUNCTION]);
             json_builder_end_object(json);
-            count++;
         }
     }
     stack = json_builder_get_root(json_builder_end_array(json));
-    if (source >= 0) {
-        json_object_set_int_member(
-            json_array_get_object_element(json_node_get_array(stack),
-                                          (guint)source),
-            "is_source", 1);
-    }
     return json_to_string(stack, FALSE);
 }

@@ -8,6 +8,7 @@
 #include "sim/findings/page/sequence.h"
 #include "sim/report/report.h"
 #include "sim/report/report_assets.h"
+#include "sim/requests/reader.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
@@ -198,6 +199,7 @@ put_detail(GString *out, JsonNode *detail, unsigned folded_max)
 {
     const char *fault = json_read_text(detail, "fault");
     JsonNode *with = json_read_member(detail, "with"), *one;
+    g_autoptr(GString) rest = g_string_new(NULL);
 
     html_markup(
         out,
@@ -207,15 +209,19 @@ put_detail(GString *out, JsonNode *detail, unsigned folded_max)
     sequence_draw(out, detail, folded_max);
     put_later(out, detail, with);
     for (unsigned i = 0; (one = item(detail, "tables", i)) != NULL; i++) {
-        put_table(out, detail, one);
+        bool matters =
+            !reader_is_among(json_read_text(one, "verdict"), "done undone") ||
+            strstr(json_read_text(detail, "what"),
+                   json_read_text(one, "table"));
+
+        put_table(matters ? out : rest, detail, one);
     }
-    for (unsigned i = 0; (one = item(detail, "tests", i)) != NULL; i++) {
-        html_markup(out,
-                    "<details%s><summary>Test failed: "
-                    "%s</summary><pre>%s</pre></details>\n",
-                    i == 0 ? " open" : "", json_read_text(one, "name"),
-                    json_read_text(one, "message"));
-    }
+    g_string_append_printf(
+        out,
+        rest->len == 0
+            ? "%s"
+            : "<details><summary>Other tables</summary>%s</details>\n",
+        rest->str);
     put_lines(out, with, (double)json_read_number(detail, "at_ns"));
 }
 
@@ -236,6 +242,7 @@ begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
     g_auto(GStrv) notes = findings_notes(one);
     g_autofree char *headline = findings_headline(one);
     g_autofree char *cause = findings_cause(one);
+    JsonNode *test;
 
     html_markup(out, "<section class=\"finding long\" id=\"f%u\"><h2>%.0u ",
                 number, number);
@@ -249,6 +256,16 @@ begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
     }
     if (one->known != NULL) {
         html_markup(out, "<p>Accepted: %s</p>\n", one->known->reason);
+    }
+    if (*findings_cure(one) != '\0') {
+        html_markup(out, "<p><b>Usual cure:</b> %s</p>\n", findings_cure(one));
+    }
+    for (unsigned i = 0; (test = item(one->detail, "tests", i)); i++) {
+        html_markup(out,
+                    "<details%s><summary>Test failed: "
+                    "%s</summary><pre>%s</pre></details>\n",
+                    i == 0 ? " open" : "", json_read_text(test, "name"),
+                    json_read_text(test, "message"));
     }
     put_stack(out, one->detail, "other_stack", "the read that both pass");
     put_stack(out, one->detail, "stack",

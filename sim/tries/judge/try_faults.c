@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/protocols/commands/test_wording.h"
+#include "sim/requests/reader.h"
 
 /* So many errors in a row show that a service does not recover. After an
  * outage, each stale connection of a pool may cause one. */
@@ -236,6 +237,29 @@ prove_or_drop(TryCase *self, TrySymptom *symptom, bool doubtful)
     }
 }
 
+/* Counts the later requests that get the same wrong status. Returns 0 if stale
+ * connections, or the lack of the failed write, could explain them. */
+static unsigned
+count_relapses(const TryCase *self)
+{
+    const TryAsked *first = self->tried->answer;
+    bool counts =
+        first != NULL && self->claim == ANSWER_OTHER_STATUS && self->failed &&
+        !self->evidence->outage &&
+        !(first->writes && reader_is_among(first->status, "302 401 403 404"));
+    unsigned count = 0;
+
+    for (size_t i = 0; counts && i < self->tried->n_later; i++) {
+        const TryAsked *got = self->tried->later[i];
+        const TryAsked *usual = try_record_twin(self->tried, i, self->after);
+
+        count += usual != NULL && usual->hash == got->hash &&
+                 strcmp(got->status, first->status) == 0 &&
+                 strcmp(got->status, usual->status) != 0;
+    }
+    return count;
+}
+
 /* One success is as good as another. A page may report an error in words that
  * no rule knows. */
 static void
@@ -259,6 +283,12 @@ by_status(TryCase *self)
     symptom->error = answer->status;
     symptom->what = TRY_CASE_TEXT(self, "%s answers %s instead of %s",
                                   answer->name, answer->status, usual->status);
+    if (!mild && count_relapses(self) > 1) {
+        symptom->rank = 90;
+        symptom->what = TRY_CASE_TEXT(
+            self, "%s, and the failure lasts: it also hits %u later requests",
+            symptom->what, count_relapses(self));
+    }
     if (mild || !names_cause) {
         prove_or_drop(self, symptom, mild);
     }
@@ -476,6 +506,7 @@ signs_of(TryCase *self)
                     tried->answer && tried->answer->waits,
                     self->failed && tried->answer ? tried->answer->status : "",
                     tried->retry != NULL ? tried->retry->status : "-");
+    g_string_append(signs, count_relapses(self) > 0 ? " lasts" : "");
     for (size_t i = 0; i < tried->n_exits; i++) {
         g_string_append_printf(signs, "\n%s %d %d %s %s",
                                tried->exits[i]->service, tried->exits[i]->stays,

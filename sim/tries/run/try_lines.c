@@ -9,6 +9,8 @@
 
 #include "sim/util/json_read.h"
 
+#define SAMPLES 3u /* so that any two are a majority */
+
 static bool
 has(JsonNode *node, const char *name, const char *text)
 {
@@ -82,6 +84,85 @@ read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
     return best;
 }
 
+static bool
+has_frame(JsonNode *stack, JsonNode *frame)
+{
+    JsonNode *one;
+
+    for (unsigned i = 0;
+         (one = json_read_item(stack, i)) && !json_node_equal(one, frame);
+         i++) {
+    }
+    return one != NULL;
+}
+
+/* Returns the user's first frame in @stack that is neither in @file nor shared
+ * by the stacks @a and @b, or NULL. */
+static JsonNode *
+first_frame(JsonNode *stack, JsonNode *a, JsonNode *b, const char *file)
+{
+    JsonNode *one;
+
+    for (unsigned i = 0;
+         (one = json_read_item(stack, i)) &&
+         (!json_read_number(one, "own") || has(one, "file", file) ||
+          (has_frame(a, one) && has_frame(b, one)));
+         i++) {
+    }
+    return one;
+}
+
+/* A line that sends most of a sample of different statements is in a wrapper.
+ * If they come to it from another file, so is the rest of its file. In a long
+ * suite, the sample is near @request, as snapshots only move forward. */
+static void
+skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
+{
+    g_autoptr(JsonNode) all = json_read_parse("[]");
+    JsonNode *inner = first_frame(stack, NULL, NULL, ""), *best = NULL;
+    const char *names[SAMPLES + 1] = {NULL};
+    const TryRequest *requests = (const void *)runs->requests->data;
+    TryMoment near = {0};
+
+    for (unsigned i = 0; i < runs->requests->len; i++) {
+        near = requests[i].moments[0].horizon ? request->moments[0] : near;
+    }
+    for (unsigned i = 0, n = 0, count = runs->requests->len;
+         n < SAMPLES && i < 2 * count && json_read_number(inner, "is_source");
+         i++) {
+        TryRequest one = requests[i % count];
+        SimTime at = one.moments[0].at;
+
+        if (one.caller == request->caller && one.role != READER_PREPARES &&
+            (one.service == request->service || i >= count) && !*one.write &&
+            at > near.before && at < (near.horizon ?: SIM_NEVER) &&
+            !g_strv_contains(names, one.statement)) {
+            names[n++] = requests[i % count].statement;
+            one.key += one.moments[0].before != near.before ? near.before : 0;
+            one.moments[0].before = near.before ?: one.moments[0].before;
+            json_array_add_element(json_node_get_array(all),
+                                   try_runs_stack(runs, &one)
+                                       ?: json_read_parse("[]"));
+        }
+    }
+    for (unsigned i = 0; i < SAMPLES * SAMPLES; i++) {
+        JsonNode *a = json_read_item(all, i / SAMPLES);
+        JsonNode *b = json_read_item(all, i % SAMPLES);
+        JsonNode *sender = first_frame(a, NULL, NULL, "");
+        JsonNode *caller = first_frame(a, a, b, "");
+        const char *file = json_read_text(sender, "file");
+
+        if (caller != NULL && caller != sender) {
+            best = has(caller, "file", file) ? best : first_frame(stack, a, b, file) ?: best;
+            best = best ?: first_frame(stack, a, b, "");
+        }
+    }
+    if (best != NULL) {
+        json_object_remove_member(json_node_get_object(inner), "is_source");
+        json_object_set_int_member(json_node_get_object(best), "is_source", 1);
+    }
+}
+
 /* Adds the stack of @exchange, or else of the finding's own request. */
 static void
 add_stack(TryRuns *runs, JsonNode *finding, const char *member,
@@ -151,31 +232,8 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
         }
     }
     if (best != NULL && (stack = try_runs_stack(runs, best)) != NULL) {
+        skip_wrappers(runs, best, stack);
         json_object_set_member(json_node_get_object(finding), member, stack);
-    }
-}
-
-/* A line that sends both statements is in a helper. Its callers tell more. */
-static void
-skip_helper(JsonNode *one, JsonNode *other)
-{
-    for (unsigned i = 0; other != NULL && json_read_item(one, i) != NULL &&
-                         !json_node_equal(one, other);
-         i++) {
-        JsonNode *pair[] = {json_read_item(one, i), json_read_item(other, i)};
-        JsonNode *next[] = {json_read_item(one, i + 1),
-                            json_read_item(other, i + 1)};
-        bool shared = json_read_number(pair[0], "is_source") &&
-                      json_read_number(next[0], "own") &&
-                      json_read_number(next[1], "own") &&
-                      json_node_equal(pair[0], pair[1]);
-
-        for (size_t k = 0; shared && k < G_N_ELEMENTS(pair); k++) {
-            json_object_remove_member(json_node_get_object(pair[k]),
-                                      "is_source");
-            json_object_set_int_member(json_node_get_object(next[k]),
-                                       "is_source", 1);
-        }
     }
 }
 
@@ -193,8 +251,6 @@ try_lines_add(TryRuns *runs, JsonNode *finding)
     add_stack(runs, finding, "stack", write);
     if (read != NULL) {
         add_stack(runs, finding, "other_stack", read);
-        skip_helper(json_read_member(finding, "stack"),
-                    json_read_member(finding, "other_stack"));
         json_object_set_string_member(json_node_get_object(finding), "read",
                                       json_read_text(read, "name"));
         json_object_set_string_member(json_node_get_object(finding), "write",

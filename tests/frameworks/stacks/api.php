@@ -8,9 +8,3 @@ $manager->addConnection(['driver' => 'pgsql', 'host' => 'db', 'database' => 'pos
 $db = $manager->getConnection();
 $db->table('t_model')->insert(['id' => 1]); // at t_model
 $db->getPdo()->exec('DELETE FROM t_plain'); // at t_plain
-query($db->getPdo(), 'DELETE FROM t_wrapped'); // at t_wrapped
-
-function query(PDO $pdo, string $text): void
-{
-    $pdo->exec($text);
-}

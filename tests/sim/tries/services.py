@@ -69,6 +69,8 @@ def ship():
 
 
 def api(route, table=None):
+    if "sour" in broken:
+        return 400, ""
     if broken:
         raise OSError("no pool")
     if route == "count":
@@ -102,9 +104,9 @@ def api(route, table=None):
                 insist("PUT /clear/wipe", 0.2)
             if route == "regret":
                 return 200, '{"error":"no store"}'
-            if route == "stuck":
+            if route in ("stuck", "sour"):
                 broken.append(route)
-                raise
+                return api(route)
             return {"login": 401, "token": 401, "hang": None}.get(route, 200), "" if route == "empty" else FINE
     return 200, FINE
 

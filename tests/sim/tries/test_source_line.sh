@@ -8,6 +8,7 @@ mkdir .git src other
 sed 's/peer.sendall(f"{line}.*/& # <b>/' "$srcdir/tests/sim/tries/services.py" >src/services.py
 seq 999 >other/services.py
 line=$(grep -n '# <b>' src/services.py | cut -d: -f1)
+caller=$(grep -n 'PUT /add/wipe' src/services.py | cut -d: -f1)
 cat >src/s.yaml <<'END'
 duration: 10 min
 end_when: [clients]
@@ -19,9 +20,11 @@ nodes:
 clients: [{command: python3 -S services.py tests, share: [services.py], variables: {ROUTES: login}}]
 END
 
-expect 1 "$seedbed" test src/s.yaml --repeat 0 --jobs 1 --for 1h --out out --junit junit.xml
+expect 1 "$seedbed" test src/s.yaml --repeat 0 --jobs 1 --for 1h --out out \
+    --set 'clients.0.variables.ROUTES=login large' --set 'experiments={default: off, faults: on}' --junit junit.xml
 for file in stdout out/summary.json junit.xml out/report.html out/findings/*/report.html; do
-    grep -q "401 instead of 200 (src/services.py:$line)" $file || fail "$file has no line: $(cat stdout)"
+    grep -q "401 instead of 200 (src/services.py:$caller)" $file || fail "$file has no line: $(cat stdout)"
+    grep -q 'Return a 5xx' $file || fail "$file has no cure"
 done
 grep -q "<mark> *$line .*sendall.*&lt;b&gt;</mark>" out/report.html || fail "the page has no source"
 ! grep -E '"(kind|what|entry)".*\.py|not repeat' out/summary.json || fail "the line has changed the finding"

@@ -33,6 +33,8 @@ for row in sqlite3.connect("out/results.sqlite").execute(
 END
 }
 
+echo 'bug wrong-status: api answers 400, if store fails' | finds 1 'sour sour sour' --set 'experiments={default: off, faults: on}'
+says '^BUG .* the failure lasts: it also hits 2 later requests'
 all='stuck login token twice pay half swallow ship hang exit'
 finds 1 "$all" <<'END'
 bug no-recovery: api, if store fails
