@@ -200,20 +200,18 @@ take_outcome(Findings *findings, sqlite3_stmt *row)
 static void
 take_twins(Findings *findings, sqlite3_stmt *row)
 {
-    JsonArray *limits = json_node_get_array(findings->limits);
     const char *routes =
         NUMBER(1) == 1
             ? TEXT(2)
             : keep(findings, g_strdup_printf("%" PRIu64 " routes, such as %s",
                                              NUMBER(1), TEXT(2)));
 
-    json_object_set_int_member(
-        try_limits_add(limits, "no-race", "", "no race was tried%s %s: %s",
-                       findings->experiments[TRY_METHOD__TWINS].struck > 0
-                           ? " at"
-                           : " at all; at",
-                       routes, TEXT(0)),
-        "count", (gint64)NUMBER(1));
+    TRY_LIMITS_COUNT(json_node_get_array(findings->limits), "no-race",
+                     NUMBER(1), "no race was tried%s %s: %s",
+                     findings->experiments[TRY_METHOD__TWINS].struck > 0
+                         ? " at"
+                         : " at all; at",
+                     routes, TEXT(0));
 }
 
 /* @row has the missed tries of one experiment, and their main reason. */
@@ -224,16 +222,14 @@ take_missed(Findings *findings, sqlite3_stmt *row)
         findings->experiments[TRY_METHOD__TWINS].struck == 0) {
         return; /* take_twins() tells that */
     }
-    json_object_set_int_member(
-        try_limits_add(
-            json_node_get_array(findings->limits), "missed-tries", "",
-            "%s: %" PRIu64 " %s proved nothing%s: %s",
-            scenario_experiments_names[NUMBER(0)], NUMBER(1),
-            NUMBER(1) == 1 ? "try" : "tries",
-            NUMBER(2) < NUMBER(1) ? "; the most common reason" : "",
-            *TEXT(3) ? TEXT(3)
-                     : "the fault did not strike, or the tests did not wait"),
-        "count", (gint64)NUMBER(1));
+    TRY_LIMITS_COUNT(
+        json_node_get_array(findings->limits), "missed-tries", NUMBER(1),
+        "%s: %" PRIu64 " %s proved nothing%s: %s",
+        scenario_experiments_names[NUMBER(0)], NUMBER(1),
+        NUMBER(1) == 1 ? "try" : "tries",
+        NUMBER(2) < NUMBER(1) ? "; the most common reason" : "",
+        *TEXT(3) ? TEXT(3)
+                 : "the fault did not strike, or the tests did not wait");
 }
 
 static void
@@ -253,13 +249,10 @@ static void
 take_unconfirmed(Findings *findings, sqlite3_stmt *row)
 {
     findings->unconfirmed += NUMBER(0);
-    json_object_set_int_member(
-        try_limits_add(json_node_get_array(findings->limits), "unconfirmed", "",
-                       "%" PRIu64
-                       " %s unconfirmed, as at %s: %s; a longer --for decides",
-                       NUMBER(0), NUMBER(0) == 1 ? "try is" : "tries are",
-                       TEXT(1), TEXT(2)),
-        "count", (gint64)NUMBER(0));
+    TRY_LIMITS_COUNT(
+        json_node_get_array(findings->limits), "unconfirmed", NUMBER(0),
+        "%" PRIu64 " %s unconfirmed, as at %s: %s; a longer --for decides",
+        NUMBER(0), NUMBER(0) == 1 ? "try is" : "tries are", TEXT(1), TEXT(2));
 }
 
 static void
@@ -518,12 +511,10 @@ limits_of(JsonNode *baseline)
             "judged, so no state was compared; see seedbed-marks(7)");
     }
     if (early > 0) {
-        json_object_set_int_member(
-            try_limits_add(limits, "early-requests", "",
-                           "%" PRId64 " request%s of the tests came before all "
-                           "services were ready, and got no fault",
-                           early, early == 1 ? "" : "s"),
-            "count", early);
+        TRY_LIMITS_COUNT(limits, "early-requests", early,
+                         "%" PRId64 " request%s of the tests came before all "
+                         "services were ready, and got no fault",
+                         early, early == 1 ? "" : "s");
     }
     return json_node_init_array(json_node_alloc(), limits);
 }

@@ -132,19 +132,15 @@ add_run(JsonArray *limits, const TryRuns *runs)
     }
     if (runs->requests->len > 0 && runs->seen->outside > 0 &&
         !g_array_index(runs->requests, TryRequest, 0).own) {
-        json_object_set_int_member(
-            try_limits_add(
-                limits, "outside-requests", "",
-                "%u statement%s outside requests got no fault: fixtures, "
-                "direct calls, or work that a handler does not await",
-                runs->seen->outside, runs->seen->outside == 1 ? "" : "s"),
-            "count", runs->seen->outside);
+        TRY_LIMITS_COUNT(
+            limits, "outside-requests", runs->seen->outside,
+            "%u statement%s outside requests got no fault: fixtures, "
+            "direct calls, or work that a handler does not await",
+            runs->seen->outside, runs->seen->outside == 1 ? "" : "s");
     }
     if (skipped > 0) {
-        json_object_set_int_member(
-            try_limits_add(limits, "skipped-tests", "", "%u test%s skipped",
-                           skipped, skipped == 1 ? " was" : "s were"),
-            "count", skipped);
+        TRY_LIMITS_COUNT(limits, "skipped-tests", skipped, "%u test%s skipped",
+                         skipped, skipped == 1 ? " was" : "s were");
     }
     for (unsigned i = 0; i < outcome->trouble_count; i++) {
         const CommandTrouble *one = &outcome->troubles[i];
@@ -157,14 +153,12 @@ add_run(JsonArray *limits, const TryRuns *runs)
                        one->text);
     }
     if (runs->seen->overlaps > 0) {
-        json_object_set_int_member(
-            try_limits_add(limits, "parallel-tests", "",
-                           "%u request%s of the tests overlapped others; run "
-                           "the tests one by one: %s",
-                           runs->seen->overlaps,
-                           runs->seen->overlaps == 1 ? "" : "s",
-                           suite_progress_serial_option()),
-            "count", runs->seen->overlaps);
+        TRY_LIMITS_COUNT(limits, "parallel-tests", runs->seen->overlaps,
+                         "%u request%s of the tests overlapped others; run "
+                         "the tests one by one: %s",
+                         runs->seen->overlaps,
+                         runs->seen->overlaps == 1 ? "" : "s",
+                         suite_progress_serial_option());
     }
     for (char **line = lines; *line != NULL; line++) {
         try_limits_add(limits, "left-out", "", "%s", *line);
@@ -212,13 +206,11 @@ add_hooks(JsonArray *limits, const TryRuns *runs)
             g_array_index(runs->hooked, RunViolation, i).name);
     }
     if (lost > 0) {
-        json_object_set_int_member(
-            try_limits_add(
-                limits, "hook-tests", "",
-                "left out %u test%s only with Seedbed's hooks%s%s", lost,
-                lost == 1 ? " that fails" : "s that fail", names->str,
-                lost > MIN(runs->hooked->len, 5) ? ", and more" : ""),
-            "count", lost);
+        TRY_LIMITS_COUNT(limits, "hook-tests", lost,
+                         "left out %u test%s only with Seedbed's hooks%s%s",
+                         lost, lost == 1 ? " that fails" : "s that fail",
+                         names->str,
+                         lost > MIN(runs->hooked->len, 5) ? ", and more" : "");
     }
 }
 

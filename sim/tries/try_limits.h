@@ -17,6 +17,10 @@
 JsonObject *try_limits_add(JsonArray *limits, const char *type,
                            const char *service, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
+/* Appends a limit that has a @count and no service. */
+#define TRY_LIMITS_COUNT(limits, type, count, ...)                             \
+    json_object_set_int_member(try_limits_add(limits, type, "", __VA_ARGS__),  \
+                               "count", (gint64)(count))
 /* Adds `unjudged`, `experiments`, `limits` and `unread` of TRIES_BASELINE. */
 void try_limits_write(JsonBuilder *json, const TryRuns *runs);
 

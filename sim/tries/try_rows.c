@@ -11,16 +11,6 @@
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
-/* Takes @text, which comes from sqlite3_mprintf(). */
-static bool
-execute(Results *results, char *text, GError **error)
-{
-    bool good = results_execute(results, text, error);
-
-    sqlite3_free(text);
-    return good;
-}
-
 /* Commits if all was @good. */
 static bool
 end_transaction(Results *results, bool good, GError **error)
@@ -118,18 +108,16 @@ add_requests(Results *results, const TryRuns *runs, GError **error)
         faults[g_array_index(runs->tries, Try, i).request - all]++;
     }
     for (unsigned i = 0; good && i < runs->requests->len; i++) {
-        good = execute(
-            results,
-            sqlite3_mprintf(
-                "INSERT OR IGNORE INTO requests VALUES (%lld, %lld, %Q, %Q, "
-                "%Q, %Q, %u, %u)",
-                (long long)all[i].key,
-                (long long)(all[i].moments[0].at ?: all[i].moments[1].at),
-                all[i].test_request,
-                exchange_log_host(runs->scenario, all[i].caller),
-                exchange_log_host(runs->scenario, all[i].service),
-                all[i].statement, all[i].times, faults[i]),
-            error);
+        good = results_run(
+            results, error,
+            "INSERT OR IGNORE INTO requests VALUES (%lld, %lld, %Q, %Q, "
+            "%Q, %Q, %u, %u)",
+            (long long)all[i].key,
+            (long long)(all[i].moments[0].at ?: all[i].moments[1].at),
+            all[i].test_request,
+            exchange_log_host(runs->scenario, all[i].caller),
+            exchange_log_host(runs->scenario, all[i].service), all[i].statement,
+            all[i].times, faults[i]);
     }
     return good;
 }
@@ -144,14 +132,11 @@ add_failures(Results *results, const TryRuns *runs, GError **error)
 
     /* The run itself has left out the failures that are accepted. */
     for (unsigned i = 0; good && i < KNOWN_FAILURES_MAX; i++) {
-        good =
-            runs->baseline.known[i] == 0 ||
-            execute(
-                results,
-                sqlite3_mprintf(
-                    "INSERT OR IGNORE INTO known_tries VALUES (0, 'none', %u)",
-                    i + 1),
-                error);
+        good = runs->baseline.known[i] == 0 ||
+               results_run(
+                   results, error,
+                   "INSERT OR IGNORE INTO known_tries VALUES (0, 'none', %u)",
+                   i + 1);
     }
     for (unsigned i = 0; good && i < runs->red->len; i++) {
         const RunViolation *one = &g_array_index(runs->red, RunViolation, i);
@@ -161,14 +146,12 @@ add_failures(Results *results, const TryRuns *runs, GError **error)
         signature_of_violation(one, kind);
         what = signature_headline(kind, one->message);
         g_string_append_printf(text, "\n%s", kind);
-        good = execute(
-            results,
-            sqlite3_mprintf(
-                "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
-                "200, '%q%s%q', '" TRIES_NO_FAULT "', '', 0, '[]')",
-                i + 1, kind, one->member + strspn(one->member, " "),
-                one->member[0] != '\0' ? " " : "", what),
-            error);
+        good = results_run(
+            results, error,
+            "INSERT INTO request_tries VALUES (0, 'none-%u', 'bug', %Q, "
+            "200, '%q%s%q', '" TRIES_NO_FAULT "', '', 0, '[]')",
+            i + 1, kind, one->member + strspn(one->member, " "),
+            one->member[0] != '\0' ? " " : "", what);
     }
     return good &&
            results_execute(

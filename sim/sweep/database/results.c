@@ -64,12 +64,9 @@ results_add(Results *results, const ResultsRow *row, GError **error)
         }
     }
     bind_row(results, row);
-    if (sqlite3_step(results->insert) != SQLITE_DONE) {
-        results_fail(results, error);
-        sqlite3_reset(results->insert);
+    if (!results_step(results, results->insert, error)) {
         return false;
     }
-    sqlite3_reset(results->insert);
     if (sqlite3_changes(results->database) == 1) {
         if (!results_add_reached(results, row, error) ||
             !results_add_states(results, row, error) ||
@@ -81,13 +78,7 @@ results_add(Results *results, const ResultsRow *row, GError **error)
     }
     sqlite3_bind_int64(results->unclaim, 1, row->variant);
     sqlite3_bind_int64(results->unclaim, 2, (sqlite3_int64)row->seed);
-    if (sqlite3_step(results->unclaim) != SQLITE_DONE) {
-        results_fail(results, error);
-        sqlite3_reset(results->unclaim);
-        return false;
-    }
-    sqlite3_reset(results->unclaim);
-    return true;
+    return results_step(results, results->unclaim, error);
 }
 
 static bool
@@ -270,13 +261,11 @@ results_claim(Results *results, uint64_t owner, unsigned variant, uint64_t seed,
     sqlite3_bind_int64(results->claim, 1, variant);
     sqlite3_bind_int64(results->claim, 2, (sqlite3_int64)seed);
     sqlite3_bind_int64(results->claim, 3, (sqlite3_int64)owner);
-    status = sqlite3_step(results->claim);
-    if (status != SQLITE_DONE) {
-        results_fail(results, error);
+    if (!results_step(results, results->claim, error)) {
+        return false;
     }
-    sqlite3_reset(results->claim);
-    *mine = status == SQLITE_DONE && sqlite3_changes(results->database) == 1;
-    return status == SQLITE_DONE;
+    *mine = sqlite3_changes(results->database) == 1;
+    return true;
 }
 
 bool
@@ -347,51 +336,26 @@ bool
 results_set_value(Results *results, const char *name, const char *value,
                   GError **error)
 {
-    sqlite3_stmt *set = results_prepare(
-        results, "INSERT OR REPLACE INTO sweep VALUES (?, ?)", error);
-    bool good = set != NULL;
-
-    if (good) {
-        sqlite3_bind_text(set, 1, name, -1, SQLITE_STATIC);
-        sqlite3_bind_text(set, 2, value, -1, SQLITE_STATIC);
-        good = sqlite3_step(set) == SQLITE_DONE || results_fail(results, error);
-        sqlite3_finalize(set);
-    }
-    return good;
+    return results_run(results, error, "REPLACE INTO sweep VALUES (%Q, %Q)",
+                       name, value);
 }
 
 bool
 results_add_variant(Results *results, unsigned variant, char build,
                     const char *name, const char *const *sets, GError **error)
 {
-    const char letter[] = {build, '\0'};
-    sqlite3_stmt *add = results_prepare(
-        results, "INSERT OR IGNORE INTO variants VALUES (?, ?, ?)", error);
-    bool good = add != NULL;
+    bool good =
+        results_run(results, error,
+                    "INSERT OR IGNORE INTO variants VALUES (%u, '%.1q', %Q)",
+                    variant, &build, name);
 
-    if (good) {
-        sqlite3_bind_int64(add, 1, variant);
-        sqlite3_bind_text(add, 2, letter, -1, SQLITE_TRANSIENT);
-        sqlite3_bind_text(add, 3, name, -1, SQLITE_STATIC);
-        good = sqlite3_step(add) == SQLITE_DONE || results_fail(results, error);
-        sqlite3_finalize(add);
-    }
     for (unsigned i = 0; good && sets != NULL && sets[i] != NULL; i++) {
         const char *equals = strchr(sets[i], '=');
 
-        add = results_prepare(
-            results, "INSERT OR IGNORE INTO variant_values VALUES (?, ?, ?, ?)",
-            error);
-        if (add == NULL) {
-            return false;
-        }
-        sqlite3_bind_int64(add, 1, variant);
-        sqlite3_bind_int64(add, 2, i + 1);
-        sqlite3_bind_text(add, 3, sets[i], (int)(equals - sets[i]),
-                          SQLITE_STATIC);
-        sqlite3_bind_text(add, 4, equals + 1, -1, SQLITE_STATIC);
-        good = sqlite3_step(add) == SQLITE_DONE || results_fail(results, error);
-        sqlite3_finalize(add);
+        good = results_run(
+            results, error,
+            "INSERT OR IGNORE INTO variant_values VALUES (%u, %u, %.*Q, %Q)",
+            variant, i + 1, (int)(equals - sets[i]), sets[i], equals + 1);
     }
     return good;
 }
@@ -473,6 +437,32 @@ results_execute(const Results *results, const char *text, GError **error)
     return sqlite3_exec(results->database, text, NULL, NULL, NULL) ==
                SQLITE_OK ||
            results_fail(results, error);
+}
+
+bool
+results_run(Results *results, GError **error, const char *format, ...)
+{
+    va_list arguments;
+    char *text;
+    bool good;
+
+    va_start(arguments, format);
+    text = sqlite3_vmprintf(format, arguments);
+    va_end(arguments);
+    g_assert(text != NULL);
+    good = results_execute(results, text, error);
+    sqlite3_free(text);
+    return good;
+}
+
+bool
+results_step(Results *results, sqlite3_stmt *statement, GError **error)
+{
+    bool good =
+        sqlite3_step(statement) == SQLITE_DONE || results_fail(results, error);
+
+    sqlite3_reset(statement);
+    return good;
 }
 
 const char *

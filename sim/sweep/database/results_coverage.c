@@ -38,12 +38,9 @@ results_add_states(Results *results, const ResultsRow *row, GError **error)
         sqlite3_bind_text(results->add_state, 2, words, -1, SQLITE_STATIC);
         sqlite3_bind_int64(results->add_state, 3, row->variant);
         sqlite3_bind_int64(results->add_state, 4, (sqlite3_int64)row->seed);
-        if (sqlite3_step(results->add_state) != SQLITE_DONE) {
-            results_fail(results, error);
-            sqlite3_reset(results->add_state);
+        if (!results_step(results, results->add_state, error)) {
             return false;
         }
-        sqlite3_reset(results->add_state);
         g_hash_table_insert(results->states, key,
                             GUINT_TO_POINTER(written + 1));
     }

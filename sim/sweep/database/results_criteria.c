@@ -39,12 +39,9 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
         } else {
             sqlite3_bind_null(add, 4);
         }
-        if (sqlite3_step(add) != SQLITE_DONE) {
-            results_fail(results, error);
-            sqlite3_reset(add);
+        if (!results_step(results, add, error)) {
             return false;
         }
-        sqlite3_reset(add);
     }
     g_auto(GStrv) lines = g_strsplit(row->omitted, "\n", -1);
 
@@ -65,7 +62,6 @@ results_add_criteria(Results *results, const ResultsRow *row, GError **error)
 static bool
 add_idle(Results *results, const char *text, GError **error)
 {
-    bool good;
 
     if (results->add_idle == NULL) {
         results->add_idle =
@@ -78,10 +74,7 @@ add_idle(Results *results, const char *text, GError **error)
         }
     }
     sqlite3_bind_text(results->add_idle, 1, text, -1, SQLITE_STATIC);
-    good = sqlite3_step(results->add_idle) == SQLITE_DONE ||
-           results_fail(results, error);
-    sqlite3_reset(results->add_idle);
-    return good;
+    return results_step(results, results->add_idle, error);
 }
 
 /* The first release has no reasons, and no table `idle`. */

@@ -16,18 +16,6 @@ static const char outdate[] =
     "DELETE FROM capsules; DELETE FROM sweep WHERE name = "
     "'" RESULTS_WITHOUT_FAULTS "'";
 
-/* Takes @text, which comes from sqlite3_mprintf(). */
-static bool
-execute(Results *results, char *text, GError **error)
-{
-    bool good;
-
-    g_assert(text != NULL);
-    good = results_execute(results, text, error);
-    sqlite3_free(text);
-    return good;
-}
-
 bool
 results_known_define(Results *results, const KnownFailures *known,
                      const char *scenario, bool live, GError **error)
@@ -60,11 +48,9 @@ results_known_define(Results *results, const KnownFailures *known,
         const KnownFailure *entry = &known->entries[i];
 
         good = !known_failures_apply(entry, scenario) ||
-               execute(results,
-                       sqlite3_mprintf(
+               results_run(results, error,
                            "INSERT INTO known_entries VALUES (%u, %Q, %Q)",
-                           i + 1, entry->name, entry->reason),
-                       error);
+                           i + 1, entry->name, entry->reason);
     }
     if (!good) {
         results_rollback(results);
@@ -80,13 +66,12 @@ results_known_add(Results *results, const ResultsRow *row,
     bool good = true;
 
     for (unsigned i = 0; good && known != NULL && i < known->count; i++) {
-        good = matches[i] == 0 ||
-               execute(results,
-                       sqlite3_mprintf("INSERT OR IGNORE INTO known_failures "
-                                       "VALUES (%u, %u, %lld, %d)",
-                                       i + 1, row->variant,
-                                       (long long)row->seed, matches[i]),
-                       error);
+        good =
+            matches[i] == 0 ||
+            results_run(results, error,
+                        "INSERT OR IGNORE INTO known_failures "
+                        "VALUES (%u, %u, %lld, %d)",
+                        i + 1, row->variant, (long long)row->seed, matches[i]);
     }
     return good;
 }

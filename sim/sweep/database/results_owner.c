@@ -73,27 +73,14 @@ results_owner_others(const ResultsOwner *owner)
 uint64_t
 results_owner_enter(ResultsOwner *owner, Results *results, GError **error)
 {
-    sqlite3_stmt *add;
     sqlite3_int64 number;
-    bool good;
 
     g_assert(owner->number == 0);
-    if (!results_owner_bury(owner, results, error)) {
-        return 0;
-    }
-    add = results_prepare(
-        results,
-        "INSERT INTO owners(process, host, begun) VALUES (?, ?, "
-        "strftime('%Y-%m-%dT%H:%M:%SZ', 'now'))",
-        error);
-    if (add == NULL) {
-        return 0;
-    }
-    sqlite3_bind_int64(add, 1, getpid());
-    sqlite3_bind_text(add, 2, g_get_host_name(), -1, SQLITE_STATIC);
-    good = sqlite3_step(add) == SQLITE_DONE || results_fail(results, error);
-    sqlite3_finalize(add);
-    if (!good) {
+    if (!results_owner_bury(owner, results, error) ||
+        !results_run(results, error,
+                     "INSERT INTO owners(process, host, begun)"
+                     "  VALUES (%d, %Q, strftime(%Q, 'now'))",
+                     getpid(), g_get_host_name(), "%Y-%m-%dT%H:%M:%SZ")) {
         return 0;
     }
     number = sqlite3_last_insert_rowid(results_database(results));
@@ -124,11 +111,9 @@ results_owner_bury(ResultsOwner *owner, Results *results, GError **error)
     }
     good = results_end(results, list, error);
     for (unsigned i = 0; good && i < dead->len; i++) {
-        g_autofree char *text = g_strdup_printf(
-            "DELETE FROM claims WHERE owner = %" G_GINT64_FORMAT,
-            (gint64)g_array_index(dead, sqlite3_int64, i));
-
-        good = results_execute(results, text, error);
+        good =
+            results_run(results, error, "DELETE FROM claims WHERE owner = %lld",
+                        g_array_index(dead, sqlite3_int64, i));
     }
     return good;
 }

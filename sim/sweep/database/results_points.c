@@ -43,9 +43,7 @@ results_read_tries(Results *results, ResultsTries *sums, GArray *unfinished,
     sqlite3_stmt *list;
 
     *sums = (ResultsTries){0};
-    if (sqlite3_table_column_metadata(results->database, NULL, "tries", NULL,
-                                      NULL, NULL, NULL, NULL,
-                                      NULL) == SQLITE_ERROR) {
+    if (!results_has_table(results, "tries")) {
         return true;
     }
     if (!results_numbers(results,
@@ -145,18 +143,16 @@ results_add_try(Results *results, const ResultsPoint *point, bool possible,
                 uint64_t *number, GError **error)
 {
     g_autofree char *sets = g_strjoinv("\n", point->sets);
-    char *text;
     bool good;
 
     *number =
         TRY_FIRST + hash_bytes(sets, strlen(sets), point->seed) % TRY_FIRST;
-    text = sqlite3_mprintf(
+    good = results_run(
+        results, error,
         "UPDATE points SET tries = tries + 1, kinds = %lld WHERE point = %Q;"
         "INSERT OR IGNORE INTO tries SELECT %lld, %lld, %Q, %Q WHERE %d",
         (long long)point->kinds, point->name, (long long)*number,
         (long long)point->seed, sets, point->name, possible);
-    good = results_execute(results, text, error);
-    sqlite3_free(text);
     if (possible) {
         remember(*number, point->seed, sets);
     }

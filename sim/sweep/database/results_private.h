@@ -48,6 +48,10 @@ bool results_has_table(const Results *results, const char *table);
 bool results_has_column(const Results *results, const char *column);
 /* Runs statements without results. */
 bool results_execute(const Results *results, const char *text, GError **error);
+/* Like results_execute(), with a @format of sqlite3_mprintf(). */
+bool results_run(Results *results, GError **error, const char *format, ...);
+/* Runs a @statement without results, and resets it. */
+bool results_step(Results *results, sqlite3_stmt *statement, GError **error);
 /* Adds the criteria of a new row to the sums, and the invariants that judged
  * nothing. */
 bool results_add_criteria(Results *results, const ResultsRow *row,

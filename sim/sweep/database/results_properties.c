@@ -43,20 +43,13 @@ static bool
 add_further(Results *results, const ResultsRow *row,
             const RunViolation *violation, GError **error)
 {
-    sqlite3_stmt *add = results_prepare(
-        results, "INSERT OR IGNORE INTO further_failures VALUES (?, ?, ?, ?)",
-        error);
     char signature[SIGNATURE_SIZE];
 
     signature_of_violation(violation, signature);
-    if (add != NULL) {
-        sqlite3_bind_text(add, 1, signature, -1, SQLITE_STATIC);
-        sqlite3_bind_int64(add, 2, row->variant);
-        sqlite3_bind_int64(add, 3, (sqlite3_int64)row->seed);
-        sqlite3_bind_text(add, 4, violation->message, -1, SQLITE_STATIC);
-        sqlite3_step(add);
-    }
-    return results_end(results, add, error);
+    return results_run(
+        results, error,
+        "INSERT OR IGNORE INTO further_failures VALUES (%Q, %u, %lld, %Q)",
+        signature, row->variant, (long long)row->seed, violation->message);
 }
 
 bool
@@ -92,17 +85,13 @@ results_prepare_failures(const Results *results, const char *query,
 bool
 results_tests_unmet(Results *results)
 {
-    sqlite3_stmt *ask =
-        results_has_table(results, "properties")
-            ? results_prepare(results,
-                              "SELECT 1 FROM properties WHERE " OF_SUITE
-                              "  AND name = '" PROPERTIES_MET "' AND held = 0",
-                              NULL)
-            : NULL;
-    bool unmet = ask != NULL && sqlite3_step(ask) == SQLITE_ROW;
+    uint64_t unmet;
 
-    sqlite3_finalize(ask);
-    return unmet;
+    (void)results_numbers(results,
+                          "SELECT 1 FROM properties WHERE " OF_SUITE
+                          "  AND name = '" PROPERTIES_MET "' AND held = 0",
+                          &unmet, 1, NULL);
+    return unmet != 0;
 }
 
 /* A test has also held in the runs with nameless passes, except for those that

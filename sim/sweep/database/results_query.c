@@ -13,25 +13,18 @@ results_count(Results *results, uint64_t counts[RESULTS_VERDICT_COUNT],
               uint64_t *all, GError **error)
 {
     /* There is an index for runs that did not pass. */
-    sqlite3_stmt *count = results_prepare(
+    bool good = results_numbers(
         results,
-        "SELECT count(*), sum(verdict = 'violated'), sum(verdict = 'unknown'),"
-        "  sum(verdict = 'error'), (SELECT count(*) FROM runs)"
-        "  FROM runs WHERE verdict <> 'pass'",
-        error);
+        "SELECT (SELECT count(*) FROM runs) - count(*),"
+        "  sum(verdict = 'violated'), sum(verdict = 'unknown'),"
+        "  sum(verdict = 'error') FROM runs WHERE verdict <> 'pass'",
+        counts, RESULTS_VERDICT_COUNT, error);
 
-    if (count != NULL && sqlite3_step(count) == SQLITE_ROW) {
-        uint64_t rows = (uint64_t)sqlite3_column_int64(count, 4);
-
-        counts[RESULTS_PASS] = rows - (uint64_t)sqlite3_column_int64(count, 0);
-        for (unsigned i = RESULTS_VIOLATED; i < RESULTS_VERDICT_COUNT; i++) {
-            counts[i] = (uint64_t)sqlite3_column_int64(count, (int)i);
-        }
-        if (all != NULL) {
-            *all = rows;
-        }
+    if (all != NULL) {
+        *all = counts[RESULTS_PASS] + counts[RESULTS_VIOLATED] +
+               counts[RESULTS_UNKNOWN] + counts[RESULTS_ERROR];
     }
-    return results_end(results, count, error);
+    return good;
 }
 
 bool
@@ -189,20 +182,11 @@ results_set_capsule(Results *results, const char *signature, unsigned variant,
                     uint64_t seed, GError **error)
 {
     char slug[SIGNATURE_SLUG_SIZE];
-    sqlite3_stmt *set = results_prepare(
-        results, "INSERT OR REPLACE INTO capsules VALUES (?, ?, ?, ?)", error);
-    bool good = set != NULL;
 
-    if (good) {
-        signature_slug(signature, slug);
-        sqlite3_bind_text(set, 1, signature, -1, SQLITE_STATIC);
-        sqlite3_bind_text(set, 2, slug, -1, SQLITE_STATIC);
-        sqlite3_bind_int64(set, 3, variant);
-        sqlite3_bind_int64(set, 4, (sqlite3_int64)seed);
-        good = sqlite3_step(set) == SQLITE_DONE || results_fail(results, error);
-        sqlite3_finalize(set);
-    }
-    return good;
+    signature_slug(signature, slug);
+    return results_run(results, error,
+                       "REPLACE INTO capsules VALUES (%Q, %Q, %u, %lld)",
+                       signature, slug, variant, (long long)seed);
 }
 
 bool
@@ -216,18 +200,9 @@ bool
 results_remove(Results *results, unsigned variant, uint64_t seed,
                GError **error)
 {
-    sqlite3_stmt *remove = results_prepare(
-        results, "DELETE FROM runs WHERE variant = ? AND seed = ?", error);
-    bool good = remove != NULL;
-
-    if (good) {
-        sqlite3_bind_int64(remove, 1, variant);
-        sqlite3_bind_int64(remove, 2, (sqlite3_int64)seed);
-        good =
-            sqlite3_step(remove) == SQLITE_DONE || results_fail(results, error);
-        sqlite3_finalize(remove);
-    }
-    return good;
+    return results_run(results, error,
+                       "DELETE FROM runs WHERE variant = %u AND seed = %lld",
+                       variant, (long long)seed);
 }
 
 /* Returns the names of the columns of `runs`. To ask for each one with

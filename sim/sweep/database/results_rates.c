@@ -39,12 +39,9 @@ results_add_rates(Results *results, const ResultsRow *row, GError **error)
         sqlite3_bind_int64(add, 4, (sqlite3_int64)tally->observed);
         sqlite3_bind_double(add, 5, (double)tally->variance_ppb / PPB);
         sqlite3_bind_int64(add, 6, row->variant);
-        if (sqlite3_step(add) != SQLITE_DONE) {
-            results_fail(results, error);
-            sqlite3_reset(add);
+        if (!results_step(results, add, error)) {
             return false;
         }
-        sqlite3_reset(add);
     }
     return true;
 }

@@ -63,7 +63,6 @@ write_one(Results *results, const char *kind, const char *name,
           const ResultsReached *sum, GError **error)
 {
     sqlite3_stmt *add;
-    bool good;
 
     if (results->add_reached == NULL) {
         results->add_reached =
@@ -83,9 +82,7 @@ write_one(Results *results, const char *kind, const char *name,
     sqlite3_bind_text(add, 2, name, -1, SQLITE_STATIC);
     sqlite3_bind_int64(add, 3, (sqlite3_int64)sum->runs);
     sqlite3_bind_int64(add, 4, (sqlite3_int64)sum->times);
-    good = sqlite3_step(add) == SQLITE_DONE || results_fail(results, error);
-    sqlite3_reset(add);
-    return good;
+    return results_step(results, add, error);
 }
 
 static const ReachedRow *

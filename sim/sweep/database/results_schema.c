@@ -101,8 +101,6 @@ static const char runs_columns[] =
 
 static bool open_archive(Results *results, GError **reason);
 static bool set_up(Results *results, bool create, GError **error);
-static bool read_format(Results *results, int *format, bool *empty,
-                        GError **error);
 static bool choose_journal(Results *results, bool create, bool empty,
                            GError **error);
 static bool make_tables(Results *results, GError **error);
@@ -170,7 +168,8 @@ open_archive(Results *results, GError **reason)
 static bool
 set_up(Results *results, bool create, GError **error)
 {
-    int format = 0;
+    uint64_t found[2];
+    int format;
     bool empty;
 
     sqlite3_busy_timeout(results->database, BUSY_MS);
@@ -181,10 +180,15 @@ set_up(Results *results, bool create, GError **error)
      * shared memory. */
     if ((create && results->on_network &&
          !results_execute(results, "PRAGMA locking_mode = EXCLUSIVE", error)) ||
-        !read_format(results, &format, &empty, error)) {
+        !results_numbers(results,
+                         "SELECT user_version, EXISTS(SELECT 1 FROM"
+                         "  sqlite_master) FROM pragma_user_version",
+                         found, 2, error)) {
         return false;
     }
-    empty = empty && format == 0 && create;
+    /* A foreign database also has version 0, but it has tables. */
+    format = (int)found[0];
+    empty = !found[1] && format == 0 && create;
     if (!empty && (format < 1 || format > RESULTS_FORMAT)) {
         /* Newer formats only add columns and tables. So older databases can be
          * read, but only the build that made them may add rows. */
@@ -242,28 +246,6 @@ bool
 results_on_network(const Results *results)
 {
     return results->on_network;
-}
-
-/* Reads the version of the database. A foreign database also has version 0, but
- * it has tables. */
-static bool
-read_format(Results *results, int *format, bool *empty, GError **error)
-{
-    sqlite3_stmt *read =
-        results_prepare(results,
-                        "SELECT user_version, EXISTS(SELECT 1 FROM"
-                        "  sqlite_master) FROM pragma_user_version",
-                        error);
-    bool good;
-
-    if (read == NULL) {
-        return false;
-    }
-    good = sqlite3_step(read) == SQLITE_ROW || results_fail(results, error);
-    *format = good ? sqlite3_column_int(read, 0) : 0;
-    *empty = good && sqlite3_column_int(read, 1) == 0;
-    sqlite3_finalize(read);
-    return good;
 }
 
 static bool

@@ -149,10 +149,8 @@ says ' 1 bug, 0 suspects' && says '^ +1 try;' && says 'routes: \["", "/x"\]'
 [ "$(grep -c '^- kind' stdout)" = 3 ] || fail "entries are missing: $(cat stdout)"
 changed 1 "$harmless $chain UPDATE try_symptoms SET entry = 1 WHERE route = '/x'"
 says '^BUG +lost b' && says_not '"/x"|lost: a'
-changed 1 "$harmless $(symptom exit a /x)"
-says 'routes: \["/x"\]'
 changed 1 "$harmless $(symptom exit a /x) UPDATE try_symptoms SET part = 'pay (a.py)'"
-says 'parts: \["pay \(a.py\)"\]'
+says 'routes: \["/x"\]' && says 'parts: \["pay \(a.py\)"\]'
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'
