@@ -189,10 +189,11 @@ put_excused(GString *out, JsonNode *excused)
         bool guessed = json_read_number(one, "guessed");
 
         if (i == 0 || !g_str_equal(reason, json_read_text(last, "reason"))) {
-            g_string_append(out, i > 0 ? "</table></details>\n"
-                                       : "<h2>Excused differences</h2>");
+            g_string_append(out, i > 0
+                                     ? "</table></details>\n"
+                                     : "<section><h2>Excused differences</h2>");
             html_markup(out,
-                        "<details class=\"excused\"%s><summary>%s%s: %s"
+                        "<details%s><summary>%s%s: %s"
                         "</summary><table><tr><th>route<th>difference<th>tries",
                         guessed ? " open" : "", json_read_text(one, "excuse"),
                         guessed ? " (a guess)" : "", reason);
@@ -201,7 +202,7 @@ put_excused(GString *out, JsonNode *excused)
                     json_read_text(one, "route"), json_read_text(one, "what"),
                     (unsigned)json_read_number(one, "tries"));
     }
-    g_string_append(out, last != NULL ? "</table></details>\n" : "");
+    g_string_append(out, last ? "</table></details></section>\n" : "");
 }
 
 bool

@@ -153,7 +153,9 @@ skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
         const char *file = json_read_text(sender, "file");
 
         if (caller != NULL && caller != sender) {
-            best = has(caller, "file", file) ? best : first_frame(stack, a, b, file) ?: best;
+            if (!has(caller, "file", file)) {
+                best = first_frame(stack, a, b, file) ?: best;
+            }
             best = best ?: first_frame(stack, a, b, "");
         }
     }

@@ -32,7 +32,7 @@ expect 1 "$seedbed" replay out/findings/*
 if command -v jq >/dev/null; then
     sed 's,src/serv,a\,b%\\n::serv,' out/summary.json >odd.json
     expect 0 jq -rf "$srcdir/packaging/annotations.jq" odd.json
-    says "^::error file=a%2Cb%25%0A%3A%3Aservices.py,line=$line,title=Seedbed bug::POST /login .*%0Awhen api"
+    says "^::error file=a%2Cb%25%0A%3A%3Aservices.py,line=$caller,title=Seedbed bug::POST /login .*%0Awhen api"
 fi
 
 # The scenario lies above the repository.
