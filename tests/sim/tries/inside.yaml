@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# As ledger.yaml, for the routes with a way.
+# For the routes of ledger.py with a way.
 duration: 10 min
 end_when: [clients]
 nodes:

@@ -160,6 +160,7 @@ ROUTES = {
     "lease": lambda: locked("SET lock 1 NX EX 600"),
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
     "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),
+    "announce": lambda: steps("SADD orders a", "PUBLISH bills a", last=insist),
     "lucky": lambda: (works("PING") or os.urandom(9)) and steps(
         "SADD orders a", 'PUBLISH bills {"total":1,"pin":%d}' % os.urandom(1)[0]),
     "header": lambda: DONE if works("SADD orders a") else memory.append(1) or DONE,

@@ -5,14 +5,14 @@ EXTRA_DIST += %D%/services.py
 UNIT_TESTS += %D%/test_rules
 check_PROGRAMS += %D%/record_try
 SHELL_TESTS += %D%/test_evidence.sh
-EXTRA_DIST += %D%/ledger.py %D%/ledger.yaml %D%/labels.txt %D%/evidence.jsonl
+EXTRA_DIST += %D%/ledger.py %D%/labels.txt %D%/evidence.jsonl
 EXTRA_DIST += %D%/inside.yaml %D%/inside.py %D%/twins_inside.py
 SHELL_TESTS += %D%/test_inside.sh %D%/test_twins_inside.sh
 
 SHELL_TESTS += %D%/test_hooks.sh %D%/test_delay.sh %D%/test_late.sh
 EXTRA_DIST += %D%/late.py
 SHELL_TESTS += %D%/test_twins.sh
-EXTRA_DIST += %D%/twins.py
+EXTRA_DIST += %D%/twins.py %D%/seats.py
 SHELL_TESTS += %D%/test_restarts.sh
 EXTRA_DIST += %D%/restarts.py
 SHELL_TESTS += %D%/test_long.sh

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Usage: record_try SCENARIO ROUTE FAULT STATEMENT
+/* Usage: record_try SCENARIO FAULT STATEMENT
  * Makes that try, and prints its evidence as a line for test_rules. */
 #include <unistd.h>
 
@@ -26,16 +26,12 @@ main(int argc, char **argv)
     static RunOptions options;
     g_autoptr(GError) error = NULL;
     g_autoptr(TryRuns) runs = NULL;
-    g_autofree char *set = NULL;
     int status, out = dup(STDOUT_FILENO); /* a run diverts it */
 
-    g_assert(argc == 5);
-    set = g_strconcat(strchr(argv[2], '@') != NULL ? "clients.0" : "nodes",
-                      ".variables.ROUTE=", argv[2], NULL);
+    g_assert(argc == 4);
     run_options_init(&options);
     options.scenario = argv[1];
-    options.scenario_given =
-        scenario_load(argv[1], (const char *[]){set}, 1, 1, &error);
+    options.scenario_given = scenario_load(argv[1], NULL, 0, 1, &error);
     g_assert_no_error(error);
     runs = try_runs_new(&options, false, 1, NULL, NULL, &status, &error);
     g_assert_no_error(error);
@@ -43,11 +39,11 @@ main(int argc, char **argv)
     for (unsigned i = 0; i < runs->tries->len; i++) {
         const Try *try = &g_array_index(runs->tries, Try, i);
 
-        if (g_str_equal(try->fault->name, argv[3]) &&
-            g_str_has_prefix(try->request->statement, argv[4])) {
+        if (g_str_equal(try->fault->name, argv[2]) &&
+            g_str_has_prefix(try->request->statement, argv[3])) {
             print(out, try_trial_evidence(runs, &runs->arena, try));
             return 0;
         }
     }
-    g_error("%s has no such try", argv[2]);
+    g_error("there is no try %s at %s", argv[2], argv[3]);
 }

@@ -1,15 +1,44 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Fresh observations get the rulings of labels.txt. With RECORD=1, they replace the stored ones.
+# Fresh observations get the rulings of labels.txt. Every third try is made, and all with TEST_FULL=1.
+# RECORD=REGEX makes the tries of the matching lines, and stores them.
 set -eu
 programs=$PWD/tests/sim/tries
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null && ls /usr/lib/postgresql/*/bin/initdb >/dev/null || exit 77
 here=$srcdir/tests/sim/tries
+cp "$here"/*.py .
+: >fix
 
-grep '^[a-z]' "$here/labels.txt" | while IFS='|' read -r route fault statement _; do
-    case $route in *@*) scenario=inside ;; *) scenario=ledger ;; esac
-    "$programs/record_try" "$here/$scenario.yaml" "$route" "$fault" "$statement" </dev/null
+# PROGRAM CASE
+scenario() {
+    store="name: redis, command: exec redis-server --protected-mode no --hz 1 --save ''" third=
+    run="share: [$1.py, ways, fix], command: exec env ROUTE='$2' ROUTES='$2' CASE='$2' python3 -S $1.py"
+    echo "$2" >ways
+    case $1 in
+    late) third=", {count: 1, name: worker, $run worker}" ;;
+    twins) third=", {count: 1, name: rates, $run api}" ;;
+    restarts) store="$store --appendonly yes" ;;
+    seats) store="name: db, variables: {PATH: '$(printf %s: /usr/lib/postgresql/*/bin)/usr/bin:/bin'}, command: \"
+        initdb -D data -U postgres --auth trust --no-sync >/dev/null; echo host all all all trust >>data/pg_hba.conf;
+        exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off\"" ;;
+    esac
+    case $2 in
+    *@*) sed "s/ROUTE: [a-z@]*/ROUTE: $2/" "$here/inside.yaml" ;;
+    *) echo "{duration: 10 min, end_when: [clients], clients: [{$run tests}],
+        nodes: {groups: [{count: 1, $store}, {count: 1, name: api, $run api}$third]}}" ;;
+    esac >s.yaml
+}
+
+line=0
+grep '^[a-z]' "$here/labels.txt" | while IFS='|' read -r case fault statement _; do
+    line=$((line + 1))
+    if [ -n "${RECORD:-}" ]; then echo "$case|$fault" | grep -Eq "$RECORD"; else [ $((line % $(sample_or_all 3 1))) = 0 ]; fi || {
+        sed -n "${line}p" "$here/evidence.jsonl"
+        continue
+    }
+    case $case in *:*) scenario "${case%:*}" "${case#*:}" ;; *) scenario ledger "$case" ;; esac
+    "$programs/record_try" s.yaml "$fault" "$statement" </dev/null
 done >evidence.jsonl
 [ -z "${RECORD:-}" ] || cp evidence.jsonl "$here"
 srcdir=$srcdir "$programs/test_rules" evidence.jsonl

@@ -47,9 +47,8 @@ evidence_of(const char *route)
 }
 
 static const char *
-ruling_of(const TryEvidence *evidence)
+text_of(TryRuling ruling)
 {
-    TryRuling ruling = try_rules_judge(&arena, evidence);
     const char *text = "";
 
     for (size_t i = 0; i < ruling.n_symptoms; i++) {
@@ -61,6 +60,81 @@ ruling_of(const TryEvidence *evidence)
            : text[0] != '\0' ? text + 2
                              : ruling.outcome;
 }
+
+static const char *
+ruling_of(const TryEvidence *evidence)
+{
+    return text_of(try_rules_judge(&arena, evidence));
+}
+
+static const char *
+weight_of(const TryEvidence *evidence, TryBias bias)
+{
+    TryRuling ruling = try_rules_judge_biased(&arena, evidence, bias);
+
+    return try_record_text(&arena, "%s %d", text_of(ruling),
+                           ruling.n_symptoms > 0 ? ruling.symptoms[0]->rank
+                                                 : 0);
+}
+
+/* One try needs the excuse, and it would hide the finding of another. */
+START_TEST(test_excuse_has_two_sides)
+{
+    bool needed = false, limited = false;
+
+    for (int i = 0; records[i] != NULL && !(needed && limited); i++) {
+        TryEvidence *evidence = evidence_at(i);
+        const char *usual = weight_of(evidence, (TryBias){0});
+
+        needed =
+            needed ||
+            !g_str_equal(usual,
+                         weight_of(evidence, (TryBias){(TryExcuse)_i, false}));
+        limited =
+            limited ||
+            (strchr(usual, ':') != NULL &&
+             !g_str_equal(usual,
+                          weight_of(evidence, (TryBias){(TryExcuse)_i, true})));
+    }
+    ck_assert_msg(needed && limited, "no stored try %s `%s`",
+                  needed ? "limits" : "needs", try_excuses_name((TryExcuse)_i));
+}
+END_TEST
+
+/* Whatever its tables, columns and routes are called, a finding stays one, or is
+ * listed as excused. A suffix keeps the order of the names. */
+START_TEST(test_no_name_hides_a_difference)
+{
+    static const char *const suffixes[] = {"_log",    "_cache",    "_seq",
+                                           "_misses", "_attempts", "_version",
+                                           "_queue",  "_failed",   "_x"};
+    static const char *const places[] = {
+        "(?<=redis |db |/)[a-z_-]+(?=\"|\\\\n)",
+        "(?<=redis |db )[a-z_-]+(?=\"|\\\\n)", "(?<=\\\\t)\\w+(?==)"};
+    char *stored = records[_i];
+    TryRuling usual = try_rules_judge(&arena, evidence_at(_i));
+
+    for (size_t i = 0; usual.n_symptoms > 0 &&
+                       i < G_N_ELEMENTS(places) * G_N_ELEMENTS(suffixes);
+         i++) {
+        const char *suffix = suffixes[i / G_N_ELEMENTS(places)];
+        g_autoptr(GRegex) names =
+            g_regex_new(places[i % G_N_ELEMENTS(places)], 0, 0, NULL);
+        g_autofree char *renamed = records[_i] =
+            g_regex_replace(names, stored, -1, 0,
+                            try_record_text(&arena, "\\0%s", suffix), 0, NULL);
+        TryRuling ruling = try_rules_judge(&arena, evidence_at(_i));
+        bool shown = ruling.n_symptoms > 0;
+
+        for (size_t k = 0; k < ruling.n_excused; k++) {
+            shown |= strstr(ruling.excused[k]->what, suffix) != NULL;
+        }
+        ck_assert_msg(shown || (ruling.wants && !g_str_equal(renamed, stored)),
+                      "%s vanishes with %s", labels[_i + 1], suffix);
+    }
+    records[_i] = stored;
+}
+END_TEST
 
 START_TEST(test_labels)
 {
@@ -232,6 +306,10 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_labels, 0, (int)g_strv_length(records));
     tcase_add_loop_test(rules, test_answers, 0, G_N_ELEMENTS(answers));
     tcase_add_loop_test(rules, test_kind_outlasts_its_database, 0, 2);
+    tcase_add_loop_test(rules, test_excuse_has_two_sides, 1, TRY_EXCUSES);
+    tcase_add_loop_test(rules, test_no_name_hides_a_difference, 0,
+                        (int)g_strv_length(records));
+    tcase_set_timeout(rules, 60);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
     tcase_add_test(rules, test_unreadable_answer_proves_nothing);

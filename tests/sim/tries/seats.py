@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An API on PostgreSQL with right and wrong routes, and a test that calls each word of $ROUTE."""
+import os
+import re
+import socket
+import struct
+import sys
+import threading
+import time
+
+CALLS = os.environ["ROUTE"].split()
+SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b;
+    CREATE TABLE folders (name text PRIMARY KEY); CREATE TABLE pulse AS SELECT 0 beat;""" + "".join(
+    f"CREATE TABLE {name} (id serial, what text);" for name in "tickets event_tickets audit_log refunds visits".split())
+
+
+def sql(text):
+    """Returns the first value as a number, or else the number of changed rows."""
+    hello = b"\0\3\0\0user\0postgres\0\0"
+    with socket.create_connection(("db", 5432), 5) as link:
+        for kind, body in (b"", hello), (b"Q", text.encode() + b"\0"):
+            link.sendall(kind + struct.pack("!i", len(body) + 4) + body)
+            got = b""
+            while not got.endswith(b"Z\0\0\0\5I"):
+                got += (part := link.recv(9999))
+                if not part or b"SERROR" in got:
+                    raise OSError(got)
+    return int(re.search(rb"(?s)D\0\0\0.\0\x01\0\0\0.(-?\d+)| (\d+)\0Z|$", got).expand(rb"\1\2") or 0)
+
+
+def add(table, what="a"):
+    return sql(f"INSERT INTO {table} (what) VALUES ('{what}')") and 200
+
+
+def has(table):
+    return sql(f"SELECT count(*) FROM {table}")
+
+
+def get(column):
+    return sql(f"SELECT {column} FROM shows")
+
+
+def put(change):
+    return sql(f"UPDATE shows SET {change}") and 200
+
+
+def attempt(first, otherwise):
+    try:
+        return first()
+    except OSError:
+        return otherwise()
+
+
+def beat():
+    while "pulse" in CALLS:
+        attempt(lambda: sql("UPDATE pulse SET beat = beat + 1"), int)
+        time.sleep(9)
+
+
+def folder():
+    return has("folders") or sql("INSERT INTO folders VALUES ('a')")
+
+
+ROUTES = {
+    "sell": lambda: 409 if has("tickets") else add("tickets"),
+    "stadium": lambda: 409 if has("event_tickets") else add("event_tickets"),
+    "guest": lambda: 200 if has("event_tickets") else add("event_tickets"),
+    "exam": lambda: put("attempts_left = attempts_left - 1") if get("attempts_left") else 409,
+    "guess": lambda: put(f"failed_logins = {get('failed_logins') + 1}"),
+    "edit": lambda: 409 if get("version") else put("version = version + 1"),
+    "touch": lambda: put(f"version = {get('version') + 1}"),
+    "return": lambda: 200 if has("refunds") else add("refunds", "cancelled"),
+    "build": lambda: folder() and add("tickets"),
+    "link": lambda: put("free = 0") and "/home" if get("free") else "/login",
+    "swap": lambda: put(f"cents = cents + 5 WHERE cents = {get('cents')}") or 409,
+    "timid": lambda: put("a = a + 1") and (200 if get("a") == 1 else 409) * bool(put("a = a - 1")),
+    "loser": lambda: 409 if has("folders") else attempt(
+        lambda: sql("INSERT INTO folders VALUES ('a')") and 200, lambda: add("refunds", "failed") and 409),
+    "remove": lambda: (sql("DELETE FROM shows"), 200)[1] if has("shows") else 404,
+    "deposit": lambda: put(f"cents = {get('cents') + 30}"),
+    "interest": lambda: put("cents = 2 * cents + 1"),
+    "red": lambda: put("a = 1") and add("tickets") and sql("UPDATE pulse SET beat = 1") and 200,
+    "blue": lambda: put("a = 2") and sql("UPDATE pulse SET beat = 2") and 200,
+    "tickets": lambda: folder() and add("tickets"),
+    "logged": lambda: add("audit_log") and add("tickets"),
+    "counted": lambda: attempt(lambda: add("tickets"), lambda: put("failed_logins = 1") and add("tickets")),
+    "pulse": lambda: attempt(lambda: add("tickets"), lambda: time.sleep(20) or add("tickets")),
+}
+
+
+def serve(peer):
+    with peer:
+        route = ROUTES.get(peer.recv(999).split()[1][1:].decode(), lambda: add("visits") and put("a = a + 1"))
+        status = attempt(route, lambda: 500)
+        head = f"302 -\r\nLocation: {status}" if isinstance(status, str) else f"{status} -"
+        peer.sendall(f"HTTP/1.1 {head}\r\nContent-Length: 0\r\n\r\n".encode())
+
+
+if sys.argv[1] == "api":
+    while attempt(lambda: sql(SCHEMA) and 0, lambda: 1):
+        time.sleep(1)
+    threading.Thread(target=beat).start()
+    listener = socket.create_server(("", 80))
+    while True:
+        threading.Thread(target=serve, args=listener.accept()[:1]).start()
+time.sleep(10)
+for call in CALLS:
+    with socket.create_connection(("api", 80)) as api:
+        api.sendall(f"POST /{call} HTTP/1.1\r\nContent-Length: 0\r\n\r\n".encode())
+        assert api.recv(99)[9] in b"23"
