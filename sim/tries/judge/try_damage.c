@@ -16,6 +16,7 @@ typedef struct Remains {
     const TryDifference *done, *undone, *extra;
     const TryDifference *vanished; /* it has lost rows that should stay */
     bool half;
+    bool lacks; /* a change, even in a table with an excuse */
 } Remains;
 
 /* Returns true if after the long wait, the @table is as on the given @side.
@@ -301,6 +302,7 @@ remains_of(const TryCase *self)
     for (size_t i = 0; i < found->n_all; i++) {
         const TryDifference *one = found->all[i];
 
+        remains.lacks |= (one->fate & (TRY_UNDONE | PARTLY)) != 0;
         if (one->got < MIN(one->wanted, 0) && one->shown.doubt == 0) {
             remains.vanished = one;
         }
@@ -391,6 +393,7 @@ still_wrong(TryCase *self, bool refused, bool *twice)
         one = try_state_weighty(&found, TRY_WRONG)
                   ?: try_state_clearest(&found, MISSING);
         if (one == NULL) {
+            try_excuses_list(self, &found, false);
             *twice = side == TRY_SIDE__AFTER;
             return NULL;
         }
@@ -497,18 +500,16 @@ is_retry_odd(const TryCase *self, const Remains *remains)
         return retry != NULL && retry->trouble;
     }
     return try_case_is_refused(self, retry) ||
-           (remains->undone != NULL &&
-            retry->commits < self->evidence->usual->commits);
+           (remains->lacks && retry->commits < self->evidence->usual->commits);
 }
 
 /* A lease or a key that expires may make an early retry look done. */
 static void
 by_hasty_retry(TryCase *self, const Remains *remains)
 {
-    const TryAsked *retry =
-        remains->undone != NULL && self->tried->retry != NULL
-            ? TRY_CASE_SEE(self, QUICK, TRIED)->retry
-            : NULL;
+    const TryAsked *retry = remains->lacks && self->tried->retry != NULL
+                                ? TRY_CASE_SEE(self, QUICK, TRIED)->retry
+                                : NULL;
     const TryObservation *hasty;
     const TryDifference *lost;
     TryDifferences found;
@@ -519,6 +520,7 @@ by_hasty_retry(TryCase *self, const Remains *remains)
     }
     hasty = TRY_CASE_SEE(self, HASTY, TRIED);
     found = try_case_between(self, TRY_CASE_SEE(self, HASTY, AFTER), hasty);
+    try_excuses_list(self, &found, false);
     lost = try_state_weighty(&found, TRY_UNDONE);
     if (lost != NULL && !hasty->moved && hasty->retry != NULL &&
         try_record_claim(hasty->retry, self->evidence->usual) <= ANSWER_ALIKE) {

@@ -253,20 +253,29 @@ entry_of(TryCase *self, TryExcuse excuse, const TryDifference *table,
     return entry;
 }
 
+static Strength
+strength_of(const Question *ask, TryExcuse at)
+{
+    const TryCase *base = ask->base;
+
+    if (rows[at].rule == NULL || (rows[at].words != NULL && base->proven)) {
+        return DENIED;
+    }
+    if (at == base->bias.excuse) {
+        return base->bias.always ? LISTS : DENIED;
+    }
+    return rows[at].rule(ask);
+}
+
 /* Returns the strongest answer to @ask, and sets *@excuse to its first row. */
 static Strength
 strongest(const Question *ask, TryExcuse *excuse)
 {
-    const TryCase *base = ask->base;
     Strength most = DENIED;
 
     *excuse = TRY_EXCUSE_NONE;
     for (TryExcuse at = 1; at < TRY_EXCUSES; at++) {
-        Strength strength =
-            rows[at].rule == NULL || (rows[at].words && base->proven) ? DENIED
-            : at != base->bias.excuse ? rows[at].rule(ask)
-            : base->bias.always       ? LISTS
-                                      : DENIED;
+        Strength strength = strength_of(ask, at);
 
         if (strength > most) {
             most = strength;
@@ -367,7 +376,8 @@ try_excuses_apply(TryCase *self, const TryStates *states,
     for (size_t i = 0; i < raw->n_all; i++) {
         ask.one = raw->all[i];
         if (!by_idle_change(&ask)) {
-            try_state_add_ids(ids, ask.one, by_sequence(&ask) != DENIED);
+            try_state_add_ids(ids, ask.one,
+                              strength_of(&ask, TRY_EXCUSE_SEQUENCE) != DENIED);
         }
     }
     for (size_t i = 0; i < raw->n_all; i++) {
@@ -406,18 +416,16 @@ try_excuses_grant(TryCase *self, TryExcuse excuse, bool holds,
 }
 
 void
-try_excuses_list(TryCase *self)
+try_excuses_list(TryCase *self, const TryDifferences *found, bool failed)
 {
     const TryRuling *ruling = &self->ruling;
-    const TryDifferences *found = &ruling->tables;
     bool changed = false;
     TryFate right;
 
     for (size_t i = 0; i < found->n_all; i++) {
         changed |= found->all[i]->fate != TRY_UNDONE;
     }
-    /* A failed request may have done all, or nothing. */
-    right = self->failed && (!changed || try_state_weighty(found, TRY_UNDONE))
+    right = failed && (!changed || try_state_weighty(found, TRY_UNDONE))
                 ? TRY_UNDONE
                 : TRY_DONE;
     for (size_t i = 0; i < found->n_all; i++) {

@@ -33,7 +33,8 @@ TryDifferences try_excuses_apply(TryCase *self, const TryStates *states,
  * the @table, or for the responses if that is NULL. */
 bool try_excuses_grant(TryCase *self, TryExcuse excuse, bool holds,
                        const TryDifference *table);
-/* Lists the excuses for the ruling's tables that no symptom shows. */
-void try_excuses_list(TryCase *self);
+/* Lists the excuses in @found for what no symptom shows. A @failed request may
+ * have done all, or nothing. */
+void try_excuses_list(TryCase *self, const TryDifferences *found, bool failed);
 
 #endif

@@ -161,8 +161,16 @@ is_common(GHashTable *counts, char *key, unsigned all)
     return all != 0 && count == all;
 }
 
+/* Unchanged tables show that a store has outlived a restart. */
+static bool
+keeps_tables(const TryEvidence *evidence)
+{
+    return try_record_find(evidence, TRY_EXPERIMENT__RESTARTED,
+                           TRY_SIDE__TRIED) != NULL;
+}
+
 static void
-prune_state(TryState *state, GHashTable *counts, unsigned all)
+prune_state(TryState *state, bool keeps, GHashTable *counts, unsigned all)
 {
     size_t tables = 0;
 
@@ -184,7 +192,7 @@ prune_state(TryState *state, GHashTable *counts, unsigned all)
                              g_strdup_printf("%s\t%" PRId64 " %s", table->name,
                                              table->count, table->sums),
                              all) ||
-                  rows > 0;
+                  rows > 0 || keeps;
     }
     state->n_tables = tables;
 }
@@ -225,7 +233,7 @@ prune_later(TryObservation *tried, TryObservation *after)
 static bool
 is_shared(const TryEvidence *evidence, const TryTable *table)
 {
-    bool shared = table->stamp[0] != '\0';
+    bool shared = table->stamp[0] != '\0' && !keeps_tables(evidence);
 
     for (size_t i = 0; shared && i < evidence->n_observations; i++) {
         const TryState *state = evidence->observations[i]->state;
@@ -286,13 +294,14 @@ try_record_pruned(Arena *arena, TryEvidence *evidence)
             prune_later(one, after ?: one);
         }
         if (one->state != NULL) {
-            prune_state(one->state, counts, 0);
+            prune_state(one->state, true, counts, 0);
             states++;
         }
     }
     for (size_t i = 0; i < copy->n_observations; i++) {
         if (copy->observations[i]->state != NULL) {
-            prune_state(copy->observations[i]->state, counts, states);
+            prune_state(copy->observations[i]->state, keeps_tables(copy),
+                        counts, states);
         }
     }
     if (copy->usual != NULL) {

@@ -61,7 +61,7 @@ try_rules_judge_biased(Arena *arena, const TryEvidence *evidence, TryBias bias)
 
     g_assert(evidence->method < G_N_ELEMENTS(judges));
     judges[evidence->method](&self);
-    try_excuses_list(&self);
+    try_excuses_list(&self, &ruling->tables, self.failed);
     for (size_t i = 0; i < ruling->n_symptoms; i++) {
         ruling->symptoms[i]->level = (char *)level_of(ruling->symptoms[i]);
         if (ruling->symptoms[i]->n_tables > 0) {

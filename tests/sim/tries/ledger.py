@@ -161,6 +161,7 @@ ROUTES = {
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
     "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),
     "announce": lambda: steps("SADD orders a", "PUBLISH bills a", last=insist),
+    "gap": lambda: steps("SADD orders a", "INCR bill:next", last=insist),
     "lucky": lambda: (works("PING") or os.urandom(9)) and steps(
         "SADD orders a", 'PUBLISH bills {"total":1,"pin":%d}' % os.urandom(1)[0]),
     "header": lambda: DONE if works("SADD orders a") else memory.append(1) or DONE,
