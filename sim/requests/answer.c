@@ -6,6 +6,8 @@
 #include <glib.h>
 #include <string.h>
 
+#include "sim/util/pattern.h"
+
 /* A member such as "error": null speaks of no error. */
 #define NO_EMPTY                                                               \
     "(?i)\"\\w+\"\\s*:\\s*(null|false|0|\"\"|\\[\\s*]|{\\s*})(*SKIP)(*FAIL)|"
@@ -32,11 +34,11 @@ static const struct {
 static unsigned
 find(const char *pattern, const char *text, GHashTable *words)
 {
-    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
+    const GRegex *regex = pattern_of(pattern);
     g_autoptr(GMatchInfo) match = NULL;
     unsigned count = 0;
 
-    g_assert(regex != NULL && text != NULL);
+    g_assert(text != NULL);
     for (g_regex_match(regex, text, 0, &match); g_match_info_matches(match);
          g_match_info_next(match, NULL)) {
         count++;

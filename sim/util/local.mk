@@ -18,6 +18,7 @@ libsim_a_SOURCES += %D%/list_table.c %D%/list_table.h
 libsim_a_SOURCES += %D%/mask.c %D%/mask.h
 libsim_a_SOURCES += %D%/network_fs.c %D%/network_fs.h
 libsim_a_SOURCES += %D%/one_line.c %D%/one_line.h
+libsim_a_SOURCES += %D%/pattern.h
 libsim_a_SOURCES += %D%/pinned_copies.c %D%/pinned_copies.h
 libsim_a_SOURCES += %D%/pinned_file.c %D%/pinned_file.h
 libsim_a_SOURCES += %D%/pinned_names.c %D%/pinned_names.h

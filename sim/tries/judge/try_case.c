@@ -6,9 +6,6 @@
 
 #include "sim/protocols/commands/test_wording.h"
 
-/* A test may run out of time because of an answer that comes this much
- * later. */
-#define SLOW (500 * SIM_MS)
 /* The application has passed the error of its driver on to the test. */
 #define PASSED_ON                                                              \
     "(?i)connect|socket|internal server|"                                      \
@@ -141,13 +138,12 @@ try_case_differs(const TryCase *self, const TryAsked *got,
                  const TryAsked *usual)
 {
     AnswerClaim claim = try_record_claim(got, usual);
-    g_autoptr(GRegex) ids = NULL;
+    const GRegex *ids = pattern_of(MAY_BE_ID);
     g_autofree char *one = NULL, *other = NULL;
 
     if (claim != ANSWER_ALIKE || !is_shifted(self)) {
         return claim != ANSWER_SAME && claim <= ANSWER_OTHER_STATUS;
     }
-    ids = g_regex_new(MAY_BE_ID, G_REGEX_RAW, 0, NULL);
     one = g_regex_replace_literal(ids, got->content, -1, 0, "", 0, NULL);
     other = g_regex_replace_literal(ids, usual->content, -1, 0, "", 0, NULL);
     return g_strcmp0(one, other) != 0;
@@ -255,7 +251,8 @@ try_case_prove(TryCase *self, TrySymptom *symptom, bool doubtful)
         self->evidence->inside && try_case_names_error(whole->failures[0]);
     if (wrong.troubled ||
         (test_wording_read(whole->failures[0]->message).gave_up &&
-         self->tried->waited_ns > self->evidence->usual_wait_ns + SLOW)) {
+         self->tried->waited_ns >
+             self->evidence->usual_wait_ns + TRY_TIMES_IMPATIENT)) {
         return false;
     }
     symptom->fails_tests = true;

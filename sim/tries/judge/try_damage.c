@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "nodes/node.h"
 #include "sim/requests/reader.h"
 
 #define MISSING (TRY_UNDONE | TRY_FEWER)
@@ -39,9 +38,9 @@ static bool
 lasts(TryCase *self, const TryDifference *one, const TryDifference *other)
 {
     /* A slow answer gives a job the turn that a frozen reference lacks. */
-    bool ahead =
-        self->evidence->timed &&
-        self->tried->waited_ns > self->evidence->usual_wait_ns + SIM_S / 10;
+    bool ahead = self->evidence->timed &&
+                 self->tried->waited_ns >
+                     self->evidence->usual_wait_ns + TRY_TIMES_DELAY;
     const TryObservation *late;
 
     if (self->evidence->lasting) {

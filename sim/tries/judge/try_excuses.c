@@ -30,20 +30,6 @@ typedef struct Question {
     GTree *beyond_ids, *varying; /* columns */
 } Question;
 
-/* @pattern is a constant. */
-static bool
-matches(const char *pattern, const char *text)
-{
-    static GData *compiled;
-    GRegex *regex = g_datalist_get_data(&compiled, pattern);
-
-    if (regex == NULL) {
-        regex = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
-        g_datalist_set_data(&compiled, pattern, regex);
-    }
-    return g_regex_match(regex, text, 0, NULL);
-}
-
 static Strength
 by_idle_change(const Question *ask)
 {
@@ -70,9 +56,10 @@ static Strength
 by_new_id(const Question *ask)
 {
     return ask->column && g_tree_nnodes(ask->ids) > 0 &&
-                   !matches(AMOUNT, ask->column) &&
+                   !pattern_matches(AMOUNT, ask->column) &&
                    (ask->one->with.summed
-                        ? ask->one->got != 0 || matches("(?i)id$", ask->column)
+                        ? ask->one->got != 0 ||
+                              pattern_matches("(?i)id$", ask->column)
                         : !g_tree_lookup(ask->beyond_ids, ask->column))
                ? REMOVES
                : DENIED;
@@ -147,7 +134,7 @@ by_cache_miss(const Question *ask)
                   !HAS(CACHE_MISS, shown->table);
     }
     if (HAS(CACHE_MISS, ask->one->shown.table) ||
-        (misses && matches(WORDS("hit") "$", ask->one->word))) {
+        (misses && pattern_matches(WORDS("hit") "$", ask->one->word))) {
         return LISTS;
     }
     return !stores && HAS(CACHE, ask->base->evidence->usual->touches) ? LOWERS
@@ -163,7 +150,7 @@ by_sequence(const Question *ask)
                   HAS(SEQUENCE, ask->one->shown.table);
 
     for (size_t i = 0; counts && i < change->n_rows; i++) {
-        counts = matches("^([^\t]*\t)?[^\t]*=\\d+$", change->rows[i]);
+        counts = pattern_matches("^([^\t]*\t)?[^\t]*=\\d+$", change->rows[i]);
     }
     return counts ? LISTS : DENIED;
 }
@@ -228,7 +215,7 @@ bool
 try_excuses_match(TryExcuse excuse, const char *text)
 {
     g_assert(excuse < TRY_EXCUSES && rows[excuse].words != NULL);
-    return matches(rows[excuse].words, text);
+    return pattern_matches(rows[excuse].words, text);
 }
 
 static TryExcused *
@@ -328,7 +315,7 @@ older_doubt(const Question *ask)
          (!one->table->listed || one->fate == TRY_EXTRA))) {
         return INT_MAX;
     }
-    return HAS(LOG, one->was) || matches(WORDS("cache"), one->was) ||
+    return HAS(LOG, one->was) || pattern_matches(WORDS("cache"), one->was) ||
                    by_routine(ask)
                ? TRY_STATE_INCIDENTAL
                : one->wanted == 0 && one->got == 0;

@@ -549,7 +549,7 @@ judge_at(TryCase *self, TryExperiment depth)
         self->moved = true;
         if (!self->after->moved && answer != NULL &&
             answer->status[0] == '\0' && !self->evidence->outage &&
-            self->tried->waited_ns > SIM_S) {
+            self->tried->waited_ns > TRY_TIMES_HANG) {
             by_hang(self);
         } else if (!self->after->moved && self->tried->last_words != NULL) {
             add_exit(self, self->tried->last_words, false)->what =

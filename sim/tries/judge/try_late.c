@@ -6,12 +6,8 @@
 #include <string.h>
 
 #include "nodes/hash.h"
-#include "sim/tries/judge/try_times.h"
 
-/* A fix must bear at least these holds. A job may have a lock that expires. */
-#define LONG_IN_JOB (9 * SIM_S)
-#define LONG        (100 * SIM_S)
-#define WORD        G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-:."
+#define WORD G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-:."
 
 /* Returns a hash of the words in any order, without times and tokens. */
 static uint64_t
@@ -148,8 +144,7 @@ stays_wrong(TryCase *self, const TryDifference *table,
 static bool
 is_done_twice(const TryCase *self, const TryDifference *table)
 {
-    g_autoptr(GRegex) id =
-        g_regex_new("(?i)\\b_?id=[^,]*", G_REGEX_RAW, 0, NULL);
+    const GRegex *id = pattern_of("(?i)\\b_?id=[^,]*");
     g_autoptr(GHashTable) rows =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     bool equal = false;
@@ -361,8 +356,9 @@ try_late_judge(TryCase *self)
     self->ruling.depth = TRY_EXPERIMENT__LATE_HOLD;
     if (tried->waited_ns > 0) {
         /* A time-out is another fault, so the hold must end before it. */
-        self->ruling.hold =
-            tried->waited_ns > SIM_S / 10 ? tried->waited_ns / 8 * 7 | 1 : 0;
+        self->ruling.hold = tried->waited_ns > TRY_TIMES_DELAY
+                                ? tried->waited_ns / 8 * 7 | 1
+                                : 0;
         self->ruling.missed = "the caller times out too soon";
         self->moved = true;
         return;
@@ -373,7 +369,8 @@ try_late_judge(TryCase *self)
     if (evidence->thorough && tried->lasted_ns == TRY_TIMES_HOLD &&
         self->ruling.n_symptoms == 0 && self->ruling.error == NULL) {
         self->ruling.hold =
-            MAX(evidence->background || evidence->after ? LONG_IN_JOB : LONG,
+            MAX(evidence->background || evidence->after ? TRY_TIMES_RETEST_JOB
+                                                        : TRY_TIMES_RETEST,
                 evidence->lag_ns + TRY_TIMES_HOLD);
     } else if (evidence->thorough && self->ruling.n_symptoms == 0 &&
                tried->lasted_ns < evidence->lag_ns) {

@@ -3,7 +3,6 @@
  * serial orders. A request that has failed may count as never sent. */
 #include <string.h>
 
-#include "nodes/node.h"
 #include "sim/requests/reader.h"
 #include "sim/tries/judge/try_case.h"
 
@@ -185,7 +184,7 @@ only_held(const Race *self)
 {
     TryCase *base = self->base;
 
-    return !self->quick && base->tried->lasted_ns > SIM_S / 20 &&
+    return !self->quick && base->tried->lasted_ns > TRY_TIMES_DELAY &&
                    has_both(TRY_CASE_SEE(base, TWINS_ALONE, TRIED))
                ? TRY_CASE_SEE(base, TWINS_ALONE, TRIED)
                : NULL;

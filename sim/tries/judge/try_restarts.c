@@ -444,7 +444,7 @@ try_restarts_judge_repeat(TryCase *self)
     /* A circuit breaker answers at once. A pool makes its callers wait. */
     symptom = add(self, self->evidence->caller, "stops working",
                   self->evidence->service,
-                  tried->waited_ns >= SIM_S ? RANK_OUTAGE : 65);
+                  tried->waited_ns >= TRY_TIMES_HANG ? RANK_OUTAGE : 65);
     symptom->what = TRY_CASE_TEXT(
         self, "after %u faults, %s until %s is restarted", tried->faults,
         words_of(self, tried->retry), symptom->service);

@@ -24,9 +24,8 @@ by_weight(const void *left, const void *right, G_GNUC_UNUSED void *unused)
 static void
 mask_database(TryCase *self, TrySymptom *symptom)
 {
-    g_autoptr(GRegex) random =
-        g_regex_new("(?<= )(?=([a-zA-Z_-]*\\d){2})[\\w-]{12,}(?=\\.\\w)",
-                    G_REGEX_RAW, 0, NULL);
+    const GRegex *random =
+        pattern_of("(?<= )(?=([a-zA-Z_-]*\\d){2})[\\w-]{12,}(?=\\.\\w)");
     g_autofree char *kind =
         g_regex_replace_literal(random, symptom->kind, -1, 0, "#", 0, NULL);
     g_autofree char *part =

@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#include "sim/util/pattern.h"
+
 #define ROWS_SHOWN 20u
 
 /* A token or a measured time, or else any word. */
@@ -102,9 +104,9 @@ void
 try_state_add_ids(GTree *ids, const TryDifference *one, bool whole)
 {
     const TryChange pair[] = {one->without, one->with};
-    bool replaces =
-        pair[0].n_rows > 0 && !pair[0].summed && pair[0].gain == 0 &&
-        g_regex_match_simple("^. _?id=", pair[0].rows[0], G_REGEX_RAW, 0);
+    bool replaces = pair[0].n_rows > 0 && !pair[0].summed &&
+                    pair[0].gain == 0 &&
+                    pattern_matches("^. _?id=", pair[0].rows[0]);
     g_autoptr(GTree) words = try_state_tally();
 
     if (pair[0].gain != pair[1].gain ||
@@ -117,7 +119,7 @@ try_state_add_ids(GTree *ids, const TryDifference *one, bool whole)
             g_autofree char *key =
                 g_strndup(row, strcspn(row, whole ? "" : "\t"));
             g_auto(GStrv) parts =
-                g_regex_split_simple("[^[:alnum:]]+", key, G_REGEX_RAW, 0);
+                g_regex_split(pattern_of("[^[:alnum:]]+"), key, 0);
 
             for (char **part = parts; *part != NULL; part++) {
                 tally_add(words, *part, (row[0] == '+') == k ? 1 : -1);
@@ -146,10 +148,7 @@ mask(const GMatchInfo *match, GString *out, void *ids)
 static void
 count_fields(GTree *ids, const TryChange *change, GTree *tally, int sign)
 {
-    static GRegex *token;
     g_autoptr(GTree) raw = try_state_tally();
-
-    token = token ?: g_regex_new(TOKEN, G_REGEX_RAW, 0, NULL);
 
     for (size_t i = 0; i < change->n_rows; i++) {
         g_auto(GStrv) fields = g_strsplit(change->rows[i] + 2, "\t", -1);
@@ -162,9 +161,9 @@ count_fields(GTree *ids, const TryChange *change, GTree *tally, int sign)
     TRY_STATE_EACH (at, raw) {
         const char *field = g_tree_node_key(at);
         g_autofree char *masked =
-            change->summed
-                ? g_strdup(field)
-                : g_regex_replace_eval(token, field, -1, 0, 0, mask, ids, NULL);
+            change->summed ? g_strdup(field)
+                           : g_regex_replace_eval(pattern_of(TOKEN), field, -1,
+                                                  0, 0, mask, ids, NULL);
 
         tally_add(tally, masked, sign * GPOINTER_TO_INT(g_tree_node_value(at)));
     }
