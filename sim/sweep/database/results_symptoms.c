@@ -87,7 +87,7 @@ results_symptoms_group(const ResultsSymptom *all, size_t count)
         if (!reasons[i] || !g_str_has_prefix(all[i].class, "restart-")) {
             join(groups, all[i].kind, cause ?: all[i].kind);
             /* Only once, or it would join the findings that it follows. */
-            if (g_hash_table_add(alone, (char *)all[i].kind)) {
+            if (reasons[i] && g_hash_table_add(alone, (char *)all[i].kind)) {
                 join(groups, all[i].kind, reasons[i]);
             }
         }
