@@ -77,10 +77,13 @@ add_finding(Findings *findings, Finding one)
     }
     if (one.known == NULL) {
         one.fails = one.level == FINDINGS_BUG ||
-                    (findings->strict &&
-                     (one.experiment == TRY_METHOD__FAULTS ||
-                      g_str_equal(findings->experiments[one.experiment].setting,
-                                  "strict")));
+                    (findings->strict && one.experiment == TRY_METHOD__FAULTS);
+        for (unsigned i = 0; findings->strict && i < SCENARIO_EXPERIMENTS;
+             i++) {
+            one.fails |=
+                (one.experiments >> i & 1) &&
+                g_str_equal(findings->experiments[i].setting, "strict");
+        }
         findings->failing += one.fails;
         findings->red += one.red;
         findings->bugs += one.level == FINDINGS_BUG;
@@ -98,6 +101,7 @@ take_example(Findings *findings, sqlite3_stmt *row)
                    TEXT(3),
                    .rank = sqlite3_column_int64(row, 4),
                    .experiment = (unsigned)NUMBER(8),
+                   .experiments = (unsigned)NUMBER(9),
                    .tries = NUMBER(5),
                    .seed = findings->part->run.seed,
                    .detail = json_read_parse(results_column(row, 6))};
@@ -283,7 +287,9 @@ static const Query queries[] = {
      "(SELECT"
      "  count(DISTINCT request || ' ' || fault) FROM symptoms"
      "  WHERE finding = examples.finding AND " COUNTS ")), detail, entry,"
-     "  experiment(fault) FROM examples"
+     "  experiment(fault), iif(request = 0, 0, (SELECT sum(DISTINCT 1 <<"
+     "  experiment(fault)) FROM symptoms WHERE finding = examples.finding"
+     "  AND entry = 0)) FROM examples"
      "  ORDER BY entry <> 0, level, rank DESC, request, fault, kind"},
     {take_kind, RESULTS_SYMPTOMS
      "SELECT example, kind, class, json_object('routes',"

@@ -28,10 +28,11 @@ typedef struct Finding {
     FindingsOutcome level; /* FINDINGS_BUG or FINDINGS_SUSPECT */
     const char *kind, *what, *cause;
     int64_t rank;
-    unsigned experiment; /* a TryMethod */
-    bool random;         /* found by random seeds, which `tries` then counts */
-    bool red;            /* a test that fails without faults */
-    bool fails;          /* the finding makes the verdict "violated" */
+    unsigned experiment;  /* a TryMethod */
+    unsigned experiments; /* a bit for each that has shown it */
+    bool random;          /* found by random seeds, which `tries` then counts */
+    bool red;             /* a test that fails without faults */
+    bool fails;           /* the finding makes the verdict "violated" */
     uint64_t tries, seed;
     const char *folder; /* "findings/SLUG" or "failures/SLUG"; NULL: missing */
     const char *path;   /* `folder` behind the test's folder, or NULL */

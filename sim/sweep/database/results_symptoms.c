@@ -35,6 +35,9 @@ cause_of(const ResultsSymptom *one)
     if (IS(one->class, "wrong-status") && IS(one->error, "302 303 401 403")) {
         return g_strconcat("~login ", one->cause, NULL);
     }
+    if (IS(one->class, "twins pairs") && *one->error) {
+        return g_strjoin("\n", "~", one->error, one->cause, NULL);
+    }
     return *one->table &&
                    IS(one->class, "lost doubled other wrong-value left-behind")
                ? g_strjoin("\n", "~", one->class, one->route, one->table, NULL)
@@ -84,6 +87,14 @@ results_symptoms_group(const ResultsSymptom *all, size_t count)
     for (size_t i = 0; i < count; i++) {
         g_autofree char *cause = cause_of(&all[i]);
 
+        if (IS(all[i].class, "twins pairs") &&
+            (*all[i].table ? g_str_has_suffix(all[i].kind, all[i].table)
+                           : strstr(all[i].kind, ": 5xx ") != NULL)) {
+            g_autofree char *harm =
+                g_strconcat("~", strchr(all[i].kind, ':'), NULL);
+
+            join(groups, all[i].kind, harm);
+        }
         if (!reasons[i] || !g_str_has_prefix(all[i].class, "restart-")) {
             join(groups, all[i].kind, cause ?: all[i].kind);
             /* Only once, or it would join the findings that it follows. */

@@ -17,7 +17,7 @@ has(JsonNode *node, const char *name, const char *text)
     return g_str_equal(json_read_text(node, name), text);
 }
 
-/* Says how well an exchange of the story fits the first table of @finding. */
+/* Says how well an exchange of the story fits the harm of @finding. */
 static int
 fit_of(JsonNode *finding, JsonNode *exchange)
 {
@@ -26,6 +26,14 @@ fit_of(JsonNode *finding, JsonNode *exchange)
     g_autofree char *table = g_strndup(kind, strcspn(kind, ",#"));
     const char *word = strrchr(g_strdelimit(table, ".", ' '), ' ');
 
+    if (has(finding, "part", "server-error")) {
+        const char *error = json_read_text(finding, "error");
+
+        return 2 * (*error &&
+                    g_str_has_prefix(json_read_text(exchange, "answer_content"),
+                                     error)) +
+               !has(exchange, "fault", "");
+    }
     return 2 * ((strcasestr(name, word + 1) != NULL) +
                 reader_is_among(word + 1, name)) +
            (strcasestr(name, "INSERT") == name &&

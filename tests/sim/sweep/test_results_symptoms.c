@@ -22,7 +22,14 @@ static const char *const rows[][7] = {
     {"n", "restart-store", "", "", "1", "bug", "n"},
     {"o", "restart-store", "", "NOSCRIPT", "1", "", "o"},
     {"p", "restart-app", "t", "", "1", "", "p"},
-    {"q", "restart-app", "", "", "2", "", "q"}};
+    {"q", "restart-app", "", "", "2", "", "q"},
+    {"pairs: t", "pairs", "t", "", "1", "", "pairs: t"},
+    {"twins: t", "twins", "t", "", "2", "bug", "pairs: t"},
+    {"twins: t, by PUT", "twins", "t", "", "2", "", "twins: t, by PUT"},
+    {"r: 5xx at a", "pairs", "", "", "1", "", "r: 5xx at a"},
+    {"s: 5xx at a", "twins", "", "deadlock", "2", "", "r: 5xx at a"},
+    {"s: 5xx at b", "twins", "", "deadlock", "2", "", "r: 5xx at a"},
+    {"s: 5xx at c", "twins", "", "deadlock", "3", "", "s: 5xx at c"}};
 
 int
 main(void)
