@@ -4,9 +4,7 @@
 
 #include <inttypes.h>
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
+#include "sim/util/json_text.h"
 
 static const AnomalyStep *
 step_at(const Anomaly *anomaly, unsigned step)
@@ -158,8 +156,7 @@ anomaly_text_json(JsonBuilder *json, const Anomalies *anomalies)
     g_autofree const char **levels =
         anomaly_kind_weakest(result->options.has_levels ? result->found : 0);
 
-    json_builder_set_member_name(json, "violations");
-    json_builder_begin_array(json);
+    json_text_array(json, "violations");
     for (const Anomaly *anomaly = anomalies_next(anomalies, NULL);
          anomaly != NULL; anomaly = anomalies_next(anomalies, anomaly)) {
         g_autofree char *sentence = anomaly_text_sentence(anomalies, anomaly);
@@ -168,8 +165,7 @@ anomaly_text_json(JsonBuilder *json, const Anomalies *anomalies)
         MEMBER("check", string, "anomaly");
         MEMBER("anomaly", string, anomaly_kind_name(anomaly->kind));
         MEMBER("message", string, sentence);
-        json_builder_set_member_name(json, "operations");
-        json_builder_begin_array(json);
+        json_text_array(json, "operations");
         for (unsigned i = 0; i < anomaly->steps->len; i++) {
             json_step(json, anomalies, step_at(anomaly, i));
         }
@@ -177,8 +173,7 @@ anomaly_text_json(JsonBuilder *json, const Anomalies *anomalies)
         json_builder_end_object(json);
     }
     json_builder_end_array(json);
-    json_builder_set_member_name(json, "anomalies");
-    json_builder_begin_object(json);
+    json_text_object(json, "anomalies");
     for (unsigned kind = 0; kind < ANOMALY_COUNT; kind++) {
         if (result->found & ANOMALY_BIT(kind)) {
             MEMBER(anomaly_kind_name(kind), int,
@@ -186,8 +181,7 @@ anomaly_text_json(JsonBuilder *json, const Anomalies *anomalies)
         }
     }
     json_builder_end_object(json);
-    json_builder_set_member_name(json, "weakest_failed");
-    json_builder_begin_array(json);
+    json_text_array(json, "weakest_failed");
     for (const char **level = levels; *level != NULL; level++) {
         json_builder_add_string_value(json, *level);
     }

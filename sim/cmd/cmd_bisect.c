@@ -12,10 +12,6 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 static void name_files(const RunFolder *a, const RunFolder *b);
 static GArray *differences_of(const RunFolder *sides[2]);
 static void print_words(const RunFolder *sides[2], BisectOutcome outcome,
@@ -140,8 +136,7 @@ print_json(const RunFolder *sides[2], BisectOutcome outcome,
         char digest[DIGEST_TEXT_SIZE];
 
         digest_text(sides[i]->digest, digest);
-        json_builder_set_member_name(json, names[i]);
-        json_builder_begin_object(json);
+        json_text_object(json, names[i]);
         MEMBER("folder", string, sides[i]->path);
         MEMBER("digest", string, digest);
         MEMBER("events", int, (gint64)sides[i]->events);
@@ -182,8 +177,7 @@ print_side(JsonBuilder *json, const char *name, const BisectSide *side)
     }
     json_builder_begin_object(json);
     print_step(json, &side->steps[0]);
-    json_builder_set_member_name(json, "causes");
-    json_builder_begin_array(json);
+    json_text_array(json, "causes");
     for (unsigned i = 1; i < side->step_count; i++) {
         json_builder_begin_object(json);
         MEMBER("how", string, side->steps[i].how);
@@ -205,8 +199,7 @@ print_step(JsonBuilder *json, const BisectStep *step)
     MEMBER("at_ns", int, (gint64)step->at);
     MEMBER("node", int, step->node);
     MEMBER("kind", string, step->kind);
-    json_builder_set_member_name(json, "lines");
-    json_builder_begin_array(json);
+    json_text_array(json, "lines");
     for (unsigned i = 0; lines[i] != NULL && lines[i][0] != '\0'; i++) {
         json_builder_add_string_value(json, lines[i]);
     }

@@ -307,13 +307,9 @@ print_json(void)
     JsonBuilder *json = json_builder_new();
     g_autofree char *text = NULL;
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
     json_builder_begin_object(json);
     MEMBER("compiled_in", boolean, SEEDBED_BUGS);
-    json_builder_set_member_name(json, "bugs");
-    json_builder_begin_array(json);
+    json_text_array(json, "bugs");
     for (int i = 0; i < BUG_COUNT; i++) {
         const BugRow *row = bugs_row(i);
 
@@ -327,7 +323,6 @@ print_json(void)
     }
     json_builder_end_array(json);
     json_builder_end_object(json);
-#undef MEMBER
     text = json_text(json);
     puts(text);
 }

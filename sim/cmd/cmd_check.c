@@ -28,10 +28,6 @@
 #define TIME_REACHED   "the time limit was reached"
 #define CLOCK_EVERY    4096u /* events */
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 /* An option of elle-cli that has no effect here. */
 #define IGNORED(name, letter)                                                  \
     {                                                                          \
@@ -635,8 +631,7 @@ print_json(const Check *check, const char *svg)
     if (check->direct != NULL) {
         anomaly_text_json(json, linear_anomalies(check->linear));
     } else {
-        json_builder_set_member_name(json, "violations");
-        json_builder_begin_array(json);
+        json_text_array(json, "violations");
         for (unsigned i = 0; i < failures->len; i++) {
             json_failure(json, failures->pdata[i]);
         }
@@ -686,14 +681,12 @@ json_failure(JsonBuilder *json, const LinearFailure *failure)
     }
     MEMBER("prefix_lines", int, (gint64)failure->prefix_lines);
     MEMBER("smallest", boolean, failure->all_needed);
-    json_builder_set_member_name(json, "states_before");
-    json_builder_begin_array(json);
+    json_text_array(json, "states_before");
     for (unsigned i = 0; i < failure->states->len; i++) {
         json_builder_add_string_value(json, failure->states->pdata[i]);
     }
     json_builder_end_array(json);
-    json_builder_set_member_name(json, "operations");
-    json_builder_begin_array(json);
+    json_text_array(json, "operations");
     for (unsigned i = 0; i < failure->bars->len; i++) {
         const LinearBar *bar = &g_array_index(failure->bars, LinearBar, i);
 
@@ -717,5 +710,4 @@ json_failure(JsonBuilder *json, const LinearFailure *failure)
     }
     json_builder_end_array(json);
     json_builder_end_object(json);
-#undef MEMBER
 }

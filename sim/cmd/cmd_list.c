@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed list`: prints scenarios, keys and other subjects as tables. */
-#include <json-glib/json-glib.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,6 +13,7 @@
 #include "sim/scenario/manual/scenario_manual.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
+#include "sim/util/json_text.h"
 #include "sim/util/list_table.h"
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"
@@ -543,8 +543,7 @@ print_subjects(bool as_json)
             printf("seedbed list %-14s %s\n", subjects[i].name,
                    subjects[i].does);
         }
-        json_builder_set_member_name(json, subjects[i].name);
-        json_builder_add_string_value(json, subjects[i].does);
+        MEMBER(subjects[i].name, string, subjects[i].does);
     }
     json_builder_end_object(json);
     if (as_json) {

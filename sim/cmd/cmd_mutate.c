@@ -176,13 +176,6 @@ print_text(const RunOptions *run, const MutateResult *result,
 }
 
 static void
-add_number(JsonBuilder *json, const char *name, uint64_t number)
-{
-    json_builder_set_member_name(json, name);
-    json_builder_add_int_value(json, (gint64)number);
-}
-
-static void
 print_json(const RunOptions *run, const MutateResult *result,
            const unsigned *totals, const char *problem)
 {
@@ -190,14 +183,12 @@ print_json(const RunOptions *run, const MutateResult *result,
     g_autofree char *text = NULL;
 
     json_text_member(json, "problem", problem);
-    add_number(json, "seeds", result->seeds);
-    json_builder_set_member_name(json, "lacks_power_loss");
-    json_builder_add_boolean_value(json, lacks_power_loss(result));
+    json_text_number(json, "seeds", (gint64)result->seeds);
+    MEMBER("lacks_power_loss", boolean, lacks_power_loss(result));
     for (unsigned i = 0; i < MUTATE_OUTCOMES; i++) {
-        add_number(json, outcomes[i].json, totals[i]);
+        json_text_number(json, outcomes[i].json, (gint64)totals[i]);
     }
-    json_builder_set_member_name(json, "mutations");
-    json_builder_begin_array(json);
+    json_text_array(json, "mutations");
     for (unsigned i = 0; i < result->rows->len; i++) {
         const MutateRow *row = result->rows->pdata[i];
         g_autofree char *command = run_command(run, row->run.seed, row->name);
@@ -206,9 +197,9 @@ print_json(const RunOptions *run, const MutateResult *result,
         json_builder_begin_object(json);
         json_text_member(json, "name", row->name);
         json_text_member(json, "outcome", outcomes[row->outcome].json);
-        add_number(json, "passed", row->passed);
-        add_number(json, "unknown", row->unknown);
-        add_number(json, "times", row->times);
+        json_text_number(json, "passed", (gint64)row->passed);
+        json_text_number(json, "unknown", (gint64)row->unknown);
+        json_text_number(json, "times", (gint64)row->times);
         if (row->outcome != MUTATE_NO_EFFECT) {
             json_text_member(json, "seed", seed);
             json_text_member(json, "check", row->run.check);

@@ -615,9 +615,6 @@ print_json(const Replay *replay)
     JsonBuilder *json = json_builder_new();
     g_autofree char *text = NULL;
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
     json_builder_begin_object(json);
     MEMBER("folder", string, replay->folder->path);
     MEMBER("same", boolean, replay->same);
@@ -647,7 +644,6 @@ print_json(const Replay *replay)
     json_builder_set_member_name(json, "run");
     json_builder_add_value(json, json_from_string(run, NULL));
     json_builder_end_object(json);
-#undef MEMBER
     text = json_text(json);
     puts(text);
 }

@@ -317,9 +317,6 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     char digest[DIGEST_TEXT_SIZE];
 
     digest_text(result->run.digest, digest);
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
     json_builder_begin_object(json);
     MEMBER("folder", string, options->folder);
     MEMBER("scenario", string, result->run.name);
@@ -348,8 +345,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
 static void
 json_size(JsonBuilder *json, const char *name, const ShrinkSize *size)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_object(json);
+    json_text_object(json, name);
     MEMBER("faults", int, size->faults);
     MEMBER("clocks", int, size->clocks);
     MEMBER("nodes", int, size->nodes);
@@ -358,5 +354,4 @@ json_size(JsonBuilder *json, const char *name, const ShrinkSize *size)
     MEMBER("events", int, (gint64)size->events);
     MEMBER("virtual_ns", int, (gint64)size->duration);
     json_builder_end_object(json);
-#undef MEMBER
 }

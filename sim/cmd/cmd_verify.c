@@ -4,7 +4,6 @@
  * and date. Every repetition (a cell of the matrix) is a new process of this
  * program, so that its addresses differ as well. */
 #include <inttypes.h>
-#include <json-glib/json-glib.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -15,6 +14,7 @@
 #include "sim/run/stored_code.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/util/build_id.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/pinned_names.h"
@@ -379,31 +379,21 @@ add_each(GPtrArray *words, const char *option, char **values)
 static bool
 read_cell(VerifyCell *cell, const char *json)
 {
-    g_autoptr(JsonNode) root = json_from_string(json, NULL);
-    JsonObject *object;
+    g_autoptr(JsonNode) object = json_read_parse(json);
 
-    if (root == NULL || !JSON_NODE_HOLDS_OBJECT(root)) {
+    if (object == NULL || !JSON_NODE_HOLDS_OBJECT(object)) {
         return false;
     }
-    object = json_node_get_object(root);
     cell_clear(cell);
-    cell->name = g_strdup(
-        json_object_get_string_member_with_default(object, "scenario", ""));
-    cell->digest = g_strdup(
-        json_object_get_string_member_with_default(object, "digest", ""));
-    cell->verdict = g_strdup(
-        json_object_get_string_member_with_default(object, "verdict", ""));
-    cell->out =
-        g_strdup(json_object_get_string_member_with_default(object, "out", ""));
-    cell->events =
-        (uint64_t)json_object_get_int_member_with_default(object, "events", 0);
-    cell->wall_ns =
-        (uint64_t)json_object_get_int_member_with_default(object, "wall_ns", 0);
-    g_strlcpy(
-        cell->changed_file,
-        json_object_get_string_member_with_default(object, "changed_file", ""),
-        sizeof(cell->changed_file));
-    cell->interrupted = json_object_has_member(object, "interrupted");
+    cell->name = g_strdup(json_read_text(object, "scenario"));
+    cell->digest = g_strdup(json_read_text(object, "digest"));
+    cell->verdict = g_strdup(json_read_text(object, "verdict"));
+    cell->out = g_strdup(json_read_text(object, "out"));
+    cell->events = (uint64_t)json_read_number(object, "events");
+    cell->wall_ns = (uint64_t)json_read_number(object, "wall_ns");
+    g_strlcpy(cell->changed_file, json_read_text(object, "changed_file"),
+              sizeof(cell->changed_file));
+    cell->interrupted = json_read_member(object, "interrupted") != NULL;
     cell->ran = true;
     return cell->digest[0] != '\0';
 }
@@ -552,17 +542,13 @@ print_json(const Verify *work)
     g_autofree char *seed = g_strdup_printf("%" PRIu64, work->options.seed);
     g_autofree char *text = NULL;
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
     json_builder_begin_object(json);
     MEMBER("scenario", string, work->cells[0].name);
     MEMBER("seed", string, seed);
     MEMBER("same", boolean, work->odd == 0);
     MEMBER("digest", string, work->cells[0].digest);
     MEMBER("out", string, work->keeps ? work->cells[0].out : "");
-    json_builder_set_member_name(json, "cells");
-    json_builder_begin_array(json);
+    json_text_array(json, "cells");
     for (unsigned i = 0; i < work->cell_count; i++) {
         const VerifyCell *cell = &work->cells[i];
 
@@ -593,7 +579,6 @@ print_json(const Verify *work)
         json_builder_end_object(json);
     }
     json_builder_end_object(json);
-#undef MEMBER
     text = json_text(json);
     puts(text);
 }

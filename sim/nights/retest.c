@@ -219,24 +219,14 @@ old_points(const RunFolder *folder)
     GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
     g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    g_autoptr(JsonNode) rows =
-        parser != NULL ? json_path_query("$.criteria[*]",
-                                         json_parser_get_root(parser), NULL)
-                       : NULL;
+    JsonNode *root = parser != NULL ? json_parser_get_root(parser) : NULL;
+    JsonNode *rows = json_read_member(root, "criteria"), *row;
 
-    for (unsigned i = 0;
-         rows != NULL && i < json_array_get_length(json_node_get_array(rows));
-         i++) {
-        JsonNode *node = json_array_get_element(json_node_get_array(rows), i);
-        JsonObject *row =
-            JSON_NODE_HOLDS_OBJECT(node) ? json_node_get_object(node) : NULL;
-        const char *text = row != NULL
-                               ? json_object_get_string_member_with_default(
-                                     row, "criterion", NULL)
-                               : NULL;
+    for (unsigned i = 0; (row = json_read_item(rows, i)); i++) {
+        const char *text = json_read_text(row, "criterion");
 
-        if (text != NULL && g_str_has_prefix(text, RUN_EXPECT_FAULT_AT) &&
-            json_object_get_boolean_member_with_default(row, "holds", false)) {
+        if (g_str_has_prefix(text, RUN_EXPECT_FAULT_AT) &&
+            json_read_number(row, "holds")) {
             g_ptr_array_add(texts, g_strdup(text));
         }
     }

@@ -12,10 +12,6 @@
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 static const char *const outcome_words[] = {"passes", "fails as before",
                                             "fails in another way",
                                             "has no verdict", "cannot be run"};
@@ -301,8 +297,7 @@ retest_json(const GArray *plans, const RetestOptions *options,
     json_text_member(json, "command", options->command);
     json_text_member(json, "old_images", compose_build_old_images ?: "");
     MEMBER("build", string, build_id_text());
-    json_builder_set_member_name(json, "plans");
-    json_builder_begin_array(json);
+    json_text_array(json, "plans");
     for (unsigned i = 0; plans != NULL && i < plans->len; i++) {
         add_plan(json, &g_array_index(plans, RetestPlan, i), options);
     }

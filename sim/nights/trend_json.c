@@ -4,10 +4,6 @@
 #include "sim/nights/trend_private.h"
 #include "sim/util/json_text.h"
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 static void add_night(JsonBuilder *json, const Trend *trend, unsigned at);
 static void add_scenario(JsonBuilder *json, const TrendScenario *scenario,
                          unsigned at);
@@ -24,8 +20,7 @@ trend_json(const Trend *trend, const char *page)
     MEMBER("news", boolean, trend_has_news(trend));
     MEMBER("headline", string, headline);
     json_text_member(json, "page", page);
-    json_builder_set_member_name(json, "nights");
-    json_builder_begin_array(json);
+    json_text_array(json, "nights");
     for (unsigned i = 0; i < trend->nights->len; i++) {
         add_night(json, trend, i);
     }
@@ -37,8 +32,7 @@ trend_json(const Trend *trend, const char *page)
 static void
 add_alerts(JsonBuilder *json, const TrendNight *night)
 {
-    json_builder_set_member_name(json, "alerts");
-    json_builder_begin_array(json);
+    json_text_array(json, "alerts");
     for (unsigned i = 0; i < night->alerts->len; i++) {
         const TrendAlert *alert = &g_array_index(night->alerts, TrendAlert, i);
 
@@ -55,8 +49,7 @@ add_alerts(JsonBuilder *json, const TrendNight *night)
 static void
 add_operations(JsonBuilder *json, const TrendNight *night)
 {
-    json_builder_set_member_name(json, "operations");
-    json_builder_begin_object(json);
+    json_text_object(json, "operations");
     for (GTreeNode *node = night->operations != NULL
                                ? g_tree_node_first(night->operations)
                                : NULL;
@@ -76,8 +69,7 @@ add_night(JsonBuilder *json, const Trend *trend, unsigned at)
     json_text_member(json, "name", night->name);
     json_text_member(json, "begun", night->begun);
     MEMBER("canary", string, canaries[night->canary]);
-    json_builder_set_member_name(json, "warnings");
-    json_builder_begin_array(json);
+    json_text_array(json, "warnings");
     for (unsigned i = 0; i < night->troubles->len; i++) {
         const TrendTrouble *trouble =
             &g_array_index(night->troubles, TrendTrouble, i);
@@ -90,8 +82,7 @@ add_night(JsonBuilder *json, const Trend *trend, unsigned at)
     json_builder_end_array(json);
     add_alerts(json, night);
     add_operations(json, night);
-    json_builder_set_member_name(json, "scenarios");
-    json_builder_begin_array(json);
+    json_text_array(json, "scenarios");
     for (unsigned i = 0; i < trend->scenarios->len; i++) {
         add_scenario(json, trend->scenarios->pdata[i], at);
     }
@@ -127,8 +118,7 @@ static void
 add_rows(JsonBuilder *json, const char *name, const GPtrArray *rows,
          unsigned at)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_array(json);
+    json_text_array(json, name);
     for (unsigned i = 0; i < rows->len; i++) {
         const TrendRow *row = rows->pdata[i];
         const TrendCell *cell = &row->cells[at];

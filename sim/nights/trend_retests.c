@@ -5,15 +5,15 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
 
 static void read_retest(Trend *trend, unsigned at, const char *folder);
 static void tell_unfinished(TrendNight *night, const char *folder,
-                            JsonObject *result);
+                            JsonNode *result);
 static void read_plan(Trend *trend, unsigned at, const char *folder,
-                      JsonObject *plan);
-static const char *text_of(JsonObject *object, const char *name);
+                      JsonNode *plan);
 
 /* nightly.sh makes the folder NAME.retest before the retest begins. */
 void
@@ -38,14 +38,9 @@ static void
 read_retest(Trend *trend, unsigned at, const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, RETEST_FILE, NULL);
-    g_autoptr(GError) error = NULL;
-    g_autoptr(JsonParser) parser = json_text_load(path, &error);
-    JsonObject *result =
-        parser != NULL ? json_node_get_object(json_parser_get_root(parser))
-                       : NULL;
-    JsonNode *plans =
-        result != NULL ? json_object_get_member(result, "plans") : NULL;
-    JsonArray *list;
+    g_autoptr(JsonParser) parser = json_text_load(path, NULL);
+    JsonNode *result = parser != NULL ? json_parser_get_root(parser) : NULL;
+    JsonNode *plans = json_read_member(result, "plans"), *plan;
 
     if (plans == NULL || !JSON_NODE_HOLDS_ARRAY(plans)) {
         trend_trouble(trend->nights->pdata[at], NULL,
@@ -54,27 +49,24 @@ read_retest(Trend *trend, unsigned at, const char *folder)
                       path);
         return;
     }
-    list = json_node_get_array(plans);
     /* A retest that has finished has at least one plan. */
-    if (json_array_get_length(list) == 0) {
+    if (json_read_item(plans, 0) == NULL) {
         tell_unfinished(trend->nights->pdata[at], folder, result);
     }
-    for (unsigned i = 0; i < json_array_get_length(list); i++) {
-        JsonNode *plan = json_array_get_element(list, i);
-
+    for (unsigned i = 0; (plan = json_read_item(plans, i)); i++) {
         if (JSON_NODE_HOLDS_OBJECT(plan)) {
-            read_plan(trend, at, folder, json_node_get_object(plan));
+            read_plan(trend, at, folder, plan);
         }
     }
 }
 
 /* @result is the object of RETEST_FILE, or NULL. */
 static void
-tell_unfinished(TrendNight *night, const char *folder, JsonObject *result)
+tell_unfinished(TrendNight *night, const char *folder, JsonNode *result)
 {
     g_autofree char *name = g_filename_display_basename(folder);
-    const char *reason = result != NULL ? text_of(result, "message") : "";
-    const char *command = result != NULL ? text_of(result, "command") : "";
+    const char *reason = json_read_text(result, "message");
+    const char *command = json_read_text(result, "command");
 
     trend_trouble(night, command[0] != '\0' ? g_strdup(command) : NULL,
                   "%s: no old plan was judged: %s", name,
@@ -82,61 +74,53 @@ tell_unfinished(TrendNight *night, const char *folder, JsonObject *result)
 }
 
 static void
-read_plan(Trend *trend, unsigned at, const char *folder, JsonObject *plan)
+read_plan(Trend *trend, unsigned at, const char *folder, JsonNode *plan)
 {
-    const char *outcome = text_of(plan, "outcome");
+    const char *outcome = json_read_text(plan, "outcome");
     bool passes = strcmp(outcome, retest_outcome_name(RETEST_PASSES)) == 0;
     bool differs = strcmp(outcome, retest_outcome_name(RETEST_DIFFERS)) == 0;
     bool fails =
         differs || strcmp(outcome, retest_outcome_name(RETEST_FAILS)) == 0;
-    g_autofree char *signature = signature_portable(text_of(plan, "signature"));
+    g_autofree char *signature =
+        signature_portable(json_read_text(plan, "signature"));
     /* One run may fail in two ways, by two expectations. */
     g_autofree char *key =
-        g_strjoin(" ", text_of(plan, "old_digest"), text_of(plan, "scenario"),
-                  signature, NULL);
+        g_strjoin(" ", json_read_text(plan, "old_digest"),
+                  json_read_text(plan, "scenario"), signature, NULL);
     TrendRow *row;
     TrendCell *cell;
 
     if (!passes && !fails) {
         trend_trouble(trend->nights->pdata[at], NULL,
                       "the old plan %s was not judged: %s",
-                      text_of(plan, "folder"), text_of(plan, "message"));
+                      json_read_text(plan, "folder"),
+                      json_read_text(plan, "message"));
         return;
     }
-    row = trend_row(trend, trend->plans, key, text_of(plan, "scenario"),
+    row = trend_row(trend, trend->plans, key, json_read_text(plan, "scenario"),
                     signature);
     g_free(row->folder);
-    row->folder = g_strdup(text_of(plan, "folder"));
+    row->folder = g_strdup(json_read_text(plan, "folder"));
     cell = &row->cells[at];
     cell->tried = true;
     if (passes || cell->count > 0) {
         return;
     }
     cell->count = 1;
-    cell->message = g_strdup(text_of(plan, "message"));
+    cell->message = g_strdup(json_read_text(plan, "message"));
     if (differs) {
         g_autofree char *found =
-            g_utf8_make_valid(text_of(plan, "new_signature"), -1);
+            g_utf8_make_valid(json_read_text(plan, "new_signature"), -1);
 
         cell->other = found[0] != '\0' ? g_steal_pointer(&found)
                                        : signature_of_message(cell->message);
     }
-    cell->folder = g_build_filename(folder, text_of(plan, "run_folder"), NULL);
+    cell->folder =
+        g_build_filename(folder, json_read_text(plan, "run_folder"), NULL);
     if (subfolders_has(cell->folder, "run.json")) {
         cell->command = shell_word_replay_anywhere(cell->folder);
     } else {
         g_clear_pointer(&cell->folder, g_free);
-        cell->command = g_strdup(text_of(plan, "run"));
+        cell->command = g_strdup(json_read_text(plan, "run"));
     }
-}
-
-/* Returns "" if @object has no such text. */
-static const char *
-text_of(JsonObject *object, const char *name)
-{
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && json_node_get_value_type(node) == G_TYPE_STRING
-               ? json_node_get_string(node)
-               : "";
 }

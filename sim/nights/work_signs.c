@@ -7,6 +7,7 @@
 
 #include "sim/metrics/metrics.h"
 #include "sim/companion/companion.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 
 bool
@@ -51,11 +52,8 @@ work_signs_of_run(const RunFolder *folder, bool *halted)
     GPtrArray *signs = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *path = g_build_filename(folder->path, "run.json", NULL);
     g_autoptr(JsonParser) parser = json_text_load(path, NULL);
-    JsonNode *node =
-        parser != NULL
-            ? json_object_get_member(
-                  json_node_get_object(json_parser_get_root(parser)), "metrics")
-            : NULL;
+    JsonNode *node = json_read_member(
+        parser ? json_parser_get_root(parser) : NULL, "metrics");
     JsonObjectIter members;
     const char *name;
 

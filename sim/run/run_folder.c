@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <json-glib/json-glib.h>
 #include <string.h>
 
 #include "sim/protocols/external/external_companion.h"
@@ -14,6 +13,7 @@
 #include "sim/run/signature.h"
 #include "sim/run/stored_files.h"
 #include "sim/util/build_id.h"
+#include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
@@ -24,11 +24,11 @@ static const char *const verdicts[] = {"pass", "violated", "unknown"};
 static const char *const isolations[] = {"inline", "process"};
 
 static bool read_json(RunFolder *folder, const char *path, GError **error);
-static bool read_object(RunFolder *folder, JsonObject *object,
+static bool read_object(RunFolder *folder, JsonNode *object,
                         const char **missing);
-static bool read_bugs(RunFolder *folder, JsonObject *object);
-static void read_hashes(RunFolder *folder, JsonObject *object);
-static uint64_t hash_member(JsonObject *object, const char *name);
+static bool read_bugs(RunFolder *folder, JsonNode *object);
+static void read_hashes(RunFolder *folder, JsonNode *object);
+static uint64_t hash_member(JsonNode *object, const char *name);
 static bool find_code(RunFolder *folder, const Scenario *scenario,
                       const char *program, GError **error);
 static void find_group(RunFolder *folder, const Scenario *scenario,
@@ -39,14 +39,11 @@ static StoredCodePart part_for(const RunFolder *folder,
                                const Scenario *scenario, const char *file);
 static bool is_inside(const char *file, const char *folder,
                       StoredCodePart part);
-static void read_violation(RunFolder *folder, JsonObject *object);
-static bool text_member(JsonObject *object, const char *name,
-                        const char **text);
-static bool is_true(JsonObject *object, const char *name);
-static bool count_member(JsonObject *object, const char *name, uint64_t *value);
-static bool number_member(JsonObject *object, const char *name,
-                          uint64_t *value);
-static bool word_member(JsonObject *object, const char *name,
+static void read_violation(RunFolder *folder, JsonNode *object);
+static bool text_member(JsonNode *object, const char *name, const char **text);
+static bool count_member(JsonNode *object, const char *name, uint64_t *value);
+static bool number_member(JsonNode *object, const char *name, uint64_t *value);
+static bool word_member(JsonNode *object, const char *name,
                         const char *const *words, unsigned count,
                         unsigned *index);
 static bool has_file(const RunFolder *folder, const char *path, GError **error);
@@ -309,8 +306,7 @@ read_json(RunFolder *folder, const char *path, GError **error)
     if (parser == NULL) {
         return false;
     }
-    if (!read_object(folder, json_node_get_object(json_parser_get_root(parser)),
-                     &missing)) {
+    if (!read_object(folder, json_parser_get_root(parser), &missing)) {
         g_set_error(
             error, RUN_FOLDER_ERROR, 0,
             "%s: found no valid key \"%s\", expected the JSON object of a run",
@@ -322,7 +318,7 @@ read_json(RunFolder *folder, const char *path, GError **error)
 
 /* On an error, @missing is the invalid key. */
 static bool
-read_object(RunFolder *folder, JsonObject *object, const char **missing)
+read_object(RunFolder *folder, JsonNode *object, const char **missing)
 {
     const char *name, *digest, *build, *commit = "unknown", *changed = NULL;
     const char *unknown;
@@ -362,9 +358,9 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
     NEED("bugs", read_bugs(folder, object));
 #undef NEED
     read_hashes(folder, object);
-    folder->keep_going = is_true(object, "keep_going");
-    folder->unsteady = is_true(object, "unsteady");
-    folder->interrupted = is_true(object, "interrupted");
+    folder->keep_going = json_read_number(object, "keep_going");
+    folder->unsteady = json_read_number(object, "unsteady");
+    folder->interrupted = json_read_number(object, "interrupted");
     (void)count_member(object, "cut_ns", &folder->cut_at);
     text_member(object, "changed_file", &changed);
     folder->changed_file = g_strdup(changed);
@@ -377,32 +373,18 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
 }
 
 static bool
-read_bugs(RunFolder *folder, JsonObject *object)
+read_bugs(RunFolder *folder, JsonNode *object)
 {
-    JsonNode *node = json_object_get_member(object, "bugs");
-    JsonArray *array;
-    unsigned count;
+    JsonNode *node = json_read_member(object, "bugs");
 
-    if (node == NULL || !JSON_NODE_HOLDS_ARRAY(node)) {
-        return false;
-    }
-    array = json_node_get_array(node);
-    count = json_array_get_length(array);
-    folder->bugs = g_new0(char *, count + 1);
-    for (unsigned i = 0; i < count; i++) {
-        JsonNode *item = json_array_get_element(array, i);
-
-        if (json_node_get_value_type(item) != G_TYPE_STRING) {
-            return false;
-        }
-        folder->bugs[i] = g_strdup(json_node_get_string(item));
-    }
-    return true;
+    folder->bugs = json_read_texts(object, "bugs");
+    return node != NULL && JSON_NODE_HOLDS_ARRAY(node) &&
+           !g_strv_contains((const char *const *)folder->bugs, "");
 }
 
 /* Folders of older builds have no hashes. */
 static void
-read_hashes(RunFolder *folder, JsonObject *object)
+read_hashes(RunFolder *folder, JsonNode *object)
 {
     uint64_t scenario = hash_member(object, "scenario_hash");
     uint64_t plan = hash_member(object, "plan_hash");
@@ -420,50 +402,36 @@ read_hashes(RunFolder *folder, JsonObject *object)
 }
 
 static uint64_t
-hash_member(JsonObject *object, const char *name)
+hash_member(JsonNode *object, const char *name)
 {
-    const char *text;
-
-    return text_member(object, name, &text) ? g_ascii_strtoull(text, NULL, 16)
-                                            : 0;
+    return g_ascii_strtoull(json_read_text(object, name), NULL, 16);
 }
 
 static void
-read_violation(RunFolder *folder, JsonObject *object)
+read_violation(RunFolder *folder, JsonNode *object)
 {
-    JsonNode *node = json_object_get_member(object, "violations");
-    JsonArray *array;
-    JsonNode *first;
+    JsonNode *first = json_read_item(json_read_member(object, "violations"), 0);
     const char *check, *message, *role, *onset, *name;
     RunViolation violation = {0};
 
     folder->signature = g_strdup("");
     folder->onset = g_strdup("");
-    if (node == NULL || !JSON_NODE_HOLDS_ARRAY(node)) {
-        return;
-    }
-    array = json_node_get_array(node);
-    if (json_array_get_length(array) == 0) {
-        return;
-    }
-    first = json_array_get_element(array, 0);
-    if (JSON_NODE_HOLDS_OBJECT(first) &&
-        text_member(json_node_get_object(first), "check", &check) &&
-        text_member(json_node_get_object(first), "message", &message)) {
+    if (text_member(first, "check", &check) &&
+        text_member(first, "message", &message)) {
         char signature[SIGNATURE_SIZE];
         uint64_t id = 0;
 
-        count_member(json_node_get_object(first), "node", &id);
+        count_member(first, "node", &id);
         folder->node = id <= NODE_ID_MAX ? (NodeId)id : 0;
-        count_member(json_node_get_object(first), "at_ns", &folder->since);
+        count_member(first, "at_ns", &folder->since);
         folder->check = g_strdup(check);
         folder->message = g_strdup(message);
         g_strlcpy(violation.check, check, sizeof(violation.check));
         g_strlcpy(violation.message, message, sizeof(violation.message));
-        if (text_member(json_node_get_object(first), "role", &role)) {
+        if (text_member(first, "role", &role)) {
             g_strlcpy(violation.role, role, sizeof(violation.role));
         }
-        if (text_member(json_node_get_object(first), "name", &name)) {
+        if (text_member(first, "name", &name)) {
             g_strlcpy(violation.name, name, sizeof(violation.name));
         }
         signature_of_violation(&violation, signature);
@@ -474,9 +442,8 @@ read_violation(RunFolder *folder, JsonObject *object)
                 ? name
                 : signature);
         /* Folders of older builds don't have these. */
-        if (text_member(json_node_get_object(first), "onset", &onset) &&
-            count_member(json_node_get_object(first), "since_ns",
-                         &folder->since)) {
+        if (text_member(first, "onset", &onset) &&
+            count_member(first, "since_ns", &folder->since)) {
             g_free(folder->onset);
             folder->onset = g_strdup(onset);
         }
@@ -484,9 +451,9 @@ read_violation(RunFolder *folder, JsonObject *object)
 }
 
 static bool
-text_member(JsonObject *object, const char *name, const char **text)
+text_member(JsonNode *object, const char *name, const char **text)
 {
-    JsonNode *node = json_object_get_member(object, name);
+    JsonNode *node = json_read_member(object, name);
 
     if (node == NULL || json_node_get_value_type(node) != G_TYPE_STRING) {
         return false;
@@ -496,18 +463,9 @@ text_member(JsonObject *object, const char *name, const char **text)
 }
 
 static bool
-is_true(JsonObject *object, const char *name)
+count_member(JsonNode *object, const char *name, uint64_t *value)
 {
-    JsonNode *node = json_object_get_member(object, name);
-
-    return node != NULL && JSON_NODE_HOLDS_VALUE(node) &&
-           json_node_get_boolean(node);
-}
-
-static bool
-count_member(JsonObject *object, const char *name, uint64_t *value)
-{
-    JsonNode *node = json_object_get_member(object, name);
+    JsonNode *node = json_read_member(object, name);
 
     if (node == NULL || json_node_get_value_type(node) != G_TYPE_INT64 ||
         json_node_get_int(node) < 0) {
@@ -519,16 +477,14 @@ count_member(JsonObject *object, const char *name, uint64_t *value)
 
 /* Integers of 64 bits are strings in JSON. */
 static bool
-number_member(JsonObject *object, const char *name, uint64_t *value)
+number_member(JsonNode *object, const char *name, uint64_t *value)
 {
-    const char *text;
-
-    return text_member(object, name, &text) &&
-           g_ascii_string_to_unsigned(text, 10, 0, UINT64_MAX, value, NULL);
+    return g_ascii_string_to_unsigned(json_read_text(object, name), 10, 0,
+                                      UINT64_MAX, value, NULL);
 }
 
 static bool
-word_member(JsonObject *object, const char *name, const char *const *words,
+word_member(JsonNode *object, const char *name, const char *const *words,
             unsigned count, unsigned *index)
 {
     const char *text;

@@ -33,8 +33,7 @@ json_known(JsonBuilder *json, const KnownFailures *known,
     if (known == NULL) {
         return;
     }
-    json_builder_set_member_name(json, "known");
-    json_builder_begin_array(json);
+    json_text_array(json, "known");
     for (unsigned i = 0; i < known->count; i++) {
         if (result->known[i] != 0) {
             json_builder_add_string_value(json, known->entries[i].name);
@@ -57,9 +56,6 @@ run_json(const RunOptions *options, const RunResult *result)
 
     digest_text(result->digest, digest);
     json_builder_begin_object(json);
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
     MEMBER("scenario", string, result->name);
     MEMBER("scenario_path", string, path);
     MEMBER("seed", string, seed);
@@ -96,8 +92,7 @@ run_json(const RunOptions *options, const RunResult *result)
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);
     MEMBER("events", int, (gint64)result->events);
-    json_builder_set_member_name(json, "messages");
-    json_builder_begin_object(json);
+    json_text_object(json, "messages");
     MEMBER("sent", int, (gint64)result->sent);
     MEMBER("delivered", int, (gint64)result->delivered);
     MEMBER("dropped", int, (gint64)result->dropped);
@@ -116,8 +111,7 @@ run_json(const RunOptions *options, const RunResult *result)
     MEMBER("isolation", string,
            options->isolation == ENGINE_PROCESS ? "process" : "inline");
     MEMBER("workers", int, MAX(options->workers, 1));
-    json_builder_set_member_name(json, "metrics");
-    json_builder_begin_object(json);
+    json_text_object(json, "metrics");
     for (unsigned i = 0; i < result->metric_count; i++) {
         MEMBER(result->metrics[i].name, int, (gint64)result->metrics[i].value);
     }
@@ -168,8 +162,7 @@ json_lines(JsonBuilder *json, const char *name, const char *text)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
-    json_builder_set_member_name(json, name);
-    json_builder_begin_array(json);
+    json_text_array(json, name);
     for (unsigned i = 0; lines[i] != NULL; i++) {
         if (lines[i][0] != '\0') {
             g_autofree char *valid = g_utf8_make_valid(lines[i], -1);
@@ -185,15 +178,13 @@ json_hash(JsonBuilder *json, const char *name, uint64_t hash)
 {
     g_autofree char *text = g_strdup_printf("%016" PRIx64, hash);
 
-    json_builder_set_member_name(json, name);
-    json_builder_add_string_value(json, hash != 0 ? text : "");
+    MEMBER(name, string, hash != 0 ? text : "");
 }
 
 static void
 json_bugs(JsonBuilder *json, char **bugs)
 {
-    json_builder_set_member_name(json, "bugs");
-    json_builder_begin_array(json);
+    json_text_array(json, "bugs");
     for (unsigned i = 0; bugs != NULL && bugs[i] != NULL; i++) {
         json_builder_add_string_value(json, bugs[i]);
     }
@@ -206,8 +197,7 @@ json_refusals(JsonBuilder *json, const CommandRefusal *row)
     if (row->host == 0) {
         return;
     }
-    json_builder_set_member_name(json, "refusals");
-    json_builder_begin_array(json);
+    json_text_array(json, "refusals");
     for (; row->host != 0; row++) {
         json_builder_begin_object(json);
         MEMBER("kind", string, command_refusals_label(row));
@@ -312,8 +302,7 @@ json_faults(JsonBuilder *json, const RunResult *result)
         if (count->configured + count->drawn == 0) {
             continue;
         }
-        json_builder_set_member_name(json, fault_kind_name((FaultKind)kind));
-        json_builder_begin_object(json);
+        json_text_object(json, fault_kind_name((FaultKind)kind));
         MEMBER("configured", int, count->configured);
         MEMBER("drawn", int, count->drawn);
         MEMBER("applied", int, count->applied);
@@ -330,13 +319,11 @@ json_faults(JsonBuilder *json, const RunResult *result)
 static void
 json_rates(JsonBuilder *json, const Rates *rates)
 {
-    json_builder_set_member_name(json, "rates");
-    json_builder_begin_object(json);
+    json_text_object(json, "rates");
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         const RatesTally *tally = &rates->of[i];
 
-        json_builder_set_member_name(json, rates_name((RatesKind)i));
-        json_builder_begin_object(json);
+        json_text_object(json, rates_name((RatesKind)i));
         MEMBER("trials", int, (gint64)tally->trials);
         MEMBER("expected_ppb", int, tally->expected_ppb);
         MEMBER("observed", int, (gint64)tally->observed);
@@ -352,19 +339,16 @@ json_reached(JsonBuilder *json, const Reached *reached)
 {
     const ReachedRow *row;
 
-    json_builder_set_member_name(json, "sometimes");
-    json_builder_begin_object(json);
+    json_text_object(json, "sometimes");
     for (unsigned i = 0; (row = reached_sometimes(i)) != NULL; i++) {
         MEMBER(row->name, int, (gint64)reached->sometimes[i]);
     }
     json_builder_end_object(json);
-    json_builder_set_member_name(json, "buggify");
-    json_builder_begin_object(json);
+    json_text_object(json, "buggify");
     for (unsigned i = 0; (row = reached_buggify(i)) != NULL; i++) {
         MEMBER(row->name, int, (gint64)reached->buggify[i]);
     }
     json_builder_end_object(json);
-#undef MEMBER
 }
 
 /* Returns the command that repeats this run. */

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <json-glib/json-glib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/resource.h>
@@ -18,6 +17,7 @@
 #include "sim/scenario/catalogue.h"
 #include "sim/search/shrink.h"
 #include "sim/util/build_id.h"
+#include "sim/util/json_read.h"
 #include "sim/util/pool.h"
 #include "sim/util/scratch.h"
 
@@ -52,7 +52,7 @@ static bool find_scenarios(Measure *measure, GError **error);
 static bool open_file(Measure *measure, GError **error);
 static bool take_file(int file);
 static void read_lines(Measure *measure, char *text);
-static void read_line(Measure *measure, JsonObject *line);
+static void read_line(Measure *measure, JsonNode *line);
 static bool run_tries(Measure *measure, GError **error);
 static bool take(Measure *measure, const Answer *answer, GError **error);
 static bool append_line(const Measure *measure, const BugsTry *try,
@@ -170,43 +170,32 @@ read_lines(Measure *measure, char *text)
     g_auto(GStrv) lines = g_strsplit(text, "\n", 0);
 
     for (unsigned i = 0; lines[i] != NULL; i++) {
-        g_autoptr(JsonParser) parser = json_parser_new();
-        JsonNode *root;
+        g_autoptr(JsonNode) line = json_read_parse(lines[i]);
 
-        if (lines[i][0] != '{' ||
-            !json_parser_load_from_data(parser, lines[i], -1, NULL)) {
-            continue;
-        }
-        root = json_parser_get_root(parser);
-        if (root != NULL && JSON_NODE_HOLDS_OBJECT(root)) {
-            read_line(measure, json_node_get_object(root));
-        }
+        read_line(measure, line);
     }
 }
 
 static uint64_t
-number_of(JsonObject *line, const char *name)
+number_of(JsonNode *line, const char *name)
 {
-    return (uint64_t)json_object_get_int_member_with_default(line, name, 0);
+    return (uint64_t)json_read_number(line, name);
 }
 
 /* Reads a line if it was measured with the same options. */
 static void
-read_line(Measure *measure, JsonObject *line)
+read_line(Measure *measure, JsonNode *line)
 {
     const BugsMeasureOptions *options = measure->options;
-    const char *name =
-        json_object_get_string_member_with_default(line, "bug", "");
-    const char *build =
-        json_object_get_string_member_with_default(line, "build", "");
+    const char *name = json_read_text(line, "bug");
+    const char *build = json_read_text(line, "build");
     BugsTry try = {.bug = bugs_find(name),
                    .number = (unsigned)number_of(line, "try"),
-                   .found = json_object_get_boolean_member_with_default(
-                       line, "found", FALSE),
+                   .found = json_read_number(line, "found"),
                    .seeds = number_of(line, "seeds"),
                    .seed = number_of(line, "seed"),
                    .cpu_ns = number_of(line, "cpu_ns"),
-                   .shrunk = json_object_has_member(line, "faults"),
+                   .shrunk = json_read_member(line, "faults") != NULL,
                    .faults_before = (unsigned)number_of(line, "faults_before"),
                    .faults = (unsigned)number_of(line, "faults"),
                    .nodes = (unsigned)number_of(line, "nodes"),
@@ -223,9 +212,7 @@ read_line(Measure *measure, JsonObject *line)
     }
     at = (size_t)place * options->tries + try.number - 1;
     if (!measure->have[at]) {
-        g_strlcpy(try.check,
-                  json_object_get_string_member_with_default(line, "check", ""),
-                  sizeof(try.check));
+        g_strlcpy(try.check, json_read_text(line, "check"), sizeof(try.check));
         g_array_append_val(measure->tries, try);
         measure->have[at] = true;
     }

@@ -201,10 +201,6 @@ append_share(GString *out, const OddsShare *share)
                            share->interval.high);
 }
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 char *
 failure_odds_json(const OddsResult *result)
 {
@@ -252,8 +248,7 @@ failure_odds_json(const OddsResult *result)
 static void
 json_points(JsonBuilder *json, const OddsResult *result)
 {
-    json_builder_set_member_name(json, "points");
-    json_builder_begin_array(json);
+    json_text_array(json, "points");
     for (unsigned i = 0; i < result->points->len; i++) {
         const OddsPoint *point = &g_array_index(result->points, OddsPoint, i);
         g_autofree char *failing = plan_name(point->at, true);
@@ -276,8 +271,7 @@ json_points(JsonBuilder *json, const OddsResult *result)
 static void
 json_faults(JsonBuilder *json, const OddsResult *result)
 {
-    json_builder_set_member_name(json, "faults");
-    json_builder_begin_array(json);
+    json_text_array(json, "faults");
     for (unsigned i = 0; i < result->faults->len; i++) {
         const OddsFault *fault = &g_array_index(result->faults, OddsFault, i);
 
@@ -297,8 +291,7 @@ json_faults(JsonBuilder *json, const OddsResult *result)
 static void
 json_share(JsonBuilder *json, const char *name, const OddsShare *share)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_object(json);
+    json_text_object(json, name);
     MEMBER("futures", int, share->futures);
     MEMBER("alike", int, share->alike);
     MEMBER("other", int, share->other);

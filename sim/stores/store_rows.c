@@ -26,35 +26,30 @@ struct StoreRows {
 };
 
 /* An ISO time, or a number that begins with the seconds since 1970. */
-static GRegex *
-times_new(SimTime date)
-{
-    int64_t now = (int64_t)(date / SIM_S);
-    g_autoptr(GString) text = g_string_new(
-        "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}"
-        "(?::[0-9]{2}(?:[.][0-9]+)?)?(?:Z|[-+][0-9]{2}(?::?[0-9]{2})?)?|"
-        "(?<![0-9])20[0-9]{2}[01][0-9][0-3][0-9]T?[0-2][0-9]{5}(?![0-9])|"
-        "(?<![0-9A-Za-z])(?:");
-
-    for (int64_t i = (now - NEAR_S) / STEP_S; i * STEP_S < now + NEAR_S; i++) {
-        g_string_append_printf(text, "%03d|", (int)i);
-    }
-    g_string_append(g_string_truncate(text, text->len - 1),
-                    ")[0-9]{7}(?:[0-9]{3}){0,3}(?:[.][0-9]+)?(?![0-9A-Za-z])");
-    return g_regex_new(text->str, G_REGEX_RAW, 0, NULL);
-}
-
 const GRegex *
 store_rows_times(SimTime date)
 {
     static GRegex *times;
     static SimTime made_for;
+    int64_t now = (int64_t)(date / SIM_S);
+    g_autoptr(GString) text = NULL;
 
-    if (times == NULL || made_for != date) {
-        g_clear_pointer(&times, g_regex_unref);
-        times = times_new(made_for = date);
+    if (times != NULL && made_for == date) {
+        return times;
     }
-    return times;
+    text = g_string_new(
+        "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}"
+        "(?::[0-9]{2}(?:[.][0-9]+)?)?(?:Z|[-+][0-9]{2}(?::?[0-9]{2})?)?|"
+        "(?<![0-9])20[0-9]{2}[01][0-9][0-3][0-9]T?[0-2][0-9]{5}(?![0-9])|"
+        "(?<![0-9A-Za-z])(?:");
+    for (int64_t i = (now - NEAR_S) / STEP_S; i * STEP_S < now + NEAR_S; i++) {
+        g_string_append_printf(text, "%03d|", (int)i);
+    }
+    g_string_append(g_string_truncate(text, text->len - 1),
+                    ")[0-9]{7}(?:[0-9]{3}){0,3}(?:[.][0-9]+)?(?![0-9A-Za-z])");
+    g_clear_pointer(&times, g_regex_unref);
+    made_for = date;
+    return times = g_regex_new(text->str, G_REGEX_RAW, 0, NULL);
 }
 
 static gboolean

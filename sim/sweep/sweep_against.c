@@ -4,11 +4,12 @@
 #include "sim/sweep/sweep_against.h"
 
 #include <inttypes.h>
-#include <json-glib/json-glib.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+
+#include "sim/util/json_read.h"
 
 #define OTHER_ERROR (g_quark_from_static_string("seedbed-sweep"))
 
@@ -16,12 +17,10 @@ static GPtrArray *arguments(const SweepOptions *options, const SweepUnit *unit,
                             const char *out);
 static void die_with_parent(void *data);
 static bool read_row(const char *json, ResultsRow *row);
-static void read_violation(JsonObject *object, ResultsRow *row);
-static void read_metrics(JsonObject *object, ResultsRow *row);
-static void read_faults(JsonObject *object, ResultsRow *row);
-static uint64_t number(JsonObject *object, const char *name);
-static const char *word(JsonObject *object, const char *name);
-static JsonObject *part(JsonObject *object, const char *name);
+static void read_violation(JsonNode *object, ResultsRow *row);
+static void read_metrics(JsonNode *object, ResultsRow *row);
+static void read_faults(JsonNode *object, ResultsRow *row);
+static uint64_t number(JsonNode *object, const char *name);
 
 int
 sweep_other_run(const SweepOptions *options, const SweepUnit *unit,
@@ -140,64 +139,54 @@ arguments(const SweepOptions *options, const SweepUnit *unit, const char *out)
 static bool
 read_row(const char *json, ResultsRow *row)
 {
-    g_autoptr(JsonNode) root = json_from_string(json, NULL);
-    JsonObject *object;
-    const char *verdict;
+    g_autoptr(JsonNode) object = json_read_parse(json);
+    const char *verdict = json_read_text(object, "verdict");
 
-    if (root == NULL || !JSON_NODE_HOLDS_OBJECT(root)) {
-        return false;
-    }
-    object = json_node_get_object(root);
-    verdict = word(object, "verdict");
     while (row->verdict < RESULTS_ERROR &&
            strcmp(verdict, results_verdict_text(row->verdict)) != 0) {
         row->verdict++;
     }
     row->events = number(object, "events");
-    row->sent = number(part(object, "messages"), "sent");
-    row->delivered = number(part(object, "messages"), "delivered");
-    row->dropped = number(part(object, "messages"), "dropped");
+    row->sent = number(json_read_member(object, "messages"), "sent");
+    row->delivered = number(json_read_member(object, "messages"), "delivered");
+    row->dropped = number(json_read_member(object, "messages"), "dropped");
     row->virtual_ns = (SimTime)number(object, "virtual_ns");
     row->wall_ns = number(object, "wall_ns");
     read_violation(object, row);
-    read_metrics(part(object, "metrics"), row);
-    read_faults(part(object, "faults"), row);
+    read_metrics(json_read_member(object, "metrics"), row);
+    read_faults(json_read_member(object, "faults"), row);
     return row->verdict < RESULTS_ERROR &&
-           digest_parse(word(object, "digest"), &row->digest);
+           digest_parse(json_read_text(object, "digest"), &row->digest);
 }
 
 static void
-read_violation(JsonObject *object, ResultsRow *row)
+read_violation(JsonNode *object, ResultsRow *row)
 {
-    JsonNode *list = json_object_get_member(object, "violations");
-    JsonArray *items = list != NULL && JSON_NODE_HOLDS_ARRAY(list)
-                           ? json_node_get_array(list)
-                           : NULL;
-    JsonNode *first;
-    JsonObject *found;
+    JsonNode *list = json_read_member(object, "violations");
+    JsonNode *found = json_read_item(list, 0);
 
-    row->violation_count = items != NULL ? json_array_get_length(items) : 0;
-    if (row->violation_count == 0) {
+    if (found == NULL) {
         return;
     }
-    first = json_array_get_element(items, 0);
-    found = JSON_NODE_HOLDS_OBJECT(first) ? json_node_get_object(first) : NULL;
+    row->violation_count = json_array_get_length(json_node_get_array(list));
     row->violation.at = (SimTime)number(found, "at_ns");
     row->violation.node = (NodeId)number(found, "node");
-    g_strlcpy(row->violation.check, word(found, "check"),
+    g_strlcpy(row->violation.check, json_read_text(found, "check"),
               sizeof(row->violation.check));
-    g_strlcpy(row->violation.message, word(found, "message"),
+    g_strlcpy(row->violation.message, json_read_text(found, "message"),
               sizeof(row->violation.message));
-    g_strlcpy(row->violation.role, word(found, "role"),
+    g_strlcpy(row->violation.role, json_read_text(found, "role"),
               sizeof(row->violation.role));
     signature_of_violation(&row->violation, row->signature);
 }
 
 static void
-read_metrics(JsonObject *object, ResultsRow *row)
+read_metrics(JsonNode *object, ResultsRow *row)
 {
     g_autoptr(GList) names =
-        object != NULL ? json_object_get_members(object) : NULL;
+        object != NULL && JSON_NODE_HOLDS_OBJECT(object)
+            ? json_object_get_members(json_node_get_object(object))
+            : NULL;
 
     for (GList *name = names;
          name != NULL && row->metric_count < RUN_METRICS_MAX;
@@ -209,10 +198,11 @@ read_metrics(JsonObject *object, ResultsRow *row)
 }
 
 static void
-read_faults(JsonObject *object, ResultsRow *row)
+read_faults(JsonNode *object, ResultsRow *row)
 {
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
-        JsonObject *count = part(object, fault_kind_name((FaultKind)kind));
+        JsonNode *count =
+            json_read_member(object, fault_kind_name((FaultKind)kind));
 
         row->faults[kind] =
             (WorldCount){.configured = (unsigned)number(count, "configured"),
@@ -224,31 +214,9 @@ read_faults(JsonObject *object, ResultsRow *row)
     }
 }
 
-/* Returns a number, or 0 if the other build does not have this key. The
- * functions below return "" or nothing. */
+/* Returns a number, or 0 if the other build does not have this key. */
 static uint64_t
-number(JsonObject *object, const char *name)
+number(JsonNode *object, const char *name)
 {
-    return object != NULL ? (uint64_t)json_object_get_int_member_with_default(
-                                object, name, 0)
-                          : 0;
-}
-
-static const char *
-word(JsonObject *object, const char *name)
-{
-    return object != NULL
-               ? json_object_get_string_member_with_default(object, name, "")
-               : "";
-}
-
-static JsonObject *
-part(JsonObject *object, const char *name)
-{
-    JsonNode *node =
-        object != NULL ? json_object_get_member(object, name) : NULL;
-
-    return node != NULL && JSON_NODE_HOLDS_OBJECT(node)
-               ? json_node_get_object(node)
-               : NULL;
+    return (uint64_t)json_read_number(object, name);
 }

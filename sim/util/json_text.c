@@ -96,13 +96,11 @@ json_text_member(JsonBuilder *json, const char *name, const char *text)
 {
     g_autofree char *valid = g_utf8_make_valid(text != NULL ? text : "", -1);
 
-    json_builder_set_member_name(json, name);
-    json_builder_add_string_value(json, valid);
+    MEMBER(name, string, valid);
 }
 
 void
 json_text_number(JsonBuilder *json, const char *name, gint64 number)
 {
-    json_builder_add_int_value(json_builder_set_member_name(json, name),
-                               number);
+    MEMBER(name, int, number);
 }

@@ -12,6 +12,16 @@ char *json_text(JsonBuilder *json);
  * are replaced, and NULL becomes "". */
 void json_text_member(JsonBuilder *json, const char *name, const char *text);
 void json_text_number(JsonBuilder *json, const char *name, gint64 number);
+/* Adds a member to the caller's variable `json`. @kind is a type of JSON-GLib,
+ * such as int or boolean. */
+#define MEMBER(name, kind, value)                                              \
+    json_builder_add_##kind##_value(json_builder_set_member_name(json, name),  \
+                                    value)
+/* These open an array or an object as the member @name. */
+#define json_text_array(json, name)                                            \
+    json_builder_begin_array(json_builder_set_member_name(json, name))
+#define json_text_object(json, name)                                           \
+    json_builder_begin_object(json_builder_set_member_name(json, name))
 /* Reads a file with one JSON object. The caller owns the parser, whose root is
  * that object. On an error, returns NULL and sets @error to one line. */
 JsonParser *json_text_load(const char *path, GError **error);

@@ -146,8 +146,7 @@ list_table_add_json(JsonBuilder *json, const Subject *subject)
         if (i % columns == 0) {
             json_builder_begin_object(json);
         }
-        json_builder_set_member_name(json, subject->columns[i % columns]);
-        json_builder_add_string_value(json, table.cells->pdata[i]);
+        MEMBER(subject->columns[i % columns], string, table.cells->pdata[i]);
         if (i % columns + 1 == columns) {
             json_builder_end_object(json);
         }

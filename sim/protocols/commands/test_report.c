@@ -136,13 +136,6 @@ test_report_join(TestReport *report, const TestReport *printed)
     report->says_some = printed->says_some;
 }
 
-static void
-add_number(JsonBuilder *json, const char *name, uint64_t value)
-{
-    json_builder_add_int_value(json_builder_set_member_name(json, name),
-                               (gint64)value);
-}
-
 void
 test_report_write(const TestCase *one, NodeId client, GString *out)
 {
@@ -151,18 +144,18 @@ test_report_write(const TestCase *one, NodeId client, GString *out)
     g_autoptr(JsonNode) root = NULL;
     g_autofree char *line = NULL;
 
-    add_number(json, "client", client);
+    json_text_number(json, "client", (gint64)client);
     json_text_member(json, "name", one->name);
     json_text_member(json, "outcome",
                      one->tolerated ? "tolerated" : outcomes[one->outcome]);
-    add_number(json, "begin_ns", one->began);
-    add_number(json, "end_ns", one->ended);
+    json_text_number(json, "begin_ns", (gint64)one->began);
+    json_text_number(json, "end_ns", (gint64)one->ended);
     json_text_member(json, "message", one->message);
     if (one->reason != NULL) {
         json_text_member(json, "reason", one->reason);
     }
     if (one->fault != 0) {
-        add_number(json, "fault", one->fault);
+        json_text_number(json, "fault", (gint64)one->fault);
     }
     root = json_builder_get_root(json_builder_end_object(json));
     line = json_to_string(root, FALSE);

@@ -238,8 +238,7 @@ conditions_print(FILE *stream, const GArray *differences, unsigned indent)
 void
 conditions_json(JsonBuilder *json, const char *name, const GArray *differences)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_array(json);
+    json_text_array(json, name);
     for (unsigned i = 0; i < differences->len; i++) {
         const ConditionsDifference *difference =
             &g_array_index(differences, ConditionsDifference, i);

@@ -6,6 +6,7 @@
 
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/database/sweep_conditions.h"
+#include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
 
 #define SHOWN             4u
@@ -14,10 +15,6 @@
 #define FAR_APART 1000u
 /* Begins another line of the same subject. */
 #define MORE "\n              "
-
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
 
 static void print_overlap(FILE *stream, const Merge *merge);
 static void print_gaps(FILE *stream, const Merge *merge);
@@ -357,11 +354,9 @@ merge_print_json(JsonBuilder *json, const Merge *merge)
     g_autoptr(GPtrArray) shards = shard_texts(merge);
     g_autoptr(GPtrArray) gaps = gap_texts(merge);
 
-    json_builder_set_member_name(json, "merge");
-    json_builder_begin_object(json);
+    json_text_object(json, "merge");
     MEMBER("complete", boolean, merge_is_complete(merge));
-    json_builder_set_member_name(json, "parts");
-    json_builder_begin_array(json);
+    json_text_array(json, "parts");
     for (unsigned i = 0; i < merge->parts->len; i++) {
         const MergePart *part = merge->parts->pdata[i];
         g_autoptr(GArray) differences = differences_of(merge, part);
@@ -392,8 +387,7 @@ merge_print_json(JsonBuilder *json, const Merge *merge)
 static void
 add_texts(JsonBuilder *json, const char *name, const GPtrArray *texts)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_array(json);
+    json_text_array(json, name);
     for (unsigned i = 0; i < texts->len; i++) {
         json_builder_add_string_value(json, texts->pdata[i]);
     }

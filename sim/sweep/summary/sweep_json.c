@@ -13,10 +13,6 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 
-#define MEMBER(name, kind, value)                                              \
-    json_builder_set_member_name(json, name);                                  \
-    json_builder_add_##kind##_value(json, value)
-
 static void add_verdict(JsonBuilder *json, const SweepSummary *summary);
 static void add_groups(JsonBuilder *json, const SweepSummary *summary);
 static void add_group(JsonBuilder *json, const SweepSummary *summary,
@@ -71,8 +67,7 @@ sweep_summary_json(const SweepSummary *summary)
     add_reached(json, "sometimes", summary->reached[RESULTS_SOMETIMES]);
     add_reached(json, "buggify", summary->reached[RESULTS_BUGGIFY]);
     add_variants(json, summary);
-    json_builder_set_member_name(json, "rechecks");
-    json_builder_begin_object(json);
+    json_text_object(json, "rechecks");
     MEMBER("runs", int, (gint64)summary->rechecked);
     MEMBER("by_process", int, (gint64)summary->rechecked_by_process);
     MEMBER("differing", int, (gint64)summary->rechecked_odd);
@@ -109,8 +104,7 @@ add_verdict(JsonBuilder *json, const SweepSummary *summary)
     if (summary->doubt != NULL) {
         MEMBER("doubt", string, summary->doubt);
     }
-    json_builder_set_member_name(json, "verdicts");
-    json_builder_begin_object(json);
+    json_text_object(json, "verdicts");
     for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {
         MEMBER(results_verdict_text((ResultsVerdict)i), int,
                (gint64)summary->counts[i]);
@@ -125,8 +119,7 @@ add_verdict(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_groups(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "failures");
-    json_builder_begin_array(json);
+    json_text_array(json, "failures");
     for (unsigned i = 0; i < summary->groups->len; i++) {
         add_group(json, summary, i);
     }
@@ -134,14 +127,12 @@ add_groups(JsonBuilder *json, const SweepSummary *summary)
     if (summary->since != NULL) {
         MEMBER("since", string, summary->since->path);
         conditions_json(json, "differences", summary->differences);
-        json_builder_set_member_name(json, "resolved");
-        json_builder_begin_array(json);
+        json_text_array(json, "resolved");
         for (unsigned i = 0; i < summary->resolved->len; i++) {
             json_builder_add_string_value(json, summary->resolved->pdata[i]);
         }
         json_builder_end_array(json);
-        json_builder_set_member_name(json, "missed_probability");
-        json_builder_begin_object(json);
+        json_text_object(json, "missed_probability");
         for (unsigned i = 0; i < summary->resolved->len; i++) {
             MEMBER(summary->resolved->pdata[i], double,
                    g_array_index(summary->missed, double, i));
@@ -196,8 +187,7 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
 static void
 add_unknowns(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "unknown");
-    json_builder_begin_array(json);
+    json_text_array(json, "unknown");
     for (unsigned i = 0; i < summary->unknowns->len; i++) {
         const ResultsUnknown *one =
             &g_array_index(summary->unknowns, ResultsUnknown, i);
@@ -219,16 +209,14 @@ add_unknowns(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_faults(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "faults");
-    json_builder_begin_object(json);
+    json_text_object(json, "faults");
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
         const ResultsFault *fault = &summary->faults[kind];
 
         if (fault->configured + fault->drawn == 0) {
             continue;
         }
-        json_builder_set_member_name(json, fault_kind_name((FaultKind)kind));
-        json_builder_begin_object(json);
+        json_text_object(json, fault_kind_name((FaultKind)kind));
         MEMBER("configured", int, (gint64)fault->configured);
         MEMBER("drawn", int, (gint64)fault->drawn);
         MEMBER("applied", int, (gint64)fault->applied);
@@ -244,8 +232,7 @@ add_faults(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_criteria(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "criteria");
-    json_builder_begin_array(json);
+    json_text_array(json, "criteria");
     for (unsigned i = 0; i < summary->criteria->len; i++) {
         const ResultsCriterion *one =
             &g_array_index(summary->criteria, ResultsCriterion, i);
@@ -266,8 +253,7 @@ add_criteria(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_properties(JsonBuilder *json, const GArray *properties)
 {
-    json_builder_set_member_name(json, "properties");
-    json_builder_begin_array(json);
+    json_text_array(json, "properties");
     for (unsigned i = 0; i < properties->len; i++) {
         const Property *one = &g_array_index(properties, Property, i);
 
@@ -287,8 +273,7 @@ add_properties(JsonBuilder *json, const GArray *properties)
 static void
 add_idle(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "not_judged");
-    json_builder_begin_array(json);
+    json_text_array(json, "not_judged");
     for (unsigned i = 0; i < summary->idle->len; i++) {
         const ResultsIdle *idle = &g_array_index(summary->idle, ResultsIdle, i);
 
@@ -303,16 +288,14 @@ add_idle(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_rates(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "rates");
-    json_builder_begin_object(json);
+    json_text_object(json, "rates");
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         const ResultsRate *rate = &summary->rates[i];
 
         if (rate->trials == 0) {
             continue;
         }
-        json_builder_set_member_name(json, rates_name((RatesKind)i));
-        json_builder_begin_object(json);
+        json_text_object(json, rates_name((RatesKind)i));
         MEMBER("trials", int, (gint64)rate->trials);
         MEMBER("expected", double, rate->expected);
         MEMBER("observed", int, (gint64)rate->observed);
@@ -331,8 +314,7 @@ add_coverage(JsonBuilder *json, const SweepSummary *summary)
     const ResultsCoverage *coverage = &summary->coverage;
     CoverageChance chance = coverage_chance(coverage->runs, coverage->lonely);
 
-    json_builder_set_member_name(json, "coverage");
-    json_builder_begin_object(json);
+    json_text_object(json, "coverage");
     MEMBER("states", int, (gint64)coverage->states);
     MEMBER("program_visible", boolean, coverage->visible);
     MEMBER("runs_with_a_lonely_state", int, (gint64)coverage->lonely);
@@ -344,13 +326,11 @@ add_coverage(JsonBuilder *json, const SweepSummary *summary)
 static void
 add_reached(JsonBuilder *json, const char *name, const GArray *list)
 {
-    json_builder_set_member_name(json, name);
-    json_builder_begin_object(json);
+    json_text_object(json, name);
     for (unsigned i = 0; i < list->len; i++) {
         const SweepReached *row = &g_array_index(list, SweepReached, i);
 
-        json_builder_set_member_name(json, row->name);
-        json_builder_begin_object(json);
+        json_text_object(json, row->name);
         MEMBER("runs", int, (gint64)row->sum.runs);
         MEMBER("times", int, (gint64)row->sum.times);
         json_builder_end_object(json);
@@ -361,8 +341,7 @@ add_reached(JsonBuilder *json, const char *name, const GArray *list)
 static void
 add_variants(JsonBuilder *json, const SweepSummary *summary)
 {
-    json_builder_set_member_name(json, "variants");
-    json_builder_begin_array(json);
+    json_text_array(json, "variants");
     for (unsigned i = 0; i < summary->variants->len; i++) {
         const SweepCompareVariant *item =
             &g_array_index(summary->variants, SweepCompareVariant, i);
@@ -415,21 +394,18 @@ add_builds(JsonBuilder *json, const SweepSummary *summary)
     g_autoptr(GArray) differences =
         sweep_conditions_builds(summary->conditions);
 
-    json_builder_set_member_name(json, "against");
-    json_builder_begin_object(json);
+    json_text_object(json, "against");
     conditions_json(json, "differences", differences);
     MEMBER("pairs", int, (gint64)builds->pairs);
     MEMBER("same_digest", int, (gint64)builds->same_digest);
     MEMBER("failed_with_b_only", int, (gint64)builds->broken);
     MEMBER("failed_with_a_only", int, (gint64)builds->fixed);
-    json_builder_set_member_name(json, "metrics");
-    json_builder_begin_object(json);
+    json_text_object(json, "metrics");
     for (unsigned i = 0; i < builds->metrics->len; i++) {
         const SweepCompareMetric *metric =
             &g_array_index(builds->metrics, SweepCompareMetric, i);
 
-        json_builder_set_member_name(json, metric->name);
-        json_builder_begin_object(json);
+        json_text_object(json, metric->name);
         add_mean(json, "mean_a", metric->mean_a);
         add_mean(json, "mean_b", metric->mean_b);
         if (metric->never_a + metric->never_b > 0) {

@@ -95,8 +95,7 @@ sweep_known_json(JsonBuilder *json, const SweepSummary *summary)
     if (summary->without_faults[0] != NULL) {
         json_text_member(json, "without_faults", summary->without_faults[0]);
     }
-    json_builder_set_member_name(json, "known");
-    json_builder_begin_array(json);
+    json_text_array(json, "known");
     for (unsigned i = 0; i < summary->known->len; i++) {
         const ResultsKnown *one =
             &g_array_index(summary->known, ResultsKnown, i);
@@ -104,8 +103,7 @@ sweep_known_json(JsonBuilder *json, const SweepSummary *summary)
         json_builder_begin_object(json);
         json_text_member(json, "name", one->name);
         json_text_member(json, "reason", one->reason);
-        json_builder_set_member_name(json, "count");
-        json_builder_add_int_value(json, (gint64)one->runs);
+        MEMBER("count", int, (gint64)one->runs);
         json_builder_end_object(json);
     }
     json_builder_end_array(json);
