@@ -184,7 +184,7 @@ is_class(JsonNode *symptom, const char *classes)
     return reader_is_among(json_read_text(symptom, "class"), classes);
 }
 
-/* The 5xx of a race may have the kind of a worse symptom at its route. */
+/* Returns true for a 5xx that only a race causes. */
 static bool
 is_5xx(JsonNode *symptom)
 {
@@ -194,10 +194,9 @@ is_5xx(JsonNode *symptom)
 static bool
 has_kind(const Retest *self, JsonNode *old, JsonNode *symptom)
 {
-    return is_5xx(old) == is_5xx(symptom) &&
-           (has(symptom, "kind", json_read_text(old, "kind")) ||
-            (json_read_number(self->record, "older") &&
-             lists(symptom, "was", json_read_text(old, "kind"))));
+    return has(symptom, "kind", json_read_text(old, "kind")) ||
+           (json_read_number(self->record, "older") &&
+            lists(symptom, "was", json_read_text(old, "kind")));
 }
 
 /* Returns true if @symptom is the harm of @old to some of its tables. */
@@ -205,8 +204,8 @@ static bool
 is_within(JsonNode *old, JsonNode *symptom)
 {
     g_auto(GStrv) tables = json_read_texts(symptom, "tables");
-    bool within = *tables != NULL && is_5xx(old) == is_5xx(symptom) &&
-                  has(old, "class", json_read_text(symptom, "class"));
+    bool within =
+        *tables != NULL && has(old, "class", json_read_text(symptom, "class"));
 
     for (char **table = tables; *table != NULL; table++) {
         within &= lists(old, "tables", *table);
@@ -278,7 +277,7 @@ past_of(const Retest *self, const Try *try, JsonNode *old, Nearness nearness,
             if (json_read_number(one, "own") &&
                 !(is_within(one, symptom) && is_beside(self, symptom))) {
                 past.own |= has_kind(self, one, symptom) &&
-                            (!is_5xx(one) || is_5xx(self->finding));
+                            (!is_5xx(symptom) || is_5xx(self->finding));
             } else if (has_kind(self, one, symptom) ||
                        is_within(one, symptom)) {
                 past.here |=
@@ -352,8 +351,7 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
 
     if (excuse != NULL) {
         mention(again, excuse,
-                past.own || is_5xx(symptom) ? json_read_text(symptom, "what")
-                                            : kind);
+                past.own ? json_read_text(symptom, "what") : kind);
         if (g_str_equal(excuse, "accepted")) {
             if ((nearness == CHANGED ||
                  is_own(old_try(old, try->fault->name))) &&

@@ -8,7 +8,7 @@
 #include "sim/util/json_read.h"
 
 static const char of_database[] = RESULTS_SYMPTOMS
-    ", owned AS (SELECT request, fault, kind, class, part, tables, finding IN"
+    ", owned AS (SELECT request, fault, kind, class, tables, finding IN"
     "  (SELECT finding FROM kinds WHERE kind = ?1) AS mine, entry,"
     "  (request, fault, ?1) IN (SELECT request, fault, kind FROM examples)"
     "  AS shown FROM symptoms)"
@@ -25,7 +25,7 @@ static const char of_database[] = RESULTS_SYMPTOMS
     "0),"
     "    'tries', (SELECT json_group_object(fault, (SELECT json_group_array("
     "        json_object('kind', kind, 'class', class, 'tables', json(tables),"
-    "          'part', part, 'own', mine AND entry = 0, 'shown', shown))"
+    "          'own', mine AND entry = 0, 'shown', shown))"
     "        FROM owned WHERE request = try.request AND fault = try.fault))"
     "      FROM request_tries AS try WHERE request = requests.request"
     "      AND outcome NOT IN ('missed', 'error', 'unconfirmed')))) FROM "

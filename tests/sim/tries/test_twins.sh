@@ -84,7 +84,10 @@ for case in 1:narrow 1:lease9000 0:lease900000 0:atomic; do
     expect "${case%:*}" "$seedbed" retest hook/findings/* -j1
 done
 
-for case in 1:narrow 1:nap 1:jitter 1:lease1000 0:lease5000 1:hang 2:unchecked 0:lock 0:index 0:atomic 2:nothing 2:serial; do
+fix index
+expect 0 "$seedbed" retest out/findings/* -j1
+says 'another finding: twins: 5xx at POST /teams'
+for case in 1:narrow 1:nap 1:jitter 1:lease1000 0:lease5000 1:hang 2:unchecked 0:lock 0:atomic 2:nothing 2:serial; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest out/findings/* -j1
 done
