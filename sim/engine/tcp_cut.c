@@ -26,7 +26,9 @@ tcp_cut(Cell *caller, LinkId link, const Fault *fault)
 {
     Cell *service = caller->world->cells[link_peer(link)];
     StreamEnd *near = tcp_find(caller, link), *far;
-    FaultKind kind = fault->kind;
+    FaultKind kind =
+        fault->kind == FAULT_REQUEST_OUTAGE ? FAULT_REQUEST_503 : fault->kind;
+    g_autofree char *response = g_uri_unescape_string(fault->send, NULL);
 
     g_assert(fault_kind_is(kind, FAULT_REQUEST) && fault->number != 0);
     if (near == NULL || near->flow == NULL || near->flow->cut_by != 0) {
@@ -51,8 +53,10 @@ tcp_cut(Cell *caller, LinkId link, const Fault *fault)
     }
     if (kind == FAULT_REQUEST_503) {
         forge(caller, near,
-              "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n"
-              "Content-Length: 0\r\n\r\n",
+              response && *response
+                  ? response
+                  : "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n"
+                    "Content-Length: 0\r\n\r\n",
               caller->now + 1);
     }
     if (kind == FAULT_REQUEST_503 || kind == FAULT_REQUEST_CLOSE) {

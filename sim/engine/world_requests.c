@@ -145,7 +145,9 @@ on_news(void *data, ExchangeNews news, Exchange *exchange)
                    is_awaited(world, active, exchange)) {
             world->point_at = at;
             world_continue_line(world, i, at);
-        } else if (news == EXCHANGE_CONNECTS && active->in_force &&
+        } else if (news == (active->fault->send ? EXCHANGE_ASKS
+                                                : EXCHANGE_CONNECTS) &&
+                   active->in_force &&
                    active->fault->kind == FAULT_REQUEST_OUTAGE &&
                    exchange->caller == active->reached_by &&
                    is_same_service(world, exchange->service,
@@ -217,7 +219,20 @@ world_requests_apply(World *world, Active *active)
         active->mattered |= tcp_cut(caller, exchange->link, active->fault);
         return;
     }
-    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+    for (unsigned i = exchange->number;
+         active->fault->send && i < world_requests_all(world)->len; i++) {
+        Exchange *one = world_requests_all(world)->pdata[i];
+
+        if (one->end == EXCHANGE_WAITS && one->caller == caller->id &&
+            is_same_service(world, one->service, exchange->service) &&
+            g_str_equal(one->protocol, reader_http.name) &&
+            tcp_cut(caller, one->link, active->fault)) {
+            one->fault = FAULT_REQUEST_503;
+            active->mattered = one->fault_before = true;
+        }
+    }
+    for (NodeId id = 1; !active->fault->send && id <= world->shared->host_count;
+         id++) {
         if (is_same_service(world, id, exchange->service)) {
             active->mattered |= tcp_reset_all(caller, id);
             (void)tcp_reset_all(world->shared->cells[id], caller->id);

@@ -5,7 +5,7 @@
 
 #include "sim/scenario/scenario_read.h"
 
-#define SCENARIO_EXPERIMENTS 8u
+#define SCENARIO_EXPERIMENTS 10u
 
 /* In the order of TryMethod, and then "default". */
 extern const char *const scenario_experiments_names[SCENARIO_EXPERIMENTS + 1];

@@ -27,6 +27,8 @@ static const char *const faults[][2] = {
      "The service acts; then the caller is killed and started again."},
     {"twins", "The test's request is sent twice at once."},
     {"pairs", "Two different requests of the tests come at once."},
+    {"throttle", "For a while, the service answers the caller with 429."},
+    {"reorder", "An older delivery of a webhook comes after a newer one."},
     {"late", "One message is held, while all else goes on."},
     {"restart-app", "The caller is stopped gracefully and started again."},
     {"restart-store", "The store is stopped gracefully and started again."},

@@ -79,7 +79,7 @@ put_step(GString *out, const SequenceStep *step, JsonNode *other)
         html_markup(out, "<p class=\"note\">%s gets %s</p>",
                     json_read_text(step->exchange, "caller"),
                     sequence_is(step->exchange, "fault", "request-503")
-                        ? "503"
+                        ? "an error status"
                         : "no answer");
     }
 }

@@ -12,6 +12,10 @@
 static bool
 explains(const ResultsSymptom *other, const ResultsSymptom *one)
 {
+    if (IS(one->class, "throttle")) {
+        return other->request == one->request && IS(other->fault, "503") &&
+               g_str_equal(other->table, one->table);
+    }
     if (!g_str_has_prefix(one->class, "restart-")) {
         return other->request == one->request &&
                g_str_equal(other->fault, one->fault) &&
@@ -75,7 +79,8 @@ results_symptoms_group(const ResultsSymptom *all, size_t count)
 
     for (size_t i = 0; i < count; i++) {
         bool may_follow =
-            IS(all[i].class, "other wrong-value restart-app restart-store");
+            IS(all[i].class,
+               "other wrong-value restart-app restart-store throttle");
 
         for (size_t k = 0; may_follow && !reasons[i] && k < count; k++) {
             reasons[i] = explains(&all[k], &all[i]) ? all[k].kind : NULL;

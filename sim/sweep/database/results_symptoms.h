@@ -37,8 +37,9 @@ void results_symptoms_call(sqlite3_context *call, int count,
     "symptoms AS (SELECT * FROM try_symptoms CROSS JOIN kinds USING(kind)),"   \
     "examples AS (SELECT * FROM (SELECT request, fault, kind, route, finding," \
     "  row_number() OVER (PARTITION BY finding ORDER BY entry <> 0,"           \
-    "    level <> 'bug', detail = '', rank DESC, request, fault, kind, route)" \
-    "  AS place FROM try_symptoms CROSS JOIN kinds USING(kind))"               \
+    "    level <> 'bug', fault = 'throttle', detail = '', rank DESC, request," \
+    "  fault, kind, route) AS place"                                           \
+    "  FROM try_symptoms CROSS JOIN kinds USING(kind))"                        \
     "  JOIN try_symptoms USING(request, fault, kind, route) WHERE place = 1) "
 
 #endif

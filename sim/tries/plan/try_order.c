@@ -57,6 +57,13 @@ static const TryFault faults[] = {
      TRY_METHOD__TWINS, TRY_HEALS_PASSED, .lag = 1500 * SIM_MS},
     {"again-later", FAULT_REQUEST_TWIN, true, 0,
      "gets the request again long after", TRY_METHOD__AGAIN, .lag = 30 * SIM_S},
+    {"throttle", FAULT_REQUEST_OUTAGE, false, 35 * SIM_S,
+     "keeps getting a 429 for", .method = TRY_METHOD__THROTTLE},
+    {"reorder", FAULT_REQUEST_TWIN, false, 5 * SIM_S,
+     "gets the newer event before", TRY_METHOD__REORDER,
+     .heals = TRY_HEALS_PASSED},
+    {"reorder-again", FAULT_REQUEST_TWIN, true, 0,
+     "gets the older event again after", .method = TRY_METHOD__REORDER},
     /* The last rows are for the values of TryLate.slot. */
     {"late", LATE(false, "is overtaken at")},
     {"late-2", LATE(false, "is overtaken at")},
@@ -93,6 +100,9 @@ gets(const TryRequest *request, unsigned fault, const Scenario *scenario)
     bool commits = request->role == READER_COMMITS;
     bool receives = request->moments[0].at == 0;
 
+    if (faults[fault].method == TRY_METHOD__THROTTLE) {
+        return !request->own && request->is_http;
+    }
     if (faults[fault].method != TRY_METHOD__FAULTS) {
         return faults[fault].method == TRY_METHOD__REPEAT &&
                request->resendable && request->role != READER_PREPARES &&
@@ -138,7 +148,8 @@ choose_rounds(Try *try, unsigned fault, const Stretch *stretch)
         try->postponed = try->depth == 0 ? try->round
                          : common        ? TRY_RAREST
                                          : TRY_INFERRED;
-    } else if (!common && (fault == OUTAGE || fault == REFUSED)) {
+    } else if (!common && (fault == OUTAGE || fault == REFUSED ||
+                           try->fault->method == TRY_METHOD__THROTTLE)) {
         try->round = TRY_SECOND;
         try->postponed = fault == OUTAGE ? TRY_RARE : TRY_SECOND;
     }
@@ -225,6 +236,9 @@ add_races(GArray *tries, const GArray *requests, unsigned index,
                 fault->partner == TRY_NEIGHBOUR ? TRY_LIKELY : TRY_SECOND;
         } else if (fault->method == TRY_METHOD__AGAIN) {
             fits = is_commit && commits_before == 0 && try.moment->writes;
+        } else if (fault->method == TRY_METHOD__REORDER) {
+            try.moment = &own->deliveries[fault->after];
+            fits = (try.partner = try.moment->partner) != 0;
         } else if (fault->heals == TRY_HEALS_LEVEL) {
             fits = commits > 0 && earlier == 0;
         } else if (g_str_equal(fault->name, "twins-last")) {

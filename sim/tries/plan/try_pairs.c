@@ -314,6 +314,7 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
         }
     }
     for (unsigned i = 0; i < requests->len; i++) {
+        TryMoment *two = g_array_index(requests, TryRequest, i).deliveries;
         TryRace *race = &g_array_index(requests, TryRequest, i).race;
         const Exchange *held = all->pdata[race->exchange];
         const Exchange *root = try_requests_root(held);
@@ -321,6 +322,16 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                       call->writes > 0 &&
                       strstr(routine, (held->write ?: held)->name) == NULL;
 
+        for (unsigned k = 0; k < 2 && two[0].at != 0 && two[1].at != 0; k++) {
+            Slice bytes = ((Exchange *)all->pdata[two[1 - k].from])->request;
+            TryAsked *other = TRY_RECORD_NEW(arena, try_asked);
+
+            other->write.data = (uint8_t *)bytes.data;
+            other->writes = (other->write.len = bytes.size) > 0;
+            TRY_RECORD_ADD(arena, baseline, partners, other);
+            two[k].partner =
+                bytes.size <= LONGEST ? (unsigned)baseline->n_partners : 0;
+        }
         /* Redis only queues the writes of a transaction. */
         race->holds = root != NULL &&
                       (writes || root->role == READER_COMMITS) &&

@@ -8,6 +8,7 @@
 
 #include "nodes/hash.h"
 #include "nodes/ports.h"
+#include "sim/util/json_read.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
@@ -23,6 +24,10 @@
 #define HORIZON_MAX      1000u
 #define BUILDS           "CREATE ALTER createIndexes"
 #define SETS_UP          BUILDS " " TRY_REQUESTS_CLEARS
+#define ID(json)         json_read_text(json, "id")
+#define SENDERS                                                                \
+    "(?i)\n((ce|svix|.*webhook)-id:|(stripe|x-hub)-signature|x-git\\w+-event:" \
+    ")"
 
 typedef struct Listing {
     const World *world;
@@ -230,12 +235,62 @@ commits_before(const GPtrArray *all, const Exchange *exchange)
     return sum;
 }
 
+/* Only a webhook may come out of order. It has the header of a known sender, or
+ * the envelope of CloudEvents and Stripe, with an id of its own. */
+static bool
+are_deliveries(const Exchange *old, const Exchange *new)
+{
+    g_autoptr(JsonNode) a = json_read_parse(strchr(old->content, '{'));
+    g_autoptr(JsonNode) b = json_read_parse(strchr(new->content, '{'));
+    JsonNode *data = json_read_member(a, "data");
+    g_autofree char *bytes =
+        g_strndup((const char *)old->request.data, old->request.size);
+
+    return old->service == new->service &&g_str_equal(old->name, new->name) &&
+           old->answer[0] == '2' && new->answer[0] == '2' &&
+           old->request.size > 0 && new->request.size > 0 &&
+           g_str_equal(ID(data), ID(json_read_member(b, "data"))) &&
+           (g_regex_match_simple(SENDERS, bytes, G_REGEX_RAW, 0) ||
+            (data && json_read_member(a, "type") && strcmp(ID(a), ID(b)) != 0 &&
+             old->answer_hash == new->answer_hash));
+}
+
+/* No other write of the tests may lie between the two deliveries. */
 static void
-add_turn(const Listing *self, TryRequest *request, const Exchange *exchange)
+add_deliveries(Listing *self, TryRequest *request, const Exchange *root)
+{
+    const GPtrArray *all = world_requests_all(self->world);
+    const Exchange *roots[2] = {root}, *firsts[2] = {0};
+
+    if (root == NULL || self->red || request->role != READER_COMMITS ||
+        request->deliveries[0].at != 0 || count(self, root->number) > 1) {
+        return;
+    }
+    for (unsigned i = root->number + 1, k = 0; i < all->len && !firsts[1];
+         i++) {
+        const Exchange *one = all->pdata[i];
+
+        if (one->of_tests && one->role == READER_COMMITS) {
+            if (k++ > 0 || !are_deliveries(root, one)) {
+                return;
+            }
+            roots[1] = one;
+        } else if (one->parent == roots[k] && one->role != READER_PREPARES) {
+            firsts[k] = firsts[k] ?: one;
+        }
+    }
+    for (unsigned k = 0; k < 2 && firsts[0] && firsts[1]; k++) {
+        request->deliveries[k] = moment_of(self, firsts[k], firsts[k]->began);
+    }
+}
+
+static void
+add_turn(Listing *self, TryRequest *request, const Exchange *exchange)
 {
     const Exchange *root = try_requests_root(exchange);
     const GPtrArray *all = world_requests_all(self->world);
 
+    add_deliveries(self, request, root);
     request->times++;
     request->served |= is_marked(exchange);
     request->last = exchange->began;
@@ -338,6 +393,7 @@ add(Listing *self, const Exchange *exchange)
         self->dropped |= exchange->from.process != 0;
         return;
     }
+    add_deliveries(self, &request, root);
     request.forerunners = count(self, statement) - 1;
     request.is_setup =
         self->red || (own && exchange_log_does(write ?: exchange, SETS_UP));

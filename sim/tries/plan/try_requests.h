@@ -49,6 +49,7 @@ typedef struct TryMoment {
      * then, they send so many requests, and so many of HTTP. */
     SimTime horizon;
     unsigned ahead, ahead_http;
+    unsigned partner; /* the other delivery of a webhook, as in TryRace */
 } TryMoment;
 
 typedef enum TryPartner {
@@ -89,6 +90,7 @@ typedef struct TryRequest {
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */
     TryMoment moments[2];     /* of the request, and of its answer */
+    TryMoment deliveries[2];  /* where an older and a newer webhook begin */
     /* A later turn of a commit: the one before its route is refused, as at a
      * limit, or else the last. */
     TryMoment later;

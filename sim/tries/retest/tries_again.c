@@ -396,6 +396,7 @@ takes_place(const Retest *self, const TryRequest *request, JsonNode *own,
                 ? nearness == CHANGED || is_of(self, TRY_METHOD__TWINS) ||
                       is_of(self, TRY_METHOD__AGAIN) ||
                       is_of(self, TRY_METHOD__PAIRS) ||
+                      is_of(self, TRY_METHOD__REORDER) ||
                       (near && request->role == READER_COMMITS)
                 : nearness == CHANGED && near &&
                       has(own, "statement", request->statement));

@@ -205,7 +205,9 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
         } else if (exchange == NULL
                        ? of_route && has(named, "statement", one->statement) &&
                              (one->moments[0].at == at ||
-                              one->moments[1].at == at)
+                              one->moments[1].at == at ||
+                              one->deliveries[0].at == at ||
+                              one->deliveries[1].before == at)
                        : (of_route || one->test_request[0] == '\0') &&
                              has(exchange, "name", one->statement) &&
                              (best == NULL ||

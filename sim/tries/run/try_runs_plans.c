@@ -61,10 +61,15 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
             runs->seen->partners[try->partner - 1]->write;
 
         line.send = g_uri_escape_bytes(bytes.data, bytes.len, NULL);
+    } else if (try->fault->method == TRY_METHOD__THROTTLE) {
+        line.send = g_strdup("HTTP/1.1 429 Too Many Requests%0D%0ARetry-After: "
+                             "35%0D%0AConnection: close%0D%0A%0D%0A");
     }
-    if (try->fault->method == TRY_METHOD__AGAIN) {
+    if (line.kind == FAULT_REQUEST_TWIN && try->fault->after) {
         line.at = moment->before;
         aim(plan, runs, line, moment->asker, 0, request->test_request, true);
+    } else if (moment->partner != 0) {
+        aim(plan, runs, line, request->caller, 0, "*", false);
     } else {
         aim(plan, runs, line, request->caller, request->service,
             request->statement, try->fault->after);

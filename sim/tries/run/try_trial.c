@@ -358,7 +358,8 @@ add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
     json_object_set_string_member(detail, "fault", self->try->fault->name);
     json_object_set_int_member(
         detail, "at_ns",
-        (gint64)(self->evidence.method == TRY_METHOD__AGAIN ||
+        (gint64)((self->try->fault->kind == FAULT_REQUEST_TWIN &&
+                  self->try->fault->after) ||
                          self->try->fault->kind == FAULT_STOP
                      ? self->try->moment->before
                      : self->try->moment->at));

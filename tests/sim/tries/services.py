@@ -16,7 +16,7 @@ def ask(host, line, head="", spare=None):
     with spare or socket.create_connection((host, 80)) as peer:
         peer.sendall(f"{line} HTTP/1.1\r\n{head}\r\n".encode())
         answer = peer.recv(999).decode()
-    if not answer or answer[9] == "5":
+    if not answer or answer[9:].startswith(("5", "429")):
         raise OSError("no service")
     return int(answer[9:12]), answer.partition("\r\n\r\n")[2]
 

@@ -22,7 +22,7 @@ END
 finds() {
     sort >wanted
     code=$1 routes=$2 && shift 2
-    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --out out \
+    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --out out --set experiments.throttle=off \
         --set "clients.0.variables.ROUTES=$routes" "$@"
     python3 - <<'END' | sort | diff wanted - || fail "wrong findings for $routes $*"
 import sqlite3
@@ -63,7 +63,7 @@ says ' retest older$'
 # A missing folder is made even without time.
 half=$(echo out/findings/needs-retry-*)
 rm -r "$half"
-expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set "clients.0.variables.ROUTES=$all"
+expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set experiments.throttle=off --set "clients.0.variables.ROUTES=$all"
 expect 0 "$seedbed" replay "$half"
 says 'run of a suspect: POST /half'
 says '^the same'

@@ -78,6 +78,14 @@ fix atomic
 expect 0 "$seedbed" retest pair/findings/* -j1
 
 fix none
+expect 0 "$seedbed" test s.yaml -j1 --repeat 0 --record /dev/null --out outside --strict \
+    --set 'experiments={default: off, reorder: on, throttle: on}' --set 'clients.0.variables.ROUTES=plan/a=1 plan/a=2 mood/a=1 mood/a=2 tell'
+sqlite3 outside/results.sqlite 'SELECT fault, kind FROM request_tries ORDER BY 1' >found
+printf '%s\n' 'reorder|reorder: redis plan' 'reorder-again|reorder: redis plan' 'throttle|throttle: rates POST /free' | diff - found
+fix atomic
+expect 0 "$seedbed" retest outside -j1
+
+fix none
 try 0 paid hook
 for case in 1:narrow 1:lease9000 0:lease900000 0:atomic; do
     fix "${case#*:}"

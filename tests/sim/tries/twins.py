@@ -22,7 +22,7 @@ def redis(line):
 def post(host, route):
     with socket.create_connection((host, 80)) as link:
         method, (path, _, body) = "GET" if route.startswith("get") else "POST", route.partition("=")
-        head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body) + 2}"
+        head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body) + 2}" + f"\r\nWebhook-Id: {body}" * ("plan" in path)
         link.sendall(f"{method} /{path} HTTP/1.1\r\n{head}\r\n\r\n{body}\0%".encode())
         return link.recv(99)
 
@@ -125,7 +125,10 @@ ROUTES = {
     "join": lambda row, _: redis(f"DEL copy:{row}") and redis(f"SET member:{row} 1") and 200,
     "get-member": lambda row, _: (redis(f"GET copy:{row}") != "$-1" or redis(
         f"SETEX copy:{row} 99999 " + redis(f"EXISTS member:{row}"))) and 200 + int(redis(f"GET copy:{row}")),
+    "plan": lambda row, at: redis(f"ZADD plan {'GT' * (FIX == 'atomic')} {at} {row}") and 200,
+    "tell": lambda: 200 if any(b" 200" in post("rates", "free") for _ in range(3)) or FIX != "atomic" else 503,
     # The rest is correct.
+    "mood": lambda _, value: redis(f"SET mood {value}") and 200,
     "watched": watched,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
     "login": lambda: 403 if redis("LLEN visits") != "0" else redis("RPUSH visits a") and 200,
