@@ -182,10 +182,7 @@ fault_kind_find(const char *name)
 unsigned
 fault_kind_needs(FaultKind kind)
 {
-    return kind < FAULT_KIND_COUNT
-               ? kinds[kind].flags |
-                     (kind == FAULT_REQUEST_OUTAGE ? FAULT_SENDS : 0)
-               : 0;
+    return kind < FAULT_KIND_COUNT ? kinds[kind].flags : 0;
 }
 
 const char *

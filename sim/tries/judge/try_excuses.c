@@ -84,10 +84,19 @@ by_routine(const Question *ask)
                   ask->one->wanted == 0);
 }
 
+/* A table is no log if it is all that a writing request changes. */
 static Strength
 by_log(const Question *ask)
 {
-    return as_log(ask, HAS(LOG, ask->name), false);
+    const TryAsked *usual = ask->base->evidence->usual;
+    bool beside =
+        usual == NULL || !usual->writes || ask->one->without.size == 0;
+
+    for (size_t i = 0; i < ask->raw->n_all; i++) {
+        beside |=
+            ask->raw->all[i] != ask->one && ask->raw->all[i]->without.size > 0;
+    }
+    return as_log(ask, beside && HAS(LOG, ask->name), false);
 }
 
 static Strength
@@ -146,7 +155,9 @@ static Strength
 by_sequence(const Question *ask)
 {
     const TryChange *change = &ask->one->with;
-    bool counts = !ask->column && change->n_rows - 1 < 2 && !change->summed &&
+    bool counts = !ask->column &&
+                  !(ask->base->races && ask->one->fate == TRY_VALUES) &&
+                  change->n_rows - 1 < 2 && !change->summed &&
                   HAS(SEQUENCE, ask->one->shown.table);
 
     for (size_t i = 0; counts && i < change->n_rows; i++) {
@@ -163,10 +174,14 @@ by_attempts(const Question *ask)
                : DENIED;
 }
 
+/* New rows must not share a number. */
 static Strength
 by_version(const Question *ask)
 {
-    return ask->column && HAS(VERSION, ask->column) ? REMOVES : DENIED;
+    return ask->column && !(ask->base->races && ask->one->wanted > 1) &&
+                   HAS(VERSION, ask->column)
+               ? REMOVES
+               : DENIED;
 }
 
 static unsigned

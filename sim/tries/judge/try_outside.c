@@ -42,14 +42,17 @@ add(TryCase *self, const char *when, TryDifference *table)
 void
 try_outside_throttle(TryCase *self)
 {
-    TryDifference *wrong;
+    TryDifference *wrong,
+        *early = compare(self, self->ruling.depth = TRY_EXPERIMENT__PATIENT);
 
-    if (compare(self, self->ruling.depth = TRY_EXPERIMENT__PATIENT) != NULL) {
+    if (early != NULL) {
         self->states.references[0] = self->after->state;
         self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
         if ((wrong = compare(self, TRY_EXPERIMENT__LONG)) != NULL) {
             add(self, "under a rate limit", wrong);
         }
+        (void)try_excuses_grant(self, TRY_EXCUSE_REPAIRED,
+                                wrong == NULL && !self->moved, early);
     }
 }
 

@@ -306,7 +306,10 @@ static const TryDifference *
 wrong_table(const Race *self, const TryObservation *once)
 {
     TryCase *base = self->base;
-    const TryObservation *other = !self->twins ? &self->orders[1] : self->quick ? base->after : with_pause(base) ?: base->after;
+    const TryObservation *paused =
+        self->twins && !self->quick ? with_pause(base) : NULL;
+    const TryObservation *other =
+        self->twins ? (paused ?: base->after) : &self->orders[1];
     bool either = self->twins || self->fits[0] == self->fits[1];
     const TryObservation *allowed[] = {
         either || self->fits[0] ? base->after : other,
@@ -384,7 +387,7 @@ by_state(Race *self)
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
 }
 
-/* Returns a read after the race that differs from that after @order, or NULL. */
+/* Returns a later read that differs from that after @order, or NULL. */
 static const TryAsked *
 stale_read(const TryCase *self, const TryObservation *seen,
            const TryObservation *order)
@@ -642,10 +645,11 @@ try_races_judge_again(TryCase *self)
         first = self->tried->answer;
         second = self->tried->retry;
         *found = try_case_between(self, self->after, self->tried);
-        if (try_record_claim(second, first) != ANSWER_SAME ||
-            !g_str_equal(first->content, second->content) ||
-            !g_str_equal(first->location, second->location) ||
-            !(receipt = stored_once(found))) {
+        if (!second->may_repeat &&
+            (try_record_claim(second, first) != ANSWER_SAME ||
+             !g_str_equal(first->content, second->content) ||
+             !g_str_equal(first->location, second->location) ||
+             !(receipt = stored_once(found)))) {
             *found = (TryDifferences){0};
             return;
         }
@@ -660,22 +664,25 @@ try_races_judge_again(TryCase *self)
     }
     wrong = culprit(self, TRY_VALUES);
     /* A route may well add what it is named after, and a missing parent. */
-    if (wrong != NULL && receipt != NULL && !wrong->excuse &&
+    if (wrong != NULL && !wrong->excuse &&
         (wrong->fate == TRY_DOUBLED || wrong->wanted == 0) &&
         !EXCUSED(self, NO_RECEIPT,
-                 receipt->queue ||
-                     (try_excuses_match(TRY_EXCUSE_NO_RECEIPT,
-                                        receipt->shown.table) &&
-                      (receipt->excuse ||
-                       strcasestr(self->evidence->route, wrong->word))),
+                 receipt != NULL &&
+                     (receipt->queue ||
+                      (try_excuses_match(TRY_EXCUSE_NO_RECEIPT,
+                                         receipt->shown.table) &&
+                       (receipt->excuse ||
+                        strcasestr(self->evidence->route, wrong->word)))),
                  wrong) &&
         ((paused = with_pause(self)) == NULL ||
          try_case_unlike(self, self->after, paused, wrong))) {
         TrySymptom *symptom =
             add(self, wrong, try_state_words(self->arena, wrong), 40);
 
-        TRY_CASE_ADD(
-            self, symptom, notes,
-            "it gets the same answer, and only a part of its work is repeated");
+        TRY_CASE_ADD(self, symptom, notes,
+                     receipt != NULL ? "it gets the same response, and only a "
+                                       "part of its work is repeated"
+                                     : "its sender may repeat it: it is a "
+                                       "webhook, or has an idempotency key");
     }
 }

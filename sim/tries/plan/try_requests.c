@@ -9,6 +9,7 @@
 #include "nodes/hash.h"
 #include "nodes/ports.h"
 #include "sim/util/json_read.h"
+#include "sim/util/pattern.h"
 
 /* Further turns of a loop are like this one. */
 #define OCCURRENCE_MAX 3u
@@ -235,6 +236,25 @@ commits_before(const GPtrArray *all, const Exchange *exchange)
     return sum;
 }
 
+static bool
+has_header(const Exchange *one, const char *pattern)
+{
+    return one->request.size > 0 &&
+           g_regex_match_full(pattern_of(pattern),
+                              (const char *)one->request.data,
+                              (gssize)one->request.size, 0, 0, NULL, NULL);
+}
+
+bool
+try_requests_may_repeat(const Exchange *exchange)
+{
+    g_autoptr(JsonNode) body = json_read_parse(strchr(exchange->content, '{'));
+
+    return has_header(exchange, SENDERS "|\n(x-)?idempotency-key: *\\S") ||
+           (ID(body)[0] != '\0' && json_read_member(body, "type") &&
+            json_read_member(body, "data"));
+}
+
 /* Only a webhook may come out of order. It has the header of a known sender, or
  * the envelope of CloudEvents and Stripe, with an id of its own. */
 static bool
@@ -243,14 +263,12 @@ are_deliveries(const Exchange *old, const Exchange *new)
     g_autoptr(JsonNode) a = json_read_parse(strchr(old->content, '{'));
     g_autoptr(JsonNode) b = json_read_parse(strchr(new->content, '{'));
     JsonNode *data = json_read_member(a, "data");
-    g_autofree char *bytes =
-        g_strndup((const char *)old->request.data, old->request.size);
 
     return old->service == new->service &&g_str_equal(old->name, new->name) &&
            old->answer[0] == '2' && new->answer[0] == '2' &&
            old->request.size > 0 && new->request.size > 0 &&
            g_str_equal(ID(data), ID(json_read_member(b, "data"))) &&
-           (g_regex_match_simple(SENDERS, bytes, G_REGEX_RAW, 0) ||
+           (has_header(old, SENDERS) ||
             (data && json_read_member(a, "type") && strcmp(ID(a), ID(b)) != 0 &&
              old->answer_hash == new->answer_hash));
 }

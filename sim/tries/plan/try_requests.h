@@ -116,6 +116,8 @@ bool try_requests_is_test(const Exchange *exchange);
 const Exchange *try_requests_root(const Exchange *exchange);
 /* Returns true if a fault has done more to @exchange than to delay it. */
 bool try_requests_is_cut(const Exchange *exchange);
+/* Returns true for a webhook, or a request with an idempotency key. */
+bool try_requests_may_repeat(const Exchange *exchange);
 bool try_requests_has_failed(const Exchange *exchange);
 /* Returns true if the service has answered @exchange with an error. */
 bool try_requests_is_denied(const Exchange *exchange);

@@ -38,6 +38,8 @@ typedef struct Retest {
     JsonObject *memory;
     GHashTable *failing; /* the routes that still show the finding */
     JsonNode *detail;    /* of TriesAgain.still, or NULL */
+    unsigned methods;    /* a bit for each that has shown the finding */
+    bool has_met;        /* a pair had the partner of the finding */
     bool is_back; /* a caller has reached its service again after a fault */
     TriesAgain *again;
     const GArray *tries;
@@ -457,6 +459,10 @@ judge_try(Retest *self, const Try *try, JsonNode *old, Nearness nearness)
         }
     } else {
         self->again->struck++;
+        self->has_met |=
+            try->partner != 0 &&
+            has(self->finding, "partner",
+                self->runs->seen->partners[try->partner - 1]->name);
         self->is_back |= thorough && json_read_number(row, "back");
         for (unsigned i = 0; i < self->own->len; i++) {
             JsonNode *own = self->own->pdata[i];
@@ -618,7 +624,8 @@ judge_writes(Retest *self, const Try *try, JsonNode *then)
 static void
 judge_strikes(Retest *self)
 {
-    bool all = self->own->len > 0 && self->again->struck > 0;
+    bool all = self->own->len > 0 && self->again->struck > 0 &&
+               (self->has_met || has(self->finding, "partner", ""));
 
     for (unsigned i = 0; i < self->own->len; i++) {
         g_auto(GStrv) faults = json_read_texts(self->own->pdata[i], "tries");
@@ -629,7 +636,9 @@ judge_strikes(Retest *self)
 
             /* A fix may change which occurrences of a request are held. */
             all &= !is_own(then) || try != NULL ||
-                   (g_str_has_prefix(*fault, "late") &&
+                   ((g_str_has_prefix(*fault, "late") ||
+                     (g_str_has_prefix(*fault, "pairs") &&
+                      is_gone(self, self->own->pdata[i]))) &&
                     g_hash_table_contains(self->struck, self->own->pdata[i]));
             if (is_own(then) && try != NULL && self->again->still[0] == '\0') {
                 judge_writes(self, try, then);
@@ -661,7 +670,7 @@ make_tries(Retest *self, TriesProgress *progress)
             JsonNode *old = self->old[try->request - first];
 
             /* A check against a repeated request may be a race. */
-            if ((is_of(self, try->fault->method) ||
+            if (((self->methods >> try->fault->method & 1) ||
                  (is_of(self, TRY_METHOD__AGAIN) &&
                   try->fault->method == TRY_METHOD__TWINS &&
                   nearness <= SAME_ROUTE)) &&
@@ -709,6 +718,7 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     bool good;
 
     *again = (TriesAgain){0};
+    self.methods = 1u << method;
     runs->retests = true;
     runs->doubled = NULL;
     EACH (one, json_read_member(finding, "tables")) {
@@ -725,7 +735,13 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     }
     EACH (one, self.requests) {
         if (json_read_number(one, "own")) {
+            g_auto(GStrv) faults = json_read_texts(one, "tries");
+
             g_ptr_array_add(own, one);
+            for (char **fault = faults; *fault != NULL; fault++) {
+                self.methods |= (unsigned)is_own(old_try(one, *fault))
+                                << scenario_experiments_of(*fault);
+            }
         }
     }
     pair(&self, false);

@@ -372,6 +372,7 @@ try_watch_asked(const TryWatch *watch, const Exchange *exchange)
     asked->shape = answer.shape >> 11; /* JSON's numbers have 53 bits */
     asked->trouble = answer.trouble;
     asked->readable = answer.readable;
+    asked->may_repeat = exchange->resent && try_requests_may_repeat(exchange);
     asked->encrypted = exchange->encrypted;
     asked->waits = exchange->end == EXCHANGE_WAITS;
     asked->refused = exchange->end == EXCHANGE_REFUSED;

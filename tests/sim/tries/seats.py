@@ -63,8 +63,11 @@ def folder():
 
 ROUTES = {
     "sell": lambda: 409 if has("tickets") else add("tickets"),
-    "stadium": lambda: 409 if has("event_tickets") else add("event_tickets"),
-    "guest": lambda: 200 if has("event_tickets") else add("event_tickets"),
+    "stadium": lambda: 409 if has("event_tickets") else add("event_tickets") and put("a = 1"),
+    "guest": lambda: 200 if has("event_tickets") else add("event_tickets") and put("a = 1"),
+    "visit": lambda: 200 if has("event_tickets") else add("event_tickets"),
+    "revise": lambda: sql(f"INSERT INTO shows (id, version) VALUES (8, {get('max(version)') + 1})") and 200,
+    "paid": lambda: put("cents = cents + 5"),
     "exam": lambda: put("attempts_left = attempts_left - 1") if get("attempts_left") else 409,
     "guess": lambda: put(f"failed_logins = {get('failed_logins') + 1}"),
     "edit": lambda: 409 if get("version") else put("version = version + 1"),
@@ -106,5 +109,6 @@ if sys.argv[1] == "api":
 time.sleep(10)
 for call in CALLS:
     with socket.create_connection(("api", 80)) as api:
-        api.sendall(f"POST /{call} HTTP/1.1\r\nContent-Length: 0\r\n\r\n".encode())
+        key = "Webhook-Id: a\r\n" * (call == "paid")
+        api.sendall(f"POST /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
         assert api.recv(99)[9] in b"23"

@@ -101,8 +101,8 @@ START_TEST(test_excuse_has_two_sides)
 }
 END_TEST
 
-/* Whatever its tables, columns and routes are called, a finding stays one, or is
- * listed as excused. A suffix keeps the order of the names. */
+/* Whatever its tables, columns and routes are called, a finding stays one, or
+ * is listed as excused. A suffix keeps the order of the names. */
 START_TEST(test_no_name_hides_a_difference)
 {
     static const char *const suffixes[] = {"_log",    "_cache",    "_seq",
