@@ -6,11 +6,13 @@
 #include <string.h>
 
 #include "sim/protocols/commands/test_wording.h"
+#include "sim/tries/plan/try_order.h"
 
 #define NEAR    12    /* so many next requests may still find their rows */
 #define LONGEST 4096u /* a longer request does not go into a plan */
 #define LOCKS   "(?i) FOR (NO KEY |KEY )?(UPDATE|SHARE)|\\bLOCK |_lock\\("
 #define LOGIN   "(?i)\n(cookie|authorization): *\\S"
+#define EMPTIES "(?i)^(TRUNCATE|FLUSH|DROP|DELETE FROM [^ ;]+(;|$))"
 #define WORD    G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.@%"
 /* These headers belong to one message. Any other may be a credential. */
 #define PER_MESSAGE "(?i)^(content-|transfer-|expect|if-|ce-|webhook-)|idempot"
@@ -20,6 +22,7 @@ typedef struct Access {
     const Exchange *statement;
     GQuark table;   /* for Redis, the key without its ids */
     const char *id; /* the word in Call.text that chooses the row, or NULL */
+    bool writes;    /* and is no routine */
     bool inserts;   /* it changes no older row */
     bool fills;     /* it stores a key that the request has missed */
     struct Access *next;
@@ -27,12 +30,12 @@ typedef struct Access {
 
 /* A request of the tests. */
 typedef struct Call {
-    const Exchange *root;
+    const Exchange *root, *first; /* the request, and its first statement */
     const TryAsked *asked;
     const char *text, *blank; /* its bytes, and the end of their headers */
     Access *accesses;
     unsigned writes;   /* distinct statements, except routine and caching */
-    unsigned turn;     /* counts its route's successes; 0 if it has failed */
+    unsigned turn;     /* counts its route's successes; 0: it fails or resets */
     unsigned cleanups; /* that the tests have made before it */
     bool has_login;
 } Call;
@@ -75,7 +78,7 @@ find_id(const Call *call, const Exchange *one, bool anywhere)
 }
 
 static void
-add_access(Arena *arena, Call *call, const Exchange *one)
+add_access(Arena *arena, Call *call, const Exchange *one, const char *routine)
 {
     Access access = {one, .inserts = one->publishes}, **at = &call->accesses;
     char table[READER_NAME_SIZE] = "";
@@ -93,8 +96,10 @@ add_access(Arena *arena, Call *call, const Exchange *one)
     access.inserts |= exchange_log_does(one, "INSERT") &&
                       strcasestr(one->content, " UPDATE ") == NULL;
     access.id = find_id(call, one, !access.inserts);
+    access.writes = one->writes && strstr(routine, one->name) == NULL;
+    call->turn *= !test_wording_matches(one->name, EMPTIES);
     *at = memcpy(arena_alloc(arena, sizeof access), &access, sizeof access);
-    call->writes += one->writes && one->write == NULL && !access.fills;
+    call->writes += access.writes && one->write == NULL && !access.fills;
 }
 
 /* Returns the first access with an id that has @table or @id, or else zeros. */
@@ -184,7 +189,10 @@ conflict(const Call *own, const Exchange *held, const Call *other,
     unsigned best = 0;
 
     for (const Access *b = other->accesses; b != NULL; b = b->next) {
-        bool fits = b->statement->writes && b->fills == (kind == TRY_READER) &&
+        bool fits = b->writes &&
+                    (b->fills || other->asked->writes ||
+                     keyed(other, b->table, NULL).id) &&
+                    b->fills == (kind == TRY_READER) &&
                     (kind == TRY_NEIGHBOUR
                          ? !b->id || test_wording_quotes(own->root->content,
                                                          word_at(b->id))
@@ -194,7 +202,7 @@ conflict(const Call *own, const Exchange *held, const Call *other,
         for (const Access *a = own->accesses; fits && a != NULL; a = a->next) {
             const Exchange *one = a->statement;
             unsigned weight =
-                one->writes && !a->inserts && !b->inserts
+                a->writes && !a->inserts && !b->inserts
                     ? 2u + g_str_equal(one->name, (held->write ?: held)->name)
                     : !one->writes && !b->fills && a->id != NULL;
 
@@ -296,7 +304,10 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                     exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS);
         call = g_hash_table_lookup(roots, try_requests_root(one));
         if (next < baseline->n_later && baseline->later[next]->number == i) {
-            *end = (Call){one, baseline->later[next++], text,
+            *end = (Call){one,
+                          NULL,
+                          baseline->later[next++],
+                          text,
                           strstr(strchrnul(text, ' '), "\r\n\r\n"),
                           .cleanups = cleanups};
             if (end->blank && one->answer[0] < '4' && !end->asked->trouble) {
@@ -308,19 +319,24 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                 g_hash_table_insert(roots, one, end);
             }
             end += end->blank != NULL;
-        } else if (call != NULL && one->role != READER_PREPARES &&
-                   strstr(routine, one->name) == NULL) {
-            add_access(arena, call, one);
+        } else if (call != NULL && one->role != READER_PREPARES) {
+            call->first = call->first ?: one;
+            add_access(arena, call, one, routine);
         }
     }
     for (unsigned i = 0; i < requests->len; i++) {
         TryMoment *two = g_array_index(requests, TryRequest, i).deliveries;
-        TryRace *race = &g_array_index(requests, TryRequest, i).race;
+        TryRequest *request = &g_array_index(requests, TryRequest, i);
+        TryRace *race = &request->race;
         const Exchange *held = all->pdata[race->exchange];
-        const Exchange *root = try_requests_root(held);
-        bool writes = (call = g_hash_table_lookup(roots, root)) &&
-                      call->writes > 0 &&
-                      strstr(routine, (held->write ?: held)->name) == NULL;
+        const Exchange *root = try_requests_root(held),
+                       *write = held->write ?: held;
+        /* Many GETs update a row that they do not name, such as a session. */
+        bool writes = (call = g_hash_table_lookup(roots, root)) && call->turn &&
+                      call->writes && !strstr(routine, write->name) &&
+                      (call->asked->writes ||
+                       request->forerunners < TRY_ORDER_FORERUNNERS ||
+                       keyed(call, g_quark_try_string(write->target), NULL).id);
 
         for (unsigned k = 0; k < 2 && two[0].at != 0 && two[1].at != 0; k++) {
             Slice bytes = ((Exchange *)all->pdata[two[1 - k].from])->request;
@@ -339,19 +355,11 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                            ? !g_str_equal(held->protocol, reader_redis.name)
                            : held->role == READER_COMMITS ||
                                  test_wording_matches(held->name, LOCKS));
-        for (unsigned k = held->number; race->holds && k > root->number; k--) {
-            const Exchange *one = all->pdata[k];
-
-            if (one->caller == held->caller && one->role != READER_PREPARES &&
-                try_requests_root(one) == root) {
-                race->begins = one->began;
-                race->service = one->service;
-            }
-        }
+        race->begins = call && call->first ? call->first->began : 0;
+        race->service = race->begins != 0 ? call->first->service : 0;
         for (TryPartner k = 0; race->holds && writes && k < TRY_PARTNERS; k++) {
-            unsigned number = choose(arena, baseline, calls, call, held, k);
-
-            race->partners[k] = number != race->partners[0] ? number : 0;
+            race->partners[k] = choose(arena, baseline, calls, call, held, k);
+            race->partners[k] *= !k || race->partners[k] != race->partners[0];
         }
     }
 }

@@ -65,7 +65,7 @@ typedef enum TryPartner {
 typedef struct TryRace {
     unsigned exchange; /* its first turn */
     bool holds;        /* it writes, locks or commits for a writing request */
-    SimTime begins;    /* its caller's first statement for that request */
+    SimTime begins;    /* the first statement of that request */
     NodeId service;    /* which gets that first statement */
     unsigned partners[TRY_PARTNERS]; /* in the baseline's, from 1; or 0 */
 } TryRace;

@@ -343,11 +343,10 @@ try_runs_look(TryRuns *runs, Arena *arena, const Try *try, TryScript script,
         return look_without(runs, arena, try, look, error);
     case TRY_CUT_FIRST:
         g_strlcpy(first.statement, "*", sizeof first.statement);
-        first.service = first.race.service;
+        first.caller = try->moment->asker;
+        first.service = try->moment->gate.tap != 0 ? first.race.service : 0;
         if (try->moment->gate.tap == 0) { /* the request itself can be held */
             g_strlcpy(first.statement, first.test_request, READER_NAME_SIZE);
-            first.caller = try->moment->asker;
-            first.service = 0;
             first.race.begins = try->moment->before;
         }
         first.moments[0].at = first.race.begins;
