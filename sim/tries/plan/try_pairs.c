@@ -304,20 +304,16 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                     exchange_log_does(one, "DELETE " TRY_REQUESTS_CLEARS);
         call = g_hash_table_lookup(roots, try_requests_root(one));
         if (next < baseline->n_later && baseline->later[next]->number == i) {
-            *end = (Call){one,
-                          NULL,
-                          baseline->later[next++],
-                          text,
+            *end = (Call){one, .asked = baseline->later[next++], text,
                           strstr(strchrnul(text, ' '), "\r\n\r\n"),
                           .cleanups = cleanups};
             if (end->blank && one->answer[0] < '4' && !end->asked->trouble) {
                 call = g_hash_table_lookup(latest, one->name);
-                end->has_login =
-                    g_regex_match_simple(LOGIN, text, G_REGEX_RAW, 0);
                 end->turn = call != NULL ? call->turn + 1 : 1;
                 g_hash_table_insert(latest, (char *)one->name, end);
                 g_hash_table_insert(roots, one, end);
             }
+            end->has_login = g_regex_match_simple(LOGIN, text, G_REGEX_RAW, 0);
             end += end->blank != NULL;
         } else if (call != NULL && one->role != READER_PREPARES) {
             call->first = call->first ?: one;
@@ -325,8 +321,8 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
         }
     }
     for (unsigned i = 0; i < requests->len; i++) {
-        TryMoment *two = g_array_index(requests, TryRequest, i).deliveries;
         TryRequest *request = &g_array_index(requests, TryRequest, i);
+        TryMoment *two = request->deliveries;
         TryRace *race = &request->race;
         const Exchange *held = all->pdata[race->exchange];
         const Exchange *root = try_requests_root(held),
