@@ -120,15 +120,23 @@ keep_long(Connection *connection, const GString *whole, const char *text,
 }
 
 /* A request that leaves in the step in which an answer arrives goes on with the
- * same work. Otherwise the latest open request is the best guess. */
+ * same work, and so does the transaction of a job. Otherwise the latest open
+ * request is the best guess. */
 static const Exchange *
-parent_of(ExchangeLog *log, NodeId caller)
+parent_of(const Connection *connection)
 {
+    ExchangeLog *log = connection->log;
+    NodeId caller = connection->caller;
+    const Exchange *write = connection->write;
     const Exchange *parent =
         log->trigger != NULL && log->trigger->caller == caller
             ? log->trigger->parent
             : NULL;
 
+    if (write != NULL && write == connection->latest && write->parent == NULL &&
+        log->now - write->ended < MOMENT) {
+        return NULL;
+    }
     return parent != NULL && log->now - MIN(parent->ended, log->now) < SEQUEL
                ? parent
                : g_queue_peek_tail(&log->hosts[caller].serving);
@@ -146,7 +154,7 @@ add(const Connection *connection, ExchangeEnd end)
                       .link = connection->link,
                       .opening = connection->opening,
                       .from = connection->from,
-                      .parent = parent_of(log, connection->caller),
+                      .parent = parent_of(connection),
                       .opened = connection->opened,
                       .began = log->now,
                       .ended = log->now,

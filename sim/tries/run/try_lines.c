@@ -22,7 +22,13 @@ static int
 fit_of(JsonNode *finding, JsonNode *exchange)
 {
     const char *name = json_read_text(exchange, "name");
-    const char *kind = json_read_text(finding, "kind");
+    JsonNode *first = json_read_item(json_read_member(finding, "tables"), 0);
+    /* Most kinds of `pairs` name a route. */
+    const char *kind =
+        first != NULL && g_str_has_suffix(json_read_text(finding, "kind"),
+                                          json_read_text(finding, "route"))
+            ? json_read_text(first, "table")
+            : json_read_text(finding, "kind");
     g_autofree char *table = g_strndup(kind, strcspn(kind, ",#"));
     const char *word = strrchr(g_strdelimit(table, ".", ' '), ' ');
 
@@ -261,7 +267,8 @@ try_lines_add(TryRuns *runs, JsonNode *finding)
     JsonNode *read = write != NULL ? read_of(finding, story, write) : NULL;
 
     add_stack(runs, finding, "stack", write);
-    if (read != NULL) {
+    if (read != NULL &&
+        (!has(finding, "class", "pairs") || fit_of(finding, read) > 0)) {
         add_stack(runs, finding, "other_stack", read);
         json_object_set_string_member(json_node_get_object(finding), "read",
                                       json_read_text(read, "name"));
