@@ -102,7 +102,6 @@ static const char *const cures[][2] = {
     {"twins", "Use a unique index, an atomic update, or lock before reading."},
     {"pairs", "Lock the row before reading, or write only changed columns."},
     {"server-error", "Catch the conflict, and retry or return a 4xx."},
-    {"both-succeed", "Check and write in one statement, and test its count."},
     {"stale-read", "Fill the cache only if the row's version is unchanged."},
     {"late", "Publish after commits, claim jobs atomically, check versions."},
     {"restart-app", "Keep progress in a store, and finish work on SIGTERM."},

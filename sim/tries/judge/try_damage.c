@@ -357,6 +357,7 @@ add_remains(TryCase *self, const Remains *remains, int rank)
                               : NULL;
 
     if (symptom != NULL && remains->vanished != NULL) {
+        symptom->destroys = true;
         TRY_CASE_ADD(self, symptom, notes, "old rows of %s are gone",
                      remains->vanished->shown.table);
     }

@@ -132,7 +132,8 @@ by_cache_miss(const Question *ask)
 {
     bool misses = false, stores = false;
 
-    if (ask->column || !ask->base->races) {
+    if (ask->column || !ask->base->races ||
+        ask->base->evidence->usual == NULL) {
         return DENIED;
     }
     for (size_t i = 0; i < ask->raw->n_all; i++) {
@@ -219,13 +220,6 @@ static const struct {
 #include "sim/tries/judge/excuses.def"
 };
 
-const char *
-try_excuses_name(TryExcuse excuse)
-{
-    g_assert(excuse > TRY_EXCUSE_NONE && excuse < TRY_EXCUSES);
-    return rows[excuse].name;
-}
-
 bool
 try_excuses_match(TryExcuse excuse, const char *text)
 {
@@ -239,13 +233,15 @@ entry_of(TryCase *self, TryExcuse excuse, const TryDifference *table,
 {
     TryExcused *entry = TRY_RECORD_NEW(self->arena, try_excused);
 
-    entry->excuse = (char *)try_excuses_name(excuse);
+    entry->excuse = (char *)rows[excuse].name;
     entry->reason = (char *)rows[excuse].reason;
     entry->guessed = rows[excuse].words != NULL;
     entry->subject = table ? table->shown.table : self->evidence->route;
     entry->what =
-        table == NULL ? TRY_CASE_TEXT(self, "the responses are %s",
-                                      try_case_statuses(self, self->tried))
+        table == NULL && self->tried->answer == NULL
+            ? (char *)"a later response differs"
+        : table == NULL ? TRY_CASE_TEXT(self, "the responses are %s",
+                                        try_case_statuses(self, self->tried))
         : column
             ? TRY_CASE_TEXT(self, "%s has another `%s`", entry->subject, column)
         : table->fate == TRY_DONE

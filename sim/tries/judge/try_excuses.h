@@ -23,7 +23,6 @@ typedef struct TryBias {
     bool always;
 } TryBias;
 
-const char *try_excuses_name(TryExcuse excuse);
 /* Returns true if @text has the words of the guess @excuse. */
 bool try_excuses_match(TryExcuse excuse, const char *text);
 /* Returns what is left of the differences @raw of @states, with its weights. */

@@ -282,21 +282,26 @@ by_lasting(TryCase *self)
 }
 
 /* A wrong answer that heals counts only if the service has just said that the
- * work is done. A test that pauses or polls knows that it may not be. */
+ * work is done. A test that pauses or polls knows that it may not be. But a
+ * write that a replica's lag has turned away does not heal. */
 static void
 by_stale(TryCase *self, size_t index, const TryAsked *usual)
 {
     TryAsked **later = self->tried->later;
     const TryAsked *got = later[index];
-    bool job = self->evidence->background;
+    bool job = self->evidence->background, waits = false;
     bool stale = (got->overtakes || self->evidence->after) &&
                  (!got->trouble || g_str_equal(got->status, "500"));
 
     for (size_t i = index; i > 0 && (i == index || !(job || later[i]->writes));
          i--) {
-        stale &= !later[i]->paused && !later[i - 1]->polls &&
-                 g_str_equal(later[i - 1]->service, got->service);
+        waits |= later[i]->paused || later[i - 1]->polls;
+        stale &= g_str_equal(later[i - 1]->service, got->service);
     }
+    stale = stale &&
+            !try_excuses_grant(self, TRY_EXCUSE_IMPATIENT,
+                               waits && !(got->writes && self->evidence->after),
+                               NULL);
     for (unsigned i = 0; stale && i < self->evidence->starts; i++) {
         stale = !differs(
             self, try_record_twin(self->tried, index, started_late(self, i)),
@@ -305,7 +310,7 @@ by_stale(TryCase *self, size_t index, const TryAsked *usual)
     if (stale && has_reference(self) && fails_test(self)) {
         add(self, TRY_CASE_TEXT(self, "%s %s", got->service, got->name),
             answer_words(self, got, usual, "answers"),
-            job ? TRY_PROOF__UNPROVEN : TRY_PROOF__FAILED_TEST)
+            job || waits ? TRY_PROOF__UNPROVEN : TRY_PROOF__FAILED_TEST)
             ->fails_tests = true;
     }
 }

@@ -77,7 +77,10 @@ try_outside_reorder(TryCase *self)
                              again ? TRY_CASE_SEE(self, TWINS_LONG, AFTER)
                                    : TRY_CASE_SEE(self, TWINS_LONG, TRIED),
                              one) &&
-            !self->ruling.error) {
+            !self->ruling.error &&
+            try_case_see(self, TRY_EXPERIMENT__TWINS_LONG,
+                         again ? TRY_SIDE__AFTER : TRY_SIDE__TRIED)
+                    ->state != NULL) {
             add(self, "lets an older event win", one);
         }
     }

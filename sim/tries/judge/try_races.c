@@ -59,15 +59,16 @@ fits(TryCase *self, const TryObservation *order)
 
 /* Returns the table to report, or NULL. Of doubled ones, those with more
  * rows or a longer name mostly follow from the others. */
-static const TryDifference *
+static TryDifference *
 culprit(const TryCase *self, unsigned other_fates)
 {
     const TryDifferences *found = &self->ruling.tables;
-    const TryDifference *best = NULL;
+    TryDifference *best = NULL;
     int64_t least = INT64_MAX;
 
-    for (size_t i = 0; i < found->n_all; i++) {
-        const TryDifference *one = found->all[i];
+    for (size_t i = 0;
+         self->evidence->method != TRY_METHOD__PAIRS && i < found->n_all; i++) {
+        TryDifference *one = found->all[i];
         int64_t distance =
             (strcasestr(self->evidence->route, one->word) == NULL) *
             (1000 * one->wanted + (int64_t)strlen(one->word));
@@ -143,7 +144,7 @@ add(TryCase *self, const TryDifference *table, const char *words, int rank)
         TRY_RECORD_ADD(self->arena, symptom, tables, table->shown.table);
         symptom->part = table->part;
     }
-    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+    for (size_t i = 0; table != NULL && i < self->ruling.tables.n_all; i++) {
         TryDifference *one = self->ruling.tables.all[i];
 
         one->shown.verdict =
@@ -208,17 +209,22 @@ by_error(Race *self, unsigned index)
          EXCUSED(base, DELAY, only_held(self)->answer->trouble, NULL))) {
         return;
     }
-    symptom = add(base, NULL,
-                  TRY_CASE_TEXT(base, "%s gets %s",
-                                self->twins  ? "one"
-                                : index == 0 ? "the first"
-                                             : "the second",
-                                got->status[0] ? got->status : "no response"),
-                  second->status[0] < '4' ? 55 : 28);
+    symptom =
+        add(base, NULL,
+            TRY_CASE_TEXT(base, "%s gets %s",
+                          self->lost[0] && self->lost[1] &&
+                                  response(base->tried, 1 - index)->trouble
+                              ? "each"
+                          : self->twins ? "one"
+                          : index == 0  ? "the first"
+                                        : "the second",
+                          got->status[0] ? got->status : "no response"),
+            second->status[0] < '4' ? 55 : 28);
     symptom->kind = TRY_CASE_TEXT(base, "%s: 5xx %s %s", symptom->class_,
                                   gone ? "beside" : "at",
                                   response(base->tried, index ^ gone)->name);
-    symptom->part = (char *)"server-error";
+    symptom->part =
+        (char *)(self->lost[0] && self->lost[1] ? "no-winner" : "server-error");
     symptom->error = got->denial;
     if (got->denial[0] != '\0') {
         TRY_CASE_ADD(base, symptom, notes, "the store says: %s", got->denial);
@@ -230,8 +236,9 @@ static bool
 have_both_won(const Race *self)
 {
     return !self->fits[0] && !self->fits[1] && !self->lost[0] &&
-           !self->lost[1] && self->orders[0].retry->status[0] != '5' &&
-           self->orders[1].answer->status[0] != '5';
+           !self->lost[1] && !self->orders[0].retry->trouble &&
+           !self->orders[1].answer->trouble &&
+           !g_str_equal(self->orders[0].retry->status, "304");
 }
 
 /* A token for one use is deleted, too, but its user gets something for it. */
@@ -271,7 +278,7 @@ is_unsent(const Race *self, const TryObservation *once)
 
 /* Returns a table that is as in neither of two @allowed runs, or NULL. Columns
  * in which @one and @other differ are left out. */
-static const TryDifference *
+static TryDifference *
 unlike_both(TryCase *self, const TryObservation *const *allowed,
             const TryObservation *one, const TryObservation *other)
 {
@@ -302,7 +309,7 @@ unlike_both(TryCase *self, const TryObservation *const *allowed,
 /* Of twins, the second order is the first with other luck. The orders of a pair
  * also differ where both requests write, so there, only the result of A alone
  * shows that B is lost. */
-static const TryDifference *
+static TryDifference *
 wrong_table(const Race *self, const TryObservation *once)
 {
     TryCase *base = self->base;
@@ -314,7 +321,7 @@ wrong_table(const Race *self, const TryObservation *once)
     const TryObservation *allowed[] = {
         either || self->fits[0] ? base->after : other,
         either || self->fits[1] ? other : base->after};
-    const TryDifference *wrong = unlike_both(base, allowed, base->after, other);
+    TryDifference *wrong = unlike_both(base, allowed, base->after, other);
 
     if (wrong == NULL && !self->twins && !self->lost[1] &&
         base->ruling.tables.n_removed > 0 &&
@@ -343,38 +350,61 @@ is_repaired(TryCase *self, const TryDifference *table)
                             table);
 }
 
-/* It is a bug if the application keeps a second twin from having this effect,
- * unless that overlaps the first. An excuse lowers the level by one. */
+/* Returns true if the application keeps a second twin from having the @wrong
+ * effect, unless that overlaps the first. */
+static bool
+is_guarded(const Race *self, const TryObservation *once,
+           const TryDifference *wrong)
+{
+    TryCase *base = self->base;
+    bool lost = self->lost[0] || self->lost[1];
+
+    return self->twins && once->state != NULL &&
+           (wrong->got != wrong->wanted || self->quick || with_pause(base)) &&
+           (!lost || wrong->fate != TRY_EXTRA) &&
+           !try_case_unlike(base, once, base->after, wrong) &&
+           ((wrong->fate == TRY_DOUBLED && !lost) || have_both_won(self) ||
+            !try_case_unlike(base, once, base->after, NULL));
+}
+
+static bool
+is_explained(const Race *self, const TryDifference *wrong)
+{
+    TryCase *base = self->base;
+
+    return (!self->quick && !base->evidence->lasting &&
+            EXCUSED(base, REPAIRED, is_repaired(base, wrong), wrong)) ||
+           (self->twins && only_held(self) != NULL &&
+            EXCUSED(base, DELAY,
+                    !try_case_unlike(base, only_held(self), base->tried, wrong),
+                    wrong));
+}
+
+/* An excuse lowers a bug to a suspect, and a suspect to a listed difference. */
 static void
 by_state(Race *self)
 {
     TryCase *base = self->base;
     const TryObservation *once =
         try_case_see(base, base->ruling.depth, TRY_SIDE__BEFORE);
-    const TryDifference *wrong = wrong_table(self, once);
-    bool lost = self->lost[0] || self->lost[1], guarded;
+    TryDifference *wrong = wrong_table(self, once);
+    bool lost = self->lost[0] || self->lost[1], guarded = false;
     TrySymptom *symptom;
 
     if (wrong == NULL || is_unsent(self, once)) {
         return;
     }
-    guarded =
-        self->twins && once->state != NULL &&
-        (wrong->got != wrong->wanted || self->quick || with_pause(base)) &&
-        (!lost || wrong->fate != TRY_EXTRA) &&
-        !try_case_unlike(base, once, base->after, wrong) &&
-        ((wrong->fate == TRY_DOUBLED && !lost) || base->proven ||
-         !try_case_unlike(base, once, base->after, NULL));
-    if (wrong->excuse && (!guarded || deletes(base))) {
-        return;
+    for (; wrong != NULL; wrong = culprit(base, TRY_WRONG)) {
+        guarded = is_guarded(self, once, wrong);
+        if (!wrong->excuse || (guarded && !deletes(base) && !self->explained)) {
+            if (!is_explained(self, wrong)) {
+                break;
+            }
+            self->explained = true;
+        }
+        wrong->harmless = true;
     }
-    if ((!self->quick && !base->evidence->lasting &&
-         EXCUSED(base, REPAIRED, is_repaired(base, wrong), wrong)) ||
-        (self->twins && only_held(self) != NULL &&
-         EXCUSED(base, DELAY,
-                 !try_case_unlike(base, only_held(self), base->tried, wrong),
-                 wrong))) {
-        self->explained = true;
+    if (wrong == NULL) {
         return;
     }
     symptom =
@@ -385,6 +415,10 @@ by_state(Race *self)
                                                                        : 70);
     symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
+    if (base->proven) {
+        TRY_CASE_ADD(base, symptom, was, "%s: %s", symptom->class_,
+                     symptom->route);
+    }
 }
 
 /* Returns a later read that differs from that after @order, or NULL. */
@@ -414,15 +448,20 @@ by_responses(const Race *self)
         }
     } else if (!self->fits[0] && !self->fits[1] &&
                (self->lost[0] || self->lost[1])) {
-        if (!EXCUSED(base, REFUSAL, !self->lost[0] || !self->lost[1], NULL)) {
+        if (!EXCUSED(base, REFUSAL, !self->lost[0] || !self->lost[1],
+                     try_state_weighty(&base->ruling.tables, TRY_WRONG))) {
             add(base, NULL, "neither succeeds", 25)->part = (char *)"no-winner";
         }
     } else if (stale != NULL &&
                !stale_read(base, &self->orders[1], base->after)) {
-        add(base, NULL,
+        TrySymptom *symptom = add(
+            base, NULL,
             TRY_CASE_TEXT(base, "%s keeps giving an old response", stale->name),
-            66)
-            ->part = (char *)"stale-read";
+            66);
+
+        symptom->kind =
+            TRY_CASE_TEXT(base, "%s, then %s", symptom->kind, stale->name);
+        symptom->part = (char *)"stale-read";
     }
 }
 
@@ -461,7 +500,9 @@ is_unserial(Race *self)
     for (unsigned i = 0; i < 2; i++) {
         self->lost[i] =
             !is_like(base, response(base->tried, i), response(&orders[i], i)) &&
-            (self->twins || response(base->tried, i)->status[0] != '2');
+            (self->twins || response(base->tried, i)->status[0] != '2' ||
+             try_record_claim(response(base->tried, i),
+                              response(&orders[i], i)) == ANSWER_ADMITS);
     }
     return true;
 }
@@ -473,6 +514,7 @@ judge_at(TryCase *base, TryExperiment depth)
                  .quick = depth == TRY_EXPERIMENT__TWINS_QUICK};
     const TryObservation *tried, *after;
     size_t errors;
+    bool same;
 
     if (!begin(base, depth) || (base->moved = !has_both(base->after)) ||
         by_exit(base)) {
@@ -489,25 +531,30 @@ judge_at(TryCase *base, TryExperiment depth)
         }
         return;
     }
-    if (!is_unserial(&self) ||
-        EXCUSED(base, NEW_COOKIE,
-                reader_is_among(after->retry->status, "401 403 419") &&
-                    strcasestr(after->answer->headers, "set-cookie"),
-                NULL)) {
+    if (!is_unserial(&self)) {
         return;
     }
-    base->ruling.tables = (TryDifferences){0};
+    same = ends_like(base, after);
     by_error(&self, 0);
     by_error(&self, 1);
     errors = base->ruling.n_symptoms;
+    if (EXCUSED(
+            base, NEW_COOKIE,
+            try_excuses_match(TRY_EXCUSE_NEW_COOKIE,
+                              TRY_CASE_TEXT(base, "%s %s", after->retry->status,
+                                            after->answer->headers)),
+            culprit(base, TRY_WRONG))) {
+        return;
+    }
     /* No run shows B alone, unless A is refused after it. */
-    if (self.twins ? !ends_like(base, after) : !self.lost[0] || self.fits[1]) {
+    if (self.twins ? !same : !self.lost[0] || self.fits[1]) {
         by_state(&self);
     }
     /* The application itself says that the second must have no effect. */
-    if (have_both_won(&self) && !deletes(base) &&
+    if (have_both_won(&self) && after->retry->status[0] == '4' &&
+        !deletes(base) && !self.explained &&
         (base->ruling.n_symptoms == errors ||
-         base->ruling.symptoms[errors]->proof != TRY_PROOF__GUARD ||
+
          base->ruling.symptoms[errors]->doubtful)) {
         base->proven = true;
         base->ruling.n_symptoms = errors;

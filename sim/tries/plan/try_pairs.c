@@ -15,7 +15,9 @@
 #define EMPTIES "(?i)^(TRUNCATE|FLUSH|DROP|DELETE FROM [^ ;]+(;|$))"
 #define WORD    G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.@%"
 /* These headers belong to one message. Any other may be a credential. */
-#define PER_MESSAGE "(?i)^(content-|transfer-|expect|if-|ce-|webhook-)|idempot"
+#define PER_MESSAGE                                                            \
+    "(?i)^(content-|transfer-|expect|if-|ce-|webhook-|svix-|x-git)|idempot|"   \
+    "signature"
 
 /* One of the distinct statements behind a request of the tests. */
 typedef struct Access {
@@ -77,14 +79,21 @@ find_id(const Call *call, const Exchange *one, bool anywhere)
     return id;
 }
 
-static void
-add_access(Arena *arena, Call *call, const Exchange *one, const char *routine)
+static GQuark
+table_of(const Exchange *one)
 {
-    Access access = {one, .inserts = one->publishes}, **at = &call->accesses;
     char table[READER_NAME_SIZE] = "";
 
     reader_append_masked(table, slice_text(one->target));
-    access.table = g_quark_from_string(table);
+    return g_quark_from_string(table);
+}
+
+static void
+add_access(Arena *arena, Call *call, const Exchange *one, const char *routine)
+{
+    Access access = {one, table_of(one), .inserts = one->publishes},
+           **at = &call->accesses;
+
     for (; *at != NULL; at = &(*at)->next) {
         if (g_str_equal((*at)->statement->name, one->name)) {
             return;
@@ -332,7 +341,7 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                       call->writes && !strstr(routine, write->name) &&
                       (call->asked->writes ||
                        request->forerunners < TRY_ORDER_FORERUNNERS ||
-                       keyed(call, g_quark_try_string(write->target), NULL).id);
+                       keyed(call, table_of(write), NULL).id);
 
         for (unsigned k = 0; k < 2 && two[0].at != 0 && two[1].at != 0; k++) {
             Slice bytes = ((Exchange *)all->pdata[two[1 - k].from])->request;

@@ -303,6 +303,7 @@ excuse_of(const Retest *self, Past past, Nearness nearness, JsonNode *symptom)
     bool unrelated =
         is_class(symptom,
                  "wrong-status wrong-content half-done hidden-error") &&
+        !json_read_number(symptom, "destroys") &&
         !has(self->record, "class", json_read_text(symptom, "class")) &&
         !is_finding(self, symptom, true);
 

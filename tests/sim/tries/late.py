@@ -54,6 +54,8 @@ def job(word: str) -> None:
 
 
 def post(word: str) -> str:
+    if word == "reply":
+        return get("text")
     early = CASE == "early" and FIX != "commit"
     if early:
         redis(f"RPUSH jobs {word}")
@@ -117,7 +119,7 @@ def tests() -> None:
     if CASE.startswith("replica"):
         http("POST /text?is=new")
         time.sleep(0 if CASE == "replica" else 0.5)
-        assert http("GET /text") == "new"
+        assert http("POST /text?is=reply" if CASE == "replica-reply" else "GET /text") == "new"
         return
     for word in {"early": "", "shared": "", "burst": "a b c d"}.get(CASE, "old").split():
         http(f"POST /text?is={word}")

@@ -12,7 +12,7 @@ cp "$here"/*.py .
 
 # PROGRAM CASE
 scenario() {
-    store="name: redis, command: exec redis-server --protected-mode no --hz 1 --save ''" third=
+    store="name: redis, command: exec redis-server --protected-mode no --hz 1 --save '' --repl-diskless-sync-delay 0" third=
     run="share: [$1.py, ways, fix], command: exec env ROUTE='$2' ROUTES='$2' CASE='$2' python3 -S $1.py"
     echo "$2" >ways
     case $1 in
@@ -23,6 +23,7 @@ scenario() {
         initdb -D data -U postgres --auth trust --no-sync >/dev/null; echo host all all all trust >>data/pg_hba.conf;
         exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off\"" ;;
     esac
+    [ "${2%-*}" != replica ] || third=", {count: 1, name: replica, ${store#*,} --replicaof redis 6379}"
     case $2 in
     *@*) sed "s/ROUTE: [a-z@]*/ROUTE: $2/" "$here/inside.yaml" ;;
     *) echo "{duration: 10 min, end_when: [clients], clients: [{$run tests}],

@@ -70,11 +70,9 @@ retested 0 shared claim
 retested 1 shared lease
 
 tested 0 views
-tested 0 order
-tested 0 replica-views
 [ -n "${TEST_FULL:-}" ] || exit 0
 
-for trap in sleeps burst thread-order; do
+for trap in order replica-views sleeps burst thread-order; do
     tested 0 "$trap"
 done
 tested 0 early wait

@@ -77,27 +77,43 @@ weight_of(const TryEvidence *evidence, TryBias bias)
                                                  : 0);
 }
 
-/* One try needs the excuse, and it would hide the finding of another. */
+/* For each excuse: a try that needs it, and a similar one with a finding. */
+static const char *const sides[TRY_EXCUSES][2] = {
+    [TRY_EXCUSE_RESTLESS] = {"seats:pulse", "amount"},
+    [TRY_EXCUSE_VARIES] = {"lucky", "price"},
+    [TRY_EXCUSE_NEW_ID] = {"number", "stock"},
+    [TRY_EXCUSE_ROUTINE] = {"seats:ga", "signup"},
+    [TRY_EXCUSE_REDELIVERY] = {"announce", "both"},
+    [TRY_EXCUSE_REPAIRED] = {"twins:tidied", "seats:sell"},
+    [TRY_EXCUSE_DELAY] = {"late:order", "late:edition"},
+    [TRY_EXCUSE_IMPATIENT] = {"late:replica-views", "late:replica-reply"},
+    [TRY_EXCUSE_REFUSAL] = {"seats:swap", "seats:timid"},
+    [TRY_EXCUSE_DELETED_TWICE] = {"seats:remove", "seats:link"},
+    [TRY_EXCUSE_MIXTURE] = {"seats:red", "seats:deposit"},
+    [TRY_EXCUSE_LOG] = {"seats:guest", "seats:visit"},
+    [TRY_EXCUSE_CACHE] = {"cache", "badge"},
+    [TRY_EXCUSE_CACHE_MISS] = {"twins:rates", "seats:guess"},
+    [TRY_EXCUSE_SEQUENCE] = {"gap", "badge"},
+    [TRY_EXCUSE_ATTEMPTS] = {"seats:counted", "seats:guess"},
+    [TRY_EXCUSE_VERSION] = {"seats:touch", "seats:revise"},
+    [TRY_EXCUSE_FAILURE_NOTED] = {"seats:loser", "seats:return"},
+    [TRY_EXCUSE_QUEUE] = {"outbox", "late:early"},
+    [TRY_EXCUSE_NEW_COOKIE] = {"twins:login", "twins:coupon"},
+    [TRY_EXCUSE_RATE_LIMIT] = {"throttled", "guarded"},
+    [TRY_EXCUSE_NO_RECEIPT] = {"seats:tickets", "twins:paid"},
+};
+
 START_TEST(test_excuse_has_two_sides)
 {
-    bool needed = false, limited = false;
+    for (unsigned always = 0; always < 2; always++) {
+        const TryEvidence *evidence;
 
-    for (int i = 0; records[i] != NULL && !(needed && limited); i++) {
-        TryEvidence *evidence = evidence_at(i);
-        const char *usual = weight_of(evidence, (TryBias){0});
-
-        needed =
-            needed ||
-            !g_str_equal(usual,
-                         weight_of(evidence, (TryBias){(TryExcuse)_i, false}));
-        limited =
-            limited ||
-            (strchr(usual, ':') != NULL &&
-             !g_str_equal(usual,
-                          weight_of(evidence, (TryBias){(TryExcuse)_i, true})));
+        ck_assert_ptr_nonnull(sides[_i][always]);
+        evidence = evidence_of(sides[_i][always]);
+        ck_assert(!always || try_rules_judge(&arena, evidence).n_symptoms > 0);
+        ck_assert_str_ne(weight_of(evidence, (TryBias){0}),
+                         weight_of(evidence, (TryBias){(TryExcuse)_i, always}));
     }
-    ck_assert_msg(needed && limited, "no stored try %s `%s`",
-                  needed ? "limits" : "needs", try_excuses_name((TryExcuse)_i));
 }
 END_TEST
 
@@ -124,7 +140,7 @@ START_TEST(test_no_name_hides_a_difference)
             g_regex_replace(names, stored, -1, 0,
                             try_record_text(&arena, "\\0%s", suffix), 0, NULL);
         TryRuling ruling = try_rules_judge(&arena, evidence_at(_i));
-        bool shown = ruling.n_symptoms > 0;
+        bool shown = ruling.n_symptoms >= usual.n_symptoms;
 
         for (size_t k = 0; k < ruling.n_excused; k++) {
             shown |= strstr(ruling.excused[k]->what, suffix) != NULL;

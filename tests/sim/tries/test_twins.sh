@@ -52,6 +52,10 @@ sqlite3 bound/results.sqlite "SELECT DISTINCT fault || ' ' || outcome || ' ' || 
 printf '%s\n' 'pairs-body suspect POST /edit/#' 'pairs-delete missed POST /edit/#' 'pairs-read suspect POST /join/#' \
     'pairs-update suspect POST /edit/#' 'twins survived GET /get-count/#' 'twins-held survived GET /get-count/#' | diff - found
 
+# A job commits while the next request is open, and is no part of that.
+try 0 'batch grey' job
+[ "$(sqlite3 job/results.sqlite "SELECT test_request = '' FROM requests WHERE statement GLOB 'EXEC*'")" = 1 ] || fail 'the job is misplaced'
+
 try 1 teams out
 says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"
 says "^BUG +POST /teams twice at once: redis teams gains 2 rows instead of 1 .*$(line_of write)"

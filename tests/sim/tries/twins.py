@@ -88,6 +88,14 @@ def watched():
         return (time.monotonic() < began + 0.2 or redis("RPUSH slow a")) and 200
 
 
+def batch():
+    with socket.create_connection(("redis", 6379)) as peer:
+        for line in b"*1 $5 MULTI ", b"*2 $4 INCR $1 n ", b"*1 $4 EXEC ":
+            time.sleep(0.009 * (b"EXEC" in line))
+            peer.sendall(line.replace(b" ", b"\r\n"))
+            peer.recv(99)
+
+
 def tidy():
     while True:
         time.sleep(60)
@@ -130,6 +138,7 @@ ROUTES = {
     # The rest is correct.
     "mood": lambda _, value: redis(f"SET mood {value}") and 200,
     "watched": watched,
+    "batch": lambda: threading.Timer(0.995, batch).start() or 200,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
     "login": lambda: 403 if redis("LLEN visits") != "0" else redis("RPUSH visits a") and 200,
     "rates": lambda: redis("EXISTS rates") == "0" and redis("INCR misses") and redis("SET rates a") and 200 or 200,
