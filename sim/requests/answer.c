@@ -13,7 +13,7 @@
     "(?i)\"\\w+\"\\s*:\\s*(null|false|0|\"\"|\\[\\s*]|{\\s*})(*SKIP)(*FAIL)|"
 /* Letters that are no part of an id or a token. */
 #define WORD                                                                   \
-    "(?<![\\w+=%-])([A-Z]?[a-z_]+(?:[A-Z][a-z]{2,})*|[A-Z_]+)"                 \
+    "(?<![\\w+=%-])([A-Z]?[a-z_]+(?:[A-Z-][a-z]{2,})*|[A-Z_]+)"                \
     "(?![\\w+%-])|[\\w+%-]+"
 
 static const struct {

@@ -26,7 +26,8 @@ response(const TryObservation *seen, unsigned index)
     return index == 0 ? seen->answer : seen->retry;
 }
 
-/* Compares the class of the status, errors in the body, and redirects. */
+/* Compares the class of the status, errors in the body, and redirects. A 202
+ * does not claim that the work is done. */
 static bool
 is_like(TryCase *self, const TryAsked *got, const TryAsked *usual)
 {
@@ -44,6 +45,8 @@ is_like(TryCase *self, const TryAsked *got, const TryAsked *usual)
         claims[i] = try_record_claim(&both[i], &both[1 - i]);
     }
     return got->status[0] == usual->status[0] && got->waits == usual->waits &&
+           g_str_equal(got->status, "202") ==
+               g_str_equal(usual->status, "202") &&
            (got->trouble || got->status[0] >= '4' ||
             (try_record_claim(got, usual) != ANSWER_ADMITS &&
              try_record_claim(usual, got) != ANSWER_ADMITS &&
@@ -235,8 +238,9 @@ by_error(Race *self, unsigned index)
 static bool
 have_both_won(const Race *self)
 {
-    return !self->fits[0] && !self->fits[1] && !self->lost[0] &&
-           !self->lost[1] && !self->orders[0].retry->trouble &&
+    return self->base->tried->answer->status[0] < '4' && !self->fits[0] &&
+           !self->fits[1] && !self->lost[0] && !self->lost[1] &&
+           !self->orders[0].retry->trouble &&
            !self->orders[1].answer->trouble &&
            !g_str_equal(self->orders[0].retry->status, "304");
 }
@@ -246,14 +250,16 @@ static bool
 deletes(const TryCase *self)
 {
     const TryObservation *tried = self->tried;
-    const TryDifference *done =
-        try_state_weighty(&self->ruling.tables, TRY_DONE);
+    bool removes = false;
 
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        removes |= self->ruling.tables.all[i]->wanted < 0;
+    }
     return g_str_has_prefix(tried->answer->name, "DELETE ") ||
-           (done != NULL && done->wanted < 0 &&
-            g_str_equal(self->after->retry->status, "404") &&
+           (removes && reader_is_among(self->after->retry->status, "401 404") &&
             g_str_equal(tried->answer->content, tried->retry->content) &&
-            !strcasestr(tried->answer->headers, "set-cookie"));
+            (!strcasestr(tried->answer->headers, "set-cookie") ||
+             g_str_equal(tried->answer->headers, tried->retry->headers)));
 }
 
 /* Returns true if the state is as if the losers had never been sent. */
@@ -416,6 +422,10 @@ by_state(Race *self)
     symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
     if (base->proven) {
+        /* Unless the refusal reads the table, that may really be a log. */
+        symptom->doubtful =
+            !try_case_reads(base, base->after->retry, wrong->shown.table);
+        symptom->rank = symptom->doubtful ? 35 : symptom->rank;
         TRY_CASE_ADD(base, symptom, was, "%s: %s", symptom->class_,
                      symptom->route);
     }
@@ -538,12 +548,13 @@ judge_at(TryCase *base, TryExperiment depth)
     by_error(&self, 0);
     by_error(&self, 1);
     errors = base->ruling.n_symptoms;
-    if (EXCUSED(
-            base, NEW_COOKIE,
-            try_excuses_match(TRY_EXCUSE_NEW_COOKIE,
-                              TRY_CASE_TEXT(base, "%s %s", after->retry->status,
-                                            after->answer->headers)),
-            culprit(base, TRY_WRONG))) {
+    if (EXCUSED(base, NEW_COOKIE,
+                after->answer->status[0] < '4' &&
+                    try_excuses_match(TRY_EXCUSE_NEW_COOKIE,
+                                      TRY_CASE_TEXT(base, "%s %s",
+                                                    after->retry->status,
+                                                    after->answer->headers)),
+                culprit(base, TRY_WRONG))) {
         return;
     }
     /* No run shows B alone, unless A is refused after it. */
@@ -591,7 +602,8 @@ doubt_race(TryCase *self)
     const TryObservation *tried = self->tried;
     /* A token for one use keeps the second out. A lock only lets it wait. */
     bool refused = tried->retry != NULL &&
-                   reader_is_among(tried->retry->status, "401 419");
+                   reader_is_among(tried->retry->status, "401 419") &&
+                   try_case_is_refused(self, tried->retry);
     bool serial = false;
 
     if (self->ruling.n_symptoms == 0 && !self->moved) {
@@ -708,6 +720,16 @@ try_races_judge_again(TryCase *self)
         self->states.references[0] = self->after->state;
         self->states.references[1] = TRY_CASE_SEE(self, RETRY, BEFORE)->state;
         *found = try_case_between(self, self->after, self->tried);
+    }
+    /* A receiver may keep a record of each delivery. */
+    for (size_t i = 0; receipt == NULL && i < found->n_all; i++) {
+        TryDifference *one = found->all[i];
+
+        one->harmless |=
+            one->fate == TRY_DOUBLED && found->n_all > 1 &&
+            !one->shown.messages &&
+            EXCUSED(self, LOG,
+                    !try_excuses_match(TRY_EXCUSE_NO_RECEIPT, one->word), one);
     }
     wrong = culprit(self, TRY_VALUES);
     /* A route may well add what it is named after, and a missing parent. */

@@ -214,6 +214,9 @@ add_races(GArray *tries, const GArray *requests, unsigned index,
     /* A hold at the first statement mostly gives a serial order. */
     bool splits = every || race->begins < own->moments[0].at;
     bool is_commit = own->role == READER_COMMITS;
+    /* A refused call may count its attempts. */
+    bool counts = is_commit && !is_common(own) && own->moments[0].alone &&
+                  own->moments[0].asked == own->moments[0].from;
 
     for (unsigned i = 0; is_awaited(own) && i < requests->len; i++) {
         if (all[i].moments[0].from == own->moments[0].from &&
@@ -223,7 +226,8 @@ add_races(GArray *tries, const GArray *requests, unsigned index,
             commits_before = i < index ? commits : commits_before;
         }
     }
-    for (unsigned k = 0; is_awaited(own) && k < G_N_ELEMENTS(faults); k++) {
+    for (unsigned k = 0;
+         (is_awaited(own) || counts) && k < G_N_ELEMENTS(faults); k++) {
         const TryFault *fault = &faults[k];
         Try try = {own, fault, own->moments, TRY_LIKELY, .stretch = stretch};
         bool fits = race->holds && (is_commit || splits);
@@ -245,14 +249,17 @@ add_races(GArray *tries, const GArray *requests, unsigned index,
             try.moment = &own->later;
             try.round = own->at_limit ? TRY_LIKELY : TRY_RARE;
         } else {
-            try.round = !is_commit || (is_common(own) && commits > 1)
+            try.round = !is_commit || !is_awaited(own) ||
+                                (is_common(own) && commits > 1)
                             ? TRY_SECOND
                             : TRY_COMMON;
         }
         try.round = try.postponed = own->is_setup ? TRY_LAST : try.round;
         g_array_append_vals(
             tries, &try,
-            fits && fault->kind == FAULT_REQUEST_TWIN && succeeds(try.moment) &&
+            fits && fault->kind == FAULT_REQUEST_TWIN &&
+                (is_awaited(own) ? succeeds(try.moment)
+                                 : g_str_equal(fault->name, "twins-held")) &&
                 (fault->lag == 0 || every) && is_on(fault->method, scenario));
     }
 }

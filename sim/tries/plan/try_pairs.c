@@ -245,8 +245,10 @@ score(const Call *own, const Exchange *held, const Call *other, TryPartner kind,
         return 0;
     }
     if (other->turn == 0) {
-        return same * (2u * reader_is_among(root->answer, "402 409 410") +
-                       reader_is_among(root->answer, "400 403 422"));
+        return (same ||
+                (other == own + 1 && g_str_equal(root->answer, "409"))) *
+               (2u * reader_is_among(root->answer, "402 409 410") +
+                reader_is_among(root->answer, "400 403 422"));
     }
     rank |= (unsigned)(own->has_login >= other->has_login) << 28;
     weight = conflict(own, held, other, kind, table);

@@ -519,10 +519,10 @@ judge_baseline(Retest *self)
     }
 }
 
-/* Doubts a fix if the route of @try, without a fault, no longer changes @table.
+/* Returns true if the request of @try, without a fault, changes @table.
  * Any write to its service may replace a message, as a PUT does a POST. */
-static void
-judge_write(Retest *self, const Try *try, const char *table)
+static bool
+changes_table(Retest *self, const Try *try, const char *table)
 {
     g_auto(Arena) arena = {0};
     const TryObservation *sides[TRY_SIDE__AFTER + 1];
@@ -556,6 +556,25 @@ judge_write(Retest *self, const Try *try, const char *table)
                 try_state_differs(sides[TRY_SIDE__BEFORE]->state,
                                   sides[TRY_SIDE__AFTER]->state, one->name);
         }
+    }
+    return changes;
+}
+
+/* Doubts a fix if no call of the route of @try changes @table any more. */
+static void
+judge_write(Retest *self, const Try *try, const char *table)
+{
+    bool changes = changes_table(self, try, table);
+
+    for (unsigned i = 0; !changes && try->fault->kind == FAULT_REQUEST_TWIN &&
+                         i < self->tries->len;
+         i++) {
+        const Try *other = &g_array_index(self->tries, Try, i);
+
+        changes = other != try && other->fault == try->fault &&
+                  g_str_equal(other->request->test_request,
+                              try->request->test_request) &&
+                  changes_table(self, other, table);
     }
     if (!changes) {
         doubt(self, "without faults, the request no longer changes ", table);

@@ -80,6 +80,9 @@ ROUTES = {
     "loser": lambda: 409 if has("folders") else attempt(
         lambda: sql("INSERT INTO folders VALUES ('a')") and 200, lambda: add("refunds", "failed") and 409),
     "remove": lambda: (sql("DELETE FROM shows"), 200)[1] if has("shows") else 404,
+    "logout": lambda: (sql("DELETE FROM shows"), add("audit_log"))[1] if has("shows") else 401,
+    "close": lambda: put("free = 0") and add("audit_log") if get("free") else 409,
+    "wrong": lambda: ROUTES["guess"]() and 401,
     "deposit": lambda: put(f"cents = {get('cents') + 30}"),
     "interest": lambda: put("cents = 2 * cents + 1"),
     "red": lambda: put("a = 1") and add("tickets") and sql("UPDATE pulse SET beat = 1") and 200,
@@ -111,4 +114,4 @@ for call in CALLS:
     with socket.create_connection(("api", 80)) as api:
         key = "Webhook-Id: a\r\n" * (call == "paid")
         api.sendall(f"POST /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
-        assert api.recv(99)[9] in b"23"
+        assert api.recv(99)[9] in b"234"

@@ -291,6 +291,7 @@ static const struct {
     {"200", "", "{\"result\": false}", ANSWER_ADMITS, false},
     {"200", "", "{\"id\": \"rejected\"}", ANSWER_OTHER_WORDS, false},
     {"200", "/form", "{\"id\": 1}", ANSWER_OTHER_WORDS, false},
+    {"200", "wrong-name", "{\"id\": 1}", ANSWER_OTHER_WORDS, false},
     {"302", "/?error=1", "", ANSWER_ADMITS, false},
     {"404", "", "{\"error\": \"no\"}", ANSWER_OTHER_STATUS, false}};
 
