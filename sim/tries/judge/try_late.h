@@ -6,8 +6,6 @@
 
 #include "sim/tries/judge/try_case.h"
 
-void try_late_judge(TryCase *self);
-
 #define TRY_LATE_TOO_SLOW                                                      \
     "a time-out ends the hold before the job is done; if the fix sleeps, "     \
     "remove that, or else raise the time-out"

@@ -79,13 +79,6 @@ typedef struct Stretch {
     bool first;    /* one of them has no forerunner */
 } Stretch;
 
-const char *
-try_order_method(TryMethod method)
-{
-    g_assert(method < SCENARIO_EXPERIMENTS);
-    return scenario_experiments_names[method];
-}
-
 static bool
 is_on(TryMethod method, const Scenario *scenario)
 {

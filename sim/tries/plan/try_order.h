@@ -83,9 +83,6 @@ try_order_has_horizon(const Try *try)
  * nothing can overtake. */
 GArray *try_order_list(const GArray *requests, const GArray *lates, bool every,
                        const Scenario *scenario);
-/* Returns the word for @method in the settings. Except for "faults", that is
- * also the class of its symptoms. */
-const char *try_order_method(TryMethod method);
 
 /* Appends the tries of the restart @fault to @tries. */
 void try_order_restarts(GArray *tries, const GArray *requests,

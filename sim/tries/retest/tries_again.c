@@ -750,7 +750,7 @@ tries_again(TryRuns *runs, JsonNode *finding, JsonNode *record, const char *out,
     if (g_str_equal(scenario_experiments_setting(runs->scenario, method),
                     "off")) {
         doubt(&self, "the key `experiments` switches off ",
-              try_order_method(method));
+              scenario_experiments_names[method]);
         return true;
     }
     EACH (one, self.requests) {
