@@ -1,6 +1,6 @@
 dnl SPDX-License-Identifier: Apache-2.0
 AC_PREREQ([2.71])
-AC_INIT([seedbed],[0.3.0],[],[seedbed])
+AC_INIT([seedbed],[0.4.0],[],[seedbed])
 AC_CONFIG_SRCDIR([nodes/node.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_HEADERS([config.h])

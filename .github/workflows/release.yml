@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# For a tag such as v0.3.0: publishes the tarball that action.yml downloads.
+# For a tag such as v0.4.0: publishes the tarball that action.yml downloads.
 name: release
 
 on:
