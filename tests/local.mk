@@ -24,12 +24,23 @@ tests/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
 
 UNIT_TESTS =
 SHELL_TESTS =
+SLOW_TESTS =
 TEST_MODULES =
 check_LIBRARIES =
 check_PROGRAMS += $(UNIT_TESTS)
-dist_check_SCRIPTS += $(SHELL_TESTS)
-TESTS += $(UNIT_TESTS) $(SHELL_TESTS)
+dist_check_SCRIPTS += $(SHELL_TESTS) $(SLOW_TESTS)
+TESTS += $(UNIT_TESTS) $(SHELL_TESTS) $(SLOW_TESTS)
 check_DATA = $(TEST_MODULES)
+LOG_DRIVER = $(top_srcdir)/tests/helpers/driver.sh
+
+# `make check` leaves out the SLOW_TESTS, which are scripts. The variable keeps
+# Automake from taking this line for a rule that replaces its own.
+RUN_TESTS = check-TESTS
+$(RUN_TESTS): SLOW_TESTS =
+# With ONLY_SLOW=1, it runs only what `make check` leaves out.
+.PHONY: check-all
+check-all:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS='$(if $(ONLY_SLOW),$(SLOW_TESTS),$(TESTS))'
 
 include tests/bench/local.mk
 include tests/conformance/local.mk

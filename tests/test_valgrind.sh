@@ -9,8 +9,9 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 status=0
 
-command -v valgrind >/dev/null || exit 77
-! grep -q '^#define SEEDBED_SANITIZE 1' config.h || exit 77
+. "${srcdir:-.}/tests/helpers/skip.sh"
+requires valgrind
+! grep -q '^#define SEEDBED_SANITIZE 1' config.h || skip "needs a build without sanitizers"
 
 # GLib's own pools look like leaks.
 G_SLICE=always-malloc

@@ -79,7 +79,7 @@ run_page() {
 
 commands=0
 echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >"$folder/true.yaml"
-if command -v redis-server >/dev/null &&
+if available redis-server &&
     ! "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'; then
     commands=1
 fi

@@ -4,6 +4,7 @@
 # folder.
 
 srcdir=$(cd "${srcdir:-.}" && pwd)
+. "$srcdir/tests/helpers/skip.sh"
 build=$(pwd)
 seedbed=$build/seedbed
 scenarios=$srcdir/tests/scenarios
@@ -21,6 +22,13 @@ export LC_ALL
 fail() {
     echo "$name: $*" >&2
     exit 1
+}
+
+# Ends the test if this machine cannot simulate Linux programs.
+requires_commands() {
+    echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >"$folder/true.yaml"
+    ! "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands' ||
+        skip "this machine cannot run commands"
 }
 
 # exit code, then the command: runs it, keeps its stdout and stderr.

@@ -21,7 +21,7 @@ check_LIBRARIES += %D%/libhelpers.a
 	tests/sim/checks/check_script.h
 %C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_client.c nodes/services/kv/tool/kv_client.h
 
-EXTRA_DIST += %D%/chromium.js %D%/command.sh %D%/tshark.sh %D%/svg_only/gnuplot
+EXTRA_DIST += %D%/chromium.js %D%/command.sh %D%/skip.sh %D%/tshark.sh %D%/svg_only/gnuplot
 check_PROGRAMS += %D%/check_json
 %C%_check_json_LDADD = $(JSON_LIBS) $(GLIB_LIBS)
 # A run made by hand, written by every observer into one folder.
@@ -30,5 +30,5 @@ TEST_MODULES += %D%/unsteady.so
 EXTRA_DIST += %D%/unsteady.c
 %D%/unsteady.so: %D%/unsteady.c
 
-EXTRA_DIST += %D%/README.md
+EXTRA_DIST += %D%/README.md %D%/driver.sh %D%/slowest.sh
 %C%_libhelpers_a_SOURCES += %D%/broker_rig.c %D%/broker_rig.h

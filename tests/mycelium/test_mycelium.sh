@@ -17,8 +17,7 @@ names=${*:-$(trial)}
 passed=0 unmet='' failed=''
 for name in $names; do
     echo "$name"
-    if [ "$name" = monitoring ] && ! command -v promtool >/dev/null; then
-        echo "  SKIPPED: found no promtool; run ./autogen.sh setup"
+    if [ "$name" = monitoring ] && ! available promtool; then
         continue
     fi
     own=$(mktemp -d)

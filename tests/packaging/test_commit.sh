@@ -4,7 +4,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
-command -v git >/dev/null || exit 77
+requires git
 cd "$folder"
 mkdir -p tree/packaging bin
 cp "$srcdir/packaging/commit.sh" tree/packaging

@@ -90,8 +90,8 @@ has seedbed-pub '' nodes/broker/tools/pub_main.c nodes/broker/tools/tool_options
 has seedbed-sub '' nodes/broker/tools/sub_main.c nodes/broker/tools/tool_options.c
 
 library=/usr/share/bash-completion/bash_completion
-command -v zsh >/dev/null && command -v fish >/dev/null && [ -e $library ] ||
-    exit 77
+requires zsh fish
+[ -e $library ] || skip "needs bash-completion"
 
 # What is typed before the tab, and what the shell must add.
 cat >samples <<END

@@ -10,8 +10,7 @@ cd "$folder"
 release=75ca445
 history=${SEEDBED_HISTORY:-$srcdir}/.git
 if ! git --git-dir="$history" cat-file -e "$release^{commit}" 2>/dev/null; then
-    echo "$name: skipped: it needs a git checkout with commit $release"
-    exit 77
+    skip "needs a git checkout with commit $release"
 fi
 mkdir old
 git --git-dir="$history" archive $release nodes proto | tar -x -C old

@@ -40,7 +40,7 @@ void
 ordeal_mount(const char *folder, unsigned megabytes)
 {
     if (!sandbox_mount(folder, megabytes)) {
-        printf("  SKIPPED: cannot mount a tmpfs in a namespace: %s\n",
+        printf("skipped: cannot mount a tmpfs in a namespace: %s\n",
                g_strerror(errno));
         exit(ORDEAL_SKIPPED);
     }

@@ -7,9 +7,8 @@ set -u
 
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
-for tool in clang-tidy shellcheck luacheck mypy eslint tsc; do
-    command -v "$tool" >/dev/null || exit 77
-done
+. "$top/tests/helpers/skip.sh"
+requires clang-tidy shellcheck luacheck mypy eslint tsc
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 failed=0

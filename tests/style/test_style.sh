@@ -7,7 +7,8 @@ set -u
 
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
-command -v clang-format >/dev/null || exit 77
+. "$top/tests/helpers/skip.sh"
+requires clang-format
 compiler=${CC:-cc} # may be of several words, such as "ccache gcc"
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT

@@ -75,7 +75,7 @@ unit=$srcdir/nodes/live/seedbed-node.service.in
     fail 'the units share a state folder'
 grep -qx OOMPolicy=continue "$unit" || fail 'a child can take the node along'
 
-if command -v systemd-analyze >/dev/null; then
+if available systemd-analyze; then
     sed "s,@bindir@,$build," "$srcdir/nodes/live/seedbed-node.service.in" \
         >seedbed-node.service
     cp "$srcdir/nodes/live/seedbed-node.socket" .

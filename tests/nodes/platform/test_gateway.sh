@@ -4,7 +4,8 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 expect 0 "$seedbed" run "$scenarios/platform/gateway.yaml" --no-out
-/usr/bin/python3 -c 'import websockets' && command -v curl && command -v promtool || exit 77
+requires curl promtool
+/usr/bin/python3 -c 'import websockets' || skip "needs python3-websockets"
 . "$srcdir/tests/nodes/platform/live_gateway.sh"
 peers=1
 

@@ -4,7 +4,7 @@
 # to write.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-[ "${TEST_FULL:-}" = 1 ] && command -v chromium && command -v node || exit 77
+requires chromium node
 . "$srcdir/tests/nodes/platform/live_gateway.sh"
 peers=1
 

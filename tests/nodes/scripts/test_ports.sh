@@ -16,7 +16,7 @@ for line in 'syn of stream [0-9]+>6379 to' 'message 4001>4000 from' \
 done
 grep -qF '"f":"write"' run/history.jsonl || fail "resp has no history"
 
-command -v tshark >/dev/null || exit 0
+requires tshark
 HOME=$folder tshark -r run/*.pcapng -T fields -E separator=, -e ip.src -e udp.dstport \
     -e tcp.srcport -e tcp.flags.reset -e http.request.uri -e resp.bulk_string.length \
     -e _ws.malformed >packets 2>stderr

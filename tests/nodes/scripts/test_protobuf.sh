@@ -4,7 +4,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 disable_tools gnuplot
-command -v protoc >/dev/null || exit 77
+requires protoc
 cd "$folder"
 
 cat >shop.proto <<'END'

@@ -71,7 +71,7 @@ expect 0 "$seedbed" run broker.yaml --out broker --trace text --capture pcap
 grep -q ' http 2 > .*: GET /health?a HTTP/1.1' broker/trace.txt ||
     fail "the trace lacks the request"
 grep -q ' http 2 < .*: HTTP/1.1 414 URI' broker/trace.txt || fail "the trace lacks the answer"
-command -v tshark >/dev/null || exit 0
+requires tshark
 source=$srcdir
 . "$srcdir/tests/helpers/tshark.sh"
 some 'http.request.uri == "/metrics"'

@@ -8,7 +8,8 @@ set -eu
 
 srcdir=${srcdir:-.}
 source=$(cd "$srcdir" && pwd)
-command -v tshark >/dev/null || exit 77
+. "${srcdir:-.}/tests/helpers/skip.sh"
+requires tshark
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

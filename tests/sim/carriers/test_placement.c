@@ -165,7 +165,8 @@ main(void)
     int failed;
 
     if (!find_cores()) {
-        return 77; /* nothing to choose from */
+        puts("skipped: needs several cores");
+        return 77;
     }
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, busiest_gets_the_free_core);

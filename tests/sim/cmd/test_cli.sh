@@ -329,7 +329,7 @@ expect 0 "$seedbed" list keys --man
 says '^\.TH SEEDBED-SCENARIO 5 '
 
 # What is wider than a terminal is a paragraph there.
-if command -v script >/dev/null; then
+if available script; then
     script -qec "stty cols 60; '$seedbed' list faults" /dev/null </dev/null |
         tr -d '\r' >"$folder/wide"
     grep -q '^    The process is killed (SIGKILL);' "$folder/wide" ||

@@ -27,7 +27,7 @@ for source in "$reference"/*.[1-9].md; do
     fi
 done
 
-if command -v groff >/dev/null; then
+if available groff; then
     for man in "$build"/man/*.[1-9] scenario.5; do
         groff -t -man -ww -Tutf8 "$man" 2>warnings >/dev/null
         [ ! -s warnings ] || fail "$man: $(head -5 warnings)"

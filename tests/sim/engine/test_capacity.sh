@@ -103,7 +103,7 @@ takes 90ms 130ms --set 'faults.timed=[{at: 15 ms, kind: kill, nodes: n1}]'
 takes 65s 75s --set nodes.uplink=64kbit --set network.links.loss=2%
 
 # A Linux program has the same TCP.
-[ -x "$build/seedbed-linux" ] || exit 0
+[ -x "$build/seedbed-linux" ] || skip "needs x86-64 Linux"
 cat >s.yaml <<END
 $nodes
 clients:

@@ -3,7 +3,6 @@
 # A visit sends requests from the address of the tests, wherever those run.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-/usr/bin/perl -MIO::Socket::INET -e 1 || exit 77
 
 # A program looks for the kernel beside itself.
 cp "$build/tests/sim/engine/sender" "$build/seedbed-linux" .

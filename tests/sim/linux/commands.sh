@@ -7,10 +7,7 @@
 cd "$folder" || exit 1
 disable_tools gnuplot
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >s.yaml
-if "$seedbed" run s.yaml --no-out 2>&1 | grep 'cannot run commands'; then
-    exit 77
-fi
+requires_commands
 
 # exit code, options: runs s.yaml into the folder `run`.
 run() {

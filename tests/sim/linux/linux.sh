@@ -3,7 +3,7 @@
 # What the tests of Linux programs share. They are skipped where there is no
 # kernel for them.
 
-[ -x "$build/seedbed-linux" ] || exit 77
+[ -x "$build/seedbed-linux" ] || skip "needs x86-64 Linux"
 
 # SOURCE PROGRAM: without the build's flags, such as those of sanitizers.
 compile() {

@@ -7,7 +7,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/sim/linux/linux.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 unshare --net ip link add name v1 type veth peer name v2 || exit 77
 
 /usr/bin/python3 -B "$srcdir/tests/sim/linux/network/tcp_real.py" >"$folder/real" ||

@@ -5,7 +5,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/sim/linux/linux.sh"
-[ -x /usr/bin/python3 ] && [ -x /bin/ip ] || exit 77
+requires /usr/bin/python3 /bin/ip
 here=$srcdir/tests/sim/linux/network
 cd "$folder"
 
@@ -18,7 +18,7 @@ if unshare -rn sh -ec "$set_up" 2>/dev/null; then
     expect 0 unshare -rn sh -ec "$set_up; /usr/bin/python3 -S one_host.py"
     expect 0 unshare -rn sh -ec "$set_up; /usr/bin/python3 -S monitor.py"
 else
-    echo "not compared with real Linux: cannot make a network namespace"
+    skip_part "cannot make a network namespace"
 fi
 cat >one.yaml <<'END'
 nodes: {count: 1, command: sleep 99}

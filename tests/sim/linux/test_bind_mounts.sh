@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # commands.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 python3 "$srcdir/tests/sim/linux/make_image.py" oci images/box latest '{}' >/dev/null <<END

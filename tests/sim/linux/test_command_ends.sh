@@ -74,7 +74,7 @@ fi
 # A file of the system changes all the time. The client reads it until it does.
 mkdir private private/editions
 echo 100000 >private/edition
-unshare -rm mount --bind private /usr/src || exit 0
+unshare -rm mount --bind private /usr/src || skip "cannot make a mount namespace"
 cat >s.yaml <<'YAML'
 duration: 1 h
 nodes: {count: 1, command: "true"}

@@ -92,7 +92,7 @@ run 1 --set 'clients.0.command=seedbed-fault kill'
 says 'seedbed-fault: expected heal, or a fault such as'
 
 # A real server keeps its data through a power loss.
-[ -x /usr/bin/redis-server ] && [ -x /usr/bin/redis-cli ] || exit 0
+requires /usr/bin/redis-server /usr/bin/redis-cli
 cat >s.yaml <<'YAML'
 duration: 20 s
 nodes:

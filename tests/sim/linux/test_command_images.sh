@@ -3,7 +3,7 @@
 # The key `image`: layers, the node's root, where images are found, and bad ones.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES=
 cache=$XDG_CACHE_HOME/seedbed/images
@@ -238,7 +238,7 @@ echo '{duration: 1 s, nodes: {count: 1, image: "./glibc:1", job: true}}' >s.yaml
 image oci glibc 1 '{"Cmd": ["sh", "-c", "echo /*"]}' <entries >first
 run 0 --set nodes.image=./glibc
 printed '\| /bin /dev /etc /lib /lib64 /proc /sys /usr$'
-if command -v gdb >/dev/null; then
+if available gdb; then
     run 0 --set nodes.image=./glibc --set 'nodes.command=[sh, -c, "read x </dev/ptmx"]' --set nodes.job=null
     echo 'info sharedlibrary' | "$seedbed" replay run --until 0.5 --gdb n1 >stdout 2>&1
     says 'Yes .*/images/layers/'
@@ -266,6 +266,8 @@ if unshare -rm mount -t tmpfs none noexec; then
     expect 2 unshare -rm sh -c 'mount -t tmpfs -o noexec none noexec && exec env "$@"' sh \
         XDG_CACHE_HOME="$folder/noexec" "$seedbed" run s.yaml --no-out --set nodes.image=./cut:518
     says 'mounted noexec has its program .*/noexec/seedbed/.*XDG_CACHE_HOME'
+else
+    skip_part "cannot make a mount namespace"
 fi
 
 # pattern, entry

@@ -52,22 +52,22 @@ recorded() {
     kind "while IFS= read -r x; do printf \"%s\\n\" \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
 }
 recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
-if command -v go >/dev/null && go build -o p/go p/crash.go; then
+if available go && go build -o p/go p/crash.go; then
     kind './go unlock' panic 'sync: unlock of unlocked mutex in main.unlock'
     kind './go pad' panic 'strings: negative Repeat count in main.pad'
 fi
 lost='assertion `left == right` failed: orders are lost'
 recorded rust 'sleep 99' panic "$lost in crash::commit"
-if command -v rustc >/dev/null && rustc p/crash.rs -o p/rs; then
+if available rustc && rustc p/crash.rs -o p/rs; then
     kind ./rs panic "$lost in crash.rs"
 fi
 java='java.lang.NumberFormatException: For input string: # in Crash.parse'
 recorded java 'sleep 3; exit 1' node-exit "$java"
-if [ -x /usr/bin/javac ] && /usr/bin/javac p/Crash.java; then
+if available /usr/bin/javac && /usr/bin/javac p/Crash.java; then
     kind 'java Crash' node-exit "$java"
 fi
 recorded ruby 'exit 1' node-exit 'ArgumentError: invalid xmlschema format: # in parse (crash.rb)'
-if [ -x /usr/bin/ruby ]; then
+if available /usr/bin/ruby; then
     node 1 'ruby crash.rb'
     says '^  cause +ArgumentError: .*parse \(crash.rb\)$'
 fi
@@ -80,7 +80,7 @@ node 0 'cat nodemon.txt; exit 1' --known old.yaml
 node 1 'cat java.txt; tail -n 1 nodemon.txt; exit 1' --known old.yaml
 recorded dotnet 'kill -ABRT $$' fatal-signal \
     'System.FormatException: The input string # was not in a correct format. in Shop.Crash.Parse'
-if [ -x /usr/bin/python3 ]; then
+if available /usr/bin/python3; then
     for how in crash.py '-m crash'; do
         node 1 "python3 $how"
         says '^  cause +json.decoder.JSONDecodeError: .* in parse \(crash.py\)$'
@@ -103,7 +103,7 @@ END
     echo '- {kind: "log-violation: api: Traceback (most recent call last):", reason: old}' >old.yaml
     node 0 'python3 more.py' --set $logged --known old.yaml
 fi
-if [ -x /usr/bin/node ]; then
+if available /usr/bin/node; then
     kind 'node crash.js pay || { echo npm error; exit 1; }' node-exit \
         'TypeError: Cannot read properties of # (reading #) in Timeout.pay (crash.js)'
     kind 'node crash.js load' node-exit \
@@ -166,7 +166,7 @@ kinds() {
     says "$3$"
     expect 1 "$seedbed" retest "old-$1" --jobs 1 --json
     says '"outcome" : "fails"'
-    command -v sqlite3 >/dev/null || return 0
+    available sqlite3 || return 0
     sqlite3 "$1/1/results.sqlite" "UPDATE runs SET signature = '$3'; DELETE FROM further_failures"
     expect 1 "$seedbed" sweep "$1.yaml" --seeds 5..6 --jobs 1 --out "$1/2" --since "$1/1"
     says 'ongoing, '

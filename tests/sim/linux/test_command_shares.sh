@@ -76,7 +76,7 @@ rm -rf a b c d e f env
 tar xmf run.tar
 replays run
 
-[ -x /usr/bin/python3 ] || exit 0
+requires /usr/bin/python3
 mkdir lib
 for module in kept edited; do echo 'answer = 1' >lib/$module.py; done
 touch -d '2020-01-01 00:00:00.1' lib/*.py

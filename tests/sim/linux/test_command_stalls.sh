@@ -81,7 +81,7 @@ run 0 --set nodes.command=./slow --set duration=9s \
     --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: "na*", amount: 1 s, for: 5 s}]}'
 says 'stalls in nap'
 
-command -v go >/dev/null || exit 0
+requires go
 echo 'package main; import "time"; func main() { for { time.Sleep(1e7) } }' >nap.go
 GOCACHE=$folder/cache go build -ldflags=-s nap.go
 run 0 --set nodes.command=./nap --set 'faults={timed: [{at: 1 s, kind: stall, nodes: n1, function: Sleep, amount: 1 s}]}'

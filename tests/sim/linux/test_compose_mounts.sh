@@ -3,7 +3,7 @@
 # The mounts of a Compose project, as its services see them.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 for name in web code; do

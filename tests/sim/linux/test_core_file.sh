@@ -7,7 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/sim/linux/linux.sh"
 
-command -v gdb >/dev/null && command -v addr2line >/dev/null || exit 77
+requires gdb addr2line
 cd "$folder"
 # Neither the user's settings nor symbols of the C library, which take long.
 export HOME="$folder" XDG_CONFIG_HOME="$folder/none"

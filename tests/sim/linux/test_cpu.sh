@@ -7,7 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/sim/linux/linux.sh"
 
-grep -qw avx2 /proc/cpuinfo || exit 77
+grep -qw avx2 /proc/cpuinfo || skip "needs a CPU with avx2"
 cd "$folder"
 export XDG_CACHE_HOME=$folder/cache
 mkdir bin
@@ -74,7 +74,7 @@ prints bin/call_sites 'good$'
     prints 'java -Xlog:os+cpu -version' 'family 6 model 60 stepping 3'
 # The estimate in each logarithm is emulated, which takes a microsecond. Other
 # functions enter its page first.
-if [ -x /usr/bin/javac ]; then
+if available /usr/bin/javac; then
     cat >Log.java <<'END'
 class Log { public static void main(String[] words) {
     double x = Math.exp(1) + Math.pow(2, 1.5) + Math.sin(1) + Math.cos(1) + Math.tan(1);

@@ -80,7 +80,7 @@ meets 'echo old >>/tmp/f; sleep 9' \
     --set 'nodes.share=[loops]' --set 'nodes.versions={new: ./loops draw; cat /tmp/f}'
 printed_times 1 '\| old$'
 
-[ -x /usr/bin/python3 ] || exit 0
+requires /usr/bin/python3
 # A pause acts as SIGSTOP and SIGCONT: it ends epoll_wait(), but no sleep.
 cat >paused.py <<'END'
 import ctypes

@@ -55,7 +55,7 @@ if ! grep -q __asan_init "$seedbed"; then # it keeps freed memory
     [ "$private" -lt 80 ] || fail "the engine keeps $private MiB of a file with 200"
 fi
 
-command -v strace >/dev/null || exit 0
+requires strace
 # seeds: prints the bytes that a sweep writes to memory files.
 written() {
     expect 0 env ASAN_OPTIONS=detect_leaks=0 strace -f -o calls -e trace=pwrite64 \

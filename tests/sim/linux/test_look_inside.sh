@@ -5,7 +5,7 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
-command -v perl >/dev/null || exit 77
+requires perl
 cat >s.yaml <<'END'
 duration: 5 s
 nodes:
@@ -85,7 +85,7 @@ cmp bytes echoed
     echo 'echo $((${EPOCHREALTIME/.} - ${a/.} < 1000))') |
     "$seedbed" replay run -q --until 0.1 --exec 1 >stdout
 prints 1
-if command -v script >/dev/null; then
+if available script; then
     # Ctrl-C ends the command, and not the shell.
     mkfifo keys
     SHELL=/bin/sh script -qec "'$seedbed' replay run --until 0.1 --exec 1" \

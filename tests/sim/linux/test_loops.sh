@@ -106,6 +106,8 @@ says 'has computed for 2 s without a system call'
 if grep -qw rdrand /proc/cpuinfo; then
     run 2 'bin/loops diverge'
     says 'client 2 .* it does not repeat: .* rewound'
+else
+    skip_part "needs a CPU with rdrand"
 fi
 
 for kind in yield read; do
@@ -145,7 +147,7 @@ run 0 'bin/loops compute 600000000; bin/loops count'
 printed '600000000 times, [1-9][0-9]+ ms'
 repeats
 
-if command -v go >/dev/null; then
+if available go; then
     GOCACHE=$folder/cache go build -ldflags=-s -o bin/go "$srcdir/tests/sim/linux/loops/loops.go"
     run 0 bin/go
     printed 'go: [0-9]+ times'
@@ -153,7 +155,7 @@ if command -v go >/dev/null; then
     run 2 'GODEBUG=asyncpreemptoff=1 bin/go forever' --set duration=3s
     says 'a thread is stuck .* in main.main at 0x'
 fi
-if command -v javac >/dev/null; then
+if available javac; then
     javac -d bin "$srcdir/tests/sim/linux/loops/Loops.java"
     run 0 'java -cp bin Loops'
     printed 'java: [0-9]+ times'

@@ -4,14 +4,14 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
-grep -qw avx2 /proc/cpuinfo || exit 77
+grep -qw avx2 /proc/cpuinfo || skip "needs a CPU with avx2"
 mkdir bin
 compile "$srcdir/tests/sim/linux/cpu/other_machine.c" other
 compile "$srcdir/tests/sim/linux/crashes/hog.c" bin/hog
 for name in machine call_sites; do
     gcc -D_GNU_SOURCE -O1 -fPIE -pie -o bin/$name "$srcdir/tests/sim/linux/cpu/$name.c"
 done
-./other none true || exit 77
+./other none true || skip "may not trace processes"
 export ASAN_OPTIONS=detect_leaks=0 # LeakSanitizer does not work under a tracer
 
 # exit code, command, prefix...

@@ -6,7 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
 export SEEDBED_SCENARIOS="$scenarios"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 
 # change SED: makes node.py from the correct node.
 change() {

@@ -43,7 +43,8 @@ nothing_left
 perl -e 'syscall 157, 41, 1, 0, 0, 0; # PR_SET_THP_DISABLE
     $at = syscall 9, 0, 64 << 20, 3, 0x22, -1, 0;
     $_ = unpack "P1", pack "Q", $at + 4096 * $_ for 0 .. 16383;
-    open F, "/proc/self/smaps_rollup"; exit grep /^Anonymous: *(\d+)/ && $1 > 32768, <F>' || exit 77
+    open F, "/proc/self/smaps_rollup"; exit grep /^Anonymous: *(\d+)/ && $1 > 32768, <F>' ||
+    skip "this kernel gives memory to pages that are only read"
 
 # Pages that are only mapped, read, given back or inherited do not count.
 for text in 'w15 d15 w15 p2' 'r500 p2' 'w14 f9 p2'; do

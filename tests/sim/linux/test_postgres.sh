@@ -6,7 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/servers.sh"
 
 for server in /usr/lib/postgresql/*/bin/postgres; do :; done
-[ -x "$server" ] || exit 77
+requires "$server"
 runs=--set=clients.0.config.isolation judged=--set=clients.0.config.consistency
 
 fails 'G2-item' postgres $runs=repeatable-read $judged=serializable

@@ -61,38 +61,31 @@ language() {
     fail "the threads of $case have the same order with all seeds"
 }
 
-has() {
-    for tool; do
-        command -v "$tool" >/dev/null || { echo "$case: found no $tool"; return 1; }
-    done
-}
-
 here=$folder/languages
 # shellcheck disable=SC2046  # a list of words
 [ $# -gt 0 ] || set -- $(sample_or_all 'python node redis-sentinel' \
     'python node java rust go etcd redis-sentinel nats-jetstream serf')
-case=python
-has /usr/bin/python3 || exit 77
+requires /usr/bin/python3
 for case; do
     case $case in
     python) language "python3 $here/echo.py" echo.py ;;
-    node) ! has /usr/bin/node || language "node $here/echo.js" echo.js ;;
+    node) ! available /usr/bin/node || language "node $here/echo.js" echo.js ;;
     java)
-        has /usr/bin/javac || continue
+        available /usr/bin/javac || continue
         /usr/bin/javac "$here/Echo.java"
         language "java -cp $here Echo" Echo.class
         ;;
     rust)
-        has rustc || continue
+        available rustc || continue
         rustc -O -o "$here/rust" "$here/echo.rs"
         language "$here/rust" rust
         ;;
     go)
-        has go || continue
+        available go || continue
         CGO_ENABLED=0 go build -o "$here/go" "$here/echo.go"
         language "GOMAXPROCS=4 $here/go" go
         ;;
-    nats-jetstream) ! has /usr/sbin/nats-server || repeats "$folder/linux/$case.yaml" ;;
-    *) ! has "$case" || repeats "$folder/linux/$case.yaml" ;;
+    nats-jetstream) ! available /usr/sbin/nats-server || repeats "$folder/linux/$case.yaml" ;;
+    *) ! available "$case" || repeats "$folder/linux/$case.yaml" ;;
     esac
 done

@@ -17,12 +17,13 @@ finds() {
     expect 1 "$seedbed" replay run
 }
 
-status=77
 for compiler in $(sample_or_all gcc 'gcc clang'); do
     for sanitizer in address thread leak; do
         "$compiler" -g -pthread -fsanitize=$sanitizer -o program \
-            "$srcdir/tests/sim/linux/crashes/sanitized.c" || continue
-        status=0
+            "$srcdir/tests/sim/linux/crashes/sanitized.c" || {
+            skip_part "$compiler has no $sanitizer sanitizer"
+            continue
+        }
         snapshots_agree 0
         printed 'counted 2'
         printed_times 0 'Sanitizer|=='
@@ -35,4 +36,3 @@ for compiler in $(sample_or_all gcc 'gcc clang'); do
         [ $sanitizer = thread ] || finds leak 'LeakSanitizer: detected memory leaks in use'
     done
 done
-exit $status

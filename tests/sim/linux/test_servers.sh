@@ -11,9 +11,7 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/servers.sh"
 
 PATH=$PATH:/usr/sbin
-for program in redis-server redis-sentinel etcd nats-server serf; do
-    command -v $program >/dev/null || exit 77
-done
+requires redis-server redis-sentinel etcd nats-server serf
 
 # loses FAULT SCENARIO: at night, shrinking leaves only this fault.
 loses() {

@@ -6,7 +6,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/sim/linux/linux.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 here=$srcdir/tests/sim/linux/network
 cd "$folder"
 

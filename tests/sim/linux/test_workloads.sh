@@ -6,9 +6,7 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/servers.sh"
 
-for program in redis-server etcd /usr/lib/postgresql/*/bin/postgres; do
-    command -v "$program" >/dev/null || exit 77
-done
+requires redis-server etcd /usr/lib/postgresql/*/bin/postgres
 workload=--set=clients.0.workload config=--set=clients.0.config options=--set=nodes.variables.OPTIONS
 calm=--set=faults.nemesis=null
 crash='--set=faults.timed=[{at: 1500 ms, kind: crash, nodes: all, for: 100 ms}]'
@@ -96,7 +94,7 @@ END
 logs_in() { expect 0 "$seedbed" run "$@" --no-out $calm --set clients.0.count=1 --set clients.0.script_file=sql.lua; }
 logs_in linux/workload-postgres
 sql=postgres
-if [ -x /usr/sbin/mariadbd ]; then
+if available /usr/sbin/mariadbd; then
     sql='postgres mysql'
     logs_in linux/workload-mysql
 fi

@@ -5,7 +5,7 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 unset COMPOSE_FILE COMPOSE_PROFILES COMPOSE_PROJECT_NAME
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 disable_tools docker podman skopeo
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 

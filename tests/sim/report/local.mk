@@ -2,10 +2,10 @@
 UNIT_TESTS += %D%/test_report_event
 SHELL_TESTS += %D%/test_charts.sh
 SHELL_TESTS += %D%/test_explanation.sh
-SHELL_TESTS += %D%/test_findings_browser.sh
+SLOW_TESTS += %D%/test_findings_browser.sh
 SHELL_TESTS += %D%/test_plot.sh
 SHELL_TESTS += %D%/test_report.sh
-SHELL_TESTS += %D%/test_report_browser.sh
+SLOW_TESTS += %D%/test_report_browser.sh
 SHELL_TESTS += %D%/test_report_log.sh
 SHELL_TESTS += %D%/test_report_script.sh
 SHELL_TESTS += %D%/test_task_pictures.sh

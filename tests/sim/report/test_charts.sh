@@ -4,9 +4,7 @@
 # the report and Perfetto. Runs of SWIM show nothing about leaders or clients.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-for tool in gnuplot protoc tshark; do
-    command -v $tool >/dev/null || exit 77
-done
+requires gnuplot protoc tshark
 run=$folder/run
 slow=$scenarios/swim-slow-member.yaml
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # The page of `seedbed test` in Chromium, with TEST_FULL=1.
 set -eu
-[ "${TEST_FULL:-}" = 1 ] && command -v chromium && command -v node || exit 77
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
+requires chromium node
 
 cat >s.yaml <<'END'
 duration: 3 s

@@ -8,7 +8,8 @@ srcdir=${srcdir:-.}
 SEEDBED_PLOTS=$(cd "$srcdir/plots" && pwd)
 export SEEDBED_PLOTS
 make_run=$(pwd)/tests/helpers/make_run
-command -v gnuplot >/dev/null || exit 77
+. "${srcdir:-.}/tests/helpers/skip.sh"
+requires gnuplot
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -6,6 +6,7 @@
 set -eu
 
 srcdir=${srcdir:-.}
+. "$srcdir/tests/helpers/skip.sh"
 source=$(cd "$srcdir" && pwd)
 seedbed=$(pwd)/seedbed
 SEEDBED_PLOTS=$source/plots
@@ -72,7 +73,7 @@ has_not "$page" '<script>alert'
 tail -n 1 "$run/last_events.txt" | sed 's/&/\&amp;/g; s/</\&lt;/g;
     s/>/\&gt;/g; s/"/\&quot;/g' >"$folder/last"
 has "$page" "$(cat "$folder/last")"
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     has "$page" '<img alt="latency" src="data:image/svg+xml;base64,'
 else
     has "$page" 'Not drawn: gnuplot is not installed'
@@ -145,7 +146,7 @@ has "$folder/words/story.txt" '  5.001 s  fault 2: crash n3'
 has "$folder/words/report.html" ': crash n3, 5.001 s to 7.001 s<'
 has "$folder/words/report.html" '</i>crash</li>'
 has "$folder/words/report.html" '</i>link</li>'
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     for picture in roles latency rate; do
         for word in partition crash link failed began; do
             has "$folder/words/$picture.svg" ">$word<"
@@ -292,7 +293,4 @@ echo 'line,kind,start_ns,end_ns,whom' >"$folder/odd/faults.csv"
 "$seedbed" report "$folder/odd" --quiet
 judge "$folder/odd/report.html"
 
-command -v gnuplot >/dev/null || {
-    echo "skipped: the checks of pictures need gnuplot; all others have passed"
-    exit 77
-}
+requires gnuplot

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # The log of a report in Chromium, with TEST_FULL=1.
 set -eu
-[ "${TEST_FULL:-}" = 1 ] && command -v chromium && command -v node || exit 77
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
+requires chromium node
 
 expect 1 "$seedbed" run "$srcdir/tests/sim/report/till.yaml" --out run
 cp run/output.txt run/output_without_faults.txt

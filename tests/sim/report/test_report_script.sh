@@ -5,10 +5,7 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
-command -v node >/dev/null || {
-    echo "skipped: node (Debian's package nodejs) is not installed"
-    exit 77
-}
+requires node
 expect 0 node -e 'var code = {textContent: "/a/seedbed replay /old",
         addEventListener: function () {}};
     location = {protocol: "file:", pathname: "/new%20one/report.html"};

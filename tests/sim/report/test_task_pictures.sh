@@ -3,9 +3,7 @@
 # The scenario cluster tells the same story in every form of output.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-for tool in gnuplot protoc tshark; do
-    command -v $tool >/dev/null || exit 77
-done
+requires gnuplot protoc tshark
 run=$folder/run
 
 expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text --capture pcap

@@ -3,7 +3,7 @@
 # Failed tests are judged by their requests, not by their messages.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 cp "$srcdir"/tests/sim/requests/*.py .
 
 cat >s.yaml <<'END'

@@ -23,8 +23,7 @@ grep -q 'put seedbed-node beside seedbed' stderr || fail "no advice without seed
 # Long paths must not make gdb wrap its lines.
 printf '%s\n' 'set debug-file-directory /none' 'set width 0' >.gdbinit
 if ! gdb -q -batch -ex run /bin/true 2>&1 | grep -q 'exited normally'; then
-    echo "$name: skipped: gdb is missing, or may not trace processes"
-    exit 77
+    skip "gdb is missing, or may not trace processes"
 fi
 
 # Each node ticks every 100 ms. Node 2 misbehaves at its fifth tick.

@@ -225,6 +225,7 @@ main(void)
     int status = -1;
 
     if (cluster_linux_obstacle() != NULL) {
+        puts("skipped: this machine cannot run commands");
         return 77;
     }
     folder = g_dir_make_tmp("seedbed-XXXXXX", NULL);

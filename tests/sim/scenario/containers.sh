@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The image box:1 with BusyBox, for tests of Compose files.
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 disable_tools docker podman skopeo
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/box"
 {

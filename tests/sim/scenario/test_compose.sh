@@ -259,9 +259,7 @@ says 'copy: ./b: "base"'
 says 'without_effect: "volumes.external"'
 says_not volume=
 
-if "$seedbed" run "$folder/true.yaml" --no-out 2>&1 | grep 'cannot run commands'; then
-    exit 77
-fi
+requires_commands
 printf 'services: {a: {build: .}}' >x.yaml
 expect 254 env PATH=/nowhere "$seedbed" sweep x.yaml --quiet
 complains 'seedbed sweep: x.yaml:1:23: nodes.groups.0.image: myapp-a: this machine lacks the image; try `docker compose -f x.yaml build a`'

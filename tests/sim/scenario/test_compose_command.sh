@@ -95,11 +95,7 @@ echo 'services: {api: {x-seedbed: {log: {violation: PANIC, leader: x}}}}' >compo
 expect 0 "$seedbed" translate --exec api -- true
 says PANIC && says 'x-seedbed.log.leader'
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
-    ! /usr/bin/perl -e 1; then
-    exit 77
-fi
+requires_commands
 
 cd "$HOME/my app"
 cat >ci/serve <<'END'

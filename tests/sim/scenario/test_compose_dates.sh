@@ -6,10 +6,8 @@ set -eu
 unset COMPOSE_FILE COMPOSE_PROFILES COMPOSE_PROJECT_NAME
 disable_tools gnuplot docker podman skopeo
 cd "$folder"
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' || ! git --version; then
-    exit 77
-fi
+requires_commands
+requires git
 mkdir -p one/src one/build
 cd one
 cat >compose.yaml <<'END'

@@ -7,11 +7,7 @@ set -eu
 cd "$folder"
 disable_tools gnuplot
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
-    ! /usr/bin/perl -MSocket -e 1; then
-    exit 77
-fi
+requires_commands
 
 mkdir app
 # The port, and the number of connections after which it ends.

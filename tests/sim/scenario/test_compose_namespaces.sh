@@ -4,7 +4,6 @@
 # names and ports it shares.
 set -eu
 . "${srcdir:-.}/tests/sim/scenario/containers.sh"
-/usr/bin/perl -MSocket -e 1 || exit 77
 
 mkdir app
 # NAME PORT [ADDRESS]: answers with NAME, closes first, and lacks SO_REUSEADDR.

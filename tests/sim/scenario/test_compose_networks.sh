@@ -7,11 +7,7 @@ set -eu
 cd "$folder"
 disable_tools gnuplot
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
-    ! /usr/bin/perl -MSocket -e 1; then
-    exit 77
-fi
+requires_commands
 
 mkdir app
 # NAME PORT [ADDRESS]: answers each line and each datagram with NAME.
@@ -224,7 +220,7 @@ for containers in true false; do
 done
 
 # Replicas get a new image one by one. Only a node with a volume keeps files.
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 0
+available_busybox || exit 77
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 for version in 1 2; do
     python3 "$srcdir/tests/sim/linux/make_image.py" oci images "api:$version" '{"Cmd": ["/start"]}' >/dev/null <<END

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-/usr/bin/perl -e 1 && command -v redis-server >/dev/null || exit 77
+requires redis-server
 disable_tools gnuplot
 
 mkdir app

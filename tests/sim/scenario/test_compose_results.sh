@@ -3,7 +3,7 @@
 # Results stay out of Git and out of the next image.
 set -eu
 . "${srcdir:-.}/tests/sim/scenario/containers.sh"
-command -v git >/dev/null || exit 77
+requires git
 export HOME="$folder" XDG_CONFIG_HOME="$folder"
 mkdir -p project/out project/api
 cd project

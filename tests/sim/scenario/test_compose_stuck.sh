@@ -7,11 +7,7 @@ set -eu
 cd "$folder"
 disable_tools gnuplot
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
-    ! /usr/bin/perl -MSocket -e 1; then
-    exit 77
-fi
+requires_commands
 
 mkdir app
 cat >app/all <<'END'
@@ -97,7 +93,7 @@ done
 expect 0 "$seedbed" replay runs/1
 
 # A worker that dies with its connection is broken, too. One that comes back later is not.
-command -v redis-server >/dev/null || exit 0
+requires redis-server
 cat >compose.yaml <<'END'
 x-here: &here {image: none, x-seedbed: {image: null}}
 services:

@@ -26,10 +26,7 @@ has_flags -given GOFLAGS=-given
 has_flags -installed GOENV=off
 has_flags -installed "XDG_CONFIG_HOME=$HOME/lib"
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >../true.yaml
-if "$seedbed" run ../true.yaml --no-out 2>&1 | grep 'cannot run commands'; then
-    exit 77
-fi
+requires_commands
 calm=--set=faults.nemesis=null
 action=$go/ff/ff$(printf %062d 0)-a
 # output, date

@@ -98,11 +98,7 @@ refuses 'one of the services' --setup none=true -- true
 expect 0 "$seedbed" translate --run tool --entrypoint 'tool "a: b"'
 says '"a: b"' && says_not 'usual|own'
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands' ||
-    ! /usr/bin/perl -e 1; then
-    exit 77
-fi
+requires_commands
 cat >serve <<'END'
 #!/usr/bin/perl
 sleep 5; socket(S, 2, 1, 0); bind(S, pack("Snx12", 2, 7000)) && listen(S, 9) or die;

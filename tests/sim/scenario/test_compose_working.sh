@@ -83,7 +83,7 @@ grep -q 'late: the file changed' ../stderr || fail "no reason: $(cat ../stderr)"
 [ -z "$(find "$XDG_CACHE_HOME" -name 'pinned-copies*')" ] || fail "copies are left"
 
 # Git works without the clone's tokens, and a replay without the clone.
-if [ -x /usr/bin/git ]; then
+if available /usr/bin/git; then
     project git '' 'cd /app; ls -a; git describe --tags --dirty; git remote -v; git tag new; grep -r . .git >/dev/null; cat .git/config'
     sed -i 's,check. working_dir: /app,/app/check\, x-seedbed: {image: null},' compose.yaml
     git init -q && git add . && git -c user.name=a -c user.email=a@b commit -qm one && git gc -q && git tag v7
@@ -120,7 +120,7 @@ fi
 # Root reads all files, unless it drops these capabilities.
 set --
 [ "$(id -u)" != 0 ] || set -- setpriv --bounding-set -dac_override,-dac_read_search
-"$@" true || exit 77
+"$@" true || skip "root cannot drop its capabilities"
 project closed ./pg:/data 'ls -l; touch /data/new; ! cat key'
 mkdir -m 0 pg && echo secret >key && chmod 0 key
 expect 0 "$@" "$seedbed" run

@@ -66,7 +66,7 @@ expect 0 "$seedbed" sweep raft.yaml --seeds 1..1 --out sweep \
     --vary nodes.groups.0.count=2,4 --vary clients.writers.rate=20/s,30/s
 expect 0 "$seedbed" report sweep
 has sweep/report.html '\(group slow\)</th>'
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     expect 0 "$seedbed" plot raft
     has raft/roles.svg 'n6 \(log:3\)'
 fi

@@ -86,7 +86,7 @@ sed -n 's/.*"try":\([0-9]*\),.*"seed":\([0-9]*\),.*/\1 \2/p' "$folder/before" |
 [ ! -s "$folder/strange" ] || complain "$(cat "$folder/strange")"
 
 # Two at once would run tries twice.
-if command -v flock >"$folder/said"; then
+if available flock; then
     code=0
     # shellcheck disable=SC2086
     flock "$folder/some/tries.jsonl" ./seedbed bugs --measure $some \

@@ -45,7 +45,7 @@ expect 1 "$@" --set clients.0.config.fault=kill --only '*-sync:*'
 says '^3 got away'
 
 # The messages of a Maelstrom node are named after their types.
-if [ -x /usr/bin/python3 ]; then
+if available /usr/bin/python3; then
     expect 0 "$seedbed" mutate "$scenarios/linux/maelstrom.yaml" --repeat 1 --for 1h \
         --set nodes.count=1 --set clients.0.config.workload=echo --only 'no-send:*'
     says 'no-send:clients/echo_ok +by workload'

@@ -233,7 +233,7 @@ says '^  1 other fault: no clear difference when removed$'
 
 # Pictures, and none without gnuplot.
 enable_tools
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     expect 0 "$seedbed" why cut --futures 10 --points 3
     for format in svg png; do
         [ -s cut/why/why.$format ] || fail "no why.$format"
@@ -311,7 +311,4 @@ wait $process || fail "interrupted in the curve: exit code $?"
     fail "interrupted in the curve: $(cat said)"
 nothing_left
 
-command -v gnuplot >/dev/null || {
-    echo "skipped: the checks of pictures need gnuplot; all others have passed"
-    exit 77
-}
+requires gnuplot

@@ -11,7 +11,7 @@ has() {
     case " $servers " in *" ${1##*/} "*) ;; *) return 1 ;; esac
     path=/usr/bin:/bin shares=
     for program; do
-        program=$(PATH=$PATH:/usr/sbin command -v "$program") || return 1
+        program=$(PATH=$PATH:/usr/sbin && available "$program" && command -v "$program") || return 1
         path=${program%/*}:$path prefix=${program%/*/*}
         case $prefix in /usr*) ;; *) shares="$shares $prefix" ;; esac
     done

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/stores/reading.sh"
-busybox=$(command -v busybox) && ! ldd "$busybox" >/dev/null 2>&1 || exit 77
+available_busybox || exit 77
 disable_tools docker podman skopeo
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/box"
 {

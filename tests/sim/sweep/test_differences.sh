@@ -111,7 +111,7 @@ says '^    build: seedbed 0.1.0 c86c974c53512aaf .* -> '
 says_not 'content of|commit:'
 
 enable_tools
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     expect 0 "$seedbed" plot nights/1/s nights/2/s -m events --out pictures
     # A caption has several lines.
     sed -n 's/.*<tspan[^>]*>\(.*\)<\/tspan>.*/\1/p; s/.*<text>\([^<]*\)<.*/\1/p' \

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 
 # The API hides that a note is lost, and repeats a charge.
 cat >s.yaml <<'END'

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 
 # The API has one thread, and swallows the errors of its store.
 cat >s.yaml <<'END'
@@ -58,7 +58,7 @@ merged() {
     expect "$1" "$seedbed" merge all out --junit junit.xml
 }
 annotates() {
-    ! command -v jq >/dev/null || jq '.findings[].source.path = "a"' all/summary.json |
+    ! available jq || jq '.findings[].source.path = "a"' all/summary.json |
         jq -rf "$srcdir/packaging/annotations.jq" | grep -q "^::$1" || fail "the annotation is no $1"
 }
 

@@ -77,10 +77,7 @@ sweep 254 s.yaml
 complains 'seedbed sweep: seedbed-known.yaml:1:3: found a map, expected an entry with the key reason'
 echo '# all fixed' >seedbed-known.yaml
 
-echo '{duration: 1 ms, nodes: {count: 1, command: "true"}}' >true.yaml
-if "$seedbed" run true.yaml --no-out 2>&1 | grep 'cannot run commands'; then
-    exit 77
-fi
+requires_commands
 # Two processes of a service crash, and then a test fails.
 mkdir mounted
 cd mounted

@@ -65,7 +65,7 @@ cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 
 # How far it is: a line that a terminal can hold, and nothing in a pipe.
 [ ! -s stderr ] || fail "not on a terminal: $(cat stderr)"
-if command -v script >/dev/null; then
+if available script; then
     for width in 100 40; do
         for limit in 400ms 4s 40s; do # until a run has ended in time
             script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \

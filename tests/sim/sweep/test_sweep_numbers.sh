@@ -90,10 +90,7 @@ says "100.00 % \[$count\]"
 expect 1 "$seedbed" sweep canary --repeat 1 --no-out
 says 'add its entry to a file, and name that with --known:$'
 
-command -v gnuplot >/dev/null || {
-    echo "skipped: the checks of pictures need gnuplot; all others have passed"
-    exit 77
-}
+requires gnuplot
 export SEEDBED_PLOTS="$srcdir/plots"
 PATH=$srcdir/tests/helpers/svg_only:$PATH
 expect 0 "$seedbed" plot rare

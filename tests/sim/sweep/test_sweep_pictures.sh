@@ -6,10 +6,7 @@ set -eu
 SEEDBED_PLOTS=$srcdir/plots
 export SEEDBED_PLOTS
 
-command -v gnuplot >/dev/null || {
-    echo "skipped: the checks of pictures need gnuplot"
-    exit 77
-}
+requires gnuplot
 cd "$folder"
 PATH=$srcdir/tests/helpers/svg_only:$PATH
 

@@ -153,7 +153,7 @@ says 'Throughput p10 of runs'
 says ' [1-9][0-9]\.[0-9]/s .* [0-9.]+ m?s '
 
 enable_tools
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     page all -m events
     [ "$(grep -c 'src="data:image/svg+xml;base64,' page.html)" = 1 ] ||
         fail "not one picture: $(cat stdout)"

@@ -39,7 +39,7 @@ expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --out varied \
     --vary nodes.count=3,5
 says '^  always the same: elections 1'
 says_not 'latency|response|availability'
-if command -v gnuplot >/dev/null; then
+if available gnuplot; then
     expect 0 env SEEDBED_PLOTS="$srcdir/plots" "$seedbed" plot varied
     says_not png
     complains "seedbed plot: varied: no picture, because no default metric \
@@ -74,7 +74,4 @@ expect 254 "$seedbed" plot . --quantile 90
 complains "seedbed plot: --quantile: found no results.sqlite in ., expected a \
 sweep folder"
 
-command -v gnuplot >/dev/null || {
-    echo "skipped: the checks of pictures need gnuplot; all others have passed"
-    exit 77
-}
+requires gnuplot

@@ -8,8 +8,8 @@ set -eu
 
 srcdir=${srcdir:-.}
 source=$(cd "$srcdir" && pwd)
-command -v tshark >/dev/null || exit 77
-command -v protoc >/dev/null || exit 77
+. "${srcdir:-.}/tests/helpers/skip.sh"
+requires tshark protoc
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT

@@ -3,7 +3,7 @@
 # request-delay holds one direction of one connection, and loses nothing.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+requires /usr/bin/python3 redis-server
 
 cat >client.py <<'END'
 import os, select, socket, struct, time

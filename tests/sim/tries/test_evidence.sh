@@ -5,7 +5,7 @@
 set -eu
 programs=$PWD/tests/sim/tries
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null && ls /usr/lib/postgresql/*/bin/initdb >/dev/null || exit 77
+requires /usr/bin/python3 redis-server /usr/lib/postgresql/*/bin/initdb
 here=$srcdir/tests/sim/tries
 cp "$here"/*.py .
 : >fix

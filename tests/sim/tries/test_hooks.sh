@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && [ -x /usr/bin/node ] || exit 77
+requires /usr/bin/python3 /usr/bin/node
 
 mkdir own
 echo 'OWN = 1' >own/sitecustomize.py

@@ -3,7 +3,7 @@
 # Tests that share their host with the application get the whole judge, and their fixtures no faults.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+requires /usr/bin/python3 redis-server
 cp "$srcdir/tests/sim/tries/inside.py" .
 : >fixed
 cat >s.yaml <<'END'

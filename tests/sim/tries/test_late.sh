@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+requires /usr/bin/python3 redis-server
 cp "$srcdir/tests/sim/tries/late.py" .
 
 # CASE [FIX]

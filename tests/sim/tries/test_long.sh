@@ -5,7 +5,7 @@
 set -eu
 here=$(cd "${srcdir:-.}/tests/sim/tries" && pwd)
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 cp "$here/long.py" "$here/long.yaml" .
 
 # exit code, options

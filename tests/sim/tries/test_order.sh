@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 export XDG_CACHE_HOME="$folder/cache"
 
 # The route `g:pQ` reads /gp and writes /gQ. Errors at x, y and z give a 401.

@@ -5,7 +5,7 @@
 set -eu
 cadence=${1:-}
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+requires /usr/bin/python3 redis-server
 cp "$srcdir/tests/sim/tries/restarts.py" .
 python='share: [restarts.py, ways], command: exec python3 -S restarts.py'
 

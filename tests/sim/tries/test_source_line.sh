@@ -3,7 +3,7 @@
 # A finding names the line that has sent its request, in all outputs.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 mkdir .git src other
 sed 's/peer.sendall(f"{line}.*/& # <b>/' "$srcdir/tests/sim/tries/services.py" >src/services.py
 seq 999 >other/services.py
@@ -29,7 +29,7 @@ done
 grep -q "<mark> *$line .*sendall.*&lt;b&gt;</mark>" out/report.html || fail "the page has no source"
 ! grep -E '"(kind|what|entry)".*\.py|not repeat' out/summary.json || fail "the line has changed the finding"
 expect 1 "$seedbed" replay out/findings/*
-if command -v jq >/dev/null; then
+if available jq; then
     sed 's,src/serv,a\,b%\\n::serv,' out/summary.json >odd.json
     expect 0 jq -rf "$srcdir/packaging/annotations.jq" odd.json
     says "^::error file=a%2Cb%25%0A%3A%3Aservices.py,line=$caller,title=Seedbed bug::POST /login .*%0Awhen api"

@@ -3,7 +3,7 @@
 # `seedbed test` finds each kind of mistake at its level, and nothing once it is fixed.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] || exit 77
+requires /usr/bin/python3
 cp "$srcdir/tests/sim/tries/services.py" .
 
 cat >s.yaml <<'END'

@@ -3,7 +3,7 @@
 # Twins over loopback and in a hook. The real frameworks are in tests/frameworks.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && command -v redis-server >/dev/null || exit 77
+requires /usr/bin/python3 redis-server
 cp "$srcdir"/tests/sim/tries/*inside.py .
 : >fixed
 cat >s.yaml <<'END'

@@ -3,7 +3,8 @@
 # `seedbed test` prints findings whose runs do not repeat, and marks them.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
-[ -x /usr/bin/python3 ] && grep -qw rdrand /proc/cpuinfo || exit 77
+requires /usr/bin/python3
+grep -qw rdrand /proc/cpuinfo || skip "needs a CPU with rdrand"
 cp "$srcdir/tests/sim/tries/services.py" .
 
 # No scan finds rdrand inside of another instruction.

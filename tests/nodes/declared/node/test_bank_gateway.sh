@@ -3,13 +3,14 @@
 # The gateway of a service that is built elsewhere obeys a configuration that was
 # written for /metrics. `make installcheck` gives the arguments BINDIR and BANK.SO.
 set -eu
-command -v curl || exit 77
 # In a network of its own, the test also has an address that is not loopback.
 if [ -z "${BANK_TEST_ADDRESS:-}" ] && unshare -rn ip link set lo up; then
     BANK_TEST_ADDRESS=192.0.2.1 exec unshare -rn sh -ec \
         'ip link set lo up; ip address add $BANK_TEST_ADDRESS dev lo; exec "$@"' sh "$0" "$@"
 fi
 . "${srcdir:-.}/tests/helpers/command.sh"
+requires curl
+[ -n "${BANK_TEST_ADDRESS:-}" ] || skip_part "cannot make a network namespace"
 cp "${2:-tests/nodes/declared/node/bank.so}" "$folder"
 . "$srcdir/tests/nodes/platform/live_gateway.sh"
 build=${1:-$build} peers=1 program=./bank.so

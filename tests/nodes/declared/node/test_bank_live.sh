@@ -6,6 +6,7 @@
 #
 #     test_bank_live.sh [BINDIR BANK.SO]
 set -eu
+. "$(dirname "$0")/../../../helpers/skip.sh"
 
 bin=${1:-$PWD}
 work=$(mktemp -d)
@@ -121,7 +122,7 @@ call --csv bank.accounts >table.csv
     [ "$(tail -n 2 table.csv | tr '\n' ' ')" = '"x,""y"" z",7,7 ' ] ||
     fail "CSV: $(cut -c 1-40 table.csv)"
 "$bin/seedbed" csv <table.csv | sed '1s/"//g' | cmp - table.csv || fail "seedbed csv changes plain text"
-if command -v sqlite3 >/dev/null; then
+if available sqlite3; then
     [ "$(sqlite3 :memory: '.import --csv table.csv t' \
         'select count(*), sum(balance) from t')" = '9|310' ] || fail "sqlite3"
 fi

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each alert rule fires when it should, and only then.
 set -eu
-command -v promtool || exit 77
 . "${srcdir:-.}/tests/helpers/command.sh"
+requires promtool
 cd "$srcdir/tests/nodes/live/monitor"
 
 rules=$srcdir/nodes/live/seedbed-alerts.yml

@@ -3,8 +3,8 @@
 # shellcheck disable=SC2034,SC2154 # variables of the sourced files
 # /metrics and /health of live nodes are true, and the same for all programs.
 set -eu
-command -v curl && command -v promtool || exit 77
 . "${srcdir:-.}/tests/helpers/command.sh"
+requires curl promtool
 . "$srcdir/tests/nodes/live/live_nodes.sh"
 
 # get NODE PATH: writes the body and then the status to the file `page`.

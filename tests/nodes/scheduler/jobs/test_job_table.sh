@@ -111,7 +111,7 @@ printf '%s\n' submit,start,run,cpus 0,0,100,4 1,31,50,8 2,62,5,1 >three.csv
 expect 0 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --out policies \
     --set clients.0.input_file=three.csv --set duration=5min --set nodes.config.cpus-n4=8 \
     --vary nodes.config.policy=fcfs,easy
-command -v gnuplot >/dev/null || exit 0
+requires gnuplot
 expect 0 "$seedbed" plot cut --metric steady-task-wait.mean
 grep -q 'cover only a part of their job trace' cut/line-*wait*.svg || fail "no remark in the picture"
 grep -q '(h)' cut/line-*wait*.svg || fail "the picture is not in hours"

@@ -21,7 +21,7 @@ says 'service.command: .*, bank.transfer #'
 says_not noise
 grep -q '"ok","f":"call","key":"bank.deposit","value":{"balance":1000,' \
     run/history.jsonl || fail "the history lacks the deposit"
-if command -v tshark >/dev/null; then
+if available tshark; then
     # shellcheck disable=SC2034  # tshark.sh reads it
     source=$srcdir
     . "$srcdir/tests/helpers/tshark.sh"
