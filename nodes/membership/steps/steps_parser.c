@@ -55,7 +55,8 @@ static const struct {
 typedef struct Reader {
     Recipe *recipe;
     RecipeStep *step;
-    char **rest; /* the unread words */
+    GHashTable *submits; /* the RecipeStep of each task, by its name */
+    char **rest;         /* the unread words */
     char error[240];
 } Reader;
 
@@ -126,11 +127,12 @@ read_node(Reader *reader, const char *word, unsigned *node)
 static bool
 read_task(Reader *reader, const char *word, unsigned *subject)
 {
-    if (!g_ptr_array_find_with_equal_func(reader->recipe->tasks, word,
-                                          g_str_equal, subject)) {
+    const RecipeStep *submit = g_hash_table_lookup(reader->submits, word);
+
+    if (submit == NULL) {
         return refuse(reader, word, "a task of an earlier submit");
     }
-    *subject += reader->recipe->node_count + 1;
+    *subject = submit->subject;
     return true;
 }
 
@@ -244,7 +246,7 @@ read_submit(Reader *reader)
 
     if (!g_ascii_isalpha(name[0]) || strchr(name, ',') != NULL ||
         strlen(name) > TASK_NAME_MAX || strcmp(name, "cluster") == 0 ||
-        g_ptr_array_find_with_equal_func(tasks, name, g_str_equal, NULL)) {
+        g_hash_table_contains(reader->submits, name)) {
         return refuse(reader, name, "a new name for the task");
     }
     if (!read_parents(reader)) {
@@ -255,6 +257,7 @@ read_submit(Reader *reader)
     reader->rest += g_strv_length(reader->rest);
     if (step->refusal == NULL && !step->redirected) {
         g_ptr_array_add(tasks, g_strdup(name));
+        g_hash_table_insert(reader->submits, (char *)name, step);
         step->subject = reader->recipe->node_count + tasks->len;
     }
     if (step->spec != NULL &&
@@ -355,14 +358,10 @@ static bool
 read_result(Reader *reader)
 {
     const char *word = take(reader);
-    void **steps = reader->recipe->steps->pdata;
-    const RecipeStep *submit = *steps;
+    const RecipeStep *submit = g_hash_table_lookup(reader->submits, word);
 
     if (!read_task(reader, word, &reader->step->subject)) {
         return false;
-    }
-    while (submit->subject != reader->step->subject) {
-        submit = *++steps;
     }
     return submit->spec->submitter != 0 ||
            refuse(reader, word, "a task that was submitted with --from");
@@ -469,7 +468,8 @@ recipe_read(Recipe *recipe, const char *text, unsigned node_count, char *error,
             size_t error_size)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    Reader reader = {.recipe = recipe};
+    g_autoptr(GHashTable) submits = g_hash_table_new(g_str_hash, g_str_equal);
+    Reader reader = {.recipe = recipe, .submits = submits};
 
     *recipe = (Recipe){node_count, g_ptr_array_new_with_free_func(step_free),
                        g_ptr_array_new_with_free_func(g_free)};
