@@ -13,6 +13,8 @@
 
 #define DUE_TIMER (CLIENT_LOOP_TIMER + 1)
 #define PAUSE_MAX (60 * SIM_S)
+/* A step has at most 65,536 effects. Further jobs come due in the next one. */
+#define DUE_MAX 65000u
 /* Later times are cut to this one, which no run reaches. */
 #define MS_MAX ((int64_t)(10 * TASK_DURATION_MAX / SIM_MS))
 /* Begins the variable that has the client's id and the index of the job. */
@@ -254,7 +256,7 @@ static void
 step(void *self, const Input *input, Effects *fx)
 {
     Client *client = self;
-    unsigned before = client->not_due;
+    unsigned before;
 
     if (input->kind == INPUT_START && input->start.incarnation > 1) {
         effects_halt(fx, "it does not know which jobs it has submitted");
@@ -264,7 +266,9 @@ step(void *self, const Input *input, Effects *fx)
     if (input->kind == INPUT_START) {
         start(client, fx);
     }
-    while (time_of(client, client->not_due) <= client->now) {
+    before = client->not_due;
+    while (time_of(client, client->not_due) <= client->now &&
+           client->not_due - before < DUE_MAX) {
         state_fate(client, client->not_due++, JOB_DUE, fx);
     }
     if (input->kind == INPUT_START || client->not_due != before) {
