@@ -3,6 +3,7 @@
  * answers. The process never outlives its parent and leaves no files behind. */
 #include "nodes/host/child.h"
 
+#include <errno.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,6 +11,8 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include <glib.h>
 
 #include "nodes/host/child_setup.h"
 #include "nodes/host/fatal.h"
@@ -38,6 +41,7 @@ static bool serve(Child *child);
 static bool answer_request(Child *child);
 static void pin(int cpu);
 static void report_death(int signal);
+static void print(const char *text);
 
 NODE_EXPORT __attribute__((used)) void (*volatile child_step_function)(
     void *node, const Input *input, Effects *fx);
@@ -97,6 +101,8 @@ child_run_setup(ChildSetup find)
         return 0;
     }
     fatal_install(report_death);
+    g_set_print_handler(print);
+    g_set_printerr_handler(print);
     signal(SIGPIPE, SIG_IGN);
     transport_init(&child.transport, CONTROL_FD);
     effects_init(&child.fx);
@@ -243,6 +249,7 @@ answer_request(Child *child)
     bool more = true;
 
     for (unsigned i = 0; more; i++) {
+        errno = 0; /* for fatal_lacks_memory() */
         child->program->step(child->node, &inputs->items[i], &child->fx);
         printed_take(&child->printed, &child->fx);
         more = i + 1 < inputs->count &&
@@ -271,6 +278,14 @@ pin(int cpu)
         CPU_SET((size_t)cpu, &set);
         sched_setaffinity(0, sizeof set, &set);
     }
+}
+
+/* GLib's own handlers convert the text. That would change errno between a
+ * failed allocation and the end of its g_assert(). */
+static void
+print(const char *text)
+{
+    fputs(text, stderr);
 }
 
 /* Writes to stderr, which the simulator reads. */

@@ -3,11 +3,11 @@
 #include "nodes/host/fatal.h"
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <execinfo.h>
 #include <limits.h>
 #include <link.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -18,6 +18,8 @@
 
 #define STACK_SIZE ((size_t)64 * 1024)
 #define FRAMES_MAX 32
+/* A sane request has at most this size, plus twice that of the process. */
+#define SANE_SIZE ((size_t)2 << 30)
 
 /* GLib keeps the text of a failed g_assert() here, for core files. */
 extern char *__glib_assert_msg;
@@ -37,6 +39,7 @@ static void put(int fd, const char *text, size_t size);
 static void (*report_fatal)(int signal);
 static struct AbortMessage **abort_message;
 static bool prepared;
+static bool refused; /* GLib has logged an error with errno ENOMEM */
 static int entered;
 
 void
@@ -62,6 +65,7 @@ fatal_install(void (*report)(int signal))
 
     report_fatal = report;
     fatal_prepare();
+    fatal_watch_glib();
     setrlimit(RLIMIT_CORE, &none);
     fatal_thread();
     action.sa_flags = (int)(SA_ONSTACK | SA_NODEFER | SA_RESETHAND);
@@ -86,14 +90,55 @@ void
 fatal_describe(int fd)
 {
     void *frames[FRAMES_MAX];
+    const char *text = fatal_lacks_memory() ? FATAL_NO_MEMORY : assertion();
     int count = backtrace(frames, FRAMES_MAX);
-    const char *text = assertion();
 
     put(fd, text, strcspn(text, "\n"));
     put(fd, "\n", 1);
     for (int i = 0; i < count; i++) {
         put_frame(fd, frames[i]);
     }
+}
+
+bool
+fatal_lacks_memory(void)
+{
+    struct rusage usage;
+    size_t size;
+    void *room;
+
+    if (!(refused || errno == ENOMEM) || getrusage(RUSAGE_SELF, &usage) != 0) {
+        return false;
+    }
+    size = SANE_SIZE + 2 * 1024 * (size_t)usage.ru_maxrss;
+    room = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS,
+                -1, 0);
+    return room == MAP_FAILED || munmap(room, size) != 0;
+}
+
+/* GLib raises SIGTRAP after this. If it has no memory for the message either,
+ * it aborts without a call. */
+static void
+on_error(const char *domain, GLogLevelFlags level, const char *message,
+         void *data)
+{
+    (void)domain;
+    (void)level;
+    (void)data;
+    refused = errno == ENOMEM;
+    if (!fatal_lacks_memory()) {
+        /* GLib's own handler would not return, and put this frame first. */
+        g_printerr("%s\n", message);
+    }
+}
+
+void
+fatal_watch_glib(void)
+{
+    g_log_set_handler("GLib", G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL, on_error,
+                      NULL);
+    g_log_set_handler(NULL, G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL, on_error,
+                      NULL);
 }
 
 static const char *

@@ -4,6 +4,11 @@
 #ifndef SEEDBED_FATAL_H
 #define SEEDBED_FATAL_H
 
+#include <stdbool.h>
+
+/* Stands for the assertion in a report if fatal_lacks_memory(). */
+#define FATAL_NO_MEMORY "got no more real memory"
+
 /* Makes SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS and SIGXCPU
  * call @report once, which must be async-signal-safe. Then the process dies of
  * the signal, without a core file. Call it once in a process. */
@@ -19,5 +24,11 @@ void fatal_thread(void);
  * frames, innermost first, one line each: "OBJECT(+0xADDRESS)". The address is
  * relative to the file, so it does not depend on where the file was loaded. */
 void fatal_describe(int fd);
+/* Lets fatal_lacks_memory() see the failed allocations of GLib, and drops
+ * GLib's message about them. fatal_install() does this, too. */
+void fatal_watch_glib(void);
+/* For the handler of a fatal signal. Returns true if an allocation has just
+ * failed because memory is short, and not because its size was absurd. */
+bool fatal_lacks_memory(void);
 
 #endif

@@ -3,6 +3,8 @@
  * crashes, the engine's process ends, and crash_box.c finds out why. */
 #include "sim/carriers/carrier.h"
 
+#include <string.h>
+
 #include "nodes/host/control.h"
 #include "nodes/host/programs.h"
 #include "sim/carriers/crash_box.h"
@@ -14,6 +16,7 @@ typedef struct Inline {
     const NodeProgram *program;
     void *instance; /* NULL: not running */
     char *printed;  /* output of the step that killed it */
+    size_t input_size;
 } Inline;
 
 static bool inline_start(Carrier *carrier, const NodeSetup *setup,
@@ -76,7 +79,8 @@ inline_start(Carrier *carrier, const NodeSetup *setup, GError **error)
         }
         self->program = program;
     }
-    crash_box_call(CRASH_MAKE, carrier->node);
+    self->input_size = setup->input != NULL ? strlen(setup->input->text) : 0;
+    crash_box_call_with(CRASH_MAKE, carrier->node, self->input_size);
     self->instance = self->program->make(setup, text, sizeof text);
     crash_box_called();
     if (self->instance == NULL) {
@@ -97,7 +101,7 @@ inline_kill(Carrier *carrier)
     Inline *self = (Inline *)carrier;
 
     if (self->instance != NULL) {
-        crash_box_call(CRASH_FREE, carrier->node);
+        crash_box_call_with(CRASH_FREE, carrier->node, self->input_size);
         self->program->free(self->instance);
         crash_box_called();
         self->instance = NULL;

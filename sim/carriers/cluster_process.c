@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "nodes/bugs.h"
+#include "sim/carriers/death_cause.h"
 #include "sim/carriers/debugger.h"
 #include "sim/carriers/process.h"
 #include "sim/util/pinned_file.h"
@@ -257,10 +258,15 @@ spawn_with(Process *process, int socket_fd, GError **error)
     posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
     posix_spawn_file_actions_adddup2(&actions, socket_fd, 3);
     posix_spawn_file_actions_addclosefrom_np(&actions, 4);
+    process->kills = death_cause_kills();
     reason = posix_spawn(&process->pid, process->file, &actions, &attributes,
                          words, variables);
     posix_spawn_file_actions_destroy(&actions);
     posix_spawnattr_destroy(&attributes);
+    if (reason == ENOMEM) {
+        errno = reason;
+        g_error("out of memory"); /* it must not count as the node's crash */
+    }
     if (reason != 0) {
         process->pid = 0;
         g_set_error(error, CARRIER_ERROR, 0, "cannot start %s: %s",
@@ -275,11 +281,14 @@ static char **
 environment(void)
 {
     static const char *const kept[] = {
-        "PATH",         "LD_LIBRARY_PATH", "LD_PRELOAD",    "GLIBC_TUNABLES",
-        "ASAN_OPTIONS", "LSAN_OPTIONS",    "UBSAN_OPTIONS", "MALLOC_PERTURB_"};
+        "PATH",         "LD_LIBRARY_PATH", "LD_PRELOAD",     "GLIBC_TUNABLES",
+        "ASAN_OPTIONS", "LSAN_OPTIONS",    "MALLOC_PERTURB_"};
+    g_autofree char *ubsan =
+        g_strjoin(":", DEATH_CAUSE_UBSAN, g_getenv("UBSAN_OPTIONS"), NULL);
     char **variables = g_environ_setenv(NULL, "LC_ALL", "C", true);
 
     variables = g_environ_setenv(variables, "TZ", "UTC", true);
+    variables = g_environ_setenv(variables, "UBSAN_OPTIONS", ubsan, true);
     for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
         const char *value = g_getenv(kept[i]);
 

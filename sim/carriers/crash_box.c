@@ -17,6 +17,7 @@
 
 #include "config.h"
 #include "nodes/host/fatal.h"
+#include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
 #include "sim/util/heap.h"
 #include "sim/util/real_clock.h"
@@ -32,6 +33,7 @@ struct CrashBox {
     int last_words;  /* a file in memory: the child's report when it died */
     Printed printed; /* output of the programs */
     char *text;      /* the output, if the child died */
+    uint64_t kills;  /* death_cause_kills() before the child started */
 };
 
 /* How the parent watches the child. */
@@ -89,6 +91,7 @@ crash_box_run(CrashBox *box, int (*body)(void *data), void *data,
     }
     g_free(printed_text(&box->printed)); /* output of the previous run */
     fflush(NULL);
+    box->kills = death_cause_kills();
     heap_settle();
     watch.wait_limit = wait_limit;
     /* Blocked until the handler is installed, so that no signal is lost. */
@@ -176,8 +179,28 @@ crash_box_thread(CrashBox *box, unsigned number)
 }
 
 void
+crash_box_no_memory(NodeId node, const CarrierDeath *death)
+{
+    g_assert(death_cause_is_memory(death));
+    if (last_words >= 0) {
+        crash_slot->node = node;
+        crash_slot->signal = SIGKILL;
+        (void)!write(last_words, FATAL_NO_MEMORY "\n", sizeof FATAL_NO_MEMORY);
+        (void)!write(last_words, death->backtrace, strlen(death->backtrace));
+        raise(SIGKILL);
+    }
+}
+
+void
 crash_box_call(CrashCall call, NodeId node)
 {
+    crash_box_call_with(call, node, 0);
+}
+
+void
+crash_box_call_with(CrashCall call, NodeId node, size_t input_size)
+{
+    crash_slot->input_size = input_size;
     crash_slot->calls++;
     crash_slot->call = call;
     __atomic_store_n(&crash_slot->node, node, __ATOMIC_RELEASE);
@@ -192,6 +215,7 @@ crash_box_called(void)
 
     crash_box_leave();
     crash_slot->call = CRASH_STEP;
+    crash_slot->input_size = 0;
     if (call != CRASH_MAKE && diversion_any()) {
         g_autofree char *text = diversion_text();
 
@@ -249,6 +273,7 @@ look_for_hang(Watch *watch)
         CrashSlot *slot = &watch->box->slots[i];
         uint64_t steps = __atomic_load_n(&slot->steps, __ATOMIC_RELAXED) +
                          __atomic_load_n(&slot->calls, __ATOMIC_RELAXED);
+        SimTime cpu_limit = watch->cpu_limit * (1 + (slot->input_size >> 20));
 
         if (__atomic_load_n(&slot->node, __ATOMIC_ACQUIRE) == 0 ||
             steps != watch->seen_steps[i]) {
@@ -258,8 +283,7 @@ look_for_hang(Watch *watch)
             continue;
         }
         watch->waited[i] += asleep ? now - watch->last_tick : 0;
-        if ((watch->cpu_limit != 0 &&
-             cpu - watch->cpu_before[i] > watch->cpu_limit) ||
+        if ((cpu_limit != 0 && cpu - watch->cpu_before[i] > cpu_limit) ||
             (watch->wait_limit != 0 && watch->waited[i] > watch->wait_limit)) {
             watch->hung = slot;
         }
@@ -318,6 +342,7 @@ tell(CrashBox *box, int status, CrashSlot *hung, CrashReport *report)
     }
     g_free(box->text);
     death->printed = box->text = printed_text(&box->printed);
+    death_cause_find(death, box->kills);
     carrier_death_text(death);
 }
 

@@ -6,6 +6,7 @@
 #ifndef SEEDBED_CRASH_BOX_H
 #define SEEDBED_CRASH_BOX_H
 
+#include <errno.h>
 #include <glib.h>
 #include <sys/types.h>
 
@@ -39,9 +40,10 @@ typedef struct CrashSlot {
     uint64_t event; /* its number */
     NodeId node;    /* the node whose program runs; 0: none */
     CrashCall call;
-    uint64_t steps; /* so far */
-    uint64_t calls; /* of all functions but step() */
-    bool returned;  /* only the first slot: the body returned */
+    size_t input_size; /* of the text that a call other than a step handles */
+    uint64_t steps;    /* so far */
+    uint64_t calls;    /* of all functions but step() */
+    bool returned;     /* only the first slot: the body returned */
     CrashInput inputs[CRASH_INPUTS];
     int thread; /* the kernel's id */
     int signal; /* the signal that killed it, or 0 */
@@ -91,6 +93,14 @@ void crash_box_return(int status) G_GNUC_NORETURN;
  * frequent, use crash_box_enter() and crash_box_leave(). */
 void crash_box_call(CrashCall call, NodeId node);
 void crash_box_called(void);
+/* Like crash_box_call(), for a program that has an input of @input_size bytes.
+ * The call gets the limit of CPU time once more for each MiB. */
+void crash_box_call_with(CrashCall call, NodeId node, size_t input_size);
+
+/* The process of @node has died for lack of memory, as @death says. Ends the
+ * body in the same way, because the run has no verdict. Outside of a body, it
+ * does nothing. */
+void crash_box_no_memory(NodeId node, const CarrierDeath *death);
 
 /* Notes that the engine handles event @number at virtual time @at. */
 static inline void
@@ -107,6 +117,7 @@ crash_box_enter(NodeId node, const Input *input)
     CrashSlot *slot = crash_slot;
     CrashInput *note = &slot->inputs[slot->steps++ % CRASH_INPUTS];
 
+    errno = 0; /* for fatal_lacks_memory() */
     note->at = slot->at;
     note->node = node;
     note->kind = input->kind;

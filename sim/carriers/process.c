@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <time.h>
 
+#include "sim/carriers/crash_box.h"
+#include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
 #include "sim/util/real_clock.h"
 
@@ -28,7 +30,6 @@ static bool wait_a_while(Process *process, SimTime time);
 static bool has_ended(const Process *process);
 static void tell_printed(char *printed, CarrierDeath *death);
 static void tell_line(const char *line, size_t size, CarrierDeath *death);
-static bool line_tells(const char *line, size_t size);
 
 void
 process_watch(Process *process)
@@ -122,6 +123,10 @@ process_bury(Process *process, TransportResult result, CarrierDeath *death)
         death->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
         death->status = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
     }
+    death_cause_find(death, process->kills);
+    if (death_cause_is_memory(death)) {
+        crash_box_no_memory(process->carrier.node, death);
+    }
     carrier_death_text(death);
 }
 
@@ -153,45 +158,22 @@ has_ended(const Process *process)
 }
 
 /* Finds out from the output why the process ended, and cuts off the report that
- * fatal_describe() wrote behind the mark. If there is none, takes a message of
- * a sanitizer, or else the last line. */
+ * fatal_describe() wrote behind the mark. If there is none, takes the last
+ * line. */
 static void
 tell_printed(char *printed, CarrierDeath *death)
 {
-    const char *end = printed + strlen(printed);
     char *mark = g_strrstr(printed, died_mark);
-    const char *line = printed;
-    bool told = false;
 
     if (mark != NULL) {
         carrier_death_describe(death, mark + sizeof died_mark - 1);
         *mark = '\0';
         return;
     }
-    while (line < end) {
-        const char *stop = memchr(line, '\n', (size_t)(end - line));
-        size_t size = (size_t)((stop != NULL ? stop : end) - line);
-        bool tells = line_tells(line, size);
-
-        if (size > 0 && (tells || !told)) {
-            tell_line(line, size, death);
-            told = told || tells;
-        }
-        line += size + 1;
+    for (const char *line = printed; *(line += strspn(line, "\n")) != '\0';
+         line += strcspn(line, "\n")) {
+        tell_line(line, strcspn(line, "\n"), death);
     }
-}
-
-static bool
-line_tells(const char *line, size_t size)
-{
-    static const char *const words[] = {"runtime error:", "AddressSanitizer:"};
-
-    for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
-        if (g_strstr_len(line, (gssize)size, words[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static void

@@ -24,6 +24,7 @@ typedef struct Process {
     Wire *replies;    /* to the last request */
     Printed printed;  /* standard output and error; empty under gdb */
     char *last_words; /* its output, if the process died */
+    uint64_t kills;   /* death_cause_kills() before it started */
     /* About the current step. Filled in only if it takes long. */
     bool timed;
     bool hang;

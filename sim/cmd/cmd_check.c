@@ -159,8 +159,8 @@ cmd_check(int argc, char **argv)
     if (!parse(argc, argv, &question, &status)) {
         return status;
     }
-    no_memory_catch("seedbed check: out of memory; the history was not judged "
-                    "(try a lower --memory-limit)\n");
+    no_memory_catch("check",
+                    "the history was not judged (try a lower --memory-limit)");
     output_file_make_folder(question.svg);
     if (question.svg == NULL ||
         !g_file_test(question.svg, G_FILE_TEST_IS_REGULAR) ||

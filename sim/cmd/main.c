@@ -12,6 +12,7 @@
 
 #include "nodes/host/stamp.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/no_memory.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/scenario_keys.h"
@@ -155,6 +156,7 @@ run_verb(const Command *command, char **argv)
     g_autoptr(GError) error = NULL;
     int status;
 
+    no_memory_catch(command->name, "allow more, or use a smaller input");
     if (!run_snapshots_check(&error)) {
         command_complain(command->name, "%s", error->message);
         return RUN_BAD_ARGUMENTS;

@@ -1,53 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* GLib logs an error if an allocation fails. If there is no memory for that
- * message either, it aborts. */
+/* Catches the two signals with which GLib and assertions end a process. */
 #include "sim/cmd/no_memory.h"
 
-#include <errno.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "nodes/host/fatal.h"
 #include "sim/run/run.h"
 
-static const char *last_line;
+static char last_line[200];
 
 static void
-give_up(void)
+on_signal(int number)
 {
-    G_GNUC_UNUSED ssize_t written =
-        write(STDERR_FILENO, last_line, strlen(last_line));
-
-    _exit(RUN_INTERNAL);
-}
-
-static void
-on_error(const char *domain, GLogLevelFlags level, const char *message,
-         void *data)
-{
-    if (strstr(message, "failed to allocate") != NULL) {
-        give_up();
+    if (fatal_lacks_memory()) {
+        (void)!write(STDERR_FILENO, last_line, strlen(last_line));
+        _exit(RUN_INTERNAL);
     }
-    g_log_default_handler(domain, level, message, data);
-}
-
-/* If this returns, abort() ends the process. */
-static void
-on_abort(G_GNUC_UNUSED int number)
-{
-    if (errno == ENOMEM) {
-        give_up();
-    }
+    raise(number);
 }
 
 void
-no_memory_catch(const char *line)
+no_memory_catch(const char *verb, const char *advice)
 {
-    struct sigaction action = {.sa_handler = on_abort,
+    struct sigaction action = {.sa_handler = on_signal,
                                .sa_flags = (int)SA_RESETHAND};
 
-    last_line = line;
-    g_log_set_handler("GLib", G_LOG_LEVEL_ERROR | G_LOG_FLAG_FATAL, on_error,
-                      NULL);
+    g_snprintf(last_line, sizeof last_line, "seedbed %s: out of memory; %s\n",
+               verb, advice);
+    fatal_watch_glib();
     sigaction(SIGABRT, &action, NULL);
+    sigaction(SIGTRAP, &action, NULL);
 }

@@ -4,8 +4,9 @@
 #ifndef SEEDBED_NO_MEMORY_H
 #define SEEDBED_NO_MEMORY_H
 
-/* From now on, a failed allocation writes the constant text @line to standard
- * error and exits with RUN_INTERNAL. Other fatal errors stay as they are. */
-void no_memory_catch(const char *line);
+/* From now on, a failed allocation writes a line with @verb and @advice to
+ * standard error, and exits with RUN_INTERNAL. Other fatal errors stay as they
+ * are. */
+void no_memory_catch(const char *verb, const char *advice);
 
 #endif

@@ -109,6 +109,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     g_autofree char *config = NULL;
     NodeSetup setup = scenario_setup(scenario, id, "");
     NodeInput input = {.text = scenario_input_text(scenario, id)};
+    size_t size = strlen(input.text ?: "");
     char text[256] = "";
     void *node;
 
@@ -135,7 +136,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     config = client_program_config(scenario, group);
     setup.config = config;
     setup.input = input.text != NULL ? &input : NULL;
-    crash_box_call(CRASH_TRY, id);
+    crash_box_call_with(CRASH_TRY, id, size);
     node = client->program->make(&setup, text, sizeof(text));
     setting_hint_append(client->program, setup, text, sizeof(text));
     crash_box_called();
@@ -146,7 +147,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
                    ? refuse_input(group, why + 6, error)
                    : refuse_config(group, why, error);
     }
-    crash_box_call(CRASH_FREE, id);
+    crash_box_call_with(CRASH_FREE, id, size);
     client->program->free(node);
     crash_box_called();
     if (input.text != NULL && !input.taken) {

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/carriers/death_cause.h"
 #include "sim/carriers/diversion.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_death.h"
@@ -128,6 +129,10 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
             g_set_error(error, RUN_ERROR, 0, "interrupted by signal %d",
                         report.death.signal);
             return RUN_INTERNAL;
+        }
+        if (death_cause_is_memory(&report.death) && options->workers > 1) {
+            options->workers = 1; /* each thread reserves a heap of its own */
+            continue;
         }
         if (!run_death_is_crash(&report) || work->fatal_node != 0 ||
             (killed != 0 && run_death_is_kill(&report) &&

@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "sim/carriers/death_cause.h"
 #include "sim/companion/trace_words.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/pinned_file.h"
@@ -14,7 +15,7 @@ static const char *hint(const char *program);
 bool
 run_death_is_crash(const CrashReport *report)
 {
-    return report->node != 0 &&
+    return report->node != 0 && !death_cause_is_memory(&report->death) &&
            (report->call == CRASH_STEP || report->call == CRASH_MAKE);
 }
 
@@ -34,6 +35,29 @@ run_death_unborn(CarrierDeath *death)
     g_snprintf(death->text, sizeof(death->text), "did not start: %s", text);
 }
 
+/* The code that asked last need not be the one that holds the memory. But if a
+ * program allocates without end, it is likely to be named. */
+static int
+tell_no_memory(const CrashReport *report, unsigned nodes, GError **error)
+{
+    g_autofree char *function = backtrace_culprit(report->death.backtrace);
+    g_autoptr(GString) where = g_string_new(NULL);
+
+    if (function != NULL) {
+        g_string_printf(where, " in %s()", function);
+    }
+    if (report->node != 0 && report->call != CRASH_COMPANION) {
+        g_string_append_printf(where, ", while %s %u ran",
+                               trace_words_host(report->node, nodes),
+                               report->node);
+    }
+    g_set_error(error, RUN_ERROR, RUN_DIED,
+                "out of memory at %.9f s%s; allow more, run fewer jobs, or "
+                "make the scenario smaller",
+                (double)report->at / 1e9, where->str);
+    return RUN_INTERNAL;
+}
+
 int
 run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
                EngineIsolation isolation, GError **error)
@@ -49,6 +73,9 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
               "process, only that node dies"
             : "";
 
+    if (death_cause_is_memory(death)) {
+        return tell_no_memory(report, nodes, error);
+    }
     if (report->node != 0 && report->call == CRASH_LOAD) {
         g_autofree char *place =
             scenario_group_place(scenario, group, "program", false);

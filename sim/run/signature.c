@@ -103,13 +103,30 @@ signature_is_named(const char *signature, const char *check, const char *name)
             g_str_has_prefix(signature + strlen(own), ": "));
 }
 
+/* Older builds named a sanitizer's report of a step program by the end of its
+ * process, or without the function. */
+static bool
+was_sanitizer(const char *stored, const char *signature)
+{
+    return signature_alike(stored, "crash", true) &&
+           strncmp(stored, signature, strcspn(stored, ":") + 1) == 0 &&
+           (strstr(signature, "runtime error:") != NULL ||
+            strstr(signature, "AddressSanitizer:") != NULL) &&
+           (g_str_has_suffix(stored, ": ended with status #") ||
+            strstr(stored, ": died of SIGABRT") != NULL ||
+            (g_str_has_prefix(signature, stored) &&
+             g_str_has_prefix(signature + strlen(stored), ", in ")));
+}
+
 bool
 signature_was_exit(const char *stored, const char *signature)
 {
-    return strcmp(stored,
-                  "client-exit: its command ended with status #" LAST_LINE
-                  "FAIL") == 0 &&
-           signature_is_named(signature, PROPERTIES_TEST, "the command itself");
+    return was_sanitizer(stored, signature) ||
+           (strcmp(stored,
+                   "client-exit: its command ended with status #" LAST_LINE
+                   "FAIL") == 0 &&
+            signature_is_named(signature, PROPERTIES_TEST,
+                               "the command itself"));
 }
 
 /* Returns true if @kind is what command_crashes_kind() makes of @message
@@ -156,7 +173,8 @@ signature_was(const char *stored, const char *signature, const char *message)
                 signature_alike(signature, PROPERTIES_TEST, true));
     }
     if (!g_strv_contains(renamed, check)) {
-        return signature_is_named(signature, check, rest + 2);
+        return signature_is_named(signature, check, rest + 2) ||
+               was_sanitizer(stored, signature);
     }
     start = g_strndup(message, line == NULL
                                    ? strlen(message)

@@ -29,7 +29,8 @@ bool signature_is_named(const char *signature, const char *check,
  * name, and a Linux program only its message. */
 bool signature_was(const char *stored, const char *signature,
                    const char *message);
-/* The part of signature_was() for a package of Go that fails outside a test. */
+/* The part of signature_was() for a package of Go that fails outside a test,
+ * and for a sanitizer's report in a step program. */
 bool signature_was_exit(const char *stored, const char *signature);
 /* Returns the @message of a failure with @signature for a summary. If a program
  * has reported an exception, its service and exception stand in its place. The

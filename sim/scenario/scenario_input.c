@@ -43,6 +43,7 @@ judge_text(const InputFile *file)
 static const char *
 read_file(const char *path, InputFile *file)
 {
+    g_autoptr(GError) error = NULL;
     struct stat status;
     const char *wrong;
     size_t mark;
@@ -56,7 +57,11 @@ read_file(const char *path, InputFile *file)
     if (status.st_size > FILE_SIZE_MAX) {
         return "found more than 256 MiB, expected a smaller file";
     }
-    if (!g_file_get_contents(path, &file->text, &file->size, NULL)) {
+    if (!g_file_get_contents(path, &file->text, &file->size, &error)) {
+        if (g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_NOMEM)) {
+            errno = ENOMEM;
+            g_error("out of memory");
+        }
         return "cannot be read";
     }
     wrong = judge_text(file);

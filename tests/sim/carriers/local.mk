@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_cluster_process
+UNIT_TESTS += %D%/test_crash_box
 UNIT_TESTS += %D%/test_many_bugs
 UNIT_TESTS += %D%/test_placement
 SHELL_TESTS += %D%/test_crash.sh
+SHELL_TESTS += %D%/test_death_cause.sh
 SHELL_TESTS += %D%/test_old_node.sh
 SHELL_TESTS += %D%/test_printed.sh
+SLOW_TESTS += %D%/test_large_input.sh
+SLOW_TESTS += %D%/test_sanitized_nodes.sh
 
 %C%_test_cluster_process_SOURCES = %D%/test_cluster_process.c \
 	%D%/bad_node.c %D%/bad_node.h
@@ -20,6 +24,8 @@ EXTRA_DIST += %D%/many_bugs/nodes/bugs.def
 TEST_MODULES += %D%/bad_module.so
 EXTRA_DIST += %D%/bad_module.c
 %D%/bad_module.so: %D%/bad_module.c %D%/bad_node.c
+# Tests compile it, with and without sanitizers.
+EXTRA_DIST += %D%/doomed.c %D%/doomed.sh
 TEST_MODULES += %D%/talker.so
 EXTRA_DIST += %D%/talker.c
 %D%/talker.so: %D%/talker.c
