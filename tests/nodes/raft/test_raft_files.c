@@ -288,6 +288,29 @@ START_TEST(removed_as_made)
 }
 END_TEST
 
+/* A file stays until the next one is durable. Otherwise a power loss could tear
+ * the header of the oldest file, and a start would take that for damage. */
+START_TEST(kept_until_the_next_is_durable)
+{
+    RaftEntry entry = {.term = 1, .kind = RAFT_NOOP, .data = slice_of(NULL, 0)};
+    RaftLog *log;
+
+    add_vote(1);
+    add_log(1, 10, 1, 1, true);
+    start();
+    log = &raft->log;
+    raft_log_append(log, &entry);
+    raft_log_write(log, &fx);
+    raft_log_compact(log, 11, &fx);
+    ck_assert_uint_eq(log->segments->len, 2);
+    raft_log_durable(log, 11, log->end_offset);
+    raft_log_remove_files(log, &fx);
+    ck_assert_uint_eq(log->segments->len, 1);
+    stop();
+    clear_files();
+}
+END_TEST
+
 /* A log that ends before the snapshot is ignored. */
 START_TEST(below_the_snapshot)
 {
@@ -536,6 +559,7 @@ suite(void)
 
     tcase_add_test(t, superseded_first);
     tcase_add_test(t, removed_as_made);
+    tcase_add_test(t, kept_until_the_next_is_durable);
     tcase_add_test(t, below_the_snapshot);
     tcase_add_test(t, torn_replacement);
     tcase_add_test(t, torn_beginning);

@@ -148,6 +148,20 @@ static const CheckScriptRow rows[] = {
      "2 start\n2 restore 1 77\n2 append 1 1 11\n2 append 2 1 99\n",
      "log-matching n2: entry 2 of term 1 stands behind another log than "
      "elsewhere\n"},
+    {"a restart drops a log that a snapshot has replaced",
+     TWO_COMMITTED "3 start\n3 restore 2 78\n3 append 1 1 11\n3 truncate 1\n"
+                   "3 role 3 2\n",
+     ""},
+    {"entries are remembered until every node has a snapshot of them",
+     OTHER_COMMITTED "1 commit 9000\n2 commit 9000\n1 apply 9000 1 5\n"
+                     "2 apply 9000 1 5\n3 apply 9000 1 5\n1 snapshot 9000 77\n"
+                     "2 snapshot 9000 77\n3 append 1 1 11\n3 append 2 1 99\n",
+     "log-matching n3: entry 2 of term 1 stands behind another log than "
+     "elsewhere; if it installed a snapshot, state raft.restore\n"},
+    {"a commit counts although the beginning of the leader's log is unknown",
+     "1 role 3 1\n1 restore 9 77\n1 append 10 1 5\n1 commit 10\n"
+     "2 role 0 1\n2 restore 9 77\n2 append 10 1 5\n2 commit 10\n",
+     ""},
     {"entries behind one of the leader's log",
      "1 role 3 2\n" LOG_OF("1") "1 append 3 2 13\n1 lead 2 2\n1 lead 2 2 2 1\n"
                                 "1 lead 2 2 3 2\n",
@@ -451,12 +465,12 @@ static const CheckScriptRow rows[] = {
      "liveness n0: n2 n3, a quorum, were connected since 0.000 s, but by 0.000 "
      "s no client's operation ended ok, of 1 begun\n"},
     {"a core that goes on taking unusual turns",
-     "0 core 2 3\n2 unusual 1\n0 wait 1000\n", ""},
+     "2 role 0 1\n0 core 2 3\n2 unusual 1\n0 wait 1000\n", ""},
     {"the others may", "2 role 0 1\n0 core 2 3\n1 unusual 1\n0 wait 1000\n",
      "liveness n0: n2 n3, a quorum, were connected since 0.000 s, but by 0.000 "
      "s none of them had a leader\n"},
     {"a node of the core learns that its disk had failed",
-     "2 sync 1 0\n0 core 2 3\n2 quit 1\n0 wait 1000\n", ""},
+     "2 role 0 1\n2 sync 1 0\n0 core 2 3\n2 quit 1\n0 wait 1000\n", ""},
     {"another node learns it",
      "2 role 0 1\n1 sync 1 0\n0 core 2 3\n1 quit 1\n0 wait 1000\n",
      "liveness n0: n2 n3, a quorum, were connected since 0.000 s, but by 0.000 "
