@@ -146,7 +146,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
              !RAFT_BUGGIFY(raft, HEARTBEAT_EXTRA, fx))) {
             continue;
         }
-        if (peer->stream_index > 0 &&
+        if (peer->stream_index > 0 && !BUG(RAFT_STREAM_TRUSTED) &&
             ++peer->stream_quiet == RAFT_QUIET_HEARTBEATS) {
             ask_over_stream(raft, id, fx);
             continue;
@@ -324,7 +324,8 @@ raft_replication_open(Raft *raft, NodeId to, Effects *fx)
     }
     peer->stream = link_stream(to, CHANNEL_RAFT, ++peer->stream_number);
     peer->stream_state = RAFT_STREAM_OPENING;
-    peer->reopen_at = raft->now + RAFT_REOPEN_PAUSE;
+    peer->reopen_at =
+        BUG(RAFT_REOPEN_UNPAUSED) ? 0 : raft->now + RAFT_REOPEN_PAUSE;
     effects_open(fx, peer->stream);
 }
 
@@ -420,7 +421,7 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
         /* A stream may overtake the datagrams before it, and a follower keeps
          * no large message that came too early. So it must have those first. */
         if (peer->stream_index <= peer->match_index &&
-            peer->mode == RAFT_REPLICATE &&
+            peer->mode == RAFT_REPLICATE && !BUG(RAFT_STREAM_OVERTAKES) &&
             peer->next_index > peer->match_index + 1) {
             return false;
         }
@@ -479,7 +480,8 @@ send_empty(Raft *raft, NodeId id, Effects *fx)
     RaftPeer *peer = &raft->peers[id];
     uint64_t previous = peer->next_index - 1;
 
-    if (peer->mode == RAFT_SNAPSHOT) {
+    if (peer->mode == RAFT_SNAPSHOT ||
+        (BUG(RAFT_STREAM_UNASKED) && peer->stream_index > 0)) {
         previous = peer->match_index;
     }
     if (BUG(RAFT_DEPOSED_HEARTBEAT)) {
