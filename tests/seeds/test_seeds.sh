@@ -1,23 +1,30 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Every bug that a seed found leaves it behind in tests/seeds/seeds.list: each
-# is run again and must pass.
+# Each seed of seeds.list passes, and still reaches its situation: it fails with
+# its planted bug, or meets the criterion of its line.
 set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+here=$srcdir/tests/seeds
 
-srcdir=${srcdir:-.}
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
-status=0
+"$seedbed" bugs >"$folder/bugs"
+planted=true
+grep -q '^Compiled in' "$folder/bugs" || planted=false
+$planted || echo "This build has no planted bugs, so the seeds only run without them."
 
-while read -r scenario seed what; do
-    case $scenario in
-    '' | '#'*) continue ;;
-    esac
-    if ! ./seedbed run "$srcdir/tests/seeds/$scenario.yaml" --seed "$seed" \
-        --out "$folder/run" >"$folder/log" 2>&1; then
-        echo "$scenario, seed $seed ($what):"
-        head -n 3 "$folder/log"
-        status=1
-    fi
-done <"$srcdir/tests/seeds/seeds.list"
-exit $status
+grep -v '^#' "$here/seeds.list" >"$folder/list"
+while read -r scenario seeds bug sign || [ -n "$scenario" ]; do
+    numbers=$(seq "${seeds%..*}" "${seeds#*..}")
+    [ -n "$numbers" ] && [ -n "$sign" ] || fail "incomplete line: $scenario $seeds $bug"
+    [ "$bug" = - ] || grep -q "^$bug " "$folder/bugs" || fail "$bug is no planted bug"
+    for seed in $numbers; do
+        echo "$scenario, seed $seed"
+        set -- "$seedbed" run "$here/$scenario.yaml" --seed "$seed" --no-out
+        expect 0 "$@"
+        if [ "$bug" = - ]; then
+            says " ok $sign"
+        elif $planted; then
+            expect 1 "$@" --bug "$bug"
+            says "^  $sign"
+        fi
+    done
+done <"$folder/list"
