@@ -34,7 +34,7 @@ BUILT_SOURCES =
 ARFLAGS = cr
 CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
-	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run \
+	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run .ci/skips \
 	.github/workflows/change.yml .github/workflows/nightly.yml \
 	.github/workflows/release.yml action.yml
 

@@ -4,7 +4,9 @@
 # ./autogen.sh          make ./configure with autoreconf
 # ./autogen.sh demo     install missing packages, build, run a scenario and draw
 #                       its pictures
-# ./autogen.sh check    install missing packages, build, run all tests
+# ./autogen.sh check    install missing packages, build, and test every part
+# ./autogen.sh check-all
+#                       the same with the slow tests, which need more packages
 # ./autogen.sh fastest  install missing packages, and build the fastest programs
 #                       in build-fastest
 # ./autogen.sh tarball  install missing packages, and make the relocatable
@@ -21,11 +23,11 @@ fail() {
     exit 1
 }
 
-# The packages of a list, all or demo, and others. The demo needs none below the
-# line "# tests only".
+# The packages of a list, demo, check or all, and others.
 packages() {
     case $1 in
-    demo) sed '/^# tests only/,$d' debian-packages ;;
+    demo) sed '/^# for /,$d' debian-packages ;;
+    check) sed '/^# only for /,$d' debian-packages ;;
     *) cat debian-packages ;;
     esac | sed -e 's/#.*//' -e '/^[[:space:]]*$/d'
     shift
@@ -173,6 +175,17 @@ build() {
     echo "built in $(($(date +%s) - began)) s; the compiler's output is in $log"
 }
 
+# run_tests TARGET: builds and runs the tests, and prints the slowest.
+run_tests() {
+    build build --enable-quick test-programs
+    find build -name '*.trs' -delete
+    status=0
+    # Many tests wait most of the time.
+    make -s -C build -j "$((3 * jobs))" "$1" || status=$?
+    sh tests/helpers/slowest.sh build
+    exit $status
+}
+
 [ "${1:-}" = setup ] || [ $# -le 1 ] || set -- "$*"
 case "${1:-}" in
 "")
@@ -188,10 +201,12 @@ demo)
     exec sh tests/demo.sh "$top" build
     ;;
 check)
+    install_missing check
+    run_tests check
+    ;;
+check-all)
     install_missing all
-    build build --enable-quick test-programs
-    # Many tests wait most of the time.
-    exec make -s -C build -j "$((3 * jobs))" check
+    run_tests check-all
     ;;
 fastest)
     install_missing demo
@@ -212,7 +227,7 @@ tarball)
     sed -n '4,/^set /s/^# //p' "$top/autogen.sh"
     ;;
 *)
-    echo "autogen.sh: found '$1', expected demo, check, fastest, tarball, setup or nothing" >&2
+    echo "autogen.sh: found '$1', expected demo, check, check-all, fastest, tarball, setup or nothing" >&2
     exit 254
     ;;
 esac

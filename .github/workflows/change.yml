@@ -11,17 +11,28 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      # Tests make namespaces and mounts, and wait until orphans are gone.
+      options: --privileged --init --shm-size 2g
     timeout-minutes: 90
     steps:
+      - run: |
+          apt-get update && apt-get install -y ca-certificates git zstd
+          git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
         with:
-          # The test of upgrades builds an earlier release from the history.
+          # Tests take earlier releases from the history.
           fetch-depth: 0
       - run: .ci/run
 
   platform:
     runs-on: ubuntu-latest
+    container: debian:12
     steps:
+      - run: |
+          apt-get update && apt-get install -y ca-certificates git zstd
+          git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
       - name: build
         timeout-minutes: 30

@@ -18,8 +18,12 @@ on:
 jobs:
   sweep:
     runs-on: ubuntu-latest
+    container: debian:12
     timeout-minutes: 355
     steps:
+      - run: |
+          apt-get update && apt-get install -y ca-certificates git zstd
+          git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
       - name: packages
         run: ./autogen.sh setup
@@ -67,20 +71,45 @@ jobs:
 
   checks:
     runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      # Tests make namespaces and mounts, and wait until orphans are gone.
+      options: --privileged --init --shm-size 2g
     timeout-minutes: 355
     steps:
+      - run: |
+          apt-get update && apt-get install -y ca-certificates git zstd
+          git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
         with:
-          # The test of upgrades builds an earlier release from the history.
+          # Tests take earlier releases from the history.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
-      - name: the checks that take too long for every change
-        run: .ci/run night
+      - name: the steps that earlier nights have reached
+        uses: actions/cache/restore@v6
+        with:
+          path: .ci/steps.log
+          key: steps-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: steps-
+      # The step ends before the job does, so the record is saved after a time-out.
+      - name: the checks that take too long for every change, the stalest first
+        timeout-minutes: 340
+        run: .ci/run night --for 5h
+      - name: keep for the next night
+        if: always()
+        uses: actions/cache/save@v6
+        with:
+          path: .ci/steps.log
+          key: steps-${{ github.run_id }}-${{ github.run_attempt }}
 
   bugs:
     runs-on: ubuntu-latest
+    container: debian:12
     timeout-minutes: 355
     steps:
+      - run: |
+          apt-get update && apt-get install -y ca-certificates git zstd
+          git config --global --add safe.directory "$PWD"
       - uses: actions/checkout@v7
       - name: packages
         run: ./autogen.sh setup

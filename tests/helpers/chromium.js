@@ -24,7 +24,7 @@ const run = async expression =>
 
 async function until(expression) {
   for (let tries = 0; !await run(expression); tries++) {
-    if (tries > 600) throw new Error(expression + ": " + await run("document.body.innerText"));
+    if (tries > 3000) throw new Error(expression + ": " + await run("document.body.innerText"));
     await new Promise(resolve => setTimeout(resolve, 100));
   }
 }

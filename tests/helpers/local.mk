@@ -30,5 +30,6 @@ TEST_MODULES += %D%/unsteady.so
 EXTRA_DIST += %D%/unsteady.c
 %D%/unsteady.so: %D%/unsteady.c
 
+SHELL_TESTS += %D%/test_driver.sh
 EXTRA_DIST += %D%/README.md %D%/driver.sh %D%/slowest.sh
 %C%_libhelpers_a_SOURCES += %D%/broker_rig.c %D%/broker_rig.h

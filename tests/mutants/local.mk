@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Small changes of the node code that the scenarios have to find.
-SHELL_TESTS += %D%/test_mutants.sh
+SLOW_TESTS += %D%/test_mutants.sh
 EXTRA_DIST += %D%/README.md %D%/hunt_mutants.pl %D%/mutations.pl %D%/costs.txt
 EXTRA_DIST += %D%/duties.txt %D%/equivalent.txt %D%/not_run.txt %D%/promises.txt %D%/swim.txt
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_autogen.sh
 SHELL_TESTS += %D%/test_commit.sh
-SHELL_TESTS += %D%/test_completions.sh
+SLOW_TESTS += %D%/test_completions.sh
 SHELL_TESTS += %D%/test_depends.sh
 SHELL_TESTS += %D%/test_moved.sh
 EXTRA_DIST += %D%/github.sh %D%/github_steps.py %D%/use_tarball.sh

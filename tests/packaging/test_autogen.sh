@@ -45,4 +45,4 @@ says_not '^built in'
 grep -q '^main.c:1: error: no$' stderr || fail "no reason: $(cat stderr)"
 
 expect 254 two/autogen.sh demo --fast
-complains "autogen.sh: found 'demo --fast', expected demo, check, fastest, tarball, setup or nothing"
+complains "autogen.sh: found 'demo --fast', expected demo, check, check-all, fastest, tarball, setup or nothing"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_style.sh %D%/test_lint.sh %D%/test_choose_tests.sh
-SHELL_TESTS += %D%/test_night.sh
+SHELL_TESTS += %D%/test_choose_tests.sh %D%/test_night.sh
+SLOW_TESTS += %D%/test_style.sh %D%/test_lint.sh
 
 EXTRA_DIST += %D%/check_style.sh %D%/check_pages.sh %D%/exports.allow \
 	%D%/check_names.pl %D%/names.allow %D%/lint.sh %D%/choose_tests.sh

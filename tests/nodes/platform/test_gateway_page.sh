@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The gateway's page in Chromium, with TEST_FULL=1. SCREENSHOT names a PNG file
+# The gateway's page in Chromium. SCREENSHOT names a PNG file
 # to write.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"

@@ -23,8 +23,9 @@ browse(process.argv[2] + "/test/report.html", async () => {
   assert.deepEqual(await all("#f1 .places code"), ["SELECT 1 " + odd, "SELECT 101 " + odd]);
 
   assert.equal((await all("#overview td:first-child")).length, 3000);
+  const tried = {"lost-request": "○", "closed": "✗1"};
   assert.deepEqual(await all("#overview details:first-of-type tr:nth-child(2) td + td"),
-                   ["○", "·", "✗1", ..."·".repeat(11)]);
+                   (await all("#overview .facts:first-child dt")).map(fault => tried[fault] ?? "·"));
   await run(`document.querySelector("#overview summary").click(); document.querySelector("td.suspect a").click()`);
   assert.deepEqual(await all(":target > .note code"), ["kind 31"]);
 

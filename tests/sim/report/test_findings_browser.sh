@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The page of `seedbed test` in Chromium, with TEST_FULL=1.
+# The page of `seedbed test` in Chromium.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires chromium node

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The log of a report in Chromium, with TEST_FULL=1.
+# The log of a report in Chromium.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires chromium node
