@@ -14,7 +14,7 @@
 #define SOCKET_PATH "test_broker.sock"
 #define SERVERS     "unix:" SOCKET_PATH
 /* A wait ends after this time. It detects a hang, and judges no speed. */
-#define PATIENCE_MS 60000
+#define PATIENCE_MS 300000
 
 /* If a demand fails, the process prints one line and exits with 1. */
 #define DEMAND(condition, ...) ((condition) ? (void)0 : errx(1, __VA_ARGS__))

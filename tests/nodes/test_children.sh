@@ -52,14 +52,6 @@ runs() {
     printf '%s\n' "$@" | cmp -s - stdout || fail "$ARG4: $(tail stdout stderr)"
 }
 
-soon() {
-    for _ in $(seq 1000); do
-        ! "$@" || return 0
-        sleep 0.02
-    done
-    fail "$ARG4: never true: $*"
-}
-
 # starts SCRIPT [OUTPUT]: waits until the script has written the file pids.
 starts() {
     ARG4=$1
@@ -67,7 +59,7 @@ starts() {
     rm -f pids
     "$build/seedbed-node" --config conf >"${2:-output}" 2>log &
     node=$!
-    soon test -s pids
+    wait_until test -s pids
 }
 
 # ends CODE [LINE]
@@ -97,13 +89,13 @@ grep -q "cannot run 'sh': No such file" stderr || fail "$(cat stderr)"
 
 # Grandchildren hold the pipes, inside the group and outside of it.
 runs 'sleep 60 & echo $! >pids' 'exit 0'
-soon all_dead
+wait_until all_dead
 rm pids
 runs 'setsid sh -c "echo \$\$ >pids; exec yes >&2" & until test -s pids; do sleep 0.01; done' 'exit 0'
-soon all_dead
+wait_until all_dead
 rm pids
 runs 'timeout 600 sh -c "echo \$\$ >pids; exec sleep 600" & until test -s pids; do sleep 0.01; done' 'exit 0'
-soon all_dead
+wait_until all_dead
 
 starts 'sleep 60 & trap "" TERM; echo $! >pids; wait $!; exit $(($? - 100))'
 kill "$node"
@@ -114,22 +106,22 @@ SIGNAL=9
 starts "$family"
 kill "$node"
 ends 0 'exit 137'
-soon all_dead
+wait_until all_dead
 starts "$family"
 kill -9 "$node"
 ends 137
-soon all_dead
+wait_until all_dead
 starts "$family"
 kill -9 "$(cut -d' ' -f1 pids)" # the keeper
 ends 1 'exit 137'
-soon all_dead
+wait_until all_dead
 
 # Output and exit both wait for a paused node.
 waits='until test -e go; do sleep 0.01; done'
 starts 'sleep 60 & echo $PPID $$ $! >pids;'"$waits; seq 9000"
 kill -STOP "$node"
 touch go
-soon all_dead
+wait_until all_dead
 kill -CONT "$node"
 ends 1 "$(seq 9000; echo 'exit 0')"
 

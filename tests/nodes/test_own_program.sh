@@ -58,9 +58,7 @@ cp "$process" "$folder/echo-copy"
     --out "$folder/long" >/dev/null 2>&1 &
 simulator=$!
 count() {
-    for exe in /proc/[0-9]*/exe; do
-        readlink "$exe" 2>/dev/null || true
-    done | grep -c "^$folder/echo-copy" || true
+    readlink /proc/[0-9]*/exe 2>/dev/null | grep -c "^$folder/echo-copy" || true
 }
 tries=0
 while [ "$(count)" -lt 5 ]; do
@@ -73,6 +71,6 @@ wait $simulator 2>/dev/null || true
 tries=0
 while [ "$(count)" -gt 0 ]; do
     tries=$((tries + 1))
-    [ $tries -lt 200 ] || fail "$(count) nodes outlived the simulator"
+    [ $tries -lt 2400 ] || fail "$(count) nodes outlived the simulator"
     sleep 0.05
 done

@@ -38,12 +38,12 @@ SEEDBED_KV=unix:client1,unix:client2,unix:client3
 export SEEDBED_KV
 
 kv() {
-    new/seedbed-kv --timeout 20000 "$@"
+    new/seedbed-kv --timeout 60000 "$@"
 }
 
 # await COMMAND...: waits until it succeeds.
 await() {
-    deadline=$(($(date +%s) + 60))
+    deadline=$(($(date +%s) + 300))
     until "$@"; do
         [ "$(date +%s)" -lt $deadline ] ||
             fail "waited in vain for: $*

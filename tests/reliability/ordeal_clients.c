@@ -176,7 +176,7 @@ ordeal_churn(Site *site)
         printf("  %u at once, which is too many\n", crowd.held);
         drop_all(&crowd);
     } else if (site->full) {
-        printf("  SKIPPED %u at once: see ulimit -Hn\n", CROWD_MOST);
+        printf("skipped: %u clients at once; see ulimit -Hn\n", CROWD_MOST);
     }
     crowd.start_ns = demand_now_ns();
     ordeal_during(&witness, is_gone, &crowd);
@@ -228,7 +228,7 @@ ordeal_half_open(Site *site)
     subscribe(holder, "jobs", "", 10);
     raw_await(holder, BROKER_DELIVER);
     if (!vanish(holder)) {
-        printf("  SKIPPED the loss of packets; the clients are only silent: "
+        printf("skipped: the loss of packets; the clients are only silent: "
                "cannot attach a filter to a socket: %s\n",
                g_strerror(errno));
     }

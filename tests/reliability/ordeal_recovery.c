@@ -217,9 +217,10 @@ run_course(Site *site, Fleet fleet, unsigned rate)
 
     course.fleet.wired = sandbox_wire();
     if (!course.fleet.wired) {
-        printf("  SKIPPED the network's faults, and used Unix sockets: cannot "
-               "make namespaces with /dev/net/tun: %s\n",
-               g_strerror(errno));
+        printf(
+            "skipped: the network's faults; the nodes use Unix sockets: cannot "
+            "make namespaces with /dev/net/tun: %s\n",
+            g_strerror(errno));
     }
     g_setenv("LD_PRELOAD", library, true);
     ordeal_tell_sanitizer("verify_asan_link_order=0");

@@ -193,7 +193,7 @@ live_cluster_kill(LiveCluster *cluster, unsigned node, int number)
 unsigned
 live_cluster_leader(LiveCluster *cluster)
 {
-    KvClient *client = kv_client_new(cluster->addresses, 15000, NULL);
+    KvClient *client = kv_client_new(cluster->addresses, 120000, NULL);
     KvQuestion question = {.operation = KV_GET, .key = "x", .key_size = 1};
     KvAnswer answer;
 

@@ -39,7 +39,7 @@ void live_cluster_start_all(LiveCluster *cluster);
 /* Send @signal and wait for the end. Returns the wait status. */
 int live_cluster_kill(LiveCluster *cluster, unsigned node, int signal);
 /* Wait until someone leads and answers; returns that node. Fails the test
- * after 15 s. */
+ * after two minutes. */
 unsigned live_cluster_leader(LiveCluster *cluster);
 /* Fails the test with the last lines of every node's log. */
 void live_cluster_fail(LiveCluster *cluster, const char *format, ...)

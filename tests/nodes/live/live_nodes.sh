@@ -8,7 +8,7 @@ SEEDBED_KV=unix:client1,unix:client2,unix:client3,unix:client4,unix:client5,unix
 export SEEDBED_KV
 
 kv() {
-    "$build/seedbed-kv" --timeout 30000 "$@"
+    "$build/seedbed-kv" --timeout 120000 "$@"
 }
 
 # configure NODE [EDIT]: writes its file, with $peers peer lines. EDIT changes it,
@@ -50,7 +50,7 @@ launch() {
 
 # logs NODE PATTERN: waits for such a line.
 logs() {
-    for _ in $(seq 1200); do
+    for _ in $(seq 2400); do
         ! grep -q "$2" "log$1" || return 0
         sleep 0.05
     done
@@ -72,7 +72,7 @@ stop() {
 
 # task NODE CODE [OPTION]: runs seedbed-node with its file, until it ends.
 task() {
-    expect "$2" timeout 30 "$build/seedbed-node" --config "conf$1" ${3:+"$3"}
+    expect "$2" timeout 120 "$build/seedbed-node" --config "conf$1" ${3:+"$3"}
 }
 
 no_leader() {

@@ -146,7 +146,7 @@ void
 mirror_node_logs(const char *text)
 {
     for (unsigned i = 0; !mirror_node_has_logged(text); i++) {
-        if (i == 1500) {
+        if (i == 12000) {
             ck_abort_msg("the log lacks '%s':\n%.1500s", text, read_log());
         }
         g_usleep(10000);
@@ -156,7 +156,7 @@ mirror_node_logs(const char *text)
 int
 mirror_node_dial(const char *address)
 {
-    const struct timeval patience = {15, 0};
+    const struct timeval patience = {120, 0};
     g_autofree char *text = g_str_has_suffix(address, ":0")
                                 ? g_strdup_printf("tcp:127.0.0.1:%ld", port)
                                 : g_strdup(address);

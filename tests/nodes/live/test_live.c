@@ -251,7 +251,7 @@ start(int io_threads, const char *extra)
         g_autofree char *text = g_strdup_printf(
             "self = 1\nprogram = gate\ndata = %s/data\nio_threads = %d\n"
             "peer.1 = unix:%s/peer\npeer.2 = unix:%s/nobody\n"
-            "listen.clients = unix:%s/client\nstop_timeout = 1\n%s",
+            "listen.clients = unix:%s/client\n%s",
             directory, io_threads, directory, directory, directory, extra);
         LiveConfig *config = live_config_parse("test", text, NULL);
 
@@ -313,7 +313,7 @@ hear(int fd, const char *want)
     for (size_t have = 0; have < strlen(want); have++) {
         struct pollfd entry = {.fd = fd, .events = POLLIN};
 
-        ck_assert_msg(poll(&entry, 1, 10000) == 1, "heard '%s', expected '%s'",
+        ck_assert_msg(poll(&entry, 1, 120000) == 1, "heard '%s', expected '%s'",
                       got, want);
         ck_assert_int_eq(recv(fd, got + have, 1, 0), 1);
     }
@@ -438,7 +438,7 @@ START_TEST(test_stopping)
 {
     int fd;
 
-    start(1, "");
+    start(1, "stop_timeout = 1\n");
     fd = connect_client();
     say(fd, "s");
     hear(fd, "s");

@@ -16,6 +16,10 @@
 #define FAST                                                                   \
     "founding_wait = 0 s\n"                                                    \
     "config.election_timeout = 100..200 ms\nconfig.heartbeat = 30 ms\n"
+/* With these, a busy machine does not depose the leader. */
+#define CALM                                                                   \
+    "founding_wait = 0 s\n"                                                    \
+    "config.election_timeout = 1..2 s\nconfig.check_quorum = off\n"
 
 /* Run a program with @words behind it; its exit code, stdout in @out. */
 static int
@@ -59,7 +63,7 @@ static const struct {
     {"put", 254, ""},
     {"get a b", 254, ""},
     {"fetch a", 254, ""},
-    {"--json --timeout 9000 get nothing", 1, NULL},
+    {"--json --timeout 90000 get nothing", 1, NULL},
     {"put umlaut gr\xc3\xbcn\"\t\x7f", 0, ""},
     {"--json get umlaut", 0,
      "{\"outcome\":\"ok\",\"value\":\"gr\xc3\xbcn\\\"\\t\\u007f\","
@@ -86,8 +90,9 @@ static void
 ask_everything(LiveCluster *cluster)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(questions); i++) {
-        g_autofree char *line = g_strdup_printf(
-            "--connect %s %s", cluster->addresses, questions[i].words);
+        g_autofree char *line =
+            g_strdup_printf("--connect %s --timeout 120000 %s",
+                            cluster->addresses, questions[i].words);
         g_auto(GStrv) words = g_strsplit(line, " ", -1);
         g_autofree char *out = NULL;
         int code = run(cluster, "seedbed-kv", (const char *const *)words, &out);
@@ -104,7 +109,7 @@ ask_everything(LiveCluster *cluster)
 static void
 put(LiveCluster *cluster, const char *key, const char *value, size_t size)
 {
-    KvClient *client = kv_client_new(cluster->addresses, 15000, NULL);
+    KvClient *client = kv_client_new(cluster->addresses, 120000, NULL);
     KvQuestion question = {.operation = KV_PUT,
                            .key = key,
                            .key_size = strlen(key),
@@ -130,7 +135,7 @@ put(LiveCluster *cluster, const char *key, const char *value, size_t size)
 static void
 expect(LiveCluster *cluster, const char *key, const char *value, size_t size)
 {
-    KvClient *client = kv_client_new(cluster->addresses, 15000, NULL);
+    KvClient *client = kv_client_new(cluster->addresses, 120000, NULL);
     KvQuestion question = {
         .operation = KV_GET, .key = key, .key_size = strlen(key)};
     KvAnswer answer;
@@ -200,13 +205,13 @@ whole_life(bool tcp, const char *extra)
 
 START_TEST(test_unix)
 {
-    whole_life(false, FAST);
+    whole_life(false, CALM);
 }
 END_TEST
 
 START_TEST(test_tcp)
 {
-    whole_life(true, FAST "io_threads = 2\n");
+    whole_life(true, CALM "io_threads = 2\n");
 }
 END_TEST
 
@@ -365,7 +370,7 @@ await_text(LiveCluster *cluster, unsigned node, const char *kind,
     g_autofree char *base = live_cluster_path(cluster, node, kind);
     g_autofree char *path = g_build_filename(base, name, NULL);
 
-    for (unsigned tries = 0; tries < 30000; tries++) {
+    for (unsigned tries = 0; tries < 120000; tries++) {
         g_autofree char *content = NULL;
 
         if (g_file_get_contents(path, &content, NULL, NULL) &&

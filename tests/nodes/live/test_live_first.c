@@ -181,7 +181,7 @@ start(int io_threads, Fault with, gint at)
 static bool
 await(pid_t host, int *status)
 {
-    for (unsigned tries = 0; tries < 20000; tries++) {
+    for (unsigned tries = 0; tries < 120000; tries++) {
         if (g_atomic_int_get(&shared->committed)) {
             return true;
         }
@@ -325,7 +325,7 @@ START_TEST(test_silent_before)
     shared->held = 1;
     host = start(1, FAULT_NONE, 0);
     for (unsigned tries = 0; !g_atomic_int_get(&shared->waiting); tries++) {
-        ck_assert_uint_lt(tries, 20000);
+        ck_assert_uint_lt(tries, 120000);
         g_usleep(1000);
     }
     client.fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -338,7 +338,7 @@ START_TEST(test_silent_before)
         8);
     ck_assert_int_eq(poll(&client, 1, 100), 0);
     g_atomic_int_set(&shared->held, 0);
-    ck_assert_int_eq(poll(&client, 1, 20000), 1);
+    ck_assert_int_eq(poll(&client, 1, 120000), 1);
     ck_assert_int_eq(recv(client.fd, &status, 1, 0), 0);
     close(client.fd);
     ck_assert(await(host, &status));

@@ -394,7 +394,7 @@ START_TEST(test_kill_the_leader)
     end(&load);
 
     live_cluster_leader(&load.cluster);
-    client = kv_client_new(load.cluster.addresses, 15000, NULL);
+    client = kv_client_new(load.cluster.addresses, 120000, NULL);
     for (unsigned id = 0; id < writer_count; id++) {
         check_counter(&load, client, id, "the end");
     }

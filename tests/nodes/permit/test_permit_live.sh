@@ -41,7 +41,7 @@ begin() {
 tool() {
     own=$1
     shift
-    timeout 60 "$build/seedbed-$own" --connect unix:client1 "$@"
+    timeout 300 "$build/seedbed-$own" --connect unix:client1 --timeout 120s "$@"
 }
 
 denied() {
@@ -152,10 +152,11 @@ denied kv get secret
 reload 'peer.1 = tls:127.0.0.1:0' "permit = $me administer"
 expect 0 kv transfer 1
 logs 1 'audit: allowed user:.*: transfer leadership 1'
-# A flood: 5000 requests for the key "k", whose answers are all read.
+# A flood: 5000 requests for the key "k", whose answers are all read. They leave
+# at once, because the log takes more lines with each second.
 perl -MIO::Socket::UNIX -e '$node = IO::Socket::UNIX->new("client1");
-    for (1 .. 5000) { print $node pack "N/a", "\x1a\x01k";
-                      read $node, $size, 4; read $node, $_, unpack "N", $size }'
+    print $node pack("N/a", "\x1a\x01k") x 5000;
+    for (1 .. 5000) { read $node, $size, 4; read $node, $_, unpack "N", $size }'
 logs 1 'audit: left out a line'
 [ "$(wc -l <log1)" -lt 1000 ] || fail "a flood fills the log"
 stop 1
@@ -206,7 +207,7 @@ because "needs 'run'$"
 logs 1 'audit: refused .* to submit tasks'
 denied tool cluster drain 1
 reload 'peer.1 = unix:peer1' 'config.run_tasks = yes' "permit = $me run"
-expect 0 tool cluster --timeout 60000 submit --env PW=secret --wait echo hello
+expect 0 tool cluster submit --env PW=secret --wait echo hello
 says hello
 audited 0 session
 audited 1 'user:.*: submit (tasks), created 1$'
@@ -233,7 +234,7 @@ audited 0 cordon
 stop 1
 
 begin platform 'listen.http = tcp:127.0.0.1:0' "permit = $me read registry."
-expect 0 tool call --timeout 60000 registry.list
+expect 0 tool call registry.list
 denied tool call registry.leave
 because "has none of 'write', "
 denied tool call --csv registry.names

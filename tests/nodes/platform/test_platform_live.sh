@@ -159,7 +159,7 @@ for one in $names; do
     tenants) check_export 2 ;;
     consistency)
         check_export 1000
-        check_prometheus 1000
+        ! available prometheus || check_prometheus 1000
         ;;
     esac
     press_ctrl_c

@@ -159,6 +159,8 @@ main(void)
         tcase_add_loop_test(tests, follows_the_local_clock, 0,
                             G_N_ELEMENTS(zones));
         tcase_add_test(tests, reads_all_zones);
+    } else {
+        g_printerr("skipped: needs tzdata\n");
     }
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);

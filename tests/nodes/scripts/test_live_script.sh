@@ -98,7 +98,7 @@ logs 1 ' leads in term '
 leader=$(sed -n 's/this node/node 1/; s/.*node \(.\) leads in term.*/\1/p' log1 | tail -n 1)
 kill -9 "$(cat "pid$leader")"
 ends "$leader" 137
-kv put stop 1
+kv --session put stop 1
 ends 9 0
 grep -q '^load_add_p99_ns = [1-9]' log9 || fail "no latency: $(cat log9)"
 grep -vF '"stop"' kv.jsonl >own.jsonl # another client wrote that key

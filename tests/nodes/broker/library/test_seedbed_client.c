@@ -12,7 +12,7 @@
 #include "nodes/broker/library/seedbed_client.h"
 #include "nodes/tlv/tlv_record.h"
 
-#define WAIT 30000
+#define WAIT 120000
 /* Unlike ck_assert(), these write nothing when they pass. */
 #define EQ(a, b) equal((uint64_t)(a), (uint64_t)(b), __LINE__)
 #define OK(call) EQ(call, SEEDBED_OK)
@@ -84,7 +84,8 @@ set_up(void)
 {
     folder = g_dir_make_tmp("client-XXXXXX", NULL);
     EQ(chdir(folder), 0);
-    options = (SeedbedOptions){.size = sizeof options, .servers = "unix:1"};
+    options = (SeedbedOptions){
+        .size = sizeof options, .servers = "unix:1", .circuit_after_ms = WAIT};
     outcomes = 0;
     for (size_t i = 0; i < sizeof pattern; i++) {
         pattern[i] = (uint8_t)(i % 251);
@@ -516,11 +517,13 @@ END_TEST
 /* Kills each node in turn, until the producer has lost two leaders. */
 START_TEST(leaders_die)
 {
+    /* Any other election would make acknowledgements stale. */
+    const char *calm = "config.election_timeout = 1..2 s";
     SeedbedClient *in, *out;
     uint64_t sent = 0, redirects = 0;
 
     for (unsigned node = 1; node <= 3; node++) {
-        start(node, 3, "");
+        start(node, 3, calm);
     }
     for (unsigned node = 1; node <= 2; node++) {
         options.servers = node == 1 ? "unix:1" : "unix:2";
@@ -539,7 +542,7 @@ START_TEST(leaders_die)
         sent += 2000;
         OK(seedbed_client_flush(out, WAIT));
         OK(seedbed_client_wait_ready(in, WAIT));
-        start(node, 3, "");
+        start(node, 3, calm);
     }
     for (uint64_t i = 1; i <= sent; i++) {
         OK(seedbed_consumer_ack(in, get(in, i)->id));

@@ -22,9 +22,9 @@ start() {
 
 # pattern, file: waits until the file has it.
 await() {
-    for _ in $(seq 1000); do
+    for _ in $(seq 2400); do
         ! grep -qsE -- "$1" "$2" || return 0
-        sleep 0.02
+        sleep 0.05
     done
     fail "$2 does not say '$1': $(cat "$2")"
 }

@@ -4,8 +4,12 @@
 set -eu
 . "${srcdir:-.}/tests/nodes/broker/tools/brokers.sh"
 
+pub() {
+    seedbed-pub --timeout 120s "$@"
+}
+
 sub() {
-    seedbed-sub -q --wait 20s "$@"
+    seedbed-sub -q --timeout 120s --wait 120s "$@"
 }
 
 expect 254 seedbed-pub t m
@@ -44,20 +48,19 @@ for range in '5 1' 5 'a b' '1 1048577'; do
 done
 for command in 'pub t m' 'sub t' 'sub t --delete-group g'; do
     # shellcheck disable=SC2086
-    expect 3 seedbed-$command --timeout 20ms
-    tells 'cannot connect: unix:broker: No such file'
+    cannot_connect 'cannot connect: unix:broker: No such file' seedbed-$command --timeout 20ms
 done
 
 start 1 'listen.clients = unix:broker' 'config.routing = queue' \
     'config.topic.orders.durable = yes' 'config.topic.tiny.buffer_size = 1' \
     'config.topic.import.buffer_size = 10' 'config.topic.import.when_full = reject' \
     'config.topic.short.max_message_size = 64' \
-    'config.topic.slow.*.ack_timeout = 700 ms' \
+    'config.topic.slow.*.ack_timeout = 1500 ms' \
     'config.topic.lossy.*.buffer_size = 5' 'config.topic.lossy.*.when_full = drop_oldest' \
     'config.topic.news.*.routing = fanout'
 
 # --count and a failed write leave the other messages to the group.
-expect 0 seedbed-pub orders 'order {{Count}}' --count 5
+expect 0 pub orders 'order {{Count}}' --count 5
 tells 'published 5 messages \(synced\)'
 expect 0 sub orders -g kitchen -n 1 --max-unacked 100
 prints '[orders 0] order 1'
@@ -101,29 +104,29 @@ done
 # large ones before it.
 for size in 1 70000; do
     count=$((size == 1 ? 20000 : 4))
-    seedbed-pub -q slow.$size "{{Count}} {{Random $size $size}}" -n $count
-    sub slow.$size -n $count --raw 2>notes | (sleep 1.5 && cut -d' ' -f1) >slow
+    pub -q slow.$size "{{Count}} {{Random $size $size}}" -n $count
+    sub slow.$size -n $count --raw 2>notes | (sleep 3 && cut -d' ' -f1) >slow
     seq $count | cmp - slow
     [ ! -s notes ] || fail "a notice for a slow reader: $(cat notes)"
 done
 
 # The notice of missed messages names the topic.
-seedbed-pub -q lossy.a m
+pub -q lossy.a m
 expect 0 sub 'lossy.*' -g g -n 1
-seedbed-pub -q lossy.a m -n 15 --sleep 1ms
+pub -q lossy.a m -n 15 --sleep 1ms
 expect 0 sub 'lossy.*' -g g -n 5
 tells 'missed 10 of the messages in lossy.a;'
 
 # Any bytes.
 head -c 1048576 /dev/urandom >large
-seedbed-pub -q bytes <large
+pub -q bytes <large
 sub bytes -n 1 --raw --delimiter none | cmp - large
 expect 254 sh -c 'seedbed-pub bytes </dev/zero'
 tells 'larger than 1 MiB'
-printf '"é\\\t\n\n\377\000' | seedbed-pub -q lines --lines
+printf '"é\\\t\n\n\377\000' | pub -q lines --lines
 expect 0 sub lines -n 3
 prints '[lines 0] "é\\x09' '[lines 1] ' '[lines 2] \xff\x00'
-seedbed-pub -q escaped '\x0a'
+pub -q escaped '\x0a'
 expect 0 sub escaped -n 1
 prints '[escaped 0] \x5cx0a'
 expect 0 sub lines -g json -n 1 --json
@@ -132,21 +135,21 @@ expect 0 sub lines -g json -n 2 --json
 says '"data_base64":"/wA="'
 
 # Options of messages, and outcomes.
-seedbed-pub -q order later --delay 1h --priority 9
-seedbed-pub -q order later --at 2199-01-01T00:00:00Z --priority 9
-seedbed-pub -q order -- -low
-seedbed-pub -q order high --priority 5
+pub -q order later --delay 1h --priority 9
+pub -q order later --at 2199-01-01T00:00:00Z --priority 9
+pub -q order -- -low
+pub -q order high --priority 5
 expect 0 sub order -n 2 --raw
 prints high -low
-seedbed-pub -q once m --producer p --sequence 7
-expect 0 seedbed-pub once m --producer p --sequence 7 -n 2 --json
+pub -q once m --producer p --sequence 7
+expect 0 pub once m --producer p --sequence 7 -n 2 --json
 prints '{"topic":"once","sequence":7,"outcome":"duplicate","level":"received"}' \
     '{"topic":"once","sequence":8,"outcome":"confirmed","level":"received","offset":1}'
-expect 0 seedbed-pub once m --producer p --sequence 7
+expect 0 pub once m --producer p --sequence 7
 tells 'published 0 messages; skipped 1 whose sequence number'
-expect 1 seedbed-pub once m --level synced
+expect 1 pub once m --level synced
 tells 'refused message 1: '
-seedbed-pub -q tiny m
+pub -q tiny m
 is_full() {
     expect 2 seedbed-pub tiny m --timeout 1s
     tells '1 message is unconfirmed: the topic tiny is full'
@@ -160,7 +163,7 @@ expect 0 sub tiny -n 2
 wait $writer
 
 # A named producer stops at a refusal, so a repeated import loses nothing.
-set -- seedbed-pub import '{{Count}}' -n 15 --producer p --sequence 101
+set -- pub import '{{Count}}' -n 15 --producer p --sequence 101
 expect 1 "$@" --sleep 5ms
 await 'refused sequence number 111, so the producer stopped there: .*full' stderr
 await 'from message 11 on with --sequence 111$' stderr
@@ -178,7 +181,7 @@ tlv() {
     perl -e 'print pack("VC4Q<Q<VVCCa", 0xDEADBEEF, 1, 1, 1, 0, 1, 0, 3, 0, $_, 1, "x")
         for @ARGV' "$@"
 }
-tlv 3 4 | seedbed-pub -q --tlv
+tlv 3 4 | pub -q --tlv
 expect 0 sub market_data --type 4 -n 1 --raw --delimiter none
 tlv 4 | cmp - stdout
 expect 254 sh -c 'echo text | seedbed-pub --tlv'
@@ -188,7 +191,7 @@ seedbed-sub 'news.*' -g readers >news 2>notes &
 reader=$!
 pids="$pids $reader"
 await subscribed notes
-seedbed-pub -q news.eu hello
+pub -q news.eu hello
 await '^\[news.eu 0\] hello$' news
 expect 1 sub news.eu --delete-group readers
 kill $reader

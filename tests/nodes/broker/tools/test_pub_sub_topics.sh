@@ -12,19 +12,15 @@ fill() {
     head -c 3000000 /dev/zero | tr '\0' x | fold -w 10000 | seedbed-pub -q -l --timeout 60s "$1"
 }
 
-# Waits until the folders no longer have the bytes of fill.
-shrinks() {
-    for _ in $(seq 300); do
-        [ "$(cat data*/broker-* data*/raft-* 2>/dev/null | wc -c)" -ge 1000000 ] || return 0
-        sleep 0.1
-    done
-    fail "the files stay: $(ls -l data*)"
+# Succeeds if the folders no longer have the bytes of fill.
+has_shrunk() {
+    [ "$(cat data*/broker-* data*/raft-* 2>/dev/null | wc -c)" -lt 1000000 ]
 }
 
 begin() {
     for n in $nodes; do
         start "$n" "$peers" "listen.clients = unix:c$n" 'config.durable = yes' \
-            'config.topic.big.routing = queue' 'config.election_timeout = 700..1000 ms'
+            'config.topic.big.routing = queue' 'config.election_timeout = 1..2 s'
     done
 }
 
@@ -53,7 +49,7 @@ for nodes in 1 '1 2 3'; do
     expect 254 sub big --purge -g work
     expect 254 sub '*' --purge
     expect 0 sub big --purge
-    shrinks
+    wait_until has_shrunk
     end
     begin
     seedbed-pub -q --timeout 60s big after
@@ -66,7 +62,7 @@ for nodes in 1 '1 2 3'; do
     fill big
     await 'big 600' seen
     expect 0 sub big --delete-topic
-    shrinks
+    wait_until has_shrunk
     seedbed-pub -q --timeout 60s big anew
     await '^\[big 0\] anew$' seen
     expect 0 sub big --delete-topic

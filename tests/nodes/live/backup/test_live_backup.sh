@@ -77,6 +77,8 @@ run 255 1 --restore bad 'bad is damaged or cut'
 if [ "$(id -u)" = 0 ] && chown 1 data1; then
     run 255 1 --restore green 'run --restore as that user'
     chown 0 data1
+else
+    skip_part "needs root"
 fi
 
 # A restore that fails half-way must be repeated.

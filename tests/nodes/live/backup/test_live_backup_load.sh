@@ -45,7 +45,7 @@ launch_all() {
     case $program in
     broker) # an election would deliver messages twice
         edit="$edit\\nconfig.durable = yes\\nconfig.routing = queue"
-        edit="$edit\\nconfig.election_timeout = 700..1400 ms"
+        edit="$edit\\nconfig.election_timeout = 2..3 s"
         ;;
     cluster) edit="$edit\\nconfig.run_tasks = on" ;;
     esac
@@ -129,10 +129,7 @@ after_broker() { :; }
 
 # Node 1 is removed, node 4 does not exist later, and a task is running.
 before_cluster() {
-    for _ in $(seq 300); do
-        ! cluster remove 1 >removal 2>&1 || break
-        sleep 0.1
-    done
+    wait_until cluster remove 1 >/dev/null
     expect 0 cluster remove 1
     expect 0 cluster submit sh -c \
         'echo $SEEDBED_TOKEN >>tokens; exec sleep 999'
@@ -140,11 +137,7 @@ before_cluster() {
     await tokens 1
 }
 after_cluster() {
-    for _ in $(seq 600); do
-        ! grep -q '^100000000' tokens || break
-        sleep 0.05
-    done
-    grep -q '^100000000' tokens || fail "no new attempt: $(cat tokens)"
+    wait_until grep -q '^100000000' tokens
     expect 0 cluster members
     for node in 1 2 3; do
         says "^ *$node .*active"

@@ -118,6 +118,7 @@ START_TEST(test_defaults)
     ck_assert_int_eq(config->peers[1].socket.ss_family, AF_INET);
     ck_assert_uint_eq(config->listen_client_count, 0);
     ck_assert_uint_eq(config->io_threads, 1);
+    ck_assert_uint_eq(config->founding_wait, 1500 * SIM_MS);
     ck_assert_uint_eq(config->busy_poll, SIM_NEVER);
     ck_assert_uint_eq(config->send_buffer, 8u << 20);
     ck_assert_str_eq(config->program_config->str, "");

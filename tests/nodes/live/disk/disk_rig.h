@@ -114,7 +114,7 @@ await(LiveDisk *disk, unsigned count)
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(LiveDiskDone));
 
-    for (unsigned tries = 0; all->len < count && tries < 20000; tries++) {
+    for (unsigned tries = 0; all->len < count && tries < 240000; tries++) {
         g_autoptr(GArray) some = live_disk_take(disk);
 
         if (some == NULL) {

@@ -55,7 +55,7 @@ fail_each() {
         pids="$node $other"
         for _ in $(seq 6000); do
             ! grep -qE " failed$|$1" syncs 1.log || break
-            sleep 0.005
+            sleep 0.03
         done
         if ! grep -q ' failed$' syncs; then
             grep -qE "$1" 1.log || fail "node 1 is stuck: $(cat 1.log)"

@@ -29,12 +29,11 @@ expect 0 kv transfer 3
 stop 1 2
 rm -r data1 data2
 
-# Without its line, a running member is heard in time. By now, it waits a second
-# before it dials again.
+# Without its line, a running member is heard during founding_wait. By now, it
+# waits a second before it dials again.
 sleep 1.6
 peers=2
-start 1
-start 2
+for node in 1 2; do start $node '$a founding_wait = 60 s'; done
 for node in 1 2; do
     logs $node 'halt: the data folder .* is not the one\|: ready'
     ! grep ': ready' log$node || fail 'there are two clusters'

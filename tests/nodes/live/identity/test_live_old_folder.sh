@@ -36,9 +36,7 @@ refused 254 'needs its original configuration first'
 
 start 1
 start 2
-for _ in $(seq 600); do
-    [ -e data1/CLUSTER ] || sleep 0.05
-done
+wait_until test -e data1/CLUSTER
 stop 1
 echo 'peer.4 = unix:peer4' >>conf1
 refused 254 'found node 1 of 4, but the folder data1 belongs to node 1 of 3'

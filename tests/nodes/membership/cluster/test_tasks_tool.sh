@@ -26,7 +26,7 @@ shows() {
     for _ in $(seq 1500); do
         "$@" >stdout 2>stderr || true
         ! grep -qE -- "$pattern" stdout || return 0
-        sleep 0.02
+        sleep 0.1
     done
     says "$pattern"
 }
