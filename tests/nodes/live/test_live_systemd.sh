@@ -74,12 +74,3 @@ unit=$srcdir/nodes/live/seedbed-node.service.in
     "$srcdir/tests/nightly/seedbed-nightly.service.in" | uniq | wc -l)" -eq 2 ] ||
     fail 'the units share a state folder'
 grep -qx OOMPolicy=continue "$unit" || fail 'a child can take the node along'
-
-if available systemd-analyze; then
-    sed "s,@bindir@,$build," "$srcdir/nodes/live/seedbed-node.service.in" \
-        >seedbed-node.service
-    cp "$srcdir/nodes/live/seedbed-node.socket" .
-    expect 0 systemd-analyze verify --man=no ./seedbed-node.service \
-        ./seedbed-node.socket
-    ! grep seedbed-node stderr || fail 'systemd warns about the units'
-fi

@@ -2,6 +2,7 @@
 SHELL_TESTS += %D%/test_scripts.sh %D%/test_observer.sh
 SHELL_TESTS += %D%/test_live_script.sh %D%/test_ports.sh
 SHELL_TESTS += %D%/test_verdicts.sh %D%/test_protobuf.sh
+SLOW_TESTS += %D%/test_script_captures.sh
 EXTRA_DIST += %D%/scripts.yaml %D%/server.lua %D%/talk.lua %D%/tasks.lua
 EXTRA_DIST += %D%/limits-tour.yaml %D%/ports.yaml
 

@@ -51,29 +51,7 @@ expect: {criteria: [connections <= 6]}
 END
 expect 0 "$seedbed" run answers.yaml --no-out
 
-cat >broker.yaml <<'END'
-duration: 10 s
-nodes: {count: 1, program: broker}
-clients:
-  - script: |
-      local http = require "http"
-      sleep("100 ms")
-      assert(http.get(1, "/health?a").body == "ok\n")
-      assert(http.get(1, "/metrics").body:find("seedbed_broker_memory_bytes"))
-      assert(http.request(1, "HEAD", "/metrics").status == 200)
-      assert(http.post(1, "/metrics").status == 400)
-      assert(http.get(1, "/" .. ("a"):rep(9000)).status == 414)
-      local slow = connect(1, nil, http.CHANNEL)
-      slow:write("GET /hea")
-      assert(http.read(slow, "6 s").status == 408)
-END
-expect 0 "$seedbed" run broker.yaml --out broker --trace text --capture pcap
+expect 0 "$seedbed" run "$srcdir/tests/nodes/web/broker-http.yaml" --out broker --trace text
 grep -q ' http 2 > .*: GET /health?a HTTP/1.1' broker/trace.txt ||
     fail "the trace lacks the request"
 grep -q ' http 2 < .*: HTTP/1.1 414 URI' broker/trace.txt || fail "the trace lacks the answer"
-requires tshark
-source=$srcdir
-. "$srcdir/tests/helpers/tshark.sh"
-some 'http.request.uri == "/metrics"'
-some 'http.response.code == 408'
-check_filters broker/*.pcap

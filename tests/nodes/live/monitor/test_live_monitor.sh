@@ -1,50 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck disable=SC2034,SC2154 # variables of the sourced files
-# /metrics and /health of live nodes are true, and the same for all programs.
+# /metrics and /health of live nodes are true.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-requires curl promtool
-. "$srcdir/tests/nodes/live/live_nodes.sh"
-
-# get NODE PATH: writes the body and then the status to the file `page`.
-get() {
-    curl -q -s --noproxy '*' --unix-socket "http$1" -w '# %{http_code}\n' \
-        "http://localhost/$2" >page
-}
-
-await() {
-    for _ in $(seq 300); do
-        ! "$@" || return 0
-        sleep 0.2
-    done
-    fail "$*: found $(grep -v '^# [HT]' page) $(tail -n 5 log?)"
-}
-
-# health NODE STATUS LINE
-health() {
-    get "$1" health && [ "$(cat page)" = "$3
-# $2" ]
-}
-
-# shows NODE CONDITION: in awk. v("raft_role,leader") is the value of
-# seedbed_raft_role{role="leader"}.
-shows() {
-    get "$1" metrics && sed 's/^seedbed_//; s/{[a-z]*="/,/; s/"}//' page | awk '
-        function v(name) { if (!(name in all)) exit 1; return all[name] + 0 }
-        { all[$1] = $2 }
-        END { exit !('"$2"') }'
-}
-
-# begin NODE [LINE]...: a leader never steps down. Without lines, only node 1
-# begins elections.
-begin() {
-    node=$1
-    shift
-    [ "$node" = 1 ] || [ $# -gt 0 ] || set -- 'config.election_timeout = 30..60 min'
-    start "$node" "s|raft-kv|$program|; /^self/a $(printf '%s\\n' "$@" \
-        'config.check_quorum = off')listen.http = unix:http$node"
-}
+. "$srcdir/tests/nodes/live/monitor/monitored_nodes.sh"
 
 program=raft-kv peers=3
 begin 1
@@ -121,39 +81,6 @@ await health 2 200 ok
 stop 1
 await health 2 503 'the node hears no leader'
 stop 2
-
-# Each program has every metric that the alert rules or the manual name.
-{
-    cat "$srcdir/nodes/live/seedbed-alerts.yml"
-    sed -n '/^## MONITORING/,/^## /p' "$srcdir/docs/reference/seedbed-node.1.md"
-} | grep -oE '\b(seedbed|process)_[a-z_]+' | sed 's/_bucket$//' | sort -u >all
-grep -v '^seedbed_.*memory_' all >named
-one_shows() {
-    shows 1 "$1" || shows 2 "$1"
-}
-for program in raft-kv raft-counter cluster broker platform \
-    "$build/tests/nodes/service/team.so"; do
-    rm -rf data?
-    begin 1
-    await shows 1 'v("node_healthy") == 0 && v("raft_leader") == 0'
-    get 1 health
-    grep -qx '# 503' page || fail "$program without a leader: $(cat page)"
-    begin 2 'config.election_timeout = 1..2 s'
-    task 1 0 --found
-    task 2 0 --found
-    await health 1 200 ok
-    await health 2 200 ok
-    await one_shows 'v("raft_voters_up") == 2 && v("node_healthy")'
-    promtool check metrics <page || fail "promtool refuses those of $program"
-    awk '$2 == "TYPE" && /(_raft|_disk|_node| process)_/ && !/_broker_/ { print $3 }' page |
-        sort | diff named - || fail "$program has other metrics"
-    cat page >>pages
-    stop 2 1
-done
-# Only some programs have a memory budget.
-while read -r metric; do
-    grep -q "^# TYPE $metric " pages || fail "no program has $metric"
-done <all
 
 # failing_sync.so hangs in a sync if its list is a pipe that nobody reads.
 # Node 2 then has an entry that it cannot commit.

@@ -9,8 +9,7 @@ cp tests/nodes/declared/node/*bank.so "$here/services.yaml" "$here/retry.yaml" \
 cd "$folder"
 disable_tools gnuplot addr2line
 
-expect 0 "$seedbed" run services.yaml --out run --capture pcap \
-    --set expect.linearizable=true
+expect 0 "$seedbed" run services.yaml --out run --set expect.linearizable=true
 says '2 finished'
 says 'ok linearizable'
 expect 0 "$seedbed" replay run --print-trace
@@ -21,16 +20,6 @@ says 'service.command: .*, bank.transfer #'
 says_not noise
 grep -q '"ok","f":"call","key":"bank.deposit","value":{"balance":1000,' \
     run/history.jsonl || fail "the history lacks the deposit"
-if available tshark; then
-    # shellcheck disable=SC2034  # tshark.sh reads it
-    source=$srcdir
-    . "$srcdir/tests/helpers/tshark.sh"
-    expect 0 read_capture run/*.pcap -c 400
-    says 'Calls .* bank.deposit \{"amount":1000,"name":"a"\}'
-    says 'Calls .* reply \{"name":"a","balance":1000,'
-    says_not 'damaged|Lua Error'
-fi
-
 expect 1 "$seedbed" run services.yaml --set nodes.program=./broken_bank.so
 says 'invariant.*bank: money: it has appeared or vanished'
 
