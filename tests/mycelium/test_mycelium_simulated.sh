@@ -3,6 +3,7 @@
 # The scenarios mycelium-* pass, and fail if a message is missing or misplaced.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 cd "$folder"
 
 # run CODE NAME EDIT: runs a scenario that sed has changed.

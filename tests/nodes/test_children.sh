@@ -3,6 +3,7 @@
 # One program starts child processes in the simulator and in a live node.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 cd "$folder"
 node=
 trap '[ -z "$node" ] || kill -9 "$node"; rm -rf "$folder"' EXIT

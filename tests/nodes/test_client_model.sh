@@ -4,6 +4,7 @@
 # violation, and without a model the run says that nobody judged the history.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cat >"$folder/run.yaml" <<EOF
 duration: 1 s

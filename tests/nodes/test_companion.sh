@@ -5,19 +5,13 @@
 # test_companion.sh [SEEDBED ECHO.SO ECHO STUCK.SO]; default: those of the build.
 set -eu
 
-srcdir=${srcdir:-.}
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 seedbed=${1:-./seedbed}
 object=${2:-$PWD/tests/nodes/echo.so}
 process=${3:-$PWD/tests/nodes/echo}
 stuck=${4:-$PWD/tests/nodes/echo_stuck.so}
 scenario=$srcdir/tests/scenarios/echo-ring.yaml
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
-
-fail() {
-    echo "test_companion: $*" >&2
-    exit 1
-}
 
 # exit code, what it must print, arguments of seedbed
 expect() {

@@ -6,13 +6,8 @@
 set -eu
 
 object=$PWD/tests/nodes/other_raft.so
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
-
-fail() {
-    echo "test_other_raft: $*" >&2
-    exit 1
-}
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cat >"$folder/chaos.yaml" <<END
 duration: "5 s"

@@ -3,6 +3,7 @@
 # Mistakes in steps are refused, and each kind of expectation can fail.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 cd "$folder"
 
 # run CODE STEPS [OPTION...]: a slash separates steps. The first is in line 7.

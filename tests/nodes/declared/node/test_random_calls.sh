@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154  # $folder and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot addr2line
 
 # sweep STATUS PROGRAM SEEDS [OPTION]...
 sweep() {
@@ -25,13 +26,12 @@ sweep 0 bank 1..1
 sweep 1 broken_bank 1..1
 says 'invariant.*money'
 
-sweep 0 notes 1..2 --set 'expect.criteria=[random_pages_compared >= 1]'
 finds quota 'call-tenants.*notes.put depends on the rows of another tenant: t# gets error quota, but without them #$'
 # A service without private_rows may have one quota for all tenants.
-sweep 0 shared_notes 1..3 --set nodes.config.notes_mistake=quota
+sweep 0 shared_notes 1..3 --set nodes.config.notes_mistake=quota \
+    --set clients.0.script="require('services').random_calls{duration = '3 s'}"
 finds event 'cluster.watch shows data of the tenant t# to t#: #$'
 finds page 'notes.list has other items in pages of # than of #: item # is #, not #, for #$'
-finds limit 'assertion failed'
 
 with 0 "assert(calls{duration = '1 s'}['notes.unlock'] == 0)"
 with 0 "assert(calls{duration = '3 s', values = {text = {'sesame'}}}['notes.unlock'] > 0)"

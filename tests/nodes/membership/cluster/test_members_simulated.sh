@@ -3,6 +3,7 @@
 # The scenarios of the program cluster: their words, and runs that must not pass.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 # run CODE SCENARIO OPTIONS...
 run() {
