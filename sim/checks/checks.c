@@ -358,11 +358,13 @@ checks_doubts(const Checks *checks)
 }
 
 void
-checks_totals(const Checks *checks, MetricsEach function, void *data)
+checks_totals(const Checks *checks, bool user, MetricsEach function, void *data)
 {
     EACH_READER(reader, checks->counters)
     {
-        reader->family->totals(reader->state, function, data);
+        if (reader->family->user_totals == user) {
+            reader->family->totals(reader->state, function, data);
+        }
     }
 }
 

@@ -79,6 +79,7 @@ typedef struct CheckFamily {
     void (*finish)(void *family, SimTime at);
     /* Reports what the family has counted, for run.json and for criteria. */
     void (*totals)(const void *family, MetricsEach function, void *data);
+    bool user_totals; /* a user has named them, so they replace built-in ones */
     /* Reports the result for the key of `expect` that the family judges, when
      * the run is over. @result is all 0 before. */
     void (*result)(const void *family, CriterionResult *result);
@@ -123,8 +124,9 @@ bool checks_observe(Checks *checks, const Record *record);
 void checks_cut(Checks *checks);
 void checks_finish(Checks *checks, SimTime at);
 const GPtrArray *checks_violations(const Checks *checks); /* Violation */
-/* Reports the totals of all active families, in their order. */
-void checks_totals(const Checks *checks, MetricsEach function, void *data);
+/* Reports the totals of the active families whose `user_totals` is @user. */
+void checks_totals(const Checks *checks, bool user, MetricsEach function,
+                   void *data);
 /* Fills in the results of all active families that have one. Returns how
  * many. */
 unsigned checks_results(const Checks *checks, CriterionResult *results);

@@ -7,6 +7,9 @@
 #include "sim/companion/companion.h"
 #include "sim/metrics/lower_bounds.h"
 
+/* With this prefix, the totals have each metric of a user again. */
+#define OF_USER "user "
+
 static const char *lack_of_operations(const Criterion *criterion,
                                       GHashTable *totals);
 static bool fails_by_waiting(const Criterion *criterion, GHashTable *totals);
@@ -158,6 +161,14 @@ total_of(const void *totals, const char *name)
     return criteria_data_total((GHashTable *)totals, name);
 }
 
+static uint64_t
+total_of_user(const void *totals, const char *name)
+{
+    g_autofree char *of_user = g_strconcat(OF_USER, name, NULL);
+
+    return total_of(totals, of_user);
+}
+
 /* A time that has not ended can only grow. It decides a criterion only if it
  * has already passed the bound, and not just because clients were idle. */
 static const char *
@@ -187,8 +198,15 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
         "leaderless_ns",   "failovers",       "failover_max_ns",
         "failover_open_ns"};
     const char *name = criterion->metric;
+    g_autofree char *of_user = g_strconcat(OF_USER, name, NULL);
     const CompanionMetric *metric;
 
+    if (g_hash_table_contains(totals, of_user)) {
+        return has_passed(criterion, total_of(totals, name))
+                   ? NULL
+                   : lower_bounds_reason(name, criterion->bound, total_of_user,
+                                         totals);
+    }
     /* A kind of fault that did not occur counts 0. */
     if (!g_hash_table_contains(totals, name) && !criterion_fault_kind(name)) {
         const char *reason = lack_of_end(criterion, totals);
@@ -199,7 +217,7 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
                    : "nothing in this run measured it; check its spelling";
     }
     if (g_str_has_prefix(name, "failover_time_") ||
-        (g_str_has_prefix(name, "takeover_") && metrics_is_built_in(name))) {
+        g_str_has_prefix(name, "takeover_")) {
         const char *reason = lack_of_leaders("failover_max_ns", view, totals);
 
         if (reason == NULL &&
@@ -259,6 +277,15 @@ add(void *totals, const char *name, uint64_t value)
                          g_memdup2(&value, sizeof(value)));
 }
 
+static void
+add_of_user(void *totals, const char *name, uint64_t value)
+{
+    g_autofree char *of_user = g_strconcat(OF_USER, name, NULL);
+
+    add(totals, name, value);
+    add(totals, of_user, value);
+}
+
 GHashTable *
 criteria_data_totals(const Metrics *metrics, const Checks *checks)
 {
@@ -268,7 +295,8 @@ criteria_data_totals(const Metrics *metrics, const Checks *checks)
     if (metrics != NULL) {
         metrics_each(metrics, add, totals);
     }
-    checks_totals(checks, add, totals);
+    checks_totals(checks, false, add, totals);
+    checks_totals(checks, true, add_of_user, totals);
     return totals;
 }
 

@@ -87,6 +87,21 @@ criterion_knows(const char *word)
 }
 
 bool
+criterion_reserves(const char *name)
+{
+    Criterion criterion = {0};
+    const CompanionMetric *metric;
+
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (metric->manual[0] == '\0' && strcmp(metric->name, name) == 0) {
+            return true;
+        }
+    }
+    return read_subject(name, false, &criterion, NULL) &&
+           (strcmp(criterion.metric, name) != 0 || metrics_is_reserved(name));
+}
+
+bool
 criterion_is_metric_name(const char *name)
 {
     return g_ascii_islower(name[0]) && strlen(name) < METRICS_NAME_SIZE &&

@@ -125,6 +125,9 @@ typedef struct CriterionResult {
 /* Returns true if a criterion may begin with @word: "leader", or the name of a
  * metric. */
 bool criterion_knows(const char *word);
+/* Returns true if a script cannot have a metric with this @name: it is a word
+ * of criteria, a reserved metric, or one of a user's companion. */
+bool criterion_reserves(const char *name);
 /* Return the short name of a metric, and its name in run.json. They return
  * @name if it has no such name. */
 const char *criterion_short_name(const char *name);

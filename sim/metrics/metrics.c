@@ -712,7 +712,7 @@ is_name_taken(void)
     const CompanionMetric *metric;
 
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        if (metric->manual[0] == '\0' && metrics_is_built_in(metric->name)) {
+        if (metric->manual[0] == '\0' && metrics_is_reserved(metric->name)) {
             return true;
         }
     }

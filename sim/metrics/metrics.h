@@ -82,6 +82,9 @@ const MetricsRow *metrics_row(unsigned number);
 /* Returns true if @name is in metrics.def, or is a metric of one client group
  * or topic. */
 bool metrics_is_built_in(const char *name);
+/* Returns true if @name is one of the oldest rows of metrics.def. Scripts may
+ * use the names of all other metrics. */
+bool metrics_is_reserved(const char *name);
 /* Returns true if @name is a quantile of the steady latency of all clients, or
  * of a group. */
 bool metrics_is_response_time(const char *name);

@@ -5,6 +5,7 @@
 #include "sim/metrics/metrics.h"
 
 #define STEADY_LATENCY "steady_latency_"
+#define LAST_RESERVED  "recovery_idle_ns"
 #define GROUP_LETTERS  G_CSET_a_2_z G_CSET_DIGITS "_"
 /* So that the name of each of its metrics fits. */
 #define GROUP_NAME_MAX                                                         \
@@ -73,6 +74,17 @@ metrics_is_built_in(const char *name)
            after(name, STEADY_LATENCY "count_clients_") ||
            after(name, "steady_confirm_count_") ||
            after(name, "steady_end_to_end_count_");
+}
+
+bool
+metrics_is_reserved(const char *name)
+{
+    for (const MetricsRow *row = rows; strcmp(row->name, name) != 0; row++) {
+        if (strcmp(row->name, LAST_RESERVED) == 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool

@@ -88,7 +88,7 @@ struct Metrics {
     Startup *startup; /* points to `own_startup` if there are no checks */
     Startup own_startup;
     Steady *steady;
-    /* A user's companion has a metric with a built-in name. Then the figures of
+    /* A user's companion has a metric with a reserved name. Then the figures of
      * `steady` are not reported, because they are read together. */
     bool name_taken;
     Membership members;

@@ -188,7 +188,8 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         metrics_find_busiest(observer->metrics, engine_cells(observer->engine));
         good = metrics_close(observer->metrics, observer->now, error);
         metrics_each(observer->metrics, add_metric, &totals);
-        checks_totals(observer->checks, set_metric, &totals);
+        checks_totals(observer->checks, false, set_metric, &totals);
+        checks_totals(observer->checks, true, set_metric, &totals);
         add_failovers(observer, result);
         run_expect_idle_end(observer->checks, observer->scenario, result);
     }
@@ -578,7 +579,7 @@ add_metric(void *data, const char *name, uint64_t value)
     result->metrics[result->metric_count++].value = value;
 }
 
-/* The metric of a user's companion may replace a built-in one. */
+/* A user's metric may replace a built-in one. */
 static void
 set_metric(void *data, const char *name, uint64_t value)
 {

@@ -67,7 +67,7 @@ script_checks_metric(void *family, NodeId host, const char *name,
         metric != NULL ? NULL
         : !criterion_is_metric_name(name)
             ? "expected a name of at most 63 of a-z, 0-9 and _"
-        : criterion_knows(name) || g_str_has_prefix(name, "faults_")
+        : criterion_reserves(name) || g_str_has_prefix(name, "faults_")
             ? "Seedbed has one of this name; choose another"
         : self->metrics->len == SCRIPT_METRICS_MAX
             ? "expected at most 128 different ones"
@@ -438,6 +438,10 @@ finish(void *family, SimTime at)
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
+    /* These stay built in, as in all releases. */
+    static const char *const older[] = {"steady_confirm_p99_ns",
+                                        "steady_end_to_end_p99_ns",
+                                        "steady_task_turnaround_p99_ns", NULL};
     const ScriptChecks *self = family;
 
     if (wait_trend_grows(&self->trend)) {
@@ -451,7 +455,7 @@ totals(const void *family, MetricsEach function, void *data)
         if (metric->ppm == 990000 && metric->times[1].count > 0 &&
             g_snprintf(steady, sizeof(steady), "steady_%s", metric->name) <
                 (int)sizeof(steady) &&
-            !criterion_knows(steady) &&
+            !criterion_reserves(steady) && !g_strv_contains(older, steady) &&
             !g_hash_table_contains(self->by_name, steady)) {
             function(data, steady,
                      histogram_quantile(metric->times + 1, metric->ppm));
@@ -574,5 +578,6 @@ const CheckFamily script_checks_family = {
     .observe = observe,
     .finish = finish,
     .totals = totals,
+    .user_totals = true,
     .summarise = summarise,
 };
