@@ -549,6 +549,7 @@ say_difference(const Replay *replay)
     const RunDifference *difference = &result->difference;
     g_autofree char *command = NULL;
     const char *reason = NULL;
+    bool missed = false;
     const char *changed = folder->changed_file ?: result->changed_file;
     g_autofree char *in_use =
         g_strconcat(changed, " changed while it was in use", NULL);
@@ -576,17 +577,21 @@ say_difference(const Replay *replay)
         reason = in_use;
     } else if (!run_folder_own_build(folder)) {
         reason = "another build made the folder; replay it with that build";
+        missed =
+            folder->verdict == RUN_VIOLATED && result->verdict != RUN_VIOLATED;
     } else if (folder->host_changed) {
         reason = "files of this machine have changed";
     }
-    /* The plan of a finding misses its request if the times shift at all. */
-    if (reason != NULL && subfolders_has(folder->path, TRIES_FINDING_FILE)) {
+    /* `run` would miss the failure again. The plan of a finding misses its
+     * request if the times shift at all. */
+    if (missed ||
+        (reason != NULL && subfolders_has(folder->path, TRIES_FINDING_FILE))) {
         g_autoptr(GString) retest = shell_word_begin(program_invocation_name);
 
         shell_word(retest, "retest");
         shell_word(retest, folder->path);
         fprintf(replay->out,
-                "The likely reason: %s. To look for the finding again:\n  %s\n",
+                "The likely reason: %s. To look for the failure again:\n  %s\n",
                 reason, retest->str);
         return;
     }
