@@ -200,7 +200,8 @@ take_outcome(Findings *findings, sqlite3_stmt *row)
     }
 }
 
-/* @row has routes whose twins have all missed for one reason. */
+/* @row has routes whose twins have all missed for one reason. In the folder of
+ * a release, they may also have failed without a finding. */
 static void
 take_twins(Findings *findings, sqlite3_stmt *row)
 {
@@ -210,6 +211,14 @@ take_twins(Findings *findings, sqlite3_stmt *row)
             : keep(findings, g_strdup_printf("%" PRIu64 " routes, such as %s",
                                              NUMBER(1), TEXT(2)));
 
+    if (NUMBER(3)) {
+        TRY_LIMITS_COUNT(json_node_get_array(findings->limits), "twins-error",
+                         NUMBER(1),
+                         "twice at once, a request gets a 5xx but leaves the "
+                         "right state, at %s",
+                         routes);
+        return;
+    }
     TRY_LIMITS_COUNT(json_node_get_array(findings->limits), "no-race",
                      NUMBER(1), "no race was tried%s %s: %s",
                      findings->experiments[TRY_METHOD__TWINS].struck > 0
@@ -335,10 +344,11 @@ static const Query queries[] = {
      "  experiment(fault) AS method, count(*) AS tries FROM request_tries"
      "  WHERE outcome = 'missed' GROUP BY 1, 2) GROUP BY 1"},
     {take_twins,
-     "SELECT why, count(*), min(test_request) FROM (SELECT test_request,"
-     "  max(what) AS why FROM request_tries JOIN requests USING(request) WHERE"
-     "  fault GLOB 'twins*' GROUP BY 1 HAVING min(outcome = 'missed'))"
-     "  GROUP BY 1"},
+     "SELECT iif(admits, '', why), count(*), min(test_request), admits FROM"
+     "  (SELECT test_request, max(outcome = 'admitted') AS admits,"
+     "    max(what) AS why FROM request_tries JOIN requests USING(request)"
+     "    WHERE fault GLOB 'twins*' GROUP BY 1 HAVING max(kind) = ''"
+     "    AND (admits OR min(outcome = 'missed'))) GROUP BY 4, 1"},
     /* In older databases, which lack the column, the outer NULL stands in. */
     {take_excused,
      "SELECT (SELECT json_group_array(json(one)) FROM (SELECT json_insert("
@@ -536,7 +546,7 @@ findings_limit_label(JsonNode *limit)
                  "hook-aside hook-tests open-transaction sqlite unused-store "
                  "skipped-tests not-started unhealthy inside-tests left-out "
                  "parallel-tests outside-requests experiments-off no-race "
-                 "missed-tries unconfirmed")
+                 "twins-error missed-tries unconfirmed")
                ? "note"
                : "not read";
 }

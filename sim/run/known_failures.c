@@ -294,14 +294,36 @@ known_failures_match(const KnownFailure *entry, const char *signature,
 }
 
 /* Tries have no log. */
-bool
-known_failures_match_part(const KnownFailure *entry, const char *part)
+static bool
+fits(const KnownFailure *entry, const KnownSymptom *one)
 {
-    g_autofree char *text = normalized(part);
+    g_autofree char *part = normalized(one->part);
+    g_autofree char *message = g_strjoin(" ", one->what, one->cause, NULL);
 
     return entry->log->len + entry->unless->len == 0 &&
-           (entry->parts == NULL || g_ptr_array_find_with_equal_func(
-                                        entry->parts, text, g_str_equal, NULL));
+           (entry->parts == NULL ||
+            g_ptr_array_find_with_equal_func(entry->parts, part, g_str_equal,
+                                             NULL)) &&
+           known_failures_match(entry, one->kind, message, one->route);
+}
+
+bool
+known_failures_match_symptom(const KnownFailure *entry,
+                             const KnownSymptom *symptom)
+{
+    bool found = fits(entry, symptom);
+
+    for (char **was = symptom->was; !found && *was != NULL; was++) {
+        const char *what = strchr(*was, '\n');
+        g_autofree char *kind = g_strndup(*was, strcspn(*was, "\n"));
+
+        /* An entry with routes is newer than a kind without a text. */
+        found = fits(
+            entry, &(KnownSymptom){kind, what ? what + 1 : symptom->what,
+                                   symptom->cause, what ? symptom->route : NULL,
+                                   .part = what ? "" : symptom->part});
+    }
+    return found;
 }
 
 bool

@@ -27,6 +27,12 @@ typedef struct KnownFailures {
     struct YamlTree *tree;
 } KnownFailures;
 
+/* A symptom of a try, with the members of the table try_symptoms. */
+typedef struct KnownSymptom {
+    const char *kind, *what, *cause, *route, *part;
+    char **was; /* ended by NULL; see TrySymptom.was */
+} KnownSymptom;
+
 /* Returns the default file for the scenario or Compose file @path, whether or
  * not it exists. The caller owns the text. */
 char *known_failures_path(const char *path);
@@ -46,8 +52,9 @@ bool known_failures_apply(const KnownFailure *entry, const char *scenario);
  * @entry. Only the symptom of a try has a @route; otherwise it is NULL. */
 bool known_failures_match(const KnownFailure *entry, const char *signature,
                           const char *message, const char *route);
-/* Returns true if @entry can accept a symptom of a try that has this @part. */
-bool known_failures_match_part(const KnownFailure *entry, const char *part);
+/* Returns true if @entry fits @symptom, or what a release has called it. */
+bool known_failures_match_symptom(const KnownFailure *entry,
+                                  const KnownSymptom *symptom);
 /* Returns true if @log fits the keys `log` and `unless` of @entry. */
 bool known_failures_match_log(const KnownFailure *entry, const char *log);
 /* Returns the lines that accept @signature, which @seed has shown. Returns NULL

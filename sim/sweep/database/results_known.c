@@ -76,36 +76,32 @@ results_known_add(Results *results, const ResultsRow *row,
     return good;
 }
 
-/* The SQL function accepts(entry, kind, message, route, part). */
+#define TEXT(at) ((const char *)sqlite3_value_text(values[at]) ?: "")
+
+/* The SQL function of ACCEPTS. */
 static void
 accepts(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const KnownFailures *known = sqlite3_user_data(context);
     unsigned at = (unsigned)sqlite3_value_int(values[0]) - 1;
+    g_auto(GStrv) was = g_strsplit(TEXT(6), "\1", -1);
+    KnownSymptom one = {TEXT(1), TEXT(2), TEXT(3), TEXT(4), TEXT(5), was};
 
-    g_assert(count == 5 && known != NULL && at < known->count);
-    sqlite3_result_int(
-        context,
-        known_failures_match_part(
-            &known->entries[at], (const char *)sqlite3_value_text(values[4])) &&
-            known_failures_match(&known->entries[at],
-                                 (const char *)sqlite3_value_text(values[1]),
-                                 (const char *)sqlite3_value_text(values[2]),
-                                 (const char *)sqlite3_value_text(values[3])));
+    g_assert(count == 7 && known != NULL && at < known->count);
+    sqlite3_result_int(context,
+                       known_failures_match_symptom(&known->entries[at], &one));
 }
 
-/* An entry with routes is newer than the kinds in `was`, so those get none. */
 #define ACCEPTS                                                                \
-    " known_entries AS known"                                                  \
-    "  WHERE accepts(known.entry, kind, what || ' ' || cause, route, part)"    \
-    "  OR EXISTS(SELECT 1 FROM json_each(was)"                                 \
-    "    WHERE accepts(known.entry, value, what || ' ' || cause, NULL, part))"
+    " known_entries AS known WHERE accepts(known.entry, kind, what, cause,"    \
+    "  route, part, (SELECT group_concat(value, char(1)) FROM "                \
+    "json_each(was)))"
 
 bool
 results_known_match_tries(Results *results, const KnownFailures *known,
                           GError **error)
 {
-    sqlite3_create_function(results->database, "accepts", 5,
+    sqlite3_create_function(results->database, "accepts", 7,
                             SQLITE_UTF8 | SQLITE_DIRECTONLY, (void *)known,
                             accepts, NULL, NULL);
     return results_execute(

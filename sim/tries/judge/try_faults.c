@@ -284,6 +284,8 @@ by_status(TryCase *self)
     symptom->what = TRY_CASE_TEXT(self, "%s answers %s instead of %s",
                                   answer->name, answer->status, usual->status);
     if (!mild && count_relapses(self) > 1) {
+        TRY_CASE_ADD(self, symptom, was, "%s\n%s", symptom->kind,
+                     symptom->what);
         symptom->rank = 90;
         symptom->what = TRY_CASE_TEXT(
             self, "%s, and the failure lasts: it also hits %u later requests",

@@ -9,6 +9,8 @@
 #define EXCUSED(self, excuse, holds, table)                                    \
     try_excuses_grant(self, TRY_EXCUSE_##excuse, holds, table)
 
+#define BOTH_WIN "both succeed, but in a row, the second is refused"
+
 /* In each run, `answer` is the response to the held request, A, and `retry`
  * that to the other, B. */
 typedef struct Race {
@@ -386,6 +388,17 @@ is_explained(const Race *self, const TryDifference *wrong)
                     wrong));
 }
 
+/* A release has told this race by its responses alone. */
+static void
+add_older(const Race *self, TrySymptom *symptom)
+{
+    TRY_CASE_ADD(self->base, symptom, was, "%s: %s\n%s%s%s %s: %s",
+                 symptom->class_, symptom->route, symptom->route,
+                 self->twins ? "" : " and ", symptom->partner, symptom->tried,
+                 self->twins ? "both succeed, but only one takes effect"
+                             : BOTH_WIN);
+}
+
 /* An excuse lowers a bug to a suspect, and a suspect to a listed difference. */
 static void
 by_state(Race *self)
@@ -426,8 +439,14 @@ by_state(Race *self)
         symptom->doubtful =
             !try_case_reads(base, base->after->retry, wrong->shown.table);
         symptom->rank = symptom->doubtful ? 35 : symptom->rank;
-        TRY_CASE_ADD(base, symptom, was, "%s: %s", symptom->class_,
-                     symptom->route);
+    }
+    /* Of twins, it has overlooked tables and columns with harmless names. */
+    if (have_both_won(self) &&
+        (!self->twins || base->proven || wrong->excuse ||
+         try_excuses_match(TRY_EXCUSE_LOG, wrong->word) ||
+         try_excuses_match(TRY_EXCUSE_ATTEMPTS, wrong->part) ||
+         try_excuses_match(TRY_EXCUSE_VERSION, wrong->part))) {
+        add_older(self, symptom);
     }
 }
 
@@ -452,9 +471,7 @@ by_responses(const Race *self)
 
     if (have_both_won(self)) {
         if (!EXCUSED(base, DELETED_TWICE, deletes(base), NULL)) {
-            (void)add(base, NULL,
-                      "both succeed, but in a row, the second is refused",
-                      self->twins ? 35 : 72);
+            add_older(self, add(base, NULL, BOTH_WIN, self->twins ? 35 : 72));
         }
     } else if (!self->fits[0] && !self->fits[1] &&
                (self->lost[0] || self->lost[1])) {

@@ -196,9 +196,17 @@ is_5xx(JsonNode *symptom)
 static bool
 has_kind(const Retest *self, JsonNode *old, JsonNode *symptom)
 {
-    return has(symptom, "kind", json_read_text(old, "kind")) ||
-           (json_read_number(self->record, "older") &&
-            lists(symptom, "was", json_read_text(old, "kind")));
+    const char *kind = json_read_text(old, "kind");
+    g_autofree char *line = g_strconcat(kind, "\n", NULL);
+    g_auto(GStrv) was = json_read_texts(symptom, "was");
+    bool found = has(symptom, "kind", kind);
+
+    for (char **one = was; *one != NULL; one++) {
+        found |= g_str_has_prefix(*one, line) ||
+                 (g_str_equal(*one, kind) &&
+                  json_read_number(self->record, "older"));
+    }
+    return found;
 }
 
 /* Returns true if @symptom is the harm of @old to some of its tables. */

@@ -133,21 +133,14 @@ try_trial_accepts(const TryRuns *runs, JsonNode *symptom, const char *route)
 {
     const KnownFailures *known = runs->options.known;
     g_auto(GStrv) was = json_read_texts(symptom, "was");
-    g_autofree char *message =
-        g_strjoin(" ", json_read_text(symptom, "what"),
-                  json_read_text(symptom, "cause"), NULL);
+    KnownSymptom one = {
+        json_read_text(symptom, "kind"),  json_read_text(symptom, "what"),
+        json_read_text(symptom, "cause"), route,
+        json_read_text(symptom, "part"),  was};
 
     for (unsigned i = 0; known != NULL && i < known->count; i++) {
-        const KnownFailure *entry = &known->entries[i];
-        bool fits = known_failures_match(entry, json_read_text(symptom, "kind"),
-                                         message, route);
-
-        for (char **kind = was; *kind != NULL; kind++) {
-            fits |= known_failures_match(entry, *kind, message, NULL);
-        }
-        if (fits &&
-            known_failures_match_part(entry, json_read_text(symptom, "part")) &&
-            known_failures_apply(entry, runs->scenario->name)) {
+        if (known_failures_match_symptom(&known->entries[i], &one) &&
+            known_failures_apply(&known->entries[i], runs->scenario->name)) {
             return true;
         }
     }
