@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Today's programs open what the first release stored.
+# Today's programs open what earlier releases stored.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
@@ -56,3 +56,24 @@ for table in experiments.experiments economics.accounts; do
 done
 expect 1 grow
 says no_memory
+
+# If a replay with this build misses the failure, `run` would miss it, too.
+echo '{duration: 1 s, nodes: {count: 1, script: sleep(1)}}' >passes.yaml
+expect 0 "$seedbed" run passes.yaml --out failed
+sed -i 's/"build" : "[^"]*"/"build" : "seedbed 0.0"/
+    s/"verdict" : "pass"/"verdict" : "violated"/' failed/run.json
+expect 1 "$seedbed" replay failed
+says '^DIFFERENT: pass .* the original: violated'
+says ' retest failed$'
+
+# A test of 0.3.0. That release has stored twins that got a 5xx as admitted.
+tar -xzf "$srcdir/tests/released/6eb69f6b-test.tar.gz"
+expect 0 "$seedbed" report whole
+! grep -q 'gets a 5xx' whole/report.html || fail "a note without such twins"
+for change in 'DELETE FROM try_symptoms' \
+    "UPDATE request_tries SET outcome = 'admitted', kind = '' WHERE fault GLOB 'twins*'"; do
+    expect 0 "$build/tests/sim/sweep/ask_sqlite" whole/results.sqlite "$change"
+done
+expect 0 "$seedbed" report whole
+grep -q 'gets a 5xx but leaves the right state, at POST /' whole/report.html ||
+    fail "the note twins-error is missing"
