@@ -196,9 +196,12 @@ waits_observe(Waits *waits, const Record *record)
             /* The first process has ended by itself. */
             *stages |=
                 1u << SCENARIO_STAGE_STARTED | 1u << SCENARIO_STAGE_EXITED;
-            *stages |= mailbox_is_success(effect) << SCENARIO_STAGE_ENDED;
-            *stages |= (mailbox_fields(effect)->exit.end == MAILBOX_END_STAYS)
-                       << SCENARIO_STAGE_SETTLED;
+            if (mailbox_is_success(effect)) {
+                *stages |= 1u << SCENARIO_STAGE_ENDED;
+            }
+            if (mailbox_fields(effect)->exit.end == MAILBOX_END_STAYS) {
+                *stages |= 1u << SCENARIO_STAGE_SETTLED;
+            }
         }
     }
     return *stages != before || gives_up;

@@ -15,9 +15,9 @@ utf16_decode(const char *text, size_t size)
 
     g_assert(size >= 2);
     for (glong i = 0; i < count; i++) {
-        units[i] = text[0] == '\0' || text[0] == '\xfe'
-                       ? GUINT16_FROM_BE(units[i])
-                       : GUINT16_FROM_LE(units[i]);
+        units[i] = (gunichar2)(text[0] == '\0' || text[0] == '\xfe'
+                                   ? GUINT16_FROM_BE(units[i])
+                                   : GUINT16_FROM_LE(units[i]));
         if (units[i] == 0 || size % 2 != 0) {
             return NULL;
         }
