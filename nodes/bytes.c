@@ -2,6 +2,7 @@
 /* Buffers with a reference count. One allocation holds header and content. */
 #include "nodes/bytes.h"
 
+#include <config.h>
 #include <glib.h>
 #include <string.h>
 #include <sys/single_threaded.h>
@@ -9,20 +10,11 @@
 /* Released buffers, kept by size for reuse. Messages come and go by the dozen,
  * but malloc() keeps only 7 blocks of a size at hand. Each buffer here is still
  * a block of malloc(), so it may be freed at any time. That is what happens to
- * all of them in a process with several threads, and under a sanitizer, which
- * looks for uses after release. */
+ * all of them in a process with several threads. A sanitizer has to see each
+ * release and each exact size. */
 #define SPARE_STEP    64u
 #define SPARE_SIZES   8u
 #define SPARE_BUFFERS 16384u
-
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define SPARE 0
-#elif defined(__has_feature)
-#define SPARE                                                                  \
-    (!__has_feature(address_sanitizer) && !__has_feature(memory_sanitizer))
-#else
-#define SPARE 1
-#endif
 
 typedef struct Spare {
     Bytes *first; /* `hash` has the address of the next one */
@@ -31,10 +23,12 @@ typedef struct Spare {
 
 static Spare spares[SPARE_SIZES];
 
+/* Returns SPARE_SIZES or more if buffers of this size are not kept. */
 static inline size_t
 step_of(size_t size)
 {
-    return (sizeof(Bytes) + size - 1) / SPARE_STEP;
+    return SEEDBED_SANITIZE ? SPARE_SIZES
+                            : (sizeof(Bytes) + size - 1) / SPARE_STEP;
 }
 
 static Bytes *
@@ -59,7 +53,7 @@ release(Bytes *bytes)
 {
     size_t step = step_of(bytes->size);
 
-    if (SPARE && step < SPARE_SIZES && __libc_single_threaded &&
+    if (step < SPARE_SIZES && __libc_single_threaded &&
         spares[step].count < SPARE_BUFFERS) {
         bytes->hash = (uintptr_t)spares[step].first;
         spares[step].first = bytes;

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The list of effects, and memory for their data. A step costs no malloc() once
- * the list and the first block have grown to what the program needs. */
+ * the list and the first block have grown to what the program needs.
+ * A sanitizer has to see each size and each release, so there each request gets
+ * a block of its own. */
 #include "nodes/effects.h"
 
+#include <config.h>
 #include <glib.h>
 #include <string.h>
 
@@ -245,6 +248,10 @@ effects_alloc(Effects *fx, size_t size)
     EffectsBlock *block = fx->blocks;
     void *memory;
 
+    if (SEEDBED_SANITIZE) {
+        fx->blocks = block_new(size, block);
+        return fx->blocks->data;
+    }
     size = (size + 15) & ~(size_t)15;
     if (RARE(block == NULL || block->size - block->used < size)) {
         block = block_new(MAX(size, BLOCK_SIZE), block);
@@ -301,7 +308,8 @@ effects_reset(Effects *fx)
     fx->count = 0;
     /* Keep the oldest block. It has BLOCK_SIZE bytes, or more if the first
      * request was larger. */
-    while (fx->blocks != NULL && fx->blocks->next != NULL) {
+    while (fx->blocks != NULL &&
+           (SEEDBED_SANITIZE || fx->blocks->next != NULL)) {
         EffectsBlock *next = fx->blocks->next;
 
         g_free(fx->blocks);

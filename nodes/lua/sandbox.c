@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interpreter's state: its memory, its limits, and its stacks in words. */
+#include <config.h>
 #include <glib.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,13 +17,7 @@
  * has to see each release. */
 #define SPARE_STEP  16u
 #define SPARE_SIZES 32u
-#if defined(__SANITIZE_ADDRESS__)
-#define SPARE_BYTES 0u
-#elif defined(__has_feature)
-#define SPARE_BYTES (__has_feature(address_sanitizer) ? 0u : 8u << 20)
-#else
-#define SPARE_BYTES (8u << 20)
-#endif
+#define SPARE_BYTES (SEEDBED_SANITIZE ? 0u : 8u << 20)
 
 typedef struct Sandbox {
     void *owner;

@@ -2,6 +2,7 @@
 /* Opens, reads and writes the socket as the core asks. */
 #include "nodes/broker/library/client_io.h"
 
+#include <config.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/epoll.h>
@@ -111,11 +112,11 @@ packet_size(const Pump *pump, size_t at)
 
 /* Returns a block of at least @size bytes in exchange for @old. A new block
  * would cost a page fault for each 4 KiB, so old ones are used again when their
- * messages are gone. */
+ * messages are gone. A sanitizer has to see each release. */
 static Bytes *
 exchange(Pump *pump, Bytes *old, size_t size)
 {
-    for (unsigned i = 0; i < PUMP_SPARES; i++) {
+    for (unsigned i = 0; i < PUMP_SPARES && !SEEDBED_SANITIZE; i++) {
         Bytes *spare = pump->spares[i];
 
         if (spare == NULL || (spare->ref_count == 1 && size <= spare->size)) {

@@ -2,6 +2,8 @@
 /* Makes batches, and keeps them until they have their outcome. */
 #include "nodes/broker/pubsub/pubsub_producer.h"
 
+#include <config.h>
+
 #include "nodes/broker/pubsub/pubsub_role.h"
 #include "nodes/tlv/tlv.h"
 
@@ -55,10 +57,11 @@ take_buffer(Producer *producer, size_t size)
                                      : bytes_new(spare_size(producer));
 }
 
+/* A sanitizer has to see each release. */
 static void
 release_buffer(Producer *producer, Bytes *bytes)
 {
-    if (bytes->size == spare_size(producer) &&
+    if (!SEEDBED_SANITIZE && bytes->size == spare_size(producer) &&
         producer->spare_count < SPARES_MAX &&
         __atomic_load_n(&bytes->ref_count, __ATOMIC_ACQUIRE) == 1) {
         bytes->hashed = 0;
