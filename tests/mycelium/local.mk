@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_mycelium.sh
 SHELL_TESTS += %D%/test_mycelium_simulated.sh
+SLOW_TESTS += %D%/test_mycelium_load.sh
 EXTRA_DIST += %D%/README.md
 
 # Of the product, these programs link only the client library.

@@ -1,18 +1,25 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# test_mycelium.sh [short|full [NAME]...]
+# test_mycelium.sh [rest | short|full [NAME]...]
 # Runs the live tests one after another, each in its own folder. Exits with 1 if
-# a test fails, and with 2 if only a figure misses its requirement.
+# a test fails, and with 2 if only a figure misses its requirement. Without
+# arguments, it runs the short form of the quick tests; with `rest`, of all others.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 trap 'exit 1' HUP INT TERM
-# tests/reliability sets TRIAL_FOLDER, to run its own program `trial`.
+# tests/reliability sets both variables, to run its own program `trial`.
+quick=${QUICK_TRIALS:-flow routing restart isolation format interfaces limits reload shutdown crash circuit}
 PATH=$build:$build/${TRIAL_FOLDER:-tests/mycelium}:$build/tests/mycelium:$PATH
 # The sanitizer keeps freed memory, which would look like a leak.
 export ASAN_OPTIONS="${ASAN_OPTIONS:-}:quarantine_size_mb=4"
 
-size=${1:-short}
-[ $# = 0 ] || shift
+# shellcheck disable=SC2046,SC2086  # lists of names
+case ${1:-} in
+'') set -- short $quick ;;
+rest) set -- short $(trial | grep -vxF "$(printf '%s\n' $quick)") ;;
+esac
+size=$1
+shift
 names=${*:-$(trial)}
 passed=0 unmet='' failed=''
 for name in $names; do

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_papers.sh %D%/test_swim_papers.sh
+SLOW_TESTS += %D%/test_papers.sh %D%/test_swim_papers.sh
 
 EXTRA_DIST += %D%/papers.sh %D%/published.txt %D%/README.md \
 	%D%/wan-elections.yaml %D%/wan-logs.yaml \

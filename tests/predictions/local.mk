@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_predictions.sh
+SLOW_TESTS += %D%/test_predictions.sh
 EXTRA_DIST += %D%/README.md %D%/cases.txt %D%/client.lua %D%/live.sh %D%/live.txt \
 	%D%/predict.py %D%/predictions.gp
 check_PROGRAMS += %D%/wire

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_reliability.sh
+SLOW_TESTS += %D%/test_reliability_load.sh
 EXTRA_DIST += %D%/README.md %D%/slow_sync.c
 EXTRA_DIST += %D%/kill_platform.sh %D%/kill_platform.lua
 

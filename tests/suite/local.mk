@@ -8,7 +8,7 @@ EXTRA_DIST += %D%/README.md %D%/exchanges.txt %D%/groups.sh
 suite: all %D%/exchanges
 	@srcdir='$(srcdir)' $(srcdir)/%D%/test_suite_simulated.sh
 
-SHELL_TESTS += %D%/test_suite_live.sh
+SLOW_TESTS += %D%/test_suite_live.sh
 check_PROGRAMS += %D%/stage
 %C%_stage_SOURCES = %D%/stage.c %D%/troupe.c %D%/troupe.h
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_bank_gateway.sh %D%/test_bank_live.sh %D%/test_front.sh
 SHELL_TESTS += %D%/test_random_calls.sh
-SLOW_TESTS += %D%/test_random_calls_long.sh
+SLOW_TESTS += %D%/test_front_large.sh %D%/test_random_calls_long.sh
 EXTRA_DIST += %D%/front.lua %D%/guest.c %D%/guest.yaml %D%/notes.c %D%/notes.proto
 
 TEST_MODULES += %D%/bank.so %D%/guest.so %D%/notes.so

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The node program of declared services in the simulator: the cases of front.lua,
-# calls of a guest, and the example of the bank.
+# calls of a guest, and the example of the bank. With arguments, it runs only
+# these cases, on the platform.
 set -eu
 
 seedbed=$PWD/seedbed
@@ -34,11 +35,16 @@ END
         fail "$*: exit $?: $(cat said)"
 }
 
+if [ $# -gt 0 ]; then
+    for case; do check "$case" platform; done
+    exit
+fi
+
 for case in sessions nonsense election prompt cut_off crowd large memory settings doubt gateway; do
     check $case
 done
-for case in barrier full full_by_setting metrics full_telemetry greedy bodies patterns users \
-    orders resume expired trimmed export small_steps; do
+for case in barrier full_by_setting metrics full_telemetry greedy bodies patterns users \
+    orders resume expired trimmed export; do
     check $case platform
 done
 # The follower asks the leader how far it has to be.

@@ -9,5 +9,6 @@ disable_tools gnuplot addr2line
 set -- "$seedbed" sweep platform/random-calls --jobs 1 --fail-fast 1 --no-out \
     --set nodes.program="$build/tests/nodes/declared/node/notes.so"
 expect 0 "$@" --seeds 1..2 --set 'expect.criteria=[random_pages_compared >= 1]'
-expect 1 "$@" --seeds 4..23 --set nodes.config.notes_mistake=limit
+expect 1 "$@" --seeds 4..23 --set nodes.config.notes_mistake=limit \
+    --set clients.0.script="require('services').random_calls{duration = '5 s'}"
 says 'assertion failed'
