@@ -5,8 +5,9 @@
 
 [ -x "$build/seedbed-linux" ] || skip "needs x86-64 Linux"
 
-# SOURCE PROGRAM: without the build's flags, such as those of sanitizers.
+# SOURCE PROGRAM [FLAG...]: without the build's flags, such as those of sanitizers.
 compile() {
-    gcc -std=gnu11 -D_GNU_SOURCE -O1 -g -pthread -o "$2" "$1" ||
-        fail "cannot compile $1"
+    compiled=$1 && shift
+    gcc -std=gnu11 -D_GNU_SOURCE -O1 -g -pthread "$compiled" -o "$@" ||
+        fail "cannot compile $compiled"
 }

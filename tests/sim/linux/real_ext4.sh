@@ -60,4 +60,6 @@ wait
 cat ./*/row | tee measured
 [ "$(wc -l <measured)" -eq "$(wc -l <cases)" ] || fail "some cases were not measured"
 cd "$build"
-TEST_FULL=1 "$srcdir/tests/sim/linux/test_ext4.sh" "$folder/measured"
+for test in test_ext4_syncs.sh test_ext4.sh; do
+    TEST_FULL=1 "$srcdir/tests/sim/linux/$test" "$folder/measured"
+done

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The programs of test_shared_volumes.sh. The volume is mounted at /v."""
+"""The programs of shared_volumes.sh. The volume is mounted at /v."""
 import ctypes
 import fcntl
 import mmap

@@ -4,15 +4,6 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
-# command: repeats it until it succeeds.
-await() {
-    for _ in $(seq 600); do
-        ! "$@" 2>/dev/null || return 0
-        sleep 0.05
-    done
-    fail "waited in vain for: $*"
-}
-
 # A storm ends at the same event in every run. A long run is no storm.
 cat >s.yaml <<'YAML'
 duration: 1 h
@@ -40,6 +31,14 @@ run 0
 run 2 --set 'nodes.script=while true do sleep("1 us") end'
 says 'far above the usual cost .* node 1 took 100 %;'
 
+# The guard of the machine's memory ends a run at different events, and that is not
+# the program's fault.
+compile "$srcdir/tests/sim/linux/crashes/hog.c" hog
+echo '{duration: 9000 s, nodes: {count: 1, command: ./hog w200 p99999 & while sleep 0.001; do :; done}}' >s.yaml
+expect 2 prlimit --rss=100000000 "$seedbed" sweep s.yaml --no-out --seeds 1..1
+says 'more memory than'
+nothing_left
+
 # timeout passes a signal to the whole group, as a terminal does.
 cat >s.yaml <<'YAML'
 duration: 1000 d
@@ -47,9 +46,9 @@ nodes: {count: 1, command: "echo up; while sleep 1; do :; done"}
 YAML
 for scenario in "$scenarios/raft-partition.yaml" s.yaml; do
     rm stderr
-    timeout 60 "$seedbed" run "$scenario" --set 'duration=1000 d' --verbose \
+    timeout 600 "$seedbed" run "$scenario" --set 'duration=1000 d' --verbose \
         --isolation process --out run >stdout 2>stderr &
-    await sh -c 'grep -q leader stderr || test -e run.[!~]*/output.txt*'
+    wait_until sh -c 'grep -qs leader stderr || test -e run.[!~]*/output.txt*'
     kill -INT $!
     code=0
     wait $! || code=$?
@@ -66,9 +65,11 @@ grep -q 'far above' run.~1~/run.json || fail "the interrupt has replaced a whole
 if script -qec true /dev/null </dev/null; then
     rm stdout
     # shellcheck disable=SC2094
-    { await grep -q 'running at .* node 1' stdout && printf '\003'; } |
-        timeout 60 script -qec "exec '$seedbed' run s.yaml --no-out" /dev/null >stdout || true
+    { wait_until grep -qs 'running at .* node 1' stdout && printf '\003'; } |
+        timeout 600 script -qec "exec '$seedbed' run s.yaml --no-out" /dev/null >stdout || true
     says 'running at .*UNKNOWN'
+else
+    skip_part "cannot open a terminal"
 fi
 
 # A file of the system changes all the time. The client reads it until it does.

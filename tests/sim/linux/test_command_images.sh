@@ -238,11 +238,6 @@ echo '{duration: 1 s, nodes: {count: 1, image: "./glibc:1", job: true}}' >s.yaml
 image oci glibc 1 '{"Cmd": ["sh", "-c", "echo /*"]}' <entries >first
 run 0 --set nodes.image=./glibc
 printed '\| /bin /dev /etc /lib /lib64 /proc /sys /usr$'
-if available gdb; then
-    run 0 --set nodes.image=./glibc --set 'nodes.command=[sh, -c, "read x </dev/ptmx"]' --set nodes.job=null
-    echo 'info sharedlibrary' | "$seedbed" replay run --until 0.5 --gdb n1 >stdout 2>&1
-    says 'Yes .*/images/layers/'
-fi
 head -n 2 entries | image oci glibc 2 '{"Cmd": ["sh"]}' >second
 run 1 --set nodes.image=./glibc:2
 printed 'its interpreter is missing'

@@ -3,30 +3,7 @@
 # One cause is one kind of failure. The files crashes/*.txt have real output,
 # mostly of the programs beside them.
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
-
-mkdir p
-cp "$srcdir"/tests/sim/linux/crashes/* p
-cat >s.yaml <<'YAML'
-duration: 9 s
-nodes: {groups: [{name: api, count: 1, share: [p], command: "true"}]}
-YAML
-api=nodes.groups.api
-
-# exit code, command, options
-node() {
-    code=$1 text=$2
-    shift 2
-    run "$code" --set "$api.command='cd p; $text'" "$@"
-}
-# command, check, the rest of the signature, options
-kind() {
-    text=$1 signature="\"$2: api: $3\","
-    shift 3
-    node 1 "$text" "$@"
-    grep '"signature"' run/run.json | grep -qF -- "$signature" ||
-        fail "$text: expected $signature found $(grep '"signature"' run/run.json)"
-}
+. "${srcdir:-.}/tests/sim/linux/kinds.sh"
 
 # Other flags, folders and lines change no kind.
 { printf '\n\n'; cat p/crash.cc; } >moved.c
@@ -38,11 +15,6 @@ for how in '-g -xc p/crash.cc' '-O2 -static moved.c'; do
     kind './c give' fatal-signal 'c was killed by SIGABRT in give_up'
     kind './c measure' fatal-signal 'c was killed by SIGSEGV in measure'
 done
-if g++ -O2 -pthread p/crash.cc -o p/cc; then
-    kind './cc load' fatal-signal "Assertion \`count == 1' failed in load"
-    node 1 './cc pick'
-    says '^  cause +std::out_of_range: .* in shop::pick$'
-fi
 
 # file, ending, check, rest: the lines come at once, and then one in each step.
 recorded() {
@@ -52,25 +24,10 @@ recorded() {
     kind "while IFS= read -r x; do printf \"%s\\n\" \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
 }
 recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
-if available go && go build -o p/go p/crash.go; then
-    kind './go unlock' panic 'sync: unlock of unlocked mutex in main.unlock'
-    kind './go pad' panic 'strings: negative Repeat count in main.pad'
-fi
-lost='assertion `left == right` failed: orders are lost'
-recorded rust 'sleep 99' panic "$lost in crash::commit"
-if available rustc && rustc p/crash.rs -o p/rs; then
-    kind ./rs panic "$lost in crash.rs"
-fi
+recorded rust 'sleep 99' panic 'assertion `left == right` failed: orders are lost in crash::commit'
 java='java.lang.NumberFormatException: For input string: # in Crash.parse'
 recorded java 'sleep 3; exit 1' node-exit "$java"
-if available /usr/bin/javac && /usr/bin/javac p/Crash.java; then
-    kind 'java Crash' node-exit "$java"
-fi
 recorded ruby 'exit 1' node-exit 'ArgumentError: invalid xmlschema format: # in parse (crash.rb)'
-if available /usr/bin/ruby; then
-    node 1 'ruby crash.rb'
-    says '^  cause +ArgumentError: .*parse \(crash.rb\)$'
-fi
 recorded php 'exit 255' node-exit 'LogicException: inner in A->pay (a.php)'
 recorded nodemon 'exit 1' node-exit 'Fatal: Error: no db in Timeout.own (a.js)'
 says '^  node-exit .*: api: Fatal: Error: no db in Timeout.own \(a.js\)$'
@@ -80,42 +37,6 @@ node 0 'cat nodemon.txt; exit 1' --known old.yaml
 node 1 'cat java.txt; tail -n 1 nodemon.txt; exit 1' --known old.yaml
 recorded dotnet 'kill -ABRT $$' fatal-signal \
     'System.FormatException: The input string # was not in a correct format. in Shop.Crash.Parse'
-if available /usr/bin/python3; then
-    for how in crash.py '-m crash'; do
-        node 1 "python3 $how"
-        says '^  cause +json.decoder.JSONDecodeError: .* in parse \(crash.py\)$'
-    done
-    cat >p/more.py <<'END'
-import sys
-def query(): raise OSError("closed\n\tso\n\n[SQL: 1]\n[2]\n(Background on it)")
-try: query()
-except OSError as error:
-    if sys.argv[1:]: raise ExceptionGroup("all", [error]) from None
-    raise
-END
-    kind 'python3 more.py' node-exit 'OSError: closed in query (more.py)'
-    if /usr/bin/python3 -c ExceptionGroup; then
-        kind 'python3 more.py group' node-exit 'OSError: closed in query (more.py)'
-    fi
-    /usr/bin/python3 p/more.py 2>p/python.txt || :
-    logged=$api.log.violation=Traceback
-    recorded python 'sleep 99' log-violation 'OSError: closed in query (more.py)' --set $logged
-    echo '- {kind: "log-violation: api: Traceback (most recent call last):", reason: old}' >old.yaml
-    node 0 'python3 more.py' --set $logged --known old.yaml
-fi
-if available /usr/bin/node; then
-    kind 'node crash.js pay || { echo npm error; exit 1; }' node-exit \
-        'TypeError: Cannot read properties of # (reading #) in Timeout.pay (crash.js)'
-    kind 'node crash.js load' node-exit \
-        'Error: ENOENT: no such file or directory, open # in Timeout.load (crash.js)'
-    says_not 'last line: Node'
-    printf '%2000s function f() { throw new Error("far") } f()' ';' >p/long.js
-    kind 'node long.js' node-exit 'Error: far in f (long.js)'
-    kind 'node crash.js leave' node-exit 'its command ended with status #; its last line: no config'
-    node 0 'node crash.js connect 3000' --set "$api.restart=1 s" --set $api.log.ready=^up
-    says '^  exception +2 times: api: Error: connect ECONNREFUSED #$'
-    says_not 'only logged'
-fi
 
 # `restart` repairs a death, but both summaries name it. A logged stack is none.
 node 0 'mkdir /tmp/a && sleep 2 && cat java.txt && exit 1; sleep 99' --set "$api.restart=1 s"
@@ -129,6 +50,8 @@ node 0 'echo "fatal error: no connection"; sh -c "exit 1"; sleep 99'
 if gcc -fsanitize=undefined -pthread moved.c -o p/c; then
     kind './c add' sanitizer \
         'runtime error: signed integer overflow: # cannot be represented in type # in moved.c'
+else
+    skip_part "gcc has no undefined sanitizer"
 fi
 recorded go-race 'sleep 99' sanitizer 'DATA RACE in main.(*Store).add'
 recorded thread 'sleep 99' sanitizer 'ThreadSanitizer: data race in add'

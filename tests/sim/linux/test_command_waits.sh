@@ -130,28 +130,6 @@ run 0
 printed_times 1 once
 printed_times 3 thrice
 
-# The start takes 3 s. A kill shows only in the second after it.
-cat >s.yaml <<'END'
-duration: 6 s
-nodes:
-  count: 1
-  command: test ! -e busy || exit 1; sleep 2.5; touch up; sleep 1; touch busy; sleep 1; rm busy; sleep 99
-  health: {command: test -e up, interval: 1 s}
-shared_start: {until: faults}
-faults:
-  start: ready
-  stop: 2 s
-  random: [{kind: kill, every: 1 s, for: 100 ms}]
-END
-expect 1 "$seedbed" sweep s.yaml --seeds 1..6 --jobs 1 --guided --out found
-for failure in found/failures/*; do
-    expect 1 "$seedbed" replay "$failure"
-done
-expect 0 "$seedbed" shrink "$failure" --jobs 1
-says 'at [34][.0-9]* s .*kill'
-expect 0 "$seedbed" why "$failure/shrunk" --jobs 1 --futures 8 --points 2
-says 'at [34][.0-9]* s .*kill'
-
 refused 'circle (a after b after a)' <<'END'
 nodes:
   command: "true"

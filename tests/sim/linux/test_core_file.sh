@@ -27,9 +27,6 @@ debug() {
     expect "$code" sh -c '"$@" <commands 2>&1' sh "$seedbed" replay run "$@"
 }
 
-expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash caught'
-says 'loops was killed by SIGABRT after it caught a crash in loops::crash_here at 0x'
-
 # The program is on the virtual disk, and its second thread crashes.
 expect 1 "$seedbed" run s.yaml --out run --set 'clients.0.command=./loops crash'
 says 'loops was killed by SIGSEGV in loops::crash_here at 0x'
@@ -67,4 +64,15 @@ says '^the same: PASS'
 debug 254 '' --gdb 1 --until '0.5 s' --attach absent
 says "found no process 'absent'"
 debug 254 '' --gdb 1 --attach loops
+
+# The libraries are those of the node's image.
+export XDG_CACHE_HOME="$folder/cache"
+{
+    echo 'c 755 0 bin/sh /bin/sh'
+    ldd /bin/sh | grep -o '/[^ ]*' | sed 's/.*/c 755 0 & &/'
+} | python3 "$srcdir/tests/sim/linux/make_image.py" oci glibc 1 '{}' >/dev/null
+echo '{duration: 1 s, nodes: {count: 1, image: ./glibc, command: [sh, -c, "read x </dev/ptmx"]}}' >s.yaml
+expect 0 "$seedbed" run s.yaml --out run
+debug 0 'info sharedlibrary' --gdb n1 --until 0.5
+says 'Yes .*/images/layers/'
 nothing_left

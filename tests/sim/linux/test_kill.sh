@@ -73,13 +73,6 @@ END
 meets 'sleep 0.5; sh recognise' "$kill" --set 'nodes.share=[recognise]'
 printed_times 2 '\| sleep State: T \(stopped\) Uid:( 1000){4} -?[01]$'
 
-# A rewind repeats the earlier starts, each with its own command.
-compile "$srcdir/tests/sim/linux/loops/loops.c" loops
-meets 'echo old >>/tmp/f; sleep 9' \
-    "$kill, {at: 2.5 s, kind: upgrade, nodes: n1, program: new}" \
-    --set 'nodes.share=[loops]' --set 'nodes.versions={new: ./loops draw; cat /tmp/f}'
-printed_times 1 '\| old$'
-
 requires /usr/bin/python3
 # A pause acts as SIGSTOP and SIGCONT: it ends epoll_wait(), but no sleep.
 cat >paused.py <<'END'

@@ -5,6 +5,21 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
+# The disk gets only the pages that were written, even if they are more than the
+# effects of one step, and than the ranges that a process keeps writable.
+compile "$srcdir/tests/sim/linux/stories.c" stories
+pages=17000
+cat >s.yaml <<END
+duration: 9 s
+nodes:
+  count: 1
+  command: exec ./stories create b truncate:500000000 map scatter:$((pages * 8192)) fsync store tell
+END
+run 0
+expect 0 "$seedbed" replay run --print-trace
+[ "$(grep -c 'write /home/node/b @.* +4096' stdout)" -eq $((pages + 1)) ] ||
+    fail "expected $((pages + 1)) written pages"
+
 cp "$srcdir/tests/sim/linux/large_files.py" .
 cat >s.yaml <<'YAML'
 duration: 5 s
@@ -19,10 +34,10 @@ expect: {safety: true}
 YAML
 snapshots_agree 0
 printed_times 6 'the last write'
-for seed in $(seq 4 30); do
+for seed in $(seq 4 200); do
     cat run/output.txt >>all
     if grep -q 'lost .* to c' all && grep -q 'kept .* to c' all; then break; fi
-    [ "$seed" -lt 30 ] || fail "all seeds lose the same: $(tail -n 6 all)"
+    [ "$seed" -lt 200 ] || fail "all seeds lose the same: $(tail -n 6 all)"
     run 0 --seed "$seed"
 done
 

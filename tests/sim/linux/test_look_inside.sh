@@ -94,11 +94,7 @@ if available script; then
     # KEYS PATTERN
     type_until() {
         printf '%b' "$1" >&4
-        for _ in $(seq 600); do
-            ! grep -q "$2" stdout || return 0
-            sleep 0.05
-        done
-        says "$2"
+        wait_until grep -q "$2" stdout
     }
     type_until '' 'node@n1\|bash-'
     type_until 'sh -c "tty; exec sleep 1d"\r' /dev/pts/0

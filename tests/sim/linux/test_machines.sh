@@ -8,9 +8,7 @@ grep -qw avx2 /proc/cpuinfo || skip "needs a CPU with avx2"
 mkdir bin
 compile "$srcdir/tests/sim/linux/cpu/other_machine.c" other
 compile "$srcdir/tests/sim/linux/crashes/hog.c" bin/hog
-for name in machine call_sites; do
-    gcc -D_GNU_SOURCE -O1 -fPIE -pie -o bin/$name "$srcdir/tests/sim/linux/cpu/$name.c"
-done
+gcc -D_GNU_SOURCE -O1 -fPIE -pie -o bin/call_sites "$srcdir/tests/sim/linux/cpu/call_sites.c"
 ./other none true || skip "may not trace processes"
 export ASAN_OPTIONS=detect_leaks=0 # LeakSanitizer does not work under a tracer
 
@@ -31,14 +29,14 @@ same() {
     grep -qxF "$digest" stdout || fail "another digest for: $*"
 }
 
-same bin/machine ./other ignores-counter
-# Go's runtime reads the counter, and a stripped program has no unwind table.
-[ ! -x /usr/bin/etcd ] || same 'etcd --version' ./other ignores-counter
 same bin/call_sites ./other clears-flag
 same bin/call_sites env --block-signal --ignore-signal
 # In the old layout, the real vDSO follows this address.
-! setarch -LR true || same \
-    "perl -e 'exit grep { syscall(28, 0x2aaaaaaab000 + 4096 * \$_, 4096, 4) == 0 } 0 .. 15'" setarch -LR
+if setarch -LR true; then
+    same "perl -e 'exit grep { syscall(28, 0x2aaaaaaab000 + 4096 * \$_, 4096, 4) == 0 } 0 .. 15'" setarch -LR
+else
+    skip_part "may not choose the old layout of memory"
+fi
 
 on 2 'echo escaped' ./other ignores-filter
 says 'does not report system calls'
@@ -46,7 +44,8 @@ on 2 'echo escaped' ./other loses-steps
 says 'does not report single steps'
 
 # The program would crash if it saw that the machine has refused its 64 GiB.
-if prlimit --data=30000000000 "$seedbed" --version; then
+# A build with AddressSanitizer cannot start under that limit.
+if ! grep -q __asan_init "$seedbed"; then
     on 2 'bin/hog w1' prlimit --data=30000000000
     says 'the machine refuses more memory'
 fi

@@ -32,10 +32,6 @@ expect 0 "$seedbed" translate compose.yaml --tests tests
 expect 2 prlimit --rss=100000000 "$seedbed" run s.yaml --no-out \
     --set $api.memory_limit=null --set "$api.command=./hog w400 c9999999"
 says 'api.* more memory than .ulimit -m. allows'
-# Where it ends a run differs, and that is not the program's fault.
-expect 2 prlimit --rss=100000000 "$seedbed" sweep s.yaml --no-out --seeds 1..1 --set shared_start=null \
-    --set $api.memory_limit=null --set duration=9000s --set "$api.command=./hog w200 p99999 & while sleep 0.001; do :; done"
-says 'more memory than'
 nothing_left
 
 # The rest needs a machine that does not allocate a page when it is only read.

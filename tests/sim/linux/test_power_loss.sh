@@ -92,17 +92,3 @@ faults: {budget: none, beyond_budget: true, timed: [$full]}
 END
 run 1
 says 'SIGBUS|Bus error|signal 7'
-
-# The disk gets only the pages that were written, even if they are more than the
-# effects of one step, and than the ranges that a process keeps writable.
-pages=17000
-cat >s.yaml <<END
-duration: 9 s
-nodes:
-  count: 1
-  command: exec ./stories create b truncate:500000000 map scatter:$((pages * 8192)) fsync store tell
-END
-run 0
-expect 0 "$seedbed" replay run --print-trace
-[ "$(grep -c 'write /home/node/b @.* +4096' stdout)" -eq $((pages + 1)) ] ||
-    fail "expected $((pages + 1)) written pages"

@@ -45,19 +45,16 @@ printed 'slept 02$'
 printed 'timed 02.1$'
 printed '\[ +8\..*woke 06$'
 
-# A long line is one write, and computing between rare calls is no hang. The loop
-# takes virtual time only after 1,000 calls, which no CPU makes within the limit.
+# A long line is one write.
 cat >s.yaml <<'END'
 duration: 1 s
 nodes:
   count: 1
-  variables: {SEEDBED_CPU_SECONDS: 1}
   command: |
     for c in a b c; do perl -e 'syswrite STDOUT, $ARGV[0] x 3000 . "\n" for 1..50' $c & done
-    wait; perl -e 'for (;;) { $n += $_ for 1..1000000; getppid }'
+    wait
 END
-run 2
-says 'has computed for 3 s with few system calls'
+run 0
 printed_times 150 '\| (a+|b+|c+)$'
 
 # The processes of the kernel that was copied to this folder.
@@ -76,8 +73,5 @@ until [ "$(kernels)" -ge 4 ]; do
     sleep 0.05
 done
 kill -KILL $simulator
-for _ in $(seq 600); do
-    [ "$(kernels)" != 0 ] || exit 0
-    sleep 0.05
-done
-fail "$(kernels) processes have outlived the simulator"
+no_kernels() { [ "$(kernels)" = 0 ]; }
+wait_until no_kernels

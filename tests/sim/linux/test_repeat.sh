@@ -13,10 +13,17 @@ cd "$folder"
 cp -r "$srcdir/tests/sim/linux/languages" "$scenarios/linux" .
 cp "$seedbed" "$build/seedbed-linux" .
 chmod -R a+rwX .
-(while kill -0 $$; do :; done 2>/dev/null) &
-load=$!
-renice -n 10 -p $load >/dev/null
-trap 'kill $load; rm -rf "$folder"' EXIT
+core=$(taskset -cp $$ | grep -o '[0-9]*$')
+
+# COMMAND...: runs it on one core, which it must share with an endless loop.
+under_load() {
+    local status=0
+
+    taskset -c "$core" nice -n 5 sh -c "while kill -0 $$; do :; done" >/dev/null 2>&1 &
+    taskset -c "$core" "$@" || status=$?
+    kill $!
+    return $status
+}
 
 # FOLDER ARGUMENT...: prints the digest of a run that has a verdict.
 digest() {
@@ -32,8 +39,12 @@ repeats() {
     [ -n "$first" ] || fail "no digest: $(cat result.json)"
     for run in $(seq 2 "$runs"); do
         as=()
-        if [ "$run" = 2 ] && [ "$(id -u)" = 0 ] && [ -x /usr/bin/setpriv ]; then
+        if [ "$run" != 2 ]; then
+            as=(under_load)
+        elif [ "$(id -u)" = 0 ]; then
             as=(env "HOME=$folder" setpriv --reuid 65534 --regid 65534 --clear-groups)
+        else
+            skip_part "only root can run as another user"
         fi
         mkdir -m 777 "other $run"
         [ "$(cd "other $run" && digest again "$@")" = "$first" ] ||

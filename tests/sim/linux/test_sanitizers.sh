@@ -2,37 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Programs with sanitizers pass if they are correct, and else fail with the report.
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
+. "${srcdir:-.}/tests/sim/linux/sanitizers.sh"
 
-cat >s.yaml <<'END'
-duration: 9 s
-shared_start: {until: 0.5 s}
-nodes: {count: 1, share: [program], command: ./program}
-END
-# bug, its kind
-finds() {
-    run 1 --set "nodes.command=./program $1; sleep 9"
-    grep -q "\"signature\" : \"sanitizer: $2" run/run.json ||
-        fail "$compiler, $sanitizer: expected $2, found $(grep '"signature"' run/run.json)"
-    expect 1 "$seedbed" replay run
-}
-
-for compiler in $(sample_or_all gcc 'gcc clang'); do
-    for sanitizer in address thread leak; do
-        "$compiler" -g -pthread -fsanitize=$sanitizer -o program \
-            "$srcdir/tests/sim/linux/crashes/sanitized.c" || {
-            skip_part "$compiler has no $sanitizer sanitizer"
-            continue
-        }
-        snapshots_agree 0
-        printed 'counted 2'
-        printed_times 0 'Sanitizer|=='
-        if [ $sanitizer != thread ]; then
-            run 2 --set 'nodes.command=ulimit -v 9000000; ./program'
-            says '(Address|Leak)Sanitizer cannot run here'
-        fi
-        [ $sanitizer != address ] || finds overflow 'AddressSanitizer: heap-buffer-overflow in use'
-        [ $sanitizer != thread ] || finds race 'ThreadSanitizer: data race in add'
-        [ $sanitizer = thread ] || finds leak 'LeakSanitizer: detected memory leaks in use'
-    done
+works gcc address
+works gcc thread
+[ "$(sample_or_all no yes)" = yes ] || exit 0
+requires clang
+for each in address thread leak; do
+    works clang $each
 done

@@ -22,7 +22,7 @@ loses() {
     says ' 0 unknown, 0 errors'
     # A server may also fail in other ways, such as by staying away.
     loss=$(grep -l "$lost" "$2"/failures/*/run.json)
-    expect 0 "$seedbed" shrink "${loss%/*}" --for 10min --out shrunk
+    expect 0 "$seedbed" shrink "${loss%/*}" --for 1h --out shrunk
     [ "$(grep -o 'kind: [a-z-]*' shrunk/plan.yaml)" = "kind: $1" ] ||
         fail "$2: expected only a $1: $(cat shrunk/plan.yaml)"
     expect 0 "$seedbed" report shrunk
@@ -66,8 +66,11 @@ passes 50 etcd-watches
 passes 30 etcd-compaction --set nodes.variables.BATCH=1000
 
 # Later versions have fixes for these bugs.
-if [ -n "$night" ] && etcd --version | grep -qx 'etcd Version: 3.4.23'; then
+[ -n "$night" ] || exit 0
+if etcd --version | grep -qx 'etcd Version: 3.4.23'; then
     fails 'was told .read' etcd-stale-read
     fails 'a watch goes back' etcd-watches --set nodes.variables.ETCD_SNAPSHOT_COUNT=5
     fails 'the revision falls' etcd-compaction
+else
+    skip_part "needs etcd 3.4.23"
 fi

@@ -1,12 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each workload passes under faults, and fails if its server is wrong. Without `night`,
-# only Redis gets all workloads, and the SQL servers only logins and queries.
+# only Redis gets all workloads, and PostgreSQL only logins and queries.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/linux/servers.sh"
 
-requires redis-server etcd /usr/lib/postgresql/*/bin/postgres
+requires redis-server /usr/lib/postgresql/*/bin/postgres
 workload=--set=clients.0.workload config=--set=clients.0.config options=--set=nodes.variables.OPTIONS
 calm=--set=faults.nemesis=null
 crash='--set=faults.timed=[{at: 1500 ms, kind: crash, nodes: all, for: 100 ms}]'
@@ -94,7 +94,7 @@ END
 logs_in() { expect 0 "$seedbed" run "$@" --no-out $calm --set clients.0.count=1 --set clients.0.script_file=sql.lua; }
 logs_in linux/workload-postgres
 sql=postgres
-if available /usr/sbin/mariadbd; then
+if [ -n "$night" ] && available /usr/sbin/mariadbd; then
     sql='postgres mysql'
     logs_in linux/workload-mysql
 fi
@@ -117,6 +117,7 @@ for server in $sql; do
     fails 'G-single|G2-item' "workload-$server" $workload=appends $calm $config.isolation=read-committed
     fails "$wrong" "workload-$server" $workload=registers $calm "$crash" $options=$unsafe
 done
+requires etcd
 fails "$wrong" workload-etcd $workload=registers $config.serializable=true
 fails "$wrong" workload-etcd $workload=appends $config.serializable=true
 fails 'an account is lost|nil-balance' workload-etcd $workload=bank $calm "$crash" --set nodes.variables.ETCD_DATA_DIR=/tmp/etcd

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Code that could notice that it runs in a copy. It prints one line, which must
- * be the same as on Linux. */
+ * be the same as on Linux. Then it executes its arguments. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <ucontext.h>
+#include <unistd.h>
 
 /* jumps() uses rare jumps, and needs its flags and its red zone across them.
  * It also checks for alignment for a moment. Each other function faults 15
@@ -52,7 +53,7 @@ try(void *function)
 }
 
 int
-main(void)
+main(int argc, char **argv)
 {
     const struct sigaction action = {.sa_sigaction = on_fault,
                                      .sa_flags = SA_SIGINFO | SA_NODEFER};
@@ -82,5 +83,7 @@ main(void)
     try(code);
     munmap(page, 4096);
     try(code);
-    return puts("end") < 0;
+    puts("end");
+    fflush(stdout);
+    return argc > 1 ? execv(argv[1], argv + 1) : 0;
 }
