@@ -4,9 +4,10 @@
 A failure's message is the comment of its line, so that the wording reveals nothing.
 """
 import os
-import socket
 import sys
 import time
+
+from lean import connect
 
 START = time.monotonic()
 
@@ -16,7 +17,7 @@ def at(seconds):
 
 
 def ask(request, timeout=1):
-    with socket.create_connection((b"10.0.0.1", 8000), timeout) as peer:
+    with connect("10.0.0.1", 8000, timeout) as peer:
         peer.sendall(f"{request} HTTP/1.0\r\n\r\n".encode())
         return int(peer.recv(99).split()[1])
 
@@ -25,7 +26,7 @@ def streams(*paths, cancel=False):
     """Gets the paths at once, with HTTP/2. May give up the first one."""
     frames = [bytes([0, 0, len(path) + 3, 1, 5, 0, 0, 0, 2 * i + 1, 0x82, 4, len(path)]) + path.encode()
               for i, path in enumerate(paths)]
-    with socket.create_connection((b"10.0.0.1", 8000)) as peer:
+    with connect("10.0.0.1", 8000) as peer:
         peer.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + b"".join(frames))
         time.sleep(0.2)
         if cancel:

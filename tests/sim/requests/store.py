@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """A store on HTTP that forgets all when it restarts. The path /status/N answers with N, and its query as the body."""
-import socket
+from lean import listen
 
-listener = socket.create_server(("", 8000))
+listener = listen(8000)
 paths = set()
 while True:
-    with listener.accept()[0] as peer:
+    with listener.accept() as peer:
         method, path, *_ = peer.recv(999).decode(errors="replace").split() + ["", ""]
         if method == "PRI":  # HTTP/2: SETTINGS, and the status 200 only for stream 3
             peer.sendall(bytes.fromhex("000000040000000000 000001010500000003 88"))

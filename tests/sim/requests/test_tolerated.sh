@@ -4,16 +4,16 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires /usr/bin/python3
-cp "$srcdir"/tests/sim/requests/*.py .
+cp "$srcdir"/tests/sim/requests/*.py "$srcdir/tests/sim/tries/lean.py" .
 
 cat >s.yaml <<'END'
 duration: 10 min
 end_when: [clients]
 nodes:
   groups:
-    - {name: store, count: 1, command: python3 -S store.py, share: [store.py]}
+    - {name: store, count: 1, command: python3 -S store.py, share: [store.py, lean.py]}
     - {name: worker, count: 1, command: sleep 999}
-clients: [{command: python3 -S runner.py, share: [runner.py, tests], variables: {STYLE: tap}}]
+clients: [{command: python3 -S runner.py, share: [runner.py, lean.py, tests], variables: {STYLE: tap}}]
 faults: {timed: [{at: 2 s, kind: kill, nodes: store, for: 2 s}]}
 END
 pause=--set=faults.timed.0.kind=pause
@@ -137,7 +137,7 @@ ask("PUT /job"); at(7); assert ask("GET /mail") == 200
 END
 
 # A runner may fail in its set-up, before it names a test.
-echo 'at(3); os._exit(socket.socket().connect_ex(("10.0.0.1", 8000)) > 0)' >tests
+echo 'at(3); os._exit(__import__("_socket").socket().connect_ex((b"10.0.0.1", 8000)) > 0)' >tests
 run 2
 says 'tolerated +the command itself'
 echo 'at(3); retry("GET /old"); os._exit(1)' >tests

@@ -5,12 +5,13 @@
 set -eu
 . "${srcdir:-.}/tests/sim/stores/reading.sh"
 available_busybox || exit 77
+requires /usr/bin/python3
 disable_tools docker podman skopeo
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/box"
 {
     echo "c 755 0 bin/busybox $busybox"
     printf 'l 777 0 bin/%s busybox\n' sh sleep mkdir touch rm mv sync nc ls echo
-} | python3 "$srcdir/tests/sim/linux/make_image.py" oci box box:1 '{"Env": ["PATH=/bin"]}' >/dev/null
+} | /usr/bin/python3 "$srcdir/tests/sim/linux/make_image.py" oci box box:1 '{"Env": ["PATH=/bin"]}' >/dev/null
 
 mkdir -p own/uploads own/src own/tmp own/old
 touch own/uploads/gone own/uploads/kept own/src/a own/tmp/a own/old/a

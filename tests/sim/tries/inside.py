@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Suites that have their application on their own host. Each argument is a function or a path."""
+import _socket
 import os
-import socket
 import sys
-import threading
 import time
+
+from lean import beside, command, connect, leave, listen
 
 logs = []
 
 
 def redis(line):
-    words = line.split()
-    with socket.create_connection(("redis", 6379)) as peer:
-        peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+    with connect("redis", 6379) as peer:
+        peer.sendall(command(line.split()))
         if not (answer := peer.recv(999)):
             raise ConnectionResetError("connection closed")
     return answer.split()[-1]
@@ -23,12 +23,8 @@ def post(peer, path):
     return int(peer.recv(999).split()[1])
 
 
-def connect(port):
-    return socket.create_connection(("127.0.0.1", port))
-
-
-def beside(function, *arguments):
-    threading.Thread(target=function, args=arguments, daemon=True).start()
+def local(port, timeout=None):
+    return connect("127.0.0.1", port, timeout)
 
 
 def serve(port, handle):
@@ -38,14 +34,14 @@ def serve(port, handle):
 
     def accept(listener):
         while True:
-            beside(talk, listener.accept()[0])
+            beside(talk, listener.accept())
 
-    beside(accept, socket.create_server(("", port)))
+    beside(accept, listen(port))
 
 
 def order(path):
     if path == "/mocked":
-        post(connect(81), "/rates")
+        post(local(81), "/rates")
     if path == "/child":
         os.system("python3 -S inside.py helper")
     if path == "/count":
@@ -101,7 +97,7 @@ def report(*failures):
 
 def suite(path="/orders"):
     redis("SET fixture 1")
-    peer = connect(80)
+    peer = local(80)
     post(peer, "/ping")
     good = post(peer, path) == 201 and redis("SCARD orders") == b":1"
     redis("FLUSHALL")
@@ -126,9 +122,9 @@ def crash():
 
 
 def threads():
-    beside(post, connect(80), "/one")
+    beside(post, local(80), "/one")
     time.sleep(0.01)
-    post(connect(80), "/two")
+    post(local(80), "/two")
 
 
 def workers():
@@ -136,7 +132,7 @@ def workers():
         time.sleep(0.01)
         redis("SET other 1")
         os._exit(0)
-    post(connect(80), "/one")
+    post(local(80), "/one")
 
 
 def runner():
@@ -144,7 +140,7 @@ def runner():
         while os.read(end, 9999):
             pass
 
-    pairs = [os.pipe(), [end.detach() for end in socket.socketpair()]]
+    pairs = [os.pipe(), [end.detach() for end in _socket.socketpair()]]
     logs.extend(pair[1] for pair in pairs)
     if os.fork():
         for pair in pairs:
@@ -155,7 +151,7 @@ def runner():
 
 def importing():
     """The handler needs an answer of the runner, as import() does under Vitest."""
-    own, other = socket.socketpair()
+    own, other = _socket.socketpair()
     if os.fork():
         own.close()
         while other.recv(1):
@@ -192,12 +188,12 @@ def clean():
 
 
 def unawaited():
-    post(connect(80), "/orders")
+    post(local(80), "/orders")
     redis("SET token 1")
 
 
 def postgres():
-    peer = socket.create_server(("", 5432)).accept()[0]
+    peer = listen(5432).accept()
     peer.recv(999)
     peer.sendall(b"R\0\0\0\x08\0\0\0\0Z\0\0\0\x05I")
     try:
@@ -214,13 +210,12 @@ def rolled_back():
         return 201
 
     time.sleep(1)
-    peer = socket.create_connection(("db", 5432))
+    peer = connect("db", 5432)
     peer.sendall(b"\0\0\0\x10\0\3\0\0user\0a\0\0")
     peer.recv(999)
     serve(80, lambda _: ask(b"INSERT INTO orders VALUES (1)"))
     ask(b"BEGIN")
-    socket.setdefaulttimeout(1)
-    post(connect(80), "/orders")
+    post(local(80, 1), "/orders")
     ask(b"ROLLBACK")
 
 
@@ -233,9 +228,9 @@ def hidden():
 
 
 def hasty():
-    peer = socket.create_connection(("redis", 6379))
+    peer = connect("redis", 6379)
     serve(80, lambda _: peer.sendall(b"*2\r\n$4\r\nINCR\r\n$1\r\na\r\n") or 201)
-    post(connect(80), "/orders")
+    post(local(80), "/orders")
     time.sleep(1)
 
 
@@ -244,14 +239,14 @@ def red():
     for result, paths in ("not ok 1", ["/red", "/both"]), ("ok 2", ["/both", "/green"]):
         for path in paths:
             time.sleep(0.1)
-            post(connect(80), path)
+            post(local(80), path)
         print(result, "-", paths[0], flush=True)
 
 
 def unmarked():
     redis("FLUSHALL")
     redis("GET user")
-    post(connect(81), "/rates")
+    post(local(81), "/rates")
     try:
         redis("GET user")
         report("", "")
@@ -262,7 +257,9 @@ def unmarked():
 
 for name in sys.argv[1:]:
     if name.startswith("/"):
-        post(connect(80), name)
+        post(local(80), name)
     else:
         globals()[name]()
     time.sleep(1)
+if __name__ == "__main__":
+    leave()

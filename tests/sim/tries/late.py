@@ -15,7 +15,7 @@ def ask(host: str, port: int, text: str, patience: float = 600) -> str:
     link = _socket.socket()
     try:
         link.settimeout(patience)
-        link.connect((host, port))
+        link.connect((host.encode(), port))
         link.sendall(text.encode())
         return link.recv(999).decode().split()[-1]
     finally:
@@ -77,7 +77,7 @@ def get(key: str) -> str:
 
 def api() -> None:
     server = _socket.socket()
-    server.bind(("", 80))
+    server.bind((b"", 80))
     server.listen()
     while True:
         link, _ = server._accept()
@@ -135,3 +135,4 @@ def tests() -> None:
 
 
 globals()[sys.argv[1]]()
+os._exit(0)

@@ -3,11 +3,11 @@
 
 With ROUTE@WAY, the test command has the API, and calls it in that way."""
 import os
-import socket
 import sys
-import threading
 import time
 import zlib
+
+from lean import after, beside, command, connect, leave, listen
 
 ROUTE, _, WAY = os.environ["ROUTE"].partition("@")
 HOST = "::1" if WAY == "thread" else "127.0.0.1" if WAY else "api"
@@ -16,9 +16,8 @@ memory = []
 
 
 def redis(line):
-    words = line.split()
-    with socket.create_connection(("redis", 6379), 2) as peer:
-        peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+    with connect("redis", 6379, 2) as peer:
+        peer.sendall(command(line.split()))
         answer = peer.recv(999).decode()
     if not answer:
         raise OSError("closed")
@@ -128,7 +127,7 @@ def unlink():
 
 def later(seconds):
     if not works("SADD orders a"):
-        threading.Timer(seconds, works, ["SADD orders a"]).start()
+        after(seconds, works, "SADD orders a")
     return DONE
 
 
@@ -137,7 +136,7 @@ ROUTES = {
     "careful": lambda: steps("SADD orders a") and unlink(),
     "soon": lambda: later(1),
     "late": lambda: later(60),
-    "behind": lambda: threading.Timer(0.1, works, ["SADD receipts a"]).start() or steps("SADD orders a"),
+    "behind": lambda: after(0.1, works, "SADD receipts a") or steps("SADD orders a"),
     "hang": lambda: DONE if works("SADD orders a") else time.sleep(999),
     "swallow": lambda: save(DONE),
     "zipped": lambda: save((201, "word " * 500 + '"errors": ["no store"]')),
@@ -208,10 +207,10 @@ def api():
     while not works("SADD tags old"):
         time.sleep(0.05)
     if ROUTE.endswith("ly") or ROUTE == "frail":
-        threading.Thread(target=job, args=[3600 if ROUTE == "hourly" else 60], daemon=True).start()
-    listener = socket.create_server(("", 80), family=socket.AF_INET6 if ":" in HOST else socket.AF_INET)
+        beside(job, 3600 if ROUTE == "hourly" else 60)
+    listener = listen(80, ":" in HOST)
     while True:
-        with listener.accept()[0] as peer:
+        with listener.accept() as peer:
             peer.sendall(answer(peer.recv(999)))
 
 
@@ -224,9 +223,9 @@ def call(request):
             while marks.readable() and (request := marks.read()):
                 marks.write(answer(request))
         return first
-    with socket.create_connection((HOST, 80), 2 if WAY in ("impatient", "process") else None) as peer:
+    with connect(HOST, 80, 2 if WAY in ("impatient", "process") else None) as peer:
         peer.sendall(request)
-        return peer.makefile("rb").read()
+        return peer.read_all()
 
 
 def ask(line):
@@ -247,7 +246,7 @@ def tests():
 def inside():
     open("/files/old", "w").close()
     if WAY != "process":
-        threading.Thread(target=api, daemon=True).start()
+        beside(api)
     elif os.fork() == 0:
         api()
     try:
@@ -258,3 +257,4 @@ def inside():
 
 
 {"api": api, "tests": tests, "inside": inside}[sys.argv[1]]()
+leave()

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """A store, an API, and a suite of any length. Only the route /safe admits a lost write."""
 import os
-import socket
 import sys
 
-rows = set()
+from lean import connect, listen
+
+rows, addresses = set(), {}
 
 
 def call(host, line):
     try:
-        with socket.create_connection((host, 80), 2 if host == "store" else 9) as peer:
+        with connect(addresses.get(host, host), 80, 2 if host == "store" else 9) as peer:
+            addresses[host] = peer.getpeername()[0]
             peer.send(f"{line} HTTP/1.1\r\nContent-Length: 0\r\n\r\n".encode())
             return int(peer.recv(999)[9:12] or 503)
     except OSError:
@@ -51,9 +53,9 @@ if sys.argv[1] == "tests":
         add_test(Tests, f"GET /rows/{number}")
     unittest.main(argv=["tests"])
 
-server = socket.create_server(("", 80))
+server = listen(80)
 while True:
-    with server.accept()[0] as client:
+    with server.accept() as client:
         try:
             answer = globals()[sys.argv[1]](*client.recv(999).decode().split()[:2])
             client.send(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % answer)

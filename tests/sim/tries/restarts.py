@@ -1,27 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 """An API, a worker and their tests. The words in the file `ways` choose mistakes, and correct code that looks alike."""
+import _queue
 import os
-import socket
 import sys
-import threading
 import time
-from typing import Callable
+
+from lean import Link, after, beside, command, connect, leave, listen
 
 with open("ways", encoding="ascii") as file:
     WAYS = file.read().split()
-slots = threading.Semaphore(30 if "larger" in WAYS else 3)
-pool: list[socket.socket] = []
+slots = _queue.SimpleQueue()
+for slot in range(30 if "larger" in WAYS else 3):
+    slots.put(slot)
+pool: list[Link] = []
 errors: list[float] = []
 memory: dict[str, str] = {}
 
 
-def connect() -> socket.socket:
-    return socket.create_connection(("redis", 6379))
-
-
-def ask(peer: socket.socket, line: str) -> str:
+def ask(peer: Link, line: str) -> str:
     words = [word.replace("~", " ") for word in line.split()]
-    peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+    peer.sendall(command(words))
     answer = peer.recv(999).decode()
     if answer[:1] in ("", "-"):
         raise OSError(answer)
@@ -29,7 +27,7 @@ def ask(peer: socket.socket, line: str) -> str:
 
 
 def redis(line: str) -> str:
-    peer = pool.pop() if pool else connect()
+    peer = pool.pop() if pool else connect("redis", 6379)
     answer = ask(peer, line)
     if "pool" in WAYS:
         pool.append(peer)
@@ -56,7 +54,7 @@ def order() -> int:
     if redis(f"SADD orders {memory['id']}") == "0" and "ids" in WAYS:
         return 500
     if "timer" in WAYS:
-        threading.Timer(3, redis, ["RPUSH parcels a"]).start()
+        after(3, redis, "RPUSH parcels a")
     if "jobs" in WAYS:
         redis("XADD jobs * order new")
     return 201
@@ -70,10 +68,10 @@ def handle(path: str) -> int:
         return 401 if "session" in WAYS else 404
     if "breaker" in WAYS and len(errors) > 2 and time.time() < errors[-1] + 600:
         return 503
-    slots.acquire()
+    slot = slots.get()
     try:
         if "mock" in WAYS:
-            with socket.create_connection(("mock", 80)) as peer:
+            with connect("mock", 80) as peer:
                 peer.sendall(b"POST /login HTTP/1.1\r\n\r\n")
                 if b"503" in peer.recv(999):
                     return 502
@@ -85,15 +83,11 @@ def handle(path: str) -> int:
         if "leak" in WAYS:
             return 500
         status = 201 if "swallow" in WAYS else 500
-    slots.release()
+    slots.put(slot)
     return status
 
 
-def beside(function: Callable[..., None], *arguments: object) -> None:
-    threading.Thread(target=function, args=arguments, daemon=True).start()
-
-
-def talk(peer: socket.socket) -> None:
+def talk(peer: Link) -> None:
     while request := peer.recv(999).decode():
         peer.sendall(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % handle(request.split()[1]))
 
@@ -105,22 +99,22 @@ def api() -> None:
     if "wipe" in WAYS:
         redis("FLUSHALL")
     if "migrate" in WAYS:
-        with connect() as peer:
+        with connect("redis", 6379) as peer:
             ask(peer, "SELECT 1")
             ask(peer, "FLUSHDB")
     if "seed" in WAYS:
         redis("SET rate 5")
     if "pool" in WAYS:
-        pool.extend(connect() for _ in range(5))
+        pool.extend(connect("redis", 6379) for _ in range(5))
     load()
     memory["id"] = "0" if "ids" in WAYS else redis("SCARD orders")
     serve()
 
 
 def serve() -> None:
-    listener = socket.create_server(("", 80))
+    listener = listen(80)
     while True:
-        beside(talk, listener.accept()[0])
+        beside(talk, listener.accept())
 
 
 def worker() -> None:
@@ -146,7 +140,7 @@ def tests(host: str = "api") -> None:
     print("1..4")
     for number, path in enumerate(["/login", "/orders", "/orders", "/orders"], 1):
         try:
-            peer = peer if peer and "alive" in WAYS else socket.create_connection((host, 80), 5)
+            peer = peer if peer and "alive" in WAYS else connect(host, 80, 5)
             peer.sendall(f"POST {path} HTTP/1.1\r\n\r\n".encode())
             status = peer.recv(999)[9:12].decode()
         except OSError as error:
@@ -155,7 +149,7 @@ def tests(host: str = "api") -> None:
         if status != "201":
             peer, failed = None, True
         time.sleep(0.1)
-    sys.exit(failed)
+    leave(failed)
 
 
 def inside() -> None:

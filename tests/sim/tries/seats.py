@@ -2,11 +2,10 @@
 """An API on PostgreSQL with right and wrong routes, and a test that calls each word of $ROUTE."""
 import os
 import re
-import socket
-import struct
 import sys
-import threading
 import time
+
+from lean import beside, connect, leave, listen
 
 CALLS = os.environ["ROUTE"].split()
 SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed_logins, 0 version, 0 cents, 0 a, 0 b;
@@ -17,9 +16,9 @@ SCHEMA = """CREATE TABLE shows AS SELECT 7 id, 1 free, 1 attempts_left, 0 failed
 def sql(text):
     """Returns the first value as a number, or else the number of changed rows."""
     hello = b"\0\3\0\0user\0postgres\0\0"
-    with socket.create_connection(("db", 5432), 5) as link:
+    with connect("db", 5432, 5) as link:
         for kind, body in (b"", hello), (b"Q", text.encode() + b"\0"):
-            link.sendall(kind + struct.pack("!i", len(body) + 4) + body)
+            link.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
             got = b""
             while not got.endswith(b"Z\0\0\0\5I"):
                 got += (part := link.recv(9999))
@@ -105,13 +104,14 @@ def serve(peer):
 if sys.argv[1] == "api":
     while attempt(lambda: sql(SCHEMA) and 0, lambda: 1):
         time.sleep(1)
-    threading.Thread(target=beat).start()
-    listener = socket.create_server(("", 80))
+    beside(beat)
+    listener = listen(80)
     while True:
-        threading.Thread(target=serve, args=listener.accept()[:1]).start()
+        beside(serve, listener.accept())
 time.sleep(10)
 for call in CALLS:
-    with socket.create_connection(("api", 80)) as api:
+    with connect("api", 80) as api:
         key = "Webhook-Id: a\r\n" * (call == "paid")
         api.sendall(f"POST /{call} HTTP/1.1\r\n{key}Content-Length: 0\r\n\r\n".encode())
         assert api.recv(99)[9] in b"234"
+leave()

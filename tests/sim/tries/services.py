@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """A store, an API with one mistake in each route unless FIXED is set, and their tests."""
+import _signal as signal
 import os
-import signal
-import socket
 import sys
-import threading
 import time
+
+from lean import after, beside, connect, leave, listen
 
 FIXED = os.environ.get("FIXED") == "1"
 FINE = '{"error":null}'
@@ -13,7 +13,7 @@ broken = []
 
 
 def ask(host, line, head="", spare=None):
-    with spare or socket.create_connection((host, 80)) as peer:
+    with spare or connect(host, 80) as peer:
         peer.sendall(f"{line} HTTP/1.1\r\n{head}\r\n".encode())
         answer = peer.recv(999).decode()
     if not answer or answer[9:].startswith(("5", "429")):
@@ -22,9 +22,9 @@ def ask(host, line, head="", spare=None):
 
 
 def serve(handle):
-    listener, kept = socket.create_server(("", 80)), []
+    listener, kept = listen(80), []
     while True:
-        peer = listener.accept()[0]
+        peer = listener.accept()
         peer.settimeout(float(os.environ.get("IDLE", 999)))
         try:
             words = peer.recv(999).decode().split()
@@ -78,7 +78,9 @@ def api(route, table=None):
     if route == "large":
         insist("GET /count/large", 0.2)
         return 200, "x" * 900_000
-    if route == "twice":
+    if route == "read":
+        insist("GET /count/read", 0.2)
+    elif route == "twice":
         insist("PUT /set/twice" if FIXED else "PUT /add/twice", 0.2)
     elif route == "pay":
         body = '{"idempotency_key": null, "idempotencyKey": ""}'  # ask() ends it with a line break
@@ -88,7 +90,7 @@ def api(route, table=None):
         for tables in ["left/right"] if FIXED else ["left", "right"]:
             ask("store", f"PUT /set/{tables}")
     elif route in ("ship", "last"):
-        threading.Thread(target=ship).start()
+        beside(ship)
     else:
         try:
             ask("store", "PUT /add/wipe" if route == "wipe" else f"PUT /set/{route}")
@@ -98,7 +100,7 @@ def api(route, table=None):
             if route == "exit":
                 os._exit(3)
             if route == "late":
-                threading.Timer(9, os._exit, [3]).start()
+                after(9, os._exit, 3)
                 raise
             if route == "wipe":
                 insist("PUT /clear/wipe", 0.2)
@@ -113,17 +115,17 @@ def api(route, table=None):
 
 def check(route):
     if route == "own":  # the application itself speaks an unknown protocol
-        with socket.create_connection(("store", 80)) as peer:
+        with connect("store", 80) as peer:
             peer.sendall(b"x /count/own")
             assert peer.recv(99), "wrong count"
         return
     if route == "large":
-        with socket.create_connection(("api", 80)) as peer:
+        with connect("api", 80) as peer:
             peer.sendall(b"GET /large HTTP/1.1\r\n\r\n")
-            assert len(peer.makefile("rb").read()) > 900_000, "short answer"
+            assert len(peer.read_all()) > 900_000, "short answer"
         return
     if route == "kept":  # the API closes the spare connection if it stays idle
-        first, spare = (socket.create_connection(("api", 80)) for _ in range(2))
+        first, spare = (connect("api", 80) for _ in range(2))
         signal.alarm(0)
         ask("api", "POST /twice", spare=first)
         assert ask("api", "GET /count/twice", spare=spare) == (200, "1"), "wrong count"
@@ -153,5 +155,6 @@ def tests(routes):
 
 if sys.argv[1] == "tests":
     tests(os.environ["ROUTES"].split())
+    leave()
 else:
     serve({"store": store, "api": api}[sys.argv[1]])

@@ -4,28 +4,29 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires /usr/bin/python3 redis-server
+cp "$srcdir/tests/sim/tries/lean.py" .
 
 cat >client.py <<'END'
-import os, select, socket, struct, time
+import _socket, os, select, struct, time
+from lean import command, connect
 
 def send(link, text):
-    words = text.split()
-    link.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+    link.sendall(command(text.split()))
     time.sleep(0.1)
 
 def value(host):
-    with socket.create_connection((host, 6379)) as link:
+    with connect(host, 6379) as link:
         send(link, "GET key")
         return link.recv(99).split()[-1].decode().replace("$-1", "none")
 
 time.sleep(5)
-held = socket.create_connection(("primary", 6379))
+held = connect("primary", 6379)
 send(held, "SET key a")
 send(held, "APPEND key b")
 seen = [value("primary"), value("replica"), "answered" if select.select([held], [], [], 0)[0] else "waits"]
 assert "-".join(seen) == os.environ["SEEN"], seen
 if os.environ["END"] == "reset":
-    held.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    held.setsockopt(_socket.SOL_SOCKET, _socket.SO_LINGER, struct.pack("ii", 1, 0))
     held.close()
 time.sleep(2)
 assert os.environ["END"] == "reset" or held.recv(99) == b"+OK\r\n:2\r\n"
@@ -38,7 +39,7 @@ nodes:
   groups:
     - {name: primary, count: 1, command: exec redis-server --protected-mode no --repl-diskless-sync-delay 0}
     - {name: replica, count: 1, command: exec redis-server --protected-mode no --replicaof primary 6379}
-clients: [{command: python3 -S client.py, share: [client.py], tests: {tolerate: none}}]
+clients: [{command: python3 -S client.py, share: [client.py, lean.py], tests: {tolerate: none}}]
 END
 
 # what the client sees meanwhile, how it ends, the point

@@ -10,18 +10,29 @@ here=$srcdir/tests/sim/tries
 cp "$here"/*.py .
 : >fix
 
+# initdb costs more than a try, so it runs only once.
+postgres="variables: {PATH: '$(printf %s: /usr/lib/postgresql/*/bin)/usr/bin:/bin'}"
+cat >s.yaml <<END
+duration: 1 min
+nodes:
+  {count: 1, $postgres, keep: [data.tar], command: "
+    initdb -D data -U postgres --auth trust --no-sync --wal-segsize 1; echo host all all all trust >>data/pg_hba.conf;
+    tar cf data.tar data; sleep 99"}
+END
+run 0
+find run/kept -name data.tar -exec mv {} . \;
+
 # PROGRAM CASE
 scenario() {
     store="name: redis, command: exec redis-server --protected-mode no --hz 1 --save '' --repl-diskless-sync-delay 0" third=
-    run="share: [$1.py, ways, fix], command: exec env ROUTE='$2' ROUTES='$2' CASE='$2' python3 -S $1.py"
+    run="share: [$1.py, lean.py, ways, fix], command: exec env ROUTE='$2' ROUTES='$2' CASE='$2' python3 -S $1.py"
     echo "$2" >ways
     case $1 in
     late) third=", {count: 1, name: worker, $run worker}" ;;
-    twins) third=", {count: 1, name: rates, $run api}" ;;
+    twins) [ "$2" != tell ] || third=", {count: 1, name: rates, $run api}" ;;
     restarts) store="$store --appendonly yes" ;;
-    seats) store="name: db, variables: {PATH: '$(printf %s: /usr/lib/postgresql/*/bin)/usr/bin:/bin'}, command: \"
-        initdb -D data -U postgres --auth trust --no-sync >/dev/null; echo host all all all trust >>data/pg_hba.conf;
-        exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off\"" ;;
+    seats) store="name: db, $postgres, share: [data.tar], command: \"tar xf data.tar;
+        exec postgres -D data -k /tmp -h '*' -F -c autovacuum=off -c shared_buffers=2MB -c max_connections=20\"" ;;
     esac
     [ "${2%-*}" != replica ] || third=", {count: 1, name: replica, ${store#*,} --replicaof redis 6379}"
     case $2 in

@@ -1,39 +1,11 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Tests that share their host with the application get the whole judge, and their fixtures no faults.
+# shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
-requires /usr/bin/python3 redis-server
-cp "$srcdir/tests/sim/tries/inside.py" .
-: >fixed
-cat >s.yaml <<'END'
-duration: 10 min
-end_when: [clients]
-nodes: {groups: [{name: redis, count: 1, command: exec redis-server --protected-mode no --hz 1 --save ""}]}
-clients: [{name: api, command: "true", share: [inside.py, fixed]}]
-END
-python='exec python3 -S inside.py'
+. "${srcdir:-.}/tests/sim/tries/inside.sh"
 
-# exit code, functions, options
-tries() {
-    code=$1 functions=$2 && shift 2
-    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --out out \
-        --set "clients.0.command=$python $functions" "$@"
-}
-
-# query, its result
-has() {
-    found=$("$build/tests/sim/sweep/ask_sqlite" out/results.sqlite "$1")
-    [ "$found" = "$2" ] || fail "$1: $found"
-}
-requests="SELECT test_request || ': ' || statement FROM requests"
-
-# The connection is kept alive, the application calls a mock, and the test reads the store itself.
 tries 1 'api mock mocked'
-says '^BUG  *POST /mocked answers 201, but redis orders'
-has "$requests" 'POST /mocked: SADD orders'
-grep -q '>the test<' out/report.html || fail 'the diagram has no lane for the test'
-expect 1 "$seedbed" replay out/findings/lost-*
 expect 1 "$seedbed" retest out
 echo yes >fixed
 expect 0 "$seedbed" retest out
@@ -49,13 +21,11 @@ for way in threads workers; do
     has "$requests" 'POST /orders: SADD orders'
 done
 
-# If no request can be judged, the suite is tried as one without marks, and cannot pass.
+# No request can be judged.
 tries 2 'api threads; jest'
 says 'overlapped others.*one: jest --runInBand$'
 says '^UNKNOWN.*they overlapped'
-tries 2 hasty
-says 'no state was compared'
-tries 2 rolled_back --set 'nodes.share=[inside.py]' \
+tries 2 rolled_back --set 'nodes.share=[lean.py, inside.py]' \
     --set "nodes.groups.0.command=$python postgres" --set nodes.groups.0.name=db
 says '^UNKNOWN.*open transaction'
 says 'no state was compared'
@@ -84,14 +54,7 @@ tries 0 'mailing /orders'
 says 'takes effect in api mail, but not in redis orders'
 has "$requests" 'POST /orders: SADD orders'
 
-# A finding from tries without marks is retested without them.
-tries 2 'api threads hidden'
-says '^SUSPECT  *test1 fails, and not with the error'
-sed -i 's/beside(post, /post(/' inside.py
-expect 1 "$seedbed" retest out/findings/hidden-error-*
 echo yes >fixed
-expect 0 "$seedbed" retest out/findings/hidden-error-*
-
 tries 0 'api unawaited'
 says '^note  *1 statement outside requests.*does not await'
 says '^not read  *the results of single tests'

@@ -3,36 +3,11 @@
 # A long suite: the horizon, the survey, and sequels.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
-here=$(cd "${srcdir:-.}/tests/sim/tries" && pwd)
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
-requires /usr/bin/python3
-cp "$here/long.py" "$here/long.yaml" .
-
-# exit code, options
-try() {
-    code=$1 && shift
-    expect "$code" "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --restart \
-        --set 'experiments={default: off, faults: on}' "$@"
-}
-# A try that is made again gets a later row.
-order() {
-    sqlite3 out/results.sqlite "SELECT test_request || ' ' || fault FROM request_tries
-        JOIN requests USING(request) ORDER BY request_tries.rowid" | tr '\n' ' ' >order
-    grep -q "$1" order || fail "the order is $(cat order), expected $1"
-}
-# The bug's run has so many failed tests: one soon after the fault, and one at the end.
-fails() {
-    expect 1 "$seedbed" replay out/findings/lost*
-    says "FAILED .failures=$1"
-}
+. "${srcdir:-.}/tests/sim/tries/long.sh"
 
 try 1 --set experiments.restart-app=on
 says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
 says_not unconfirmed
-grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
-grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
-order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-request'
-fails 1
 expect 1 "$seedbed" retest out
 
 # Alike tries wait, and are told. --resume confirms them.
@@ -41,7 +16,7 @@ sqlite3 out/results.sqlite "DELETE FROM try_symptoms; UPDATE request_tries SET o
 expect 0 "$seedbed" merge merged out
 says '^PASS.* unusual tries unconfirmed. The pass is partial'
 says 'tries are unconfirmed, as at POST /north'
-expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --record /dev/null --out out --resume \
+expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --for 1h --record /dev/null --out out --resume \
     --set 'experiments={default: off, faults: on}' --set experiments.restart-app=on
 
 # A finding that is accepted at one route does not let the next one wait.

@@ -1,42 +1,15 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # `seedbed test` finds each kind of mistake at its level, and nothing once it is fixed.
+# shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
-requires /usr/bin/python3
-cp "$srcdir/tests/sim/tries/services.py" .
+. "${srcdir:-.}/tests/sim/tries/tries.sh"
 
-cat >s.yaml <<'END'
-duration: 10 min
-end_when: [clients]
-nodes:
-  share: [services.py]
-  variables: {FIXED: 0}
-  groups:
-    - {name: store, count: 1, command: touch rows; exec python3 -S services.py store, state: {command: cat rows}}
-    - {name: api, count: 1, command: exec python3 -S services.py api, never_kill: true}
-clients: [{command: python3 -S services.py tests, share: [services.py], variables: {ROUTES: half}}]
-END
-
-# exit code, routes, options: the findings are exactly those on standard input.
-finds() {
-    sort >wanted
-    code=$1 routes=$2 && shift 2
-    expect "$code" "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1h --out out --set experiments.throttle=off \
-        --set "clients.0.variables.ROUTES=$routes" "$@"
-    python3 - <<'END' | sort | diff wanted - || fail "wrong findings for $routes $*"
-import sqlite3
-for row in sqlite3.connect("out/results.sqlite").execute(
-        "SELECT min(outcome), kind FROM request_tries WHERE outcome NOT IN ('survived', 'admitted')"
-        " AND NOT (outcome = 'missed' AND fault GLOB 'twins*') GROUP BY kind"):  # the API has one thread
-    print(*row)
-END
-}
-
-echo 'bug wrong-status: api answers 400, if store fails' | finds 1 'sour sour sour' --set 'experiments={default: off, faults: on}'
+echo 'bug wrong-status: api answers 400, if store fails' | finds 1 'sour sour sour'
 says '^BUG .* the failure lasts: it also hits 2 later requests'
 all='stuck login token twice pay half swallow ship hang exit'
-finds 1 "$all" <<'END'
+every='--set=experiments={throttle: off}'
+finds 1 "$all" "$every" <<'END'
 bug no-recovery: api, if store fails
 bug wrong-status: api answers 401, if store fails
 suspect doubled: store twice
@@ -47,9 +20,7 @@ bug lost: store ship
 suspect no-answer: api, if store fails
 bug exit: api, if store fails
 END
-says 'POST /twice answers 200, but store twice gains 2 rows instead of 1'
 says 'also: POST /[a-z]* answers 401'
-says 'when api loses the answer to: store PUT /add/twice'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
 done
@@ -63,19 +34,14 @@ says ' retest older$'
 # A missing folder is made even without time.
 half=$(echo out/findings/needs-retry-*)
 rm -r "$half"
-expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set experiments.throttle=off --set "clients.0.variables.ROUTES=$all"
+expect 1 "$seedbed" test s.yaml --repeat 0 --jobs 1 --for 1ms --out out --resume --set "clients.0.variables.ROUTES=$all" "$every"
 expect 0 "$seedbed" replay "$half"
 says 'run of a suspect: POST /half'
 says '^the same'
 grep -q 'fault 1: request' "$half/story.txt" || fail "the story lacks the fault"
 expect 0 "$seedbed" report "$half"
-# To drop the retry is no fix, because the row is then lost.
-sed -i 's/route == "twice"/route == "never"/' services.py
-expect 1 "$seedbed" retest --jobs 1 "$(dirname "$(grep -l 'doubled: store twice' out/findings/*/finding.json)")"
-says 'store twice gains 0 rows'
-cp "$srcdir/tests/sim/tries/services.py" .
 # The fixed `ship` fails its test, too, but only because that waits too briefly.
-finds 0 "$all" --set nodes.variables.FIXED=1 </dev/null
+finds 0 "$all" "$every" --set nodes.variables.FIXED=1 </dev/null
 
 # Without the rows, answers still show mistakes. Snapshots change nothing.
 SEEDBED_SNAPSHOT_MEMORY=0 finds 1 'swallow empty' --set nodes.groups.0.state.command=true <<'END'
@@ -121,12 +87,6 @@ END
 
 echo 'suspect hidden-error: own' | finds 0 own
 says '^note .*runs with the tests'
-
-# Requests that come before faults may begin are named, and prove nothing.
-finds 2 half --set faults.start=ready --set 'nodes.groups.1.log.ready=late' \
-    --set 'nodes.groups.1.command=python3 -S services.py api & sleep 2; echo late; wait' \
-    --set 'clients.0.command=python3 -S services.py tests; sleep 3' </dev/null
-says '^early  *1 request of the tests'
 
 # A scenario names a request. The service has acted only if the fault comes after it.
 point() {

@@ -5,7 +5,7 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 requires /usr/bin/python3
 grep -qw rdrand /proc/cpuinfo || skip "needs a CPU with rdrand"
-cp "$srcdir/tests/sim/tries/services.py" .
+cp "$srcdir/tests/sim/tries/services.py" "$srcdir/tests/sim/tries/lean.py" .
 
 # No scan finds rdrand inside of another instruction.
 cat >leak.c <<'END'
@@ -20,13 +20,14 @@ compile leak.c leak
 cat >s.yaml <<'END'
 duration: 10 min
 end_when: [clients]
+experiments: {default: off, faults: on}
 nodes:
-  share: [services.py, leak]
+  share: [services.py, lean.py, leak]
   variables: {FIRST: ./leak}
   groups:
     - {name: store, count: 1, command: $FIRST; touch rows; exec python3 -S services.py store, state: {command: cat rows}}
     - {name: api, count: 1, command: exec python3 -S services.py api, never_kill: true}
-clients: [{command: python3 -S services.py tests, share: [services.py], variables: {ROUTES: half}}]
+clients: [{command: python3 -S services.py tests, share: [services.py, lean.py], variables: {ROUTES: half}}]
 END
 
 # exit code, number of marks, options

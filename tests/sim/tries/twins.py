@@ -1,26 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 """An API on Redis with racy and correct routes, and a test that calls each of $ROUTES once."""
 import os
-import socket
 import sys
-import threading
 import time
 
+from lean import Lock, after, beside, command, connect, leave, listen
+
 FIX = "none"  # test_twins.sh replaces this
-mutex = threading.Lock()
+mutex = Lock()
 sides = []
 naps = iter([0.3, 2])
 
 
 def redis(line):
-    words = line.split()
-    with socket.create_connection(("redis", 6379), 2) as peer:
-        peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words)).encode())
+    with connect("redis", 6379, 2) as peer:
+        peer.sendall(command(line.split()))
         return peer.recv(999).decode().split()[-1].lstrip(":+")
 
 
 def post(host, route):
-    with socket.create_connection((host, 80)) as link:
+    with connect(host, 80) as link:
         method, (path, _, body) = "GET" if route.startswith("get") else "POST", route.partition("=")
         head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body) + 2}" + f"\r\nWebhook-Id: {body}" * ("plan" in path)
         link.sendall(f"{method} /{path} HTTP/1.1\r\n{head}\r\n\r\n{body}\0%".encode())
@@ -50,7 +49,7 @@ def teams():
         time.sleep(9999)
     if FIX == "nothing":
         return redis("SADD others a") and 201
-    with mutex if FIX in ("lock", "hang") else threading.Lock():
+    with mutex if FIX in ("lock", "hang") else Lock():
         return create("teams")
 
 
@@ -89,7 +88,7 @@ def watched():
 
 
 def batch():
-    with socket.create_connection(("redis", 6379)) as peer:
+    with connect("redis", 6379) as peer:
         for line in b"*1 $5 MULTI ", b"*2 $4 INCR $1 n ", b"*1 $4 EXEC ":
             time.sleep(0.009 * (b"EXEC" in line))
             peer.sendall(line.replace(b" ", b"\r\n"))
@@ -138,14 +137,14 @@ ROUTES = {
     # The rest is correct.
     "mood": lambda _, value: redis(f"SET mood {value}") and 200,
     "watched": watched,
-    "batch": lambda: threading.Timer(0.995, batch).start() or 200,
+    "batch": lambda: after(0.995, batch) or 200,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,
     "login": lambda: 403 if redis("LLEN visits") != "0" else redis("RPUSH visits a") and 200,
     "rates": lambda: redis("EXISTS rates") == "0" and redis("INCR misses") and redis("SET rates a") and 200 or 200,
     "quote": lambda: (redis("EXISTS cache:q") == "1" or post("rates", "free") and redis("SET cache:q a EX 60")) and 200,
     "free": lambda: 200,
     "red": lambda: redis("GET colour") and redis("SET colour red") and 200,
-    "green": lambda: threading.Thread(target=redis, args=["GET shade"]).start() or time.sleep(0.001)
+    "green": lambda: beside(redis, "GET shade") or time.sleep(0.001)
     or redis("SET shade green") and 200,
     "grey": lambda: time.sleep(0.1) or redis("SET shade grey") and 200,
     "blue": lambda: redis("GET colour") and redis("SET colour blue") and 200,
@@ -153,14 +152,14 @@ ROUTES = {
     "notes": lambda: redis("SADD tags a") and redis("RPUSH notes a") and 201,
     "likes": lambda: redis("INCR likes") and 200,
     "pin": lambda: redis("GET pin") and redis(f"SET pin {int(time.monotonic() * 1000)}") and 200,
-    "tidied": lambda: threading.Thread(target=tidy).start() or create("tidied"),
+    "tidied": lambda: beside(tidy) or create("tidied"),
 }
 
 if sys.argv[1] == "api":
-    listener = socket.create_server(("", 80))
+    listener = listen(80)
     while True:
-        thread = threading.Thread(target=serve, args=listener.accept()[:1])
-        thread.run() if FIX == "serial" else thread.start()
+        serve(listener.accept()) if FIX == "serial" else beside(serve, listener.accept())
 for route in os.environ["ROUTES"].split():
     time.sleep(1)
     assert (b" 409" if "?" in route else b" 303" if route == "text" else b" 20") in post("api", route)
+leave()

@@ -1,21 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
 """A suite with its application. The arguments are its way of calling that, and the paths."""
+import _thread
 import io
 import os
-import socket
 import sys
-import threading
+
+from lean import Lock, beside, leave, listen
 
 WAY, *PATHS = sys.argv[1:]
 del sys.argv[1:]
 inside = __import__("inside")
-lock, login = threading.Lock(), threading.local()
+lock, login = Lock(), _thread._local()
 
 
 def handle(path):
     if path == "/login" and not vars(login):
         return 302
-    with lock if path == "/locked" or os.path.getsize("fixed") else threading.Lock():
+    with lock if path == "/locked" or os.path.getsize("fixed") else Lock():
         if path in ("/racy", "/locked") and inside.redis(f"LLEN {path}") != b":0":
             return 409
         inside.redis(f"RPUSH {path} a")
@@ -24,7 +25,7 @@ def handle(path):
 
 def serially(listener):
     while True:
-        peer = listener.accept()[0]
+        peer = listener.accept()
         while request := peer.recv(999).decode():
             peer.sendall(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % handle(request.split()[1]))
 
@@ -41,11 +42,11 @@ def post(path):
             marks.Request.open_twin = lambda _: None
         method = "GET" if WAY == "get" else "POST"
         return marks.wsgi("own", {"REQUEST_METHOD": method, "PATH_INFO": path, "wsgi.input": io.BytesIO()}, call)
-    return inside.post(inside.connect(80), path)
+    return inside.post(inside.local(80), path)
 
 
 if WAY == "serial":
-    inside.beside(serially, socket.create_server(("", 80)))
+    beside(serially, listen(80))
 elif WAY != "process":
     inside.serve(80, handle)
 elif os.fork() == 0:
@@ -57,3 +58,4 @@ for path in PATHS:
     began = inside.time.time()
     print(path, post(path), inside.redis(f"LLEN {path}").decode(), "after", int(inside.time.time() - began))
 inside.report("")
+leave()
