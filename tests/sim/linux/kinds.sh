@@ -25,3 +25,10 @@ kind() {
     grep '"signature"' run/run.json | grep -qF -- "$signature" ||
         fail "$text: expected $signature found $(grep '"signature"' run/run.json)"
 }
+# file, ending, check, rest: the lines come at once, and then one in each step.
+recorded() {
+    file=$1.txt ending=$2
+    shift 2
+    kind "cat $file; $ending" "$@"
+    kind "while IFS= read -r x; do printf \"%s\\n\" \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
+}

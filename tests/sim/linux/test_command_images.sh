@@ -180,7 +180,10 @@ printed 'absent: not found'
 
 # HEALTHCHECK, the service's healthcheck, exit code, pattern
 healthy() {
-    rm -rf checked && image oci checked 1 "{\"Env\": [\"PATH=/bin\"], $1}" <entries >first
+    if [ "$1" != "${made:-}" ]; then
+        rm -rf checked && image oci checked 1 "{\"Env\": [\"PATH=/bin\"], $1}" <entries >first
+        made=$1
+    fi
     cat >s.yaml <<END
 services:
   db: {image: ./checked, command: sh -c 'sleep 2.5; touch /up; sleep 99', healthcheck: $2}

@@ -16,13 +16,6 @@ for how in '-g -xc p/crash.cc' '-O2 -static moved.c'; do
     kind './c measure' fatal-signal 'c was killed by SIGSEGV in measure'
 done
 
-# file, ending, check, rest: the lines come at once, and then one in each step.
-recorded() {
-    file=$1.txt ending=$2
-    shift 2
-    kind "cat $file; $ending" "$@"
-    kind "while IFS= read -r x; do printf \"%s\\n\" \"\$x\"; sleep 0.001; done <$file; $ending" "$@"
-}
 recorded go 'exit 2' panic 'sync: unlock of unlocked mutex in main.unlock'
 recorded rust 'sleep 99' panic 'assertion `left == right` failed: orders are lost in crash::commit'
 java='java.lang.NumberFormatException: For input string: # in Crash.parse'

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The keys log.applied and after_faults.
+# The keys log.applied, after_faults and restart.
 set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 
@@ -65,3 +65,31 @@ says 'after-faults'
 run 2 --set 'clients.2.script=sleep "99 s"' --set duration=15s
 run 2 --set duration=11s
 run 254 --set faults.stop=never
+
+echo '{duration: 5 s, nodes: {count: 1, command: sleep 100}, clients: [{command: "true"}]}' >s.yaml
+# exit code, command, options
+node() {
+    code=$1 text=$2
+    shift 2
+    run "$code" --set "nodes.command='$text'" "$@"
+}
+# With restart, a server must work in the end. Its error is shown in any case.
+again=nodes.restart=100ms
+touch server.sh
+node 2 'sh server.sh || exit 2' --set $again
+says 'names server.sh, .* key share'
+node 1 'sh server.sh || exit 2' --set $again --set 'clients.0.command=sleep 1; false'
+says 'names server.sh, .* key share'
+node 2 'sleep 2; exit 3' --set $again
+node 2 'echo up; exit 3' --set $again --set nodes.log.ready=up
+node 0 'echo up; sleep 2; exit 3' --set $again --set nodes.log.ready=up
+node 2 'echo up; sleep 1.2; exit 3' --set $again --set nodes.log.ready=up
+node 2 'mkdir first && sleep 0.5; sleep 1.1; exit 3' --set $again \
+    --set 'faults.random=[{kind: pause, every: 300 ms, for: 10 ms}]'
+node 0 'mkdir lock && echo up; sleep 9' --set nodes.log.ready=^up \
+    --set 'faults.timed=[{at: 1 s, kind: kill, nodes: n1, for: 1 s}]'
+says 'node 1 has not become ready since'
+node 0 'printf x >>tries; grep xxx tries && sleep 9' --set $again
+node 2 'mkdir lock && sleep 9' --set $again \
+    --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1, for: 1 s}]'
+says 'every start since 3\.'

@@ -44,27 +44,6 @@ printed_times 3 run
 says 'restarts    3,'
 says '^  node 1 has failed at every start since 0\..*status 3; its last line: run$'
 
-# With restart, a server must work in the end. Its error is shown in any case.
-again=nodes.restart=100ms
-touch server.sh
-node 2 'sh server.sh || exit 2' --set $again
-says 'names server.sh, .* key share'
-node 1 'sh server.sh || exit 2' --set $again --set 'clients.0.command=sleep 1; false'
-says 'names server.sh, .* key share'
-node 2 'sleep 2; exit 3' --set $again
-node 2 'echo up; exit 3' --set $again --set nodes.log.ready=up
-node 0 'echo up; sleep 2; exit 3' --set $again --set nodes.log.ready=up
-node 2 'echo up; sleep 1.2; exit 3' --set $again --set nodes.log.ready=up
-node 2 'mkdir first && sleep 0.5; sleep 1.1; exit 3' --set $again \
-    --set 'faults.random=[{kind: pause, every: 300 ms, for: 10 ms}]'
-node 0 'mkdir lock && echo up; sleep 9' --set nodes.log.ready=^up \
-    --set 'faults.timed=[{at: 1 s, kind: kill, nodes: n1, for: 1 s}]'
-says 'node 1 has not become ready since'
-node 0 'printf x >>tries; grep xxx tries && sleep 9' --set $again
-node 2 'mkdir lock && sleep 9' --set $again \
-    --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1, for: 1 s}]'
-says 'every start since 3\.'
-
 # Any process counts, whatever follows an exit. Other signals are ordinary.
 node 1 'sh -c "kill -SEGV \$\$"; sleep 100' --set nodes.restart=never
 says '^  fatal-signal at .*, node 1: .*sh was killed by SIGSEGV .*at 0x[0-9a-f]+$'
@@ -83,7 +62,7 @@ node 1 'printf "\377 bad sum\n"; sleep 9' --set 'nodes.log.violation=bad s.m'
 says '^  log-violation at .* bad sum$'
 
 # The last words are kept, but are not part of the run.
-node 1 'echo "panic: x"; sleep 0.1; seq 3000; printf culprit; exit 2' --set $again
+node 1 'echo "panic: x"; sleep 0.1; seq 3000; printf culprit; exit 2' --set nodes.restart=100ms
 says 'and then +\| 1$'
 printed_times 1 'culprit$'
 expect 1 "$seedbed" replay run
