@@ -17,6 +17,8 @@ grep -q 'races.*SET copy new' out/report.html || fail 'the page does not mark wh
 retested 0 edition lock
 
 tested 1 replica
+says '^BUG .*GET /text answers .none. instead of .new'
+says 'overtakes the stream from redis to replica'
 retested 1 replica long-sleep
 retested 2 replica longest-sleep
 

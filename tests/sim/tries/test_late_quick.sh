@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The experiment `late` finds a job that overtakes its data, and a replica that lags.
+# The experiment `late` finds a job that overtakes its data.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 . "${srcdir:-.}/tests/sim/tries/late.sh"
@@ -10,7 +10,3 @@ says '^BUG .*redis copy.*late.py:'
 says 'GET text. from worker overtakes .SET text new. from api'
 expect 1 "$seedbed" replay out/findings/late-*
 retested 0 early commit
-
-tested 1 replica
-says '^BUG .*GET /text answers .none. instead of .new'
-says 'overtakes the stream from redis to replica'

@@ -8,6 +8,7 @@ set -eu
 try 1 --set experiments.restart-app=on
 says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
 says_not unconfirmed
+fails 1
 expect 1 "$seedbed" retest out
 
 # Alike tries wait, and are told. --resume confirms them.

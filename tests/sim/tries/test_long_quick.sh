@@ -11,4 +11,3 @@ says_not unconfirmed
 grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
 grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
 order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-request'
-fails 1
