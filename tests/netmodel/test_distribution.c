@@ -108,7 +108,9 @@ START_TEST(monotone)
             uint64_t u = step == 1 << 16 ? UINT64_MAX : step << 48;
             int32_t next = distribution_quantile(distribution, u);
 
-            ck_assert_int_ge(next, last);
+            if (next < last) { /* an assertion that holds costs a write */
+                ck_assert_int_ge(next, last);
+            }
             last = next;
         }
         ck_assert_ptr_eq(distribution_find(distribution->name), distribution);
@@ -224,8 +226,10 @@ START_TEST(logarithm)
         long double want = -logl(((long double)u + 1) / 0x1p64L) * 0x1p32L;
         long double got = (long double)distribution_minus_ln(u);
 
-        ck_assert_msg(fabsl(got - want) <= want * 1e-4L + 1.5L,
-                      "%#llx: %Lg, want %Lg", (unsigned long long)u, got, want);
+        if (!(fabsl(got - want) <= want * 1e-4L + 1.5L)) {
+            ck_abort_msg("%#llx: %Lg, want %Lg", (unsigned long long)u, got,
+                         want);
+        }
     }
 }
 END_TEST

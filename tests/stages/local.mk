@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_contracts.sh %D%/test_stages.sh
-SLOW_TESTS += %D%/test_outages.sh %D%/test_quick_stages.sh
+SHELL_TESTS += %D%/test_contracts.sh
+SLOW_TESTS += %D%/test_outages.sh %D%/test_quick_stages.sh %D%/test_stages.sh
 EXTRA_DIST += %D%/README.md %D%/stages.sh %D%/stages.txt
 
 # `make platform STAGES=night`; stages.sh explains the words and the variables.

@@ -115,33 +115,39 @@ static const char *const cases[][2] = {
     {"\nwhile true do xpcall(function() while true do end end, "
      "function() while true do end end) end",
      "t:2" ENDLESS},
-    {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
     {"table.move({}, 1, 1 << 50, 1)", "t:1" ENDLESS},
     {"return (''):rep(1 << 50)", "t:1" ENDLESS},
-    {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
-    {"s = ('x'):rep(1 << 20) while not s:find('y') do end", "t:1" ENDLESS},
-    {"s = ('x'):rep(1 << 20) for _ = 1, 3000 do s:find('y') end "
-     "return s:gsub('.*y', '')",
-     "t:1" ENDLESS},
     {"s = ('one (two) '):rep(1 << 14) n = 0 "
      "for _ in s:gmatch('%f[%w](%a+).-%b()') do n = n + 1 end "
      "for i = 1, #s do s:match('^[^%s-]?(.?)%1', i) s:find(' ', i) end "
      "return n .. ' ' .. select(2, pcall(s.find, s, '[o'))",
      "16384 malformed pattern*"},
-    {"t = {}\nwhile true do pcall(function() t[#t + 1] = {} end) end",
-     "t:2: " MEMORY},
     {"return ('x'):rep(1 << 30)", MEMORY},
     {"t = ('x'):rep(1 << 20) for i = 1, 99 do u = t .. i end return #u",
      "1048578"},
 };
 
+/* Each of these takes seconds, so only test_sandbox_loops.sh asks for them. */
+static const char *const loops[][2] = {
+    {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
+    {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
+    {"s = ('x'):rep(1 << 20) while not s:find('y') do end", "t:1" ENDLESS},
+    {"s = ('x'):rep(1 << 20) for _ = 1, 3000 do s:find('y') end "
+     "return s:gsub('.*y', '')",
+     "t:1" ENDLESS},
+    {"t = {}\nwhile true do pcall(function() t[#t + 1] = {} end) end",
+     "t:2: " MEMORY},
+};
+
+static bool only_loops;
+
 START_TEST(results)
 {
-    g_autofree char *result = run(cases[_i][0]);
+    const char *const *row = only_loops ? loops[_i] : cases[_i];
+    g_autofree char *result = run(row[0]);
 
-    ck_assert_msg(result != NULL &&
-                      g_pattern_match_simple(cases[_i][1], result),
-                  "%s gave %s", cases[_i][0], result);
+    ck_assert_msg(result != NULL && g_pattern_match_simple(row[1], result),
+                  "%s gave %s", row[0], result);
 }
 END_TEST
 
@@ -182,7 +188,7 @@ START_TEST(traceback)
 END_TEST
 
 int
-main(void)
+main(int argc, char **argv)
 {
     Suite *suite = suite_create("sandbox");
     TCase *all = tcase_create("all");
@@ -190,9 +196,14 @@ main(void)
     int failed;
 
     tcase_set_timeout(all, 120);
-    tcase_add_loop_test(all, results, 0, G_N_ELEMENTS(cases));
-    tcase_add_test(all, hashes_repeat);
-    tcase_add_test(all, traceback);
+    only_loops = argc == 2 && g_str_equal(argv[1], "loops");
+    if (only_loops) {
+        tcase_add_loop_test(all, results, 0, G_N_ELEMENTS(loops));
+    } else {
+        tcase_add_loop_test(all, results, 0, G_N_ELEMENTS(cases));
+        tcase_add_test(all, hashes_repeat);
+        tcase_add_test(all, traceback);
+    }
     suite_add_tcase(suite, all);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);

@@ -7,4 +7,4 @@ UNIT_TESTS += %D%/test_platform_random
 SHELL_TESTS += %D%/test_gateway.sh
 SLOW_TESTS += %D%/test_gateway_clients.sh %D%/test_gateway_page.sh
 EXTRA_DIST += %D%/live_gateway.sh %D%/browse.js
-SHELL_TESTS += %D%/test_platform_live.sh
+SLOW_TESTS += %D%/test_platform_live.sh

@@ -42,7 +42,8 @@ START_TEST(judges_a_request_in_any_pieces)
 
         while (used < text->len && request->status == 0) {
             used += web_request_feed(
-                request, slice_sub(slice_text(text->str), used, piece));
+                request,
+                slice_sub(slice_of(text->str, text->len), used, piece));
         }
         ck_assert_uint_eq(request->status, cases[_i].status);
         if (request->status == 200 && text->str[0] == 'P') {
