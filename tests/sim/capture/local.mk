@@ -2,4 +2,8 @@
 UNIT_TESTS += %D%/test_capture_frame
 UNIT_TESTS += %D%/test_capture_stream
 UNIT_TESTS += %D%/test_frames
-SHELL_TESTS += %D%/test_capture.sh
+SHELL_TESTS += %D%/test_capture_files.sh
+EXTRA_DIST += %D%/read_capture.py
+SLOW_TESTS += %D%/test_capture.sh
+SLOW_TESTS += %D%/test_capture_drops.sh
+SLOW_TESTS += %D%/test_dissector.sh

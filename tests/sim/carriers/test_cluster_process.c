@@ -38,7 +38,6 @@ config_of(const char *program, Way way)
                            .time_limit_scale = SEEDBED_SANITIZE ? 10 : 1,
                            .cpu = way == WAY_PINNED ? 0 : -1,
                            .cpu_limit = 300 * SIM_MS,
-                           .wait_limit = 300 * SIM_MS,
                            .socket_only = way == WAY_SOCKET};
 }
 
@@ -240,6 +239,16 @@ static const struct {
     {MISDEED_CLOSE, 0, 0, false, true, "closed its end", false},
 };
 
+/* On a loaded machine, a node may seem to sleep. So the limit is short only if
+ * the test must reach it. */
+static SimTime
+wait_limit_of(Misdeed misdeed)
+{
+    return misdeed == MISDEED_SLEEP || misdeed == MISDEED_CLOSE
+               ? 300 * SIM_MS
+               : CARRIER_WAIT_LIMIT;
+}
+
 /* The third of four inputs is deadly: the first two count. */
 START_TEST(test_death)
 {
@@ -255,6 +264,7 @@ START_TEST(test_death)
     if (deaths[row].misdeed == MISDEED_CLOSE && _i % WAY_COUNT != 0) {
         return; /* the rings need no socket: that is a hang */
     }
+    config.wait_limit = wait_limit_of(deaths[row].misdeed);
     carrier = start_process(&config);
     for (unsigned i = 0; i < 4; i++) {
         effects_init(&fx[i]);
@@ -581,8 +591,8 @@ START_TEST(test_crash_box)
     Misdeed misdeed = deaths[_i].misdeed;
     CrashReport report;
 
-    crash_box_run(box, die_in_node, &misdeed, 300 * SIM_MS, 300 * SIM_MS,
-                  &report);
+    crash_box_run(box, die_in_node, &misdeed, 300 * SIM_MS,
+                  wait_limit_of(misdeed), &report);
     if (deaths[_i].nonsense) {
         /* Only the carrier looks at effects; close() is no harm here. */
         ck_assert(misdeed == MISDEED_CLOSE ? report.death.hang

@@ -16,6 +16,10 @@ node=$folder/node-that-crashes
 cp "${SEEDBED_NODE:-$(dirname "$seedbed")/seedbed-node}" "$node"
 export SEEDBED_NODE=$node
 passed=0 failed=0
+# The pictures of a page cost more than these runs.
+mkdir "$folder/bin"
+ln -s /bin/false "$folder/bin/gnuplot"
+PATH=$folder/bin:$PATH
 
 cat >"$folder/bad.yaml" <<YAML
 title: One node of three misbehaves

@@ -4,6 +4,7 @@
 # folder and in traces, the same wherever the nodes run, and in no digest.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cat >"$folder/talk.yaml" <<END
 duration: 2 s

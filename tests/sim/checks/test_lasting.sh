@@ -3,6 +3,7 @@
 # expect.liveness.lasting fails where one success hides that the work has stopped.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 cd "$folder"
 
 # Without check_quorum, a leader never gives way.

@@ -357,7 +357,11 @@ status=0
 complains 'seedbed run: no process for node 15: 60 files may be open, and it needs number 62; see `ulimit -Hn`'
 
 # A violated run ends with 1, where there are bugs to plant.
+expect 254 "$seedbed" bugs --tries 3
+grep -q 'expected --measure with it' stderr || fail "$(cat stderr)"
 expect 0 "$seedbed" bugs
+[ "$(grep -cE '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) ' stdout)" -ge 24 ] ||
+    fail "too few planted bugs are listed"
 if grep -q 'Compiled in' stdout; then
     expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 1 \
         --no-out --bug raft-ack-before-sync --json
@@ -365,6 +369,8 @@ if grep -q 'Compiled in' stdout; then
 else
     expect 254 "$seedbed" run "$steady" --bug raft-ack-before-sync
     complains "seedbed run: --bug raft-ack-before-sync: this build has no planted bugs; configure with --enable-bugs"
+    expect 254 "$seedbed" bugs --measure
+    grep -q 'configure with --enable-bugs' stderr || fail "$(cat stderr)"
 fi
 
 # No text becomes a formula in a spreadsheet, and numbers stay numbers.

@@ -74,6 +74,8 @@ if [ "$(nproc)" -gt 1 ]; then
     expect 1 "$seedbed" verify unsteady.yaml --set nodes.config.mode=core \
         --isolation process --set 'duration=1 s'
     says '^B: process, 2 workers, '
+else
+    skip_part "needs several cores"
 fi
 
 # Processes also crash and restart between such changes.

@@ -194,33 +194,3 @@ for age in new old; do
 done
 cmp "$folder/old.svg" "$folder/new.svg" || fail "one client became two"
 grep -q 'process 3' "$folder/new.svg" || fail "the client is not drawn"
-
-./seedbed bugs | grep -q '^Compiled in' || exit 0
-for bug in kv-read-local kv-read-unconfirmed; do
-    seed=1
-    while ./seedbed run "$scenario" --seed "$seed" --bug "$bug" --quiet \
-        --out "$folder/run" >"$folder/said" 2>&1; do
-        seed=$((seed + 1))
-        [ "$seed" -le 300 ] || fail "$bug was not found"
-    done
-    echo "$bug: seed $seed"
-    sed -n 's/^ *"check" : "\(.*\)",*/\1/p' "$folder/run/run.json" | sort -u \
-        >"$folder/checks"
-    [ "$(cat "$folder/checks")" = linearizability ] ||
-        fail "$bug was found by $(cat "$folder/checks")"
-    [ -s "$folder/run/linearizability.svg" ] || fail "$bug: no picture"
-    grep -q 'cannot be ordered' "$folder/run/linearizability.txt" ||
-        fail "$bug: no words"
-    grep -q '^  the state before the last return could be: ' \
-        "$folder/run/linearizability.txt" || fail "$bug: no states"
-    # The last events are those before the failure, not before the end.
-    at=$(sed -n 's/^ *"message" : .* at \([0-9.]*\) s; .*/\1/p' \
-        "$folder/run/run.json" | head -n 1)
-    tail -n 1 "$folder/run/last_events.txt" | grep -q "^\[ *$at\] " ||
-        fail "$bug: failed at $at, but the last event is \
-$(tail -n 1 "$folder/run/last_events.txt")"
-    ends 1 ./seedbed check "$folder/run/history.jsonl"
-    ends 0 ./seedbed run "$scenario" --seed "$seed" --bug "$bug" --quiet \
-        --set expect.linearizable=false --no-out
-    ends 0 ./seedbed run "$scenario" --seed "$seed" --quiet --no-out
-done

@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/sim/linux/commands.sh"
 unset COMPOSE_FILE COMPOSE_PROFILES COMPOSE_PROJECT_NAME
 available_busybox || exit 77
+requires /usr/bin/python3
 disable_tools docker podman skopeo
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 
@@ -13,7 +14,7 @@ export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 build_image() {
     rm -rf "$SEEDBED_IMAGES"
     printf '%s\n' "c 755 0 bin/sh $busybox" 'l 777 0 bin/sleep sh' "f 644 0 version $1" |
-        python3 "$srcdir/tests/sim/linux/make_image.py" oci "$SEEDBED_IMAGES" box:latest '{}' >/dev/null
+        /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci "$SEEDBED_IMAGES" box:latest '{}' >/dev/null
 }
 build_image old
 

@@ -72,7 +72,7 @@ echo 'start = 0.4' >change.py
 expect 0 env SEEDBED_SNAPSHOT_MEMORY=1KiB "$seedbed" retest suspects --jobs 2
 says ' 0 passed, 2 still suspect, '
 [ "$(grep -c 'snapshots need' "$folder/stderr")" = 1 ] || fail "not one baseline"
-if script -qec true /dev/null </dev/null; then
+if available script; then
     echo 'attempts = 1' >change.py
     expect 0 script -qec "stty cols 80; '$seedbed' retest suspects --jobs 2" /dev/null </dev/null
     says '0/2 retested'

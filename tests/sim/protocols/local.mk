@@ -6,6 +6,7 @@ SHELL_TESTS += %D%/test_task_metrics.sh
 SHELL_TESTS += %D%/test_counter.sh %D%/test_first_sync.sh
 SHELL_TESTS += %D%/test_echo_client.sh
 SHELL_TESTS += %D%/test_broker_words.sh %D%/test_message_metrics.sh
+EXTRA_DIST += %D%/three_messages.yaml
 
 TEST_MODULES += %D%/bad_client.so
 EXTRA_DIST += %D%/bad_client.c

@@ -1,24 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# A broker cluster in traces and captures, and another program on its channel.
+# A broker cluster in traces, and another program on its channel.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-# shellcheck disable=SC2034  # tshark.sh reads it
-source=$srcdir
-. "$srcdir/tests/helpers/tshark.sh"
+requires protoc
 run=$folder/run
 
-# The three messages need several segments of TCP. The consumer rejects them.
-cat >"$folder/three.yaml" <<END
-duration: 3 s
-nodes: {count: 3, program: broker, config: {durable: "yes"}}
-network: {links: delay 1ms}
-clients:
-  - {program: producer, start: 1 s, config: {topics: t, messages: 3, batch: 3, size: 2000 B}}
-  - {program: consumer, config: {topics: t, group: g, poison: 100%, on_poison: reject}}
-END
-expect 0 "$seedbed" run "$folder/three.yaml" --out "$run" --trace text --trace perfetto \
-    --capture pcap
+expect 0 "$seedbed" run "$srcdir/tests/sim/protocols/three_messages.yaml" --out "$run" \
+    --trace text --trace perfetto
 expect 0 cat "$run/trace.txt"
 says '> bye to client .*: not leader'
 says '< subscribe from client 5 .*: t, group g, prefetch 256$'
@@ -42,25 +31,13 @@ says '"received publish from '
 says "\"broker.entry: applies index $index, store: t, "
 says '"t, g: at most 3"'
 
-# Wireshark finds the same packets as the trace.
-sed -n 's/.* broker [0-9]* < \([a-z]*\) from .* m[0-9].*/\1/p' "$run/trace.txt" |
-    sort >"$folder/packets"
-expect 0 read_capture "$run/capture.pcap" -2 -Y 'seedbed.channel == "Broker"' \
-    -T fields -e seedbed.message -e pbf.seedbed.broker.Packet.count
-says '^publish.3$'
-cut -f1 "$folder/stdout" | tr , '\n' | sort | diff - "$folder/packets" ||
-    fail "the capture and the trace have different packets"
-
 cat >"$folder/own.yaml" <<END
 duration: 1 s
 nodes: {count: 2, program: $build/tests/sim/protocols/own_bytes.so}
 END
-expect 0 "$seedbed" run "$folder/own.yaml" --out "$run" --trace text --capture pcap
+expect 0 "$seedbed" run "$folder/own.yaml" --out "$run" --trace text
 says_not producers
 expect 1 grep '"broker_' "$run/run.json"
 expect 0 cat "$run/trace.txt"
 says 'broker 2 < message from 1 .*: "good morning"$'
 says 'broker 2 < 12 bytes from 1 m[0-9.]*$'
-expect 0 read_capture "$run/capture.pcap" -Y seedbed -T fields -e ip.proto -e _ws.col.Info
-says '^6.12 bytes$'
-says '^17.12 bytes$'

@@ -4,6 +4,7 @@
 # tests/sim/search/test_bugs.sh shows that the invariants find bugs.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 seeds=$(sample_or_all 1..10 1..30)
 
 # exit code, options

@@ -3,6 +3,7 @@
 # Metrics and summaries of tasks, in runs whose figures can be worked out by hand.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 # Five tasks of 2 s arrive at once for two CPUs. They wait 0, 0, 2, 2 and 4 s,
 # and use 10 of 12 CPU-seconds.

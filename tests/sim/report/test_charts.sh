@@ -4,7 +4,8 @@
 # the report and Perfetto. Runs of SWIM show nothing about leaders or clients.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-requires gnuplot protoc tshark
+requires gnuplot protoc
+PATH=$srcdir/tests/helpers/svg_only:$PATH
 run=$folder/run
 slow=$scenarios/swim-slow-member.yaml
 
@@ -122,19 +123,3 @@ expect 0 "$seedbed" plot "$folder/sweep" -m all-know -m period-bytes
 expect 0 cat "$folder/sweep/cdf-all_know_max_ns.svg" "$folder/sweep/cdf-period_bytes.svg"
 says 'until all know of a failure \(s\)'
 says 'Bytes per member and period'
-
-# Wireshark decodes all of SWIM's messages, and leaves other bytes alone.
-# shellcheck disable=SC2034  # tshark.sh reads it
-source=$srcdir
-. "$srcdir/tests/helpers/tshark.sh"
-expect 0 "$seedbed" run "$slow" --out "$run" --capture pcap
-expect 0 read_capture "$run/capture.pcap" -T fields -e _ws.col.Info \
-    -e pbf.seedbed.swim.Update.accuser
-says '^gossip.3'
-says '^ping_request'
-says_not 'bytes|damaged'
-printf '0 08 01\n0 08 01 ff 79 01 02 03 04 05 06 07 08\n' |
-    text2pcap -q -u 46004,46004 - "$folder/other.pcap"
-expect 0 read_capture "$folder/other.pcap" -T fields -e _ws.col.Info
-says '^2 bytes$'
-says '^12 bytes$'

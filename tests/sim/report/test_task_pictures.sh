@@ -3,10 +3,11 @@
 # The scenario cluster tells the same story in every form of output.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-requires gnuplot protoc tshark
+requires gnuplot protoc
+PATH=$srcdir/tests/helpers/svg_only:$PATH
 run=$folder/run
 
-expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text --capture pcap
+expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text
 says '5 nodes form a cluster'
 says 'node 6 joins .* approved by an operator'
 says 'node 2 went offline and has lost 2 running tasks'
@@ -49,17 +50,6 @@ for file in pictures decoded run/report.html; do
         grep -qF "$text" "$folder/$file" || fail "$file lacks '$text'"
     done
 done
-
-# shellcheck disable=SC2034  # tshark.sh reads it
-source=$srcdir
-. "$srcdir/tests/helpers/tshark.sh"
-expect 0 read_capture "$run/capture.pcap" -T fields -e _ws.col.Info \
-    -e pbf.seedbed.scheduler.Request.task \
-    -Y 'seedbed.channel == "Scheduler" or seedbed.channel == "Executor"'
-says '^submit'
-says '^reply'
-says '^finish.100$'
-says_not 'bytes|damaged'
 
 disable_tools gnuplot
 expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out "$run"

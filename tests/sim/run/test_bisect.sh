@@ -4,6 +4,7 @@
 # traces, and folders that are none.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cd "$folder"
 # name, options: a run folder.

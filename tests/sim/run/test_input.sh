@@ -3,6 +3,7 @@
 # The keys clients[].input and input_file, with the client of timetable.c.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cd "$folder"
 mkdir in

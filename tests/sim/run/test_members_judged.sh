@@ -3,6 +3,7 @@
 # Verdicts and output when some nodes are spare, removed or witnesses.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cd "$folder"
 

@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cd "$folder"
 ring=$scenarios/echo-ring.yaml

@@ -4,6 +4,7 @@
 # Raft that states only some facts.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
 
 cd "$folder"
 cat >one.yaml <<EOF

@@ -157,14 +157,3 @@ expect 0 "$seedbed" sweep idle.yaml --repeat 2 --jobs 1 --out halts \
     --set 'faults.timed=[{at: 1 s, kind: disk-eio, nodes: n1}]'
 says '^  halts +[0-9]+ in 2 of 2 runs'
 grep -q '"runs_with_halts" *: 2' halts/summary.json || fail "JSON has no halts"
-
-# A planted bug in a protocol that does not run tests nothing.
-if "$seedbed" bugs | grep -q 'Compiled in'; then
-    printf 'duration: 1 s\nnodes: {program: swim}\n' >other.yaml
-    expect 0 "$seedbed" run other.yaml --no-out --bug cluster-wall-clock
-    says 'cluster-wall-clock has no effect: the program swim does not run cluster'
-    expect 0 "$seedbed" sweep other.yaml --no-out --bug cluster-wall-clock \
-        --seeds 1..2 --jobs 1 --vary nodes.program=swim,cluster
-    says 'no effect: the program swim'
-    says_not 'no effect: the program cluster'
-fi

@@ -3,8 +3,9 @@
 
 Answers as Docker with the containerd store does. STORE is an OCI layout of
 make_image.py, in which the last image with a name has that name. $BUILDS
-changes all ids. $SAVE may be "slow", "first" (only that image) or "hollow" (no
-layers). $INSPECT may be "slow", or a member to falsify.
+changes all ids. $SAVE may be "first" (only that image) or "hollow" (no layers).
+$INSPECT is a member to falsify. With $SLOW, an export takes so many seconds, and
+an inspection takes four.
 Each verb is appended to STORE.calls.
 """
 import hashlib
@@ -49,12 +50,12 @@ for item in json.loads((store / "index.json").read_text())["manifests"][::-1]:
 if verb == "images":
     print(*parts, sep="\n")
 elif verb == "inspect":
-    time.sleep(4 * (os.environ.get("INSPECT") == "slow"))
+    time.sleep(4 * ("SLOW" in os.environ))
     print(json.dumps([images.get(name) or images.get(name + ":latest") or
                       sys.exit("No such image: " + name) for name in names]))
 else:
     assert stat.S_ISFIFO(os.fstat(1).st_mode), "a snap may write only to a pipe"
-    time.sleep(3 * (os.environ.get("SAVE") == "slow"))
+    time.sleep(int(os.environ.get("SLOW", 0)))
     names = names[:1] if os.environ.get("SAVE") == "first" else names
     files = {"blobs/" + digest.replace(":", "/"): data
              for name in names for digest, data in parts[name].items()}

@@ -7,10 +7,10 @@ unset SEEDBED_IMAGES
 
 # engine, name, content of /version, year
 make_image() {
-    printf '#!/bin/sh\nexec python3 -S "%s" "%s" "$@"\n' \
+    printf '#!/bin/sh\nexec /usr/bin/python3 -S "%s" "%s" "$@"\n' \
         "$srcdir/tests/sim/scenario/mock_engine.py" "$folder/$1" >".disabled/$1"
     printf '%s\n' "c 755 0 bin/cat $busybox" 'l 777 0 bin/sleep cat' layer "f 644 0 version $3" |
-        CREATED=$4-01-01T00:00:00.123456789Z python3 "$srcdir/tests/sim/linux/make_image.py" \
+        CREATED=$4-01-01T00:00:00.123456789Z /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" \
             oci "$1" "$2" "{\"Labels\": {\"name\": \"$2\"}}" >/dev/null
 }
 exports() {
@@ -64,10 +64,16 @@ warns 'db: it was exported without its layer'
 expect 0 env SAVE=first "$seedbed" run s.yaml --out run
 printed '\| third$'
 
-rm -r cache
+# The wait for an image is longer than --for, and does not count. A slow machine
+# needs more time for the runs themselves.
 echo '{duration: 1 ms, nodes: {count: 1, image: db, command: [sleep, "9"]}}' >plain.yaml
-expect 0 env SAVE=slow INSPECT=slow "$seedbed" sweep plain.yaml --for 3s --repeat 2 --jobs 1
-says '2 passed'
+for limit in 3 12 48; do
+    rm -r cache
+    env SLOW=$limit "$seedbed" sweep plain.yaml --for ${limit}s --repeat 2 --jobs 1 --restart \
+        >stdout 2>stderr || [ $? = 2 ] || fail "$(cat stderr)"
+    ! grep -q '^PASS .* 2 passed' stdout || break
+done
+says '^PASS .* 2 passed'
 warns '^waiting for docker to answer$'
 warns '^exporting db: 0 MB$'
 

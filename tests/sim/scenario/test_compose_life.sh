@@ -104,7 +104,7 @@ expect 0 "$seedbed" sweep s.yaml --seeds 1..3 --jobs 1 --out all --set shared_st
 { echo '-----BEGIN CERTIFICATE-----'; printf '0\036\027\015260201174906Z' | base64; } >260201.crt
 for time in 1772732946 4000000000; do # 2026-03-05 and 2096
     echo "c 755 0 bin/sleep $busybox" |
-        FILE_TIME=$time python3 "$srcdir/tests/sim/linux/make_image.py" oci box at:$time '{}' >/dev/null
+        FILE_TIME=$time /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci box at:$time '{}' >/dev/null
 done
 dated() {
     project '' 'busybox date +%F' '' "b: {image: 'at:$2', command: sleep 99, ${3:-}}"

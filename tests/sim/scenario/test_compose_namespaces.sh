@@ -104,7 +104,7 @@ done
 
 # A new container has only the mounts of the old one, also after a power loss.
 for version in 1 2; do
-    python3 "$srcdir/tests/sim/linux/make_image.py" oci box "api:$version" '{"Volumes": {"/own": {}}}' >/dev/null <<END
+    /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci box "api:$version" '{"Volumes": {"/own": {}}}' >/dev/null <<END
 c 755 0 bin/busybox $busybox
 l 777 0 bin/sh busybox
 l 777 0 link data

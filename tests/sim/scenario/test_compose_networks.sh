@@ -223,7 +223,7 @@ done
 available_busybox || exit 77
 export XDG_CACHE_HOME="$folder/cache" SEEDBED_IMAGES="$folder/images"
 for version in 1 2; do
-    python3 "$srcdir/tests/sim/linux/make_image.py" oci images "api:$version" '{"Cmd": ["/start"]}' >/dev/null <<END
+    /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci images "api:$version" '{"Cmd": ["/start"]}' >/dev/null <<END
 c 755 0 bin/busybox $busybox
 l 777 0 bin/sh busybox
 d 755 0 data

@@ -71,7 +71,7 @@ advises '' 'COPY . .' '' --out api/one
 # An image that is older than a source is named.
 mkdir -p "$folder/aged/src" && cd "$folder/aged"
 echo "c 755 0 bin/sleep $busybox" | CREATED=2021-01-01T00:00:00Z \
-    python3 "$srcdir/tests/sim/linux/make_image.py" oci ../aged-image aged:1 '{}' >/dev/null
+    /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci ../aged-image aged:1 '{}' >/dev/null
 echo 'services: {api: {build: ., image: "aged:1", expose: [1], command: /bin/sleep 999}}' >compose.yaml
 printf 'FROM scratch\nCOPY src /app\n' >Dockerfile
 echo src/notes >.dockerignore
@@ -97,7 +97,7 @@ says "$old"
 
 # An object of an image is older than a mounted source, unless that is the same.
 printf '%s\n' "c 755 0 bin/test $busybox" "c 755 0 bin/sleep $busybox" 'f 644 0 app/main.c old' 'f 644 0 main.o old' |
-    FILE_TIME=$(date -ud 'yesterday 12:00' +%s) python3 "$srcdir/tests/sim/linux/make_image.py" oci ../aged-image made:1 '{}' >/dev/null
+    FILE_TIME=$(date -ud 'yesterday 12:00' +%s) /usr/bin/python3 -S "$srcdir/tests/sim/linux/make_image.py" oci ../aged-image made:1 '{}' >/dev/null
 rm src/notes
 for case in 'old /app -nt' 'new /app -ot' 'old /other -ot'; do
     # shellcheck disable=SC2086

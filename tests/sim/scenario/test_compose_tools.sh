@@ -48,7 +48,7 @@ digest() {
     grep '^  digest' "$folder/stdout"
 }
 
-if pytest --version >/dev/null 2>&1; then
+if available pytest; then
     echo 'def test_one(): pass' >test_one.py
     digest >/dev/null
     expect 0 pytest -p no:cacheprovider # it must leave the stored copy alone

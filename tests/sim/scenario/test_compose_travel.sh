@@ -70,7 +70,7 @@ run=$(echo out/compose/sweep/failures/*)
 expect 0 "$seedbed" report out/compose/sweep
 expect 1 "$seedbed" retest "$run" --jobs 1 --junit out/retest.xml
 says_not hush
-"$seedbed" test --tests tests --jobs 1 --for 1s --junit out/test.xml >out/said || :
+"$seedbed" test --tests tests --jobs 1 --repeat 0 --junit out/test.xml >out/said || :
 nowhere 'hush|PGPASSWORD(=|: |: &quot;)postgres' out/said out/*.xml \
     out/compose/*/summary.json out/compose/*/report.html "$run/report.html"
 for page in out/compose/sweep out/compose/test "$run"; do

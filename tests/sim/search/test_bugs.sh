@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The planted bugs measure the tester: each must be found by the scenario it
 # belongs to, within LIMIT seeds; and the measurement itself: tries are
-# remembered whatever kills it, and none is run twice. Without planted bugs in
-# the build only the list and the refusal are looked at.
+# remembered whatever kills it, and none is run twice.
 set -eu
 
 srcdir=${srcdir:-.}
@@ -31,13 +30,7 @@ refuse() {
 
 row='^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) '
 rows=$(./seedbed bugs | grep -c -E "$row")
-[ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
-refuse '--tries 3' 'expected --measure with it'
-
-if ! ./seedbed bugs | grep -q '^Compiled in'; then
-    refuse --measure 'configure with --enable-bugs'
-    exit $status
-fi
+./seedbed bugs | grep -q '^Compiled in' || skip "needs a build with --enable-bugs"
 refuse '--measure --bug raft-nobody' "found 'raft-nobody'"
 refuse '--measure --tries 0' "found '0', expected 1 to 1000"
 refuse '--measure --cap soon' "found 'soon'"

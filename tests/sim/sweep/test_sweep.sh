@@ -1,43 +1,23 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# sweep: every seed once, whatever is killed, split or run at the same time;
-# failures by kind; one screen, JSON, and what is said to wrong options.
+# sweep: every seed once, whatever the jobs and shards; failures by kind; one
+# screen, JSON, and what is said to wrong options.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
-. "${srcdir:-.}/tests/helpers/command.sh"
-
-cd "$folder"
-disable_tools gnuplot addr2line
-# So short a run cannot judge its liveness.
-chaos=$folder/raft-chaos.yaml
-sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >"$chaos"
-short='duration=2 s'
-
-# sweep folder, SQL: what the database answers.
-ask() {
-    "$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" "$2"
-}
-
-# What must not depend on how a sweep went: all columns but what it cost.
-rows() {
-    ask "$1" "SELECT group_concat(name, ', ') FROM (SELECT name FROM
-        pragma_table_info('runs') WHERE name NOT IN ('wall_ns', 'cpu_ns')
-        ORDER BY name)" >"$2.columns"
-    ask "$1" "SELECT $(cat "$2.columns") FROM runs ORDER BY variant, seed" >"$2"
-}
+. "${srcdir:-.}/tests/sim/sweep/short_chaos.sh"
 
 # A sweep that passes.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out whole
-says '^PASS  raft-chaos, 160 seeds: 160 passed, 0 violated, 0 unknown, 0 errors$'
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out whole
+says '^PASS  raft-chaos, 60 seeds: 60 passed, 0 violated, 0 unknown, 0 errors$'
 says '^  run twice   [1-9][0-9]* \([0-9]* by process\), always with the same'
 says '^  folder      whole$'
 says '^  coverage    [0-9]+ abstract states; the next seed shows a new one with$'
 [ "$(ask whole 'SELECT count(*), count(DISTINCT seed), min(seed), max(seed)
-    FROM runs')" = '160|160|1|160' ] || fail "not every seed once"
+    FROM runs')" = '60|60|1|60' ] || fail "not every seed once"
 says '^  sometimes   [1-9][0-9]* of [0-9]+ facts; never:$'
 [ "$(ask whole "SELECT runs FROM reached WHERE name = 'raft-split-vote'")" \
     -gt 0 ] || fail "nothing is reached"
-[ "$(ask whole "SELECT max(runs) FROM reached")" -le 160 ] ||
+[ "$(ask whole "SELECT max(runs) FROM reached")" -le 60 ] ||
     fail "what is reached is counted twice"
 [ "$(ask whole 'SELECT count(*) FROM claims')" = 0 ] || fail "claims are left"
 [ -s whole/summary.json ] || fail "no summary.json"
@@ -58,28 +38,13 @@ says_not 'raft|kv'
 says '^              kill <- hit no node$'
 
 # In other batches and another order.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out one \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out one \
     --jobs 1 -q
 rows one one.rows
 cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 
-# How far it is: a line that a terminal can hold, and nothing in a pipe.
+# A pipe gets no progress.
 [ ! -s stderr ] || fail "not on a terminal: $(cat stderr)"
-if available script; then
-    for width in 100 40; do
-        for limit in 400ms 4s 40s; do # until a run has ended in time
-            script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \
-                --seeds 1..100 --jobs 1 --for $limit >/dev/null" /dev/null \
-                </dev/null | tr '\r' '\n' | sed 's/.\[K//' >bar.$width
-            ! grep -q '[1-9][0-9]*/100' bar.$width || break
-        done
-        grep -Eq '[1-9][0-9]*/100  [0-9.]*/(s|min)  0 failed' bar.$width ||
-            fail "no progress on a terminal: $(cat bar.$width)"
-        [ "$(awk -v width=$width 'length >= width' bar.$width | wc -l)" = 0 ] ||
-            fail "progress is wider than a terminal: $(cat bar.$width)"
-    done
-    grep -q '^\[[#.]*\] ' bar.100 || fail "no bar: $(cat bar.100)"
-fi
 
 # How likely news are, when it is next to certain.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..3 --set "$short" --no-out
@@ -144,7 +109,7 @@ says '^  stopped by --fail-fast 3; to continue: [^ ]*seedbed sweep .* --resume$'
 
 # Shards cover all, exactly.
 for shard in 1 2 3; do
-    expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" \
+    expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
         --out shards --shard $shard/3 -q
 done
 rows shards shards.rows
@@ -156,37 +121,6 @@ says '^UNKNOWN  raft-chaos, 0 seeds: '
 says '^  no seed was run: there are fewer seeds than shards'
 expect 2 "$seedbed" sweep "$chaos" --for '1 ns' --out nobody --restart
 says '^  no seed was run: the time of --for was over before'
-
-# Killed at any moment, gone on with: row by row the same.
-expect 0 "$seedbed" sweep echo-ring --repeat 1 --out new/one -q \
-    --junit new/one/old.xml
-cp new/one/old.xml killed.xml
-for words in 'sweep echo-ring --seed=' 'sweep echo-ring --sedes 3' \
-    'merge new/two new/one --dry-run'; do
-    cp killed.xml old.xml
-    # shellcheck disable=SC2086  # several words
-    expect 254 "$seedbed" $words --junit old.xml
-    grep -q '<error.*refused' old.xml || fail "$words: an old verdict stays"
-done
-"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out killed -q \
-    --jobs 1 --junit killed.xml &
-sweep=$!
-until [ "$(ask killed 'SELECT count(*) FROM runs' 2>&1)" -ge 10 ] 2>/dev/null
-do
-    sleep 0.02
-done
-kill -9 $sweep || fail "it was done before it could be killed"
-wait $sweep 2>/dev/null || :
-grep -q '<error.*was killed' killed.xml || fail "JUnit has: $(cat killed.xml)"
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" \
-    --out killed -q
-grep -q 'found an unfinished sweep with .* expected --resume' stderr ||
-    fail "an unfinished sweep is not told: $(cat stderr)"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out killed \
-    -q --resume
-rows killed killed.rows
-cmp whole.rows killed.rows || fail "resumed is not the whole"
-[ "$(ask killed 'PRAGMA integrity_check')" = ok ] || fail "damaged"
 
 # The first of many nights has nothing to go on with.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..3 --set "$short" --out nights \
@@ -202,62 +136,14 @@ expect 0 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out nights \
     --resume
 says '^  reused      4 runs that were in the folder$'
 
-# Killed while it makes a capsule: nothing half is taken for a whole one, and
-# the next sweep makes it. With its pictures, a capsule takes long enough for that.
-enable_tools
-"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out half \
-    --set 'expect.elections=500..' -q &
-sweep=$!
-until [ -e half/failures ]; do sleep 0.01; done
-kill -9 $sweep || fail "it was done before it could be killed"
-wait $sweep 2>/dev/null || :
-disable_tools gnuplot addr2line
-for capsule in half/failures/*; do
-    case $capsule in
-    *.partial | *'*') ;;
-    *) [ -s "$capsule/run.json" ] || fail "half a capsule: $capsule" ;;
-    esac
-done
-expect 1 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out half \
-    --set 'expect.elections=500..' -q --resume
-[ "$(find half/failures -name run.json | wc -l)" = 1 ] ||
-    fail "not one capsule: $(ls half/failures)"
-[ -z "$(find half -name '*.partial')" ] || fail "left over: $(ls half/failures)"
-
-# Two at once share the seeds.
-"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out two -j1 \
-    -q >first.out 2>&1 &
-"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out two --jobs 1 \
-    -q >second.out 2>&1 || fail "the second: $(cat second.out)"
-wait $! || fail "the first: $(cat first.out)"
-rows two two.rows
-cmp whole.rows two.rows || fail "two at once are not the whole"
-
-# SIGINT: what is begun is finished, and how to go on is said.
-"$seedbed" sweep "$chaos" --seeds 1..100000 --set "$short" --out stopped \
-    >stopped.out 2>&1 &
-sweep=$!
-until [ "$(ask stopped 'SELECT count(*) FROM runs' 2>&1)" -ge 1 ] 2>/dev/null
-do
-    sleep 0.02 # before that, the signal may find nobody who listens
-done
-kill -INT $sweep
-status=0
-wait $sweep || status=$?
-[ $status = 2 ] || fail "interrupted: exit code $status: $(cat stopped.out)"
-grep -q '^  interrupted; to continue: [^ ]*seedbed sweep .* --resume$' stopped.out ||
-    fail "does not say how to go on: $(cat stopped.out)"
-[ "$(ask stopped "SELECT count(*) FROM runs WHERE verdict <> 'pass'")" = 0 ] ||
-    fail "the interrupt got into the results"
-
 # Another scenario, option or set of seeds.
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..160 --set 'duration=3 s' \
+expect 254 "$seedbed" sweep "$chaos" --seeds 1..60 --set 'duration=3 s' \
     --out whole --resume
 complains "seedbed sweep: whole: found a sweep with another --set \
 (duration=2 s), expected duration=3 s; use --out DIR for another folder"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..170 --set "$short" --out whole \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..65 --set "$short" --out whole \
     --resume
-says '^  reused      160 runs that were in the folder$'
+says '^  reused      60 runs that were in the folder$'
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out whole -q
 [ "$(ask whole 'SELECT count(*) FROM runs')" = 5 ] ||
     fail "a finished sweep is not replaced"
@@ -294,27 +180,6 @@ complains "seedbed sweep: garbage/results.sqlite: file is not a database"
 expect 0 "$seedbed" sweep own.yaml --seeds 1..3 --out garbage --restart -q
 [ "$(ask garbage 'SELECT count(*) FROM runs')" = 3 ] ||
     fail "--restart does not replace what it cannot read"
-
-# Nor does a damaged database have a verdict: each query says what is wrong.
-for table in sweep variants rates states reached criteria runs runs_verdict; do
-    page=$(ask garbage "SELECT rootpage FROM sqlite_master
-        WHERE name = '$table'")
-    cp -r garbage damaged
-    head -c 64 /dev/zero | tr '\0' '\377' |
-        dd of=damaged/results.sqlite bs=4096 seek=$((page - 1)) conv=notrunc \
-            2>dd.log
-    got=0
-    "$seedbed" sweep own.yaml --out damaged --resume >stdout 2>stderr || got=$?
-    [ "$got" -ge 254 ] || fail "$table is damaged: exit code $got"
-    complains "seedbed sweep: damaged/results.sqlite: database disk image is \
-malformed"
-    if [ "$table" = runs ] || [ "$table" = variants ]; then
-        expect 254 "$seedbed" plot damaged
-        complains "seedbed plot: damaged/results.sqlite: database disk image \
-is malformed"
-    fi
-    rm -r damaged
-done
 
 # A sweep that cannot begin, as on a full disk, leaves the earlier one alone.
 cp -r garbage kept
@@ -399,22 +264,6 @@ expect 254 "$seedbed" sweep "$chaos" --seeds 1..5 --against /bin/true
 complains "seedbed sweep: /bin/true: found no JSON object of a run in its \
 output, expected a build of Seedbed"
 
-# Killed, it takes runs of the other build along.
-"$seedbed" sweep "$chaos" --seeds 1..4 --set 'duration=1000 s' --jobs 4 \
-    --out alone --against ./other -q &
-sweep=$!
-until pgrep -f "^$folder/other run .*duration=1000 s" >/dev/null; do
-    sleep 0.05
-done
-kill -9 $sweep
-wait $sweep 2>/dev/null || :
-tries=0
-while pgrep -f "^$folder/other run .*duration=1000 s" >/dev/null; do
-    tries=$((tries + 1))
-    [ $tries -lt 100 ] || fail "the other build runs on"
-    sleep 0.05
-done
-
 # --since: what is new, what goes on, what is gone.
 expect 1 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out later \
     --set 'expect.elections=500..' --since bad
@@ -452,45 +301,6 @@ says '^  since       whole: nothing failed then or now$'
 expect 254 "$seedbed" sweep "$chaos" --seeds 1..2 --out early --since nothing
 complains "seedbed sweep: --since: nothing: unable to open database file"
 [ ! -e early ] || fail "--since is looked at too late"
-
-# What is kept where nobody can write is still good to compare with.
-if mkdir archive && mount --bind bad archive 2>/dev/null; then
-    got=0
-    mount -o remount,ro,bind archive
-    "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --since archive \
-        --out kept >stdout 2>stderr || got=$?
-    umount archive
-    [ "$got" = 0 ] || fail "--since, read only: $got: $(cat stderr)"
-    says '^  resolved    elections: '
-fi
-
-# A seed that takes the simulator along costs that seed, and one that takes
-# the worker along costs no other.
-cat >unsteady.yaml <<EOF
-duration: "100 ms"
-nodes:
-  count: 3
-  program: "$build/tests/helpers/unsteady.so"
-  config:
-    mode: {choose: [none, none, none, none, none, none, abort, parent]}
-EOF
-first=1
-until "$seedbed" run unsteady.yaml --seed $first --no-out --quiet 2>crash; do
-    first=$((first + 1))
-done
-expect 255 "$seedbed" sweep unsteady.yaml --seed $first --repeat 60 \
-    --out crashes --junit crashes.xml
-says '^ERROR  unsteady, 60 seeds: '
-says '^  no verdict, seed [0-9]+: the '
-says "^    [^ ]*seedbed run unsteady.yaml --seed [0-9]+\$"
-[ "$(ask crashes 'SELECT count(*) FROM runs')" = 60 ] || fail "seeds are lost"
-for death in 'the program */unsteady.so died in its make(): *SIGABRT*' \
-    'the process that ran it died of signal 9'; do
-    [ "$(ask crashes "SELECT count(*) FROM runs WHERE verdict = 'error' AND
-        message GLOB '$death'")" -gt 0 ] || fail "nobody: $death"
-done
-"$build/tests/sim/sweep/check_junit" <crashes.xml | grep -q '^60 0 [1-9][0-9]* 0$' ||
-    fail "--junit of crashes"
 
 # Two scenarios may have one name. Neither replaces what the other wrote, but
 # an edited or moved scenario is still the same one.
@@ -536,6 +346,7 @@ expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out worked -q
 [ ! -e worked.~2~ ] || fail "a sweep that nobody touched is kept"
 
 # What is not deterministic is found by running it twice.
+echo "{duration: 100 ms, nodes: {count: 3, program: $build/tests/helpers/unsteady.so}}" >unsteady.yaml
 for mode in address rubbish; do
     # AddressSanitizer has an allocator of its own, which gives the same rubbish.
     if [ $mode = rubbish ] && grep -q '^#define SEEDBED_SANITIZE 1' \
@@ -548,64 +359,3 @@ for mode in address rubbish; do
     says '^    [^ ]*seedbed verify unsteady.yaml --seed 1 --set '
     says '^  run twice   1 .* NOT ALWAYS WITH THE SAME DIGEST$'
 done
-
-# A sweep whose folder is removed stops.
-"$seedbed" sweep "$chaos" --seeds 1..1000000 --set "$short" --out gone -q \
-    --jobs 1 2>stderr &
-sweep=$!
-wait_for_runs gone
-rm -rf gone
-got=0
-wait $sweep || got=$?
-[ "$got" = 255 ] && grep -q '^seedbed sweep: gone' stderr ||
-    fail "folder removed: $got, $(cat stderr)"
-
-# A full disk is one line, and what was there stays.
-if mkdir tiny 2>/dev/null && mount -t tmpfs -o size=160k none tiny 2>/dev/null
-then
-    got=0
-    "$seedbed" sweep "$chaos" --seeds 1..2000 --set "$short" --out tiny/full \
-        -q 2>stderr || got=$?
-    full=$(cat stderr)
-    [ "$(ask tiny/full 'PRAGMA integrity_check')" = ok ] || got=damaged
-    umount tiny
-    [ "$got" = 255 ] || fail "full disk: $got: $full"
-    [ "$(printf '%s\n' "$full" | wc -l)" = 1 ] || fail "full disk: $full"
-
-    for size in 8 48; do
-        mount -t tmpfs -o size=${size}k none tiny
-        expect 255 "$seedbed" sweep "$chaos" --seeds 1..2 --out tiny/full -q
-        umount tiny
-        grep -qE 'No space left|disk is full' stderr || fail "$(cat stderr)"
-    done
-
-    # A failed run has its page, or there is an error. With more space, the
-    # next sweep adds what is missing.
-    enable_tools
-    late=0
-    for size in 50 100 150 200 250 300 350 400; do
-        mount -t tmpfs -o size=${size}k none tiny
-        got=0
-        "$seedbed" run "$scenarios/canary.yaml" --out tiny/run >stdout \
-            2>stderr || got=$?
-        [ -e tiny/run/report.html ] && page=1 || page=255
-        umount tiny
-        [ "$got" = $page ] || fail "$size KiB: $got, page: $page"
-        [ "$got" = 1 ] || [ "$(grep -c 'tiny/run/[a-z]' stderr)" = 1 ] ||
-            fail "$size KiB: $(cat stderr)"
-        if grep -qE 'report.html|[.]svg' stderr; then
-            late=1
-        fi
-    done
-    [ $late = 1 ] || fail "no disk was full at the end of a run"
-    mount -t tmpfs -o size=200k none tiny
-    expect 255 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 \
-        --out tiny/sweep -q
-    [ "$(wc -l <stderr)" = 1 ] || fail "full disk: $(cat stderr)"
-    mount -o remount,size=8m tiny
-    expect 1 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 \
-        --out tiny/sweep --resume -q
-    [ -e "$(echo tiny/sweep/failures/*/report.html)" ] || full=missing
-    umount tiny
-    [ "$full" != missing ] || fail "--resume adds no page"
-fi

@@ -9,6 +9,7 @@ UNIT_TESTS += %D%/test_trace
 UNIT_TESTS += %D%/test_trace_binary
 SHELL_TESTS += %D%/test_golden_trace.sh
 SHELL_TESTS += %D%/test_viewers.sh
+EXTRA_DIST += %D%/lossy_runs.sh
 
 EXTRA_DIST += %D%/perfetto.proto %D%/check_perfetto.awk %D%/check_shiviz.awk
 EXTRA_DIST += tests/golden/trace-echo-ring.txt tests/golden/trace-raft-election.txt

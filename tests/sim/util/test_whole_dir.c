@@ -328,7 +328,8 @@ START_TEST(killed_at_any_moment)
     unsigned leftovers = 0;
     unsigned there = 0;
 
-    for (unsigned i = 0; i < 150; i++) {
+    /* A slow machine needs longer until a child is in the middle, or done. */
+    for (unsigned i = 0; i < 150 || leftovers == 0 || there == 0; i++) {
         pid_t child = fork();
         int status;
         g_autofree char *names = NULL;
@@ -339,7 +340,7 @@ START_TEST(killed_at_any_moment)
             replace_for_ever(path);
         }
         ck_assert_int_ge(child, 0);
-        g_usleep((gulong)stream_below(&stream, 8000));
+        g_usleep((gulong)stream_below(&stream, MAX(i, 150) * 50));
         kill(child, SIGKILL);
         ck_assert_int_eq(waitpid(child, &status, 0), child);
         ck_assert_msg(WIFSIGNALED(status), "child: %d", status);
@@ -362,9 +363,6 @@ START_TEST(killed_at_any_moment)
 
         ck_assert_ptr_null(strstr(names, "-0.partial"));
     }
-    /* Some died in the middle; how many is up to the machine. */
-    ck_assert_uint_gt(leftovers, 0);
-    ck_assert_uint_gt(there, 0);
 }
 END_TEST
 

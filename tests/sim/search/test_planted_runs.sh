@@ -1,0 +1,61 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# What run, sweep and shrink make of planted bugs.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+"$seedbed" bugs | grep -q '^Compiled in' || skip "needs a build with --enable-bugs"
+cd "$folder"
+disable_tools gnuplot addr2line
+
+# A planted bug in a protocol that does not run tests nothing.
+printf 'duration: 1 s\nnodes: {program: swim}\n' >other.yaml
+expect 0 "$seedbed" run other.yaml --no-out --bug cluster-wall-clock
+says 'cluster-wall-clock has no effect: the program swim does not run cluster'
+expect 0 "$seedbed" sweep other.yaml --no-out --bug cluster-wall-clock \
+    --seeds 1..2 --jobs 1 --vary nodes.program=swim,cluster
+says 'no effect: the program swim'
+says_not 'no effect: the program cluster'
+
+# The bug is still on in a shrunk run.
+expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 1 \
+    --bug raft-vote-not-durable --out bug --quiet
+expect 0 "$seedbed" shrink bug --json
+json after.faults=0
+expect 1 "$seedbed" replay bug/shrunk
+says '^the same: VIOLATED'
+# One that is known when the run is over only: its end stays where it is.
+expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 4 \
+    --bug kv-unknown-is-no --out late --quiet
+expect 0 "$seedbed" shrink late --json
+json check='"linearizability"' after.faults=1
+
+# Only the history shows a stale read.
+scenario=$scenarios/raft-chaos.yaml
+for bug in kv-read-local kv-read-unconfirmed; do
+    seed=1
+    while "$seedbed" run "$scenario" --seed "$seed" --bug "$bug" --quiet \
+        --out run >said 2>&1; do
+        seed=$((seed + 1))
+        [ "$seed" -le 300 ] || fail "$bug was not found"
+    done
+    echo "$bug: seed $seed"
+    sed -n 's/^ *"check" : "\(.*\)",*/\1/p' run/run.json | sort -u \
+        >checks
+    [ "$(cat checks)" = linearizability ] ||
+        fail "$bug was found by $(cat checks)"
+    [ -s run/linearizability.svg ] || fail "$bug: no picture"
+    grep -q 'cannot be ordered' run/linearizability.txt ||
+        fail "$bug: no words"
+    grep -q '^  the state before the last return could be: ' \
+        run/linearizability.txt || fail "$bug: no states"
+    # The last events are those before the failure, not before the end.
+    at=$(sed -n 's/^ *"message" : .* at \([0-9.]*\) s; .*/\1/p' \
+        run/run.json | head -n 1)
+    tail -n 1 run/last_events.txt | grep -q "^\[ *$at\] " ||
+        fail "$bug: failed at $at, but the last event is \
+$(tail -n 1 run/last_events.txt)"
+    expect 1 "$seedbed" check run/history.jsonl
+    expect 0 "$seedbed" run "$scenario" --seed "$seed" --bug "$bug" --quiet \
+        --set expect.linearizable=false --no-out
+    expect 0 "$seedbed" run "$scenario" --seed "$seed" --quiet --no-out
+done
