@@ -6,9 +6,9 @@ UNIT_TESTS += %D%/test_placement
 SHELL_TESTS += %D%/test_crash.sh
 SHELL_TESTS += %D%/test_death_cause.sh
 SHELL_TESTS += %D%/test_old_node.sh
-SHELL_TESTS += %D%/test_printed.sh
 SLOW_TESTS += %D%/test_large_input.sh
 SLOW_TESTS += %D%/test_sanitized_nodes.sh
+SLOW_TESTS += %D%/test_printed.sh
 
 %C%_test_cluster_process_SOURCES = %D%/test_cluster_process.c \
 	%D%/bad_node.c %D%/bad_node.h

@@ -58,8 +58,10 @@ has_own_core(unsigned node)
 {
     cpu_set_t set;
 
-    ck_assert_int_eq(sched_getaffinity(nodes[node].process, sizeof set, &set),
-                     0);
+    /* A ck_assert() would write to a file in each of a million calls. */
+    if (sched_getaffinity(nodes[node].process, sizeof set, &set) != 0) {
+        ck_abort_msg("node %u has no affinity", node);
+    }
     return CPU_COUNT(&set) == 1 && CPU_ISSET((size_t)cores[1], &set);
 }
 

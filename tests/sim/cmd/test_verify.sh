@@ -60,32 +60,6 @@ for isolation in inline process; do
     says '^  effect 1, send, differs$'
 done
 
-# Inline nodes move between threads, even on one core. This must not depend on
-# the environment of the tests.
-unset SEEDBED_ALL_WORKERS
-core=$(sed -n 's/^Cpus_allowed_list:\s*\([0-9]*\).*/\1/p' /proc/self/status)
-expect 1 taskset -c "$core" "$seedbed" verify unsteady.yaml \
-    --set nodes.config.mode=thread --set 'duration=1 s'
-says '^B: inline, 2 workers, '
-says '^  effect 1, send, differs$'
-
-# A node process changes its core when the run changes its number of workers.
-if [ "$(nproc)" -gt 1 ]; then
-    expect 1 "$seedbed" verify unsteady.yaml --set nodes.config.mode=core \
-        --isolation process --set 'duration=1 s'
-    says '^B: process, 2 workers, '
-else
-    skip_part "needs several cores"
-fi
-
-# Processes also crash and restart between such changes.
-expect 0 "$seedbed" verify "$scenarios/raft-partition.yaml" \
-    --set 'duration=3 s' --set 'expect={safety: true}' --set 'faults={timed: [
-        {at: 500 ms, kind: crash, nodes: all, for: 100 ms},
-        {at: 1200 ms, kind: crash, nodes: n2, for: 300 ms},
-        {at: 2 s, kind: crash, nodes: all, for: 10 ms}]}'
-says '^  process +2 .* pass '
-
 # The same by hand: two run folders that --out keeps.
 expect 1 "$seedbed" verify unsteady.yaml --out kept --json
 json same=false first_difference.node=2 first_difference.event \

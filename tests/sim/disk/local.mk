@@ -2,4 +2,4 @@
 UNIT_TESTS += %D%/test_disk
 UNIT_TESTS += %D%/test_disk_crash
 UNIT_TESTS += %D%/test_disk_journal
-SHELL_TESTS += %D%/test_disk_faults.sh
+SLOW_TESTS += %D%/test_disk_faults.sh

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_report_event
 SHELL_TESTS += %D%/test_charts.sh
-SHELL_TESTS += %D%/test_explanation.sh
+SLOW_TESTS += %D%/test_explanation.sh
 SLOW_TESTS += %D%/test_findings_browser.sh
-SHELL_TESTS += %D%/test_plot.sh
+SLOW_TESTS += %D%/test_plot.sh
 SHELL_TESTS += %D%/test_report.sh
 SLOW_TESTS += %D%/test_report_browser.sh
-SHELL_TESTS += %D%/test_report_log.sh
+SLOW_TESTS += %D%/test_report_log.sh
 SHELL_TESTS += %D%/test_report_script.sh
-SHELL_TESTS += %D%/test_task_pictures.sh
+SLOW_TESTS += %D%/test_task_pictures.sh
 EXTRA_DIST += %D%/browse_findings.js %D%/make_findings.js
 EXTRA_DIST += %D%/browse_report.js %D%/till.yaml

@@ -7,12 +7,13 @@ EXTRA_DIST += %D%/stateful.c
 SHELL_TESTS += %D%/test_bisect.sh
 SHELL_TESTS += %D%/test_end_when.sh
 SLOW_TESTS += %D%/test_gdb.sh
-SHELL_TESTS += %D%/test_input.sh
+SLOW_TESTS += %D%/test_input.sh
 SHELL_TESTS += %D%/test_members_judged.sh
-SHELL_TESTS += %D%/test_rebuild.sh
+SLOW_TESTS += %D%/test_rebuild.sh
 SHELL_TESTS += %D%/test_replay.sh
 SLOW_TESTS += %D%/test_replay_all.sh
-SHELL_TESTS += %D%/test_stored_code.sh
+SLOW_TESTS += %D%/test_snapshots_long.sh
+SLOW_TESTS += %D%/test_stored_code.sh
 SHELL_TESTS += %D%/test_summary.sh
 SHELL_TESTS += %D%/test_unproved.sh
 

@@ -215,8 +215,9 @@ START_TEST(mutations_branch)
 }
 END_TEST
 
+/* With an argument, runs the long cases instead of the others. */
 int
-main(void)
+main(int count, char **arguments G_GNUC_UNUSED)
 {
     Suite *suite = suite_create("snapshots");
     TCase *tests = tcase_create("snapshots");
@@ -238,12 +239,16 @@ main(void)
                             source, NULL},
                  NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, NULL, NULL, &status,
                  NULL);
-    tcase_add_loop_test(tests, plans_branch_at_any_moment, 1,
-                        g_getenv("TEST_FULL") != NULL ? 40 : 3);
-    tcase_add_loop_test(tests, seeds_share_a_start, 0, G_N_ELEMENTS(shared));
-    tcase_add_test(tests, a_truncation_spoils_the_snapshot);
-    tcase_add_loop_test(tests, a_snapshot_follows_the_stops, 0, 2);
-    tcase_add_test(tests, mutations_branch);
+    if (count > 1) {
+        tcase_add_loop_test(tests, plans_branch_at_any_moment, 1,
+                            g_getenv("TEST_FULL") != NULL ? 40 : 3);
+        tcase_add_loop_test(tests, a_snapshot_follows_the_stops, 0, 2);
+    } else {
+        tcase_add_loop_test(tests, seeds_share_a_start, 0,
+                            G_N_ELEMENTS(shared));
+        tcase_add_test(tests, a_truncation_spoils_the_snapshot);
+        tcase_add_test(tests, mutations_branch);
+    }
     suite_add_tcase(suite, tests);
     srunner_run_all(runner, CK_ENV);
     status |= srunner_ntests_failed(runner);

@@ -16,31 +16,33 @@ expect 0 "$seedbed" sweep other.yaml --no-out --bug cluster-wall-clock \
 says 'no effect: the program swim'
 says_not 'no effect: the program cluster'
 
+# scenario, bug: makes the folder `run` of the first $seed that fails.
+find_bug() {
+    seed=1
+    while "$seedbed" run "$1" --seed $seed --bug "$2" --quiet --out run >said 2>&1; do
+        seed=$((seed + 1))
+        [ $seed -le 300 ] || fail "$2 was not found"
+    done
+}
+
 # The bug is still on in a shrunk run.
-expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 1 \
-    --bug raft-vote-not-durable --out bug --quiet
+find_bug "$srcdir/tests/seeds/chaos-1.yaml" raft-vote-not-durable
+mv run bug
 expect 0 "$seedbed" shrink bug --json
 json after.faults=0
 expect 1 "$seedbed" replay bug/shrunk
 says '^the same: VIOLATED'
 # One that is known when the run is over only: its end stays where it is.
-expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 4 \
-    --bug kv-unknown-is-no --out late --quiet
+find_bug "$srcdir/tests/seeds/chaos-1.yaml" kv-unknown-is-no
+mv run late
 expect 0 "$seedbed" shrink late --json
 json check='"linearizability"' after.faults=1
 
 # Only the history shows a stale read.
 scenario=$scenarios/raft-chaos.yaml
 for bug in kv-read-local kv-read-unconfirmed; do
-    seed=1
-    while "$seedbed" run "$scenario" --seed "$seed" --bug "$bug" --quiet \
-        --out run >said 2>&1; do
-        seed=$((seed + 1))
-        [ "$seed" -le 300 ] || fail "$bug was not found"
-    done
-    echo "$bug: seed $seed"
-    sed -n 's/^ *"check" : "\(.*\)",*/\1/p' run/run.json | sort -u \
-        >checks
+    find_bug "$scenario" $bug
+    sed -n 's/^ *"check" : "\(.*\)",*/\1/p' run/run.json | sort -u >checks
     [ "$(cat checks)" = linearizability ] ||
         fail "$bug was found by $(cat checks)"
     [ -s run/linearizability.svg ] || fail "$bug: no picture"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# why names the fault that is to blame and the moment, whatever the number of
-# jobs. Each mistake gets one line.
+# why names the fault that is to blame and the moment. Each mistake gets one line.
 set -eu
 . "${srcdir:-.}/tests/sim/search/why.sh"
 
@@ -20,22 +19,8 @@ says '^VIOLATED  cut, seed 3$'
 [ ! -e cut/why/why.svg ] || fail "--no-pictures draws"
 head -1 cut/why/why.csv | grep -q '^at_ns,futures,alike,other,low,high$' ||
     fail "why.csv has another heading"
-expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --jobs 3 \
-    --out other --json
-json scenario='"cut"' seed='"3"' became_likely=null from_zero=false \
-    out='"other"' failed_at_ns=4000000000
-for file in why.csv faults.csv; do
-    cmp -s cut/why/$file other/$file || fail "other jobs, another $file"
-done
 
-# With enough time, --for gives the same numbers.
-expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --for 1h \
-    --out other --json
-json out_of_time=false
-for file in why.csv faults.csv; do
-    cmp -s cut/why/$file other/$file || fail "--for, another $file"
-done
-# With none, it claims nothing.
+# Without time, it claims nothing.
 expect 0 "$seedbed" why cut --for 1ns --out other
 says '^  3 faults: not judged, as too few futures'
 says '^  It is not known when the failure became likely$'

@@ -5,6 +5,24 @@
 set -eu
 . "${srcdir:-.}/tests/sim/search/why.sh"
 
+# The number of jobs changes nothing.
+expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --jobs 1
+expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --jobs 3 \
+    --out other --json
+json scenario='"cut"' seed='"3"' became_likely=null from_zero=false \
+    out='"other"' failed_at_ns=4000000000
+for file in why.csv faults.csv; do
+    cmp -s cut/why/$file other/$file || fail "other jobs, another $file"
+done
+
+# With enough time, --for gives the same numbers.
+expect 0 "$seedbed" why cut --futures 12 --points 5 --no-pictures --for 1h \
+    --out other --json
+json out_of_time=false
+for file in why.csv faults.csv; do
+    cmp -s cut/why/$file other/$file || fail "--for, another $file"
+done
+
 # A failure that half of all futures have: a bound that is the median of what
 # nine seeds get done.
 cat >half.yaml <<'EOF'

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# sweep: every seed once, whatever the jobs and shards; failures by kind; one
+# sweep: every seed once, whatever the number of jobs; failures by kind; one
 # screen, JSON, and what is said to wrong options.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
@@ -106,14 +106,6 @@ expect 1 "$seedbed" sweep "$chaos" --seeds 1..1000 --set "$short" \
 says '^  stopped by --fail-fast 3; to continue: [^ ]*seedbed sweep .* --resume$'
 [ "$(ask fast 'SELECT count(*) FROM runs')" -lt 500 ] ||
     fail "--fail-fast went on"
-
-# Shards cover all, exactly.
-for shard in 1 2 3; do
-    expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
-        --out shards --shard $shard/3 -q
-done
-rows shards shards.rows
-cmp whole.rows shards.rows || fail "shards are not the whole"
 
 # Nothing that was run is nothing that passed.
 expect 2 "$seedbed" sweep "$chaos" --seeds 1..2 --shard 3/3 --out nobody

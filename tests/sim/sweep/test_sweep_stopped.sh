@@ -1,12 +1,20 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# sweep on a terminal, beside another one, and when it is killed, interrupted or
-# loses a worker or its database.
+# sweep in shards, on a terminal, beside another one, and when it is killed,
+# interrupted or loses a worker or its database.
 set -eu
 . "${srcdir:-.}/tests/sim/sweep/short_chaos.sh"
 
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out whole
 rows whole whole.rows
+
+# Shards cover all, exactly.
+for shard in 1 2 3; do
+    expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
+        --out shards --shard $shard/3 -q
+done
+rows shards shards.rows
+cmp whole.rows shards.rows || fail "shards are not the whole"
 
 # The line of progress fits into a terminal.
 if available script; then
