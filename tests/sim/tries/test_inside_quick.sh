@@ -21,5 +21,6 @@ tries 2 'api threads hidden'
 says '^SUSPECT  *test1 fails, and not with the error'
 sed -i 's/beside(post, /post(/' inside.py
 expect 1 "$seedbed" retest out/findings/hidden-error-*
+says 'still fails as before'
 echo yes >fixed
 expect 0 "$seedbed" retest out/findings/hidden-error-*
