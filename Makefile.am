@@ -15,7 +15,8 @@ AM_CFLAGS = -std=gnu11 -ffp-contract=off -fPIC -fvisibility=hidden \
 	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
 	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(LUA_CFLAGS) $(MOVES_CFLAGS) $(LTO) \
 	$(LEVEL)
-AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(MOVES_CFLAGS) $(LTO_LINK)
+AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(SANITIZE_HOOKS) \
+	$(MOVES_CFLAGS) $(LTO_LINK)
 
 # Generated code is exempt from our warnings.
 PROTO_CFLAGS = -std=gnu11 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
@@ -75,7 +76,19 @@ LEVEL_sim = -O1 -g1
 LEVEL_cold = -O0 -g
 COLD = tests/% proto/% sim/cmd/% sim/nights/% sim/report/% sim/search/% \
 	sim/sweep/%
-LEVEL_NAME = $(if $(filter $(COLD),$@),cold,$(if $(filter nodes/%,$@),nodes,sim))
+if SANITIZE
+if !FUZZ
+# With sanitizers, clang's -O1 takes almost three times as long as -O0. So only
+# the code that handles most events gets it.
+LEVEL_cold += -g1
+COLD += %
+HOT = netmodel/% nodes/bytes.o nodes/effects.o nodes/hash.o nodes/member.o \
+	nodes/raft/% nodes/tables/% sim/checks/checks.o sim/engine/cell% \
+	sim/engine/queue/% sim/trace/digest%
+endif
+endif
+LEVEL_NAME = $(if $(filter-out $(HOT),$(filter $(COLD),$@)),cold,$(if \
+	$(filter nodes/%,$@),nodes,sim))
 LEVEL = $(LEVEL_$(LEVEL_NAME)) $(if $(TRAINING),-O3)
 OVERRIDDEN = $(filter-out file,$(origin CC) $(origin CPPFLAGS) $(origin CFLAGS))
 PRECOMPILED = $(if $(TRAINING)$(OVERRIDDEN),, \
@@ -114,6 +127,7 @@ lint: $(BUILT_SOURCES) tests/nodes/declared/node/bank.pb-c.c \
 	tests/nodes/json/sample.pb-c.c
 	@bash $(top_srcdir)/tests/style/lint.sh $(abs_top_srcdir) -std=gnu11 \
 	  -D_GNU_SOURCE -DBENCH_TRAINED=0 '-DBENCH_SOURCE_TOP=""' \
+	  '-DSANITIZER_REPORTS=""' \
 	  -I$(abs_top_srcdir) -include $(abs_top_srcdir)/nodes/cold.h \
 	  $(patsubst -I%,-isystem %,-I$(abs_top_builddir) $(GLIB_CFLAGS) \
 	  $(JSON_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS) $(LUA_CFLAGS) \

@@ -87,6 +87,7 @@ include tests/papers/local.mk
 include tests/predictions/local.mk
 include tests/released/local.mk
 include tests/reliability/local.mk
+include tests/sanitize/local.mk
 include tests/scenarios/local.mk
 include tests/scenarios/linux/local.mk
 include tests/scenarios/platform/local.mk
