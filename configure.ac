@@ -188,7 +188,7 @@ AS_IF([test -n "$missing"],
    these Debian packages are missing:
       $missing
    install them with: apt-get install$missing
-   or let ./autogen.sh check install everything that is listed in debian-packages"])
+   or let ./autogen.sh check install them"])
 AS_IF([test -n "$old"],
   [old="
    these libraries are too old (Debian 12 has newer ones):$old"])

@@ -110,13 +110,12 @@ json() {
 
 # sweep folder: waits until a running sweep has written a result.
 wait_for_runs() {
-    waits=0
-    until [ "$("$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" \
-        'SELECT count(*) > 0 FROM runs' 2>&1)" = 1 ]; do
-        waits=$((waits + 1))
-        [ $waits -le 1200 ] || fail "$1 has no runs after a minute"
-        sleep 0.05
-    done
+    wait_until sweep_has_runs "$1"
+}
+
+sweep_has_runs() {
+    [ "$("$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" \
+        'SELECT count(*) > 0 FROM runs' 2>&1)" = 1 ]
 }
 
 # sample, all: prints the first, or the second if TEST_FULL is 1.

@@ -2,7 +2,7 @@
 UNIT_TESTS += %D%/test_accepted_tries
 SHELL_TESTS += %D%/test_accepted_runs.sh %D%/test_metric_names.sh
 SHELL_TESTS += %D%/test_released.sh
-SHELL_TESTS += %D%/test_upgrade.sh
+SLOW_TESTS += %D%/test_upgrade.sh
 
 EXTRA_DIST += %D%/75ca445.tar.gz %D%/d874705e-full.tar.gz %D%/rolling_upgrade.sh
 EXTRA_DIST += %D%/6eb69f6b-test.tar.gz %D%/accepted_tries.yaml
