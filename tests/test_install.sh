@@ -16,6 +16,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 passed=0
+. "$here/helpers/skip.sh"
 
 fail() {
     echo "test_install: $*" >&2
@@ -58,12 +59,12 @@ has run/run.json
     fail "a scenario of the platform does not run"
 "$bin/seedbed" verify "$data/scenarios/echo-ring.yaml" --quiet ||
     fail "seedbed verify: exit $?"
-if command -v gnuplot >/dev/null 2>&1; then
+if available gnuplot; then
     "$bin/seedbed" plot run >/dev/null || fail "seedbed plot: exit $?"
     has run/roles.svg
 fi
 # The Wireshark profile works in any folder.
-if command -v tshark >/dev/null 2>&1; then
+if available tshark; then
     folder=$work installed_profile=$data/wireshark/seedbed
     # shellcheck source=tests/helpers/tshark.sh
     . "$here/helpers/tshark.sh"

@@ -7,10 +7,10 @@
 #
 # With LATER, it leaves out the files that this later release has unchanged.
 set -eu
-last=e4a7d062
+last=e4a7d062 before=6eb69f6b
 if [ $# = 0 ]; then
     "$0" $last
-    exec "$0" 6eb69f6b $last
+    exec "$0" $before $last
 fi
 
 # --one COMMAND FILE: prints "passed FILE" or "failed FILE", and keeps the output.

@@ -388,7 +388,8 @@ is_explained(const Race *self, const TryDifference *wrong)
                     wrong));
 }
 
-/* A release has told this race by its responses alone. */
+/* Adds to `was` the kind that the release 6eb69f6b gave this race. That release
+ * named a race by its responses alone. */
 static void
 add_older(const Race *self, TrySymptom *symptom)
 {
@@ -440,7 +441,7 @@ by_state(Race *self)
             !try_case_reads(base, base->after->retry, wrong->shown.table);
         symptom->rank = symptom->doubtful ? 35 : symptom->rank;
     }
-    /* Of twins, it has overlooked tables and columns with harmless names. */
+    /* For twins, 6eb69f6b ignored tables and columns with harmless names. */
     if (have_both_won(self) &&
         (!self->twins || base->proven || wrong->excuse ||
          try_excuses_match(TRY_EXCUSE_LOG, wrong->word) ||

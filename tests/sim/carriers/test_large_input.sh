@@ -19,5 +19,5 @@ submits() {
 submits 70000 0
 says_not 'the run covers only'
 
-# Reading them takes longer than a step may.
+# Reading them takes longer than a step may. test_crash_box.c checks that limit cheaply.
 [ "${TEST_FULL:-}" != 1 ] || submits 12000000 1

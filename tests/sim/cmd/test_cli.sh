@@ -362,11 +362,7 @@ grep -q 'expected --measure with it' stderr || fail "$(cat stderr)"
 expect 0 "$seedbed" bugs
 [ "$(grep -cE '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) ' stdout)" -ge 24 ] ||
     fail "too few planted bugs are listed"
-if grep -q 'Compiled in' stdout; then
-    expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 1 \
-        --no-out --bug raft-ack-before-sync --json
-    json 'verdict="violated"' 'bugs=["raft-ack-before-sync"]'
-else
+if ! grep -q 'Compiled in' stdout; then
     expect 254 "$seedbed" run "$steady" --bug raft-ack-before-sync
     complains "seedbed run: --bug raft-ack-before-sync: this build has no planted bugs; configure with --enable-bugs"
     expect 254 "$seedbed" bugs --measure

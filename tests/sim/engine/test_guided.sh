@@ -121,7 +121,7 @@ expect 0 "$@" --no-out
 expect 1 "$@" --guided --out gap
 seed=$(sed -n 's/.*first seed \([0-9]*\).*/\1/p' stdout)
 expect 1 "$seedbed" run gap.yaml --guided --seed "$seed" --no-out
-expect 2 "$seedbed" mutate gap.yaml --guided --seed "$seed" --repeat 1
+expect 2 "$seedbed" mutate gap.yaml --guided --seed "$seed" --repeat 1 --for 1h
 grep -q 'must pass without a mutation' stderr || fail "$(cat stderr)"
 # If the moment moves, the old plan misses it.
 sed 's/round == 500/round == 555/' gap.yaml >moved.yaml

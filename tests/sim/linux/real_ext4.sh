@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs each case of ext4_cases.txt on a fresh ext4 image, and copies the mounted
 # image at once and after 7 s. Prints the cases with the states of the copies,
-# and gives them to test_ext4.sh. Exits with 77 if it may not mount an image.
+# and gives them to the two tests of ext4. Exits with 77 if it may not mount an image.
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
 PATH=$PATH:/usr/sbin:/sbin

@@ -6,7 +6,7 @@
 set -eu
 . "${srcdir:-.}/tests/sim/linux/servers.sh"
 
-[ -e /usr/share/java/zookeeper.jar ] || exit 77
+[ -e /usr/share/java/zookeeper.jar ] || skip "needs zookeeper"
 
 fails 'no order of its operations' zookeeper --set clients.0.config.before_read=nothing
 passes 30 zookeeper

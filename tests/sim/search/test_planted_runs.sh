@@ -7,6 +7,17 @@ set -eu
 cd "$folder"
 disable_tools gnuplot addr2line
 
+expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 1 \
+    --no-out --bug raft-ack-before-sync --json
+json 'verdict="violated"' 'bugs=["raft-ack-before-sync"]'
+
+# The checks of calls judge what the gateway answers.
+expect 1 "$seedbed" run "$srcdir/tests/nodes/platform/stale_read.yaml" --bug kv-read-local --no-out
+says call-order
+expect 1 "$seedbed" sweep "$scenarios/platform/swarm.yaml" --bug kv-unknown-is-no \
+    --seeds 1..300 --fail-fast 1 --no-out
+says call-once
+
 # A planted bug in a protocol that does not run tests nothing.
 printf 'duration: 1 s\nnodes: {program: swim}\n' >other.yaml
 expect 0 "$seedbed" run other.yaml --no-out --bug cluster-wall-clock

@@ -103,7 +103,7 @@ done
 sweep 0 compose.yaml --tests tests --junit out/junit.xml
 says_not 'without faults'
 expect 1 grep '<failure' out/junit.xml
-expect 2 "$seedbed" mutate compose.yaml --tests tests --repeat 1 --only none
+expect 2 "$seedbed" mutate compose.yaml --tests tests --repeat 1 --for 1h --only none
 
 # A failure that needs its fault is not marked.
 rm seedbed-known.yaml
