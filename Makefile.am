@@ -145,10 +145,11 @@ test-programs: all
 # Some tests, without building all the others: `make test TEST=test_link`.
 TEST = $(TESTS)
 CHOSEN = $(filter $(addprefix %/,$(notdir $(TEST))),$(TESTS))
+UNKNOWN = $(filter-out $(notdir $(CHOSEN)),$(notdir $(TEST)))
 .PHONY: test
 test: all
-	@test -n "$(CHOSEN)" || { \
-	  echo "make test: found no test called $(TEST)" >&2; exit 1; }
+	@test -z "$(UNKNOWN)" || { \
+	  echo "make test: found no test called $(UNKNOWN)" >&2; exit 1; }
 	@$(MAKE) $(AM_MAKEFLAGS) $(check_DATA) \
 	  $(filter-out $(UNIT_TESTS),$(check_PROGRAMS))
 	@rm -f $(CHOSEN:=.log) $(CHOSEN:=.trs)

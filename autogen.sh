@@ -178,11 +178,10 @@ build() {
 # run_tests TARGET: builds and runs the tests, and prints the slowest.
 run_tests() {
     build build --enable-quick test-programs
-    find build -name '*.trs' -delete
     status=0
     # Many tests wait most of the time.
     make -s -C build -j "$((3 * jobs))" "$1" || status=$?
-    sh tests/helpers/slowest.sh build
+    sh tests/helpers/slowest.sh build -newer "$log"
     exit $status
 }
 

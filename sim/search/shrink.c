@@ -180,8 +180,8 @@ reproduce(Shrink *shrink, GError **error)
                                                        : "");
             return SHRINK_INTERNAL;
         }
-        trials_tell_different(shrink->folder, "it cannot be shrunk", error);
-        return SHRINK_DIFFERENT;
+        return (ShrinkStatus)trials_tell_different(
+            shrink->folder, "it cannot be shrunk", error);
     }
     shrink->duration = winner->scenario->duration;
     shrink->at_end = answer.failed_at >= winner->scenario->duration ||

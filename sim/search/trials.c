@@ -462,9 +462,10 @@ trials_folder(const char *path, const char *program, TrialsConfig *config,
 }
 
 /* If the folder or the program has changed, that is the likely reason.
- * Otherwise a node may read memory that it has not initialised, because its
- * contents differ between processes. */
-void
+ * Otherwise the run may end in an error, which a trial does not tell. Or a node
+ * may read memory that it has not initialised, because its contents differ
+ * between processes. */
+int
 trials_tell_different(const RunFolder *folder, const char *therefore,
                       GError **error)
 {
@@ -472,6 +473,8 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
     /* Linux programs get the same memory in every run. */
     bool repeats = scenario == NULL || scenario->expect.commands;
     g_autofree char *command = NULL;
+    g_autofree RunResult *result = g_new0(RunResult, 1);
+    RunOptions run;
 
     scenario_free(scenario);
     if (folder->code.unused != NULL) {
@@ -482,7 +485,7 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
                     "%s: the run does not fail as before, so %s; the program "
                     "has changed, and `%s` runs the stored copy",
                     folder->path, therefore, option->str);
-        return;
+        return 1;
     }
     if (repeats || folder->scenario_edited || folder->plan_edited ||
         folder->program != NULL || folder->host_changed ||
@@ -495,13 +498,18 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
                         ? ""
                         : " (another build made the folder)",
                     therefore, command);
-        return;
+        return 1;
+    }
+    run_folder_options(folder, &run);
+    if (run_scenario(&run, result, error) >= RUN_BAD_ARGUMENTS) {
+        return RUN_INTERNAL;
     }
     command = run_folder_command(folder, "verify", folder->plan_path);
     g_set_error(error, TRIALS_ERROR, 0,
                 "%s: the run does not fail as before, so %s; perhaps a node "
                 "reads memory that it has not initialised: `%s` would show it",
                 folder->path, therefore, command);
+    return 1;
 }
 
 void

@@ -103,9 +103,10 @@ RunFolder *trials_folder(const char *path, const char *program,
                          TrialsConfig *config, GError **error);
 /* Sets @error when the run of @folder does not fail as before. The message says
  * what is impossible now, @therefore, such as "it cannot be shrunk", and how to
- * find the reason. */
-void trials_tell_different(const RunFolder *folder, const char *therefore,
-                           GError **error);
+ * find the reason. Returns the exit code: RUN_INTERNAL if the run ends in an
+ * error, such as a lack of memory, and otherwise 1. */
+int trials_tell_different(const RunFolder *folder, const char *therefore,
+                          GError **error);
 /* Chooses inline nodes if the program allows it. Then @config->run.no_fork
  * becomes true, except for crashes: these end the process, so they need a
  * parent that repeats the run. Linux programs get snapshots, until

@@ -149,8 +149,8 @@ reproduce(Odds *odds, GError **error)
         return RUN_INTERNAL;
     }
     if (!own.answer.alike) {
-        trials_tell_different(odds->folder, "no cause can be found", error);
-        return 1;
+        return trials_tell_different(odds->folder, "no cause can be found",
+                                     error);
     }
     if (own.answer.plan_origin > own.answer.failed_at) {
         g_set_error(error, ODDS_ERROR, 0,

@@ -47,6 +47,19 @@ for isolation in inline process; do
     fi
 done
 
+# A search does not take the lack of memory for another result.
+cat >big.yaml <<'END'
+duration: 2 s
+nodes:
+  count: 1
+  script: local s = ("x"):rep(1e7) for i = 1, 16 do disk.append("f", s) sleep("1 ms") end error("late")
+END
+expect 1 "$seedbed" run big.yaml --out big
+for verb in shrink why; do
+    expect 255 limited $verb big
+    grep -q "^seedbed $verb: .*out of memory" stderr || fail "stderr: $(cat stderr)"
+done
+
 # The threads do not fit, and a run without them does.
 expect 0 env SEEDBED_ALL_WORKERS=1 prlimit --as=200000000 "$seedbed" run plain.yaml \
     --no-out --set nodes.count=64 --workers 64
