@@ -12,5 +12,5 @@ update-digests: seedbed seedbed-node
 	  $(srcdir)/%D%/test_linux.sh --update || test $$? -eq 77 ;; esac
 .PHONY: check-determinism update-digests
 
-SHELL_TESTS += %D%/test_linux.sh
-EXTRA_DIST += %D%/README.md %D%/linux
+SHELL_TESTS += %D%/test_linux.sh %D%/test_short_scenarios.sh
+EXTRA_DIST += %D%/long.txt %D%/README.md %D%/linux

@@ -7,7 +7,7 @@ SANITIZE_HOOKS = %D%/hooks.o
 BUILT_SOURCES += %D%/hooks.o
 CLEANFILES += %D%/hooks.o
 check_PROGRAMS += %D%/mistakes
-SLOW_TESTS += %D%/test_mistakes.sh %D%/test_scenarios.sh %D%/test_verbs.sh \
+SLOW_TESTS += %D%/test_mistakes.sh %D%/test_verbs.sh \
 	%D%/test_verify_share.sh
 endif
 
@@ -21,7 +21,7 @@ SANITIZER_REPORTS = $(abs_top_builddir)/%D%/reports
 	  -c -o $@ $<
 
 # The longest tests come first.
-SANITIZED_TESTS = %D%/test_scenarios.sh tests/seeds/test_seeds.sh \
+SANITIZED_TESTS = tests/golden/test_short_scenarios.sh tests/seeds/test_seeds.sh \
 	tests/sim/search/test_planted_runs.sh %D%/test_verbs.sh %D%/test_mistakes.sh \
 	tests/nodes/live/test_live_reload.sh tests/nodes/broker/tools/test_pub_sub.sh \
 	tests/nodes/broker/mycelium/test_mycelium_live.sh \

@@ -82,3 +82,13 @@ run 0
 printed_times 1 'Mem: +8192 '
 printed_times 1 'Mem: +64 '
 expect 0 "$seedbed" replay run
+
+# A setting of sockets takes its largest value, and no larger one.
+cat >s.yaml <<'END'
+duration: 2 s
+nodes: {count: 1, command: sleep 9}
+clients:
+  - user: root
+    command: cd /proc/sys/net/ipv4; echo 127 >tcp_keepalive_probes && ! echo 128 >tcp_keepalive_probes
+END
+run 0

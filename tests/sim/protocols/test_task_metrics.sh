@@ -114,3 +114,13 @@ run 0 'tasks-submitted >= 5' --set 'faults.timed=[{at: 3 s, kind: crash, nodes: 
 expect 0 sed -n '/n3 really is/,/^lane/p' "$folder/run/charts.csv"
 says '^off,3000000000,4000000001,.*down'
 says '^off,6000000000,30000000000,.*down'
+
+# The chart marks the pause of a busy node.
+cat >"$folder/paused.yaml" <<'END'
+duration: 10 s
+nodes: {count: 3, program: cluster}
+clients: [{program: cluster-steps, input: "ready\nsubmit a --on n1 sleep 6\nawait a completed"}]
+faults: {timed: [{at: 4 s, kind: pause, nodes: n1, for: 100 ms}]}
+END
+expect 0 "$seedbed" run "$folder/paused.yaml" --out "$folder/paused"
+grep -q 'node fails' "$folder/paused/charts.csv" || fail "the pause has no mark"

@@ -395,11 +395,15 @@ START_TEST(undetected_failure)
     row->metrics[0].value = row->metrics[1].value = 1;
     ck_assert(results_begin(results, NULL));
     ck_assert(results_add(results, row, NULL));
+    /* This run has detected all failures. */
+    row->seed = 1;
+    row->metrics[1].value = 0;
+    ck_assert(results_add(results, row, NULL));
     ck_assert(results_commit(results, NULL));
     results_close(results);
     ck_assert(sweep_plot(&options, files, NULL));
     check_has("cdf-detection_max_ns.svg",
-              "1 of 1 runs have only a lower bound");
+              "1 of 2 runs have only a lower bound");
 }
 END_TEST
 

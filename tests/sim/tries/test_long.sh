@@ -25,11 +25,6 @@ expect 0 "$seedbed" accept out --known known.yaml
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west'
 order 'west[^ ]* lost-request .*west[^ ]* silence'
 
-# Damage that only the last test meets is a suspect first. Its first proof fails.
-try 1 --set clients.0.variables.FAR=1
-grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
-fails 1
-
 # An accepted bug does not stand in for the proof at another route.
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west' --set clients.0.variables.FAR=1
 says '^BUG +POST /west'

@@ -11,3 +11,8 @@ says_not unconfirmed
 grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
 grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
 order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-request'
+
+# Damage that only the last test meets is a suspect first. Its first proof fails.
+try 1 --set clients.0.variables.FAR=1
+grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
+fails 1

@@ -9,7 +9,7 @@ compared=0
 for file in "$scenarios"/*.yaml "$scenarios"/platform/*.yaml; do
     scenario=${file#"$scenarios"/}
     scenario=${scenario%.yaml}
-    ! grep -qxF "$scenario" "$srcdir/tests/sanitize/long.txt" || continue
+    ! grep -qxF "$scenario" "$srcdir/tests/golden/long.txt" || continue
     code=0
     [ "$scenario" != canary ] || code=1
     expect $code "$seedbed" run "$file" --seed 1 --no-out
