@@ -181,7 +181,7 @@ expect 255 "$seedbed" shrink losses --out full
 [ "$(wc -l <stderr)" -eq 1 ] || fail "not one line: $(cat stderr)"
 [ -f full/mine ] || fail "a folder that is no run's was replaced"
 
-# Fewer clients would miss this bound without any fault, so all of them stay.
+# A bound on the whole run was chosen for these clients, so all of them stay.
 cat >few.yaml <<'END'
 duration: 2 s
 nodes: {count: 3, program: raft-kv}
@@ -190,8 +190,8 @@ faults: {timed: [{at: 500 ms, kind: crash, nodes: all}]}
 expect: {operations: 60}
 END
 expect 1 "$seedbed" run few.yaml --out few
-expect 0 "$seedbed" shrink few --jobs 1
-expect 0 "$seedbed" run few/shrunk/scenario.yaml --set 'faults={}' --no-out
+expect 0 "$seedbed" shrink few --jobs 1 --json
+json after.clients=3
 
 nothing_left
 exit 0
