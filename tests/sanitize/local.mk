@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-EXTRA_DIST += %D%/README.md %D%/check_reports.sh %D%/hooks.c %D%/long.txt \
-	%D%/share.sh
+EXTRA_DIST += %D%/README.md %D%/check_reports.sh %D%/hooks.c %D%/share.sh
 
 if SANITIZE
 SANITIZE_HOOKS = %D%/hooks.o
@@ -24,13 +23,11 @@ SANITIZER_REPORTS = $(abs_top_builddir)/%D%/reports
 SANITIZED_TESTS = tests/golden/test_short_scenarios.sh tests/seeds/test_seeds.sh \
 	tests/sim/search/test_planted_runs.sh %D%/test_verbs.sh %D%/test_mistakes.sh \
 	tests/nodes/live/test_live_reload.sh tests/nodes/broker/tools/test_pub_sub.sh \
-	tests/nodes/broker/mycelium/test_mycelium_live.sh \
-	$(filter-out $(LONG_UNIT_TESTS),$(UNIT_TESTS))
-LONG_UNIT_TESTS = $(filter $(shell cat $(srcdir)/%D%/long.txt),$(UNIT_TESTS))
+	tests/nodes/broker/mycelium/test_mycelium_live.sh $(UNIT_TESTS)
 
 SHARES = 12
 SHARED_TESTS = %D%/test_verify_share.sh %D%/test_mistakes.sh $(shell printf '%s\n' \
-	$(filter-out %D%/%,$(SHELL_TESTS) $(SLOW_TESTS)) $(LONG_UNIT_TESTS) | \
+	$(filter-out %D%/%,$(SHELL_TESTS) $(SLOW_TESTS)) | \
 	sh $(srcdir)/%D%/share.sh $(SHARE) $(SHARES))
 
 .PHONY: check-sanitized check-sanitized-share
