@@ -100,23 +100,41 @@ is_kept(const char *metric)
     return !g_str_has_prefix(metric, "faults_");
 }
 
+/* After each ALTER TABLE, SQLite reads the whole schema again. That would take
+ * most of the time of a short sweep, so a table without rows is made anew. */
 static bool
 add_columns(Results *results, const ResultsRow *row, GError **error)
 {
-    bool good = true;
+    g_autoptr(GString) columns = g_string_new(NULL);
+    g_autoptr(GString) text = g_string_new(NULL);
+    sqlite3_stmt *anew;
 
-    for (unsigned i = 0; good && i < row->metric_count; i++) {
-        g_autofree char *column =
+    for (unsigned i = 0; i < row->metric_count; i++) {
+        g_autofree char *name =
             g_strconcat(METRIC_PREFIX, row->metrics[i].name, NULL);
-        g_autofree char *text = g_strdup_printf(
-            "ALTER TABLE runs ADD COLUMN \"%s\" INTEGER", column);
+        g_autofree char *column = g_strdup_printf("\"%s\" INTEGER", name);
 
         if (is_kept(row->metrics[i].name) &&
-            !results_has_column(results, column)) {
-            good = results_execute(results, text, error);
+            strstr(columns->str, column) == NULL &&
+            !results_has_column(results, name)) {
+            g_string_append_printf(columns, ", %s", column);
+            g_string_append_printf(text, "ALTER TABLE runs ADD %s;", column);
         }
     }
-    return good;
+    anew = results_prepare(
+        results,
+        "SELECT iif(type = 'index', sql, 'DROP TABLE runs;' ||"
+        "  substr(sql, 1, length(sql) - 1) || ?1 || ')') FROM sqlite_master"
+        "  WHERE tbl_name = 'runs' AND type IN ('table', 'index') AND ?1 <> ''"
+        "  AND NOT EXISTS(SELECT 1 FROM runs) ORDER BY type DESC, rowid",
+        error);
+    sqlite3_bind_text(anew, 1, columns->str, -1, SQLITE_STATIC);
+    for (unsigned i = 0; sqlite3_step(anew) == SQLITE_ROW; i++) {
+        g_string_truncate(text, i == 0 ? 0 : text->len);
+        g_string_append_printf(text, "%s;", results_column(anew, 0));
+    }
+    return results_end(results, anew, error) &&
+           results_execute(results, text->str, error);
 }
 
 /* Prepares the statement for all columns that exist now. */
