@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import gc
+import glob
 import os
 import sys
-
-MYPY = False
-if MYPY:
-    from typing import Any, Iterator
+from typing import Any, Iterator
 
 asyncio: Any = sys.modules.get("asyncio")
 # The public list has only one loop, and the waiting one may be in another thread.
@@ -71,10 +69,8 @@ def stack(top: Any) -> Iterator[Any]:
 def lines(top: Any) -> Iterator[str]:
     # `pip install --target` puts libraries into any folder.
     installed = {os.path.abspath(os.path.join(folder, row.split(",")[0]))
-                 for folder in (str(one) or "." for one in sys.path)
-                 if not folder.endswith("-packages") and os.path.isdir(folder) and os.access(folder, os.R_OK)
-                 for record in (os.path.join(folder, name, "RECORD") for name in os.listdir(folder))
-                 if record.endswith(".dist-info/RECORD") and os.path.exists(record) for row in open(record)}
+                 for folder in map(str, sys.path) if not folder.endswith("-packages")
+                 for record in glob.glob(os.path.join(folder, "*.dist-info/RECORD")) for row in open(record)}
     for outer in stack(top):
         # SQLAlchemy awaits on behalf of a greenlet.
         inner = outer.f_code.co_name == "greenlet_spawn" and outer.f_locals.get("context")
