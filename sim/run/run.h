@@ -197,6 +197,14 @@ typedef struct RunDifference {
     SimTime after, by;
 } RunDifference;
 
+/* Who waits for what, if the first violation is a lack of progress. Otherwise
+ * both texts are empty. */
+typedef struct RunStall {
+    /* A phrase without numbers. Stalls with one cause have the same phrase. */
+    char cause[96];
+    char lines[2048]; /* each ends with a newline */
+} RunStall;
+
 #define RUN_VIOLATIONS_MAX 16u
 #define RUN_METRICS_MAX    359u
 #define RUN_FAILOVERS_MAX  64u
@@ -267,6 +275,7 @@ typedef struct RunResult {
     CommandOutcome commands;
     char explanation[2048];    /* lines, see explanation.h */
     unsigned explaining_fault; /* the first fault that they name, or 0 */
+    RunStall stall;
     CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];

@@ -88,6 +88,12 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->explaining_fault != 0) {
         MEMBER("explaining_fault", int, result->explaining_fault);
     }
+    if (result->stall.cause[0] != '\0') {
+        json_text_object(json, "stall");
+        MEMBER("cause", string, result->stall.cause);
+        json_lines(json, "lines", result->stall.lines);
+        json_builder_end_object(json);
+    }
     signature_of(result, signature);
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);
