@@ -158,6 +158,7 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
                      late ? process->deadline
                           : MIN(process->deadline, patient_until));
         } else {
+            silent |= loop->insists;
             /* If no node has got the request, it has certainly had no
              * effect. */
             finish(loop, number,
@@ -526,7 +527,9 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
         g_array_append_val(loop->idle, number);
         set_wake(loop, number, SIM_NEVER);
     } else {
-        rest(loop, number, loop->now + loop->think);
+        bool hurries = loop->insists && !client_answered(outcome);
+
+        rest(loop, number, loop->now + (hurries ? BACKOFF : loop->think));
     }
     if (loop->ended != NULL) {
         loop->ended(loop->client, process->owner, outcome);

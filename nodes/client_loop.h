@@ -11,7 +11,7 @@
  *
  * The loop reads the lines of NodeSetup.config that the simulator makes of the
  * scenario's clients[].rate, think, outstanding, timeout, start and stop. In
- * clients[].config it has one setting of its own:
+ * clients[].config it has two settings of its own:
  *
  *     retry    How long a node may be silent before another one is asked
  *              (default 250 ms). Each further node has twice as much time, up
@@ -20,7 +20,9 @@
  *              A node that was recently busy has four times `retry`.
  *              An answer that only names another node also resets the time.
  *              So a client may never reach a leader whose round trip is longer
- *              than `retry`, or than half of clients[].timeout. */
+ *              than `retry`, or than half of clients[].timeout.
+ *     insists  If on, the loop asks another node after each time-out. After an
+ *              operation without an answer, a closed loop does not think. */
 #ifndef SEEDBED_CLIENT_LOOP_H
 #define SEEDBED_CLIENT_LOOP_H
 

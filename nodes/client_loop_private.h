@@ -48,6 +48,7 @@ struct ClientLoop {
     uint64_t interval; /* open loop: mean time between two operations; 0: closed
                         * loop */
     uint64_t think, outstanding; /* closed loop */
+    bool insists;
 
     GArray *processes; /* Process */
     GArray *order;     /* their numbers, as a heap by Process.wake */

@@ -7,7 +7,7 @@
 
 #include "nodes/client_loop_private.h"
 
-#define OWN_KEYS 8u
+#define OWN_KEYS 9u
 #define TIME_MAX (UINT64_MAX / 64)
 
 ClientLoop *
@@ -25,6 +25,7 @@ client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
         {"think", CONFIG_DURATION, &loop->think, 0, TIME_MAX, ""},
         {"outstanding", CONFIG_COUNT, &loop->outstanding, 1, 100000, ""},
         {"retry", CONFIG_DURATION, &loop->retry, 1, TIME_MAX, ""},
+        {"insists", CONFIG_SWITCH, &loop->insists, 0, 0, ""},
     };
 
     g_assert(key_count <= G_N_ELEMENTS(all) - OWN_KEYS);

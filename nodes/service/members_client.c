@@ -5,6 +5,7 @@
 
 #include <glib.h>
 
+#include "nodes/node_set.h"
 #include "nodes/service/service_client.h"
 #include "nodes/service/service_members.h"
 
@@ -16,21 +17,38 @@ typedef struct Client {
     uint64_t add, remove, to; /* settings: one change */
     uint64_t spare;           /* the node that is no member; 0: none */
     bool any;                 /* a setting */
+    NodeSet keep;             /* a setting */
     ServiceAdminister ask;    /* the last request */
     uint8_t request[SERVICE_MEMBERS_MAX];
 } Client;
+
+/* Draws one of the nodes that are @kept, or of the others. Without `keep`,
+ * draws any node. */
+static NodeId
+draw_node(const Client *client, bool kept, Stream *dice)
+{
+    NodeId node;
+
+    do {
+        node = 1 + (NodeId)stream_below(dice, client->nodes);
+    } while (!node_set_is_empty(&client->keep) &&
+             node_set_has(&client->keep, node) != kept);
+    return node;
+}
 
 /* Draws a change: a node leaves, comes back, or replaces another one; or
  * somebody else leads. */
 static void
 draw(Client *client, ServiceAdminister *ask, Stream *dice)
 {
-    NodeId node = 1 + (NodeId)stream_below(dice, client->nodes);
+    NodeId node = draw_node(client, false, dice);
 
     switch (stream_below(dice, 3)) {
     case 0:
         ask->verb = SERVICE_TRANSFER;
-        ask->to = node;
+        ask->to = node_set_is_empty(&client->keep)
+                      ? node
+                      : draw_node(client, true, dice);
         break;
     case 1:
         ask->add = (NodeId)client->spare;
@@ -95,6 +113,29 @@ answer(void *node, ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
     }
 }
 
+static void
+destroy(void *node)
+{
+    Client *client = node;
+
+    service_client_clear(&client->service);
+    g_free(client);
+}
+
+/* Returns true if `keep` is empty, or leaves draw_node() a choice. */
+static bool
+can_keep(const Client *client)
+{
+    unsigned kept = 0;
+
+    for (NodeId id = 1; id <= client->nodes; id++) {
+        kept += node_set_has(&client->keep, id);
+    }
+    return node_set_is_empty(&client->keep) ||
+           (kept > 0 && kept < client->nodes && !client->any &&
+            (client->add | client->remove | client->to) == 0);
+}
+
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
@@ -112,6 +153,8 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         {"any", CONFIG_SWITCH, &client->any, 0, 0,
          "draw any request: also lists, learners, and changes that leave one "
          "voter or are refused"},
+        {"keep", CONFIG_NODES, &client->keep, 0, 0,
+         "drawn changes remove none of these nodes, and ask only them to lead"},
     };
 
     client->nodes = setup->node_count;
@@ -124,16 +167,14 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         g_free(client);
         return NULL;
     }
+    if (!can_keep(client)) {
+        g_snprintf(error, error_size,
+                   "keep: expected some but not all of the nodes, and none of "
+                   "add, remove, transfer and any");
+        destroy(client);
+        return NULL;
+    }
     return client;
-}
-
-static void
-destroy(void *node)
-{
-    Client *client = node;
-
-    service_client_clear(&client->service);
-    g_free(client);
 }
 
 const NodeProgram members_client_program = {
