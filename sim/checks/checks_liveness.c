@@ -15,6 +15,7 @@
 #include "nodes/scripts/modules/script_operation.h"
 #include "sim/checks/core_quorum.h"
 #include "sim/checks/lasting.h"
+#include "sim/engine/tcp.h"
 #include "sim/scenario/plan.h"
 
 /* Clients use only smaller process numbers. */
@@ -27,8 +28,20 @@ typedef enum Contact { CONTACT_NONE, CONTACT_LOST, CONTACT_MADE } Contact;
 
 /* The operation of a process. Those from before the healing count only for
  * lasting progress. */
-typedef enum Open { OPEN_NONE, OPEN_READ, OPEN_OTHER } Open;
-#define OPEN(live, process) g_array_index((live)->invoked, uint8_t, process)
+typedef struct Open {
+    NodeId host; /* of its client; 0: there is no operation */
+    bool reads;
+    SimTime began; /* not before the healing */
+} Open;
+#define OPEN(live, process) g_array_index((live)->invoked, Open, process)
+
+/* Whom a host has sent to. */
+typedef struct Asker {
+    NodeId last; /* 0: nobody */
+    /* When it last sent to a host for which speaks_for_core() was true, and
+     * false. */
+    SimTime core_at, outside_at;
+} Asker;
 
 typedef struct ChecksLiveness {
     Checks *checks;
@@ -52,17 +65,22 @@ typedef struct ChecksLiveness {
     bool has_commit;
     GArray *invoked; /* see OPEN() */
     uint64_t invoked_count;
+    GArray *askers; /* Asker, by host */
     bool has_operation;
+    bool has_refusal; /* an operation got no answer from the core */
     bool had_clients; /* a client began an operation before */
     Lasting *lasting; /* NULL: not asked for */
     SimTime look_at, longest;
+    const char *no_quorum; /* the last result of core_quorum_lack(), or NULL */
+    SimTime no_quorum_at;
+    bool excused;      /* by core_quorum_excuses() */
     bool links_faulty; /* outside of the core, for good */
 } ChecksLiveness;
 
 static void note_contacts(ChecksLiveness *live, const Record *record);
 static bool finds_leader(const ChecksLiveness *live, Contact contact);
-static void count_open(ChecksLiveness *live, Open open);
-static void on_invoke(ChecksLiveness *live, const uint64_t *values);
+static void note_sent(ChecksLiveness *live, NodeId host, NodeId to);
+static void on_invoke(ChecksLiveness *live, NodeId id, const uint64_t *values);
 static void on_outcome(ChecksLiveness *live, const uint64_t *values);
 static bool roles_are_stated(const ChecksLiveness *live);
 static const char *excuse(const ChecksLiveness *live);
@@ -70,6 +88,15 @@ static void come_true(ChecksLiveness *live, bool *what, bool true_now);
 static bool leads_core(const ChecksLiveness *live, NodeId id);
 static void miss(ChecksLiveness *live, const char *format, ...)
     G_GNUC_PRINTF(2, 3);
+
+static Asker *
+asker(ChecksLiveness *live, NodeId host)
+{
+    if (host >= live->askers->len) {
+        g_array_set_size(live->askers, host + 1);
+    }
+    return &g_array_index(live->askers, Asker, host);
+}
 
 static void
 on_fact(void *family, const Fact *fact)
@@ -95,8 +122,12 @@ on_fact(void *family, const Fact *fact)
             lasting_new(checks_cluster(live->checks), live->core, within);
         checks_alarm(live->checks, live->since);
         for (unsigned i = 0; i < live->invoked->len; i++) {
-            if (OPEN(live, i) != OPEN_NONE) {
-                count_open(live, OPEN(live, i));
+            Open *open = &OPEN(live, i);
+
+            if (open->host != 0) {
+                open->began = live->since;
+                live->invoked_count++;
+                note_sent(live, open->host, asker(live, open->host)->last);
             }
         }
     }
@@ -110,6 +141,14 @@ on_record(void *family, const Record *record)
     const Input *input = record->input;
     NodeId id = event_cell(record->event);
 
+    for (unsigned i = 0; id > live->node_count && i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if ((fact->kind == FACT_SEND || fact->kind == FACT_HELD) &&
+            (fact->bytes.size > 0 || fact->value == CHUNK_SYN)) {
+            note_sent(live, id, link_peer(fact->link));
+        }
+    }
     if (live->core == NULL || live->judged) {
         return;
     }
@@ -201,7 +240,7 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         live->unusual |= live->core != NULL && live->core[id];
         break;
     case PROBE_CLIENT_INVOKE:
-        on_invoke(live, values);
+        on_invoke(live, id, values);
         break;
     default:
         on_outcome(live, values);
@@ -209,13 +248,59 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     }
 }
 
-static void
-count_open(ChecksLiveness *live, Open open)
+/* Returns false for a node of the cluster that is outside of the core and does
+ * not lead it. Such a node need not answer. */
+static bool
+speaks_for_core(const ChecksLiveness *live, NodeId id)
 {
-    live->invoked_count++;
+    const Scenario *scenario = checks_scenario(live->checks);
+
+    return id == 0 ||
+           id > (scenario != NULL ? scenario->cluster_count
+                                  : live->node_count) ||
+           live->core[id] || leads_core(live, id);
+}
+
+static void
+note_sent(ChecksLiveness *live, NodeId host, NodeId to)
+{
+    Asker *from = asker(live, host);
+
+    from->last = to;
+    if (live->core != NULL) {
+        *(speaks_for_core(live, to) ? &from->core_at : &from->outside_at) =
+            checks_now(live->checks);
+    }
+}
+
+/* Notes that @open has no answer, unless it went only to nodes that need not
+ * answer. If it @waits, only the node that was asked last counts. */
+static void
+note_unanswered(ChecksLiveness *live, const Open *open, SimTime now, bool waits)
+{
+    const Asker *from = asker(live, open->host);
+
+    if (from->outside_at >= open->began && from->core_at < open->began) {
+        return;
+    }
+    if (waits && !speaks_for_core(live, from->last)) {
+        return;
+    }
+    live->has_refusal |=
+        !waits ||
+        now - open->began >= checks_expect(live->checks)->liveness_within / 2;
     if (live->lasting != NULL) {
-        lasting_invoke(live->lasting, open == OPEN_READ,
-                       checks_now(live->checks));
+        lasting_unanswered(live->lasting, open->reads, open->began, now, waits);
+    }
+}
+
+static void
+note_waiting(ChecksLiveness *live, SimTime now)
+{
+    for (unsigned i = 0; i < live->invoked->len; i++) {
+        if (OPEN(live, i).host != 0) {
+            note_unanswered(live, &OPEN(live, i), now, true);
+        }
     }
 }
 
@@ -234,7 +319,7 @@ is_read(const ChecksLiveness *live, const uint64_t *values)
 }
 
 static void
-on_invoke(ChecksLiveness *live, const uint64_t *values)
+on_invoke(ChecksLiveness *live, NodeId id, const uint64_t *values)
 {
     uint64_t process = values[0];
 
@@ -246,10 +331,9 @@ on_invoke(ChecksLiveness *live, const uint64_t *values)
     }
     /* An operation that the process has left open ends here. */
     on_outcome(live, (const uint64_t[]){process, CLIENT_INFO});
-    OPEN(live, process) = is_read(live, values) ? OPEN_READ : OPEN_OTHER;
-    if (live->core != NULL) {
-        count_open(live, OPEN(live, process));
-    }
+    OPEN(live, process) =
+        (Open){id, is_read(live, values), checks_now(live->checks)};
+    live->invoked_count += live->core != NULL;
 }
 
 static void
@@ -257,16 +341,20 @@ on_outcome(ChecksLiveness *live, const uint64_t *values)
 {
     uint64_t process = values[0];
     bool answered = client_answered(values[1]);
+    SimTime now = checks_now(live->checks);
+    Open *open;
 
-    if (process >= live->invoked->len || OPEN(live, process) == OPEN_NONE) {
+    if (process >= live->invoked->len || OPEN(live, process).host == 0) {
         return;
     }
+    open = &OPEN(live, process);
     come_true(live, &live->has_operation, answered && live->core != NULL);
-    if (live->lasting != NULL) {
-        lasting_outcome(live->lasting, OPEN(live, process) == OPEN_READ,
-                        checks_now(live->checks), answered);
+    if (!answered && live->core != NULL) {
+        note_unanswered(live, open, now, false);
+    } else if (live->lasting != NULL) {
+        lasting_answered(live->lasting, open->reads, now);
     }
-    OPEN(live, process) = OPEN_NONE;
+    open->host = 0;
 }
 
 static bool
@@ -308,10 +396,12 @@ judge_first(ChecksLiveness *live)
     if (live->lacks != NULL) {
         return;
     }
+    note_waiting(live, live->until);
     if (!live->has_leader && roles_are_stated(live) &&
         !finds_leader(live, CONTACT_NONE)) {
         miss(live, "none of them had a leader");
-    } else if (live->lasting != NULL && live->has_operation) {
+    } else if (live->lasting != NULL && live->invoked_count > 0 &&
+               (live->has_operation || !lasting_has_evidence(live->lasting))) {
         return; /* a first write may come only now, and gets its own time */
     } else if (live->proposed != 0 && !live->has_commit &&
                (checks_cluster(live->checks)->stated &
@@ -320,15 +410,45 @@ judge_first(ChecksLiveness *live)
              "none of them committed %" PRIu64
              ", the first entry that their leader was given",
              live->proposed);
-    } else if (live->invoked_count > 0 && !live->has_operation) {
+    } else if (live->has_refusal && !live->has_operation) {
         miss(live, "no client's operation ended ok, of %" PRIu64 " begun",
              live->invoked_count);
+    } else if (live->invoked_count > 0 && !live->has_operation) {
+        live->lacks = "no client asked the core in time";
     } else if (!live->has_operation && !live->has_leader) {
         live->lacks = "the leader is outside the core and sent nothing to it";
     } else if (!live->has_operation && live->proposed != 0 &&
                !live->has_commit) {
         live->lacks = "no node stated what is committed";
     }
+}
+
+static void
+note_quorum(ChecksLiveness *live, SimTime now)
+{
+    const char *lack =
+        core_quorum_lack(checks_cluster(live->checks), live->core);
+
+    if (lack != NULL) {
+        live->no_quorum = lack;
+        live->no_quorum_at = now;
+    }
+}
+
+/* Returns true if the core was no quorum at some moment of the time `within`
+ * before @now. Then the run is not judged. */
+static bool
+lacks_quorum(ChecksLiveness *live, SimTime now)
+{
+    note_quorum(live, now);
+    if (live->no_quorum == NULL ||
+        now >
+            live->no_quorum_at + checks_expect(live->checks)->liveness_within) {
+        return false;
+    }
+    live->lacks = live->no_quorum;
+    live->excused = core_quorum_excuses(checks_scenario(live->checks));
+    return true;
 }
 
 static void
@@ -344,6 +464,8 @@ judge_lasting(ChecksLiveness *live, SimTime now)
             leader = id;
         }
     }
+    note_waiting(live, now);
+    note_quorum(live, now);
     what =
         lasting_judge(live->lasting, now, leader,
                       leader != 0 && !live->core[leader] && live->links_faulty);
@@ -388,14 +510,22 @@ static void
 finish(void *family, SimTime at)
 {
     ChecksLiveness *live = family;
+    const char *lack;
 
     if (live->lasting == NULL) {
         return;
     }
     judge_lasting(live, at);
-    if (!live->missed && live->lacks == NULL &&
-        !lasting_worked(live->lasting, at)) {
-        live->lacks = "the core had no work towards the end";
+    if (live->missed || live->lacks != NULL) {
+        return;
+    }
+    lack = lasting_in_doubt(live->lasting)
+               ? "operations failed, but too few to blame the core"
+           : !lasting_worked(live->lasting, at)
+               ? "the core had no work towards the end"
+               : NULL;
+    if (lack != NULL && !lacks_quorum(live, at)) {
+        live->lacks = lack;
     }
 }
 
@@ -419,8 +549,8 @@ fill_result(const void *family, CriterionResult *result)
     result->judged = live->lacks == NULL;
     /* If the seed's own random choices excuse the core, the scenario need not
      * be wrong. */
-    result->no_data =
-        live->lacks != NULL && !live->unusual && !live->disk_failed;
+    result->no_data = live->lacks != NULL && !live->unusual &&
+                      !live->disk_failed && !live->excused;
     if (live->lacks != NULL) {
         g_strlcpy(result->lacks, live->lacks, sizeof(result->lacks));
     } else if (!live->missed && !live->has_commit && !live->has_operation) {
@@ -437,8 +567,7 @@ miss(ChecksLiveness *live, const char *format, ...)
     g_autoptr(GString) names = g_string_new(NULL);
     va_list arguments;
 
-    live->lacks = core_quorum_lack(checks_cluster(live->checks), live->core);
-    if (live->lacks != NULL) {
+    if (lacks_quorum(live, live->until)) {
         return;
     }
     va_start(arguments, format);
@@ -494,7 +623,8 @@ make(Checks *checks, void *shared)
     live->lacks = "no core was healed";
     live->node_count = checks_node_count(checks);
     live->contacts = g_new0(Contact, live->node_count + 1);
-    live->invoked = g_array_new(FALSE, TRUE, sizeof(uint8_t));
+    live->invoked = g_array_new(FALSE, TRUE, sizeof(Open));
+    live->askers = g_array_new(FALSE, TRUE, sizeof(Asker));
     return live;
 }
 
@@ -504,6 +634,7 @@ destroy(void *family)
     ChecksLiveness *live = family;
 
     g_array_free(live->invoked, TRUE);
+    g_array_free(live->askers, TRUE);
     g_free(live->lasting);
     g_free(live->contacts);
     g_free(live->core);

@@ -36,6 +36,13 @@ core_quorum_lack(const ClusterView *view, const uint8_t *core)
     return lack;
 }
 
+bool
+core_quorum_excuses(const Scenario *scenario)
+{
+    return scenario != NULL &&
+           (scenario->rate_count > 0 || scenario->swarm_asked);
+}
+
 static const char *
 lack_in(const ClusterView *view, const MembershipConfiguration *members,
         const NodeSet *core)

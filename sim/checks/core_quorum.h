@@ -5,9 +5,13 @@
 #define SEEDBED_CORE_QUORUM_H
 
 #include "sim/metrics/cluster_view.h"
+#include "sim/scenario/scenario.h"
 
 /* Returns a static text that says why @core (by id, not 0 for its nodes) needs
  * a voter outside of it, or NULL. A core with all voters always gets NULL. */
 const char *core_quorum_lack(const ClusterView *view, const uint8_t *core);
+/* Returns true if such a lack excuses a run of @scenario, which may be NULL:
+ * other seeds draw other faults. Otherwise the scenario has to be corrected. */
+bool core_quorum_excuses(const Scenario *scenario);
 
 #endif

@@ -3,16 +3,25 @@
 
 #include <inttypes.h>
 
+/* An outage needs so many failed operations. One that waited for a quarter of
+ * `within` counts twice, and one that waited for all of it is enough. */
+#define EVIDENCE 6u
+/* Failures count once in this part of `within`, because one short stall ends
+ * many operations together. */
+#define SPACING 16u
+
 /* Since this time, something has to reach @index. 0: nothing waits. */
 typedef struct Wait {
     SimTime since;
     uint64_t index;
 } Wait;
 
+/* The operations that have failed since the last answer. */
 typedef struct Calls {
-    SimTime asked_at; /* the first operation after the last answer; 0: none */
-    SimTime failed_at;
-    uint64_t open_count;
+    SimTime answered_at;
+    SimTime asked_at, failed_at; /* the first began, the last ended; 0: none */
+    SimTime counted_at;          /* `evidence` last grew */
+    unsigned evidence;
 } Calls;
 
 struct Lasting {
@@ -40,32 +49,54 @@ lasting_new(const ClusterView *view, const uint8_t *core, SimTime within)
 }
 
 void
-lasting_invoke(Lasting *lasting, bool reads, SimTime now)
+lasting_answered(Lasting *lasting, bool reads, SimTime now)
 {
-    Calls *calls = &lasting->calls[reads];
-
-    calls->open_count++;
-    calls->asked_at = calls->asked_at ?: now;
-    /* Clients that rest after a failure do not wait. */
-    if (calls->open_count == 1 &&
-        now > calls->failed_at + lasting->within / 2) {
-        calls->asked_at = now;
-    }
+    lasting->worked_at = now;
+    lasting->calls[reads] = (Calls){.answered_at = now};
 }
 
 void
-lasting_outcome(Lasting *lasting, bool reads, SimTime now, bool answered)
+lasting_unanswered(Lasting *lasting, bool reads, SimTime began, SimTime now,
+                   bool open)
 {
     Calls *calls = &lasting->calls[reads];
+    SimTime within = lasting->within;
 
-    g_assert(calls->open_count > 0);
-    calls->open_count--;
-    if (answered) {
-        lasting->worked_at = now;
-        calls->asked_at = calls->open_count > 0 ? now : 0;
-    } else {
-        calls->failed_at = now;
+    g_assert(began > 0 && began <= now);
+    began = MAX(began, calls->answered_at);
+    lasting->longest = MAX(lasting->longest, now - began);
+    if (open && now - began < within) {
+        return;
     }
+    /* Clients that rest after a failure do not wait. */
+    if (calls->asked_at == 0 || began > calls->failed_at + within / 2) {
+        *calls = (Calls){.answered_at = calls->answered_at, .asked_at = began};
+    }
+    calls->asked_at = MIN(calls->asked_at, began);
+    calls->failed_at = now;
+    if (now - began >= within) {
+        calls->evidence = EVIDENCE;
+    } else if (calls->evidence == 0 ||
+               now >= calls->counted_at + within / SPACING) {
+        calls->evidence += now - began >= within / 4 ? 2 : 1;
+        calls->counted_at = now;
+    }
+}
+
+bool
+lasting_has_evidence(const Lasting *lasting)
+{
+    return MAX(lasting->calls[0].evidence, lasting->calls[1].evidence) >=
+           EVIDENCE;
+}
+
+bool
+lasting_in_doubt(const Lasting *lasting)
+{
+    const Calls *calls = lasting->calls;
+
+    return MAX(calls[0].failed_at - calls[0].asked_at,
+               calls[1].failed_at - calls[1].asked_at) >= lasting->within;
 }
 
 static bool
@@ -113,8 +144,8 @@ lasting_judge(Lasting *lasting, SimTime now, NodeId leader, bool cut_off)
     for (unsigned reads = 0; reads < 2; reads++) {
         const Calls *calls = &lasting->calls[reads];
 
-        if (is_late(lasting, calls->asked_at,
-                    calls->open_count > 0 ? now : calls->failed_at)) {
+        if (calls->evidence >= EVIDENCE &&
+            is_late(lasting, calls->asked_at, calls->failed_at)) {
             return g_strdup_printf("no %s had succeeded since %.3f s",
                                    reads ? "read"
                                          : "operation that is not a read",

@@ -13,8 +13,15 @@ typedef struct Lasting Lasting;
 Lasting *lasting_new(const ClusterView *view, const uint8_t *core,
                      SimTime within);
 /* Reads are judged apart, because they may succeed while writes are stuck. */
-void lasting_invoke(Lasting *lasting, bool reads, SimTime now);
-void lasting_outcome(Lasting *lasting, bool reads, SimTime now, bool answered);
+void lasting_answered(Lasting *lasting, bool reads, SimTime now);
+/* The core was asked at @began, and the operation has ended without an answer.
+ * With @open, it still waits: say that before each lasting_judge(). */
+void lasting_unanswered(Lasting *lasting, bool reads, SimTime began,
+                        SimTime now, bool open);
+/* Returns true if enough operations have failed to blame the core. */
+bool lasting_has_evidence(const Lasting *lasting);
+/* Returns true if operations have failed for `within`, however few. */
+bool lasting_in_doubt(const Lasting *lasting);
 /* Call it often, and at the end. @leader leads the core, or is 0. @cut_off says
  * that its links are faulty, so that nodes may lag. Returns what has waited too
  * long, which the caller owns, or NULL. */

@@ -8,6 +8,7 @@ duration: 32 s
 nodes:
   count: {choose: [3, 3, 3, 4, 5]}
   program: broker
+  zones: [faulty, healed, healed, healed, faulty]
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
     snapshot_threshold: {choose: [30, 150, 150, 8192]}
@@ -29,7 +30,9 @@ clients:
   - {count: 2, program: consumer, config: {topics: jobs, nack: 5%, leave_every: 5 s, calm: 6 s}}
   - {program: consumer, config: {topics: news.* dead.>, group: archive, from: oldest, acks: cumulative}}
   # It makes node 1 the leader. With 0, members leave and come back.
-  - {program: members, think: 700 ms, stop: 2..8 s, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+  - {program: members, think: 700 ms, stop: 2..6 s, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+  # Faulty members leave and come back, and healed ones take over. That may end a stall, so it mostly begins late.
+  - {program: members, start: {choose: [5 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s]}, think: 700 ms, config: {keep: 2 3 4}}
 
 faults:
   start: 1 s
@@ -47,5 +50,5 @@ faults:
 
 expect:
   safety: true
-  liveness: {within: 15 s, lasting: true}
+  liveness: {within: 15 s, lasting: true, core: "zone:healed"}
   drained_within: 15 s

@@ -8,6 +8,7 @@ duration: 24 s
 nodes:
   count: {choose: [3, 3, 3, 4, 5]}
   program: raft-kv
+  zones: [faulty, healed, healed, healed, faulty]
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
     snapshot_threshold: {choose: [30, 60, 60, 8192]}
@@ -24,11 +25,14 @@ clients:
   # Load, and then too little for another snapshot, which would hide damage.
   - {count: 2, rate: 20/s, keys: 500, stop: 3..5 s, config: {sessions: {choose: [on, off]}}}
   - {rate: {choose: [1/s, 1/s, 1/s, 100/s]}, start: 3 s, stop: 5 s, keys: 500, mix: {write: 1}, config: {sessions: on}}
-  - {think: 0.5..2 s, keys: 500}
+  # This writer and the last client ask seldom, but without a pause while they fail.
+  - {think: 1..4 s, keys: 500, mix: {write: 3, cas: 2}, config: {insists: on}}
   - {start: 1..10 s, think: {choose: [5 s, 1 h]}, timeout: 5 s, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
-  - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: 1}}
-  # Members leave and come back.
-  - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms}
+  # It makes node 1 the leader. With 0, any member may leave; the run is excused if the healed ones are then no quorum.
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+  # Faulty members leave and come back, and healed ones take over. That may end a stall, so it mostly begins late.
+  - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms, config: {keep: 2 3 4}}
+  - {think: 1..4 s, keys: 500, mix: {read: 1}, config: {insists: on}}
 
 faults:
   start: 1 s
@@ -46,4 +50,4 @@ faults:
 
 expect:
   safety: true
-  liveness: {within: 12 s, lasting: true}
+  liveness: {within: 12 s, lasting: true, core: "zone:healed"}

@@ -15,7 +15,7 @@ typedef struct Drain {
     TrackedPlace slowest;
     bool any_due;
     const char *lacks;
-    bool broken;
+    bool broken, excused;
     bool lasting;   /* a core was healed, and its progress has to last */
     uint8_t core[]; /* by node */
 } Drain;
@@ -542,15 +542,18 @@ finish(void *family, SimTime at)
     Drain *drain = family;
     Tracker *tracker = drain->tracker;
 
-    drain->lacks =
-        tracker->nodes == NULL ? "the nodes are no brokers"
-        : tracker->stopped || !checks_whole(tracker->checks)
-            ? "the broker was not judged to the end"
-        : at - drain->calm < drain->within
-            ? "the run ends too soon after the last fault"
-        : drain->lasting
-            ? core_quorum_lack(checks_cluster(tracker->checks), drain->core)
-            : NULL;
+    drain->lacks = tracker->nodes == NULL ? "the nodes are no brokers"
+                   : tracker->stopped || !checks_whole(tracker->checks)
+                       ? "the broker was not judged to the end"
+                   : at - drain->calm < drain->within
+                       ? "the run ends too soon after the last fault"
+                       : NULL;
+    if (drain->lacks == NULL && drain->lasting) {
+        drain->lacks =
+            core_quorum_lack(checks_cluster(tracker->checks), drain->core);
+        drain->excused = drain->lacks != NULL &&
+                         core_quorum_excuses(checks_scenario(tracker->checks));
+    }
     if (drain->lacks != NULL) {
         return;
     }
@@ -601,7 +604,7 @@ fill_result(const void *family, CriterionResult *result)
     result->measured = drain->longest;
     result->holds = !drain->broken;
     result->judged = drain->lacks == NULL;
-    result->no_data = drain->lacks != NULL;
+    result->no_data = drain->lacks != NULL && !drain->excused;
 }
 
 /* A fault without an end counts from its start: a cluster has to do without a
