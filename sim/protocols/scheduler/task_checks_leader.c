@@ -87,6 +87,17 @@ matches(const Offer *offer, const LedgerWorker *worker)
                     sizeof(LedgerAmount)) == 0));
 }
 
+/* Call this when the offer, the worker or the attempts of @node change. */
+static void
+compare(LedgerLeader *leader, NodeId node)
+{
+    if (matches(&leader->offers[node], &leader->model.workers[node])) {
+        node_set_remove(&leader->outdated, node);
+    } else {
+        node_set_add(&leader->outdated, node);
+    }
+}
+
 static void
 see(LedgerLeader *leader, Unseen *command)
 {
@@ -108,17 +119,19 @@ see(LedgerLeader *leader, Unseen *command)
         ledger_model_apply(&leader->model, request, command->steady,
                            command->wall);
         ledger_queue_update(leader->queue, request->verb);
+        for (guint i = 0; i < leader->model.changed->len; i++) {
+            const LedgerAttempt *part = leader->model.changed->pdata[i];
+
+            compare(leader, part->node);
+        }
         node = request->verb == TASK_WORKER ? request->worker->node : 0;
         if (node != 0 || request->verb == TASK_RULES ||
             leader->model.event.kind == TASK_EVENT_SUBMITTED) {
             g_ptr_array_add(leader->kept, g_steal_pointer(&command->request));
         }
     }
-    if (node != 0 &&
-        matches(&leader->offers[node], &leader->model.workers[node])) {
-        node_set_remove(&leader->outdated, node);
-    } else if (node != 0) {
-        node_set_add(&leader->outdated, node);
+    if (node != 0) {
+        compare(leader, node);
     }
 }
 
