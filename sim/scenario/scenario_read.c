@@ -389,7 +389,7 @@ const YamlNode *
 scenario_read_choose(ScenarioReader *reader, const char *key,
                      const YamlNode *node)
 {
-    const YamlNode *list = NULL;
+    const YamlNode *list = NULL, *with = NULL;
     g_autofree char *path = NULL;
     uint64_t word = 0;
 
@@ -398,12 +398,15 @@ scenario_read_choose(ScenarioReader *reader, const char *key,
         return node;
     }
     list = yaml_tree_get(node, "choose");
-    if (list == NULL || node->count != 1 || list->kind != YAML_KIND_LIST ||
-        list->count == 0) {
+    with = yaml_tree_get(node, "with");
+    if (list == NULL || node->count != 1u + (with != NULL) ||
+        list->kind != YAML_KIND_LIST || list->count == 0 ||
+        (with != NULL && with->kind != YAML_KIND_SCALAR)) {
         scenario_read_fail(reader, node, key, "a value or {choose: [...]}");
         return NULL;
     }
-    path = g_strconcat(reader->path->str, key, NULL);
+    path = with != NULL ? g_strconcat("with ", with->text, NULL)
+                        : g_strconcat(reader->path->str, key, NULL);
     word = scenario_read_word(reader->seed, path, 1);
     return for_network(reader, key, list->items[dice_below(word, list->count)]);
 }

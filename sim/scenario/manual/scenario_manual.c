@@ -40,7 +40,9 @@ static const char *const quantities[][2] = {
      "A range such as \"150..300 ms\" may stand for a single number, and "
      "{choose: [1 ms, 5 ms]} for any value. The seed then decides the value. "
      "It does so for each key separately, so a new range changes no other "
-     "key."},
+     "key. To draw several keys together, give their choices one name, as in "
+     "{choose: [1 s, 30 s], with: timers}. Lists of equal length then yield "
+     "the items at the same position."},
     {"networks",
      "{lan: 3 s, wan: 20 s} lets a deadline or a window fit the network. The "
      "second value applies if the delay of network.links is at least 10 ms; "

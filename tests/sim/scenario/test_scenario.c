@@ -209,6 +209,24 @@ START_TEST(ranges_draw_by_their_path)
 }
 END_TEST
 
+START_TEST(choices_with_one_name_draw_together)
+{
+    const char *text = "duration: {choose: [1 s, 2 s], with: a}\n"
+                       "disk: {sync: {choose: [1 ms, 2 ms], with: a}}\n"
+                       "network: {floor: {choose: [1 us, 2 us], with: b}}\n";
+    unsigned seen = 0;
+
+    for (uint64_t seed = 0; seed < 100; seed++) {
+        Scenario *one = parse(text, NULL, 0, seed);
+
+        ck_assert_uint_eq(one->duration, one->groups->disk_sync * 1000);
+        seen |= 1u << ((one->duration == SIM_S) + 2 * (one->floor == SIM_US));
+        scenario_free(one);
+    }
+    ck_assert_uint_eq(seen, 15);
+}
+END_TEST
+
 /* Returns true for a key whose example needs further keys. Other tests have
  * them, such as test_input.sh and test_command_waits.sh. */
 static bool
@@ -486,6 +504,7 @@ main(void)
     tcase_add_loop_test(tcase, set_reaches_every_key, 0,
                         G_N_ELEMENTS(overrides));
     tcase_add_test(tcase, ranges_draw_by_their_path);
+    tcase_add_test(tcase, choices_with_one_name_draw_together);
     tcase_add_test(tcase, every_key_has_an_example_that_parses);
     tcase_add_test(tcase, the_manual_is_complete);
     tcase_add_test(tcase, examples_of_the_manual_can_be_copied_into_a_file);
