@@ -427,6 +427,7 @@ broker_cluster_make(Broker *broker, const NodeSetup *setup, char *error,
     cluster->raft =
         raft_new(setup->self, setup->node_count, &settings, &machine, cluster);
     cluster->raft->unsafe_recover = setup->unsafe_recover;
+    cluster->raft->is_new_program = true;
     cluster->raft->buggify = setup->buggify;
     raft_set_host(cluster->raft, setup->peers);
     raft_monitor_attach(cluster->raft, setup->monitor);

@@ -400,6 +400,8 @@ typedef struct Raft {
     /* The state machine knows newer rules than its log uses. The leader learns
      * this as RaftPeer.upgraded. */
     bool offers_upgrade;
+    /* The first release lacks this program, so no member can be that old. */
+    bool is_new_program;
 } Raft;
 
 /* Sets all settings to their defaults. */

@@ -147,6 +147,9 @@ raft_members_outdated(const Raft *raft)
 {
     const RaftConfiguration *now = raft->configuration;
 
+    if (raft->is_new_program && !BUG(RAFT_IDENTITY_LATE)) {
+        return 0;
+    }
     for (unsigned i = 0; now->cluster == 0 && i < now->count; i++) {
         NodeId id = now->members[i].id;
         bool greeted = raft->host != NULL && raft->host->nodes[id].upgraded;

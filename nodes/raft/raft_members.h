@@ -17,9 +17,9 @@
  *
  * The first configuration in the log gives the cluster its identity, and all
  * later ones repeat it. Nodes of the first release ignore configurations and
- * refuse entries of the kind RAFT_SERVICE. So a leader waits with the identity
- * until all members have said that they are newer, and members do not change
- * before. */
+ * refuse entries of the kind RAFT_SERVICE. So if that release has the program,
+ * a leader waits with the identity until all members have said that they are
+ * newer. Members do not change before. */
 #ifndef SEEDBED_RAFT_MEMBERS_H
 #define SEEDBED_RAFT_MEMBERS_H
 

@@ -151,6 +151,8 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
     replica->raft = raft_new(setup->self, setup->node_count, &settings.raft,
                              &service_server_machine, replica->server);
     replica->raft->unsafe_recover = setup->unsafe_recover;
+    replica->raft->is_new_program =
+        count > 1 || services[0]->number != SERVICE_KV;
     raft_set_host(replica->raft, setup->peers);
     replica->raft->buggify = setup->buggify;
     if ((cause = raft_witness_check(replica->raft)) != NULL) {

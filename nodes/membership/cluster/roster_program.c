@@ -26,6 +26,19 @@ typedef struct Node {
     Member *member;
 } Node;
 
+/* Every member applies all heartbeats, so each SWIM learns who runs. */
+static void
+tell_swim(Node *node, Effects *fx)
+{
+    RosterState *state =
+        service_protocol_state(&node->services, SERVICE_CLUSTER);
+
+    for (NodeId id = 0; (id = node_set_next(&state->heard, id)) != 0;) {
+        swim_note_alive(node->context.swim, id, fx);
+    }
+    state->heard = (NodeSet){0};
+}
+
 /* The services would refuse the settings of the other protocols. */
 static void
 services_step(void *self, const Input *input, Effects *fx)
@@ -41,6 +54,7 @@ services_step(void *self, const Input *input, Effects *fx)
     }
     node->services.step(node->services.self, &own, fx);
     executor_notice(node->executor, fx);
+    tell_swim(node, fx);
 }
 
 static void

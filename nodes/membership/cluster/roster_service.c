@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state is a pointer to a Roster, and its picture is that message. The
- * leader's step makes Raft's members follow the roster, and notices
- * time-outs. */
+/* The picture of the state is the message Roster. The leader's step makes
+ * Raft's members follow the roster, and notices time-outs. */
 #include "nodes/membership/cluster/roster_service.h"
 
 #include <string.h>
@@ -15,7 +14,9 @@
 const Roster *
 roster_service_state(const ServiceLead *lead)
 {
-    return *(Roster *const *)service_lead_state(lead, SERVICE_CLUSTER);
+    const RosterState *state = service_lead_state(lead, SERVICE_CLUSTER);
+
+    return state->roster;
 }
 
 static TaskMode
@@ -199,7 +200,7 @@ decode(Slice bytes, ServiceRequest *request)
 static NodeId
 outdated(const void *state, unsigned revision)
 {
-    const Roster *roster = *(Roster *const *)state;
+    const Roster *roster = ((const RosterState *)state)->roster;
 
     for (size_t i = 0; i < roster->n_members; i++) {
         const RosterMember *member = roster->members[i];
@@ -217,40 +218,46 @@ static void
 apply(void *state, const ServiceCommand *command, ServiceReply *reply)
 {
     g_autoptr(RosterRequest) request = roster_wire_request(command->request);
+    RosterState *own = state;
 
     if (request == NULL || request->verb == ROSTER_NEXT) {
         reply->status = SERVICE_INVALID;
-    } else {
-        roster_apply(*(Roster **)state, request, command, reply);
+        return;
+    }
+    roster_apply(own->roster, request, command, reply);
+    if ((request->verb == ROSTER_JOIN || request->verb == ROSTER_HEARTBEAT) &&
+        roster_find(own->roster, request->node)->status == ROSTER_ACTIVE) {
+        node_set_add(&own->heard, request->node);
     }
 }
 
 static void *
 make(void)
 {
-    Roster **state = g_new(Roster *, 1);
+    RosterState *state = g_new0(RosterState, 1);
 
-    *state = roster_new();
+    state->roster = roster_new();
     return state;
 }
 
 static void
 destroy(void *state)
 {
-    service_message_free(*(Roster **)state);
+    service_message_free(((RosterState *)state)->roster);
     g_free(state);
 }
 
 static uint64_t
 digest(void *state)
 {
-    return service_message_hash(*(Roster **)state);
+    return service_message_hash(((RosterState *)state)->roster);
 }
 
 static void *
 freeze(void *state)
 {
-    Slice unread = slice_bytes(service_message_pack(*(Roster **)state));
+    Slice unread =
+        slice_bytes(service_message_pack(((RosterState *)state)->roster));
 
     return g_memdup2(&unread, sizeof(unread));
 }
@@ -279,8 +286,8 @@ restore(void *state, Slice bytes)
     Roster *roster = roster_wire_roster(bytes);
 
     if (roster != NULL) {
-        service_message_free(*(Roster **)state);
-        *(Roster **)state = roster;
+        service_message_free(((RosterState *)state)->roster);
+        ((RosterState *)state)->roster = roster;
     }
     return roster != NULL;
 }
@@ -289,8 +296,8 @@ restore(void *state, Slice bytes)
 static void
 from_backup(void *state, G_GNUC_UNUSED uint64_t gap)
 {
-    service_message_free(*(Roster **)state);
-    *(Roster **)state = roster_new();
+    service_message_free(((RosterState *)state)->roster);
+    ((RosterState *)state)->roster = roster_new();
 }
 
 const Service roster_service = {

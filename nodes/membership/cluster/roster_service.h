@@ -6,6 +6,7 @@
 #include "nodes/membership/cluster/roster.h"
 #include "nodes/membership/cluster/roster_settings.h"
 #include "nodes/membership/swim/swim.h"
+#include "nodes/node_set.h"
 
 /* The service needs this as ServiceLead.context. */
 typedef struct RosterContext {
@@ -13,6 +14,14 @@ typedef struct RosterContext {
     Swim *swim;
 } RosterContext;
 
+typedef struct RosterState {
+    Roster *roster;
+    /* Members whose heartbeats this node has applied. The program clears the
+     * set. It is not replicated. */
+    NodeSet heard;
+} RosterState;
+
+/* Its state is a RosterState. */
 extern const Service roster_service;
 
 /* Returns the roster, for the step of any service on the same log. */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hands each input to the part that it is for. */
+#include <string.h>
+
 #include "nodes/node_set.h"
 #include "nodes/membership/swim/swim_private.h"
 
@@ -47,7 +49,7 @@ leave(Swim *swim)
     }
     swim->probe = (SwimProbe){0};
     swim->health = swim->turn = swim->rumour_count = 0;
-    swim->gossip_due = false;
+    swim->gossip_due = swim->recheck_due = false;
     /* The timers of nacks have run out by then. */
     swim->rests_until = swim->input->now + swim->settings.probe_period;
 }
@@ -119,6 +121,9 @@ on_timer(Swim *swim, TimerId id)
     case SWIM_TIMER_RECONNECT:
         swim_exchange_reconnect(swim);
         break;
+    case SWIM_TIMER_RECHECK:
+        swim_exchange_recheck(swim);
+        break;
     case SWIM_TIMER_SUSPICION:
         swim_table_expire(swim, (NodeId)(id >> SWIM_TIMER_BITS));
         break;
@@ -179,6 +184,26 @@ on_message(Swim *swim, LinkId link, Slice bytes)
         swim_table_merge(swim, &message.updates[i], false);
     }
     swim_probe_handle(swim, from, &message);
+    /* Nobody pings a dead member, so it may never hear of its death. */
+    if (message.kind == SWIM_PING && swim_takes_part(swim) &&
+        !swim_wire_is_live(
+            &swim->rows[swim_settings_name(&swim->settings, from)].known)) {
+        swim_exchange_note_alive(swim, from);
+    }
+}
+
+/* @bytes are from swim_admit() or swim_note_alive(). */
+static void
+on_local(Swim *swim, Slice bytes)
+{
+    NodeId node;
+
+    if (bytes.size != sizeof(node)) {
+        on_admission(swim, bytes.data[0] != 0);
+    } else if (swim_takes_part(swim)) {
+        memcpy(&node, bytes.data, sizeof(node));
+        swim_exchange_note_alive(swim, node);
+    }
 }
 
 static void
@@ -222,7 +247,7 @@ step(void *self, const Input *input, Effects *fx)
         on_config(swim, input->config.bytes);
         break;
     case INPUT_LOCAL:
-        on_admission(swim, input->local.bytes.data[0] != 0);
+        on_local(swim, input->local.bytes);
         break;
     case INPUT_STOP:
         say_farewell(swim);
@@ -296,6 +321,18 @@ void
 swim_admit(bool admitted, Effects *fx)
 {
     effects_local(fx, CHANNEL_MEMBERSHIP, slice_of(admitted ? "\1" : "", 1));
+}
+
+void
+swim_note_alive(const Swim *swim, NodeId node, Effects *fx)
+{
+    if (node <= swim->node_count &&
+        swim_state(swim, node) != PROBE_VIEW_ALIVE) {
+        NodeId *copy = effects_alloc(fx, sizeof(node));
+
+        *copy = node;
+        effects_local(fx, CHANNEL_MEMBERSHIP, slice_of(copy, sizeof(node)));
+    }
 }
 
 ProbeView

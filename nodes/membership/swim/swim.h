@@ -28,6 +28,7 @@ typedef enum SwimTimer {
     SWIM_TIMER_SUSPICION, /* number: the member */
     SWIM_TIMER_NACK,      /* number: the node that asked << 32 | its sequence */
     SWIM_TIMER_LEAVE,
+    SWIM_TIMER_RECHECK,
 } SwimTimer;
 #define SWIM_TIMER_BITS 4
 
@@ -43,6 +44,10 @@ void swim_need_admission(Swim *swim, bool founder);
 /* Another protocol of the same member calls this to make SWIM join the group
  * or, if @admitted is false, leave it. A repeated call has no effect. */
 void swim_admit(bool admitted, Effects *fx);
+/* Another protocol of the same member calls this if it has evidence that @node
+ * runs. Unless SWIM agrees, it soon exchanges tables with @node, which can then
+ * refute. */
+void swim_note_alive(const Swim *swim, NodeId node, Effects *fx);
 /* Returns what this node believes about @member now. */
 ProbeView swim_state(const Swim *swim, NodeId member);
 

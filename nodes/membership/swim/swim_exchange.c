@@ -110,6 +110,48 @@ swim_exchange_reconnect(Swim *swim)
     send_table(swim, swim->reconnected, SWIM_EXCHANGE);
 }
 
+/* The wait gives gossip a chance, and limits the load. It is random, because
+ * many members may get the same evidence at once. */
+static void
+plan_recheck(Swim *swim)
+{
+    SimTime half = swim->settings.probe_period / 2;
+
+    if (!swim->recheck_due) {
+        swim->recheck_due = true;
+        swim_timer(swim, SWIM_TIMER_RECHECK, 0,
+                   swim->input->now + half + 1 + swim_draw(swim, half));
+    }
+}
+
+void
+swim_exchange_note_alive(Swim *swim, NodeId node)
+{
+    SwimRow *row = &swim->rows[swim_settings_name(&swim->settings, node)];
+
+    g_assert(node >= 1 && node <= swim->node_count && swim_takes_part(swim));
+    if (!is_alive(swim, row) && swim->settings.reconnect_interval != 0 &&
+        !BUG(SWIM_EVIDENCE_IGNORED)) {
+        row->recheck = node;
+        plan_recheck(swim);
+    }
+}
+
+void
+swim_exchange_recheck(Swim *swim)
+{
+    swim->recheck_due = false;
+    for (unsigned i = 0; i < swim->node_count && !swim->recheck_due; i++) {
+        SwimRow *row = &swim->rows[swim_draw_name(swim, swim->lots, i)];
+
+        if (row->recheck != 0 && !is_alive(swim, row)) {
+            send_table(swim, row->recheck, SWIM_EXCHANGE);
+            plan_recheck(swim);
+        }
+        row->recheck = 0;
+    }
+}
+
 void
 swim_exchange_handle(Swim *swim, NodeId from, const SwimMessage *message)
 {

@@ -19,6 +19,7 @@ typedef struct SwimRow {
     SwimUpdate known;
     SimTime since;
     SwimSuspicion *suspicion; /* NULL unless the member is suspect */
+    NodeId recheck; /* a node with this name that seems to run; 0: none */
 } SwimRow;
 
 /* A row that is still being spread. */
@@ -60,6 +61,7 @@ struct Swim {
     uint16_t *lots;         /* all names, for random choices */
     NodeId reconnected;     /* the node that was tried last */
     SimTime reconnect_wait; /* grows up to reconnect_interval */
+    bool recheck_due;       /* SWIM_TIMER_RECHECK is set */
 
     /* Valid during a step: */
     const Input *input;
@@ -144,6 +146,9 @@ void swim_probe_handle(Swim *swim, NodeId from, const SwimMessage *message);
 void swim_exchange_begin(Swim *swim);
 void swim_exchange_next(Swim *swim);
 void swim_exchange_reconnect(Swim *swim);
+/* Plans an exchange with @node, which seems to run, unless its row is alive. */
+void swim_exchange_note_alive(Swim *swim, NodeId node);
+void swim_exchange_recheck(Swim *swim);
 void swim_exchange_handle(Swim *swim, NodeId from, const SwimMessage *message);
 
 #endif

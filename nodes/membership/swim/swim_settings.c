@@ -102,8 +102,9 @@ static const struct {
         "never."),
     KEY(reconnect_interval, DURATION, 0, HOUR,
         "Time between a member's attempts to reach a node that is dead, has "
-        "left or is unknown. A member that has just joined tries sooner. 0: "
-        "never, so long partitions do not merge again."),
+        "left or is unknown. A member tries sooner if it has just joined, or "
+        "has evidence that the node runs. 0: never, so long partitions do not "
+        "merge again."),
     KEY(multicast, SWITCH, 0, 0,
         "No gossip: a member sends its own news once to all others, as in the "
         "paper's basic SWIM."),

@@ -48,10 +48,33 @@ passes 'count: 3, config: {founders: 1, role-n2-n3: worker, approval: auto, run_
     '{at: 2 s, kind: partition-one-way, nodes: n1, to: n2, for: 28 s}' 'sleep 2s' \
     'submit job --prefer n2 --retries 1 false' 'within 25s await job dead-letter node=1' \
     'submit back --on n2 true' 'await back completed'
+# SWIM has long given up on a worker, which gets a task as soon as it is online again.
+passes 'count: 4, config: {founders: 3, role-n4: worker, approval: auto, reconnect_interval: 1 h}' \
+    '{at: 2 s, kind: partition, nodes: n4, for: 33 s}' 'until 4 status=active' 'sleep 30s' \
+    'until 4 offline=no' 'submit job --on n4 true' 'within 4s await job completed'
 # A task does not return to a node whose room is taken by a process that does not end.
 passes 'count: 2, config: {slots: "1", kill_after: 1 h}' '' \
     "submit stuck --on n2 sh -c \"trap '' TERM; sleep 1h\"" 'await stuck started' 'sleep 1s' 'cancel stuck' \
     'submit job --prefer n2 true' 'within 20s await job completed node=1'
+
+# A worker that lags is online again just before its last attempt ends. It may still count as offline.
+cat >"$folder/lags.yaml" <<'END'
+duration: 9 s
+nodes:
+  count: 2
+  program: cluster
+  config: {founders: 1, approval: auto, role-n2: worker, member_heartbeat: 500 ms, offline_after: 3 s}
+faults:
+  timed:
+    - {at: 3 s, kind: disk-slow, nodes: n1, amount: 100 ms}
+    - {at: 3 s, kind: disk-slow, nodes: n2, amount: 1 h}
+    - {at: 5 s, kind: partition-one-way, nodes: n2, to: n1, for: 3 s}
+clients: [{program: cluster-steps, input: "until 2 status=active\nsubmit job --on n2 sleep 100"}]
+expect: {safety: true}
+END
+for ms in 2500 2600 2700 2800 2900 3000; do
+    expect 0 "$seedbed" run "$folder/lags.yaml" --no-out --set "faults.timed.2.for=$ms ms"
+done
 
 # The counter's duties follow its time, and its lease changes hands again.
 expect 0 "$seedbed" run "$scenarios/counter-lease.yaml" --out "$folder/counter" \

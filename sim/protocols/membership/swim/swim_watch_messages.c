@@ -238,6 +238,8 @@ judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
                 kind == SWIM_GOSSIP;
     } else if (step->timer == SWIM_TIMER_RECONNECT) {
         fits = !swim_wire_is_live(&row->known) || row->known.address != to;
+    } else if (step->timer == SWIM_TIMER_RECHECK) {
+        fits = row->known.state != PROBE_VIEW_ALIVE;
     } else if (step->begins) {
         fits = to == 1 || step->self == 1;
     } else {

@@ -188,12 +188,14 @@ judge_configuration(const DutyLeader *leader, const DutyStep *step,
     if (is->index == was->index) {
         return;
     }
-    DEMAND(step,
-           is->voted == ((moved & (moved - 1)) != 0 ? was->voters : 0) &&
-               (moved == 0 || is->joins == 0) &&
-               (wanted->index != was->index || (moved | was->voted) != 0 ||
-                (!step->before.founded && leader->upgraded == was->all)),
-           "duty-members", "made a wrong step in entry %" PRIu64, is->index);
+    DEMAND(
+        step,
+        is->voted == ((moved & (moved - 1)) != 0 ? was->voters : 0) &&
+            (moved == 0 || is->joins == 0) &&
+            (wanted->index != was->index || (moved | was->voted) != 0 ||
+             (!step->before.founded && (leader->upgraded == was->all ||
+                                        step->service->number != SERVICE_KV))),
+        "duty-members", "made a wrong step in entry %" PRIu64, is->index);
     for (DutySet left = is->voters & moved; left != 0; left &= left - 1) {
         NodeId id = 1 + (NodeId)__builtin_ctzll(left);
         uint64_t lacks = leader->match[id] + 1;

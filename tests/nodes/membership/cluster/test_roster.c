@@ -105,19 +105,20 @@ END_TEST
 
 START_TEST(a_leaving_member_may_be_too_old)
 {
-    Roster **state = &roster;
+    RosterState state = {0};
     RosterMember *old;
 
     member(1);
+    state.roster = roster;
     for (size_t i = 0; i < roster->n_members; i++) {
         roster->members[i]->offer->revision = i != 1;
     }
     old = roster->members[1];
     old->incarnation = 1;
     old->status = ROSTER_LEAVING;
-    ck_assert_uint_eq(roster_service.outdated(state, 1), old->node);
+    ck_assert_uint_eq(roster_service.outdated(&state, 1), old->node);
     old->status = ROSTER_LEFT;
-    ck_assert_uint_eq(roster_service.outdated(state, 1), 0);
+    ck_assert_uint_eq(roster_service.outdated(&state, 1), 0);
 }
 END_TEST
 
