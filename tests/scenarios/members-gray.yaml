@@ -9,9 +9,13 @@ nodes:
   program: cluster
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
-    {founders: 3, approval: auto, role-n4-n5: {choose: [worker, voter]},
-     join_after-n5: {choose: [0 s, 5 s, 12 s]}, member_heartbeat: 2 s, offline_after: 6 s,
-     exchange_interval: 1 s, reconnect_interval: 3 s, snapshot_threshold: {choose: [30, 70, 8192]},
+    # The last item of each timer is its default.
+    {member_heartbeat: {choose: [2 s, 2 s, 5 s], with: timers},
+     offline_after: {choose: [6 s, 6 s, 15 s], with: timers},
+     exchange_interval: {choose: [1 s, 30 s, 30 s], with: timers},
+     reconnect_interval: {choose: [3 s, 30 s, 30 s], with: timers},
+     founders: 3, approval: auto, role-n4-n5: {choose: [worker, voter]},
+     join_after-n5: {choose: [0 s, 5 s, 12 s]}, snapshot_threshold: {choose: [30, 70, 8192]},
      snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
 network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
 

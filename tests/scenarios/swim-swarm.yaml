@@ -5,7 +5,7 @@
 #     seedbed sweep tests/scenarios/swim-swarm.yaml
 
 title: SWIM groups that differ from seed to seed
-duration: "300 s"
+duration: {choose: [300 s, 300 s, 300 s, 300 s, 1000 s, 1000 s], with: timers}
 
 nodes:
   count: {choose: [2, 3, 5, 7, 8, 12]}
@@ -30,8 +30,8 @@ nodes:
     buddy: {choose: ["on", "off"]}
     nacks: {choose: ["on", "off"]}
     multicast: {choose: ["off", "off", "off", "on"]}
-    exchange_interval: {choose: ["2 s", "5 s"]}
-    reconnect_interval: {choose: ["2 s", "5 s"]}
+    exchange_interval: {choose: [2 s, 2 s, 5 s, 5 s, 30 s, 30 s], with: timers}  # 30 s is the default
+    reconnect_interval: {choose: [2 s, 5 s, 2 s, 5 s, 30 s, 30 s], with: timers}
     acquainted: {choose: ["0", "2", "6"]}
     join_interval: {choose: ["0", "3 s"]}
     names: {choose: ["0", "0", "0", "6"]}
@@ -73,4 +73,5 @@ faults:
 
 expect:
   safety: true
-  views_within: "140 s"
+  # 28 intervals of 5 s or 30 s. Each exchange and reconnect goes to a random node, and may be lost.
+  views_within: {choose: [140 s, 140 s, 140 s, 140 s, 840 s, 840 s], with: timers}

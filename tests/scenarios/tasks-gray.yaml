@@ -2,16 +2,21 @@
 # Then the others are healed. Tasks that fit them must start, and crons must fire by true time.
 
 title: Tasks and crons beside nodes that half work
-duration: 29 s
+duration: {choose: [29 s, 29 s, 59 s], with: timers}
 
 nodes:
   count: 5
   program: cluster
   clock: {offset: 0..1 s, drift: 0..500 ppm}
   config:
-    {founders: 3, approval: auto, role-n4: worker, role-n5: {choose: [worker, voter]}, cpus: 16,
-     policy: {choose: [first-fit, first-fit, fcfs, easy]}, task_lease: 5 s, member_heartbeat: 2 s,
-     offline_after: 6 s, exchange_interval: 1 s, reconnect_interval: 3 s,
+    # The last item of each timer is its default.
+    {member_heartbeat: {choose: [2 s, 2 s, 5 s], with: timers},
+     offline_after: {choose: [6 s, 6 s, 15 s], with: timers},
+     task_lease: {choose: [5 s, 5 s, 15 s], with: timers},
+     exchange_interval: {choose: [1 s, 30 s, 30 s], with: timers},
+     reconnect_interval: {choose: [3 s, 30 s, 30 s], with: timers},
+     founders: 3, approval: auto, role-n4: worker, role-n5: {choose: [worker, voter]}, cpus: 16,
+     policy: {choose: [first-fit, first-fit, fcfs, easy]},
      snapshot_threshold: {choose: [70, 200, 8192]}, snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
 network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
 
@@ -43,5 +48,6 @@ faults:
 
 expect:
   safety: true
-  liveness: {within: 16 s, lasting: true, core: [n2, n3, n5]}
+  # The time is three leases and a second.
+  liveness: {within: {choose: [16 s, 16 s, 46 s], with: timers}, lasting: true, core: [n2, n3, n5]}
   criteria: [task-attempts >= 1]

@@ -48,11 +48,11 @@ clients:
   - {program: members, start: 2..8 s, think: 1 h, config: {add: 1}}
 
 faults:
-  start: &founded {lan: 1 s, wan: 3 s}  # sessions need a cluster that all founders have founded
+  start: &start {choose: [1 s, 1 s, 1 s, 300 ms], with: start}  # the cluster may not have begun
   stop: 6 s
   nemesis: [gray, partition, kill, pause, clock, packet, slow-disk, upkeep, reset]
   timed:
-    - {at: *founded, kind: kill, nodes: n2, for: {choose: [1 ms, 6 s]}}
+    - {at: *start, kind: kill, nodes: n2, for: {choose: [1 ms, 6 s]}}
     - {at: 6 s, kind: heal-core, nodes: [n2, n3]}
   random:
     - {kind: disk-bit-flip, every: 2 s, nodes: n1, file: raft-snapshot}
