@@ -201,7 +201,8 @@ trend_count(const Trend *trend, unsigned night, TrendState state)
         for (unsigned j = 0; j < scenario->kinds->len; j++) {
             const TrendRow *kind = scenario->kinds->pdata[j];
 
-            count += kind->cells[night].state == state;
+            count += kind->verdict == RESULTS_VIOLATED &&
+                     kind->cells[night].state == state;
         }
     }
     return count;
@@ -217,6 +218,8 @@ trend_work(const Trend *trend, unsigned night)
 
         sum.sweeps += scenario->work[night].sweeps;
         sum.runs += scenario->work[night].runs;
+        sum.passed += scenario->work[night].passed;
+        sum.violated += scenario->work[night].violated;
         sum.cpu_ns += scenario->work[night].cpu_ns;
     }
     return sum;
@@ -279,6 +282,7 @@ row_free(void *data)
     for (unsigned i = 0; i < row->cell_count; i++) {
         g_free(row->cells[i].other);
         g_free(row->cells[i].message);
+        g_free(row->cells[i].stall);
         g_free(row->cells[i].command);
         g_free(row->cells[i].folder);
     }

@@ -43,6 +43,7 @@ typedef struct TrendCell {
     TrendRate jumped_from; /* its earlier rate, if it is far higher now */
     /* About one of these runs; NULL if there is none. */
     char *message;
+    char *stall;   /* RunStall.lines; may be NULL */
     char *command; /* repeats it */
     char *folder;  /* its run folder, which may be NULL as well */
 } TrendCell;
@@ -51,8 +52,9 @@ typedef struct TrendCell {
 typedef struct TrendRow {
     char *key; /* identifies it */
     char *scenario, *signature;
-    char *folder;     /* only for plans: where the last retest found it */
-    TrendCell *cells; /* one for each night */
+    ResultsVerdict verdict; /* of its runs; only for kinds */
+    char *folder;           /* only for plans: where the last retest found it */
+    TrendCell *cells;       /* one for each night */
     unsigned cell_count;
 } TrendRow;
 
@@ -64,7 +66,10 @@ typedef struct TrendWork {
     /* Of ConditionsDifference, from the last night with a sweep of the
      * scenario. NULL if one of the two nights is missing. */
     GArray *differences;
-    uint64_t runs, passed, cpu_ns;
+    uint64_t runs, passed, violated, cpu_ns;
+    uint64_t cpu_ms_squares; /* the sum over the runs */
+    uint64_t excused;        /* passed, although a check did not judge them */
+    unsigned troubles;       /* of its night that are about these sweeps */
     /* No earlier sweep of the same build had their seeds. */
     uint64_t fresh_runs, fresh_passed;
     uint64_t states, new_states; /* new: no earlier night had them */
@@ -136,9 +141,9 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(Trend, trend_free)
 
 /* Returns "new", "back" and so on. */
 const char *trend_state_name(TrendState state);
-/* Returns the number of kinds of failure that have @state in @night. */
+/* Returns the number of kinds of violation that have @state in @night. */
 unsigned trend_count(const Trend *trend, unsigned night, TrendState state);
-/* Returns the runs and the CPU time of all scenarios in @night. */
+/* Returns the runs, their verdicts and the CPU time of all scenarios in @night. */
 TrendWork trend_work(const Trend *trend, unsigned night);
 
 /* Returns true if the last night, or an unreported one, has a trouble or a new

@@ -2,12 +2,16 @@
 /* Limits for the failure rate, the time and the resources of each scenario. An
  * alert is shown as long as it holds, but is news only in its first night. */
 #include <inttypes.h>
+#include <math.h>
 
 #include "sim/nights/trend_private.h"
 
 #define FAILURES_PERCENT 5u
 /* A night must lose this much CPU time, because short sweeps vary widely. */
 #define TIME_LOST_NS 5e9
+/* The mean must grow by this many standard errors, because the runs of a short
+ * baseline may all have been cheap ones. */
+#define TIME_ERRORS 3
 
 static char *
 failure_rate(const TrendWork *work, unsigned night)
@@ -41,8 +45,13 @@ run_time(const TrendWork *work, unsigned night)
     double runs = (double)work[night].runs;
     double now = (double)work[night].cpu_ns / runs;
     double then = (double)first->cpu_ns / (double)first->runs;
+    double variance =
+        (double)work[night].cpu_ms_squares * 1e12 / runs - now * now;
+    double noise =
+        sqrt(fmax(variance, 0) * (1 / runs + 1 / (double)first->runs));
 
-    return now <= 2 * then || (now - then) * runs < TIME_LOST_NS
+    return now <= 2 * then || (now - then) * runs < TIME_LOST_NS ||
+                   now - then < TIME_ERRORS * noise
                ? NULL
                : g_strdup_printf("a run takes %.1f ms, more than twice the "
                                  "baseline of %.1f ms",

@@ -130,6 +130,7 @@ trend_judge_idle(Trend *trend, TrendScenario *scenario, unsigned night)
         return;
     }
     now->idle = true;
+    now->troubles++;
     trend_trouble(trend->nights->pdata[night], NULL,
                   "%s: %s; check that the nodes still do their work%s",
                   scenario->name, reason, way_out);

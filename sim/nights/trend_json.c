@@ -102,6 +102,10 @@ add_scenario(JsonBuilder *json, const TrendScenario *scenario, unsigned at)
     json_builder_begin_object(json);
     json_text_member(json, "scenario", scenario->name);
     MEMBER("runs", int, (gint64)work->runs);
+    MEMBER("violated", int, (gint64)work->violated);
+    MEMBER("no_verdict", int,
+           (gint64)(work->runs - work->passed - work->violated));
+    MEMBER("excused", int, (gint64)work->excused);
     MEMBER("cpu_ns", int, (gint64)work->cpu_ns);
     MEMBER("states", int, (gint64)work->states);
     MEMBER("new_states", int, (gint64)work->new_states);
@@ -131,6 +135,8 @@ add_rows(JsonBuilder *json, const char *name, const GPtrArray *rows,
         json_text_member(json, "signature", row->signature);
         if (row->folder != NULL) {
             json_text_member(json, "folder", row->folder);
+        } else {
+            MEMBER("verdict", string, results_verdict_text(row->verdict));
         }
         MEMBER("state", string, trend_state_name(cell->state));
         MEMBER("count", int, (gint64)cell->count);

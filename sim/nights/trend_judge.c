@@ -14,6 +14,8 @@
 #define JUMP_CHANCE 0.0001
 
 static void judge_plan(TrendRow *plan);
+static void judge_with_cause(const Trend *trend, const TrendScenario *scenario,
+                             TrendRow *kind);
 static void judge_kind(const Trend *trend, const TrendScenario *scenario,
                        TrendRow *kind);
 static void judge_rate(const TrendScenario *scenario, TrendRow *kind);
@@ -50,8 +52,7 @@ trend_judge(Trend *trend)
         TrendScenario *scenario = trend->scenarios->pdata[i];
 
         for (unsigned j = 0; j < scenario->kinds->len; j++) {
-            judge_kind(trend, scenario, scenario->kinds->pdata[j]);
-            judge_rate(scenario, scenario->kinds->pdata[j]);
+            judge_with_cause(trend, scenario, scenario->kinds->pdata[j]);
         }
         g_ptr_array_sort(scenario->kinds, by_urgency);
     }
@@ -81,6 +82,42 @@ judge_plan(TrendRow *plan)
             }
             failed = cell->count > 0;
             other = cell->other;
+        }
+    }
+}
+
+/* Older builds told no causes. In the first night with causes, the kind without
+ * one ends, and the causes of that night are judged as if they had its past. */
+static void
+judge_with_cause(const Trend *trend, const TrendScenario *scenario,
+                 TrendRow *kind)
+{
+    g_autofree char *plain = signature_without_cause(kind->key);
+    const TrendRow *older = NULL;
+    unsigned first = kind->cell_count;
+    bool inherits;
+
+    for (unsigned i = 0; i < scenario->kinds->len; i++) {
+        const TrendRow *row = scenario->kinds->pdata[i];
+
+        if (strcmp(row->key, plain) == 0) {
+            older = row;
+        } else if (signature_covers(plain, row->key)) {
+            for (unsigned at = 0; at < first; at++) {
+                first = row->cells[at].count > 0 ? at : first;
+            }
+        }
+    }
+    inherits = older != NULL && older != kind && kind->cells[first].count > 0;
+    for (unsigned at = 0; inherits && at < first; at++) {
+        kind->cells[at].count = older->cells[at].count;
+    }
+    judge_kind(trend, scenario, kind);
+    judge_rate(scenario, kind);
+    for (unsigned at = 0; at < kind->cell_count; at++) {
+        if (at < first ? inherits
+                       : older == kind && kind->cells[at].count == 0) {
+            kind->cells[at] = (TrendCell){0};
         }
     }
 }
@@ -226,13 +263,14 @@ trend_is_plan_of(const TrendRow *plan, const char *scenario)
            g_str_has_prefix(scenario, with_file);
 }
 
-/* A run folder does not tell in which way its run was not deterministic. */
+/* A run folder does not tell in which way its run was not deterministic. A plan
+ * stands for all causes of a stall, because its seeds may differ in them. */
 bool
 trend_plan_shows(const TrendRow *plan, const TrendRow *kind)
 {
     return trend_is_plan_of(plan, kind->scenario) &&
            (strcmp(plan->signature, kind->signature) == 0 ||
-            strcmp(plan->signature, kind->key) == 0 ||
+            signature_covers(plan->signature, kind->key) ||
             (g_str_has_prefix(plan->signature, "determinism:") &&
              g_str_has_prefix(kind->signature, "determinism:")));
 }
@@ -241,8 +279,12 @@ trend_plan_shows(const TrendRow *plan, const TrendRow *kind)
 static gint
 by_urgency(gconstpointer left, gconstpointer right)
 {
-    return (gint)last_state(*(TrendRow *const *)left) -
-           (gint)last_state(*(TrendRow *const *)right);
+    const TrendRow *one = *(TrendRow *const *)left;
+    const TrendRow *other = *(TrendRow *const *)right;
+
+    return one->verdict != other->verdict
+               ? (gint)one->verdict - (gint)other->verdict
+               : (gint)last_state(one) - (gint)last_state(other);
 }
 
 static TrendState

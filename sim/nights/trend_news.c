@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "sim/nights/trend_private.h"
+#include "sim/sweep/summary/sweep_summary.h"
 
 #define SCREEN_LINES 24u
-#define TEXT_SHOWN   75 /* characters of a signature */
+#define TEXT_SHOWN   75 /* characters of a text that is no news */
 /* Lines that are not news: two at the top, four at the end. */
 #define FRAME_LINES 6u
 
@@ -26,9 +27,10 @@ typedef struct Tally {
 
 static void add_bad_plans(const Telling *telling);
 static void add_bad_kinds(const Telling *telling);
+static void add_unknowns(const Telling *telling);
 static void add_fixes(const Telling *telling);
-static void add_kinds(const Telling *telling, TrendState state);
-static char *head_of(const TrendScenario *scenario, const TrendCell *cell,
+static void add_kinds(const Telling *telling, TrendState state, bool violated);
+static char *head_of(const TrendRow *kind, const TrendCell *cell,
                      uint64_t runs);
 static void add_plans(const Telling *telling, TrendState state);
 static void add_half_fixes(const Telling *telling);
@@ -45,13 +47,13 @@ static void clear_news(void *news);
 static unsigned print_news(FILE *stream, const GArray *list, unsigned lines);
 static void print_differences(FILE *stream, const GPtrArray *changes,
                               unsigned lines);
-static void print_text(FILE *stream, const char *text);
+static void print_text(FILE *stream, const TrendNews *news);
 
 GArray *
 trend_news(const Trend *trend)
 {
     static void (*const steps[])(const Telling *telling) = {
-        add_bad_plans, add_bad_kinds, add_troubles,
+        add_bad_plans, add_bad_kinds, add_unknowns,  add_troubles,
         add_alerts,    add_fixes,     add_operations};
     GArray *list = g_array_new(FALSE, FALSE, sizeof(TrendNews));
 
@@ -79,21 +81,30 @@ add_bad_plans(const Telling *telling)
 static void
 add_bad_kinds(const Telling *telling)
 {
-    add_kinds(telling, TREND_BACK);
-    add_kinds(telling, TREND_NEW);
-    add_kinds(telling, TREND_ONGOING);
+    add_kinds(telling, TREND_BACK, true);
+    add_kinds(telling, TREND_NEW, true);
+    add_kinds(telling, TREND_ONGOING, true);
+}
+
+static void
+add_unknowns(const Telling *telling)
+{
+    for (TrendState state = TREND_NEW; state <= TREND_ONGOING; state++) {
+        add_kinds(telling, state, false);
+    }
 }
 
 static void
 add_fixes(const Telling *telling)
 {
-    add_kinds(telling, TREND_GONE);
+    add_kinds(telling, TREND_GONE, true);
+    add_kinds(telling, TREND_GONE, false);
     add_plans(telling, TREND_GONE);
 }
 
 /* An ongoing kind is news only if it has become far more frequent. */
 static void
-add_kinds(const Telling *telling, TrendState state)
+add_kinds(const Telling *telling, TrendState state, bool violated)
 {
     for (unsigned i = 0; i < telling->trend->scenarios->len; i++) {
         const TrendScenario *scenario = telling->trend->scenarios->pdata[i];
@@ -104,10 +115,11 @@ add_kinds(const Telling *telling, TrendState state)
             const TrendCell *cell = &kind->cells[telling->night];
 
             if (cell->state == state &&
+                (kind->verdict == RESULTS_VIOLATED) == violated &&
                 (state != TREND_ONGOING || cell->jumped_from.runs > 0)) {
                 add(telling,
-                    (TrendNews){head_of(scenario, cell, runs), kind->signature,
-                                cell->command, cell->folder,
+                    (TrendNews){head_of(kind, cell, runs), kind->signature,
+                                cell->command, cell->folder, cell->stall,
                                 .good = state == TREND_GONE});
             }
         }
@@ -116,20 +128,23 @@ add_kinds(const Telling *telling, TrendState state)
 
 /* The caller owns the text. */
 static char *
-head_of(const TrendScenario *scenario, const TrendCell *cell, uint64_t runs)
+head_of(const TrendRow *kind, const TrendCell *cell, uint64_t runs)
 {
+    const char *how =
+        kind->verdict == RESULTS_VIOLATED ? "" : " without a verdict";
+
     if (cell->state == TREND_GONE) {
-        return g_strdup_printf("gone from %s", scenario->name);
+        return g_strdup_printf("gone from %s", kind->scenario);
     }
     if (cell->state == TREND_ONGOING) {
         return g_strdup_printf("more frequent in %s, %" PRIu64 " of %" PRIu64
-                               " runs, earlier %" PRIu64 " of %" PRIu64,
-                               scenario->name, cell->count, runs,
+                               " runs%s, earlier %" PRIu64 " of %" PRIu64,
+                               kind->scenario, cell->count, runs, how,
                                cell->jumped_from.count, cell->jumped_from.runs);
     }
-    return g_strdup_printf("%s in %s, %" PRIu64 " of %" PRIu64 " run%s",
-                           trend_state_name(cell->state), scenario->name,
-                           cell->count, runs, runs == 1 ? "" : "s");
+    return g_strdup_printf("%s in %s, %" PRIu64 " of %" PRIu64 " run%s%s",
+                           trend_state_name(cell->state), kind->scenario,
+                           cell->count, runs, runs == 1 ? "" : "s", how);
 }
 
 static void
@@ -315,8 +330,8 @@ add_operations(const Telling *telling)
         (TrendNews){
             g_strdup_printf("%d of %d known operations of services were called",
                             called, g_tree_nnodes(night->operations)),
-            rest->len > 0 ? g_intern_string(rest->str) : NULL,
-            .good = rest->len == 0, .known = true});
+            rest->len > 0 ? g_intern_string(rest->str) : NULL, .good = true,
+            .known = true});
 }
 
 /* Takes the head of @news, and names its night unless that is the last one. */
@@ -359,6 +374,8 @@ trend_headline(const Trend *trend)
     unsigned last = trend->nights->len - 1;
     const TrendNight *night = trend->nights->pdata[last];
     GString *text = g_string_new(NULL);
+    TrendWork work = trend_work(trend, last);
+    uint64_t unknown = work.runs - work.passed - work.violated;
     unsigned failing = 0;
 
     for (TrendState state = TREND_NEW; state <= TREND_GONE; state++) {
@@ -375,8 +392,11 @@ trend_headline(const Trend *trend)
         }
     }
     if (text->len == 0) {
-        g_string_append(text, trend_work(trend, last).runs > 0 ? "no failures"
-                                                               : "no results");
+        g_string_append(text, work.runs > 0 ? "no failures" : "no results");
+    }
+    if (unknown > 0) {
+        g_string_append_printf(text, "; %" PRIu64 " run%s without a verdict",
+                               unknown, unknown == 1 ? "" : "s");
     }
     for (unsigned i = 0; i < trend->plans->len; i++) {
         failing += ((TrendRow *)trend->plans->pdata[i])->cells[last].count > 0;
@@ -427,8 +447,8 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
         brief ? "seconds" : "hours", canaries[night->canary], page);
 }
 
-/* Prints as many entries as fit on the screen. Commands are never cut. Takes
- * and returns the number of lines that are used. */
+/* Prints as many entries as fit on the screen. News and commands are never cut,
+ * and the lines of a stall do not count. Takes and returns the number of lines that are used. */
 static unsigned
 print_news(FILE *stream, const GArray *list, unsigned lines)
 {
@@ -442,8 +462,9 @@ print_news(FILE *stream, const GArray *list, unsigned lines)
         }
         fprintf(stream, "  %s\n", news->head);
         if (news->text != NULL) {
-            print_text(stream, news->text);
+            print_text(stream, news);
         }
+        sweep_summary_print_stall(stream, news->stall ?: "");
         if (news->command != NULL) {
             fprintf(stream, "    %s\n", news->command);
         }
@@ -469,9 +490,10 @@ print_differences(FILE *stream, const GPtrArray *changes, unsigned lines)
 }
 
 static void
-print_text(FILE *stream, const char *text)
+print_text(FILE *stream, const TrendNews *news)
 {
-    bool cut = g_utf8_strlen(text, -1) > TEXT_SHOWN;
+    const char *text = news->text;
+    bool cut = news->known && g_utf8_strlen(text, -1) > TEXT_SHOWN;
     g_autofree char *shown =
         cut ? g_utf8_substring(text, 0, TEXT_SHOWN - 3) : g_strdup(text);
 

@@ -30,6 +30,7 @@ trend_page_write(const Trend *trend, const char *path, GError **error)
     const TrendPage page = {trend, out, folder};
 
     add_header(&page);
+    trend_table_overview(&page);
     add_news(&page);
     trend_table(&page);
     add_differences(&page);
@@ -102,6 +103,11 @@ add_entry(const TrendPage *page, const TrendNews *news)
     if (news->text != NULL) {
         g_string_append(out, "<br>");
         html_text(out, news->text);
+    }
+    if (news->stall != NULL && news->stall[0] != '\0') {
+        g_string_append(out, "<pre class=\"death\">");
+        html_text(out, news->stall);
+        g_string_append(out, "</pre>");
     }
     if (news->command != NULL) {
         g_string_append(out, "<code>");
@@ -197,6 +203,12 @@ add_explanation(GString *out)
     g_string_append(
         out,
         "<section>\n<h2>How to read it</h2>\n<dl class=\"facts\">\n"
+        "<dt>unknown</dt><dd>Runs without a verdict. They have neither failed "
+        "nor passed.</dd>\n"
+        "<dt>excused</dt><dd>Runs that passed although a check had a reason "
+        "not to judge them. "
+        "More than 1 % are marked. The summary of the sweep has the "
+        "reasons.</dd>\n"
         "<dt>gone</dt><dd>So many runs passed since its last failure that "
         "chance "
         "explains it in at most 5 % of cases, and none of its old plans fails. "

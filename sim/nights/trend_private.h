@@ -70,6 +70,7 @@ typedef struct TrendNews {
     const char *text;    /* borrowed, like the next two; NULL: none */
     const char *command; /* likewise */
     const char *folder;  /* likewise */
+    const char *stall;   /* RunStall.lines; borrowed; or NULL */
     bool good;
     bool known; /* it is shown, but is no news */
 } TrendNews;
@@ -94,7 +95,9 @@ typedef struct TrendPage {
     const char *folder; /* of the page; an absolute path */
 } TrendPage;
 
-/* Adds the table of all nights. */
+/* Adds the table with a row for each scenario. */
+void trend_table_overview(const TrendPage *page);
+/* Adds the table of all kinds, plans and measures. */
 void trend_table(const TrendPage *page);
 /* Returns the address of the report in the run folder @folder, or NULL if it
  * has none or is NULL. The caller owns the text, which needs no escaping. */

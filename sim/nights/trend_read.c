@@ -48,9 +48,9 @@ static bool read_conditions(const Reading *reading, GError **error);
 static bool read_troubles(const Reading *reading, GError **error);
 static bool read_kinds(const Reading *reading, GError **error);
 static bool read_errors(const Reading *reading, GError **error);
-static void add_kind(const Reading *reading, const char *signature,
-                     uint64_t count, const char *message, SweepUnit unit,
-                     const char *slug);
+static void add_kind(const Reading *reading, ResultsVerdict verdict,
+                     const char *signature, uint64_t count, const char *message,
+                     SweepUnit unit, const ResultsGroup *group);
 static bool read_states(const Reading *reading, GError **error);
 static bool read_operations(const Reading *reading, GError **error);
 static void note_uncalled(TrendNight *night);
@@ -145,6 +145,7 @@ read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
                        part,
                        merge_part_open(part, &error),
                        NULL};
+    unsigned troubles = reading.night->troubles->len;
     bool hidden = false;
     bool good =
         reading.results != NULL &&
@@ -163,6 +164,10 @@ read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
     }
     if (!good) {
         trend_trouble(reading.night, NULL, "%s", error->message);
+    }
+    if (reading.scenario != NULL) {
+        reading.scenario->work[at].troubles +=
+            reading.night->troubles->len - troubles;
     }
     results_close(reading.results);
 }
@@ -219,17 +224,20 @@ read_work(const Reading *reading, GError **error)
     TrendWork *work = &reading->scenario->work[reading->at];
     ResultsFault faults[FAULT_KIND_COUNT];
     ResultsCoverage coverage;
-    uint64_t sums[4];
+    g_autoptr(GArray) excuses = results_excuses(reading->results, error);
+    uint64_t sums[6];
 
-    if (!results_coverage(reading->results, &coverage, error) ||
+    if (excuses == NULL ||
+        !results_coverage(reading->results, &coverage, error) ||
         !trend_count_fresh(reading->scenario, part, reading->results, work,
                            error) ||
         !results_faults(reading->results, faults, error) ||
         !results_numbers(reading->results,
                          "SELECT count(*), sum(cpu_ns), sum(verdict = 'pass'),"
                          "  sum(verdict <> 'pass' AND (" EXHAUSTED
-                         ")) FROM runs",
-                         sums, 4, error) ||
+                         ")), sum(verdict = 'violated'),"
+                         "  total(cpu_ns / 1e6 * cpu_ns / 1e6) FROM runs",
+                         sums, 6, error) ||
         !trend_read_signs(work, reading->results, sums[0], error)) {
         return false;
     }
@@ -242,6 +250,11 @@ read_work(const Reading *reading, GError **error)
     work->cpu_ns += sums[1];
     work->passed += sums[2];
     work->exhausted += sums[3];
+    work->violated += sums[4];
+    work->cpu_ms_squares += sums[5];
+    for (unsigned i = 0; i < excuses->len; i++) {
+        work->excused += g_array_index(excuses, ResultsUnknown, i).count;
+    }
     work->covering += coverage.runs;
     work->lonely += coverage.lonely;
     work->scenario_hash =
@@ -373,9 +386,10 @@ read_kinds(const Reading *reading, GError **error)
         const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
 
         continue_kind(reading, group);
-        add_kind(reading, group->portable, group->count, group->message,
+        add_kind(reading, RESULTS_VIOLATED, group->portable, group->count,
+                 group->message,
                  (SweepUnit){group->fastest_variant, group->fastest_seed},
-                 group->capsule_variant != 0 ? group->slug : NULL);
+                 group);
     }
     for (unsigned i = 0; i < unknowns->len; i++) {
         const ResultsUnknown *unknown =
@@ -386,7 +400,8 @@ read_kinds(const Reading *reading, GError **error)
         if (g_str_has_prefix(unknown->message, RUN_UNPROVEN)) {
             continue;
         }
-        add_kind(reading, signature, unknown->count, unknown->message,
+        add_kind(reading, RESULTS_UNKNOWN, signature, unknown->count,
+                 unknown->message,
                  (SweepUnit){unknown->first_variant, unknown->first_seed},
                  NULL);
     }
@@ -407,7 +422,7 @@ read_errors(const Reading *reading, GError **error)
 
     if (row != NULL && sqlite3_step(row) == SQLITE_ROW &&
         sqlite3_column_int64(row, 0) > 0) {
-        add_kind(reading, "error: the simulator failed",
+        add_kind(reading, RESULTS_ERROR, "error: the simulator failed",
                  (uint64_t)sqlite3_column_int64(row, 0), results_column(row, 1),
                  (SweepUnit){(unsigned)sqlite3_column_int64(row, 2),
                              (uint64_t)sqlite3_column_int64(row, 3)},
@@ -416,10 +431,11 @@ read_errors(const Reading *reading, GError **error)
     return results_end(reading->results, row, error);
 }
 
-/* @slug is the name of the run folder, or NULL. */
+/* @group is NULL for runs without a verdict. */
 static void
-add_kind(const Reading *reading, const char *signature, uint64_t count,
-         const char *message, SweepUnit unit, const char *slug)
+add_kind(const Reading *reading, ResultsVerdict verdict, const char *signature,
+         uint64_t count, const char *message, SweepUnit unit,
+         const ResultsGroup *group)
 {
     const MergePart *part = reading->part;
     TrendRow *kind = trend_row(reading->trend, reading->scenario->kinds,
@@ -427,13 +443,16 @@ add_kind(const Reading *reading, const char *signature, uint64_t count,
     TrendCell *cell = &kind->cells[reading->at];
     bool unsteady = g_str_has_prefix(signature, "determinism:");
 
+    kind->verdict = verdict;
     cell->count += count;
     if (cell->message != NULL) {
         return; /* another sweep of this night has given the example */
     }
     cell->message = g_strdup(message);
-    if (slug != NULL) {
-        cell->folder = g_build_filename(part->folder, "failures", slug, NULL);
+    cell->stall = group != NULL ? g_strdup(group->stall) : NULL;
+    if (group != NULL && group->capsule_variant != 0) {
+        cell->folder =
+            g_build_filename(part->folder, "failures", group->slug, NULL);
     }
     if (cell->folder != NULL && !subfolders_has(cell->folder, "run.json")) {
         g_clear_pointer(&cell->folder, g_free);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the page, with a column for each night. Numbers have bars, so
+/* The tables of the page, with a column for each night. Numbers have bars, so
  * each row is also a chart, and all charts share one time axis. */
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
@@ -11,11 +12,18 @@
 #define HOUR_NS     3600e9
 #define LABEL_SHOWN 10 /* characters of a night's name */
 #define BAR_PIXELS  24
+/* A larger share of excused runs is marked. */
+#define EXCUSED_PERCENT 1u
 /* The bar of a chance is empty at 10^-CHANCE_DECADES, and full at 1. */
 #define CHANCE_DECADES 7.0
 
 typedef enum Measure { RUNS, HOURS, STATES, NEW_STATES, MEASURES } Measure;
 
+static gint by_verdicts(gconstpointer left, gconstpointer right);
+static void add_verdicts(const TrendPage *page, const TrendScenario *scenario,
+                         unsigned night);
+static void add_number(GString *out, const char *class, uint64_t count,
+                       const char *word);
 static void begin_part(const TrendPage *page, const char *title);
 static char *label_of(const GPtrArray *nights, unsigned at);
 static bool shares_date(const GPtrArray *nights, unsigned at);
@@ -35,6 +43,89 @@ static void add_bar(GString *out, double height, const char *text,
 static char *short_number(double value);
 static void begin_row(GString *out, const char *label);
 static const char *class_of(TrendState state);
+
+void
+trend_table_overview(const TrendPage *page)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+
+    g_ptr_array_extend(all, page->trend->scenarios, NULL, NULL);
+    g_ptr_array_sort(all, by_verdicts);
+    g_string_append(page->out, "<section class=\"long\">\n"
+                               "<div class=\"nights overview\"><table>\n");
+    begin_part(page, "Runs");
+    for (unsigned i = 0; i < all->len; i++) {
+        const TrendScenario *scenario = all->pdata[i];
+
+        begin_row(page->out, scenario->name);
+        for (unsigned night = 0; night < scenario->work_count; night++) {
+            add_verdicts(page, scenario, night);
+        }
+        g_string_append(page->out, "</tr>\n");
+    }
+    g_string_append(page->out, "</table></div>\n</section>\n");
+}
+
+/* Puts the scenarios with the latest violations first, and then those with the
+ * latest runs without a verdict. */
+static gint
+by_verdicts(gconstpointer left, gconstpointer right)
+{
+    const TrendScenario *one = *(TrendScenario *const *)left;
+    const TrendScenario *other = *(TrendScenario *const *)right;
+    gint violated = 0, unknown = 0;
+
+    for (unsigned i = 0; i < one->work_count; i++) {
+        const TrendWork *own = &one->work[i], *theirs = &other->work[i];
+
+        violated = (theirs->violated > 0) - (own->violated > 0) ?: violated;
+        unknown = (theirs->passed < theirs->runs) - (own->passed < own->runs)
+                      ?: unknown;
+    }
+    return violated ?: unknown;
+}
+
+static void
+add_verdicts(const TrendPage *page, const TrendScenario *scenario,
+             unsigned night)
+{
+    const TrendWork *work = &scenario->work[night];
+    GString *out = page->out;
+    unsigned plans = 0;
+
+    for (unsigned i = 0; i < page->trend->plans->len; i++) {
+        const TrendRow *plan = page->trend->plans->pdata[i];
+
+        plans += plan->cells[night].count > 0 &&
+                 trend_is_plan_of(plan, scenario->name);
+    }
+    g_string_append_printf(out, "<td title=\"%" PRIu64 " runs\">", work->runs);
+    add_number(out, "new", work->violated, "failed");
+    add_number(out, "new", plans, plans == 1 ? "old plan" : "old plans");
+    add_number(out, "unseen", work->runs - work->passed - work->violated,
+               "unknown");
+    add_number(out, "ongoing", work->troubles,
+               work->troubles == 1 ? "warning" : "warnings");
+    add_number(out, "absent", work->passed == work->runs ? work->runs : 0,
+               "ok");
+    add_number(out,
+               work->excused * 100 > work->runs * EXCUSED_PERCENT ? "ongoing"
+                                                                  : "zero",
+               work->excused, "excused");
+    g_string_append(out, "</td>");
+}
+
+/* Adds nothing if @count is 0. */
+static void
+add_number(GString *out, const char *class, uint64_t count, const char *word)
+{
+    g_autofree char *text = short_number((double)count);
+
+    if (count > 0) {
+        g_string_append_printf(out, "<div class=\"%s\">%s %s</div>", class,
+                               text, word);
+    }
+}
 
 void
 trend_table(const TrendPage *page)
@@ -220,7 +311,11 @@ add_scenario(const TrendPage *page, const TrendScenario *scenario)
 static void
 add_row(const TrendPage *page, const TrendRow *row, bool plan)
 {
-    g_string_append(page->out, "<tr><th scope=\"row\" class=\"kind\">");
+    const char *stall = NULL;
+
+    g_string_append_printf(
+        page->out, "<tr%s><th scope=\"row\" class=\"kind\">",
+        plan || row->verdict == RESULTS_VIOLATED ? "" : " class=\"unjudged\"");
     html_printf(page->out, "%s%s%s", plan ? row->scenario : "",
                 plan ? ": " : "", row->signature);
     if (plan) {
@@ -234,7 +329,15 @@ add_row(const TrendPage *page, const TrendRow *row, bool plan)
     }
     g_string_append(page->out, "</th>");
     for (unsigned i = 0; i < row->cell_count; i++) {
+        stall = row->cells[i].stall ?: stall;
         add_cell(page, &row->cells[i], plan);
+    }
+    if (stall != NULL && stall[0] != '\0') {
+        g_string_append_printf(
+            page->out, "</tr>\n<tr><td colspan=\"%u\"><pre class=\"death\">",
+            row->cell_count + 1);
+        html_text(page->out, stall);
+        g_string_append(page->out, "</pre></td>");
     }
     g_string_append(page->out, "</tr>\n");
 }

@@ -21,6 +21,7 @@
 #include "sim/report/report_timeline.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/util/html.h"
+#include "sim/util/json_read.h"
 #include "sim/util/whole_file.h"
 
 /* The picture that is drawn if the history is not linearizable. */
@@ -29,6 +30,7 @@
 #define PICTURE_MAX ((size_t)8 * 1024 * 1024)
 
 static void put_head(GString *out, const ReportData *data, const char *first);
+static void put_stall(GString *out, const ReportData *data);
 static void put_explanation(GString *out, const ReportData *data);
 static void put_refusals(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data,
@@ -300,6 +302,9 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
                         told == NULL || strcmp(told, check) != 0);
             told = check;
         }
+        if (i == 0) {
+            put_stall(out, data);
+        }
         if (violation != NULL && i == 0 && data->has_commands) {
             put_explanation(out, data);
             report_log_last_lines(out, log, host_of(violation));
@@ -313,6 +318,21 @@ put_failures(GString *out, const ReportData *data, const ReportLog *log)
     }
     if (count == 0) {
         put_explanation(out, data);
+    }
+}
+
+static void
+put_stall(GString *out, const ReportData *data)
+{
+    JsonNode *stall = json_object_get_member(data->run, "stall");
+    g_auto(GStrv) lines = json_read_texts(stall, "lines");
+    g_autofree char *text = g_strjoinv("\n", lines);
+
+    if (stall != NULL) {
+        g_string_append(out, "<pre class=\"death\">");
+        html_printf(out, "cause     %s\n%s", json_read_text(stall, "cause"),
+                    text);
+        g_string_append(out, "</pre>\n");
     }
 }
 

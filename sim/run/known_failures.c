@@ -353,7 +353,8 @@ char *
 known_failures_entry_at(const char *signature, char **routes, char **parts,
                         uint64_t seed)
 {
-    g_autofree char *kind = normalized(signature);
+    g_autofree char *plain = signature_without_cause(signature);
+    g_autofree char *kind = normalized(plain);
     GString *text;
 
     if (g_str_has_prefix(kind, "determinism:")) {

@@ -11,6 +11,7 @@
 /* A word of at least this many hexadecimal digits is a hash. */
 #define HASH_DIGITS 8u
 #define REASON_SIZE 160u
+#define CAUSE       "; cause of the stall: "
 /* Older builds kept so many bytes of a program's last line. */
 #define LAST_LINE      "; its last line: "
 #define LAST_LINE_SIZE 159u
@@ -90,6 +91,32 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
     }
     portable = signature_portable(whole->str);
     g_strlcpy(text, portable, SIGNATURE_SIZE);
+}
+
+void
+signature_add_cause(char text[SIGNATURE_SIZE], const char *cause)
+{
+    if (cause[0] != '\0' && strlen(text) + strlen(CAUSE) < SIGNATURE_SIZE) {
+        g_strlcat(text, CAUSE, SIGNATURE_SIZE);
+        g_strlcat(text, cause, SIGNATURE_SIZE);
+    }
+}
+
+char *
+signature_without_cause(const char *kind)
+{
+    const char *cause = kind != NULL ? strstr(kind, CAUSE) : NULL;
+
+    return cause != NULL ? g_strndup(kind, (gsize)(cause - kind))
+                         : g_strdup(kind);
+}
+
+bool
+signature_covers(const char *wide, const char *kind)
+{
+    return g_str_has_prefix(kind, wide) &&
+           (kind[strlen(wide)] == '\0' ||
+            g_str_has_prefix(kind + strlen(wide), CAUSE));
 }
 
 bool

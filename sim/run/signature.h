@@ -6,7 +6,10 @@
  * For a missed criterion, it is the criterion itself with its numbers, which
  * are those of the scenario. For a property or a failure of a Linux program
  * (command_crashes.h), it is the check and the name. A test also has its
- * message without values. */
+ * message without values.
+ *
+ * In a sweep, the kind of a stall is its signature and its cause. A run that is
+ * changed may stall for another cause, so single runs compare signatures. */
 #ifndef SEEDBED_SIGNATURE_H
 #define SEEDBED_SIGNATURE_H
 
@@ -21,6 +24,12 @@ void signature_of(const RunResult *result, char text[SIGNATURE_SIZE]);
 /* Like signature_of(), for one violation. */
 void signature_of_violation(const RunViolation *violation,
                             char text[SIGNATURE_SIZE]);
+/* Appends @cause, which may be "", to the signature @text. */
+void signature_add_cause(char text[SIGNATURE_SIZE], const char *cause);
+/* Returns the signature in @kind, or NULL for NULL. The caller owns it. */
+char *signature_without_cause(const char *kind);
+/* Returns true if @kind is @wide, or @wide with a cause. */
+bool signature_covers(const char *wide, const char *kind);
 /* Returns true if @signature is one of the test or property @name. */
 bool signature_is_named(const char *signature, const char *check,
                         const char *name);

@@ -159,10 +159,11 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     RunOptions options = *work->options->run;
     GError *error = NULL;
     uint64_t cpu = real_clock_used();
+    g_autofree char *signature = signature_without_cause(job->signature);
 
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
-    options.signature = job->signature;
+    options.signature = signature;
     options.plan_given = job->without_faults ? &no_faults : NULL;
     reply->began = real_clock_date();
     /* A capsule repeats a run from any earlier time of the sweep. */
@@ -211,15 +212,16 @@ sweep_job_baseline(const SweepWork *work, const ResultsGroup *group)
         scenario_parse(work->scenario_text, work->scenario_size, run.scenario,
                        (const char *const *)sets, g_strv_length(sets),
                        group->fastest_seed, NULL);
+    g_autofree char *signature = signature_without_cause(group->signature);
     bool fails;
 
     run.seed = group->fastest_seed;
     run.plan_given = work->plan;
     setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-    fails = scenario != NULL &&
-            work->options->variants[group->fastest_variant - 1].build == 'A' &&
-            run_baseline_fails(&run, scenario, group->signature,
-                               group->fastest_events);
+    fails =
+        scenario != NULL &&
+        work->options->variants[group->fastest_variant - 1].build == 'A' &&
+        run_baseline_fails(&run, scenario, signature, group->fastest_events);
     scenario_free(scenario);
     return fails;
 }
@@ -269,6 +271,20 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     return status;
 }
 
+/* Returns true if a check has found a reason not to judge the run. A criterion
+ * or a fault that had no occasion is no excuse, nor is a history that the
+ * scenario does not ask about. */
+static bool
+is_excuse(const CriterionResult *one)
+{
+    static const char *const others[] = {RUN_EXPECT_PLACE, "linearizability",
+                                         "anomaly", NULL};
+
+    return !one->judged && one->lacks[0] != '\0' &&
+           !g_strv_contains(others, one->check) &&
+           !criterion_parse_any(one->text, &(Criterion){0}, NULL);
+}
+
 static void
 fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
 {
@@ -307,6 +323,11 @@ fill_row(ResultsRow *row, const SweepUnit *unit, const RunResult *result)
         row->criteria[at].holds = one->holds;
         memcpy(row->criteria[at].lacks, one->lacks, sizeof(one->lacks));
         row->criterion_count++;
+        if (result->verdict == RUN_PASS && row->excuse[0] == '\0' &&
+            is_excuse(one)) {
+            g_snprintf(row->excuse, sizeof(row->excuse), "%s: %s", one->check,
+                       one->lacks);
+        }
     }
     memcpy(row->idle, result->idle, sizeof(row->idle));
     memcpy(row->omitted, result->omitted, sizeof(row->omitted));
@@ -323,7 +344,9 @@ fill_violation(ResultsRow *row, const RunResult *result)
     row->violation_count = result->violation_count;
     if (result->violation_count > 0) {
         row->violation = result->violations[0];
+        row->stall = result->stall;
         signature_of(result, row->signature);
+        signature_add_cause(row->signature, row->stall.cause);
     } else {
         g_strlcpy(row->violation.message, result->unknown,
                   sizeof(row->violation.message));

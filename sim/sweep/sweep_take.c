@@ -219,9 +219,10 @@ confirm_row(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
 {
     char digest[DIGEST_TEXT_SIZE];
     g_autofree char *query = NULL;
+    g_autofree char *wanted = signature_without_cause(job->signature);
     uint64_t same = 1;
 
-    if (strcmp(reply->row.signature, job->signature) != 0) {
+    if (!signature_covers(wanted, reply->row.signature)) {
         return false;
     }
     if (sweep->work.snapshots != NULL) {

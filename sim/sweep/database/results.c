@@ -47,6 +47,8 @@ const char *const results_count_names[RESULTS_COUNTS] = {
     "configured", "drawn", "applied", "mattered", "after_end", "cut_short"};
 
 static bool prepare_insert(Results *results, GError **error);
+static bool add_explanation(Results *results, const ResultsRow *row,
+                            GError **error);
 static bool has_columns(Results *results, const ResultsRow *row);
 static bool add_columns(Results *results, const ResultsRow *row,
                         GError **error);
@@ -69,6 +71,7 @@ results_add(Results *results, const ResultsRow *row, GError **error)
     }
     if (sqlite3_changes(results->database) == 1) {
         if (!results_add_reached(results, row, error) ||
+            !add_explanation(results, row, error) ||
             !results_add_states(results, row, error) ||
             !results_add_criteria(results, row, error) ||
             !results_add_properties(results, row, error) ||
@@ -79,6 +82,17 @@ results_add(Results *results, const ResultsRow *row, GError **error)
     sqlite3_bind_int64(results->unclaim, 1, row->variant);
     sqlite3_bind_int64(results->unclaim, 2, (sqlite3_int64)row->seed);
     return results_step(results, results->unclaim, error);
+}
+
+static bool
+add_explanation(Results *results, const ResultsRow *row, GError **error)
+{
+    return (row->stall.cause[0] == '\0' && row->excuse[0] == '\0') ||
+           results_run(results, error,
+                       "REPLACE INTO explanations VALUES (%u, %lld,"
+                       "  nullif(%Q, ''), nullif(%Q, ''))",
+                       row->variant, (long long)row->seed, row->stall.lines,
+                       row->excuse);
 }
 
 static bool

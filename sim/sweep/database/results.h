@@ -63,7 +63,9 @@ typedef struct ResultsRow {
     /* The first violation. `message` also has the text of errors and unknown
      * verdicts. */
     RunViolation violation;
-    char signature[SIGNATURE_SIZE]; /* "" if it did not fail */
+    char signature[SIGNATURE_SIZE]; /* with its cause; "" if it did not fail */
+    RunStall stall;
+    char excuse[128]; /* "CHECK: why it did not judge this pass", or "" */
     struct {
         char name[METRICS_NAME_SIZE];
         uint64_t value;
@@ -170,6 +172,7 @@ typedef struct ResultsGroup {
     uint64_t fastest_events;
     SimTime fastest_virtual_ns;
     char *message; /* of the fastest one */
+    char *stall;   /* RunStall.lines of the fastest one, or "" */
     /* The run whose capsule is in the folder. Variant 0: there is none. */
     unsigned capsule_variant;
     uint64_t capsule_seed;
@@ -183,7 +186,7 @@ GArray *results_groups(Results *results, GError **error);
 bool results_set_capsule(Results *results, const char *signature,
                          unsigned variant, uint64_t seed, GError **error);
 
-/* Rows whose verdict is unknown for the same reason. */
+/* Rows that lack a verdict, or were excused, for the same reason. */
 typedef struct ResultsUnknown {
     char *message; /* of the smallest seed */
     uint64_t count;
@@ -195,6 +198,8 @@ typedef struct ResultsUnknown {
  * versions have none. The caller owns the array (of ResultsUnknown). On an
  * error, returns NULL and sets @error. */
 GArray *results_unknowns(Results *results, GError **error);
+/* Like results_unknowns(), for the runs that passed with an excuse. */
+GArray *results_excuses(Results *results, GError **error);
 
 /* The sums of all rows for a kind of fault. */
 typedef struct ResultsFault {

@@ -88,8 +88,8 @@ find_fastest(Results *results, ResultsGroup *group, GError **error)
 {
     sqlite3_stmt *find = results_prepare_failures(
         results,
-        "SELECT variant, seed, events, virtual_ns, message FROM failures"
-        "  WHERE signature = ?"
+        "SELECT variant, seed, events, virtual_ns, message, stall FROM failures"
+        "  LEFT JOIN explanations USING(variant, seed) WHERE signature = ?"
         "  ORDER BY events, virtual_ns, seed < 0, seed, variant LIMIT 1",
         error);
 
@@ -103,6 +103,7 @@ find_fastest(Results *results, ResultsGroup *group, GError **error)
         group->fastest_events = (uint64_t)sqlite3_column_int64(find, 2);
         group->fastest_virtual_ns = (SimTime)sqlite3_column_int64(find, 3);
         group->message = g_strdup(results_column(find, 4));
+        group->stall = g_strdup(results_column(find, 5));
     }
     if (!results_end(results, find, error)) {
         return false;
@@ -131,20 +132,17 @@ clear_group(void *data)
     g_free(group->signature);
     g_free(group->portable);
     g_free(group->message);
+    g_free(group->stall);
 }
 
-GArray *
-results_unknowns(Results *results, GError **error)
+/* @query selects variant, seed and reason. */
+static GArray *
+count_reasons(Results *results, const char *query, GError **error)
 {
     GArray *unknowns = g_array_new(FALSE, FALSE, sizeof(ResultsUnknown));
     g_autoptr(GHashTable) places =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    sqlite3_stmt *list = results_prepare(
-        results,
-        "SELECT variant, seed, message FROM runs WHERE verdict <> 'pass'"
-        "  AND verdict = 'unknown' AND message <> ''"
-        "  ORDER BY seed < 0, seed, variant",
-        error);
+    sqlite3_stmt *list = results_prepare(results, query, error);
 
     g_array_set_clear_func(unknowns, clear_unknown);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
@@ -169,6 +167,28 @@ results_unknowns(Results *results, GError **error)
         return NULL;
     }
     return unknowns;
+}
+
+GArray *
+results_unknowns(Results *results, GError **error)
+{
+    return count_reasons(
+        results,
+        "SELECT variant, seed, message FROM runs WHERE verdict <> 'pass'"
+        "  AND verdict = 'unknown' AND message <> ''"
+        "  ORDER BY seed < 0, seed, variant",
+        error);
+}
+
+GArray *
+results_excuses(Results *results, GError **error)
+{
+    return count_reasons(
+        results,
+        "SELECT variant, seed, excuse FROM explanations CROSS JOIN runs"
+        "  USING(variant, seed) WHERE excuse <> '' AND verdict = 'pass'"
+        "  ORDER BY seed < 0, seed, variant",
+        error);
 }
 
 static void
@@ -201,8 +221,10 @@ results_remove(Results *results, unsigned variant, uint64_t seed,
                GError **error)
 {
     return results_run(results, error,
-                       "DELETE FROM runs WHERE variant = %u AND seed = %lld",
-                       variant, (long long)seed);
+                       "DELETE FROM runs WHERE variant = %u AND seed = %lld;"
+                       "DELETE FROM explanations WHERE variant = %u"
+                       "  AND seed = %lld",
+                       variant, (long long)seed, variant, (long long)seed);
 }
 
 /* Returns the names of the columns of `runs`. To ask for each one with

@@ -42,6 +42,8 @@ static const char schema[] =
     "CREATE TABLE further_failures(signature TEXT NOT NULL,"
     "  variant INTEGER NOT NULL, seed INTEGER NOT NULL, message TEXT NOT NULL,"
     "  PRIMARY KEY(signature, variant, seed)) WITHOUT ROWID;"
+    "CREATE TABLE explanations(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
+    "  stall TEXT, excuse TEXT, PRIMARY KEY(variant, seed));"
     "CREATE TABLE known_entries(entry INTEGER PRIMARY KEY, name TEXT NOT NULL,"
     "  reason TEXT NOT NULL);"
     "CREATE TABLE known_failures(entry INTEGER NOT NULL,"
@@ -88,6 +90,10 @@ static const char older_symptoms[] =
     "  '' AS part"
     "  FROM request_tries AS own LEFT JOIN requests USING(request)"
     "  WHERE kind <> ''";
+
+static const char older_explanations[] =
+    "CREATE TEMP VIEW explanations(variant, seed, stall, excuse)"
+    "  AS SELECT 0, 0, '', '' WHERE 0";
 
 static const char runs_columns[] =
     "CREATE TABLE runs(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
@@ -200,6 +206,8 @@ set_up(Results *results, bool create, GError **error)
     }
     if (!choose_journal(results, create, empty, error) ||
         (empty && !make_tables(results, error)) ||
+        (!results_has_table(results, "explanations") &&
+         !results_execute(results, older_explanations, error)) ||
         (results_has_table(results, "request_tries") &&
          !results_has_table(results, "try_symptoms") &&
          !results_execute(results, older_symptoms, error))) {

@@ -28,6 +28,7 @@ static const Table tables[] = {
     {"variant_values", "DO NOTHING"},
     {"runs", "DO NOTHING"},
     {"further_failures", "DO NOTHING"},
+    {"explanations", "DO NOTHING"},
     {"known_entries", "DO NOTHING"},
     {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},

@@ -28,22 +28,17 @@ sweep_report_failures(const SweepReport *report)
     const GArray *groups = summary->groups;
     GString *out = report->out;
 
-    if (summary->counts[RESULTS_PASS] == sweep_summary_runs(summary) &&
-        groups->len == 0) {
+    if (groups->len == 0) {
+        put_others(report);
         return;
     }
-    g_string_append(out, "<section class=\"long\"><h2>Kinds of failure</h2>\n");
-    if (groups->len == 0) {
-        g_string_append(out, "<p>No run was violated.</p>\n");
-    } else {
-        g_string_append(
-            out, "<p class=\"note\">A click selects a command. <code>replay"
-                 "</code> needs the sweep's folder. <code>run</code> needs the "
-                 "scenario file, from the folder in which the sweep was "
-                 "started. Both need the build named below.</p>\n");
-    }
-    if (groups->len > 0 &&
-        strcmp(merge_part_value(report->part, "build"), build_id_text()) != 0) {
+    g_string_append(
+        out, "<section class=\"long\"><h2>Kinds of failure</h2>\n"
+             "<p class=\"note\">A click selects a command. <code>replay"
+             "</code> needs the sweep's folder. <code>run</code> needs the "
+             "scenario file, from the folder in which the sweep was "
+             "started. Both need the build named below.</p>\n");
+    if (strcmp(merge_part_value(report->part, "build"), build_id_text()) != 0) {
         g_string_append(out, "<p class=\"warning\">Another build wrote this "
                              "page, and the commands name that one. It may "
                              "not repeat the failures.</p>\n");
@@ -57,8 +52,8 @@ sweep_report_failures(const SweepReport *report)
         put_kind(report, &g_array_index(groups, ResultsGroup, i));
     }
     g_string_append(out, groups->len > KINDS_OPEN ? "</details>\n" : "");
-    put_others(report);
     g_string_append(out, "</section>\n");
+    put_others(report);
 }
 
 /* A replay cannot show that two runs of a seed differ. */
@@ -70,6 +65,11 @@ put_kind(const SweepReport *report, const ResultsGroup *group)
     g_autofree char *replay = unsteady ? NULL : replay_of(report, group);
 
     begin_kind(report, group->signature, group->message, group->count, fastest);
+    if (group->stall[0] != '\0') {
+        g_string_append(report->out, "<pre class=\"death\">");
+        html_text(report->out, group->stall);
+        g_string_append(report->out, "</pre>\n");
+    }
     if (sweep_known_without_faults(report->summary, group)) {
         g_string_append(report->out, "<p>It also fails without faults.</p>\n");
     }
@@ -109,6 +109,10 @@ put_others(const SweepReport *report)
 {
     const SweepSummary *summary = report->summary;
 
+    if (summary->unknowns->len == 0 && summary->error_message == NULL) {
+        return;
+    }
+    g_string_append(report->out, "<section><h2>No verdict</h2>\n");
     for (unsigned i = 0; i < summary->unknowns->len; i++) {
         const ResultsUnknown *one =
             &g_array_index(summary->unknowns, ResultsUnknown, i);
@@ -126,6 +130,7 @@ put_others(const SweepReport *report)
                    first);
         end_kind(report, first, "run");
     }
+    g_string_append(report->out, "</section>\n");
 }
 
 /* @message is that of the run @unit. */

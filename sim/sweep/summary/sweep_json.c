@@ -17,7 +17,8 @@ static void add_verdict(JsonBuilder *json, const SweepSummary *summary);
 static void add_groups(JsonBuilder *json, const SweepSummary *summary);
 static void add_group(JsonBuilder *json, const SweepSummary *summary,
                       unsigned at);
-static void add_unknowns(JsonBuilder *json, const SweepSummary *summary);
+static void add_reasons(JsonBuilder *json, const SweepSummary *summary,
+                        const char *name, const GArray *all);
 static void add_faults(JsonBuilder *json, const SweepSummary *summary);
 static void add_criteria(JsonBuilder *json, const SweepSummary *summary);
 static void add_properties(JsonBuilder *json, const GArray *properties);
@@ -51,7 +52,8 @@ sweep_summary_json(const SweepSummary *summary)
     add_verdict(json, summary);
     add_groups(json, summary);
     sweep_known_json(json, summary);
-    add_unknowns(json, summary);
+    add_reasons(json, summary, "unknown", summary->unknowns);
+    add_reasons(json, summary, "excused", summary->excuses);
     add_faults(json, summary);
     MEMBER("points", int, (gint64)summary->tries.points);
     MEMBER("points_tried", int, (gint64)summary->tries.tried_points);
@@ -174,6 +176,9 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     MEMBER("fastest_events", int, (gint64)group->fastest_events);
     MEMBER("fastest_virtual_ns", int, (gint64)group->fastest_virtual_ns);
     MEMBER("message", string, group->message);
+    if (group->stall[0] != '\0') {
+        json_text_member(json, "stall_text", group->stall);
+    }
     MEMBER("capsule", string, capsule);
     MEMBER("entry", string, entry ?: "");
     if (sweep_known_without_faults(summary, group)) {
@@ -183,14 +188,14 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     json_builder_end_object(json);
 }
 
-/* The reasons of unknown verdicts. */
+/* @all is of ResultsUnknown. */
 static void
-add_unknowns(JsonBuilder *json, const SweepSummary *summary)
+add_reasons(JsonBuilder *json, const SweepSummary *summary, const char *name,
+            const GArray *all)
 {
-    json_text_array(json, "unknown");
-    for (unsigned i = 0; i < summary->unknowns->len; i++) {
-        const ResultsUnknown *one =
-            &g_array_index(summary->unknowns, ResultsUnknown, i);
+    json_text_array(json, name);
+    for (unsigned i = 0; i < all->len; i++) {
+        const ResultsUnknown *one = &g_array_index(all, ResultsUnknown, i);
         const SweepUnit first = {one->first_variant, one->first_seed};
         g_autofree char *command =
             sweep_job_command(summary->options, &first, "run");

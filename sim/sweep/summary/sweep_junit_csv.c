@@ -24,13 +24,15 @@ enum {
     CASE_SIGNATURE,
     CASE_WALL,
     CASE_AT,
+    CASE_STALL,
     CASE_LIKE /* how many runs the case represents */
 };
 
 #define TAIL "</testsuite>\n</testsuites>\n"
 #define CASE_COLUMNS                                                           \
     "SELECT variant, seed, verdict, failed_check, message, signature, "        \
-    "wall_ns, failed_at_ns"
+    "wall_ns, failed_at_ns, (SELECT stall FROM explanations AS own"            \
+    "  WHERE own.variant = runs.variant AND own.seed = runs.seed)"
 
 static Results *open_folder(const SweepSummary *summary, GError **error);
 static bool write_suite(FILE *stream, const SweepSummary *summary,
@@ -433,16 +435,17 @@ write_outcome(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
     g_autofree char *message = escaped(results_column(row, CASE_MESSAGE));
     g_autofree char *check = escaped(results_column(row, CASE_CHECK));
     g_autofree char *signature = escaped(results_column(row, CASE_SIGNATURE));
+    g_autofree char *stall = escaped(results_column(row, CASE_STALL));
     g_autofree char *plain = sweep_job_command(summary->options, &unit, "run");
     g_autofree char *command = escaped(plain);
 
     if (strcmp(verdict, "violated") == 0) {
         fprintf(stream,
-                "<failure type=\"%s\" message=\"%s\">%s\nat %.9f s\n%s\n%s"
+                "<failure type=\"%s\" message=\"%s\">%s\nat %.9f s\n%s\n%s%s"
                 "</failure>\n",
                 check, message, message,
                 (double)sqlite3_column_int64(row, CASE_AT) / 1e9, signature,
-                command);
+                stall, command);
     } else if (strcmp(verdict, "error") == 0) {
         /* Some viewers show the attribute, others the text. */
         fprintf(stream,

@@ -20,9 +20,11 @@ bool
 sweep_known_without_faults(const SweepSummary *summary,
                            const ResultsGroup *group)
 {
+    g_autofree char *signature = signature_without_cause(group->signature);
+
     return group->without_faults ||
            g_strv_contains((const char *const *)summary->without_faults,
-                           group->signature);
+                           signature);
 }
 
 void

@@ -110,6 +110,7 @@ read_all(SweepSummary *summary, Results *results, GError **error)
         !results_value(results, "scenario", &summary->scenario, error) ||
         !results_value(results, RESULTS_WITHOUT_FAULTS, &baseline, error) ||
         (summary->known = results_known_read(results, error)) == NULL ||
+        (summary->excuses = results_excuses(results, error)) == NULL ||
         !read_rechecks(summary, results, error) ||
         !read_error(summary, results, error)) {
         return false;
@@ -274,7 +275,7 @@ compare(SweepSummary *summary)
             const ResultsGroup *now =
                 &g_array_index(summary->groups, ResultsGroup, k);
 
-            if (strcmp(group->portable, now->portable) == 0 ||
+            if (signature_covers(group->portable, now->portable) ||
                 signature_was(group->portable, now->portable, now->message)) {
                 g_array_index(summary->news, SweepNews, k) = SWEEP_NEWS_ONGOING;
                 seen = true;
@@ -286,7 +287,7 @@ compare(SweepSummary *summary)
                 &g_array_index(summary->known, ResultsKnown, k);
 
             seen |= one->runs > 0 &&
-                    (strcmp(one->name, group->portable) == 0 ||
+                    (signature_covers(one->name, group->portable) ||
                      signature_was(group->portable, one->name, ""));
         }
         if (!seen) {
@@ -390,6 +391,7 @@ sweep_summary_free(SweepSummary *summary)
     g_free(summary->doubt);
     g_strfreev(summary->without_faults);
     g_clear_pointer(&summary->known, g_array_unref);
+    g_clear_pointer(&summary->excuses, g_array_unref);
     g_free(summary->scenario);
     g_free(summary->error_message);
     g_free(summary);

@@ -48,6 +48,7 @@ typedef struct SweepSummary {
     uint64_t rechecked, rechecked_by_process, rechecked_odd;
     GArray *groups;        /* of ResultsGroup */
     GArray *unknowns;      /* of ResultsUnknown */
+    GArray *excuses;       /* of ResultsUnknown */
     GArray *known;         /* of ResultsKnown */
     char **without_faults; /* the lines of RESULTS_WITHOUT_FAULTS */
     GArray *news;          /* of SweepNews, one for each group */
@@ -108,6 +109,8 @@ uint64_t sweep_summary_runs(const SweepSummary *summary);
  * is a `doubt`, runs are missing, or they are of different builds. */
 int sweep_summary_status(const SweepSummary *summary);
 void sweep_summary_print(FILE *stream, const SweepSummary *summary);
+/* Prints the @lines of a RunStall below its kind. */
+void sweep_summary_print_stall(FILE *stream, const char *lines);
 /* Prints only what the runs tested: the two builds, faults, criteria, links,
  * coverage and rare facts. */
 void sweep_summary_print_tested(FILE *stream, const SweepSummary *summary);

@@ -96,6 +96,16 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
     }
     print_properties(stream, summary);
     print_criteria(stream, summary);
+    for (unsigned i = 0; i < summary->excuses->len; i++) {
+        const ResultsUnknown *one =
+            &g_array_index(summary->excuses, ResultsUnknown, i);
+
+        fprintf(stream,
+                "  %-11s %" PRIu64 " of %" PRIu64 " runs, such as seed %" PRIu64
+                ": %s\n",
+                i == 0 ? "excused" : "", one->count,
+                sweep_summary_runs(summary), one->first_seed, one->message);
+    }
     print_idle(stream, summary);
     print_rates(stream, summary);
     print_coverage(stream, summary);
@@ -245,7 +255,17 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
     if (sweep_known_without_faults(summary, group)) {
         fputs("\n    it also fails without faults", stream);
     }
-    fprintf(stream, "\n    %s\n\n", command);
+    fputc('\n', stream);
+    sweep_summary_print_stall(stream, group->stall);
+    fprintf(stream, "    %s\n\n", command);
+}
+
+void
+sweep_summary_print_stall(FILE *stream, const char *lines)
+{
+    for (const char *end; (end = strchr(lines, '\n')); lines = end + 1) {
+        fprintf(stream, "      %.*s\n", (int)(end - lines), lines);
+    }
 }
 
 /* Prints the reasons of unknown verdicts. */

@@ -244,12 +244,15 @@ says '^  tiny: the sweep is unfinished after '
 says 'broken/results.sqlite: '
 says '^  the canary must fail, but 2 of 2 runs did not'
 
-# Runs without a verdict are kinds, too.
+# Runs without a verdict are kinds, too, but no failures. Their reason is whole.
+reason=', and this text needs more than one line of a terminal to tell why'
 "$build/tests/sim/sweep/ask_sqlite" "$nights/2026-01-10/tiny/results.sqlite" \
     "UPDATE runs SET verdict = iif(seed = 70, 'unknown', 'error'),
-         signature = NULL, message = 'gave up after 7 s' WHERE variant = 2"
+         signature = NULL, message = 'gave up after 7 s$reason' WHERE variant = 2"
 expect 0 "$seedbed" trend "$nights" --news
-says '^    unknown: gave up after # s$'
+says '^Night 2026-01-10: 1 kind of failure is [a-z]*; 2 runs without a verdict; '
+says '^  new in tiny, 1 of 4 runs without a verdict$'
+says "^    unknown: gave up after # s$reason\$"
 says '^    error: the simulator failed$'
 says ' run tiny.yaml --seed 71 .*--set nodes.count=5$'
 

@@ -31,6 +31,9 @@ says '^  no news$'
 says '^  alert goes on in tiny: 2 of 20 '
 grep -q 'alert goes on in tiny' nights/trend.html || fail "the page has no alert"
 
+# A few costly seeds raise the mean by chance.
+night 14 'UPDATE runs SET cpu_ns = 30000000000 WHERE seed % 10 = 0'
+says_not alert
 night 14 'UPDATE runs SET cpu_ns = 2000000000'
 says_not alert
 night 15 'UPDATE runs SET cpu_ns = 2100000000'
