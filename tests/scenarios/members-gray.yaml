@@ -21,9 +21,12 @@ network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 
 
 clients:
   - {program: kv, rate: 20/s, keys: 500, stop: 3..6 s}
-  - {program: kv, think: 1 s, timeout: 3 s, keys: 500, config: {retry: 1 s}}
+  - {program: kv, think: 1 s, timeout: 3 s, keys: 500, mix: {write: 3, cas: 2}, config: {retry: 1 s, insists: on}}
+  - {program: kv, think: 2 s, timeout: 3 s, keys: 500, mix: {read: 1}, config: {retry: 1 s, insists: on}}
   - {program: kv, start: 1..10 s, think: 1 h, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
-  - {program: cluster-operator, start: 2 s, think: 500 ms, stop: {choose: [3 s, 3 s, 8 s]}}
+  # With n2 and n3, the healed nodes have a majority of the voters. If they lose it, the run is excused.
+  - {program: cluster-operator, start: 2 s, think: 500 ms, stop: {choose: [3 s, 3 s, 8 s]},
+     config: {keep: {choose: [2 3, 2 3, 2 3, 2 3, 2 3, 2 3, 2 3, none]}}}
   - {program: members, think: 1 s, stop: {choose: [1 ms, 10 s]}, config: {transfer: 1}}
 
 faults:

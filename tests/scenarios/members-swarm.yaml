@@ -3,7 +3,7 @@
 # fault. One subscriber has two requests under way, and one is too slow to keep its subscription.
 
 title: Clusters whose members change under faults of all kinds
-duration: "20 s"
+duration: "26 s"
 
 nodes:
   count: {choose: [5, 6, 7]}
@@ -87,3 +87,5 @@ expect:
     - members-joined >= 1
     - member-heartbeats >= 5
     - member-events-processed >= 1
+    # No fault lasts this long, and afterwards all voters run.
+    - progress within 6 s of last-change

@@ -29,8 +29,9 @@ clients:
        noisy: {choose: [0%, 20%]}}
   - {program: cluster-tasks, think: 5 s, timeout: 3 s, config: {tasks: 1, recurring: 100%, retry: 1 s}}
   - {program: kv, start: 1..10 s, think: 1 h, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
+  - {program: kv, think: 2 s, timeout: 3 s, mix: {write: 1}, config: {retry: 1 s, insists: on}}
   - {program: cluster-operator, start: 4 s, think: 1 s, stop: {choose: [5 s, 9 s]}, config: {drain: 2, resume: 2}}
-  - {program: members, think: 1 s, stop: {choose: [1 ms, 10 s]}, config: {transfer: 1}}
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 9 s]}, config: {transfer: 1}}
 
 faults:
   start: 3 s

@@ -25,6 +25,7 @@ typedef struct Client {
     NodeSet orders[ROSTER_ORDERS]; /* not done; as roster_wire_orders */
     NodeSet refused; /* the orders for these nodes wait for the others */
     bool draws;
+    NodeSet keep; /* a setting: drawn orders remove none of these */
     /* A subscriber. */
     bool subscribes;
     uint64_t name, after;
@@ -55,9 +56,12 @@ next_order(Client *client, Stream *dice)
 
     if (client->draws) {
         RosterVerb verb = verbs[stream_below(dice, G_N_ELEMENTS(verbs))];
+        NodeId node = 1 + (NodeId)stream_below(dice, client->node_count);
 
-        return roster_wire_ask(
-            verb, 1 + (NodeId)stream_below(dice, client->node_count));
+        if (verb == ROSTER_REMOVE && node_set_has(&client->keep, node)) {
+            verb = ROSTER_LIST;
+        }
+        return roster_wire_ask(verb, node);
     }
     if (first_order(client).verb == ROSTER_LIST) {
         client->refused = (NodeSet){0};
@@ -151,7 +155,8 @@ static void *
 make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
 {
     Client *client = g_new0(Client, 1);
-    ConfigKey keys[ROSTER_ORDERS];
+    ConfigKey keys[ROSTER_ORDERS + 1] = {
+        [ROSTER_ORDERS] = {"keep", CONFIG_NODES, &client->keep}};
 
     for (unsigned i = 0; i < ROSTER_ORDERS; i++) {
         keys[i] = (ConfigKey){.name = roster_wire_verbs[roster_wire_orders[i]],
@@ -163,7 +168,7 @@ make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
                         .reply_max = REPLY_MAX,
                         .answer = answer};
     if (!service_client_init(&client->service, setup, keys,
-                             subscribes ? 0 : ROSTER_ORDERS, error,
+                             subscribes ? 0 : G_N_ELEMENTS(keys), error,
                              error_size)) {
         g_free(client);
         return NULL;

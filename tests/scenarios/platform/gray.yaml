@@ -36,8 +36,8 @@ clients:
       count("verified", 0)
       background(function()
         while true do
-          pcall(services.events.store, {type = "rest", data = ("x"):rep(chance("20%") and size or 1)})
-          sleep("0.5..2 s")
+          local ok = pcall(services.events.store, {type = "rest", data = ("x"):rep(chance("20%") and size or 1)})
+          sleep(ok and "0.5..2 s" or "500 ms")
         end
       end)
       sleep("24 s")
