@@ -417,6 +417,15 @@ checks_describe(const Checks *checks, GString *out)
 }
 
 void
+checks_waiting(const Checks *checks, CheckWaitEach each, void *data)
+{
+    EACH_READER(reader, checks->waiters)
+    {
+        reader->family->waiting(reader->state, each, data);
+    }
+}
+
+void
 checks_summarise(const Checks *checks, GString *out)
 {
     EACH_READER(reader, checks->summarisers)

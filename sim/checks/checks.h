@@ -44,6 +44,12 @@ typedef struct CheckMessage {
 /* A list of probe numbers that ends with 0. */
 #define CHECK_PROBES(...) ((const uint32_t[]){__VA_ARGS__, 0})
 
+/* Gets something that waits in a protocol. @topic is a static word that its
+ * violations use, too, such as "task". @text says what it waits for, and must
+ * stay the same while that does. @node is the host that has to act, or 0. */
+typedef void (*CheckWaitEach)(void *data, const char *topic, uint64_t number,
+                              NodeId node, const char *text);
+
 /* A family of checks. Only make() and free() are required; the others may be
  * NULL. For each record, they are called in this order: observe(); synced() if
  * the node learns that a SYNC is done; fact() and message() for each fact and
@@ -91,6 +97,8 @@ typedef struct CheckFamily {
     bool (*save)(const void *family, const char *folder, GError **error);
     /* Appends lines about the current state, for `seedbed replay`. */
     void (*describe)(const void *family, GString *out);
+    /* Reports a few of the things that wait now, to explain a stall. */
+    void (*waiting)(const void *family, CheckWaitEach each, void *data);
     /* Appends lines for the summary of the run, after finish(). */
     void (*summarise)(const void *family, GString *out);
 } CheckFamily;
@@ -165,6 +173,8 @@ Charts *checks_draw(Checks *checks, SimTime end);
 bool checks_save(const Checks *checks, const char *folder, GError **error);
 /* Appends what the active families say about the current state. */
 void checks_describe(const Checks *checks, GString *out);
+/* Passes on what waits in the protocols of all active families. */
+void checks_waiting(const Checks *checks, CheckWaitEach each, void *data);
 /* Appends their lines for the summary. */
 void checks_summarise(const Checks *checks, GString *out);
 

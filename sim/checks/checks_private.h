@@ -53,7 +53,7 @@ struct Checks {
     Readers facts[FACT_KINDS], probes[PROBE_COUNT];
     Readers statements[STATEMENT_KINDS];
     Readers observers, synced, starters, alarmed, settlers, finishers, counters;
-    Readers judges, drawers, describers, summarisers;
+    Readers judges, drawers, describers, waiters, summarisers;
     GPtrArray *lists; /* the lists of the Readers above */
 };
 

@@ -108,6 +108,7 @@ enum {
     RESULT,
     DRAW,
     DESCRIBE,
+    WAITING,
     SUMMARISE
 };
 
@@ -125,6 +126,7 @@ has_function(const CheckFamily *family, unsigned number)
         [RESULT] = family->result != NULL,
         [DRAW] = family->draw != NULL || family->save != NULL,
         [DESCRIBE] = family->describe != NULL,
+        [WAITING] = family->waiting != NULL,
         [SUMMARISE] = family->summarise != NULL,
     };
 
@@ -173,6 +175,7 @@ list_readers(Checks *checks)
     checks->judges = readers_of(checks, 0, count, has_function, RESULT);
     checks->drawers = readers_of(checks, 0, count, has_function, DRAW);
     checks->describers = readers_of(checks, 0, count, has_function, DESCRIBE);
+    checks->waiters = readers_of(checks, 0, count, has_function, WAITING);
     checks->summarisers = readers_of(checks, 0, count, has_function, SUMMARISE);
     for (unsigned i = 0; i < FACT_KINDS; i++) {
         checks->facts[i] = readers_of(checks, 0, count, reads_fact, i);

@@ -14,6 +14,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/replay_gdb.h"
 #include "sim/cmd/replay_visit.h"
+#include "sim/cmd/summary.h"
 #include "sim/nights/subfolders.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
@@ -194,6 +195,7 @@ replay_folder(Replay *replay, SimTime until)
      * printed. */
     replay->options.last_lines =
         !visits && (until != SIM_NEVER || replay->folder->verdict != RUN_PASS);
+    replay->options.explains = given->json || !given->quiet;
     if (given->gdb != NULL) {
         replay->options.isolation = ENGINE_PROCESS;
         replay->options.workers = 1;
@@ -522,6 +524,7 @@ say_end(const Replay *replay)
                     (double)violation->since / 1e9, violation->onset);
         }
     }
+    summary_print_stall(replay->out, &result->stall);
     if (result->unknown[0] != '\0') {
         fprintf(replay->out, "%s\n", result->unknown);
     }

@@ -69,6 +69,7 @@ cmd_run(int argc, char **argv)
     }
     options.verbose = verbose;
     options.alone = true;
+    options.explains = given.json || !given.quiet;
     path = catalogue_find(operands[0]);
     if (!command_can_guide(&given, &options, path) ||
         !command_read_known(&given, &options, path)) {

@@ -46,6 +46,7 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     fprintf(stream, "%s  %s, seed %" PRIu64 "\n\n", words[result->verdict],
             result->name, options->seed);
     print_violations(stream, result);
+    summary_print_stall(stream, &result->stall);
     for (unsigned i = 0; options->known && i < options->known->count; i++) {
         if (result->known[i] != 0) {
             fprintf(stream, "  known: %s\n    %s\n\n",
@@ -150,6 +151,19 @@ print_violations(FILE *stream, const RunResult *result)
     }
     if (result->violation_count > 0) {
         fputc('\n', stream);
+    }
+}
+
+void
+summary_print_stall(FILE *stream, const RunStall *stall)
+{
+    if (stall->cause[0] != '\0') {
+        fprintf(stream, "  cause     %s\n", stall->cause);
+    }
+    for (const char *at = stall->lines, *end; (end = strchr(at, '\n')) != NULL;
+         at = end + 1) {
+        fprintf(stream, "  %.*s\n%s", (int)(end - at), at,
+                end[1] == '\0' ? "\n" : "");
     }
 }
 

@@ -9,5 +9,7 @@
 
 void summary_print(FILE *stream, const RunOptions *options,
                    const RunResult *result);
+/* Prints nothing if there is no stall. */
+void summary_print_stall(FILE *stream, const RunStall *stall);
 
 #endif

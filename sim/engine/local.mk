@@ -63,4 +63,5 @@ HOST_FILES += %D%/pace %D%/workers
 
 EXTRA_DIST += %D%/README.md
 libsim_a_SOURCES += %D%/world_volumes.c %D%/world_volumes.h
+libsim_a_SOURCES += %D%/world_holds.c %D%/world_holds.h
 libsim_a_SOURCES += %D%/world_work.c %D%/world_work.h

@@ -16,6 +16,7 @@
 #include "sim/run/node_files.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
+#include "sim/run/stall.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_waits.h"
@@ -26,6 +27,7 @@
 #include "sim/util/whole_dir.h"
 
 static int judge(RunBody *work, char **plan, GError **error);
+static void explain_stall(const RunBody *first);
 static void name_files(GError *error, WholeDir *dir, const char *folder);
 static void keep_other(WholeDir *dir, const RunOptions *options,
                        RunResult *result);
@@ -110,6 +112,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         goto out;
     }
+    work.options = options;
+    explain_stall(&work);
     program = g_path_get_basename(scenario->groups->program);
     g_strlcpy(result->program, program, sizeof(result->program));
     result->node_count = scenario->node_count;
@@ -142,6 +146,52 @@ out:
     return status;
 }
 
+/* Returns the options for a repetition of a run that writes nothing. */
+static RunOptions
+plain_options(const RunOptions *first)
+{
+    RunOptions options;
+
+    run_options_init(&options);
+    options.seed = first->seed;
+    options.explore = first->explore;
+    options.isolation = first->isolation;
+    options.known = first->known;
+    return options;
+}
+
+/* If @first lacks progress and somebody will read why, repeats it. The verdict
+ * stands even if the repetition fails. */
+static void
+explain_stall(const RunBody *first)
+{
+    const RunOptions *given = first->options;
+    g_autofree RunResult *result = NULL;
+    RunOptions options;
+
+    if (first->result->verdict != RUN_VIOLATED || first->result->interrupted ||
+        !(given->explains || (first->folder && !given->wants_folder)) ||
+        given->stop_at != SIM_NEVER || given->stop_event != 0 ||
+        given->stops.end != 0 || given->visit || given->debugger ||
+        !stall_is_shown(first->result, first->scenario)) {
+        return;
+    }
+    options = plain_options(given);
+    options.keep_going = given->keep_going;
+    options.no_fork = given->no_fork;
+    result = g_new0(RunResult, 1);
+    if (run_child_judge(&(RunBody){.options = &options,
+                                   .scenario = first->scenario,
+                                   .plan = first->plan,
+                                   .result = result,
+                                   .plan_after = -1,
+                                   .stalled = first->result},
+                        NULL) < RUN_BAD_ARGUMENTS &&
+        !result->interrupted) {
+        first->result->stall = result->stall;
+    }
+}
+
 /* If checks have changed the world after the end of @first, takes the files of
  * `keep` from a repetition without them. */
 static bool
@@ -154,11 +204,7 @@ keep_files(const RunBody *first, GError **error)
         first->result->interrupted || !node_files_are_kept(first->scenario)) {
         return true;
     }
-    run_options_init(&options);
-    options.seed = first->options->seed;
-    options.explore = first->options->explore;
-    options.isolation = first->options->isolation;
-    options.known = first->options->known;
+    options = plain_options(first->options);
     options.keeps_in = first->folder;
     result = g_new0(RunResult, 1);
     if (run_child_judge(&(RunBody){.options = &options,

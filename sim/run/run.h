@@ -129,6 +129,7 @@ typedef struct RunOptions {
     bool unsteady;       /* note in run.json that two runs of it differed */
     bool no_folder;      /* write no files: verify, benchmarks */
     bool coverage;       /* fill in RunResult.states: sweeps */
+    bool explains;       /* fill in RunResult.stall even without a folder */
     bool lists_points;   /* fill in RunResult.points: guided sweeps */
     bool reads_requests; /* for world_requests_all() in `visit` */
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
@@ -197,8 +198,8 @@ typedef struct RunDifference {
     SimTime after, by;
 } RunDifference;
 
-/* Who waits for what, if the first violation is a lack of progress. Otherwise
- * both texts are empty. */
+/* Who waits for what (stall.h). Both texts are empty unless the first violation
+ * is a lack of progress, and the run has a folder or RunOptions.explains. */
 typedef struct RunStall {
     /* A phrase without numbers. Stalls with one cause have the same phrase. */
     char cause[96];

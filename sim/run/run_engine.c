@@ -15,6 +15,7 @@
 #include "sim/run/run_health.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
+#include "sim/run/stall.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/build_id.h"
 
@@ -25,6 +26,7 @@ static void note_thread(void *user, unsigned number);
 static void clean_when_orphaned(const char *folder);
 static void on_orphaned(int signal);
 static void run_events(RunBody *work, RunHere *here);
+static void explain_stall(const RunBody *work, RunHere *here, RunStall *result);
 static int tell_orders(const RunBody *work, const World *world, GError **error);
 static int visit(const RunBody *work, Engine *engine, int status,
                  GError **error);
@@ -80,8 +82,13 @@ run_engine_body(void *data)
                 .awaits_clients = shared_start_awaits_clients(work->scenario),
                 .shares =
                     shared_start_is_shared(work->scenario, options->seed)};
+            RunStall stall = {0};
 
-            run_events(work, &here);
+            if (work->stalled != NULL) {
+                explain_stall(work, &here, &stall);
+            } else {
+                run_events(work, &here);
+            }
             if (here.watch != NULL) {
                 run_watch_describe(here.watch, run_observer_checks(observer),
                                    NULL);
@@ -92,6 +99,7 @@ run_engine_body(void *data)
                                      status == 0 ? &error : NULL)) {
                 status = status ?: RUN_INTERNAL;
             }
+            work->result->stall = stall;
             status = status ?: (int)work->result->verdict;
             world_points_text(engine_world(engine), work->result->points,
                               sizeof work->result->points);
@@ -205,6 +213,32 @@ run_events(RunBody *work, RunHere *here)
           engine_record_count(here->engine) <= here->shared_records + 1))) {
         run_observer_never_differed(here->observer);
     }
+}
+
+static bool
+see_stall(void *data, const Record *record)
+{
+    RunHere *here = data;
+    bool more = run_observer_see(here->observer, record);
+
+    stall_observe(here->stall, record);
+    return more;
+}
+
+static void
+explain_stall(const RunBody *work, RunHere *here, RunStall *result)
+{
+    SimTime at;
+
+    here->stall = stall_new(work->stalled, here->engine,
+                            run_observer_checks(here->observer));
+    engine_start(here->engine, see_stall, here);
+    while ((at = stall_next_look(here->stall)) != SIM_NEVER &&
+           run_engine_advance(here, at, false)) {
+        stall_look(here->stall);
+    }
+    stall_finish(g_steal_pointer(&here->stall), result);
+    run_observer_cut(here->observer);
 }
 
 /* Returns the first tick after the next event. */

@@ -28,6 +28,7 @@ struct RunHere {
     /* If not NULL, the run ends as soon as this is not 0. */
     const volatile uint32_t *cancelled;
     bool awaits_clients; /* see shared_start_awaits_clients() */
+    struct Stall *stall; /* or NULL */
 };
 
 /* The input and output of the forked child. */
@@ -48,7 +49,9 @@ typedef struct RunBody {
     bool unsteady;    /* a node crashed, but not in the repeated run */
     bool interrupted; /* a signal has ended the child */
     bool looked;      /* the shared memory was used before */
-    RunHere *here;    /* the paused run, or NULL. Only if set: */
+    /* If not NULL, the run only repeats this one to explain its stall. */
+    const RunResult *stalled;
+    RunHere *here; /* the paused run, or NULL. Only if set: */
     const RunRedraw *redraw;
     /* NULL, or runs the events with run_engine_advance(). */
     void (*drive)(struct RunBody *work, RunHere *here);

@@ -164,6 +164,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply, GByteArray *tail)
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
     options.signature = signature;
+    options.explains = true;
     options.plan_given = job->without_faults ? &no_faults : NULL;
     reply->began = real_clock_date();
     /* A capsule repeats a run from any earlier time of the sweep. */

@@ -361,6 +361,7 @@ static const CheckFamily family = {
     .fact = on_fact,
     .start = start,
     .finish = finish,
+    .waiting = tracker_waits_each,
 };
 
 static const CheckFamily *const families[] = {&family, &tracker_drain_family,

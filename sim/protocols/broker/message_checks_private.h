@@ -429,4 +429,7 @@ void tracker_disk_effect(Tracker *tracker, const Effect *effect);
 
 extern const CheckFamily tracker_drain_family;
 
+/* message_checks_waits.c: for CheckFamily.waiting. */
+void tracker_waits_each(const void *family, CheckWaitEach each, void *data);
+
 #endif

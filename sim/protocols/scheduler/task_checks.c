@@ -296,6 +296,7 @@ const CheckFamily ledger_family = {
     .free = destroy,
     .observe = observe,
     .start = start,
+    .waiting = ledger_waits_each,
 };
 
 static const CheckFamily *const families[] = {&ledger_family,

@@ -179,6 +179,9 @@ typedef enum LedgerReason {
 LedgerReason ledger_reason(const LedgerModel *model, const LedgerTask *task);
 LedgerReason ledger_reason_read(const char *text);
 
+/* task_checks_waits.c: for CheckFamily.waiting. */
+void ledger_waits_each(const void *family, CheckWaitEach each, void *data);
+
 /* task_checks_results.c: judges the submitter's file. Call this function when
  * the model has ended a task that has a submitter. */
 void ledger_results_add(Ledger *ledger, uint64_t index);

@@ -504,6 +504,23 @@ describe(const void *family, GString *out)
     audit_chart_describe(&((const Reader *)family)->audit, out);
 }
 
+static void
+waiting(const void *family, CheckWaitEach each, void *data)
+{
+    const Audit *audit = &((const Reader *)family)->audit;
+
+    for (NodeId id = 1; audit->rules && id <= checks_node_count(audit->checks);
+         id++) {
+        const AuditMember *member = &audit->members[id];
+
+        if (member->status == ROSTER_ACTIVE && member->offline &&
+            checks_cluster(audit->checks)->nodes[id].up) {
+            each(data, "member", id, id,
+                 "runs, but is offline: no heartbeat of it is committed");
+        }
+    }
+}
+
 static void *
 make(Checks *checks, G_GNUC_UNUSED void *shared)
 {
@@ -550,6 +567,7 @@ static const CheckFamily family = {
     .totals = totals,
     .draw = draw,
     .describe = describe,
+    .waiting = waiting,
 };
 
 static const CheckFamily *const families[] = {&family, NULL};

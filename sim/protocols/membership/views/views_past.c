@@ -328,6 +328,12 @@ describe(const void *family, GString *out)
 }
 
 static void
+waiting(const void *family, CheckWaitEach each, void *data)
+{
+    views_words_waiting(((const ViewsPast *)family)->views, each, data);
+}
+
+static void
 clear_fault(void *fault)
 {
     g_free(((PastFault *)fault)->hosts);
@@ -380,5 +386,6 @@ const CheckFamily views_past_family = {
     .settle = settle,
     .draw = draw,
     .describe = describe,
+    .waiting = waiting,
     .free = destroy,
 };

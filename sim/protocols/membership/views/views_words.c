@@ -134,13 +134,10 @@ believers(const Views *views, NodeId member, ViewsBelief belief, GString *names)
 }
 
 static void
-put_member(GString *out, const Views *views, NodeId member)
+put_beliefs(GString *out, const Views *views, NodeId member)
 {
     const char *separator = "";
 
-    g_string_append_printf(
-        out, "            member %u%s:", member,
-        views->names[member].bearers == 0 ? " (down or not in the group)" : "");
     for (ViewsBelief belief = BELIEF_FALSE_DEAD; belief <= BELIEF_UNKNOWN;
          belief++) {
         g_autoptr(GString) names = g_string_new(NULL);
@@ -156,7 +153,33 @@ put_member(GString *out, const Views *views, NodeId member)
                                    count - OBSERVERS_SHOWN);
         }
     }
-    g_string_append_c(out, '\n');
+}
+
+void
+views_words_waiting(const Views *views, CheckWaitEach each, void *data)
+{
+    for (NodeId member = 1, told = 0;
+         views->stated && member <= views->node_count && told < MEMBERS_SHOWN;
+         member++) {
+        bool runs = views->names[member].bearers > 0;
+        unsigned wrong = 0;
+
+        for (ViewsBelief belief = BELIEF_FALSE_DEAD; belief <= BELIEF_UNKNOWN;
+             belief++) {
+            if (runs ? belief != BELIEF_ALIVE
+                     : belief == BELIEF_ALIVE || belief == BELIEF_SUSPECT) {
+                wrong += believers(views, member, belief, NULL);
+            }
+        }
+        if (wrong > 0) {
+            g_autoptr(GString) text =
+                g_string_new(runs ? "runs, but is" : "is gone, but is");
+
+            put_beliefs(text, views, member);
+            each(data, "member", member, member, text->str);
+            told++;
+        }
+    }
 }
 
 void
@@ -182,7 +205,11 @@ views_words_now(GString *out, const Views *views)
              believers(views, member, BELIEF_ALIVE, NULL) + bearers <
                  observers) &&
             ++others <= MEMBERS_SHOWN) {
-            put_member(lines, views, member);
+            g_string_append_printf(lines, "            member %u%s:", member,
+                                   bearers == 0 ? " (down or not in the group)"
+                                                : "");
+            put_beliefs(lines, views, member);
+            g_string_append_c(lines, '\n');
         }
     }
     g_string_append_printf(

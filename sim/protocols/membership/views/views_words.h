@@ -15,5 +15,7 @@ const char *views_words_fault(const Fact *fact);
 void views_words_case(GString *out, NodeId member, const ViewsCase *told);
 /* Appends lines about the current views; none if no node has stated any. */
 void views_words_now(GString *out, const Views *views);
+/* Reports the first members about which some view is wrong. */
+void views_words_waiting(const Views *views, CheckWaitEach each, void *data);
 
 #endif

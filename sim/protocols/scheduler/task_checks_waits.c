@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Says what the oldest tasks that have not started wait for. */
+#include "sim/protocols/scheduler/task_checks_private.h"
+
+#define TASKS_TOLD 8u
+#define NODES_TOLD 4u
+
+/* Appends why no node takes @task. Returns the node that is most to blame. */
+static NodeId
+put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
+{
+    NodeId blamed = 0;
+    unsigned count = 0;
+
+    for (NodeId id = 1; id <= checks_node_count(ledger->checks); id++) {
+        const LedgerWorker *worker = &ledger->model->workers[id];
+        bool fits = ledger_model_within(ledger_model_needs(task->spec),
+                                        ledger_model_room(worker));
+
+        if (worker->mode == TASK_MODE_GONE ||
+            !ledger_model_qualifies(worker, task->spec)) {
+            continue;
+        }
+        if (fits && (blamed == 0 || worker->mode == TASK_MODE_OPEN)) {
+            blamed = id;
+        }
+        if (count++ < NODES_TOLD) {
+            g_string_append_printf(
+                out, "%s n%u %s%s", count == 1 ? ":" : ",", id,
+                worker->mode != TASK_MODE_OPEN ? "is "
+                : worker->cordoned             ? "is cordoned"
+                : fits                         ? "has room"
+                                               : "is full",
+                worker->mode == TASK_MODE_SUSPECT
+                    ? "suspected by the leader's SWIM"
+                : worker->mode != TASK_MODE_OPEN ? task_wire_modes[worker->mode]
+                                                 : "");
+        }
+    }
+    g_string_append(out, count == 0           ? ": there is none"
+                         : count > NODES_TOLD ? ", ..."
+                                              : "");
+    return blamed;
+}
+
+void
+ledger_waits_each(const void *family, CheckWaitEach each, void *data)
+{
+    const Ledger *ledger = family;
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    for (unsigned id = 1, told = 0;
+         ledger->model != NULL && told < TASKS_TOLD &&
+         id < ledger->model->tasks->len;
+         id++) {
+        const LedgerTask *task = ledger->model->tasks->pdata[id];
+        NodeId node;
+
+        if (task->state == TASK_ASSIGNED) {
+            node = task->parts->node;
+            g_string_printf(text, "is assigned to n%u, but does not start",
+                            node);
+        } else if (task->state == TASK_QUEUED) {
+            g_string_assign(text, "is queued for a node that suits it");
+            node = put_workers(ledger, task, text);
+        } else {
+            continue;
+        }
+        each(data, "task", id, node, text->str);
+        told++;
+    }
+}
