@@ -16,4 +16,4 @@ faults:
     - {at: "2 s", kind: disk-bit-flip, nodes: all, file: raft-}
     - {at: "2500 ms", kind: disk-bit-flip, nodes: all, file: raft-}
     - {at: "6 s", kind: crash, nodes: all, for: "100 ms"}
-expect: {safety: true, duties: true, criteria: [converged, halts <= 0]}
+expect: {safety: true, duties: true, criteria: [operations_ok >= 1, converged, halts <= 0]}

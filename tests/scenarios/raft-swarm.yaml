@@ -7,7 +7,9 @@
 #     seedbed run tests/scenarios/raft-swarm.yaml --seed 1
 
 title: Raft clusters that differ from seed to seed
-duration: {choose: ["8 s", "9 s", "10 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}
+# A run ends when the last client starts, unless no operation has succeeded by then.
+duration: "5 min"
+end_when: [clients, settled >= 1]
 
 nodes:
   count: {choose: [1, 3, 4, 5, 5, 6, 7]}
@@ -62,6 +64,7 @@ disk:
 clients:
   - count: "1..6"
     rate: "5..40/s"
+    stop: "60 s"
     keys: "20..80"
     zipf: {choose: ["0", "0.6"]}
     mix: {read: "0..60", write: "10..60", cas: "0..40", append: "0..20", delete: "0..10"}
@@ -69,17 +72,24 @@ clients:
     timeout: {choose: ["300 ms", "500 ms", "1 s"]}
   # Members leave and come back, and leaders hand over. With `any`, nodes also become
   # learners.
-  - {program: members, think: {choose: ["200 ms", "1 s", "30 s"]}, timeout: "1 s",
+  - {program: members, think: {choose: ["200 ms", "1 s", "30 s"]}, timeout: "1 s", stop: "60 s",
      config: {any: {choose: ["off", "off", "on"]}}}
   # Their requests arrive at about the time when their sessions end.
   - {think: "80..100 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
   - {think: "1950..2000 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
+  - {start: "62 s", timeout: "10 s"}
+  - {script: sleep(0), start: {choose: ["8 s", "9 s", "10 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}}
 
 faults:
   start: "1 s"
   stop: "7 s"
   overlap: 6
   budget: {choose: [quorum, quorum, none]}
+  # Some settings split every vote, and some loads are too high. After a minute both
+  # end, and halted nodes start again.
+  timed:
+    - {at: "61 s", kind: config, nodes: all, config: {election_timeout: "300..900 ms"}}
+    - {at: "61001 ms", kind: kill, nodes: all, for: "1 ms"}
   # Held back for longer than two elections take; and disks that fail while a
   # snapshot is written or read.
   random:
@@ -101,3 +111,14 @@ buggify: {choose: [on, off]}
 expect:
   duties: true
   safety: true
+  criteria: [settled >= 1]
+  # An operation must succeed. The only excuse is a node that stays down with a damaged
+  # disk, because a cluster needs all founders to begin.
+  script: |
+    local OK, MEMBERS, down = 1, 9, {}
+    count("settled", 0)
+    on("node.stop", function(_, node) down[node] = true end)
+    on("node.start", function(_, node) down[node] = nil end)
+    on("client.outcome", function(call)
+      if call.outcome == OK and call.operation ~= MEMBERS or now() > 120e9 and next(down) then count("settled") end
+    end)
