@@ -396,7 +396,7 @@ judge_first(ChecksLiveness *live)
     if (live->lacks != NULL) {
         return;
     }
-    note_waiting(live, live->until);
+    note_waiting(live, checks_now(live->checks));
     if (!live->has_leader && roles_are_stated(live) &&
         !finds_leader(live, CONTACT_NONE)) {
         miss(live, "none of them had a leader");
@@ -519,7 +519,8 @@ finish(void *family, SimTime at)
     if (live->missed || live->lacks != NULL) {
         return;
     }
-    lack = lasting_in_doubt(live->lasting)
+    lack = lasting_in_doubt(live->lasting) ||
+                   (live->invoked_count > 0 && !live->has_operation)
                ? "operations failed, but too few to blame the core"
            : !lasting_worked(live->lasting, at)
                ? "the core had no work towards the end"

@@ -9,6 +9,7 @@
 /* Failures count once in this part of `within`, because one short stall ends
  * many operations together. */
 #define SPACING 16u
+#define ANY     2u
 
 /* Since this time, something has to reach @index. 0: nothing waits. */
 typedef struct Wait {
@@ -29,7 +30,7 @@ struct Lasting {
     const uint8_t *core;
     SimTime within, longest;
     SimTime worked_at; /* the last answer or commit; 0: none */
-    Calls calls[2];    /* other operations, and reads */
+    Calls calls[3];    /* other operations, reads, and ANY for both */
     uint64_t committed;
     Wait commit;
     Wait applied[]; /* by node */
@@ -52,22 +53,13 @@ void
 lasting_answered(Lasting *lasting, bool reads, SimTime now)
 {
     lasting->worked_at = now;
-    lasting->calls[reads] = (Calls){.answered_at = now};
+    lasting->calls[reads] = lasting->calls[ANY] = (Calls){.answered_at = now};
 }
 
-void
-lasting_unanswered(Lasting *lasting, bool reads, SimTime began, SimTime now,
-                   bool open)
+static void
+add_failure(Calls *calls, SimTime within, SimTime began, SimTime now)
 {
-    Calls *calls = &lasting->calls[reads];
-    SimTime within = lasting->within;
-
-    g_assert(began > 0 && began <= now);
     began = MAX(began, calls->answered_at);
-    lasting->longest = MAX(lasting->longest, now - began);
-    if (open && now - began < within) {
-        return;
-    }
     /* Clients that rest after a failure do not wait. */
     if (calls->asked_at == 0 || began > calls->failed_at + within / 2) {
         *calls = (Calls){.answered_at = calls->answered_at, .asked_at = began};
@@ -83,20 +75,38 @@ lasting_unanswered(Lasting *lasting, bool reads, SimTime began, SimTime now,
     }
 }
 
+void
+lasting_unanswered(Lasting *lasting, bool reads, SimTime began, SimTime now,
+                   bool open)
+{
+    Calls *calls = &lasting->calls[reads];
+    SimTime within = lasting->within;
+    SimTime waited = now - MAX(began, calls->answered_at);
+
+    g_assert(began > 0 && began <= now && calls->answered_at <= now);
+    if (!open || waited >= within) {
+        add_failure(calls, within, began, now);
+        add_failure(&lasting->calls[ANY], within, began, now);
+        waited = now - calls->asked_at;
+    }
+    lasting->longest = MAX(lasting->longest, MIN(waited, within));
+}
+
 bool
 lasting_has_evidence(const Lasting *lasting)
 {
-    return MAX(lasting->calls[0].evidence, lasting->calls[1].evidence) >=
-           EVIDENCE;
+    return lasting->calls[ANY].evidence >= EVIDENCE;
 }
 
 bool
 lasting_in_doubt(const Lasting *lasting)
 {
-    const Calls *calls = lasting->calls;
+    bool doubt = false;
 
-    return MAX(calls[0].failed_at - calls[0].asked_at,
-               calls[1].failed_at - calls[1].asked_at) >= lasting->within;
+    for (const Calls *at = lasting->calls; at <= lasting->calls + ANY; at++) {
+        doubt |= at->failed_at - at->asked_at >= lasting->within;
+    }
+    return doubt;
 }
 
 static bool
@@ -141,15 +151,15 @@ lasting_judge(Lasting *lasting, SimTime now, NodeId leader, bool cut_off)
                                "since %.3f s",
                                next, (double)lasting->commit.since / 1e9);
     }
-    for (unsigned reads = 0; reads < 2; reads++) {
-        const Calls *calls = &lasting->calls[reads];
+    for (unsigned kind = 0; kind <= ANY; kind++) {
+        static const char *const names[] = {"operation that is not a read",
+                                            "read", "operation"};
+        const Calls *calls = &lasting->calls[kind];
 
-        if (calls->evidence >= EVIDENCE &&
+        if ((calls->evidence >= EVIDENCE || lasting_has_evidence(lasting)) &&
             is_late(lasting, calls->asked_at, calls->failed_at)) {
             return g_strdup_printf("no %s had succeeded since %.3f s",
-                                   reads ? "read"
-                                         : "operation that is not a read",
-                                   (double)calls->asked_at / 1e9);
+                                   names[kind], (double)calls->asked_at / 1e9);
         }
     }
     for (NodeId id = 1; applies && id <= view->node_count; id++) {

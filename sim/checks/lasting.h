@@ -18,7 +18,7 @@ void lasting_answered(Lasting *lasting, bool reads, SimTime now);
  * With @open, it still waits: say that before each lasting_judge(). */
 void lasting_unanswered(Lasting *lasting, bool reads, SimTime began,
                         SimTime now, bool open);
-/* Returns true if enough operations have failed to blame the core. */
+/* Returns true if enough operations have failed since the last answer. */
 bool lasting_has_evidence(const Lasting *lasting);
 /* Returns true if operations have failed for `within`, however few. */
 bool lasting_in_doubt(const Lasting *lasting);

@@ -57,6 +57,49 @@ says 'no operation that is not a read had succeeded since 2'
 run 2 --set 'clients=[{rate: 9/s, stop: 5 s}]'
 says 'no work towards the end'
 run 254 --set 'expect.liveness={lasting: true}'
+
+# Each argument is a pause, after which a write fails in a second. Reads succeed.
+fails() {
+    code=$1
+    shift
+    cat >fails.lua <<EOF
+local history = require "history"
+history.model("none")
+background(function() while true do history.invoke("read", "k"):ok() sleep("1 s") end end)
+for _, pause in ipairs{$*} do
+  sleep(pause * 1000000)
+  local call = history.invoke("write", "k", 1)
+  sleep("1 s")
+  call:fail()
+end
+EOF
+    run "$code" --set 'clients=[{script_file: fails.lua, start: 3 s}]'
+}
+fails 1 0, 500, 500, 500, 500, 500
+fails 2 0, 2000, 2000
+says 'too few to blame the core'
+fails 0 0, 0, 0, 3500, 0, 0
+# A quiet client gives enough evidence if it insists.
+for insists in 2:off 1:on; do
+    run "${insists%:*}" --set expect.linearizable=false \
+        --set "clients=[{program: counter, think: 4 s, config: {insists: ${insists#*:}}}]"
+done
+# The only write in time goes to the dead leader, over an old connection.
+for lasting in 0:true 2:false; do
+    run "${lasting%:*}" --set "expect.liveness.lasting=${lasting#*:}" --set duration=16s \
+        --set 'clients.0={start: 1 s, think: 3 s, timeout: 7 s, mix: {write: 1}}' \
+        --set clients.2.start=1h --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1}, {at: 3500 ms, kind: heal-core, nodes: [n2, n3]}]'
+done
+# The operator removes a healed voter. That is an excuse only if seeds differ.
+removes() {
+    run "$1" --set "clients.2={program: members, start: 1500 ms, think: $2, config: {$3}}" \
+        --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' --set "faults.random=[$4]" --set faults.stop=2s
+}
+removes 2 1h 'remove: 2' ''
+removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}'
+says 'not judged, the core has no majority'
+removes 0 100ms 'keep: 2 3' ''
+removes 254 1h 'keep: 1 2 3' ''
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
