@@ -201,11 +201,38 @@ typedef struct RaftHeadway {
     SimTime moved_at;  /* it last took something, or lacked nothing */
     SimTime read_at;   /* the READ was first seen */
     SimTime slow_at;   /* its disk was last seen to be slow; 0: never */
-    /* Only of the leader itself: commits wait for its disk, and at so many
-     * looks since the last prompt one. */
-    bool late;
-    unsigned late_count;
 } RaftHeadway;
+
+/* How well the leader serves in its term, for raft_headway.h. */
+typedef struct RaftService {
+    SimTime looked_at;
+    uint64_t commit;    /* at the last look */
+    uint64_t wanted[2]; /* its last index then, and at the look before */
+    bool waited;        /* the last look found entries of the one before */
+    bool slow;          /* it has seen a backlog since */
+    SimTime bad_since;  /* 0: it serves well, or no other node could */
+    SimTime bad_at;
+    bool own_disk;       /* it was late at that time */
+    SimTime stays_until; /* it has done no better than the leader before */
+} RaftService;
+
+/* At a heartbeat, the entries up to @index had not reached a quorum. */
+typedef struct RaftMark {
+    uint64_t index;
+    SimTime at;
+} RaftMark;
+
+#define RAFT_MARKS_MAX 16u
+
+/* See raft_backlog.h. */
+typedef struct RaftBacklog {
+    RaftMark marks[RAFT_MARKS_MAX]; /* the oldest first */
+    unsigned count;
+    uint64_t arrived; /* the last entry that had reached a quorum */
+    bool alone;    /* the first mark is of an entry that had none before it */
+    SimTime floor; /* how long the last such entry took */
+    bool builds;
+} RaftBacklog;
 
 typedef struct RaftPeer {
     bool witness;
@@ -402,6 +429,9 @@ typedef struct Raft {
     bool offers_upgrade;
     /* The first release lacks this program, so no member can be that old. */
     bool is_new_program;
+    SimTime trial_until; /* a leader gave way to see if another does better */
+    RaftService service;
+    RaftBacklog backlog;
 } Raft;
 
 /* Sets all settings to their defaults. */

@@ -152,6 +152,8 @@ raft_election_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
             (BUG(RAFT_PRE_VOTE_COUNTED) && raft->role == RAFT_CANDIDATE &&
              m->term == raft->term)) {
             granted(raft, from, fx);
+        } else if (from == raft->leader && m->term == raft->term + 1) {
+            raft_headway_begin_trial(raft);
         }
         return;
     }
@@ -265,7 +267,7 @@ check_quorum(Raft *raft, Effects *fx)
     if (quorum_heard + raft->settings.election_timeout.high < raft->now) {
         SOMETIMES(fx, RAFT_LEADER_WITHOUT_QUORUM);
         raft_election_follow(raft, raft->term, 0, fx);
-    } else if (raft_headway_gives_way(raft) ||
+    } else if (raft_headway_gives_way(raft, fx) ||
                RAFT_BUGGIFY(raft, STEP_DOWN, fx)) {
         raft_election_follow(raft, raft->term, 0, fx);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A leader cannot tell its own bad links from a network that is slow for all.
- * So its patience doubles each time that it gives way, until it is enough. */
+ * So it lets another node try. Its patience doubles each time that it gives
+ * way, until it is enough. */
 #include "nodes/raft/raft_headway.h"
 
 #include "nodes/bugs.h"
@@ -9,6 +10,10 @@
 /* A node forgets that it gave way after so many times its patience without a
  * stall. By then the other nodes have had their turns. */
 #define MEMORY 16u
+/* In times the patience: how long the next leader is on trial, and how long it
+ * stays if it does no better. */
+#define TRIAL       6u
+#define TRIAL_PAUSE 32u
 
 static SimTime
 patience(const Raft *raft)
@@ -52,24 +57,55 @@ look(Raft *raft, NodeId id)
     seen->read = peer->install_read;
 }
 
-/* Returns how long commits have waited for the leader's own disk, since that
- * was last prompt. Call it before look(). */
-static SimTime
-held_up(Raft *raft)
+/* Returns false if node @id has all that it should, but is still syncing. */
+static uint64_t
+disk_keeps_up(const Raft *raft, NodeId id)
 {
-    RaftPeer *own = &raft->peers[raft->self];
-    RaftHeadway *seen = &own->headway;
-    bool late = raft->votes && own->match_index < seen->wanted;
+    const RaftPeer *peer = &raft->peers[id];
+    uint64_t wanted = raft->service.wanted[1];
 
-    if (!late && !seen->late && own->match_index != seen->position) {
-        seen->late_count = 0;
+    if (id == raft->self) {
+        return peer->match_index >= wanted;
     }
-    /* The first look at a wait could not yet call it late. */
-    if (late && raft->commit_index < seen->wanted) {
-        seen->late_count += seen->late ? 1 : 2;
+    wanted = MIN(wanted, peer->next_index - 1);
+    return peer->match_index >= wanted || peer->received_index < wanted;
+}
+
+/* Notes since when the leader serves badly: it has a backlog, or an entry takes
+ * two election timeouts, or an input waits for one. That does not count if each
+ * quorum has a slow disk, because then any leader would wait as long. */
+static void
+judge_service(Raft *raft)
+{
+    RaftService *service = &raft->service;
+    SimTime timeout = raft->settings.election_timeout.high;
+    bool waits = raft->commit_index < service->wanted[0];
+    bool prompt =
+        !waits && !service->waited && raft->commit_index > service->commit;
+    bool slow = service->slow || raft->commit_index < service->wanted[1] ||
+                raft->now - service->looked_at >=
+                    2 * timeout + raft->settings.idle_heartbeat;
+
+    /* A backlog comes in waves, because clients are refused. A slow commit
+     * now and then may be that of a large entry, unless the own disk is late. */
+    if (!slow && (prompt || !service->own_disk) &&
+        raft->now - service->bad_at >
+            RAFT_HEADWAY_PATIENCE * timeout / (prompt ? 2 : 1)) {
+        service->bad_since = 0;
     }
-    seen->late = late;
-    return late ? seen->late_count * raft->settings.election_timeout.high : 0;
+    if (slow && raft_quorum_votes(raft, disk_keeps_up)) {
+        service->bad_since = service->bad_since ?: raft->now;
+        service->bad_at = raft->now;
+        service->own_disk = raft->votes && !disk_keeps_up(raft, raft->self);
+    } else if (slow) {
+        service->bad_since = 0;
+    }
+    service->looked_at = raft->now;
+    service->commit = raft->commit_index;
+    service->wanted[1] = service->wanted[0];
+    service->wanted[0] = raft->log.last_index;
+    service->waited = waits;
+    service->slow = false;
 }
 
 static uint64_t
@@ -91,15 +127,12 @@ may_elect_another(const Raft *raft, NodeId id)
     return slow_at == 0 || raft->now >= slow_at + patience(raft);
 }
 
-bool
-raft_headway_gives_way(Raft *raft)
+/* Returns since when entries, snapshots or the own disk have not moved. */
+static SimTime
+stuck_since(Raft *raft)
 {
-    SimTime held = held_up(raft), since = raft->now - MIN(held, raft->now);
+    SimTime since = raft->now;
 
-    g_assert(raft->role == RAFT_LEADER);
-    if (!remembers(raft)) {
-        raft->gave_way_count = 0;
-    }
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
 
@@ -109,19 +142,79 @@ raft_headway_gives_way(Raft *raft)
     since = MIN(since, raft_quorum_value(raft, moved_at));
     /* Followers can commit without the leader's disk, but it can then neither
      * compact its log nor send a snapshot. */
-    if (raft->votes) {
-        since = MIN(since, moved_at(raft, raft->self));
+    return raft->votes ? MIN(since, moved_at(raft, raft->self)) : since;
+}
+
+/* Returns true if the leader has long served badly, for a reason that it cannot
+ * see, and the leader before it did not give way for the same. */
+static bool
+tries_another(Raft *raft)
+{
+    RaftService *service = &raft->service;
+
+    if (raft->now < raft->trial_until && !raft->transferred &&
+        !BUG(RAFT_SLOW_LEADERS_ROTATE)) {
+        service->stays_until = raft->now + TRIAL_PAUSE * patience(raft);
     }
-    if (raft->now - since >= patience(raft) >> raft->gave_way_count) {
+    return raft->now >= service->stays_until;
+}
+
+static void
+tell_trial(Raft *raft, Effects *fx)
+{
+    RaftMessage m = {.kind = RAFT_VOTE_REPLY,
+                     .term = raft->term + 1,
+                     .vote_reply = {.granted = true, .pre_vote = true}};
+
+    for (unsigned i = 0; i < raft->configuration->count; i++) {
+        if (raft->configuration->members[i].id != raft->self) {
+            raft_send(raft, raft->configuration->members[i].id, &m, 0, fx);
+        }
+    }
+}
+
+bool
+raft_headway_gives_way(Raft *raft, Effects *fx)
+{
+    const RaftService *service = &raft->service;
+    bool own_disk =
+        raft->votes && raft->peers[raft->self].match_index < service->wanted[0];
+    SimTime stuck, bad = 0;
+
+    g_assert(raft->role == RAFT_LEADER);
+    if (!remembers(raft)) {
+        raft->gave_way_count = 0;
+    }
+    judge_service(raft);
+    stuck = raft->now - stuck_since(raft);
+    if (service->bad_since != 0 && service->bad_at == raft->now &&
+        !BUG(RAFT_SLOW_LEADER_STAYS)) {
+        bad = raft->now - service->bad_since;
+    }
+    if (MAX(stuck, bad) >= patience(raft) >> raft->gave_way_count) {
         raft->stalled_at = raft->now;
     }
-    if (raft->now - since < patience(raft) || BUG(RAFT_STUCK_LEADER_STAYS) ||
+    if (MAX(stuck, bad) < patience(raft) || BUG(RAFT_STUCK_LEADER_STAYS) ||
         !raft_quorum_votes(raft, may_elect_another)) {
         return false;
     }
+    if (stuck < patience(raft) && !own_disk) {
+        if (!tries_another(raft)) {
+            return false;
+        }
+        tell_trial(raft, fx);
+    }
     raft->gave_way_count = MIN(raft->gave_way_count + 1, DOUBLINGS_MAX);
-    raft->slow_term = raft->peers[raft->self].headway.late ? raft->term : 0;
+    raft->slow_term = own_disk ? raft->term : 0;
     return true;
+}
+
+void
+raft_headway_begin_trial(Raft *raft)
+{
+    g_assert(raft->role == RAFT_FOLLOWER);
+    raft->trial_until = raft->now + TRIAL * RAFT_HEADWAY_PATIENCE *
+                                        raft->settings.election_timeout.high;
 }
 
 bool
@@ -134,7 +227,10 @@ raft_headway_abstains(const Raft *raft)
 SimTime
 raft_headway_delay(const Raft *raft)
 {
-    return remembers(raft)
-               ? RAFT_HEADWAY_DELAY * raft->settings.election_timeout.high
-               : 0;
+    /* If all links are slow, the votes may take longer than usual. */
+    unsigned timeouts = remembers(raft) ? RAFT_HEADWAY_DELAY
+                                        : raft->role == RAFT_CANDIDATE &&
+                                              raft->now < raft->trial_until;
+
+    return timeouts * raft->settings.election_timeout.high;
 }

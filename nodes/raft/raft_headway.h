@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides when a leader gives way although it hears a quorum. Heartbeats are
- * small and need no disk, so they pass where entries and snapshots do not. */
+ * small and need no disk, so they pass where entries and snapshots are
+ * stuck or slow. */
 #ifndef SEEDBED_RAFT_HEADWAY_H
 #define SEEDBED_RAFT_HEADWAY_H
 
@@ -13,7 +14,10 @@
 
 /* The leader calls this once in each election timeout. If it returns true, the
  * leader must step down. */
-bool raft_headway_gives_way(Raft *raft);
+bool raft_headway_gives_way(Raft *raft, Effects *fx);
+/* The leader has said that it gives way to let another node try. It says so
+ * with a pre-vote that nobody asked for, which earlier releases ignore. */
+void raft_headway_begin_trial(Raft *raft);
 /* Returns how much longer than usual this node waits before it stands. */
 SimTime raft_headway_delay(const Raft *raft);
 /* Returns true if this node gave way for its slow disk, and knows of no later

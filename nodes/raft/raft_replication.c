@@ -6,6 +6,7 @@
 #include "nodes/bugs.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
+#include "nodes/raft/raft_backlog.h"
 #include "nodes/raft/raft_election.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
@@ -38,6 +39,8 @@ raft_replication_start(Raft *raft, Effects *fx)
 {
     raft->sequence = 0;
     raft->transfer_to = 0;
+    raft->service = (RaftService){.looked_at = raft->now};
+    raft->backlog = (RaftBacklog){0};
     for (NodeId id = 1; id <= raft->node_count; id++) {
         raft_replication_meet(raft, id);
     }
@@ -136,14 +139,20 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
     if (raft->role != RAFT_LEADER) {
         return; /* the timer was due before it was cancelled */
     }
+    raft_backlog_sample(raft);
     for (unsigned i = 0; i < raft->configuration->count; i++) {
         NodeId id = raft->configuration->members[i].id;
         RaftPeer *peer = &raft->peers[id];
 
-        if (id == raft->self || raft_idle_rests(raft, id) ||
-            (peer->sent_at + recent > raft->now &&
-             peer->mode == RAFT_REPLICATE &&
-             !RAFT_BUGGIFY(raft, HEARTBEAT_EXTRA, fx))) {
+        if (id == raft->self || raft_idle_rests(raft, id)) {
+            continue;
+        }
+        if (peer->sent_at + recent > raft->now &&
+            peer->mode == RAFT_REPLICATE &&
+            !RAFT_BUGGIFY(raft, HEARTBEAT_EXTRA, fx)) {
+            if (raft_backlog_is_unsure(raft)) {
+                raft_replication_ask(raft, id, fx);
+            }
             continue;
         }
         if (peer->stream_index > 0 && !BUG(RAFT_STREAM_TRUSTED) &&
@@ -196,6 +205,11 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         m->append_reply.sequence == 0 && m->term < raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
     }
+    /* It gave way, but its slow links still keep the others from standing. */
+    if (raft->role == RAFT_FOLLOWER && m->term == raft->term &&
+        raft->gave_way_count > 0) {
+        raft_election_wait(raft);
+    }
     if (raft->role != RAFT_LEADER ||
         (m->term < raft->term && !BUG(RAFT_OLD_REPLY_COUNTED))) {
         return;
@@ -206,7 +220,10 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         return;
     }
     peer->heard_at = raft->now;
-    peer->received_index = m->append_reply.last_index;
+    /* An acknowledgement is as old as its sync. */
+    peer->received_index =
+        MAX(MIN(m->append_reply.last_index, raft->log.last_index),
+            m->append_reply.success ? peer->received_index : 0);
     peer->answered_sequence = MAX(
         peer->answered_sequence,
         BUG(RAFT_READ_OLD_ROUND) ? raft->sequence : m->append_reply.sequence);

@@ -168,6 +168,8 @@ waits_too_long(const ServiceServer *server, uint64_t first)
     return first != server->pending_end &&
            raft->now - oldest->proposed_at >
                (server->settings->pending_wait ?: timeout) &&
+           (server->settings->pending_wait != 0 || raft->backlog.builds ||
+            BUG(KV_SHEDS_WITHOUT_BACKLOG)) &&
            raft->now - raft_quorum_value(raft, heard_at) <= timeout &&
            !BUG(KV_BACKLOG_GROWS);
 }

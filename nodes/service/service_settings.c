@@ -145,8 +145,9 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "A leader that hears no majority steps down (Raft thesis, section "
          "6.2), and followers that hear a leader do not vote (section "
          "4.2.3). With reads=index or lease, they do not vote even if this is "
-         "off. A leader also gives way if it cannot commit, or its disk hangs, "
-         "for ten of the longest election timeouts."},
+         "off. A leader also gives way if it cannot commit, its disk hangs, or "
+         "it is slower than another might be, for ten of the longest election "
+         "timeouts."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
          "The cluster begins with the nodes 1 to this one, as soon as they all "
          "run. The others wait until they are added. 0: with all nodes; "
@@ -184,8 +185,8 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"pending_max_wait", CONFIG_DURATION, &settings->pending_wait, 0, hour,
          "While a request has waited longer than this for its commit, the "
          "leader takes no more from clients. Choose more than a commit "
-         "normally takes, and less than clients wait. 0: the longest "
-         "election_timeout."},
+         "normally takes, and less than clients wait. 0: only while a "
+         "backlog builds up, and then with the longest election_timeout."},
         {"session_timeout", CONFIG_DURATION, &settings->session_timeout, SIM_MS,
          UINT64_C(8766) * hour,
          "A session of a client ends if it is unused for longer. The leader "

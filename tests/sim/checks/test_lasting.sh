@@ -37,6 +37,10 @@ stuck 'n2 had applied only' '[n2, n3, n4]' --set nodes.count=5 --set 'faults.tim
 slow='{at: 2 s, kind: disk-slow, nodes: n1, amount: 2 s}'
 run 0 --set nodes.config.check_quorum=on \
     --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]"
+# It also gives way if writes are rare.
+run 0 --set nodes.config.check_quorum=on --set 'clients.0.think=6 s' \
+    --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]" \
+    --set 'expect={criteria: [operations_ok >= 3]}'
 # If the others need the slow node, it leads again, and ever longer.
 run 0 --set nodes.config.check_quorum=on --set 'duration=2 min' --set 'clients.0.timeout=10 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: kill, nodes: n2}]" \
@@ -116,7 +120,7 @@ run 0 --set 'nodes={count: 3, program: cluster, config: {member_heartbeat: 200 m
 # If all disks are slow, no other leader could be elected. If all links are, a leader
 # becomes patient enough for the large entry.
 all_slow() {
-    run 0 --set nodes.config.check_quorum=on --set 'duration=5 min' \
+    run 0 --set nodes.config.check_quorum=on --set 'duration=3 min' \
         --set "clients=[{start: 3 s, think: 1 s, timeout: 1 min, mix: {write: 1}, value_size: $2}]" \
         --set "faults.timed=[{at: 2 s, nodes: all, $1}]" \
         --set "expect={elections: 1..$3, criteria: [operations_ok >= 20]}"

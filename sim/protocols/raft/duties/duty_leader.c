@@ -78,6 +78,18 @@ judge_commit(const DutyLeader *leader, const DutyStep *step)
            index);
 }
 
+/* Returns true if a timer or an entry waits for much of an election timeout. */
+static bool
+is_slow(const DutyStep *step)
+{
+    SimTime part = step->settings.raft.election_timeout.high / 4;
+    uint64_t next = step->before.commit + 1;
+
+    return step->now - MIN(step->before.wakes, step->now) > part ||
+           (next <= step->before.last && index_ring_has(&step->log, next) &&
+            step->now - index_ring_at(&step->log, next)->hash > part);
+}
+
 /* The leader looks once in each election timeout. */
 static void
 judge_quorum(const DutyLeader *leader, const DutyStep *step)
@@ -102,8 +114,9 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
         DEMAND(step,
                is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
                    (settings->check_quorum &&
-                    MIN(heard, worked) + settings->election_timeout.high <=
-                        step->now),
+                    (leader->slow ||
+                     MIN(heard, worked) + settings->election_timeout.high <=
+                         step->now)),
                "duty-quorum", "stepped down without a reason");
     }
 }
@@ -176,6 +189,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         leader->counted_at = step->now;
     }
     if (was->role == RAFT_LEADER) {
+        leader->slow |= is_slow(step);
         if (take_replies(leader, step)) {
             judge_commit(leader, step);
         }
@@ -186,6 +200,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         if (step->timer != 0 || is->role != RAFT_LEADER) {
             judge_quorum(leader, step);
         }
+        leader->slow &= step->timer != RAFT_TIMER_ELECTION;
     } else if (is->role == RAFT_LEADER) {
         leader->term_index = was->last + 1;
         leader->sequence = leader->newest = leader->match[step->self] = 0;

@@ -68,6 +68,8 @@ on_message(DutyVotes *votes, const DutyStep *step, NodeId from,
         return on_request(votes, step, from, m);
     case RAFT_VOTE_REPLY:
         early = m->vote_reply.pre_vote;
+        votes->on_trial |=
+            early && m->vote_reply.granted && from == was->leader;
         votes->granted[from] |=
             m->vote_reply.granted && m->term == was->term + early &&
             was->role == (early ? RAFT_PRE_CANDIDATE : RAFT_CANDIDATE);
@@ -82,6 +84,10 @@ on_message(DutyVotes *votes, const DutyStep *step, NodeId from,
         }
         return m->term;
     case RAFT_APPEND_REPLY:
+        if (votes->gave_way_term != 0 && m->term == was->term) {
+            votes->votes_since = step->now; /* others still follow it */
+        }
+        return m->term;
     case RAFT_SNAPSHOT_REPLY:
         return m->term;
     default:
@@ -193,7 +199,7 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
     const DutyState *is = &step->after;
     SimTime since = MAX(votes->waits_since, votes->votes_since);
     unsigned timeouts =
-        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY : 0);
+        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY : votes->on_trial);
 
     DEMAND(step, !is->rests || votes->owed == 0 || votes->excused, "duty-vote",
            "did not answer a request for a vote");
@@ -238,7 +244,8 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     }
     if (was->role == RAFT_LEADER && is->role != RAFT_LEADER &&
         is->term == was->term &&
-        (was->commit < was->last || was->syncs + was->reads > 0)) {
+        (was->commit < was->last || was->syncs + was->reads > 0 ||
+         step->sent->len > 0)) {
         votes->gave_way_term = was->term;
     }
     if (!was->stands || !is->stands ||

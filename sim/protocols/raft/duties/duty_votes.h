@@ -8,11 +8,12 @@
 
 typedef struct DutyVotes {
     SimTime waits_since;    /* its election timeout began */
-    SimTime votes_since;    /* the last step in which it was no voter */
+    SimTime votes_since;    /* the last step in which it need not stand */
     SimTime leader_heard;   /* or the node started */
     DutySet owed, yes;      /* candidates that wait for an answer; for a vote */
     bool excused;           /* a snapshot replaced the log while they waited */
     uint64_t gave_way_term; /* it stepped down with work left; 0: never */
+    bool on_trial;          /* its leader has given way to let it try */
     SimTime timeout;        /* before its last candidacy */
     unsigned repeats;       /* how often in a row that was the same */
     /* Of its own candidacy. */

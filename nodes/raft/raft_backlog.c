@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "nodes/raft/raft_backlog.h"
+
+#include <string.h>
+
+#include "nodes/bugs.h"
+
+static uint64_t
+received(const Raft *raft, NodeId id)
+{
+    const RaftPeer *peer = &raft->peers[id];
+
+    return id == raft->self ? raft->log.last_index
+                            : MAX(peer->match_index, MIN(peer->received_index,
+                                                         peer->next_index - 1));
+}
+
+void
+raft_backlog_sample(Raft *raft)
+{
+    RaftBacklog *backlog = &raft->backlog;
+    RaftMark *marks = backlog->marks;
+    SimTime timeout = raft->settings.election_timeout.high;
+    uint64_t last = raft->log.last_index, arrived = last;
+    unsigned done = 0;
+
+    g_assert(raft->role == RAFT_LEADER && backlog->count <= RAFT_MARKS_MAX);
+    if (raft->commit_index < last) {
+        arrived = MAX(raft_quorum_value(raft, received), raft->commit_index);
+    }
+    while (done < backlog->count && marks[done].index <= arrived) {
+        done++;
+    }
+    if (backlog->count > 0 && (done > 0 || arrived > backlog->arrived)) {
+        SimTime shortest = raft->now - marks[MAX(done, 1) - 1].at;
+
+        backlog->builds = shortest > timeout + backlog->floor;
+        raft->service.slow |= backlog->builds;
+        backlog->alone = false;
+    } else if (backlog->alone) {
+        backlog->floor = MIN(raft->now - marks[0].at, timeout);
+    }
+    backlog->arrived = arrived;
+    backlog->count -= done;
+    memmove(marks, marks + done, backlog->count * sizeof(RaftMark));
+    if (arrived == last) {
+        backlog->builds = false;
+    } else if (backlog->count + done == 0) {
+        marks[backlog->count++] = (RaftMark){arrived + 1, raft->now};
+        backlog->alone = true;
+        backlog->floor = 0;
+    } else if (backlog->count == 0 || marks[backlog->count - 1].index < last) {
+        backlog->count = MIN(backlog->count + 1, RAFT_MARKS_MAX);
+        marks[backlog->count - 1] = (RaftMark){last, raft->now};
+    }
+}
+
+bool
+raft_backlog_is_unsure(const Raft *raft)
+{
+    return raft->backlog.count > 0 && !BUG(RAFT_SLOW_DISK_UNASKED) &&
+           raft->now - raft->backlog.marks[0].at >=
+               raft->settings.election_timeout.high / 3;
+}

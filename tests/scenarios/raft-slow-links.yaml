@@ -1,0 +1,18 @@
+# All links between the nodes fall short of the load. The leader cannot know that, and
+# lets another node try. That one does no better, and stays.
+
+title: Leaders with equally slow links do not take turns
+duration: 30 s
+
+nodes: {count: {choose: [3, 5]}, program: raft-kv}
+network: {links: delay 1ms 500us}
+
+clients:
+  - {count: 2, rate: 20/s, keys: 500, value_size: 1 KiB, mix: {write: 1}}
+
+faults:
+  timed:
+    - {at: 3 s, kind: link, nodes: all, to: all, netem: {choose: [rate 250kbit, rate 300kbit]}}
+
+# The requests that have waited may fill the new leader's links, and cost one more election.
+expect: {safety: true, duties: true, elections: 1..3}
