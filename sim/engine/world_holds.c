@@ -53,7 +53,9 @@ causes(const World *world, const Active *active, const WorldHold *hold)
                 !(world->core && world->core[host] && world->core[peer]);
     } else if (active->rule == 0) {
         found = active->nodes[host] && kind_of(kind) == hold->kind &&
-                fault_kind_is(kind, FAULT_FOR | FAULT_SHIFT);
+                (kind == FAULT_CLOCK_STEP
+                     ? ABS(active->fault->amount) >= (int64_t)SIM_S
+                     : fault_kind_is(kind, FAULT_FOR));
     }
     return found;
 }
@@ -111,7 +113,7 @@ search_link(const Search *search, const Cell *cell, NodeId peer,
     }
     if (world_holds_blame(world, WORLD_HOLD_LINK_SLOW, cell->id, peer)
             .faults[0] != 0) {
-        delay += link->account.median;
+        delay += link->config->delay;
     }
     if (repeats && world->shared->cells[peer]->powered) {
         report(search, WORLD_HOLD_LINK_LOSS, cell->id, peer, 0);
@@ -183,7 +185,9 @@ add_fault(GString *out, const World *world, const Active *active)
         amount = quantity_text_size((uint64_t)fault->amount);
     } else if (fault_kind_is(fault->kind, FAULT_TIME | FAULT_SHIFT) &&
                !fault_kind_is(fault->kind, FAULT_SCARCE | FAULT_CYCLES)) {
-        amount = g_strdup_printf("%.4g ms", (double)fault->amount / 1e6);
+        amount = ABS(fault->amount) < (int64_t)SIM_S
+                     ? g_strdup_printf("%.4g ms", (double)fault->amount / 1e6)
+                     : g_strdup_printf("%.3f s", (double)fault->amount / 1e9);
     }
     g_string_append_printf(out, "%s%s%s)", amount ? ": " : "", amount ?: "",
                            active->for_good ? "; heal-core keeps it" : "");

@@ -17,7 +17,8 @@ typedef enum WorldHoldKind {
     WORLD_HOLD_BLOCKED,
     WORLD_HOLD_PAUSED,
     WORLD_HOLD_DOWN,
-    WORLD_HOLD_OTHER, /* a fault whose effect only the program knows */
+    WORLD_HOLD_REMOVED, /* from the voters; only the records show this */
+    WORLD_HOLD_OTHER,   /* a fault whose effect only the program knows */
 } WorldHoldKind;
 
 #define WORLD_HOLD_FAULTS 3u

@@ -180,14 +180,17 @@ explain_stall(const RunBody *first)
     options.keep_going = given->keep_going;
     options.no_fork = given->no_fork;
     result = g_new0(RunResult, 1);
-    if (run_child_judge(&(RunBody){.options = &options,
-                                   .scenario = first->scenario,
-                                   .plan = first->plan,
-                                   .result = result,
-                                   .plan_after = -1,
-                                   .stalled = first->result},
-                        NULL) < RUN_BAD_ARGUMENTS &&
-        !result->interrupted) {
+    /* The first repetition may only find the period for the second. */
+    for (unsigned i = 0; i < 2 && first->result->stall.cause[0] == '\0' &&
+                         run_child_judge(&(RunBody){.options = &options,
+                         .scenario = first->scenario,
+                         .plan = first->plan,
+                         .result = result,
+                         .plan_after = -1,
+                         .stalled = first->result},
+                                         NULL) < RUN_BAD_ARGUMENTS &&
+                         !result->interrupted;
+         i++) {
         first->result->stall = result->stall;
     }
 }

@@ -203,7 +203,8 @@ typedef struct RunDifference {
 typedef struct RunStall {
     /* A phrase without numbers. Stalls with one cause have the same phrase. */
     char cause[96];
-    char lines[2048]; /* each ends with a newline */
+    char lines[2048];    /* each ends with a newline */
+    SimTime from, until; /* the period that they describe */
 } RunStall;
 
 #define RUN_VIOLATIONS_MAX 16u

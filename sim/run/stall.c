@@ -8,11 +8,11 @@
 #include "nodes/hash.h"
 #include "sim/engine/tcp.h"
 
-/* These limit the memory for large clusters and large messages. */
-#define HOLDS_MAX 8192u
-#define BYTES_MAX 4096u
-/* A change counts as asked for if a client has asked this recently. */
-#define ASKED_WITHIN SIM_S
+/* These limit memory and time for large clusters and large messages. */
+#define HOLDS_MAX 4096u
+#define WAITS_MAX 4096u
+#define TALKS_MAX 16384u
+#define BYTES_MAX (256u << 10)
 
 /* Returns true if the criterion @one demands progress. */
 static bool
@@ -44,10 +44,14 @@ find_period(Stall *stall, const RunResult *result, const Expect *expect)
     Criterion one;
 
     if (since >= at) {
-        length =
-            g_str_equal(violation->check, "liveness")  ? expect->liveness_within
-            : g_str_equal(violation->check, "drained") ? expect->drained_within
-                                                       : 0;
+        /* A message that was merely late may have waited at any time. */
+        length = g_str_equal(violation->check, "liveness")
+                     ? expect->liveness_within
+                 : g_str_equal(violation->check, "drained") &&
+                         !g_str_has_suffix(violation->message,
+                                           " s after the deadline")
+                     ? expect->drained_within
+                     : 0;
         since = length > 0 ? at - MIN(at, length) : result->plan_origin;
     }
     for (unsigned i = 0; !found && i < result->criterion_count; i++) {
@@ -73,6 +77,7 @@ find_period(Stall *stall, const RunResult *result, const Expect *expect)
                         : at;
         }
     }
+    stall->whole = since >= at || (since <= result->plan_origin && length == 0);
     stall->from = since < at ? since : 0;
     stall->until = since < at && length > 0 ? MIN(at, since + length) : at;
     return found && stall->until >= stall->from + STALL_LOOKS;
@@ -93,12 +98,13 @@ add_amount(Stall *stall, const WorldHold *what, SimTime amount)
     StallHold *hold = g_hash_table_lookup(stall->hold_of, what);
 
     if (hold == NULL && stall->holds->len < HOLDS_MAX) {
-        const char *ended = stall->hosts[what->host].ended;
+        const StallHost *host = &stall->hosts[what->host];
 
         hold = g_new0(StallHold, 1);
         hold->what = *what;
-        hold->why = what->kind == WORLD_HOLD_DOWN && what->faults[0] == 0
-                        ? g_strdup(ended ?: "")
+        hold->why = what->kind == WORLD_HOLD_REMOVED ? g_strdup(host->removed)
+                    : what->kind == WORLD_HOLD_DOWN && what->faults[0] == 0
+                        ? g_strdup(host->ended ?: "")
                         : world_holds_text(stall->world, what);
         g_ptr_array_add(stall->holds, hold);
         g_hash_table_add(stall->hold_of, hold);
@@ -137,7 +143,11 @@ on_wait(void *data, const char *topic, uint64_t number, NodeId node,
             return;
         }
     }
-    g_ptr_array_add(stall->waits, g_memdup2(&wait, sizeof wait));
+    if (stall->waits->len < WAITS_MAX) {
+        g_ptr_array_add(stall->waits, g_memdup2(&wait, sizeof wait));
+    } else {
+        g_free(wait.line);
+    }
 }
 
 SimTime
@@ -161,11 +171,23 @@ stall_look(Stall *stall)
         leader, stall->members, nodes[leader].last, stall->view->commit, {{0}}};
     for (NodeId id = 1; id <= MIN(stall->view->node_count, NODE_SET_MAX);
          id++) {
+        const MembershipConfiguration *latest =
+            &stall->view->members.nodes[id].latest;
+
+        /* Voters count as soon as they are in the log. */
+        if (leader != 0 ? id == leader && latest->index > 0
+                        : nodes[id].up && latest->index > look->members.index) {
+            look->members = *latest;
+        }
         if (nodes[id].last > look->commit &&
             nodes[id].term == nodes[leader].term &&
             (nodes[id].last_term == nodes[leader].last_term ||
-             nodes[id].last < look->last)) {
+             nodes[id].commit == look->commit)) {
             node_set_add(&look->have, id);
+        }
+        if (stall->hosts[id].removed != NULL) {
+            on_hold(stall, &(WorldHold){.kind = WORLD_HOLD_REMOVED, .host = id},
+                    0);
         }
     }
     world_holds_each(stall->world, stall->now, on_hold, stall);
@@ -184,18 +206,38 @@ stall_look(Stall *stall)
     stall->look_count++;
 }
 
+/* Reads what an operator asks for from the words of its message. */
+static void
+note_wishes(Stall *stall, const StallTalk *talk)
+{
+    static const char *const verbs[] = {" hand over to ", " add ", " remove "};
+    g_autofree char *words = stall_text_message(talk);
+
+    for (StallChangeKind kind = 0; kind < STALL_CHANGES; kind++) {
+        const char *at = strstr(words, verbs[kind]);
+        uint64_t id = at ? g_ascii_strtoull(at + strlen(verbs[kind]), NULL, 10)
+                         : UINT64_MAX;
+
+        if (id <= stall->host_count) {
+            stall->hosts[id].asked_by[kind] = talk->from;
+        }
+    }
+}
+
 static void
 on_send(Stall *stall, const Fact *fact)
 {
     StallTalk key = {.from = fact->node,
                      .to = link_peer(fact->link),
                      .channel = fact->channel,
-                     .stream = link_is_stream(fact->link)};
+                     .chunk = (uint32_t)fact->value};
     StallTalk *talk = g_hash_table_lookup(stall->talk_of, &key);
     bool cut = fact->fate.drop == FATE_PARTITION;
 
     if (key.to == 0 || key.to > stall->host_count ||
-        (key.stream && fact->value != CHUNK_DATA)) {
+        (talk == NULL && stall->talks->len == TALKS_MAX) ||
+        (key.chunk != 0 && key.chunk != CHUNK_DATA && key.chunk != CHUNK_SYN &&
+         key.chunk != CHUNK_RESET)) {
         return;
     }
     if (talk == NULL) {
@@ -224,17 +266,12 @@ on_send(Stall *stall, const Fact *fact)
         talk->sent++;
         talk->lost += talk->drop != NULL && !cut;
     }
-    stall->hosts[key.from].said = talk;
+
     if (stall->hosts[key.to].target == key.from) {
         stall->hosts[key.to].heard = talk;
     }
-    if (stall->hosts[key.from].administers > 0) {
-        g_autofree char *words = stall_text_message(talk);
-        StallChange *asked = &stall->asked[strstr(words, "hand over") != NULL];
-
-        g_free(asked->text);
-        asked->at = stall->now;
-        asked->text = g_strdup_printf("c%u asked: %s", key.from, words);
+    if (stall->hosts[key.from].administers > 0 && key.to == stall->leader) {
+        note_wishes(stall, talk);
     }
 }
 
@@ -245,7 +282,7 @@ on_drop(Stall *stall, const Fact *fact)
     StallTalk key = {.from = link_peer(fact->link),
                      .to = fact->node,
                      .channel = fact->channel,
-                     .stream = link_is_stream(fact->link)};
+                     .chunk = fact->chunk_kind};
     StallTalk *talk = g_hash_table_lookup(stall->talk_of, &key);
     WorldHold hold =
         world_holds_blame(stall->world, WORLD_HOLD_DOWN, key.to, 0);
@@ -273,6 +310,13 @@ note_wait(const Stall *stall, StallRequest *request)
                                  host->heard->at >= request->began
                              ? stall_text_message(host->heard)
                              : NULL;
+    }
+    /* A success was the answer to another request of this client. */
+    if (request->reply != NULL &&
+        (g_str_has_prefix(request->reply, "reply ok") ||
+         g_str_has_prefix(request->reply, "reply mismatch") ||
+         g_str_has_prefix(request->reply, "HTTP 2"))) {
+        g_clear_pointer(&request->reply, g_free);
     }
 }
 
@@ -314,7 +358,8 @@ on_operation(Stall *stall, NodeId id, const RecordOperation *operation)
     StallHost *host = &stall->hosts[id];
 
     if (record_administers(operation)) {
-        host->administers += operation->ends ? -(host->administers > 0) : 1;
+        host->administers = operation->ends ? MAX(host->administers, 1) - 1
+                                            : host->administers + 1;
         return;
     }
     host->open = host->open ?: g_ptr_array_new();
@@ -364,45 +409,55 @@ on_effect(Stall *stall, StallHost *host, const Effect *effect)
     }
 }
 
-/* Takes @text. */
 static void
-add_change(Stall *stall, bool of_leader, GString *text)
+add_change(Stall *stall, NodeId id, StallChangeKind kind)
 {
-    const StallChange *asked = &stall->asked[of_leader];
+    static const char *const verbs[] = {"begins to lead", "becomes a voter",
+                                        "loses its vote"};
+    StallHost *host = &stall->hosts[id];
+    NodeId client = host->asked_by[kind] ?: stall->hosts[0].asked_by[kind];
+    g_autofree char *asked = g_strdup_printf("c%u asked for it", client);
+    StallChange change = {stall->now, kind == STALL_LEADS, NULL};
 
-    g_string_append_printf(text, " from %.3f s", (double)stall->now / 1e9);
-    if (asked->text != NULL && stall->now - asked->at <= ASKED_WITHIN) {
-        g_string_append_printf(text, " (%s)", asked->text);
-    } else if (of_leader) {
-        g_string_append(text, " (elected)");
+    change.text = g_strdup_printf(
+        "n%u %s at %.3f s: %s", id, verbs[kind], (double)stall->now / 1e9,
+        client != 0        ? asked
+        : change.of_leader ? "elected"
+                           : "no client asked for it");
+    g_array_append_val(stall->changes, change);
+    host->asked_by[kind] = 0;
+    if (change.of_leader) {
+        stall->leader = id;
+        for (NodeId other = 0; other <= stall->host_count; other++) {
+            stall->hosts[other].asked_by[kind] = 0;
+        }
+    } else {
+        host->removed =
+            kind == STALL_REMOVED ? strchr(change.text, ':') + 2 : NULL;
     }
-    g_array_append_val(
-        stall->changes,
-        ((StallChange){stall->now, of_leader, g_string_free(text, FALSE)}));
 }
 
 static void
 note_changes(Stall *stall, const Record *record)
 {
     const MembershipConfiguration *members = &stall->view->members.committed;
+    const NodeSet *old = &stall->members.voters;
+    bool changed = !node_set_is_empty(old) &&
+                   memcmp(old, &members->voters, sizeof *old) != 0;
     const Statement *role;
     unsigned at = 0;
 
     while ((role = record_next_statement(record, STATEMENT_BIT(STATEMENT_ROLE),
                                          &at)) != NULL) {
         if (role->values[0] == PROBE_ROLE_LEADER) {
-            GString *text = g_string_new(NULL);
-
-            g_string_printf(text, "n%u leads", event_cell(record->event));
-            add_change(stall, true, text);
+            add_change(stall, event_cell(record->event), STALL_LEADS);
         }
     }
-    if (!node_set_is_empty(&stall->members.voters) &&
-        memcmp(&members->voters, &stall->members.voters, sizeof(NodeSet))) {
-        GString *text = g_string_new("the voters are");
-
-        stall_text_hosts(stall, text, &members->voters);
-        add_change(stall, false, text);
+    for (NodeId id = 1; changed && id <= stall->view->node_count; id++) {
+        if (node_set_has(old, id) != node_set_has(&members->voters, id)) {
+            add_change(stall, id,
+                       node_set_has(old, id) ? STALL_REMOVED : STALL_ADDED);
+        }
     }
     stall->members = *members;
 }
@@ -490,6 +545,10 @@ stall_new(const RunResult *failed, const Engine *engine, const Checks *checks)
     bool found = find_period(stall, failed, checks_expect(checks));
 
     g_assert(found);
+    if ((stall->narrowed = failed->stall.until != 0)) {
+        stall->from = failed->stall.from;
+        stall->until = failed->stall.until;
+    }
     stall->violation = &failed->violations[0];
     stall->world = engine_world(engine);
     stall->checks = checks;
@@ -507,6 +566,89 @@ stall_new(const RunResult *failed, const Engine *engine, const Checks *checks)
     return stall;
 }
 
+/* Returns the longest wait that the violation may be about, or NULL. */
+static const StallWait *
+find_wait(const Stall *stall)
+{
+    const RunViolation *violation = stall->violation;
+    bool names = g_regex_match_simple("(task|member|message) \\d",
+                                      violation->message, 0, 0);
+    bool any = g_str_equal(violation->check, "drained") ||
+               g_str_equal(violation->check, "step-unfinished");
+    const StallWait *best = NULL;
+
+    for (unsigned i = 0; i < stall->waits->len; i++) {
+        const StallWait *wait = stall->waits->pdata[i];
+        g_autofree char *label =
+            g_strdup_printf("%s %" PRIu64 " ", wait->topic, wait->number);
+
+        if ((names ? strstr(violation->message, label) != NULL
+                   : any || strstr(violation->message, wait->topic) != NULL) &&
+            wait->last - wait->first >= (best ? best->last - best->first + 1
+                                         : any && !names ? STALL_LOOKS / 4
+                                                         : 0)) {
+            best = wait;
+        }
+    }
+    return best;
+}
+
+/* Sets the period of @result to the time in which most requests fail without a
+ * break. Leaves it alone if none fails. */
+static void
+find_failures(const Stall *stall, RunStall *result)
+{
+    SimTime step = stall_time(stall, 1) - stall->from;
+    unsigned counts[STALL_LOOKS + 1] = {0}, most = 0;
+
+    for (unsigned i = 0; i < stall->requests->len; i++) {
+        const StallRequest *one = stall->requests->pdata[i];
+
+        for (uint64_t k = (MAX(one->began, stall->from) - stall->from) / step;
+             k < STALL_LOOKS && stall_time(stall, (unsigned)k) < one->ended;
+             k++) {
+            counts[k] += one->outcome != 0;
+        }
+    }
+    for (unsigned i = 0, first = 0, sum = 0; i < STALL_LOOKS; i++) {
+        first = sum == 0 ? i : first;
+        sum = counts[i] > 0 ? sum + counts[i] : 0;
+        if (sum > most) {
+            most = sum;
+            result->from = stall_time(stall, first);
+            result->until = stall_time(stall, i + 1);
+        }
+    }
+}
+
+/* Sets the period of @result. Returns true if it needs a closer look: it is
+ * that of a wait, of failing requests, or after a script's last count. */
+static bool
+narrow(const Stall *stall, RunStall *result)
+{
+    SimTime length = stall->until - stall->from;
+
+    result->from = stall->from;
+    result->until = stall->until;
+    if (stall->wait != NULL) {
+        result->from =
+            stall_time(stall, MIN(stall->wait->first + 1, stall->wait->last));
+        result->until = stall_time(stall, stall->wait->last + 1);
+    } else if (stall->metric_at > stall->from &&
+               stall->metric_at < stall->until - length / 4) {
+        result->from = stall->metric_at;
+    } else if (stall->whole) {
+        find_failures(stall, result);
+    }
+    if (!stall->narrowed && result->until >= result->from + STALL_LOOKS &&
+        result->until - result->from < length / 16 * 15) {
+        return true;
+    }
+    result->from = stall->from;
+    result->until = stall->until;
+    return false;
+}
+
 void
 stall_finish(Stall *stall, RunStall *result)
 {
@@ -517,11 +659,13 @@ stall_finish(Stall *stall, RunStall *result)
             end_request(stall, open->pdata[i], 0);
         }
     }
-    if (stall->look_count > 0) {
+    stall->wait = find_wait(stall);
+    if (stall->look_count > 0 && !narrow(stall, result)) {
         stall_text_write(stall, result);
     }
     for (NodeId id = 0; id <= stall->host_count; id++) {
         g_free(stall->hosts[id].ended);
+
         g_free(stall->hosts[id].place);
     }
     for (unsigned i = 0; i < stall->changes->len; i++) {
@@ -534,8 +678,7 @@ stall_finish(Stall *stall, RunStall *result)
     g_ptr_array_unref(stall->talks);
     g_ptr_array_unref(stall->waits);
     g_ptr_array_unref(stall->requests);
-    g_free(stall->asked[0].text);
-    g_free(stall->asked[1].text);
+
     g_free(stall->hosts);
     g_free(stall->core);
     g_free(stall);

@@ -13,7 +13,8 @@ typedef struct Stall Stall;
 
 /* Returns true if the first violation of @result is a lack of progress. */
 bool stall_is_shown(const RunResult *result, const Scenario *scenario);
-/* stall_is_shown() must be true for @failed. Everything is borrowed. */
+/* stall_is_shown() must be true for @failed. If its stall has a period, that
+ * one is watched. Everything is borrowed. */
 Stall *stall_new(const RunResult *failed, const Engine *engine,
                  const Checks *checks);
 /* Call it for each record, after the checks. */
@@ -22,7 +23,8 @@ void stall_observe(Stall *stall, const Record *record);
 SimTime stall_next_look(const Stall *stall);
 /* Call it when all events before that time are handled. */
 void stall_look(Stall *stall);
-/* Writes the explanation to @result, and frees @stall. */
+/* Writes the explanation to @result, and frees @stall. If the stall turns out to
+ * be much shorter than the period, @result gets only its period instead. */
 void stall_finish(Stall *stall, RunStall *result);
 
 #endif

@@ -8,6 +8,13 @@
 
 #define STALL_LOOKS 128u
 
+typedef enum StallChangeKind {
+    STALL_LEADS,
+    STALL_ADDED,
+    STALL_REMOVED,
+    STALL_CHANGES
+} StallChangeKind;
+
 /* A hold of the world over all looks. */
 typedef struct StallHold {
     WorldHold what;
@@ -19,14 +26,15 @@ typedef struct StallHold {
      * place of that host in the stall, and a percentage. */
     NodeId about;
     unsigned role, strength;
+    unsigned now; /* the percentage under the leader that is looked at */
 } StallHold;
 
-/* The messages of one host to another on a channel. Those of streams count
- * apart from datagrams. */
+/* The messages of one host to another on a channel. Each kind of chunk
+ * counts apart. */
 typedef struct StallTalk {
     NodeId from, to;
     Channel channel;
-    uint32_t stream;
+    uint32_t chunk;      /* a ChunkKind; 0 for datagrams */
     uint64_t count;      /* in the period */
     unsigned sent, lost; /* since the last look */
     /* The rest is about the last message. */
@@ -51,11 +59,13 @@ typedef struct StallRequest {
 typedef struct StallHost {
     NodeId target; /* the last host that a client has turned to */
     SimTime target_since;
-    const StallTalk *heard, *said; /* the latest ones, or NULL */
-    GPtrArray *open;               /* StallRequest; NULL before the first */
-    unsigned administers;          /* open changes of members */
-    char *ended;                   /* why it has halted, or NULL */
-    char *place;                   /* where its script waits, or NULL */
+    const StallTalk *heard; /* the latest from `target`, or NULL */
+    GPtrArray *open;        /* StallRequest; NULL before the first */
+    unsigned administers;   /* open changes of members */
+    char *ended;            /* why it has halted, or NULL */
+    const char *removed;    /* in its StallChange, if it has lost its vote */
+    NodeId asked_by[STALL_CHANGES]; /* the client that wants this, or 0 */
+    char *place;                    /* where its script waits, or NULL */
     SimTime place_since;
 } StallHost;
 
@@ -89,6 +99,8 @@ struct Stall {
     const Scenario *scenario;
     unsigned host_count;
     SimTime from, until, now;
+    bool whole;    /* the violation does not tell when the stall was */
+    bool narrowed; /* an earlier repetition has found the period */
     char metric[METRICS_NAME_SIZE]; /* that stays too low, or "" */
     SimTime metric_at;              /* when a script last changed it */
     StallLook looks[STALL_LOOKS];
@@ -96,14 +108,14 @@ struct Stall {
     StallHost *hosts; /* by id */
     uint8_t *core;    /* by node; NULL: none was healed */
     GHashTable *hold_of, *talk_of;
+    const StallWait *wait; /* the one that the violation is about, or NULL */
     GPtrArray *holds, *talks, *waits; /* in the order of their appearance */
     GPtrArray *requests;              /* those without success in the period */
     StallRequest slowest;             /* of those that succeeded */
     uint64_t successes;
     GArray *changes; /* StallChange */
     MembershipConfiguration members;
-    /* The last request to change the members, and to hand over the lead. */
-    StallChange asked[2];
+    NodeId leader; /* the last node that began to lead */
 };
 
 static inline SimTime
@@ -123,8 +135,7 @@ stall_votes(const Stall *stall, const MembershipConfiguration *members,
 
 /* In stall_text.c. Returns the last message of @talk, owned by the caller. */
 char *stall_text_message(const StallTalk *talk);
-/* Appends the hosts of @set, each after a blank. */
-void stall_text_hosts(const Stall *stall, GString *out, const NodeSet *set);
+
 void stall_text_write(Stall *stall, RunStall *result);
 
 #endif

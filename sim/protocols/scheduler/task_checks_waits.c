@@ -61,7 +61,7 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
             g_string_printf(text, "is assigned to n%u, but does not start",
                             node);
         } else if (task->state == TASK_QUEUED) {
-            g_string_assign(text, "is queued for a node that suits it");
+            g_string_assign(text, "is queued for a suitable member");
             node = put_workers(ledger, task, text);
         } else {
             continue;

@@ -13,6 +13,7 @@ SLOW_TESTS += %D%/test_rebuild.sh
 SHELL_TESTS += %D%/test_replay.sh
 SLOW_TESTS += %D%/test_replay_all.sh
 SLOW_TESTS += %D%/test_snapshots_long.sh
+SHELL_TESTS += %D%/test_stall.sh
 SLOW_TESTS += %D%/test_stored_code.sh
 SHELL_TESTS += %D%/test_summary.sh
 SHELL_TESTS += %D%/test_unproved.sh

@@ -1,0 +1,102 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A run that lacks progress says who waits for what, and names only the faults
+# that are in the way.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+cat >raft.yaml <<'END'
+duration: 8 s
+nodes: {count: 3}
+clients: [{think: 100 ms, mix: {write: 1}}]
+expect: {criteria: [outage <= 2 s]}
+END
+stalls() { # the scenario, its faults, and the cause
+    expect 1 "$seedbed" run "$1" --no-out --set "faults.timed=[$2]"
+    says "^  cause +$3\$"
+}
+
+# No majority is left.
+stalls raft.yaml '{at: 2 s, kind: kill, nodes: [n1, n2, n3]}' 'no leader: a node is down'
+says 'is down, like n2 n3: fault 1 \(kill n1 n2 n3\)'
+stalls raft.yaml '{at: 2 s, kind: disk-slow, nodes: all, amount: 3 s}' ".*'s disk is slow"
+says '^  entry [0-9]+ +waits [0-9.]+ s for a majority of n1 n2 n3; it is in the log of'
+says 'syncs and reads take up to 3\.[0-9]+ s.*: fault 1 \(disk-slow n1 n2 n3: 3.000 s\)'
+
+# The nodes work, but the client cannot reach them.
+stalls raft.yaml '{at: 2 s, kind: partition, nodes: c4, to: [n1, n2, n3]}' "a client's link is cut"
+says '^  requests +[0-9]+ at n'
+
+# An operator has left two voters, and one of them dies.
+expect 1 "$seedbed" run raft.yaml --no-out \
+    --set 'clients.1={program: members, start: 1 s, think: 1 h, config: {remove: 1}}' \
+    --set 'faults.timed=[{at: 3 s, kind: kill, nodes: leader}]'
+says '^  cause +no leader: a node was removed from the voters$'
+says '^  n[1-3] +is no voter: c5 asked for it$'
+
+cat >ring.yaml <<'END'
+duration: 8 s
+nodes:
+  count: 4
+  script: |
+    if me.id == 1 then send(2, "token") end
+    while true do
+      local token = receive()
+      sleep("50 ms")
+      count("steps")
+      send(me.id % 3 + 1, token)
+    end
+expect: {criteria: [steps >= 100]}
+END
+# Node 4 is not part of the ring.
+idle='{at: 1 s, kind: pause, nodes: n4}'
+stalls ring.yaml "$idle, {at: 2 s, kind: slow, nodes: n2, amount: 900 ms}" "a node's inputs wait"
+says '^  n2 +inputs wait up to 0.900 s from 2\.[0-9] s to 8.0 s: fault 2 \(slow n2: 900 ms\)'
+says_not 'fault 1 \('
+stalls ring.yaml "$idle, {at: 2 s, kind: link, nodes: n2, netem: delay 1s}" "a node's link is slow"
+says_not 'fault 1 \('
+stalls ring.yaml '{at: 2 s, kind: partition, nodes: n2, for: 200 ms}' \
+    'a lost message is not sent again, and no fault is in the way'
+says '^  period +2\.[0-9]+ s to 8.000 s'
+says '^  last sent n[12] to n[23] at 2\..*"token"; lost: fault 1 \(partition n2\)'
+
+# The explanation is in run.json, whatever the isolation, and changes no digest.
+set -- ring.yaml --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n2}]'
+expect 1 "$seedbed" run "$@" --out inline
+expect 1 "$seedbed" run "$@" --out process --isolation process --workers 2
+grep -q '"a node is paused"' inline/run.json || fail "no cause in run.json"
+for one in inline process; do
+    sed -n '/"stall"/,/"digest"/p' $one/run.json >$one.txt
+done
+cmp inline.txt process.txt || fail "the isolation changes the stall"
+expect 1 "$seedbed" replay inline
+says '^  n2 +is paused: fault 1 \(pause n2\)'
+
+# Other failures are no stalls.
+expect 1 "$seedbed" run raft.yaml --no-out --set 'expect.criteria=[elections >= 5]'
+says_not '^  cause'
+
+cat >tasks.yaml <<'END'
+duration: 20 s
+nodes: {count: 2, program: cluster, config: {founders: 1, approval: auto, role-n2: worker}}
+clients:
+  - program: cluster-steps
+    input: |
+      sleep 15s
+      submit job --on n2 true
+expect: {safety: true, criteria: [task-wait.max <= 1 s]}
+END
+stalls tasks.yaml '{at: 3 s, kind: partition, nodes: n2}' "a node's link is cut"
+says '^  task 1 +is queued for a suitable member: n2 is (suspected|offline)'
+
+cat >broker.yaml <<'END'
+duration: 8 s
+nodes: {count: 1, program: broker}
+clients:
+  - {program: producer, stop: 3 s, config: {topics: jobs}}
+  - {program: consumer, config: {topics: jobs}}
+expect: {safety: true, drained_within: 2 s}
+END
+stalls broker.yaml '{at: 2 s, kind: pause, nodes: c3}' '.* is paused'
+says '^  message [0-9]+ at offset [0-9]+ of .*: c3 has it, and does not acknowledge it'
