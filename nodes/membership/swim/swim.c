@@ -184,10 +184,9 @@ on_message(Swim *swim, LinkId link, Slice bytes)
         swim_table_merge(swim, &message.updates[i], false);
     }
     swim_probe_handle(swim, from, &message);
-    /* Nobody pings a dead member, so it may never hear of its death. */
+    /* A node that is not in the view gets no pings, and so hardly any news. */
     if (message.kind == SWIM_PING && swim_takes_part(swim) &&
-        !swim_wire_is_live(
-            &swim->rows[swim_settings_name(&swim->settings, from)].known)) {
+        swim_lacks(swim, from)) {
         swim_exchange_note_alive(swim, from);
     }
 }

@@ -90,8 +90,6 @@ swim_exchange_next(Swim *swim)
 void
 swim_exchange_reconnect(Swim *swim)
 {
-    const SwimUpdate *known;
-
     swim_timer(swim, SWIM_TIMER_RECONNECT, 0,
                swim->input->now + swim->reconnect_wait);
     swim->reconnect_wait =
@@ -103,10 +101,7 @@ swim_exchange_reconnect(Swim *swim)
     }
     do {
         swim->reconnected = swim->reconnected % swim->node_count + 1;
-        known =
-            &swim->rows[swim_settings_name(&swim->settings, swim->reconnected)]
-                 .known;
-    } while (swim_wire_is_live(known) && known->address == swim->reconnected);
+    } while (!swim_lacks(swim, swim->reconnected));
     send_table(swim, swim->reconnected, SWIM_EXCHANGE);
 }
 
@@ -127,12 +122,9 @@ plan_recheck(Swim *swim)
 void
 swim_exchange_note_alive(Swim *swim, NodeId node)
 {
-    SwimRow *row = &swim->rows[swim_settings_name(&swim->settings, node)];
-
     g_assert(node >= 1 && node <= swim->node_count && swim_takes_part(swim));
-    if (!is_alive(swim, row) && swim->settings.reconnect_interval != 0 &&
-        !BUG(SWIM_EVIDENCE_IGNORED)) {
-        row->recheck = node;
+    if (swim->settings.reconnect_interval != 0 && !BUG(SWIM_EVIDENCE_IGNORED)) {
+        swim->rows[swim_settings_name(&swim->settings, node)].recheck = node;
         plan_recheck(swim);
     }
 }
@@ -144,7 +136,8 @@ swim_exchange_recheck(Swim *swim)
     for (unsigned i = 0; i < swim->node_count && !swim->recheck_due; i++) {
         SwimRow *row = &swim->rows[swim_draw_name(swim, swim->lots, i)];
 
-        if (row->recheck != 0 && !is_alive(swim, row)) {
+        if (row->recheck != 0 &&
+            !(is_alive(swim, row) && row->known.address == row->recheck)) {
             send_table(swim, row->recheck, SWIM_EXCHANGE);
             plan_recheck(swim);
         }

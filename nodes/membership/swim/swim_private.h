@@ -113,6 +113,16 @@ swim_takes_part(const Swim *swim)
     return swim->rows[swim->name].known.state == PROBE_VIEW_ALIVE;
 }
 
+/* Returns true if @node is not the live member that has its name. */
+static inline bool
+swim_lacks(const Swim *swim, NodeId node)
+{
+    const SwimUpdate *known =
+        &swim->rows[swim_settings_name(&swim->settings, node)].known;
+
+    return !swim_wire_is_live(known) || known->address != node;
+}
+
 typedef bool (*SwimFits)(const Swim *swim, const SwimRow *row);
 /* Stores the nodes of up to @wanted random other members that fit in @nodes.
  * Returns how many. */
@@ -146,7 +156,8 @@ void swim_probe_handle(Swim *swim, NodeId from, const SwimMessage *message);
 void swim_exchange_begin(Swim *swim);
 void swim_exchange_next(Swim *swim);
 void swim_exchange_reconnect(Swim *swim);
-/* Plans an exchange with @node, which seems to run, unless its row is alive. */
+/* Plans an exchange with @node, which seems to run. There is none if the view
+ * has it alive by then. */
 void swim_exchange_note_alive(Swim *swim, NodeId node);
 void swim_exchange_recheck(Swim *swim);
 void swim_exchange_handle(Swim *swim, NodeId from, const SwimMessage *message);

@@ -239,7 +239,7 @@ judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
     } else if (step->timer == SWIM_TIMER_RECONNECT) {
         fits = !swim_wire_is_live(&row->known) || row->known.address != to;
     } else if (step->timer == SWIM_TIMER_RECHECK) {
-        fits = row->known.state != PROBE_VIEW_ALIVE;
+        fits = row->known.state != PROBE_VIEW_ALIVE || row->known.address != to;
     } else if (step->begins) {
         fits = to == 1 || step->self == 1;
     } else {
