@@ -139,9 +139,12 @@ trend_table(const TrendPage *page)
         g_string_append_printf(page->out, "<li><i class=\"%s\"></i>%s</li>",
                                class_of(state), trend_state_name(state));
     }
-    g_string_append(page->out,
-                    "<li>A number of failed runs links to the report of one of "
-                    "them.</li></ul>\n<div class=\"nights\"><table>\n");
+    g_string_append_printf(
+        page->out,
+        "<li>A number of failed runs links to the report of one of "
+        "them.</li></ul>\n<div class=\"nights\" style=\"--count: "
+        "%u\"><table>\n",
+        trend->nights->len);
     begin_part(page, "All scenarios");
     add_all(page);
     for (unsigned i = 0; i < trend->scenarios->len; i++) {

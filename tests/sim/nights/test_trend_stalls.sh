@@ -1,0 +1,60 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A stall with a new cause is news, and is explained. Excused runs are counted.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot addr2line
+cd "$folder"
+cat >tiny.yaml <<END
+duration: 3 s
+nodes: {count: 3, program: raft-kv}
+clients: [{think: 50 ms, timeout: 500 ms}]
+faults: {timed: [{at: 500 ms, kind: pause, nodes: all}]}
+expect: {criteria: [operations >= 30]}
+END
+# sweep DAY KIND OPTION...: a fault of this kind stalls a new seed.
+sweep() {
+    out=nights/2026-01-$1/$2 set=faults.timed.0.kind=$2
+    shift 2
+    seed=$((${seed:-0} + 1))
+    expect 1 "$seedbed" sweep tiny.yaml --seed $seed --repeat 1 --set "$set" --out "$out" "$@"
+}
+
+# An older release stored no causes. Those that its failure gets now are no news.
+sweep 01 pause
+"$build/tests/sim/sweep/ask_sqlite" "$out/results.sqlite" 'DROP TABLE explanations'
+"$build/tests/sim/sweep/ask_sqlite" "$out/results.sqlite" \
+    "UPDATE runs SET signature = 'criterion: operations >= 30'"
+sweep 02 pause --since nights/2026-01-01/pause
+says '^    ongoing, '
+sed -n '/^- kind/,$p' stdout >known.yaml
+sweep 02 kill
+expect 1 "$seedbed" retest nights/2026-01-01 --repeat 1 --set "$set" --out nights/2026-01-02/old
+says 'fails as before$'
+expect 0 "$seedbed" trend nights
+says ': 2 kinds of failure are ongoing; 1 old plan fails$'
+says '^  no news$'
+
+sweep 03 block --since nights/2026-01-02/pause --junit junit.xml
+says '^    new, '
+cp stdout summary
+expect 1 "$seedbed" merge all "$out"
+expect 0 "$seedbed" report all
+expect 0 "$seedbed" trend nights --news
+says '^  new in tiny, 1 of 1 run$'
+for file in summary junit.xml "$out"/failures/*/report.html all/report.html \
+    nights/trend.html stdout; do
+    grep -q 'n1  *is blocked' "$file" || fail "$file does not explain the stall"
+done
+expect 0 "$seedbed" shrink "$out"/failures/*
+expect 0 "$seedbed" sweep tiny.yaml --repeat 1 --no-out --set "$set" --known known.yaml
+
+# Liveness excuses unusual turns. The page begins with the violations.
+"$seedbed" sweep tiny.yaml --repeat 5 --out nights/2026-01-03/able --set name=able \
+    --set 'faults={}' --set buggify=on --set 'expect={liveness: {within: 2 s}}' >stdout || true
+says '^  excused     [1-5] of 5 runs, such as seed [1-5]: liveness: .* unusual turns$'
+cp -R nights/2026-01-03/able nights/2026-01-01
+expect 0 "$seedbed" trend nights --json
+says '"excused" : [1-5],'
+grep '<tr><th scope="row">' nights/trend.html | head -2 | tr -d '\n' |
+    grep -q '>tiny<.*>1 failed<.*>able.*"ongoing">[1-5] excused<' || fail "no overview"
