@@ -143,7 +143,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(Trend, trend_free)
 const char *trend_state_name(TrendState state);
 /* Returns the number of kinds of violation that have @state in @night. */
 unsigned trend_count(const Trend *trend, unsigned night, TrendState state);
-/* Returns the runs, their verdicts and the CPU time of all scenarios in @night. */
+/* Returns the runs, verdicts and CPU time of all scenarios in @night. */
 TrendWork trend_work(const Trend *trend, unsigned night);
 
 /* Returns true if the last night, or an unreported one, has a trouble or a new

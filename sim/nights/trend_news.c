@@ -448,7 +448,8 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
 }
 
 /* Prints as many entries as fit on the screen. News and commands are never cut,
- * and the lines of a stall do not count. Takes and returns the number of lines that are used. */
+ * and the lines of a stall do not count. Takes and returns the number of lines
+ * that are used. */
 static unsigned
 print_news(FILE *stream, const GArray *list, unsigned lines)
 {

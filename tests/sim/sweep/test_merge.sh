@@ -37,7 +37,7 @@ is_whole all
 # A damaged run folder gives way to an intact one, also in the target.
 cp -r whole spare
 cp -r whole broken
-for capsule in broken/failures/*; do
+for capsule in $(find broken/failures -mindepth 1 -maxdepth 1 | sort | tail -n 2); do
     rm "$capsule/scenario.yaml"
 done
 rm "$capsule/run.json"

@@ -269,13 +269,13 @@ says '^    "elections: '
 expect 1 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --out replaced \
     --set 'expect.elections=500..' -q
 expect 1 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --out replaced \
-    --set 'expect.operations=100000' --since replaced
+    --set 'expect.criteria=[messages_sent <= 1]' --since replaced
 says '^    new, 20 seeds'
 # No run has passed, so the new failure may hide the old one.
 says '^  not seen    elections: '
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..20 --set "$short" --out replaced \
     --since replaced
-says '^  resolved    operations: '
+says '^  resolved    criterion: '
 expect 254 "$seedbed" sweep "$scenarios/canary.yaml" --seeds 1..2 --out early \
     --since bad
 complains "seedbed sweep: --since: bad: found a sweep of raft-chaos, expected \
