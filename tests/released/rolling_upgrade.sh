@@ -9,6 +9,7 @@
 # SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
 set -eu
 if [ $# = 0 ]; then
+    OLD_BUILD='' "$0" e4a7d062
     OLD_BUILD='' "$0" 6eb69f6b
     OLD_BUILD='' exec "$0" f72ba251
 fi
