@@ -41,6 +41,9 @@ run 0 --set nodes.config.check_quorum=on \
 run 0 --set nodes.config.check_quorum=on --set 'clients.0.think=6 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]" \
     --set 'expect={criteria: [operations_ok >= 3]}'
+# The core sends its clients to a slow leader that stays. Commits do not hide that.
+run 1 --set "faults.timed=[$slow, {at: 2 s, kind: partition, nodes: n1, to: n2}]" --set clients.0.timeout=500ms
+says "no client's operation ended ok|had succeeded since"
 # If the others need the slow node, it leads again, and ever longer.
 run 0 --set nodes.config.check_quorum=on --set 'duration=2 min' --set 'clients.0.timeout=10 s' \
     --set "faults.timed=[$slow, {at: 2 s, kind: kill, nodes: n2}]" \
