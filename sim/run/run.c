@@ -16,7 +16,7 @@
 #include "sim/run/node_files.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
-#include "sim/run/stall.h"
+#include "sim/run/stall_watch.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_waits.h"
@@ -173,7 +173,7 @@ explain_stall(const RunBody *first)
         !(given->explains || (first->folder && !given->wants_folder)) ||
         given->stop_at != SIM_NEVER || given->stop_event != 0 ||
         given->stops.end != 0 || given->visit || given->debugger ||
-        !stall_is_shown(first->result, first->scenario)) {
+        !stall_watch_is_shown(first->result, first->scenario)) {
         return;
     }
     options = plain_options(given);

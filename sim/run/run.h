@@ -198,8 +198,9 @@ typedef struct RunDifference {
     SimTime after, by;
 } RunDifference;
 
-/* Who waits for what (stall.h). Both texts are empty unless the first violation
- * is a lack of progress, and the run has a folder or RunOptions.explains. */
+/* Who waits for what (stall_watch.h). The texts are empty unless the first
+ * violation is a lack of progress, and the run has a folder or
+ * RunOptions.explains. */
 typedef struct RunStall {
     /* A phrase without numbers. Stalls with one cause have the same phrase. */
     char cause[96];

@@ -15,7 +15,7 @@
 #include "sim/run/run_health.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
-#include "sim/run/stall.h"
+#include "sim/run/stall_watch.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/build_id.h"
 
@@ -221,7 +221,7 @@ see_stall(void *data, const Record *record)
     RunHere *here = data;
     bool more = run_observer_see(here->observer, record);
 
-    stall_observe(here->stall, record);
+    stall_watch_observe(here->stall, record);
     return more;
 }
 
@@ -230,14 +230,14 @@ explain_stall(const RunBody *work, RunHere *here, RunStall *result)
 {
     SimTime at;
 
-    here->stall = stall_new(work->stalled, here->engine,
-                            run_observer_checks(here->observer));
+    here->stall = stall_watch_new(work->stalled, here->engine,
+                                  run_observer_checks(here->observer));
     engine_start(here->engine, see_stall, here);
-    while ((at = stall_next_look(here->stall)) != SIM_NEVER &&
+    while ((at = stall_watch_next_look(here->stall)) != SIM_NEVER &&
            run_engine_advance(here, at, false)) {
-        stall_look(here->stall);
+        stall_watch_look(here->stall);
     }
-    stall_finish(g_steal_pointer(&here->stall), result);
+    stall_watch_finish(g_steal_pointer(&here->stall), result);
     run_observer_cut(here->observer);
 }
 

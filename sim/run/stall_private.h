@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stall.c collects these facts, and stall_text.c chooses those that matter. */
+/* stall_watch.c collects these facts. stall_text.c chooses among them. */
 #ifndef SEEDBED_STALL_PRIVATE_H
 #define SEEDBED_STALL_PRIVATE_H
 
 #include "sim/engine/world_holds.h"
-#include "sim/run/stall.h"
+#include "sim/run/stall_watch.h"
 
 #define STALL_LOOKS 128u
 

@@ -42,11 +42,14 @@ typedef struct Writer {
     bool has_roles;
 } Writer;
 
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define EACH(type, item, array)                                                \
-    for (type **item##_at = (type **)(array)->pdata, *item;                    \
-         item##_at != (type **)(array)->pdata + (array)->len &&                \
-         (item = *item##_at);                                                  \
+    for (__typeof__(type) *item, **item##_at = (void *)(array)->pdata;         \
+         (array)->len > 0 &&                                                   \
+         (void **)item##_at != (array)->pdata + (array)->len &&                \
+         ((item) = *item##_at);                                                \
          item##_at++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 #define SECONDS(time) ((double)(time) / 1e9)
 
 typedef struct Name {
@@ -808,13 +811,13 @@ put_idle(const Writer *writer, RunStall *result)
     const StallRequest *request = writer->typical;
     const StallWait *wait = stall->wait;
     NodeId leader = writer->leader, named = stall->violation->node;
-    NodeId host = writer->lagging ?: (wait ? wait->node : 0) ?: named
-                  ?: (request && !writer->entry ? request->target : 0) ?: leader;
+    NodeId asked = request != NULL && !writer->entry ? request->target : 0;
+    NodeId host = writer->lagging ?: (wait ? wait->node : 0) ?: named;
     bool leaderless = writer->has_roles && leader == 0, lost = false;
     g_autofree char *waits =
         g_strdup_printf("a %s waits", wait ? wait->topic : "");
 
-    host = leaderless ? 0 : host;
+    host = leaderless ? 0 : (host ?: asked ?: leader);
     if (leaderless) {
         put_roles(writer);
     }

@@ -84,7 +84,7 @@ find_period(Stall *stall, const RunResult *result, const Expect *expect)
 }
 
 bool
-stall_is_shown(const RunResult *result, const Scenario *scenario)
+stall_watch_is_shown(const RunResult *result, const Scenario *scenario)
 {
     g_autofree Stall *stall = g_new0(Stall, 1);
 
@@ -151,7 +151,7 @@ on_wait(void *data, const char *topic, uint64_t number, NodeId node,
 }
 
 SimTime
-stall_next_look(const Stall *stall)
+stall_watch_next_look(const Stall *stall)
 {
     return stall->look_count < STALL_LOOKS
                ? stall_time(stall, stall->look_count + 1)
@@ -159,14 +159,14 @@ stall_next_look(const Stall *stall)
 }
 
 void
-stall_look(Stall *stall)
+stall_watch_look(Stall *stall)
 {
     const ClusterNode *nodes = stall->view->nodes;
     StallLook *look = &stall->looks[stall->look_count];
     NodeId leader = world_leader(stall->world);
 
     g_assert(stall->look_count < STALL_LOOKS);
-    stall->now = stall_next_look(stall);
+    stall->now = stall_watch_next_look(stall);
     *look = (StallLook){
         leader, stall->members, nodes[leader].last, stall->view->commit, {{0}}};
     for (NodeId id = 1; id <= MIN(stall->view->node_count, NODE_SET_MAX);
@@ -463,7 +463,7 @@ note_changes(Stall *stall, const Record *record)
 }
 
 void
-stall_observe(Stall *stall, const Record *record)
+stall_watch_observe(Stall *stall, const Record *record)
 {
     NodeId id = event_cell(record->event);
 
@@ -539,7 +539,8 @@ free_wait(void *wait)
 }
 
 Stall *
-stall_new(const RunResult *failed, const Engine *engine, const Checks *checks)
+stall_watch_new(const RunResult *failed, const Engine *engine,
+                const Checks *checks)
 {
     Stall *stall = g_new0(Stall, 1);
     bool found = find_period(stall, failed, checks_expect(checks));
@@ -650,7 +651,7 @@ narrow(const Stall *stall, RunStall *result)
 }
 
 void
-stall_finish(Stall *stall, RunStall *result)
+stall_watch_finish(Stall *stall, RunStall *result)
 {
     for (NodeId id = 1; id <= stall->host_count; id++) {
         g_autoptr(GPtrArray) open = stall->hosts[id].open;
