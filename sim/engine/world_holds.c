@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/engine/world_holds.h"
 
+#include <string.h>
+
 #include "nodes/quantity.h"
 #include "sim/engine/tcp_private.h"
 #include "sim/engine/world_private.h"
 
-#define SLOWING (NETEM_DELAY | NETEM_RATE)
-#define RULES   8u
+#define SLOWING   (NETEM_DELAY | NETEM_RATE)
+#define RULES     8u
+#define WORDS_MAX 100
 
 typedef struct Search {
     const World *world;
@@ -179,8 +182,9 @@ add_fault(GString *out, const World *world, const Active *active)
     const Fault *fault = active->fault;
     g_autofree char *words = world_text(world, active), *amount = NULL;
 
-    g_string_append_printf(out, "%sfault %u (%s", out->len > 0 ? ", " : "",
-                           fault->number, words);
+    g_string_append_printf(out, "%sfault %u (%.*s%s", out->len > 0 ? ", " : "",
+                           fault->number, WORDS_MAX, words,
+                           strlen(words) > WORDS_MAX ? "..." : "");
     if (fault_kind_is(fault->kind, FAULT_SIZE)) {
         amount = quantity_text_size((uint64_t)fault->amount);
     } else if (fault_kind_is(fault->kind, FAULT_TIME | FAULT_SHIFT) &&

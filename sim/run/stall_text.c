@@ -606,7 +606,13 @@ put_hold(const Writer *writer, const GPtrArray *holds, StallHold *hold)
         }
     }
     g_string_append_printf(out, "%-9s ", name_of(stall, about).text);
-    if (hold->what.peer != 0) {
+    if (hold->what.peer != 0 && node_set_is_empty(&to) &&
+        node_set_is_empty(&from)) {
+        /* A NodeSet has no room for its peers. */
+        g_string_append_printf(
+            out, "messages to or from %s ",
+            name_of(stall, hold->what.host + hold->what.peer - about).text);
+    } else if (hold->what.peer != 0) {
         bool both = memcmp(&to, &from, sizeof to) == 0;
 
         g_string_append(out, both                     ? "messages to and from"
