@@ -28,6 +28,7 @@ static CriterionResult *add_row(RunResult *result, const char *check,
                                 const char *text);
 static void lack(CriterionResult *row, bool no_data, const char *why);
 static bool was_violated(const RunResult *result, const char *check);
+static bool is_core_excused(const RunResult *result);
 
 void
 run_expect_judge(const RunExpect *run, RunResult *result)
@@ -65,6 +66,10 @@ run_expect_judge(const RunExpect *run, RunResult *result)
         if (row->no_data && why != NULL) {
             lack(row, true, why);
         }
+        /* A cluster that cannot work may leave nothing to check. */
+        if (strcmp(row->check, "safety") == 0 && is_core_excused(result)) {
+            row->no_data = false;
+        }
         if (strcmp(row->check, "unanswered") == 0) {
             add_answers(run, row);
         }
@@ -78,6 +83,19 @@ run_expect_judge(const RunExpect *run, RunResult *result)
                        "%s: not judged, %s", row->text, why ?: row->lacks);
         }
     }
+}
+
+static bool
+is_core_excused(const RunResult *result)
+{
+    for (unsigned i = 0; i < result->criterion_count; i++) {
+        const CriterionResult *row = &result->criteria[i];
+
+        if (strcmp(row->check, "liveness") == 0) {
+            return !row->judged && !row->no_data;
+        }
+    }
+    return false;
 }
 
 /* Returns true if another seed may provide an occasion that was missing. That

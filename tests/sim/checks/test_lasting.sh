@@ -99,14 +99,20 @@ for lasting in 0:true 2:false; do
 done
 # The operator removes a healed voter. That is an excuse only if seeds differ.
 removes() {
-    run "$1" --set "clients.2={program: members, start: 1500 ms, think: $2, config: {$3}}" \
-        --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' --set "faults.random=[$4]" --set faults.stop=2s
+    code=$1 operator="{program: members, start: 1500 ms, think: $2, config: {$3}}" random=$4
+    shift 4
+    run "$code" --set "clients.2=$operator" --set "faults.random=[$random]" --set faults.stop=2s \
+        --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]' "$@"
 }
 removes 2 1h 'remove: 2' ''
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}'
 says 'not judged, the core has no majority'
 removes 0 100ms 'keep: 2 3' ''
 removes 254 1h 'keep: 1 2 3' ''
+# Such brokers confirm nothing, so the excuse also covers safety.
+removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker}' \
+    --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true
+says 'safety: not judged, no message was confirmed'
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
