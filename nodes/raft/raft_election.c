@@ -116,6 +116,7 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
     }
     if (m->term > raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
+        raft_headway_wait(raft);
     }
     /* Raft Fig. 2, RequestVote: one vote in each term, for the first candidate
      * that asks and whose log is at least as complete. */

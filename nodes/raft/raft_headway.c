@@ -5,6 +5,7 @@
 #include "nodes/raft/raft_headway.h"
 
 #include "nodes/bugs.h"
+#include "nodes/raft/raft_election.h"
 
 #define DOUBLINGS_MAX 8u
 /* A node forgets that it gave way after so many times its patience without a
@@ -86,8 +87,8 @@ judge_service(Raft *raft)
                 raft->now - service->looked_at >=
                     2 * timeout + raft->settings.idle_heartbeat;
 
-    /* A backlog comes in waves, because clients are refused. A slow commit
-     * now and then may be that of a large entry, unless the own disk is late. */
+    /* A backlog comes in waves, because clients are refused. A rare slow commit
+     * may be that of a large entry, unless the own disk is late. */
     if (!slow && (prompt || !service->own_disk) &&
         raft->now - service->bad_at >
             RAFT_HEADWAY_PATIENCE * timeout / (prompt ? 2 : 1)) {
@@ -215,6 +216,16 @@ raft_headway_begin_trial(Raft *raft)
     g_assert(raft->role == RAFT_FOLLOWER);
     raft->trial_until = raft->now + TRIAL * RAFT_HEADWAY_PATIENCE *
                                         raft->settings.election_timeout.high;
+}
+
+void
+raft_headway_wait(Raft *raft)
+{
+    g_assert(raft->role == RAFT_FOLLOWER);
+    if (remembers(raft) && raft->settings.pre_vote &&
+        !BUG(RAFT_SLOW_LEADER_RETURNS)) {
+        raft_election_wait(raft);
+    }
 }
 
 bool

@@ -20,6 +20,10 @@ bool raft_headway_gives_way(Raft *raft, Effects *fx);
 void raft_headway_begin_trial(Raft *raft);
 /* Returns how much longer than usual this node waits before it stands. */
 SimTime raft_headway_delay(const Raft *raft);
+/* If this node gave way, its delay begins again. Call it when the others show
+ * that they do not need it yet: they still get its messages, or one of them has
+ * won a pre-vote. */
+void raft_headway_wait(Raft *raft);
 /* Returns true if this node gave way for its slow disk, and knows of no later
  * leader. Its vote would come too late for any candidate. So it grants no
  * pre-vote, and if the others elect nobody without it, it stands itself. */

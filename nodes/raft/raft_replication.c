@@ -8,6 +8,7 @@
 #include "nodes/probes.h"
 #include "nodes/raft/raft_backlog.h"
 #include "nodes/raft/raft_election.h"
+#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_read.h"
@@ -205,10 +206,8 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         m->append_reply.sequence == 0 && m->term < raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
     }
-    /* It gave way, but its slow links still keep the others from standing. */
-    if (raft->role == RAFT_FOLLOWER && m->term == raft->term &&
-        raft->gave_way_count > 0) {
-        raft_election_wait(raft);
+    if (raft->role == RAFT_FOLLOWER && m->term == raft->term) {
+        raft_headway_wait(raft);
     }
     if (raft->role != RAFT_LEADER ||
         (m->term < raft->term && !BUG(RAFT_OLD_REPLY_COUNTED))) {

@@ -41,6 +41,9 @@ on_request(DutyVotes *votes, const DutyStep *step, NodeId from,
         (promised || (settings->check_quorum && led && newer))) {
         return 0;
     }
+    if (newer && votes->gave_way_term != 0) {
+        votes->votes_since = step->now; /* the others do without it */
+    }
     votes->owed |= DUTY_ONE(from);
     votes->yes &= ~DUTY_ONE(from);
     if (yes && (newer || (m->term == was->term &&
