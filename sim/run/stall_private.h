@@ -103,6 +103,7 @@ struct Stall {
     bool narrowed; /* an earlier repetition has found the period */
     char metric[METRICS_NAME_SIZE]; /* that stays too low, or "" */
     SimTime metric_at;              /* when a script last changed it */
+    SimTime handover_at;            /* a client last asked for one */
     StallLook looks[STALL_LOOKS];
     unsigned look_count;
     StallHost *hosts; /* by id */

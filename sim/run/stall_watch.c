@@ -218,8 +218,11 @@ note_wishes(Stall *stall, const StallTalk *talk)
         uint64_t id = at ? g_ascii_strtoull(at + strlen(verbs[kind]), NULL, 10)
                          : UINT64_MAX;
 
-        if (id <= stall->host_count) {
+        if (id <= stall->host_count &&
+            (kind != STALL_LEADS || id != stall->leader)) {
             stall->hosts[id].asked_by[kind] = talk->from;
+            stall->handover_at =
+                kind == STALL_LEADS ? stall->now : stall->handover_at;
         }
     }
 }
@@ -419,6 +422,10 @@ add_change(Stall *stall, NodeId id, StallChangeKind kind)
     g_autofree char *asked = g_strdup_printf("c%u asked for it", client);
     StallChange change = {stall->now, kind == STALL_LEADS, NULL};
 
+    /* A handover that has failed explains no later election. */
+    if (change.of_leader && stall->now - stall->handover_at > 2 * SIM_S) {
+        client = 0;
+    }
     change.text = g_strdup_printf(
         "n%u %s at %.3f s: %s", id, verbs[kind], (double)stall->now / 1e9,
         client != 0        ? asked
