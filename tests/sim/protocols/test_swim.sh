@@ -32,6 +32,11 @@ run 1 partition --set nodes.config.reconnect_interval=0
 says '^ +view-wrong .* still dead'
 run 0 crash --set nodes.config.rejoin=off --set 'expect={criteria: [group-size <= 6]}'
 
+# Node 3 misses its own death. Its pings make the others look again, long before a reconnect.
+run 0 partition --set duration=60s --set 'expect={safety: true, views_within: 15 s}' \
+    --set 'nodes.config={acquainted: 9, gossip_to_dead: 0, exchange_interval: 0, reconnect_interval: 1 h}' \
+    --set 'faults.timed=[{at: 5 s, kind: partition, nodes: n3, for: 35 s}, {at: 5 s, kind: pause, nodes: n3, for: 35 s}]'
+
 # Node 9 is called member 3, too. It gets that name only if reclaim_after allows it.
 set -- --set nodes.count=9 --set nodes.config.names=6 \
     --set 'faults.timed=[{at: 20 s, kind: crash, nodes: n3}]' --set 'expect={views_within: 80 s}'

@@ -39,6 +39,11 @@ run 0 settings --set disk.sync=20ms --set 'expect={safety: true}' \
         fault{kind = [[config]], nodes = 1, config = {slots = slots}} sleep[[5 ms]] end
         sleep[[1 s]] assert(require[[cluster]].members()[1].offer.slots == 2)"}]'
 
+# A founder never answers the leader. The platform serves with the other two.
+run 0 settings --set 'nodes={count: 3, program: platform}' --set 'expect={safety: true}' \
+    --set 'faults={timed: [{at: 1 ms, kind: crash, nodes: n3}]}' \
+    --set 'clients=[{start: 2 s, script: "require[[services]].events.store{type = [[note]]}"}]'
+
 # A refused command is shown, and does not block those for other nodes.
 run 0 lifecycle --set duration=8s --set 'faults={}' \
     --set 'clients=[{program: cluster-operator, start: 4 s, think: 1 s, config: {reject: "5,7", drain: "6"}}]' \
