@@ -16,8 +16,10 @@ typedef struct Drain {
     bool any_due;
     const char *lacks;
     bool broken, excused;
-    bool lasting;   /* a core was healed, and its progress has to last */
-    uint8_t core[]; /* by node */
+    const char *no_quorum; /* why the core was last no quorum, or NULL */
+    bool lacks_quorum;     /* now */
+    bool lasting;          /* a core was healed, and its progress has to last */
+    uint8_t core[];        /* by node */
 } Drain;
 
 static SimTime
@@ -542,18 +544,20 @@ finish(void *family, SimTime at)
     Drain *drain = family;
     Tracker *tracker = drain->tracker;
 
-    drain->lacks = tracker->nodes == NULL ? "the nodes are no brokers"
-                   : tracker->stopped || !checks_whole(tracker->checks)
-                       ? "the broker was not judged to the end"
-                   : at - drain->calm < drain->within
-                       ? "the run ends too soon after the last fault"
-                       : NULL;
+    drain->lacks =
+        tracker->nodes == NULL ? "the nodes are no brokers"
+        : tracker->stopped || !checks_whole(tracker->checks)
+            ? "the broker was not judged to the end"
+        : at - drain->calm < drain->within
+            ? drain->no_quorum ?: "the run ends too soon after the last fault"
+            : NULL;
     if (drain->lacks == NULL && drain->lasting) {
         drain->lacks =
             core_quorum_lack(checks_cluster(tracker->checks), drain->core);
-        drain->excused = drain->lacks != NULL &&
-                         core_quorum_excuses(checks_scenario(tracker->checks));
+        drain->no_quorum = drain->lacks;
     }
+    drain->excused = drain->lacks != NULL && drain->lacks == drain->no_quorum &&
+                     core_quorum_excuses(checks_scenario(tracker->checks));
     if (drain->lacks != NULL) {
         return;
     }
@@ -607,6 +611,26 @@ fill_result(const void *family, CriterionResult *result)
     result->no_data = drain->lacks != NULL && !drain->excused;
 }
 
+/* If a lack of the quorum excuses the core, the time counts from its end. */
+static void
+note_quorum(void *family, G_GNUC_UNUSED NodeId id,
+            G_GNUC_UNUSED const Statement *statement)
+{
+    Drain *drain = family;
+    Checks *checks = drain->tracker->checks;
+    const char *lack;
+
+    if (!drain->lasting || !core_quorum_excuses(checks_scenario(checks))) {
+        return;
+    }
+    lack = core_quorum_lack(checks_cluster(checks), drain->core);
+    if (lack != NULL || drain->lacks_quorum) {
+        drain->calm = checks_now(checks);
+    }
+    drain->lacks_quorum = lack != NULL;
+    drain->no_quorum = lack ?: drain->no_quorum;
+}
+
 /* A fault without an end counts from its start: a cluster has to do without a
  * node that never comes back. */
 static void
@@ -620,6 +644,7 @@ on_fault(void *family, const Fact *fact)
         !drain->lasting && checks_expect(checks)->liveness_lasting) {
         drain->lasting = true;
         memcpy(drain->core, fact->hosts, checks_node_count(checks) + 1);
+        note_quorum(drain, 0, NULL);
     }
 }
 
@@ -646,6 +671,9 @@ const CheckFamily tracker_drain_family = {
     .free = g_free,
     .facts = CHECK_BIT(FACT_FAULT) | CHECK_BIT(FACT_HEAL),
     .fact = on_fault,
+    .statements =
+        STATEMENT_BIT(STATEMENT_MEMBERS) | STATEMENT_BIT(STATEMENT_COMMIT),
+    .statement = note_quorum,
     .finish = finish,
     .result = fill_result,
 };

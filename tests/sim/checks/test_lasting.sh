@@ -113,6 +113,12 @@ removes 254 1h 'keep: 1 2 3' ''
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker}' \
     --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true
 says 'safety: not judged, no message was confirmed'
+# If the core becomes a quorum again, its messages get their time from then on.
+removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker, config: {durable: yes, check_quorum: off}}' \
+    --set 'clients.0={program: producer, rate: 2/s, config: {topics: jobs}}' --set 'clients.3={program: consumer, config: {topics: jobs}}' \
+    --set 'clients.4={program: members, start: 12 s, think: 1 h, timeout: 9 s, config: {add: 2}}' --set expect.drained_within=3s \
+    --set "faults.timed=[$slow]" --set 'expect.liveness.core=[n2, n3]'
+says 'ok drained_within'
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
