@@ -7,6 +7,7 @@
 #include "nodes/broker/broker_snapshot.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/hash.h"
+#include "nodes/raft/raft_headway.h"
 #include "nodes/raft/raft_monitor.h"
 #include "nodes/raft/raft_transfer.h"
 #include "nodes/raft/raft_witness.h"
@@ -587,6 +588,12 @@ broker_cluster_may_serve(const BrokerCluster *cluster)
 {
     return broker_cluster_leads(cluster) && !cluster->raft->restoring &&
            cluster->raft->applied_index == cluster->raft->log.last_index;
+}
+
+size_t
+broker_cluster_batch_max(const BrokerCluster *cluster)
+{
+    return cluster != NULL ? raft_headway_batch_max(cluster->raft) : SIZE_MAX;
 }
 
 uint64_t

@@ -3,6 +3,7 @@
 #include "nodes/broker/broker_publish.h"
 
 #include "nodes/broker/broker_client.h"
+#include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
@@ -329,6 +330,17 @@ consider(Offer *offer)
     return true;
 }
 
+/* Returns how many messages of @packet may share an entry of the cluster. */
+static uint64_t
+count_for_entry(const Broker *broker, const BrokerPacket *packet)
+{
+    size_t most = broker_cluster_batch_max(broker->cluster);
+
+    return packet->body.size <= most
+               ? packet->count
+               : MAX(packet->count * most / packet->body.size, 1);
+}
+
 BrokerTopic *
 broker_publish(BrokerClient *client, BrokerPacket *packet, SimTime received)
 {
@@ -340,7 +352,7 @@ broker_publish(BrokerClient *client, BrokerPacket *packet, SimTime received)
                        .packet = packet,
                        .turn = &client->broker->turn,
                        .received = received,
-                       .count = packet->count};
+                       .count = count_for_entry(client->broker, packet)};
 
         client->broker->request_work++;
         if (find_topic(&offer) && find_level(&offer) && !consider(&offer)) {

@@ -241,6 +241,7 @@ typedef struct RaftPeer {
     /* As leader. */
     RaftPeerMode mode;
     bool probe_sent; /* PROBE: do not send before an answer or heartbeat */
+    uint64_t probe_sequence; /* of the last probe, or a later one */
     uint64_t next_index;
     uint64_t match_index;
     uint64_t valid_sequence; /* ignore refusals of messages before this one */

@@ -11,10 +11,10 @@
 /* A node forgets that it gave way after so many times its patience without a
  * stall. By then the other nodes have had their turns. */
 #define MEMORY 16u
-/* In times the patience: how long the next leader is on trial, and how long it
- * stays if it does no better. */
-#define TRIAL       6u
+/* A leader that does no better on trial stays so many times its patience. */
 #define TRIAL_PAUSE 32u
+/* Bytes; about one packet. */
+#define TRIAL_BATCH 1200u
 
 static SimTime
 patience(const Raft *raft)
@@ -214,8 +214,16 @@ void
 raft_headway_begin_trial(Raft *raft)
 {
     g_assert(raft->role == RAFT_FOLLOWER);
-    raft->trial_until = raft->now + TRIAL * RAFT_HEADWAY_PATIENCE *
-                                        raft->settings.election_timeout.high;
+    raft->trial_until =
+        raft->now + RAFT_HEADWAY_TRIAL * raft->settings.election_timeout.high;
+}
+
+size_t
+raft_headway_batch_max(const Raft *raft)
+{
+    return raft->now < raft->trial_until && !BUG(RAFT_TRIAL_FILLS_LINK)
+               ? TRIAL_BATCH
+               : SIZE_MAX;
 }
 
 void

@@ -11,6 +11,8 @@
  * and how much later than the others it stands after it has given way. */
 #define RAFT_HEADWAY_PATIENCE 10u
 #define RAFT_HEADWAY_DELAY    5u
+/* In the same unit: how long the successor of a slow leader is on trial. */
+#define RAFT_HEADWAY_TRIAL 60u
 
 /* The leader calls this once in each election timeout. If it returns true, the
  * leader must step down. */
@@ -18,6 +20,10 @@ bool raft_headway_gives_way(Raft *raft, Effects *fx);
 /* The leader has said that it gives way to let another node try. It says so
  * with a pre-vote that nobody asked for, which earlier releases ignore. */
 void raft_headway_begin_trial(Raft *raft);
+/* Returns how many bytes a batch should have at most. A leader on trial may have
+ * slow links, and gets all waiting requests at once. A large message would
+ * leave its followers without news for too long. */
+size_t raft_headway_batch_max(const Raft *raft);
 /* Returns how much longer than usual this node waits before it stands. */
 SimTime raft_headway_delay(const Raft *raft);
 /* If this node gave way, its delay begins again. Call it when the others show

@@ -59,7 +59,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->probe_sent = false;
     peer->next_index = raft->log.last_index + 1;
     peer->match_index = 0;
-    peer->valid_sequence = 0;
+    peer->valid_sequence = peer->probe_sequence = 0;
     peer->gap_index = peer->empty_sequence = peer->empty_commit = 0;
     peer->answered_sequence = 0;
     peer->inflight_first = peer->inflight_count = 0;
@@ -161,9 +161,13 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
             ask_over_stream(raft, id, fx);
             continue;
         }
+        /* The probe may be lost. But until a later message is answered, it may
+         * as well wait for a slow disk, or in a link that copies would fill. */
         if (peer->mode == RAFT_PROBE && peer->stream_index == 0 &&
-            raft->now >= peer->reopen_at) {
-            peer->probe_sent = false; /* the last message may be lost */
+            raft->now >= peer->reopen_at &&
+            (peer->answered_sequence >= peer->probe_sequence ||
+             BUG(RAFT_PROBES_REPEATED))) {
+            peer->probe_sent = false;
         } else {
             send_empty(raft, id, fx);
         }
@@ -389,6 +393,7 @@ flush_peer(Raft *raft, NodeId id, Effects *fx)
         } else {
             send_entries(raft, id, fx);
         }
+        peer->probe_sequence = raft->sequence;
         return;
     }
     while (peer->next_index <= last_for(raft, id) &&
@@ -441,6 +446,9 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
             peer->next_index > peer->match_index + 1) {
             return false;
         }
+    }
+    if (RARE(raft->trial_until != 0)) {
+        room = MIN(room, raft_headway_batch_max(raft));
     }
     count = RAFT_BUGGIFY(raft, SMALL_BATCH, fx)
                 ? 1

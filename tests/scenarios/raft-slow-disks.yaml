@@ -1,11 +1,11 @@
 # All disks are slow, but nothing piles up, because many writes share a sync. So the
-# leader stays, refuses nobody, and a write waits for two syncs at most.
+# leader stays, refuses nobody, and a write waits for two syncs at most, unless it is lost.
 
 title: Equally slow disks cause no election and no refusal
 duration: 12 s
 
 nodes: {count: {choose: [3, 5]}, program: raft-kv}
-network: {links: delay 1ms 500us}
+network: {links: {choose: [delay 1ms 500us, delay 3ms 1ms loss 1%]}}
 
 clients:
   - {count: 4, start: 1 s, rate: {choose: [2/s, 20/s, 60/s]}, keys: 5000, timeout: 3 s, mix: {write: 1}, config: {retry: 2 s}}
@@ -18,4 +18,4 @@ expect:
   safety: true
   duties: true
   elections: 1..1
-  criteria: [availability >= 100%, latency.max <= 1100 ms]
+  criteria: [availability >= 100%, latency.p90 <= 1100 ms]

@@ -14,5 +14,4 @@ faults:
   timed:
     - {at: 3 s, kind: link, nodes: all, to: all, netem: {choose: [rate 250kbit, rate 300kbit]}}
 
-# The requests that have waited may fill the new leader's links, and cost one more election.
-expect: {safety: true, duties: true, elections: 1..3}
+expect: {safety: true, duties: true, elections: 1..2}

@@ -78,11 +78,13 @@ judge_commit(const DutyLeader *leader, const DutyStep *step)
            index);
 }
 
-/* Returns true if a timer or an entry waits for much of an election timeout. */
+/* Returns true if a timer or an entry waits so long that a heartbeat may find a
+ * backlog. */
 static bool
 is_slow(const DutyStep *step)
 {
-    SimTime part = step->settings.raft.election_timeout.high / 4;
+    const RaftSettings *settings = &step->settings.raft;
+    SimTime part = (settings->election_timeout.high - settings->heartbeat) / 2;
     uint64_t next = step->before.commit + 1;
 
     return step->now - MIN(step->before.wakes, step->now) > part ||
@@ -110,11 +112,15 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
             MIN(leader->rests_at,
                 leader->commits_at + RAFT_HEADWAY_PATIENCE / 2 *
                                          settings->election_timeout.high);
+        bool long_slow =
+            leader->slow &&
+            step->now - leader->slow_since >=
+                RAFT_HEADWAY_PATIENCE * settings->election_timeout.high;
 
         DEMAND(step,
                is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
                    (settings->check_quorum &&
-                    (leader->slow ||
+                    (long_slow ||
                      MIN(heard, worked) + settings->election_timeout.high <=
                          step->now)),
                "duty-quorum", "stepped down without a reason");
@@ -189,7 +195,10 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         leader->counted_at = step->now;
     }
     if (was->role == RAFT_LEADER) {
-        leader->slow |= is_slow(step);
+        if (is_slow(step)) {
+            leader->slow = true;
+            leader->slow_since = leader->slow_since ?: step->now;
+        }
         if (take_replies(leader, step)) {
             judge_commit(leader, step);
         }
@@ -203,6 +212,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         leader->slow &= step->timer != RAFT_TIMER_ELECTION;
     } else if (is->role == RAFT_LEADER) {
         leader->term_index = was->last + 1;
+        leader->slow_since = 0;
         leader->sequence = leader->newest = leader->match[step->self] = 0;
         leader->upgraded = DUTY_ONE(step->self);
         leader->answered[step->self] = UINT64_MAX;

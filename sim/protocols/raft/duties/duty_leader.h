@@ -15,8 +15,9 @@ typedef struct DutyLeader {
     SimTime rests_at;    /* its disk has done all work up to this time */
     SimTime counted_at;  /* the next value of that for a busy disk */
     unsigned sync_count;
-    bool slow;        /* entries or timers were late since its last look */
-    DutySet upgraded; /* they have said that they can read an identity */
+    SimTime slow_since; /* `slow` was first set in its term; 0: never */
+    bool slow;          /* entries or timers were late since its last look */
+    DutySet upgraded;   /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
      * the last sequence that it has answered, and when it was last heard. */
     uint64_t match[DUTY_NODES_MAX + 1];

@@ -71,8 +71,10 @@ on_message(DutyVotes *votes, const DutyStep *step, NodeId from,
         return on_request(votes, step, from, m);
     case RAFT_VOTE_REPLY:
         early = m->vote_reply.pre_vote;
-        votes->on_trial |=
-            early && m->vote_reply.granted && from == was->leader;
+        if (early && m->vote_reply.granted && from == was->leader) {
+            votes->trial_until =
+                step->now + RAFT_HEADWAY_TRIAL * step->timeout_max;
+        }
         votes->granted[from] |=
             m->vote_reply.granted && m->term == was->term + early &&
             was->role == (early ? RAFT_PRE_CANDIDATE : RAFT_CANDIDATE);
@@ -202,7 +204,8 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
     const DutyState *is = &step->after;
     SimTime since = MAX(votes->waits_since, votes->votes_since);
     unsigned timeouts =
-        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY : votes->on_trial);
+        1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY
+                                       : since < votes->trial_until);
 
     DEMAND(step, !is->rests || votes->owed == 0 || votes->excused, "duty-vote",
            "did not answer a request for a vote");

@@ -13,7 +13,7 @@ typedef struct DutyVotes {
     DutySet owed, yes;      /* candidates that wait for an answer; for a vote */
     bool excused;           /* a snapshot replaced the log while they waited */
     uint64_t gave_way_term; /* it stepped down with work left; 0: never */
-    bool on_trial;          /* its leader has given way to let it try */
+    SimTime trial_until;    /* its leader has given way to let it try */
     SimTime timeout;        /* before its last candidacy */
     unsigned repeats;       /* how often in a row that was the same */
     /* Of its own candidacy. */
