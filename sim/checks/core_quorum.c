@@ -6,8 +6,6 @@
 static const char *lack_in(const ClusterView *view,
                            const MembershipConfiguration *members,
                            const NodeSet *core);
-static bool is_quorum(const MembershipConfiguration *members,
-                      const NodeSet *who);
 static NodeSet supporters(const ClusterView *view, const NodeSet *core,
                           NodeId candidate);
 
@@ -55,7 +53,7 @@ lack_in(const ClusterView *view, const MembershipConfiguration *members,
     if (all) {
         return NULL;
     }
-    if (!is_quorum(members, core)) {
+    if (!core_quorum_reached(members, core)) {
         return "the core has no majority of the voters";
     }
     if (view->commit == 0 &&
@@ -67,7 +65,7 @@ lack_in(const ClusterView *view, const MembershipConfiguration *members,
         NodeSet votes = supporters(view, core, id);
 
         if (membership_votes(members, id) && !view->members.nodes[id].witness &&
-            is_quorum(members, &votes)) {
+            core_quorum_reached(members, &votes)) {
             return NULL;
         }
     }
@@ -81,8 +79,8 @@ is_majority(const NodeSet *voters, const NodeSet *who)
            node_set_common(voters, who) > node_set_count(voters) / 2;
 }
 
-static bool
-is_quorum(const MembershipConfiguration *members, const NodeSet *who)
+bool
+core_quorum_reached(const MembershipConfiguration *members, const NodeSet *who)
 {
     return is_majority(&members->voters, who) &&
            is_majority(&members->old_voters, who);

@@ -13,5 +13,8 @@ const char *core_quorum_lack(const ClusterView *view, const uint8_t *core);
 /* Returns true if such a lack excuses a run of @scenario, which may be NULL:
  * other seeds draw other faults. Otherwise the scenario has to be corrected. */
 bool core_quorum_excuses(const Scenario *scenario);
+/* Returns true if @who has a majority of the voters, also of the old ones. */
+bool core_quorum_reached(const MembershipConfiguration *members,
+                         const NodeSet *who);
 
 #endif

@@ -12,6 +12,7 @@
 #include "sim/run/run_cost.h"
 #include "sim/run/run_output.h"
 #include "sim/run/signature.h"
+#include "sim/run/stall_output.h"
 #include "sim/util/shell_word.h"
 
 /* An outage gets a line if it is this many times as long as a usual
@@ -159,11 +160,8 @@ summary_print_stall(FILE *stream, const RunStall *stall)
 {
     if (stall->cause[0] != '\0') {
         fprintf(stream, "  cause     %s\n", stall->cause);
-    }
-    for (const char *at = stall->lines, *end; (end = strchr(at, '\n')) != NULL;
-         at = end + 1) {
-        fprintf(stream, "  %.*s\n%s", (int)(end - at), at,
-                end[1] == '\0' ? "\n" : "");
+        stall_output_print(stream, 2, stall->lines);
+        fputc('\n', stream);
     }
 }
 

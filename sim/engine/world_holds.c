@@ -185,6 +185,9 @@ add_fault(GString *out, const World *world, const Active *active)
     g_string_append_printf(out, "%sfault %u (%.*s%s", out->len > 0 ? ", " : "",
                            fault->number, WORDS_MAX, words,
                            strlen(words) > WORDS_MAX ? "..." : "");
+    if (fault->peers != NULL) {
+        g_string_append_printf(out, ", to %.40s", fault->peers);
+    }
     if (fault_kind_is(fault->kind, FAULT_SIZE)) {
         amount = quantity_text_size((uint64_t)fault->amount);
     } else if (fault_kind_is(fault->kind, FAULT_TIME | FAULT_SHIFT) &&

@@ -98,6 +98,7 @@ lasts(Outage *outage, SimTime at)
 
     if (length > outage->longest) {
         outage->longest_at = outage->since;
+        outage->longest_until = at;
         outage->longest = length;
     }
 }

@@ -17,8 +17,9 @@
 /* Initialise it with {0}. */
 typedef struct Outage {
     SimTime longest_at, longest; /* its beginning and its length */
-    SimTime total;               /* of all outages of at least OUTAGE_MIN */
-    SimTime first_at;            /* when the first of those began */
+    SimTime longest_until; /* its end; long pauses are not in its length */
+    SimTime total;         /* of all outages of at least OUTAGE_MIN */
+    SimTime first_at;      /* when the first of those began */
     /* The outage in which the run ends, if it is at least OUTAGE_MIN long or
      * `recovery` has not ended. Else 0: most runs end during an operation. */
     SimTime unfinished;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/nights/trend_private.h"
+#include "sim/run/stall_output.h"
 #include "sim/sweep/summary/sweep_summary.h"
 
 #define SCREEN_LINES 24u
@@ -465,7 +466,7 @@ print_news(FILE *stream, const GArray *list, unsigned lines)
         if (news->text != NULL) {
             print_text(stream, news);
         }
-        sweep_summary_print_stall(stream, news->stall ?: "");
+        stall_output_print(stream, 6, news->stall ?: "");
         if (news->command != NULL) {
             fprintf(stream, "    %s\n", news->command);
         }

@@ -279,7 +279,8 @@ known_failures_match(const KnownFailure *entry, const char *signature,
 {
     g_autofree char *place = route != NULL ? normalized(route) : NULL;
     g_autofree char *found = normalized(signature);
-    g_autofree char *kind = normalized(entry->kind ?: signature);
+    g_autofree char *plain = signature_without_cause(entry->kind);
+    g_autofree char *kind = normalized(plain ?: signature);
 
     /* A crash under random faults has no route. */
     bool anywhere = route == NULL && (signature_alike(found, "exit", true) ||

@@ -218,6 +218,7 @@ find_pause(const Onset *onset, RunViolation *violation)
 {
     const Outage *outage = metrics_outage(onset->metrics);
 
+    violation->until = outage->longest_until;
     begin(violation, outage->longest_at,
           "the longest time without a successful operation begins: %.3f s",
           (double)outage->longest / 1e9);

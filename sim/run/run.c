@@ -16,6 +16,7 @@
 #include "sim/run/node_files.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
+#include "sim/run/stall_trial.h"
 #include "sim/run/stall_watch.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
@@ -166,6 +167,7 @@ static void
 explain_stall(const RunBody *first)
 {
     const RunOptions *given = first->options;
+    RunStall *stall = &first->result->stall;
     g_autofree RunResult *result = NULL;
     RunOptions options;
 
@@ -180,18 +182,29 @@ explain_stall(const RunBody *first)
     options.keep_going = given->keep_going;
     options.no_fork = given->no_fork;
     result = g_new0(RunResult, 1);
-    /* The first repetition may only find the period for the second. */
-    for (unsigned i = 0; i < 2 && first->result->stall.cause[0] == '\0' &&
-                         run_child_judge(&(RunBody){.options = &options,
-                         .scenario = first->scenario,
-                         .plan = first->plan,
-                         .result = result,
-                         .plan_after = -1,
-                         .stalled = first->result},
-                                         NULL) < RUN_BAD_ARGUMENTS &&
-                         !result->interrupted;
-         i++) {
-        first->result->stall = result->stall;
+    /* A repetition may only find the period, or ask for trials. */
+    for (unsigned i = 0; i < 3 && stall->cause[0] == '\0'; i++) {
+        const RunBody repeat = {.options = &options,
+                                .scenario = first->scenario,
+                                .plan = first->plan,
+                                .result = result,
+                                .plan_after = -1,
+                                .stalled = first->result};
+        RunBody work = repeat;
+        g_autofree char *text = NULL, *copy = NULL;
+        Plan *all;
+
+        options.plan_after = &copy;
+        if (judge(&work, &text, NULL) >= RUN_BAD_ARGUMENTS ||
+            result->interrupted) {
+            return;
+        }
+        *stall = result->stall;
+        if (stall->trial == STALL_TRYING) {
+            all = text ? plan_parse(text, strlen(text), "plan", NULL) : NULL;
+            stall_trial_run(&repeat, all ?: first->plan, stall);
+            plan_free(all);
+        }
     }
 }
 

@@ -189,6 +189,7 @@ typedef struct RunViolation {
      * @at and "" (onset.h). */
     SimTime since;
     char onset[CRITERION_TEXT_SIZE + 32];
+    SimTime until; /* the end of the outage that began at `since`, or 0 */
 } RunViolation;
 
 /* The events between which a replay began to differ from the original run. */
@@ -198,6 +199,17 @@ typedef struct RunDifference {
     SimTime after, by;
 } RunDifference;
 
+#define RUN_STALL_FAULTS 16u
+
+/* What runs without some faults have shown about a stall (stall_trial.h). */
+typedef enum RunTrial {
+    STALL_UNTRIED,
+    STALL_TRYING,
+    STALL_NO_FAULT, /* it needs none */
+    STALL_NEEDS,    /* it needs each fault of RunStall.needed */
+    STALL_UNCLEAR,  /* it may need some of them */
+} RunTrial;
+
 /* Who waits for what (stall_watch.h). The texts are empty unless the first
  * violation is a lack of progress, and the run has a folder or
  * RunOptions.explains. */
@@ -206,6 +218,10 @@ typedef struct RunStall {
     char cause[96];
     char lines[2048];    /* each ends with a newline */
     SimTime from, until; /* the period that they describe */
+    uint64_t progress;   /* successes or a script's counts in that period */
+    RunTrial trial;
+    unsigned needed[RUN_STALL_FAULTS], needed_count; /* numbers of faults */
+    char tested[160]; /* the results of the trials in words, or "" */
 } RunStall;
 
 #define RUN_VIOLATIONS_MAX 16u

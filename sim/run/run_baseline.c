@@ -8,10 +8,36 @@
 #define EVENTS_FACTOR 4u
 #define EVENTS_MIN    20000u
 
-static bool
-is_fault(FaultKind kind)
+bool
+run_baseline_is_fault(FaultKind kind)
 {
     return kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW;
+}
+
+uint64_t
+run_baseline_events(uint64_t events)
+{
+    return MAX(EVENTS_FACTOR * events, EVENTS_MIN);
+}
+
+bool
+run_baseline_has_faults(const RunResult *result)
+{
+    for (FaultKind kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        if (run_baseline_is_fault(kind) && result->faults[kind].applied > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+run_baseline_alike(const char *found, const char *signature)
+{
+    /* The messages of these two deadlines vary with what was left undone. */
+    return signature_alike(found, signature,
+                           g_str_has_prefix(signature, "liveness:") ||
+                               g_str_has_prefix(signature, "drained:"));
 }
 
 /* Copies the lines that are no faults. Returns true if the run has faults. */
@@ -25,7 +51,7 @@ strip_plan(const RunOptions *failed, const Scenario *scenario, Plan *into)
     bool found = scenario->rate_count > 0;
 
     for (unsigned i = 0; plan != NULL && i < plan->count; i++) {
-        if (is_fault(plan->faults[i].kind)) {
+        if (run_baseline_is_fault(plan->faults[i].kind)) {
             found = true;
         } else {
             plan_add(into, &plan->faults[i]);
@@ -57,19 +83,12 @@ run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
     run.plan_given = plan;
     run.signature = signature;
     run.no_folder = true;
-    run.event_limit = MAX(EVENTS_FACTOR * events, EVENTS_MIN);
+    run.event_limit = run_baseline_events(events);
     if (!scenario->expect.commands && strip_plan(failed, scenario, plan) &&
         run_scenario(&run, result, &error) == RUN_VIOLATED) {
         signature_of(result, found);
     }
     plan_free(plan);
-    for (FaultKind kind = 0; kind < FAULT_KIND_COUNT; kind++) {
-        if (is_fault(kind) && result->faults[kind].applied > 0) {
-            return false; /* a program has ordered this fault */
-        }
-    }
-    /* The messages of these two deadlines vary with what was left undone. */
-    return signature_alike(found, signature,
-                           g_str_has_prefix(signature, "liveness:") ||
-                               g_str_has_prefix(signature, "drained:"));
+    return !run_baseline_has_faults(result) &&
+           run_baseline_alike(found, signature);
 }

@@ -11,5 +11,13 @@
  * remove, or if @scenario has Linux programs, which cost too much. */
 bool run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
                         const char *signature, uint64_t events);
+/* Returns false for the lines of a plan that stay in such a run. */
+bool run_baseline_is_fault(FaultKind kind);
+/* Returns the event limit for a run with fewer faults than one of @events. */
+uint64_t run_baseline_events(uint64_t events);
+/* Returns true if faults have hit the run, such as ordered ones. */
+bool run_baseline_has_faults(const RunResult *result);
+/* Returns true if the signature @found counts as the failure @signature. */
+bool run_baseline_alike(const char *found, const char *signature);
 
 #endif

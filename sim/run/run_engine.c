@@ -221,7 +221,9 @@ see_stall(void *data, const Record *record)
     RunHere *here = data;
     bool more = run_observer_see(here->observer, record);
 
-    stall_watch_observe(here->stall, record);
+    if (here->stall != NULL) {
+        stall_watch_observe(here->stall, record);
+    }
     return more;
 }
 
@@ -238,7 +240,11 @@ explain_stall(const RunBody *work, RunHere *here, RunStall *result)
         stall_watch_look(here->stall);
     }
     stall_watch_finish(g_steal_pointer(&here->stall), result);
-    run_observer_cut(here->observer);
+    if (result->trial != STALL_TRYING) {
+        run_observer_cut(here->observer);
+    } else if (at == SIM_NEVER) {
+        (void)run_engine_advance(here, SIM_NEVER, false);
+    }
 }
 
 /* Returns the first tick after the next event. */

@@ -9,6 +9,7 @@
 #include "nodes/host/stamp.h"
 #include "sim/run/run.h"
 #include "sim/run/signature.h"
+#include "sim/run/stall_output.h"
 #include "sim/run/stored_code.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
@@ -88,12 +89,7 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->explaining_fault != 0) {
         MEMBER("explaining_fault", int, result->explaining_fault);
     }
-    if (result->stall.cause[0] != '\0') {
-        json_text_object(json, "stall");
-        MEMBER("cause", string, result->stall.cause);
-        json_lines(json, "lines", result->stall.lines);
-        json_builder_end_object(json);
-    }
+    stall_output_json(json, result->stall.cause, result->stall.lines);
     signature_of(result, signature);
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);

@@ -102,6 +102,14 @@ signature_add_cause(char text[SIGNATURE_SIZE], const char *cause)
     }
 }
 
+const char *
+signature_cause(const char *kind)
+{
+    const char *cause = strstr(kind, CAUSE);
+
+    return cause != NULL ? cause + strlen(CAUSE) : "";
+}
+
 char *
 signature_without_cause(const char *kind)
 {

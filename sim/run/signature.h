@@ -26,6 +26,8 @@ void signature_of_violation(const RunViolation *violation,
                             char text[SIGNATURE_SIZE]);
 /* Appends @cause, which may be "", to the signature @text. */
 void signature_add_cause(char text[SIGNATURE_SIZE], const char *cause);
+/* Returns the cause in @kind, or "". */
+const char *signature_cause(const char *kind);
 /* Returns the signature in @kind, or NULL for NULL. The caller owns it. */
 char *signature_without_cause(const char *kind);
 /* Returns true if @kind is @wide, or @wide with a cause. */

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stall_watch.c collects these facts. stall_text.c chooses among them. */
+/* stall_watch.c collects these facts. stall_blame.c and stall_text.c choose
+ * among them. */
 #ifndef SEEDBED_STALL_PRIVATE_H
 #define SEEDBED_STALL_PRIVATE_H
 
 #include "sim/engine/world_holds.h"
 #include "sim/run/stall_watch.h"
 
-#define STALL_LOOKS 128u
+#define STALL_LOOKS    128u
+#define STALL_REQUESTS 65536u /* the most that are kept */
 
 typedef enum StallChangeKind {
     STALL_LEADS,
@@ -22,7 +24,7 @@ typedef struct StallHold {
     /* The delay at each look. Without one: the share of the messages or of the
      * time that it takes away, with SIM_S for all. */
     SimTime amounts[STALL_LOOKS];
-    /* Set by stall_text.c if it matters: the host that its line is about, the
+    /* Set by stall_blame.c if it matters: the host that its line is about, the
      * place of that host in the stall, and a percentage. */
     NodeId about;
     unsigned role, strength;
@@ -40,10 +42,12 @@ typedef struct StallTalk {
     /* The rest is about the last message. */
     SimTime at;
     LinkId link;
-    GByteArray *bytes;
-    size_t size;      /* `bytes` may have only the first ones */
+    size_t size;
+    uint8_t bytes[256];
+    bool listed;      /* in a StallFault.lost */
+    char *words;      /* stands for a message that does not fit; else NULL */
     const char *drop; /* why it was lost, or NULL; static */
-    char *why;        /* the faults behind that, or NULL */
+    char *why;        /* the faults behind `drop` */
 } StallTalk;
 
 /* An operation of a client. */
@@ -91,7 +95,15 @@ typedef struct StallChange {
     char *text;
 } StallChange;
 
+/* A fault that the stall needs. */
+typedef struct StallFault {
+    FaultKind kind;       /* FAULT_NONE: it has not begun */
+    SimTime began, ended; /* SIM_NEVER: it lasts */
+    char *lost[3]; /* the first lost datagram of each of some talks, or NULL */
+} StallFault;
+
 struct Stall {
+    const RunStall *known; /* what earlier repetitions have found */
     const RunViolation *violation;
     const World *world;
     const Checks *checks;
@@ -99,11 +111,18 @@ struct Stall {
     const Scenario *scenario;
     unsigned host_count;
     SimTime from, until, now;
-    bool whole;    /* the violation does not tell when the stall was */
-    bool narrowed; /* an earlier repetition has found the period */
+    bool whole; /* the violation does not tell when the stall was */
+    bool slow;  /* a latency is missed, and not by a few requests */
+    bool named; /* the violation names a task, member or message */
+    bool has_roles;
     char metric[METRICS_NAME_SIZE]; /* that stays too low, or "" */
-    SimTime metric_at;              /* when a script last changed it */
-    SimTime handover_at;            /* a client last asked for one */
+    /* Progress is a script's count of `metric`, or without one a success. */
+    uint64_t progress;           /* in the period */
+    SimTime progress_at;         /* the latest, or 0 */
+    SimTime gap_from, gap_until; /* the longest time without a count */
+    SimTime fault_at;            /* when the first fault began, or SIM_NEVER */
+    StallFault faults[RUN_STALL_FAULTS]; /* as in known->needed */
+    SimTime handover_at;                 /* a client last asked for one */
     StallLook looks[STALL_LOOKS];
     unsigned look_count;
     StallHost *hosts; /* by id */
@@ -118,6 +137,45 @@ struct Stall {
     MembershipConfiguration members;
     NodeId leader; /* the last node that began to lead */
 };
+
+/* A hold matters if it takes this many percent of the time that a request
+ * waits. Without a fault behind it, it must take more. */
+#define STRONG       15u
+#define STRONG_ALONE 50u
+#define ANY_LEADER   UINT32_MAX
+
+/* The places of a host in a stall. The first with a hold names the cause. */
+enum {
+    ROLE_LEADER = 1,
+    ROLE_VOTER,
+    ROLE_ASKED,
+    ROLE_FOLLOWER,
+    ROLE_NODE,
+    ROLE_CLIENT
+};
+
+typedef struct StallWriter {
+    Stall *stall;
+    GString *out;
+    SimTime patience;            /* a delay of this length is a full stop */
+    GPtrArray *requests;         /* StallRequest: those that the lines count */
+    const StallRequest *typical; /* of the first such line, or NULL */
+    const StallLook *entry;      /* when an entry has waited longest, or NULL */
+    NodeId lagging;              /* or 0 */
+    NodeId leader;               /* at most looks, or 0 */
+    bool replied; /* the node of `typical` has replied to most requests */
+    RunStall *result;
+} StallWriter;
+
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
+#define EACH(type, item, array)                                                \
+    for (__typeof__(type) *item, **item##_at = (void *)(array)->pdata;         \
+         (array)->len > 0 &&                                                   \
+         (void **)item##_at != (array)->pdata + (array)->len &&                \
+         ((item) = *item##_at);                                                \
+         item##_at++)
+/* NOLINTEND(bugprone-macro-parentheses) */
+#define SECONDS(time) ((double)(time) / 1e9)
 
 static inline SimTime
 stall_time(const Stall *stall, unsigned look)
@@ -134,9 +192,28 @@ stall_votes(const Stall *stall, const MembershipConfiguration *members,
                                                : membership_votes(members, id);
 }
 
-/* In stall_text.c. Returns the last message of @talk, owned by the caller. */
-char *stall_text_message(const StallTalk *talk);
+/* Sets the period and the metric of @stall. Returns false if the first
+ * violation of @result is no lack of progress. */
+bool stall_period_find(Stall *stall, const RunResult *result,
+                       const Expect *expect);
+/* Sets the wait of @stall and the period of @result. Returns true if that
+ * period is much shorter than the watched one, and needs a closer look. */
+bool stall_period_narrow(Stall *stall, RunStall *result);
 
+/* Returns how many percent of the time @hold takes while @leader leads. */
+unsigned stall_blame_strength(const StallWriter *writer, const StallHold *hold,
+                              NodeId leader);
+/* Returns true if the stall goes on long after all faults that it needs. */
+bool stall_blame_outlasts(const Stall *stall);
+/* Marks the holds that matter, and sets the leader of @writer. */
+void stall_blame_holds(StallWriter *writer);
+
+/* @bytes are those of the last message of @talk. Returns its last frame. */
+Slice stall_text_frame(const StallTalk *talk, const uint8_t *bytes);
+/* Returns the last message of @talk in words, which the caller owns. */
+char *stall_text_message(const StallTalk *talk, const uint8_t *bytes);
+/* Like stall_text_message(), but with the hosts and the time. */
+char *stall_text_talk(const Stall *stall, const StallTalk *talk);
 void stall_text_write(Stall *stall, RunStall *result);
 
 #endif

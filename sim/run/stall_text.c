@@ -1,56 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows a stall from those who wait to those whom they need, and says what
- * holds these up. A fault elsewhere is left out. If nothing holds them up, the
- * program is to blame, and its last messages are shown instead. */
+/* Writes the lines of a stall: who waits, and what holds them up. If nothing
+ * does, the program is to blame, and its last messages are shown instead. */
 #include "sim/run/stall_private.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "nodes/ports.h"
+#include "sim/checks/core_quorum.h"
 #include "sim/engine/tcp.h"
 #include "sim/trace/first_words.h"
 #include "sim/capture/frames.h"
 
-/* A hold matters if it takes this many percent of the time that a request
- * waits. Without a fault behind it, it must take more. */
-#define STRONG       15u
-#define STRONG_ALONE 50u
 /* Each kind of line is shown at most this often. */
-#define SHOWN      4u
-#define ANY_LEADER UINT32_MAX
-
-/* The places of a host in a stall. The first with a hold names the cause. */
-enum {
-    ROLE_LEADER = 1,
-    ROLE_VOTER,
-    ROLE_ASKED,
-    ROLE_FOLLOWER,
-    ROLE_NODE,
-    ROLE_CLIENT
-};
-
-typedef struct Writer {
-    Stall *stall;
-    GString *out;
-    SimTime patience;            /* a delay of this length is a full stop */
-    GPtrArray *requests;         /* StallRequest: those that the lines count */
-    const StallRequest *typical; /* of the first such line, or NULL */
-    const StallLook *entry;      /* when an entry has waited longest, or NULL */
-    NodeId lagging;              /* or 0 */
-    NodeId leader;               /* at most looks, or 0 */
-    bool has_roles;
-} Writer;
-
-/* NOLINTBEGIN(bugprone-macro-parentheses) */
-#define EACH(type, item, array)                                                \
-    for (__typeof__(type) *item, **item##_at = (void *)(array)->pdata;         \
-         (array)->len > 0 &&                                                   \
-         (void **)item##_at != (array)->pdata + (array)->len &&                \
-         ((item) = *item##_at);                                                \
-         item##_at++)
-/* NOLINTEND(bugprone-macro-parentheses) */
-#define SECONDS(time) ((double)(time) / 1e9)
+#define SHOWN 4u
 
 typedef struct Name {
     char text[56];
@@ -95,12 +58,40 @@ keep_frame(void *last, const uint8_t *bytes, size_t size)
     *(Slice *)last = slice_of(bytes, size);
 }
 
+Slice
+stall_text_frame(const StallTalk *talk, const uint8_t *bytes)
+{
+    Slice last = slice_of(bytes, talk->size);
+
+    if (talk->chunk != 0 &&
+        trace_words_framing(talk->channel) == COMPANION_FRAMING_LENGTH) {
+        (void)frames_whole(bytes, talk->size, keep_frame, &last);
+    }
+    return last;
+}
+
+/* Returns @words without bytes in hex, and without a word that is cut off:
+ * mask.h would not recognise a secret in them. The caller owns the result. */
+static char *
+without_fragments(const char *words)
+{
+    static GRegex *regex;
+
+    regex = regex
+                ?: g_regex_new(
+                       "(?<= bytes):( [0-9a-f]{2}\\b)+|(?<=0x)[0-9a-f]{17,}|[^ "
+                       "\",]+(?=\"?\\.\\.\\.)",
+                       G_REGEX_RAW, 0, NULL);
+    return g_strchomp(
+        g_regex_replace_literal(regex, words, -1, 0, "", 0, NULL));
+}
+
 char *
-stall_text_message(const StallTalk *talk)
+stall_text_message(const StallTalk *talk, const uint8_t *data)
 {
     g_autoptr(GString) says = g_string_new(NULL);
-    GString *out;
-    Slice bytes = slice_of(talk->bytes->data, talk->bytes->len);
+    g_autoptr(GString) out = g_string_new(NULL);
+    Slice bytes;
     bool reply = (talk->link & LINK_ACCEPTED) != 0;
     uint16_t source, target;
 
@@ -108,11 +99,10 @@ stall_text_message(const StallTalk *talk)
         return g_strdup(talk->chunk == CHUNK_SYN ? "a request to connect"
                                                  : "a reset of the connection");
     }
-    if (talk->chunk != 0 &&
-        trace_words_framing(talk->channel) == COMPANION_FRAMING_LENGTH) {
-        (void)frames_whole(bytes.data, bytes.size, keep_frame, &bytes);
+    if (talk->words != NULL) {
+        return g_strdup(talk->words);
     }
-    out = g_string_new(NULL);
+    bytes = stall_text_frame(talk, data);
     (void)ports_take_udp(talk->channel, &bytes, &source, &target);
     if (talk->chunk == 0 || !first_words(out, bytes, reply)) {
         trace_words_message(out, says, talk->channel, reply, bytes.data,
@@ -126,234 +116,29 @@ stall_text_message(const StallTalk *talk)
                                 ? says->str + strcspn(says->str, " ")
                                 : says->str;
 
-        g_string_append_printf(out, " %.120s", words + (*words == ' '));
+        g_string_append_printf(out, " %.120s%s", words + (*words == ' '),
+                               strlen(words) > 120 ? "..." : "");
     }
-    return g_strchomp(g_string_free(out, FALSE));
+    return without_fragments(out->str);
 }
 
-/* Returns how many percent of the time @hold takes while @leader leads. */
-static unsigned
-strength_of(const Writer *writer, const StallHold *hold, NodeId leader)
+char *
+stall_text_talk(const Stall *stall, const StallTalk *talk)
 {
-    SimTime full =
-        hold->what.kind < WORLD_HOLD_LINK_LOSS ? writer->patience : SIM_S;
-    uint64_t sum = 0, count = 0;
+    g_autofree char *words = stall_text_message(talk, talk->bytes);
+    g_autofree char *count =
+        g_strdup_printf(", the last of %" PRIu64, talk->count);
 
-    for (unsigned i = 0; i < writer->stall->look_count; i++) {
-        if (leader == ANY_LEADER || writer->stall->looks[i].leader == leader) {
-            sum += MIN(hold->amounts[i], full) * 100 / full;
-            count++;
-        }
-    }
-    return (unsigned)(sum / MAX(count, 1));
-}
-
-/* Returns true if @host is held up under the leader that is looked at; if @peer
- * is not 0, its link to that host in either direction. With a @role, marks
- * these holds. */
-static bool
-blame(const Writer *writer, NodeId host, NodeId peer, unsigned role)
-{
-    bool found = false;
-
-    EACH (StallHold, hold, writer->stall->holds) {
-        const WorldHold *what = &hold->what;
-        bool removed = what->kind == WORLD_HOLD_REMOVED;
-        unsigned place = removed && role != 0 ? ROLE_VOTER : role;
-
-        if (hold->now < (hold->why[0] != 0 ? STRONG : STRONG_ALONE) ||
-            what->kind == WORLD_HOLD_OTHER ||
-            (removed && role == ROLE_LEADER) ||
-            !((what->host == host && what->peer == peer) ||
-              (what->host == peer && what->peer == host))) {
-            continue;
-        }
-        found = true;
-        if (place != 0 && (hold->role == 0 || place < hold->role)) {
-            hold->about = host;
-            hold->role = place;
-            hold->strength = hold->now;
-        }
-    }
-    return found;
-}
-
-/* Returns the voters that nothing holds up, and that reach @hub. */
-static NodeSet
-free_voters(const Writer *writer, const StallLook *look, NodeId hub)
-{
-    NodeSet able = {0};
-
-    for (NodeId id = 1; id <= writer->stall->view->node_count; id++) {
-        if (stall_votes(writer->stall, &look->members, id) &&
-            !blame(writer, id, 0, 0) &&
-            (id == hub || !blame(writer, id, hub, 0))) {
-            add_host(&able, id);
-        }
-    }
-    return able;
-}
-
-/* Returns true if the voters @able are a majority, also of the old voters. */
-static bool
-decide(const Stall *stall, const StallLook *look, const NodeSet *able)
-{
-    const NodeSet *now = &look->members.voters,
-                  *old = &look->members.old_voters;
-
-    return node_set_is_empty(now)
-               ? node_set_count(able) * 2 >
-                     MIN(stall->view->node_count, NODE_SET_MAX)
-               : node_set_common(able, now) * 2 > node_set_count(now) &&
-                     (node_set_is_empty(old) ||
-                      node_set_common(able, old) * 2 > node_set_count(old));
-}
-
-/* Blames the leader of @look, and the other nodes unless a majority is free. */
-static void
-blame_quorum(const Writer *writer, const StallLook *look)
-{
-    const Stall *stall = writer->stall;
-    NodeId leader = look->leader,
-           count = MIN(stall->view->node_count, NODE_SET_MAX);
-    unsigned role = leader != 0 ? ROLE_FOLLOWER : ROLE_NODE, voters = 0,
-             cut = 0;
-
-    for (NodeId id = 1; id <= count; id++) {
-        if (leader == 0 || id == leader) {
-            NodeSet able = free_voters(writer, look, id);
-
-            blame(writer, leader, 0, ROLE_LEADER);
-            if (decide(stall, look, &able) &&
-                (leader != 0 || node_set_has(&able, id))) {
-                return;
-            }
-        } else if (stall_votes(stall, &look->members, id) &&
-                   !blame(writer, id, 0, 0)) {
-            voters++;
-            cut += blame(writer, id, leader, 0);
-        }
-    }
-    for (NodeId id = 1; id <= count; id++) {
-        bool votes = stall_votes(stall, &look->members, id);
-
-        if (id == leader ||
-            (!votes && ((stall->core && !stall->core[id]) ||
-                        (cut > 0 && cut == voters && voters > 1))) ||
-            blame(writer, id, 0, role) || !votes) {
-            continue;
-        }
-        if (leader != 0) {
-            blame(writer, leader, id, cut == voters ? ROLE_LEADER : role);
-        }
-        for (NodeId peer = id + 1; leader == 0 && peer <= count; peer++) {
-            blame(writer, id, peer, role);
-        }
-    }
-}
-
-/* Without roles, a host may need each one that it has sent something to. */
-static void
-blame_all(const Writer *writer)
-{
-    NodeId nodes = writer->stall->scenario->node_count;
-
-    EACH (StallTalk, talk, writer->stall->talks) {
-        NodeId low = MIN(talk->from, talk->to);
-
-        blame(writer, low, 0, ROLE_NODE);
-        blame(writer, talk->to, 0, talk->to <= nodes ? ROLE_NODE : ROLE_CLIENT);
-        if (talk->at >= writer->stall->from || talk->drop != NULL) {
-            blame(writer, low, talk->from + talk->to - low, ROLE_NODE);
-        }
-    }
-}
-
-static NodeId
-leader_at(const Stall *stall, SimTime at)
-{
-    SimTime step = stall_time(stall, 1) - stall->from;
-
-    return stall
-        ->looks[MIN((at - MIN(at, stall->from)) / step, stall->look_count - 1)]
-        .leader;
-}
-
-/* Blames what those who wait need while the leader of @look leads. */
-static void
-blame_needs(const Writer *writer, const StallLook *look)
-{
-    const Stall *stall = writer->stall;
-    NodeId leader = look->leader, named = stall->violation->node;
-    NodeId subjects[] = {writer->lagging, stall->wait ? stall->wait->node : 0,
-                         named};
-    bool leaderless = writer->has_roles && leader == 0;
-    bool needs_all =
-        (writer->entry != NULL && writer->entry->leader == leader) ||
-        (writer->typical == NULL && writer->lagging == 0);
-
-    EACH (StallRequest, request, writer->requests) {
-        NodeId to = request->target;
-        bool held;
-
-        if (leader_at(stall, (request->began + request->ended) / 2) != leader) {
-            continue;
-        }
-        held = blame(writer, request->client, 0, ROLE_CLIENT);
-        if (to != 0) {
-            held |= blame(writer, request->client, to, ROLE_CLIENT);
-        }
-        if (to != 0 && to != leader) {
-            held |= blame(writer, to, 0, leaderless ? ROLE_NODE : ROLE_ASKED) ||
-                    (leader != 0 && blame(writer, to, leader, ROLE_ASKED));
-        }
-        needs_all |= !held || leaderless;
-    }
-    for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
-        NodeId id = subjects[i], other = leader ?: named;
-
-        if (id != 0 && id != leader && !blame(writer, id, 0, ROLE_NODE) &&
-            other != 0) {
-            blame(writer, id, other, ROLE_NODE);
-            blame(writer, other, 0, leader ? ROLE_LEADER : ROLE_NODE);
-        }
-    }
-    if (needs_all && writer->has_roles) {
-        blame_quorum(writer, look);
-    } else if (needs_all && named == 0) {
-        blame_all(writer);
-    }
-}
-
-/* Follows the stall under each leader that lasted for a fifth of it. */
-static void
-follow(Writer *writer)
-{
-    const StallLook *looks = writer->stall->looks;
-    unsigned most = 0;
-
-    for (NodeId id = 0; id <= writer->stall->view->node_count; id++) {
-        unsigned count = 0, middle = 0;
-
-        for (unsigned i = 0; i < writer->stall->look_count; i++) {
-            count += looks[i].leader == id;
-        }
-        for (unsigned i = 0, n = 0; n <= count / 2 && count; i++) {
-            n += looks[middle = i].leader == id;
-        }
-        if (count * 5 >= writer->stall->look_count) {
-            EACH (StallHold, hold, writer->stall->holds) {
-                hold->now = strength_of(writer, hold, id);
-            }
-            blame_needs(writer, &looks[middle]);
-        }
-        writer->leader = count > most ? id : writer->leader;
-        most = MAX(most, count);
-    }
+    return g_strdup_printf(
+        "%s to %s at %.3f s%s: %s", name_of(stall, talk->from).text,
+        name_of(stall, talk->to).text, SECONDS(talk->at),
+        talk->count > 1 && stall->now >= stall_time(stall, STALL_LOOKS) ? count
+                                                                        : "",
+        words);
 }
 
 static void
-put_target(const Writer *writer, const StallRequest *request)
+put_target(const StallWriter *writer, const StallRequest *request)
 {
     const Stall *stall = writer->stall;
     NodeId to = request->target;
@@ -372,7 +157,7 @@ put_target(const Writer *writer, const StallRequest *request)
 
 /* Writes a line about the @requests that waited at @target. */
 static void
-put_failures(Writer *writer, const GPtrArray *requests, NodeId target)
+put_failures(StallWriter *writer, const GPtrArray *requests, NodeId target)
 {
     unsigned counts[CLIENT_INFO + 1] = {0}, all = 0, replies = 0;
     StallRequest *last = NULL;
@@ -389,31 +174,37 @@ put_failures(Writer *writer, const GPtrArray *requests, NodeId target)
         }
     }
     g_assert(last != NULL);
-    g_string_append_printf(writer->out, "%-9s %u",
-                           writer->typical ? "" : "requests", all);
+    /* A few replies may be late ones to earlier requests. */
+    replies = replies * 8 > all ? replies : 0;
+    g_string_append_printf(
+        writer->out, "%-9s %u%s", writer->typical ? "" : "requests", all,
+        writer->stall->requests->len == STALL_REQUESTS ? " or more" : "");
     put_target(writer, last);
     for (unsigned i = 0, shown = 0; i <= CLIENT_INFO; i++) {
         if (counts[i] > 0) {
             g_string_append_printf(writer->out, "%c %u %s", shown++ ? ',' : ':',
                                    counts[i],
-                                   i == 0             ? "still open"
+                                   i == 0 ? "open when the period ends"
                                    : i == CLIENT_FAIL ? "failed"
-                                                      : "without an answer");
+                                   : replies > 0 ? "with an unknown outcome"
+                                                 : "without an answer");
         }
     }
     g_string_append_printf(writer->out, ", after up to %.3f s",
                            SECONDS(longest));
     if (replies > 0) {
-        g_string_append_printf(writer->out, "; %u heard from it, the last: %s",
-                               replies, last->reply);
+        g_string_append_printf(
+            writer->out, "; the node replied during %u of them, last with: %s",
+            replies, last->reply);
     }
     g_string_append_c(writer->out, '\n');
+    writer->replied |= writer->typical == NULL && replies * 2 > all;
     writer->typical = writer->typical ?: last;
 }
 
 /* Writes a line for each node at which many requests waited in vain. */
 static void
-put_requests(Writer *writer)
+put_requests(StallWriter *writer)
 {
     Stall *stall = writer->stall;
     g_autoptr(GPtrArray) failed = g_ptr_array_new();
@@ -424,11 +215,16 @@ put_requests(Writer *writer)
     EACH (StallRequest, one, stall->requests) {
         /* A request that has only just begun tells nothing. */
         if (one->ended > stall->from && one->began < stall->until &&
-            (one->outcome != 0 || one->ended - one->began > long_wait)) {
+            (one->outcome != 0 ||
+             (!stall->slow && one->ended - one->began > long_wait))) {
             g_ptr_array_add(failed, one);
             counts[one->target]++;
             waited = MAX(waited, one->ended - one->began);
         }
+    }
+    if (stall->slow && (uint64_t)failed->len * 10 < stall->successes) {
+        g_ptr_array_set_size(failed, 0);
+        waited = 0;
     }
     writer->patience = CLAMP(MAX(waited, slowest) ?: SIM_S, SIM_MS, SIM_S);
     for (unsigned shown = 0; shown < SHOWN; shown++) {
@@ -437,18 +233,17 @@ put_requests(Writer *writer)
         for (NodeId id = 1; id <= stall->host_count; id++) {
             most = counts[id] > counts[most] ? id : most;
         }
-        if (counts[most] * 10 <= failed->len) {
+        if (failed->len == 0 || counts[most] * 10 <= failed->len) {
             break;
         }
         put_failures(writer, failed, most);
         counts[most] = 0;
     }
     if (failed->len == 0 && slowest > 0) {
-        g_string_append_printf(
-            writer->out,
-            "requests  %" PRIu64
-            " succeeded, none failed; the slowest took %.3f s",
-            stall->successes, SECONDS(slowest));
+        g_string_append_printf(writer->out,
+                               "requests  %" PRIu64
+                               " succeeded; the slowest took %.3f s",
+                               stall->successes, SECONDS(slowest));
         put_target(writer, &stall->slowest);
         g_string_append_c(writer->out, '\n');
         g_ptr_array_add(writer->requests, &stall->slowest);
@@ -458,7 +253,7 @@ put_requests(Writer *writer)
 
 /* Writes the last changes, back to those that held when the stall began. */
 static void
-put_changes(const Writer *writer)
+put_changes(const StallWriter *writer)
 {
     const GArray *changes = writer->stall->changes;
     g_autoptr(GString) lines = g_string_new(NULL);
@@ -500,7 +295,7 @@ age_of(const Stall *stall, unsigned at, uint64_t index, bool committed)
 
 /* Writes the entry that has waited longest for its commit. */
 static void
-put_entry(Writer *writer)
+put_entry(StallWriter *writer)
 {
     const Stall *stall = writer->stall;
     const StallLook *look = NULL;
@@ -527,14 +322,18 @@ put_entry(Writer *writer)
         put_hosts(stall, g_string_append(writer->out, " and of"),
                   &look->members.old_voters);
     }
-    put_hosts(stall, g_string_append(writer->out, "; it is in the log of"),
+    put_hosts(stall, g_string_append(writer->out, "; by then it has reached"),
               &look->have);
-    g_string_append_c(writer->out, '\n');
+    g_string_append(writer->out,
+                    !node_set_is_empty(&look->members.voters) &&
+                            core_quorum_reached(&look->members, &look->have)
+                        ? ", but is not yet synced, confirmed or counted\n"
+                        : "\n");
 }
 
 /* Finds the node that is furthest behind, unless it may be. */
 static void
-find_lagging(Writer *writer)
+find_lagging(StallWriter *writer)
 {
     const Stall *stall = writer->stall;
     const ClusterView *view = stall->view;
@@ -572,15 +371,22 @@ by_rank(const void *left, const void *right)
                ?: memcmp(&one->what, &other->what, sizeof one->what);
 }
 
+static bool
+has_halted(const StallHold *hold)
+{
+    return hold->what.kind == WORLD_HOLD_DOWN && hold->what.faults[0] == 0 &&
+           hold->why[0] != '\0';
+}
+
 /* Writes @hold together with those of @holds that are like it, and unmarks
  * them all. */
 static void
-put_hold(const Writer *writer, const GPtrArray *holds, StallHold *hold)
+put_hold(const StallWriter *writer, const GPtrArray *holds, StallHold *hold)
 {
     static const char *const verbs[] = {
-        "inputs wait", "syncs and reads take", "take",      "are often lost",
-        "are cut off", "is blocked",           "is paused", "is down",
-        "is no voter"};
+        "inputs wait",     "syncs and reads", "",
+        " are often lost", " are cut off",    "is blocked",
+        "is paused",       "is down",         "is no voter"};
     const Stall *stall = writer->stall;
     WorldHoldKind kind = hold->what.kind;
     NodeId about = hold->about;
@@ -610,7 +416,7 @@ put_hold(const Writer *writer, const GPtrArray *holds, StallHold *hold)
         node_set_is_empty(&from)) {
         /* A NodeSet has no room for its peers. */
         g_string_append_printf(
-            out, "messages to or from %s ",
+            out, "messages to or from %s",
             name_of(stall, hold->what.host + hold->what.peer - about).text);
     } else if (hold->what.peer != 0) {
         bool both = memcmp(&to, &from, sizeof to) == 0;
@@ -622,11 +428,16 @@ put_hold(const Writer *writer, const GPtrArray *holds, StallHold *hold)
         if (!both && !node_set_is_empty(&to) && !node_set_is_empty(&from)) {
             put_hosts(stall, g_string_append(out, " and from"), &from);
         }
-        g_string_append_c(out, ' ');
     }
-    g_string_append(out, verbs[kind]);
+    g_string_append(out, has_halted(hold) ? "has halted" : verbs[kind]);
     if (kind < WORLD_HOLD_LINK_LOSS) {
-        g_string_append_printf(out, " up to %.3f s", SECONDS(most));
+        /* A delay is foreseen from the length of a queue. */
+        g_string_append_printf(out, "%s up to %.3f s",
+                               kind == WORLD_HOLD_INPUTS ? ""
+                               : most > stall->until - stall->from
+                                   ? " would take"
+                                   : " take",
+                               SECONDS(most));
     }
     if ((last - first) * 4 < (stall->look_count) * 3) {
         g_string_append_printf(out, " from %.1f s to %.1f s",
@@ -634,18 +445,19 @@ put_hold(const Writer *writer, const GPtrArray *holds, StallHold *hold)
                                SECONDS(stall_time(stall, last + 1)));
     }
     if (hold->what.peer == 0 && !node_set_is_empty(&from)) {
-        put_hosts(stall, g_string_append(out, ", like"), &from);
+        put_hosts(stall, g_string_append(out, " (also"), &from);
+        g_string_append_c(out, ')');
     }
     g_string_append_printf(out, ": %s\n",
                            hold->why[0] ? hold->why : "not because of a fault");
 }
 
-/* Writes the marked holds. Returns false if there are none. */
-static bool
-put_holds(const Writer *writer, RunStall *result)
+/* Writes the marked holds. Returns the first one, or NULL. */
+static const StallHold *
+put_holds(const StallWriter *writer, RunStall *result)
 {
     static const char *const roles[] = {
-        NULL,         "the leader", "a node",  "the clients' node",
+        NULL,         "the leader", "a node",  "a contacted server",
         "a follower", "a node",     "a client"};
     static const char *const kinds[] = {"'s inputs wait",
                                         "'s disk is slow",
@@ -669,41 +481,54 @@ put_holds(const Writer *writer, RunStall *result)
         if (count == 0) {
             g_snprintf(
                 result->cause, sizeof result->cause, "%s%s%s%s",
-                writer->has_roles && !writer->leader &&
+                writer->stall->has_roles && !writer->leader &&
                         (hold->role == ROLE_NODE || hold->role == ROLE_VOTER)
                     ? "no leader: "
                     : "",
-                roles[hold->role], kinds[hold->what.kind],
-                hold->what.faults[0] || hold->what.kind == WORLD_HOLD_REMOVED
-                    ? ""
-                : hold->what.kind == WORLD_HOLD_DOWN ? ", by its own doing"
-                                                     : ", without a fault");
+                roles[hold->role],
+                has_halted(hold) ? " has halted" : kinds[hold->what.kind],
+                hold->why[0] ? "" : ", without a fault");
         }
-        if (hold->role != 0 && count++ <= SHOWN) {
+        if (hold->role != 0 && count++ < SHOWN) {
             put_hold(writer, holds, hold);
         }
     }
-    return count > 0;
+    return count > 0 ? holds->pdata[0] : NULL;
 }
 
-/* Returns true if the last message of @talk was lost long ago. */
+/* Returns true if @talk has ended long ago: with a lost message or, if no host
+ * is known to be needed, about when the progress ended. */
 static bool
-is_given_up(const Writer *writer, const StallTalk *talk)
+fell_silent(const StallWriter *writer, const StallTalk *talk)
 {
     const Stall *stall = writer->stall;
 
-    return talk->drop != NULL && talk->at < (stall->from + stall->until) / 2 &&
-           (!writer->has_roles ||
-            MAX(talk->from, talk->to) <= stall->scenario->node_count);
+    return talk->at < (stall->from + stall->until) / 2 &&
+           (writer->result->trial != STALL_UNTRIED
+                ? talk->at + SIM_S >= MIN(stall->from, stall->progress_at)
+                : talk->drop != NULL &&
+                      MAX(talk->from, talk->to) <= stall->scenario->node_count);
+}
+
+/* Returns true if @talk opens connections, and is old or followed by data. */
+static bool
+is_prelude(const Stall *stall, const StallTalk *talk)
+{
+    StallTalk key = {talk->from, talk->to, talk->channel, .chunk = CHUNK_DATA};
+    const StallTalk *data = g_hash_table_lookup(stall->talk_of, &key);
+
+    return talk->chunk == CHUNK_SYN &&
+           (talk->at < stall->from || (data != NULL && data->at >= talk->at));
 }
 
 /* Returns true if node @id is down, and a majority has to do without it. */
 static bool
-is_gone(const Writer *writer, NodeId id)
+is_gone(const StallWriter *writer, NodeId id)
 {
     const ClusterView *view = writer->stall->view;
 
-    return writer->has_roles && id <= view->node_count && !view->nodes[id].up;
+    return writer->stall->has_roles && id <= view->node_count &&
+           !view->nodes[id].up;
 }
 
 static int
@@ -712,59 +537,55 @@ by_interest(const void *left, const void *right, void *writer)
     const StallTalk *one = *(StallTalk *const *)left;
     const StallTalk *other = *(StallTalk *const *)right;
 
-    return is_given_up(writer, other) - is_given_up(writer, one)
+    return fell_silent(writer, other) - fell_silent(writer, one)
                ?: (other->at > one->at) - (other->at < one->at)
                ?: memcmp(one, other, offsetof(StallTalk, count));
 }
 
-/* Writes the last messages of @host with @peer. 0 stands for any host. Returns
- * true if nothing was sent after one that was lost. */
-static bool
-put_talks(const Writer *writer, NodeId host, NodeId peer)
+/* Writes the last messages of @host with @peer. 0 stands for any host. */
+static void
+put_talks(const StallWriter *writer, NodeId host, NodeId peer)
 {
     const Stall *stall = writer->stall;
     g_autoptr(GPtrArray) talks = g_ptr_array_new();
-    bool of_nodes = writer->has_roles && (writer->entry || !writer->leader);
-    const StallTalk *first;
+    bool of_nodes =
+        writer->stall->has_roles && (writer->entry || !writer->leader);
+    unsigned limit = writer->result->trial == STALL_UNTRIED ? SHOWN : 2 * SHOWN;
+    unsigned shown = 0;
 
     EACH (StallTalk, talk, stall->talks) {
         NodeId other = talk->from == host ? talk->to : talk->from;
 
         if ((host == 0 || talk->from == host || talk->to == host) &&
             (peer == 0 || other == peer) && !is_gone(writer, talk->from) &&
-            !is_gone(writer, talk->to) &&
-            (talk->chunk != CHUNK_SYN || talk->at >= stall->from) &&
+            !is_gone(writer, talk->to) && !is_prelude(stall, talk) &&
             !(of_nodes &&
               MAX(talk->from, talk->to) > stall->view->node_count)) {
             g_ptr_array_add(talks, talk);
         }
     }
     g_ptr_array_sort_with_data(talks, by_interest, (void *)writer);
-    for (unsigned i = 0; i < MIN(talks->len, SHOWN); i++) {
-        const StallTalk *talk = talks->pdata[i];
-        g_autofree char *words = stall_text_message(talk);
+    EACH (StallTalk, talk, talks) {
+        bool silent = fell_silent(writer, talk);
+        g_autofree char *line = NULL;
 
-        g_string_append_printf(
-            writer->out, "%-9s %s to %s at %.3f s", i == 0 ? "last sent" : "",
-            name_of(stall, talk->from).text, name_of(stall, talk->to).text,
-            SECONDS(talk->at));
-        if (talk->count > 1) {
-            g_string_append_printf(writer->out, ", the last of %" PRIu64,
-                                   talk->count);
+        if (shown >= (silent ? SHOWN : limit)) {
+            continue;
         }
-        g_string_append_printf(writer->out, ": %s%s%s\n", words,
+        line = stall_text_talk(stall, talk);
+        g_string_append_printf(writer->out, "%-9s %s%s%s%s\n",
+                               shown++ ? "" : "last sent", line,
                                talk->drop ? "; lost: " : "",
                                !talk->drop    ? ""
                                : talk->why[0] ? talk->why
-                                              : talk->drop);
+                                              : talk->drop,
+                               silent ? "; nothing since" : "");
     }
-    first = talks->len > 0 ? talks->pdata[0] : NULL;
-    return first != NULL && is_given_up(writer, first) && !writer->has_roles;
 }
 
 /* Writes what the voters are while none of them leads. */
 static void
-put_roles(const Writer *writer)
+put_roles(const StallWriter *writer)
 {
     static const char *const roles[] = {"follower", "pre-candidate",
                                         "candidate", "leader"};
@@ -787,11 +608,13 @@ put_roles(const Writer *writer)
     g_string_append_c(writer->out, '\n');
 }
 
-/* Writes the faults that may have set off a mistake of @host. */
-static void
-put_other_faults(const Writer *writer, NodeId host)
+/* Writes the faults that may have set off a mistake of @host. Returns true if
+ * one of them has an effect that only the program knows. */
+static bool
+put_other_faults(const StallWriter *writer, NodeId host)
 {
     unsigned shown = 0;
+    bool found = false;
 
     EACH (StallHold, hold, writer->stall->holds) {
         const WorldHold *what = &hold->what;
@@ -800,18 +623,20 @@ put_other_faults(const Writer *writer, NodeId host)
         if (what->kind >= WORLD_HOLD_PAUSED && what->faults[0] != 0 &&
             (!other || host == 0 || what->host == host ||
              what->host == writer->leader) &&
-            strength_of(writer, hold, ANY_LEADER) >= STRONG_ALONE &&
+            stall_blame_strength(writer, hold, ANY_LEADER) >= STRONG_ALONE &&
             shown++ < 2) {
             g_string_append_printf(writer->out, "besides   %s %s: %s\n",
                                    name_of(writer->stall, what->host).text,
                                    other ? "runs" : "is away", hold->why);
+            found |= other;
         }
     }
+    return found;
 }
 
 /* Nothing holds up those who are needed. Says what they do instead. */
 static void
-put_idle(const Writer *writer, RunStall *result)
+put_idle(const StallWriter *writer, RunStall *result)
 {
     const Stall *stall = writer->stall;
     const StallRequest *request = writer->typical;
@@ -819,10 +644,28 @@ put_idle(const Writer *writer, RunStall *result)
     NodeId leader = writer->leader, named = stall->violation->node;
     NodeId asked = request != NULL && !writer->entry ? request->target : 0;
     NodeId host = writer->lagging ?: (wait ? wait->node : 0) ?: named;
-    bool leaderless = writer->has_roles && leader == 0, lost = false;
+    bool leaderless = writer->stall->has_roles && leader == 0;
     g_autofree char *waits =
         g_strdup_printf("a %s waits", wait ? wait->topic : "");
 
+    g_snprintf(result->cause, sizeof result->cause, "%s",
+               leaderless             ? "no leader"
+               : wait != NULL         ? waits
+               : writer->lagging != 0 ? "a node lags"
+               : writer->entry != NULL
+                   ? stall->view->commit > writer->entry->commit + 1
+                         ? "commits are slow"
+                         : "an entry is not committed"
+               : request == NULL            ? "work is left undone"
+               : request == &stall->slowest ? "requests are slow or few"
+               : writer->replied ? "requests fail although their node replies"
+               : request->outcome == CLIENT_FAIL ? "requests fail"
+                                                 : "requests get no answer");
+    if (result->trial != STALL_UNTRIED) {
+        g_strlcat(result->cause, ", even without faults", sizeof result->cause);
+        put_talks(writer, 0, 0);
+        return;
+    }
     host = leaderless ? 0 : (host ?: asked ?: leader);
     if (leaderless) {
         put_roles(writer);
@@ -837,31 +680,63 @@ put_idle(const Writer *writer, RunStall *result)
         : host != leader              ? "this host or its leader"
         : stall->view->node_count > 1 ? "this leader or its majority"
                                       : "this node");
-    put_other_faults(writer, host);
+    g_strlcat(result->cause,
+              put_other_faults(writer, host)
+                  ? ", perhaps because of a fault that holds nothing up"
+                  : ", and no fault is in the way",
+              sizeof result->cause);
     if (leader == 0 || host != leader || request != NULL ||
         writer->entry != NULL) {
-        lost = put_talks(writer, host,
-                         host != leader && host <= stall->view->node_count &&
-                                 request == NULL
-                             ? leader ?: (named != host ? named : 0)
-                             : 0);
+        put_talks(writer, host,
+                  host != leader && host <= stall->view->node_count &&
+                          request == NULL
+                      ? leader ?: (named != host ? named : 0)
+                      : 0);
     }
-    g_snprintf(result->cause, sizeof result->cause,
-               "%s, and no fault is in the way",
-               leaderless              ? "no leader"
-               : wait != NULL          ? waits
-               : writer->lagging != 0  ? "a node lags"
-               : writer->entry != NULL ? "an entry is not committed"
-               : request == NULL ? lost ? "a lost message is not sent again"
-                                        : "work is left undone"
-               : request == &stall->slowest ? "requests are slow or few"
-               : request->reply != NULL     ? "requests are refused"
-                                            : "requests get no answer");
+}
+
+/* Writes what the runs without some faults have shown. */
+static void
+put_trial(const StallWriter *writer)
+{
+    const Stall *stall = writer->stall;
+    const RunStall *known = stall->known;
+
+    for (unsigned i = 0; known->trial == STALL_NEEDS && i < known->needed_count;
+         i++) {
+        const StallFault *fault = &stall->faults[i];
+        g_autofree char *text = world_holds_text(
+            stall->world, &(WorldHold){.faults = {known->needed[i]}});
+
+        if (fault->kind == FAULT_NONE) {
+            continue;
+        }
+        g_string_append_printf(writer->out, "needs     %s, at %.3f s", text,
+                               SECONDS(fault->began));
+        if (fault->ended > fault->began) {
+            g_string_append_printf(writer->out,
+                                   fault->ended == SIM_NEVER
+                                       ? "; it still lasts"
+                                       : "; it ends at %.3f s",
+                                   SECONDS(fault->ended));
+        }
+        g_string_append_c(writer->out, '\n');
+        for (unsigned k = 0;
+             k < G_N_ELEMENTS(fault->lost) && fault->lost[k] != NULL &&
+             stall_blame_outlasts(stall);
+             k++) {
+            g_string_append_printf(writer->out, "%10sit loses: %s\n", "",
+                                   fault->lost[k]);
+        }
+    }
+    if (known->tested[0] != '\0') {
+        g_string_append_printf(writer->out, "tested    %s\n", known->tested);
+    }
 }
 
 /* Writes where scripts have stood still for most of the stall. */
 static void
-put_places(const Writer *writer)
+put_places(const StallWriter *writer)
 {
     const Stall *stall = writer->stall;
 
@@ -884,10 +759,9 @@ stall_text_write(Stall *stall, RunStall *result)
 {
     g_autoptr(GString) out = g_string_new(NULL);
     g_autoptr(GPtrArray) requests = g_ptr_array_new();
-    Writer writer = {stall, out, .patience = SIM_S, .requests = requests,
-                     .has_roles = world_leader(stall->world) != 0 ||
-                                  (stall->view->stated &
-                                   STATEMENT_BIT(STATEMENT_ROLE)) != 0};
+    StallWriter writer = {stall, out, .patience = SIM_S, .requests = requests,
+                          .result = result};
+    const StallHold *held;
 
     g_string_printf(out, "period    %.3f s to %.3f s\n", SECONDS(stall->from),
                     SECONDS(stall->until));
@@ -903,16 +777,32 @@ stall_text_write(Stall *stall, RunStall *result)
                                ", but %" PRIu64 " are committed\n",
                                name_of(stall, writer.lagging).text, node->last,
                                node->applied, stall->view->commit);
-    } else {
+    } else if (!stall->named) {
         put_requests(&writer);
     }
     put_changes(&writer);
     put_entry(&writer);
-    follow(&writer);
-    if (!put_holds(&writer, result)) {
+    stall_blame_holds(&writer);
+    held = put_holds(&writer, result);
+    put_trial(&writer);
+    if (held == NULL) {
         put_idle(&writer, result);
+    } else if (held->why[0] == '\0') {
+        /* The program itself fills this queue. */
+        put_talks(&writer, held->what.host, held->what.peer);
     }
-    if (!writer.has_roles && writer.typical == NULL) {
+    if (result->trial == STALL_UNCLEAR ||
+        (result->trial == STALL_NEEDS && !held)) {
+        g_strlcpy(
+            result->cause,
+            result->trial == STALL_UNCLEAR
+                ? "unclear: several faults may take part"
+            : stall_blame_outlasts(stall)
+                ? "a fault is over, but the program does not recover in time"
+                : "a fault hinders the program",
+            sizeof result->cause);
+    }
+    if (!stall->has_roles && writer.typical == NULL) {
         put_places(&writer);
     }
     g_strlcpy(result->lines, out->str, sizeof result->lines);

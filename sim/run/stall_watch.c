@@ -1,96 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the period of a stall, and collects what happens in it. */
+/* Collects what happens in the period of a stall. */
 #include "sim/run/stall_private.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/service/service_members.h"
 #include "sim/engine/tcp.h"
 
 /* These limit memory and time for large clusters and large messages. */
 #define HOLDS_MAX 4096u
 #define WAITS_MAX 4096u
 #define TALKS_MAX 16384u
-#define BYTES_MAX (256u << 10)
-
-/* Returns true if the criterion @one demands progress. */
-static bool
-demands_progress(const Criterion *one)
-{
-    if (one->subject != CRITERION_METRIC) {
-        return one->subject != CRITERION_CONSISTENT &&
-               one->subject != CRITERION_MESSAGES;
-    }
-    return !one->at_least ? one->unit == CRITERION_DURATION
-                          : !criterion_reserves(one->metric) ||
-                                g_regex_match_simple(
-                                    "^(operations_ok|commits)$|"
-                                    "completed|delivered|confirmed|consumed",
-                                    one->metric, 0, 0);
-}
-
-/* Sets the period and the metric of @stall. Returns false if the first
- * violation of @result is no lack of progress. */
-static bool
-find_period(Stall *stall, const RunResult *result, const Expect *expect)
-{
-    static const char *const checks[] = {
-        "liveness",   "caught-up",       "unanswered", "drained",
-        "view-wrong", "step-unfinished", NULL};
-    const RunViolation *violation = &result->violations[0];
-    SimTime at = violation->at, since = violation->since, length = 0;
-    bool found = g_strv_contains(checks, violation->check);
-    Criterion one;
-
-    if (since >= at) {
-        /* A message that was merely late may have waited at any time. */
-        length = g_str_equal(violation->check, "liveness")
-                     ? expect->liveness_within
-                 : g_str_equal(violation->check, "drained") &&
-                         !g_str_has_suffix(violation->message,
-                                           " s after the deadline")
-                     ? expect->drained_within
-                     : 0;
-        since = length > 0 ? at - MIN(at, length) : result->plan_origin;
-    }
-    for (unsigned i = 0; !found && i < result->criterion_count; i++) {
-        if (result->criteria[i].holds ||
-            strcmp(result->criteria[i].said, violation->message) != 0 ||
-            !criterion_parse_any(result->criteria[i].text, &one, NULL)) {
-            continue;
-        }
-        found = demands_progress(&one);
-        if (one.subject == CRITERION_METRIC && one.at_least) {
-            g_strlcpy(stall->metric, one.metric, sizeof stall->metric);
-        }
-        if (one.event != CRITERION_WHOLE_RUN) {
-            length = one.within;
-        } else if (one.subject == CRITERION_LATENCY) {
-            length = run_metric(result, "latency_max_ns");
-            since = one.ppm >= 990000 && one.ppm <= CRITERION_MAX ? since : at;
-        } else if (one.subject != CRITERION_CONVERGED) {
-            /* A short outage explains only a limit on outages. */
-            length = run_metric(result, "outage_max_ns");
-            since = length >= SIM_S || strstr(one.metric, "outage") != NULL
-                        ? violation->since
-                        : at;
-        }
-    }
-    stall->whole = since >= at || (since <= result->plan_origin && length == 0);
-    stall->from = since < at ? since : 0;
-    stall->until = since < at && length > 0 ? MIN(at, since + length) : at;
-    return found && stall->until >= stall->from + STALL_LOOKS;
-}
-
-bool
-stall_watch_is_shown(const RunResult *result, const Scenario *scenario)
-{
-    g_autofree Stall *stall = g_new0(Stall, 1);
-
-    return result->violation_count > 0 &&
-           find_period(stall, result, &scenario->expect);
-}
 
 static void
 add_amount(Stall *stall, const WorldHold *what, SimTime amount)
@@ -206,23 +128,50 @@ stall_watch_look(Stall *stall)
     stall->look_count++;
 }
 
-/* Reads what an operator asks for from the words of its message. */
+/* Notes what an operator asks the leader for. */
 static void
-note_wishes(Stall *stall, const StallTalk *talk)
+note_wishes(Stall *stall, NodeId client, Slice bytes)
 {
-    static const char *const verbs[] = {" hand over to ", " add ", " remove "};
-    g_autofree char *words = stall_text_message(talk);
+    ServiceAdminister ask;
 
-    for (StallChangeKind kind = 0; kind < STALL_CHANGES; kind++) {
-        const char *at = strstr(words, verbs[kind]);
-        uint64_t id = at ? g_ascii_strtoull(at + strlen(verbs[kind]), NULL, 10)
-                         : UINT64_MAX;
+    if (!service_members_asked(bytes) || !service_members_decode(bytes, &ask) ||
+        MAX(ask.to, MAX(ask.add, ask.remove)) > stall->host_count) {
+        return;
+    }
+    if (ask.verb == SERVICE_TRANSFER && ask.to != stall->leader) {
+        stall->hosts[ask.to].asked_by[STALL_LEADS] = client;
+        stall->handover_at = stall->now;
+    }
+    stall->hosts[ask.add].asked_by[STALL_ADDED] = ask.add ? client : 0;
+    stall->hosts[ask.remove].asked_by[STALL_REMOVED] = ask.remove ? client : 0;
+}
 
-        if (id <= stall->host_count &&
-            (kind != STALL_LEADS || id != stall->leader)) {
-            stall->hosts[id].asked_by[kind] = talk->from;
-            stall->handover_at =
-                kind == STALL_LEADS ? stall->now : stall->handover_at;
+/* Returns the fault with @number if the stall needs it, or else NULL. */
+static StallFault *
+find_fault(Stall *stall, uint64_t number)
+{
+    for (unsigned i = 0; i < stall->known->needed_count; i++) {
+        if (stall->known->needed[i] == number) {
+            return &stall->faults[i];
+        }
+    }
+    return NULL;
+}
+
+/* Notes that the last message of @talk is lost, perhaps because of @hold. */
+static void
+note_loss(Stall *stall, StallTalk *talk, WorldHold hold, const char *drop)
+{
+    StallFault *fault = find_fault(stall, hold.faults[0]);
+
+    talk->drop = drop;
+    g_free(talk->why);
+    talk->why = world_holds_text(stall->world, &hold);
+    for (unsigned i = 0;
+         fault != NULL && !talk->listed && i < G_N_ELEMENTS(fault->lost); i++) {
+        if (fault->lost[i] == NULL && talk->chunk == 0) {
+            fault->lost[i] = stall_text_talk(stall, talk);
+            talk->listed = true;
         }
     }
 }
@@ -244,7 +193,6 @@ on_send(Stall *stall, const Fact *fact)
         return;
     }
     if (talk == NULL) {
-        key.bytes = g_byte_array_new();
         talk = g_memdup2(&key, sizeof key);
         g_ptr_array_add(stall->talks, talk);
         g_hash_table_add(stall->talk_of, talk);
@@ -252,29 +200,31 @@ on_send(Stall *stall, const Fact *fact)
     talk->at = stall->now;
     talk->link = fact->link;
     talk->size = fact->bytes.size;
-    g_byte_array_append(g_byte_array_set_size(talk->bytes, 0), fact->bytes.data,
-                        (guint)MIN(talk->size, BYTES_MAX));
+    g_clear_pointer(&talk->words, g_free);
+    if (talk->size > sizeof talk->bytes) {
+        talk->words = stall_text_message(talk, fact->bytes.data);
+    } else if (talk->size > 0) {
+        memcpy(talk->bytes, fact->bytes.data, talk->size);
+    }
     talk->drop = NULL;
-    g_clear_pointer(&talk->why, g_free);
     if (fact->fate.copy_count == 0) {
-        WorldHold hold = world_holds_blame(
-            stall->world, cut ? WORLD_HOLD_LINK_CUT : WORLD_HOLD_LINK_LOSS,
-            key.from, key.to);
-
-        talk->drop = fate_drop_text(fact->fate.drop);
-        talk->why = world_holds_text(stall->world, &hold);
+        note_loss(
+            stall, talk,
+            world_holds_blame(stall->world,
+                              cut ? WORLD_HOLD_LINK_CUT : WORLD_HOLD_LINK_LOSS,
+                              key.from, key.to),
+            fate_drop_text(fact->fate.drop));
     }
     if (stall->now >= stall->from) {
         talk->count++;
         talk->sent++;
         talk->lost += talk->drop != NULL && !cut;
     }
-
     if (stall->hosts[key.to].target == key.from) {
         stall->hosts[key.to].heard = talk;
     }
     if (stall->hosts[key.from].administers > 0 && key.to == stall->leader) {
-        note_wishes(stall, talk);
+        note_wishes(stall, key.from, stall_text_frame(talk, fact->bytes.data));
     }
 }
 
@@ -291,9 +241,7 @@ on_drop(Stall *stall, const Fact *fact)
         world_holds_blame(stall->world, WORLD_HOLD_DOWN, key.to, 0);
 
     if (talk != NULL && hold.faults[0] != 0) {
-        talk->drop = fate_drop_text(FATE_NODE_DOWN);
-        g_free(talk->why);
-        talk->why = world_holds_text(stall->world, &hold);
+        note_loss(stall, talk, hold, fate_drop_text(FATE_NODE_DOWN));
     }
 }
 
@@ -308,13 +256,14 @@ note_wait(const Stall *stall, StallRequest *request)
         request->waited = stall->now - since;
         request->target = host->target;
         g_free(request->reply);
-        request->reply = host->heard != NULL && host->heard->at >= since &&
-                                 host->heard->drop == NULL &&
-                                 host->heard->at >= request->began
-                             ? stall_text_message(host->heard)
-                             : NULL;
+        request->reply =
+            host->heard != NULL && host->heard->at >= since &&
+                    host->heard->drop == NULL &&
+                    host->heard->at >= request->began
+                ? stall_text_message(host->heard, host->heard->bytes)
+                : NULL;
     }
-    /* A success was the answer to another request of this client. */
+    /* A success on its way is the answer to another request of this client. */
     if (request->reply != NULL &&
         (g_str_has_prefix(request->reply, "reply ok") ||
          g_str_has_prefix(request->reply, "reply mismatch") ||
@@ -330,6 +279,25 @@ free_request(void *request)
     g_free(request);
 }
 
+/* Notes the time without progress that ends now. */
+static void
+note_gap(Stall *stall)
+{
+    if (stall->metric[0] != '\0' && stall->progress_at != 0 &&
+        stall->now - stall->progress_at > stall->gap_until - stall->gap_from) {
+        stall->gap_from = stall->progress_at;
+        stall->gap_until = stall->now;
+    }
+}
+
+static void
+note_progress(Stall *stall)
+{
+    note_gap(stall);
+    stall->progress_at = MAX(stall->now, 1);
+    stall->progress += stall->now > stall->from;
+}
+
 /* Takes @request. */
 static void
 end_request(Stall *stall, StallRequest *request, uint64_t outcome)
@@ -338,10 +306,17 @@ end_request(Stall *stall, StallRequest *request, uint64_t outcome)
 
     request->outcome = outcome;
     request->ended = stall->now;
-    if (stall->now > stall->from && !client_answered(outcome)) {
-        note_wait(stall, request);
-        g_ptr_array_add(stall->requests, request);
+    if (!client_answered(outcome)) {
+        if (stall->now > stall->from && stall->requests->len < STALL_REQUESTS) {
+            note_wait(stall, request);
+            g_ptr_array_add(stall->requests, request);
+        } else {
+            free_request(request);
+        }
         return;
+    }
+    if (stall->metric[0] == '\0') {
+        note_progress(stall);
     }
     stall->successes += stall->now > stall->from;
     if (stall->now > stall->from &&
@@ -408,7 +383,7 @@ on_effect(Stall *stall, StallHost *host, const Effect *effect)
         host->place_since = stall->now;
     } else if (text.size == strlen(stall->metric) && text.size > 0 &&
                memcmp(text.data, stall->metric, text.size) == 0) {
-        stall->metric_at = stall->now;
+        note_progress(stall);
     }
 }
 
@@ -427,7 +402,7 @@ add_change(Stall *stall, NodeId id, StallChangeKind kind)
         client = 0;
     }
     change.text = g_strdup_printf(
-        "n%u %s at %.3f s: %s", id, verbs[kind], (double)stall->now / 1e9,
+        "n%u %s at %.3f s: %s", id, verbs[kind], SECONDS(stall->now),
         client != 0        ? asked
         : change.of_leader ? "elected"
                            : "no client asked for it");
@@ -469,6 +444,45 @@ note_changes(Stall *stall, const Record *record)
     stall->members = *members;
 }
 
+static void
+on_fault(Stall *stall, const Fact *fact)
+{
+    StallFault *fault = find_fault(stall, fact->value);
+
+    if (fact->kind != FACT_FAULT) {
+        if (fault != NULL &&
+            (fact->kind == FACT_HEAL || fact->fault_kind == 0)) {
+            fault->ended = MIN(fault->ended, stall->now);
+        }
+    } else if (fact->fault_kind == FAULT_HEAL_CORE) {
+        stall->core =
+            stall->core ?: g_memdup2(fact->hosts, stall->host_count + 1);
+    } else if (fact->fault_kind != FAULT_REDRAW) {
+        stall->fault_at = MIN(stall->fault_at, stall->now);
+        if (fault != NULL && fault->kind == FAULT_NONE) {
+            fault->kind = (FaultKind)fact->fault_kind;
+            fault->began = stall->now;
+            fault->ended = fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM)
+                               ? SIM_NEVER
+                               : stall->now;
+        }
+    }
+}
+
+static void
+on_halt(Stall *stall, const Fact *fact)
+{
+    WorldHold hold =
+        world_holds_blame(stall->world, WORLD_HOLD_OTHER, fact->node, 0);
+    g_autofree char *faults = world_holds_text(stall->world, &hold);
+    StallHost *host = &stall->hosts[fact->node];
+
+    g_free(host->ended);
+    host->ended =
+        g_strdup_printf("at %.3f s (%s)%s%s", SECONDS(stall->now), fact->text,
+                        faults[0] ? ", during " : "", faults);
+}
+
 void
 stall_watch_observe(Stall *stall, const Record *record)
 {
@@ -483,19 +497,16 @@ stall_watch_observe(Stall *stall, const Record *record)
     }
     for (unsigned i = 0; i < record->fact_count; i++) {
         const Fact *fact = &record->facts[i];
-        char **ended = &stall->hosts[fact->node].ended;
 
-        if (fact->kind == FACT_SEND) {
+        if (fact->kind == FACT_SEND && stall->known->trial != STALL_TRYING) {
             on_send(stall, fact);
         } else if (fact->kind == FACT_DROP) {
             on_drop(stall, fact);
         } else if (fact->kind == FACT_HALT) {
-            g_free(*ended);
-            *ended = g_strdup_printf("it halted at %.3f s (%s)",
-                                     (double)stall->now / 1e9, fact->text);
-        } else if (fact->kind == FACT_FAULT && stall->core == NULL &&
-                   fact->fault_kind == FAULT_HEAL_CORE) {
-            stall->core = g_memdup2(fact->hosts, stall->host_count + 1);
+            on_halt(stall, fact);
+        } else if (fact->kind == FACT_FAULT || fact->kind == FACT_HEAL ||
+                   fact->kind == FACT_RELEASE) {
+            on_fault(stall, fact);
         }
     }
     note_changes(stall, record);
@@ -533,7 +544,7 @@ free_hold(void *hold)
 static void
 free_talk(void *talk)
 {
-    g_byte_array_unref(((StallTalk *)talk)->bytes);
+    g_free(((StallTalk *)talk)->words);
     g_free(((StallTalk *)talk)->why);
     g_free(talk);
 }
@@ -550,10 +561,12 @@ stall_watch_new(const RunResult *failed, const Engine *engine,
                 const Checks *checks)
 {
     Stall *stall = g_new0(Stall, 1);
-    bool found = find_period(stall, failed, checks_expect(checks));
+    bool found = stall_period_find(stall, failed, checks_expect(checks));
 
     g_assert(found);
-    if ((stall->narrowed = failed->stall.until != 0)) {
+    stall->known = &failed->stall;
+    stall->fault_at = SIM_NEVER;
+    if (failed->stall.until != 0) {
         stall->from = failed->stall.from;
         stall->until = failed->stall.until;
     }
@@ -574,89 +587,6 @@ stall_watch_new(const RunResult *failed, const Engine *engine,
     return stall;
 }
 
-/* Returns the longest wait that the violation may be about, or NULL. */
-static const StallWait *
-find_wait(const Stall *stall)
-{
-    const RunViolation *violation = stall->violation;
-    bool names = g_regex_match_simple("(task|member|message) \\d",
-                                      violation->message, 0, 0);
-    bool any = g_str_equal(violation->check, "drained") ||
-               g_str_equal(violation->check, "step-unfinished");
-    const StallWait *best = NULL;
-
-    for (unsigned i = 0; i < stall->waits->len; i++) {
-        const StallWait *wait = stall->waits->pdata[i];
-        g_autofree char *label =
-            g_strdup_printf("%s %" PRIu64 " ", wait->topic, wait->number);
-
-        if ((names ? strstr(violation->message, label) != NULL
-                   : any || strstr(violation->message, wait->topic) != NULL) &&
-            wait->last - wait->first >= (best ? best->last - best->first + 1
-                                         : any && !names ? STALL_LOOKS / 4
-                                                         : 0)) {
-            best = wait;
-        }
-    }
-    return best;
-}
-
-/* Sets the period of @result to the time in which most requests fail without a
- * break. Leaves it alone if none fails. */
-static void
-find_failures(const Stall *stall, RunStall *result)
-{
-    SimTime step = stall_time(stall, 1) - stall->from;
-    unsigned counts[STALL_LOOKS + 1] = {0}, most = 0;
-
-    for (unsigned i = 0; i < stall->requests->len; i++) {
-        const StallRequest *one = stall->requests->pdata[i];
-
-        for (uint64_t k = (MAX(one->began, stall->from) - stall->from) / step;
-             k < STALL_LOOKS && stall_time(stall, (unsigned)k) < one->ended;
-             k++) {
-            counts[k] += one->outcome != 0;
-        }
-    }
-    for (unsigned i = 0, first = 0, sum = 0; i < STALL_LOOKS; i++) {
-        first = sum == 0 ? i : first;
-        sum = counts[i] > 0 ? sum + counts[i] : 0;
-        if (sum > most) {
-            most = sum;
-            result->from = stall_time(stall, first);
-            result->until = stall_time(stall, i + 1);
-        }
-    }
-}
-
-/* Sets the period of @result. Returns true if it needs a closer look: it is
- * that of a wait, of failing requests, or after a script's last count. */
-static bool
-narrow(const Stall *stall, RunStall *result)
-{
-    SimTime length = stall->until - stall->from;
-
-    result->from = stall->from;
-    result->until = stall->until;
-    if (stall->wait != NULL) {
-        result->from =
-            stall_time(stall, MIN(stall->wait->first + 1, stall->wait->last));
-        result->until = stall_time(stall, stall->wait->last + 1);
-    } else if (stall->metric_at > stall->from &&
-               stall->metric_at < stall->until - length / 4) {
-        result->from = stall->metric_at;
-    } else if (stall->whole) {
-        find_failures(stall, result);
-    }
-    if (!stall->narrowed && result->until >= result->from + STALL_LOOKS &&
-        result->until - result->from < length / 16 * 15) {
-        return true;
-    }
-    result->from = stall->from;
-    result->until = stall->until;
-    return false;
-}
-
 void
 stall_watch_finish(Stall *stall, RunStall *result)
 {
@@ -667,17 +597,35 @@ stall_watch_finish(Stall *stall, RunStall *result)
             end_request(stall, open->pdata[i], 0);
         }
     }
-    stall->wait = find_wait(stall);
-    if (stall->look_count > 0 && !narrow(stall, result)) {
-        stall_text_write(stall, result);
+    note_gap(stall);
+    stall->has_roles =
+        world_leader(stall->world) != 0 ||
+        (stall->view->stated & STATEMENT_BIT(STATEMENT_ROLE)) != 0;
+    *result = *stall->known;
+    result->progress = stall->progress;
+    if (result->trial != STALL_TRYING && stall->look_count > 0 &&
+        !stall_period_narrow(stall, result)) {
+        /* Only roles and waits tell which hosts are needed. */
+        if (result->trial == STALL_UNTRIED && !stall->has_roles &&
+            stall->wait == NULL) {
+            result->trial =
+                stall->fault_at != SIM_NEVER ? STALL_TRYING : STALL_NO_FAULT;
+        }
+        if (result->trial != STALL_TRYING) {
+            stall_text_write(stall, result);
+        }
     }
     for (NodeId id = 0; id <= stall->host_count; id++) {
         g_free(stall->hosts[id].ended);
-
         g_free(stall->hosts[id].place);
     }
     for (unsigned i = 0; i < stall->changes->len; i++) {
         g_free(g_array_index(stall->changes, StallChange, i).text);
+    }
+    for (unsigned i = 0; i < RUN_STALL_FAULTS; i++) {
+        for (unsigned k = 0; k < G_N_ELEMENTS(stall->faults->lost); k++) {
+            g_free(stall->faults[i].lost[k]);
+        }
     }
     g_array_unref(stall->changes);
     g_hash_table_unref(stall->hold_of);
@@ -686,7 +634,6 @@ stall_watch_finish(Stall *stall, RunStall *result)
     g_ptr_array_unref(stall->talks);
     g_ptr_array_unref(stall->waits);
     g_ptr_array_unref(stall->requests);
-
     g_free(stall->hosts);
     g_free(stall->core);
     g_free(stall);

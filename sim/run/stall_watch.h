@@ -24,7 +24,8 @@ SimTime stall_watch_next_look(const Stall *stall);
 /* Call it when all events before that time are handled. */
 void stall_watch_look(Stall *stall);
 /* Writes the explanation to @result, and frees @stall. If the stall fills only
- * a part of the period, @result gets that part instead of an explanation. */
+ * a part of the period, @result gets that part instead of an explanation. It
+ * gets none either if it is STALL_TRYING; the run then has to go on. */
 void stall_watch_finish(Stall *stall, RunStall *result);
 
 #endif

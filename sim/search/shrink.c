@@ -530,6 +530,7 @@ repeat(void *data, GByteArray *reply)
     run.plan_given = shrink->best->scenario->timed;
     run.out = out;
     run.no_folder = options->no_folder;
+    run.explains = !options->no_folder;
     run.wants_folder = is_same;
     run.user = shrink;
     if (run_scenario(&run, &confirmed->run, &error) >= RUN_BAD_ARGUMENTS) {

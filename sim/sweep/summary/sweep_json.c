@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "nodes/host/stamp.h"
+#include "sim/run/stall_output.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/summary/sweep_known.h"
@@ -176,9 +177,7 @@ add_group(JsonBuilder *json, const SweepSummary *summary, unsigned at)
     MEMBER("fastest_events", int, (gint64)group->fastest_events);
     MEMBER("fastest_virtual_ns", int, (gint64)group->fastest_virtual_ns);
     MEMBER("message", string, group->message);
-    if (group->stall[0] != '\0') {
-        json_text_member(json, "stall_text", group->stall);
-    }
+    stall_output_json(json, signature_cause(group->signature), group->stall);
     MEMBER("capsule", string, capsule);
     MEMBER("entry", string, entry ?: "");
     if (sweep_known_without_faults(summary, group)) {

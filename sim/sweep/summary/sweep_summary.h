@@ -109,8 +109,6 @@ uint64_t sweep_summary_runs(const SweepSummary *summary);
  * is a `doubt`, runs are missing, or they are of different builds. */
 int sweep_summary_status(const SweepSummary *summary);
 void sweep_summary_print(FILE *stream, const SweepSummary *summary);
-/* Prints the @lines of a RunStall below its kind. */
-void sweep_summary_print_stall(FILE *stream, const char *lines);
 /* Prints only what the runs tested: the two builds, faults, criteria, links,
  * coverage and rare facts. */
 void sweep_summary_print_tested(FILE *stream, const SweepSummary *summary);

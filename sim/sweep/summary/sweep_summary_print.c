@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/sweep/merge/merge.h"
+#include "sim/run/stall_output.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/summary/sweep_known.h"
 #include "sim/util/shell_word.h"
@@ -256,16 +257,8 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
         fputs("\n    it also fails without faults", stream);
     }
     fputc('\n', stream);
-    sweep_summary_print_stall(stream, group->stall);
+    stall_output_print(stream, 6, group->stall);
     fprintf(stream, "    %s\n\n", command);
-}
-
-void
-sweep_summary_print_stall(FILE *stream, const char *lines)
-{
-    for (const char *end; (end = strchr(lines, '\n')); lines = end + 1) {
-        fprintf(stream, "      %.*s\n", (int)(end - lines), lines);
-    }
 }
 
 /* Prints the reasons of unknown verdicts. */

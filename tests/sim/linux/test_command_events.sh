@@ -30,12 +30,12 @@ run 0
 passing=$(wc -l <starts)
 
 # options: last_events.txt is a piece of the trace, from a single run. Only a
-# stall needs another run, for its explanation.
+# stall needs more runs, for its explanation.
 fails_once() {
     rm starts
     run 1 --trace text "$@"
-    runs=$((1 + $(grep -c '"stall"' run/run.json || true)))
-    [ "$(wc -l <starts)" -eq $((passing * runs)) ] || fail "the run was repeated"
+    grep -q '"stall"' run/run.json || [ "$(wc -l <starts)" -eq "$passing" ] ||
+        fail "the run was repeated"
     first=$(grep -nxF -m1 -- "$(head -1 run/last_events.txt)" run/trace.txt)
     tail -n "+${first%%:*}" run/trace.txt | head -n "$(wc -l <run/last_events.txt)" |
         cmp - run/last_events.txt || fail "the trace has other events"

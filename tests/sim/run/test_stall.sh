@@ -19,10 +19,17 @@ stalls() { # the scenario, its faults, and the cause
 
 # No majority is left.
 stalls raft.yaml '{at: 2 s, kind: kill, nodes: [n1, n2, n3]}' 'no leader: a node is down'
-says 'is down, like n2 n3: fault 1 \(kill n1 n2 n3\)'
+says 'is down \(also n2 n3\): fault 1 \(kill n1 n2 n3\)'
 stalls raft.yaml '{at: 2 s, kind: disk-slow, nodes: all, amount: 3 s}' ".*'s disk is slow"
-says '^  entry [0-9]+ +waits [0-9.]+ s for a majority of n1 n2 n3; it is in the log of'
+says '^  entry [0-9]+ +waits [0-9.]+ s for a majority of n1 n2 n3; by then it has reached'
 says 'syncs and reads take up to 3\.[0-9]+ s.*: fault 1 \(disk-slow n1 n2 n3: 3.000 s\)'
+
+stalls raft.yaml '{at: 2 s, kind: disk-full, nodes: all}' '.* has halted'
+says 'has halted.*during fault 1 \(disk-full'
+# The pauses of a client belong to the period.
+expect 1 "$seedbed" run raft.yaml --no-out --set duration=30s --set clients.0.think=5s \
+    --set 'faults.timed=[{at: 2 s, kind: kill, nodes: all}]'
+says '^  period .* to (2[0-9]|30)\.[0-9]+ s$'
 
 # The nodes work, but the client cannot reach them.
 stalls raft.yaml '{at: 2 s, kind: partition, nodes: c4, to: [n1, n2, n3]}' "a client's link is cut"
@@ -52,14 +59,51 @@ END
 # Node 4 is not part of the ring.
 idle='{at: 1 s, kind: pause, nodes: n4}'
 stalls ring.yaml "$idle, {at: 2 s, kind: slow, nodes: n2, amount: 900 ms}" "a node's inputs wait"
-says '^  n2 +inputs wait up to 0.900 s from 2\.[0-9] s to 8.0 s: fault 2 \(slow n2: 900 ms\)'
+says '^  n2 +inputs wait up to 0.900 s: fault 2 \(slow n2: 900 ms\)'
 says_not 'fault 1 \('
 stalls ring.yaml "$idle, {at: 2 s, kind: link, nodes: n2, netem: delay 1s}" "a node's link is slow"
 says_not 'fault 1 \('
 stalls ring.yaml '{at: 2 s, kind: partition, nodes: n2, for: 200 ms}' \
-    'a lost message is not sent again, and no fault is in the way'
+    'a fault is over, but the program does not recover in time'
 says '^  period +2\.[0-9]+ s to 8.000 s'
 says '^  last sent n[12] to n[23] at 2\..*"token"; lost: fault 1 \(partition n2\)'
+
+# n2 gets only heartbeats, so its pause is a decoy. n3 is needed.
+cat >decoy.yaml <<'END'
+duration: 8 s
+nodes:
+  count: 3
+  script: |
+    listen(function(stream) stream:read("line") end, ":7000")
+    while me.id > 1 do
+      local message = receive()
+      if message == "work" then send(1, "done") end
+    end
+    background(function() while true do sleep("100 ms") send(2, "beat") end end)
+    for i = 1, config.limit or math.huge do
+      send(3, "work")
+      receive()
+      count("steps")
+      sleep("50 ms")
+    end
+    local stream = connect("n3:7000")
+    stream:write("\0\1\255secret")
+    receive()
+expect: {criteria: [steps >= 100]}
+END
+decoy='{at: 1 s, kind: pause, nodes: n2}'
+stalls decoy.yaml "$decoy, {at: 2 s, kind: link, nodes: n1, to: n3, netem: delay 1s}" "a node's link is slow"
+says '^  needs +fault 2 \(link n1: delay 1s, to n3\), at 2.000 s; it still lasts$'
+says_not 'fault 1 \('
+stalls decoy.yaml "$decoy, {at: 2 s, kind: kill, nodes: n3, for: 200 ms}" 'a fault is over, .*'
+says '^  needs +fault 2 \(kill n3\), at 2.000 s; it ends at 2.200 s$'
+says '^  last sent n1 to n3 at 2\..*"work"; lost: fault 2 .*; nothing since$'
+expect 1 "$seedbed" run decoy.yaml --no-out --set nodes.config.limit=40 --set "faults.timed=[$decoy]"
+says '^  cause +work is left undone, even without faults$'
+# Bytes in hex would hide a secret from the masks.
+says '^  last sent n1 to n3 at [0-9.]+ s: message [0-9]+ bytes; nothing since$'
+# A program that has recovered is not blamed.
+stalls decoy.yaml '{at: 2 s, kind: pause, nodes: n3, for: 4 s}' 'a node is paused'
 
 # The explanation is in run.json, whatever the isolation, and changes no digest.
 set -- ring.yaml --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n2}]'
@@ -72,6 +116,11 @@ done
 cmp inline.txt process.txt || fail "the isolation changes the stall"
 expect 1 "$seedbed" replay inline
 says '^  n2 +is paused: fault 1 \(pause n2\)'
+
+# An entry may have the kind as a sweep prints it.
+expect 1 "$seedbed" sweep "$@" --repeat 1 --jobs 1 --out swept
+sed -n 's/^ *"signature" *: \(".*cause of the stall.*"\),$/- {kind: \1, reason: x}/p' swept/summary.json >known.yaml
+expect 0 "$seedbed" run "$@" --no-out --known known.yaml
 
 # Other failures are no stalls.
 expect 1 "$seedbed" run raft.yaml --no-out --set 'expect.criteria=[elections >= 5]'
