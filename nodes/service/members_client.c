@@ -17,22 +17,22 @@ typedef struct Client {
     uint64_t add, remove, to; /* settings: one change */
     uint64_t spare;           /* the node that is no member; 0: none */
     bool any;                 /* a setting */
-    NodeSet keep;             /* a setting */
+    NodeSet protect;          /* a setting */
     ServiceAdminister ask;    /* the last request */
     uint8_t request[SERVICE_MEMBERS_MAX];
 } Client;
 
-/* Draws one of the nodes that are @kept, or of the others. Without `keep`,
- * draws any node. */
+/* Draws one of the nodes that are @protected, or of the others. Without
+ * `protect`, draws any node. */
 static NodeId
-draw_node(const Client *client, bool kept, Stream *dice)
+draw_node(const Client *client, bool protected, Stream *dice)
 {
     NodeId node;
 
     do {
         node = 1 + (NodeId)stream_below(dice, client->nodes);
-    } while (!node_set_is_empty(&client->keep) &&
-             node_set_has(&client->keep, node) != kept);
+    } while (!node_set_is_empty(&client->protect) &&
+             node_set_has(&client->protect, node) != protected);
     return node;
 }
 
@@ -46,7 +46,7 @@ draw(Client *client, ServiceAdminister *ask, Stream *dice)
     switch (stream_below(dice, 3)) {
     case 0:
         ask->verb = SERVICE_TRANSFER;
-        ask->to = node_set_is_empty(&client->keep)
+        ask->to = node_set_is_empty(&client->protect)
                       ? node
                       : draw_node(client, true, dice);
         break;
@@ -122,17 +122,17 @@ destroy(void *node)
     g_free(client);
 }
 
-/* Returns true if `keep` is empty, or leaves draw_node() a choice. */
+/* Returns true if `protect` is empty, or leaves draw_node() a choice. */
 static bool
-can_keep(const Client *client)
+can_protect(const Client *client)
 {
-    unsigned kept = 0;
+    unsigned count = 0;
 
     for (NodeId id = 1; id <= client->nodes; id++) {
-        kept += node_set_has(&client->keep, id);
+        count += node_set_has(&client->protect, id);
     }
-    return node_set_is_empty(&client->keep) ||
-           (kept > 0 && kept < client->nodes && !client->any &&
+    return node_set_is_empty(&client->protect) ||
+           (count > 0 && count < client->nodes && !client->any &&
             (client->add | client->remove | client->to) == 0);
 }
 
@@ -153,7 +153,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         {"any", CONFIG_SWITCH, &client->any, 0, 0,
          "draw any request: also lists, learners, and changes that leave one "
          "voter or are refused"},
-        {"keep", CONFIG_NODES, &client->keep, 0, 0,
+        {"protect", CONFIG_NODES, &client->protect, 0, 0,
          "drawn changes remove none of these nodes, and ask only them to lead"},
     };
 
@@ -167,10 +167,11 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         g_free(client);
         return NULL;
     }
-    if (!can_keep(client)) {
-        g_snprintf(error, error_size,
-                   "keep: expected some but not all of the nodes, and none of "
-                   "add, remove, transfer and any");
+    if (!can_protect(client)) {
+        g_snprintf(
+            error, error_size,
+            "protect: expected some but not all of the nodes, and none of "
+            "add, remove, transfer and any");
         destroy(client);
         return NULL;
     }

@@ -29,10 +29,14 @@ clients:
   - {program: producer, start: 1..10 s, config: {topics: jobs, messages: 1, size: {choose: [2 KiB, 70 KiB]}}}
   - {count: 2, program: consumer, config: {topics: jobs, nack: 5%, leave_every: 5 s, calm: 6 s}}
   - {program: consumer, config: {topics: news.* dead.>, group: archive, from: oldest, acks: cumulative}}
-  # It makes node 1 the leader. With 0, members leave and come back.
-  - {program: members, think: 700 ms, stop: 2..6 s, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+  # It makes node 1 the leader.
+  - {program: members, think: 700 ms, stop: 2..6 s, config: {transfer: 1}}
   # Faulty members leave and come back, and healed ones take over. That may end a stall, so it mostly begins late.
-  - {program: members, start: {choose: [5 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s]}, think: 700 ms, config: {keep: 2 3 4}}
+  - {program: members, start: {choose: [5 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s, 28 s]}, think: 700 ms, config: {protect: 2 3 4}}
+  # Members change fast during the faults. If healed ones leave and the others are no quorum, the run is excused.
+  - {program: members, think: 150 ms, start: {choose: [0 s, 1 h, 1 h, 1 h, 1 h, 1 h, 1 h, 1 h], with: early},
+     stop: {choose: [6 s, 2 h, 2 h, 2 h, 2 h, 2 h, 2 h, 2 h], with: early},
+     config: {protect: {choose: [none, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4]}}}
 
 faults:
   start: 1 s

@@ -26,7 +26,7 @@ clients:
   - {program: kv, start: 1..10 s, think: 1 h, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
   # With n2 and n3, the healed nodes have a majority of the voters. If they lose it, the run is excused.
   - {program: cluster-operator, start: 2 s, think: 500 ms, stop: {choose: [3 s, 3 s, 8 s]},
-     config: {keep: {choose: [2 3, 2 3, 2 3, 2 3, 2 3, 2 3, 2 3, none]}}}
+     config: {protect: {choose: [2 3, 2 3, 2 3, 2 3, 2 3, 2 3, 2 3, none]}}}
   - {program: members, think: 1 s, stop: {choose: [1 ms, 10 s]}, config: {transfer: 1}}
 
 faults:

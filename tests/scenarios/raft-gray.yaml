@@ -28,11 +28,15 @@ clients:
   # This writer and the last client ask seldom, but without a pause while they fail.
   - {think: 1..4 s, keys: 500, mix: {write: 3, cas: 2}, config: {insists: on}}
   - {start: 1..10 s, think: {choose: [5 s, 1 h]}, timeout: 5 s, keys: 500, mix: {write: 1}, value_size: {choose: [16 B, 2 KiB, 70 KiB]}}
-  # It makes node 1 the leader. With 0, any member may leave; the run is excused if the healed ones are then no quorum.
-  - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: {choose: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0]}}}
+  # It makes node 1 the leader.
+  - {program: members, think: 1 s, stop: {choose: [1 ms, 6 s, 6 s]}, config: {transfer: 1}}
   # Faulty members leave and come back, and healed ones take over. That may end a stall, so it mostly begins late.
-  - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms, config: {keep: 2 3 4}}
+  - {program: members, start: {choose: [1 s, 15 s, 20 s, 20 s, 20 s, 20 s, 20 s, 20 s]}, think: 700 ms, config: {protect: 2 3 4}}
   - {think: 1..4 s, keys: 500, mix: {read: 1}, config: {insists: on}}
+  # Members change fast during the faults. If healed ones leave and the others are no quorum, the run is excused.
+  - {program: members, think: 250 ms, start: {choose: [0 s, 1 h, 1 h, 1 h, 1 h, 1 h, 1 h, 1 h], with: early},
+     stop: {choose: [6 s, 2 h, 2 h, 2 h, 2 h, 2 h, 2 h, 2 h], with: early},
+     config: {protect: {choose: [none, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4, 2 3 4]}}}
 
 faults:
   start: 1 s

@@ -25,7 +25,7 @@ typedef struct Client {
     NodeSet orders[ROSTER_ORDERS]; /* not done; as roster_wire_orders */
     NodeSet refused; /* the orders for these nodes wait for the others */
     bool draws;
-    NodeSet keep; /* a setting: drawn orders remove none of these */
+    NodeSet protect; /* a setting: drawn orders remove none of these */
     /* A subscriber. */
     bool subscribes;
     uint64_t name, after;
@@ -58,7 +58,7 @@ next_order(Client *client, Stream *dice)
         RosterVerb verb = verbs[stream_below(dice, G_N_ELEMENTS(verbs))];
         NodeId node = 1 + (NodeId)stream_below(dice, client->node_count);
 
-        if (verb == ROSTER_REMOVE && node_set_has(&client->keep, node)) {
+        if (verb == ROSTER_REMOVE && node_set_has(&client->protect, node)) {
             verb = ROSTER_LIST;
         }
         return roster_wire_ask(verb, node);
@@ -156,7 +156,7 @@ make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
 {
     Client *client = g_new0(Client, 1);
     ConfigKey keys[ROSTER_ORDERS + 1] = {
-        [ROSTER_ORDERS] = {"keep", CONFIG_NODES, &client->keep}};
+        [ROSTER_ORDERS] = {"protect", CONFIG_NODES, &client->protect}};
 
     for (unsigned i = 0; i < ROSTER_ORDERS; i++) {
         keys[i] = (ConfigKey){.name = roster_wire_verbs[roster_wire_orders[i]],
