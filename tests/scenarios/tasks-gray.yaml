@@ -16,7 +16,7 @@ nodes:
      exchange_interval: {choose: [1 s, 30 s, 30 s], with: timers},
      reconnect_interval: {choose: [3 s, 30 s, 30 s], with: timers},
      founders: 3, approval: auto, role-n4: worker, role-n5: {choose: [worker, voter]}, cpus: 16,
-     policy: {choose: [first-fit, first-fit, fcfs, easy]},
+     policy: {choose: [first-fit, first-fit, fcfs, easy]}, retry_backoff: {choose: [50 ms, 1 s], with: failures},
      snapshot_threshold: {choose: [70, 200, 8192]}, snapshot_trailing: {choose: [0, 100]}, drift_margin: 1%}
 network: {links: {choose: [delay 1ms 500us, delay 2ms 1ms loss 0.5%, delay 40ms 10ms loss 1%]}}
 
@@ -32,6 +32,9 @@ clients:
   - {program: kv, think: 2 s, timeout: 3 s, mix: {write: 1}, config: {retry: 1 s, insists: on}}
   - {program: cluster-operator, start: 4 s, think: 1 s, stop: {choose: [5 s, 9 s]}, config: {drain: 2, resume: 2}}
   - {program: members, think: 1 s, stop: {choose: [1 ms, 9 s]}, config: {transfer: 1}}
+  # These tasks may fail on one node after the other, until only faulty nodes are untried.
+  - {program: cluster-tasks, start: 5..10 s, think: 500 ms,
+     config: {tasks: 2, duration: 10..200 ms, retries: 6, failing: {choose: [100%, 0%], with: failures}}}
 
 faults:
   start: 3 s

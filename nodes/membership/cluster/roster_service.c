@@ -36,6 +36,35 @@ mode_of(const RosterMember *member)
                                                          : TASK_MODE_SUSPECT;
 }
 
+/* Returns true if all members know Worker.cordoned. In a simulation, none of
+ * them states a revision. */
+static bool
+all_know_cordons(const RosterState *state)
+{
+    bool stated = false;
+
+    for (size_t i = 0; i < state->roster->n_members; i++) {
+        stated |= state->roster->members[i]->offer->revision > 0;
+    }
+    return !stated || roster_service.outdated(state, 1) == 0;
+}
+
+/* Returns true if @node has been @suspected for longer than a silent node takes
+ * to become offline. */
+static bool
+stays_suspected(const ServiceLead *lead, NodeId node, bool suspected)
+{
+    const RosterState *state = service_lead_state(lead, SERVICE_CLUSTER);
+    SimTime *since = &state->suspected_since[node];
+
+    g_assert(node <= NODE_SET_MAX);
+    *since = !suspected ? 0 : *since != 0 ? *since : lead->steady;
+    return suspected &&
+           lead->steady >
+               *since + state->roster->rules->offline_after + LAG_MAX &&
+           all_know_cordons(state) && !BUG(TASK_AWAITS_LAGGARD);
+}
+
 bool
 roster_service_member(ServiceLead *lead, size_t place, SchedulerMember *out)
 {
@@ -60,7 +89,10 @@ roster_service_member(ServiceLead *lead, size_t place, SchedulerMember *out)
         !BUG(TASK_AWAITS_LAGGARD)) {
         out->mode = TASK_MODE_OFFLINE;
     }
-    out->cordoned = member->cordoned && out->mode == TASK_MODE_SUSPECT;
+    /* A cordoned node keeps its running tasks, and no task waits for it. */
+    out->cordoned =
+        stays_suspected(lead, member->node, out->mode == TASK_MODE_SUSPECT) ||
+        (member->cordoned && out->mode == TASK_MODE_SUSPECT);
     return true;
 }
 
@@ -237,6 +269,7 @@ make(void)
     RosterState *state = g_new0(RosterState, 1);
 
     state->roster = roster_new();
+    state->suspected_since = g_new0(SimTime, NODE_SET_MAX + 1);
     return state;
 }
 
@@ -244,6 +277,7 @@ static void
 destroy(void *state)
 {
     service_message_free(((RosterState *)state)->roster);
+    g_free(((RosterState *)state)->suspected_since);
     g_free(state);
 }
 

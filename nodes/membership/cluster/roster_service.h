@@ -19,6 +19,9 @@ typedef struct RosterState {
     /* Members whose heartbeats this node has applied. The program clears the
      * set. It is not replicated. */
     NodeSet heard;
+    /* By node: the steady time since which this node, as leader, has found it
+     * suspected; 0: it is not. It is not replicated. */
+    SimTime *suspected_since;
 } RosterState;
 
 /* Its state is a RosterState. */

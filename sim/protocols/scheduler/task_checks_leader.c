@@ -78,9 +78,11 @@ matches(const Offer *offer, const LedgerWorker *worker)
 {
     bool lags = offer->unheard && worker->mode == TASK_MODE_OFFLINE &&
                 worker->attempts.length == 0;
+    /* A leader cordons a worker that stays suspected. */
+    bool stays = worker->cordoned && worker->mode == TASK_MODE_SUSPECT;
 
     return (offer->mode == worker->mode || lags) &&
-           offer->cordoned == worker->cordoned &&
+           (offer->cordoned == worker->cordoned || stays) &&
            (offer->mode == TASK_MODE_GONE ||
             (strcmp(offer->tags, worker->tags) == 0 &&
              memcmp(&offer->capacity, &worker->capacity,
