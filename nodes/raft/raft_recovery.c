@@ -110,7 +110,7 @@ raft_recovery_begin(Raft *raft, const Input *input, Effects *fx)
     recovery->first_start =
         input->start.incarnation == 1 || BUG(RAFT_BLANK_VOTES);
     list_files(raft, input);
-    if (raft->configuration->count < raft->node_count) {
+    if (raft->settings.founders != 0) {
         raft_members_tell(raft, fx);
     }
     recovery->stage = READ_VOTE;
