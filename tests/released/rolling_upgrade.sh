@@ -58,6 +58,7 @@ roll() {
     for node in $(seq "$3"); do
         timed="$timed{$when, kind: upgrade, nodes: n$node, amount: 300 ms},"
     done
+    [ "$1" != tasks-swarm ] || timed="$timed{at: 30 s, kind: kill, nodes: all, for: 1 ms}"
     # The old broker cannot list its topics.
     grep -v '^  - {program: lister' "$scenarios/$1.yaml" >"$1.yaml"
     "$seedbed" sweep "$1.yaml" --seeds "${SEEDS:-1..2000}" \

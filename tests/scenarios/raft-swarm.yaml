@@ -7,7 +7,7 @@
 #     seedbed run tests/scenarios/raft-swarm.yaml --seed 1
 
 title: Raft clusters that differ from seed to seed
-# A run ends when the last client starts, unless no operation has succeeded by then.
+# A run ends when the last client starts, unless no write has succeeded since the faults.
 duration: "5 min"
 end_when: [clients, settled >= 1]
 
@@ -78,7 +78,7 @@ clients:
   - {think: "80..100 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
   - {think: "1950..2000 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
   - {start: "62 s", timeout: "10 s"}
-  - {script: sleep(0), start: {choose: ["8 s", "9 s", "10 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}}
+  - {script: sleep(0), start: {choose: ["11 s", "11 s", "11 s", "11 s", "12 s", "13 s", "14 s", "15 s", "16 s", "60 s"]}}
 
 faults:
   start: "1 s"
@@ -112,13 +112,11 @@ expect:
   duties: true
   safety: true
   criteria: [settled >= 1]
-  # An operation must succeed. The only excuse is a node that stays down with a damaged
-  # disk, because a cluster needs all founders to begin.
+  # The last random fault is over at 11 s. After that, a write must succeed.
   script: |
-    local OK, MEMBERS, down = 1, 9, {}
+    local OK, READ, MEMBERS = 1, 0, 9
     count("settled", 0)
-    on("node.stop", function(_, node) down[node] = true end)
-    on("node.start", function(_, node) down[node] = nil end)
     on("client.outcome", function(call)
-      if call.outcome == OK and call.operation ~= MEMBERS or now() > 120e9 and next(down) then count("settled") end
+      local wrote = call.outcome == OK and call.operation ~= READ and call.operation ~= MEMBERS
+      if now() > 11e9 and wrote or now() > 90e9 and excused() then count("settled") end
     end)

@@ -3,7 +3,9 @@
 # Members are drained and removed, and change their offers and the rules.
 
 title: Tasks of all kinds under faults of all kinds
-duration: "25 s"
+# The faults are over at 24 s. A run ends with the first write, which begins at 25 s.
+duration: "2 min"
+end_when: [settled >= 1]
 
 nodes:
   count: {choose: [4, 5, 6]}
@@ -80,10 +82,13 @@ clients:
   - {program: cluster-operator, start: "6 s", stop: "8 s", think: "1 s", config: {drain: "2"}}
   - {program: cluster-operator, start: "10 s", think: "1 s", config: {resume: "2"}}
   - {program: cluster-operator, start: "4 s", stop: "15 s", think: {choose: ["400 ms", "10 s"]}}
+  - {program: kv, start: "25 s", think: "500 ms", mix: {write: 1}, config: {insists: on}}
 
 faults:
   start: "3 s"
   stop: "15 s"
+  # Nodes that have halted for a failed disk start again.
+  timed: [{at: "30 s", kind: kill, nodes: all, for: "1 ms"}]
   random:
     - {kind: crash, every: "4 s", nodes: one, for: "0.1..3 s"}
     - {kind: kill, every: "6 s", nodes: leader, for: "50..1500 ms"}
@@ -119,3 +124,10 @@ expect:
   criteria:
     - task-attempts >= 1
     - task-results-delivered >= 1
+    - settled >= 1
+  script: |
+    local OK, WRITE = 1, 1
+    count("settled", 0)
+    on("client.outcome", function(call)
+      if now() > 25e9 and call.outcome == OK and call.operation == WRITE then count("settled") end
+    end)

@@ -68,6 +68,7 @@ function print(...)
 end
 
 now, duration, nodes, groups = core.now, core.duration, core.nodes, core.groups
+excused = core.excused
 math.random = nil
 
 local function call_all(list, ...)

@@ -10,6 +10,7 @@
 #include "nodes/quantity.h"
 #include "nodes/scripts/runtime.h"
 #include "nodes/scripts/script_error.h"
+#include "sim/checks/core_quorum.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/trace/trace_probe.h"
@@ -31,6 +32,8 @@ typedef struct Observer {
     const Record *record;
     NodeId node; /* of the last fact */
     uint64_t fact_count;
+    NodeSet damaged; /* their disks have lost data */
+    bool excused;
     char *error; /* its first error, and the traceback */
 } Observer;
 
@@ -109,6 +112,25 @@ tell(lua_State *lua)
     return 0;
 }
 
+static int
+excused(lua_State *lua)
+{
+    Observer *self = sandbox_owner(lua);
+    const ClusterView *view = checks_cluster(self->checks);
+    uint8_t able[NODE_SET_MAX + 1] = {0};
+
+    for (NodeId id = 1; id <= MIN(view->node_count, NODE_SET_MAX); id++) {
+        able[id] = view->nodes[id].up || !node_set_has(&self->damaged, id);
+    }
+    if (!self->excused && core_quorum_lack(view, able) != NULL) {
+        self->excused = true;
+        checks_tell_idle(self->checks, "excused: every quorum needs a node "
+                                       "that is down with a damaged disk");
+    }
+    lua_pushboolean(lua, self->excused);
+    return 1;
+}
+
 /* Sets the field @name of the table on top to a list of ids. */
 static void
 set_ids(lua_State *lua, const char *name, NodeId first, unsigned count)
@@ -126,10 +148,10 @@ set_ids(lua_State *lua, const char *name, NodeId first, unsigned count)
 static int
 load(lua_State *lua)
 {
-    static const luaL_Reg core[] = {
-        {"watch", watch},   {"now", now},   {"duration", duration},
-        {"metric", metric}, {"tell", tell}, {"place", place},
-        {NULL, NULL}};
+    static const luaL_Reg core[] = {{"watch", watch},       {"now", now},
+                                    {"duration", duration}, {"metric", metric},
+                                    {"tell", tell},         {"place", place},
+                                    {"excused", excused},   {NULL, NULL}};
     const Observer *self = sandbox_owner(lua);
     const Expect *expect = checks_expect(self->checks);
 
@@ -272,6 +294,8 @@ deliver(lua_State *lua)
 
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
             deliver_life(self, "node.stop", fact->node);
+        } else if (fact->kind == FACT_DAMAGE && fact->node <= NODE_SET_MAX) {
+            node_set_add(&self->damaged, fact->node);
         }
     }
     /* Without a fact, nothing has changed for the invariants. */
