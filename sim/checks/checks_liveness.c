@@ -386,6 +386,31 @@ come_true(ChecksLiveness *live, bool *what, bool true_now)
     }
 }
 
+/* Returns true if the first proposal was not committed in time. */
+static bool
+lacks_commit(const ChecksLiveness *live)
+{
+    return live->proposed != 0 && !live->has_commit &&
+           (checks_cluster(live->checks)->stated &
+            STATEMENT_BIT(STATEMENT_COMMIT)) != 0;
+}
+
+/* Blames a core that has not begun to work. Accepted failures need these texts,
+ * however late the evidence comes. */
+static void
+miss_first(ChecksLiveness *live)
+{
+    if (lacks_commit(live)) {
+        miss(live,
+             "none of them committed %" PRIu64
+             ", the first entry that their leader was given",
+             live->proposed);
+    } else {
+        miss(live, "no client's operation ended ok, of %" PRIu64 " begun",
+             live->invoked_count);
+    }
+}
+
 /* The time is over. Reports only the first missing step, because the later ones
  * follow from it. */
 static void
@@ -403,16 +428,9 @@ judge_first(ChecksLiveness *live)
     } else if (live->lasting != NULL && live->invoked_count > 0 &&
                (live->has_operation || !lasting_has_evidence(live->lasting))) {
         return; /* a first write may come only now, and gets its own time */
-    } else if (live->proposed != 0 && !live->has_commit &&
-               (checks_cluster(live->checks)->stated &
-                STATEMENT_BIT(STATEMENT_COMMIT)) != 0) {
-        miss(live,
-             "none of them committed %" PRIu64
-             ", the first entry that their leader was given",
-             live->proposed);
-    } else if (live->has_refusal && !live->has_operation) {
-        miss(live, "no client's operation ended ok, of %" PRIu64 " begun",
-             live->invoked_count);
+    } else if (lacks_commit(live) ||
+               (live->has_refusal && !live->has_operation)) {
+        miss_first(live);
     } else if (live->invoked_count > 0 && !live->has_operation) {
         live->lacks = "no client asked the core in time";
     } else if (!live->has_operation && !live->has_leader) {
@@ -451,6 +469,14 @@ lacks_quorum(ChecksLiveness *live, SimTime now)
     return true;
 }
 
+bool
+checks_liveness_lacked_quorum(const Checks *checks)
+{
+    const ChecksLiveness *live = checks_family(checks, &checks_liveness_family);
+
+    return live->excused;
+}
+
 static void
 judge_lasting(ChecksLiveness *live, SimTime now)
 {
@@ -470,15 +496,22 @@ judge_lasting(ChecksLiveness *live, SimTime now)
         lasting_judge(live->lasting, now, leader,
                       leader != 0 && !live->core[leader] && live->links_faulty);
     live->longest = lasting_longest(live->lasting);
-    if (what != NULL && !live->missed && live->lacks == NULL) {
-        live->until = now;
-        live->lacks = excuse(live);
-        if (live->lacks == NULL) {
-            miss(live, "%s", what);
-        }
-        if (live->missed) {
-            checks_since(live->checks, now); /* the text says when it began */
-        }
+    if (what == NULL || live->missed || live->lacks != NULL) {
+        return;
+    }
+    live->lacks = excuse(live);
+    if (live->lacks != NULL) {
+        return;
+    }
+    if (live->invoked_count > 0 && !live->has_operation) {
+        live->until = lacks_commit(live) ? live->until : now;
+        miss_first(live);
+        return;
+    }
+    live->until = now;
+    miss(live, "%s", what);
+    if (live->missed) {
+        checks_since(live->checks, now); /* the text says when it began */
     }
 }
 
@@ -568,7 +601,7 @@ miss(ChecksLiveness *live, const char *format, ...)
     g_autoptr(GString) names = g_string_new(NULL);
     va_list arguments;
 
-    if (lacks_quorum(live, live->until)) {
+    if (lacks_quorum(live, MAX(live->until, checks_now(live->checks)))) {
         return;
     }
     va_start(arguments, format);

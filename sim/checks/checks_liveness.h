@@ -8,4 +8,8 @@
 
 extern const CheckFamily checks_liveness_family;
 
+/* Returns true if the run is excused because the core was no quorum. The
+ * scenario must have expect.liveness. */
+bool checks_liveness_lacked_quorum(const Checks *checks);
+
 #endif

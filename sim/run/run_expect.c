@@ -9,6 +9,7 @@
 #include "nodes/bugs.h"
 #include "nodes/host/programs.h"
 #include "nodes/quantity.h"
+#include "sim/checks/checks_liveness.h"
 #include "sim/scenario/plan_point.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_waits.h"
@@ -28,7 +29,6 @@ static CriterionResult *add_row(RunResult *result, const char *check,
                                 const char *text);
 static void lack(CriterionResult *row, bool no_data, const char *why);
 static bool was_violated(const RunResult *result, const char *check);
-static bool is_core_excused(const RunResult *result);
 
 void
 run_expect_judge(const RunExpect *run, RunResult *result)
@@ -67,7 +67,8 @@ run_expect_judge(const RunExpect *run, RunResult *result)
             lack(row, true, why);
         }
         /* A cluster that cannot work may leave nothing to check. */
-        if (strcmp(row->check, "safety") == 0 && is_core_excused(result)) {
+        if (strcmp(row->check, "safety") == 0 && expect->liveness_within > 0 &&
+            checks_liveness_lacked_quorum(run->checks)) {
             row->no_data = false;
         }
         if (strcmp(row->check, "unanswered") == 0) {
@@ -83,19 +84,6 @@ run_expect_judge(const RunExpect *run, RunResult *result)
                        "%s: not judged, %s", row->text, why ?: row->lacks);
         }
     }
-}
-
-static bool
-is_core_excused(const RunResult *result)
-{
-    for (unsigned i = 0; i < result->criterion_count; i++) {
-        const CriterionResult *row = &result->criteria[i];
-
-        if (strcmp(row->check, "liveness") == 0) {
-            return !row->judged && !row->no_data;
-        }
-    }
-    return false;
 }
 
 /* Returns true if another seed may provide an occasion that was missing. That

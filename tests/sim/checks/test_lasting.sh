@@ -91,6 +91,9 @@ for insists in 2:off 1:on; do
     run "${insists%:*}" --set expect.linearizable=false \
         --set "clients=[{program: counter, think: 4 s, config: {insists: ${insists#*:}}}]"
 done
+# Evidence that comes late gives the same text as at the deadline, for accepted failures.
+run 1 --set 'clients=[{program: counter, think: 500 ms}]' --set expect.linearizable=false
+says "no client's operation ended ok"
 # The only write in time goes to the dead leader, over an old connection.
 for lasting in 0:true 2:false; do
     run "${lasting%:*}" --set "expect.liveness.lasting=${lasting#*:}" --set duration=16s \
@@ -107,18 +110,27 @@ removes() {
 removes 2 1h 'remove: 2' ''
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}'
 says 'not judged, the core has no majority'
-removes 0 100ms 'keep: 2 3' ''
-removes 254 1h 'keep: 1 2 3' ''
+removes 0 100ms 'protect: 2 3' ''
+removes 254 1h 'protect: 1 2 3' ''
 # Such brokers confirm nothing, so the excuse also covers safety.
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker}' \
     --set 'clients.0={program: producer, start: 3 s, config: {topics: jobs}}' --set expect.safety=true
 says 'safety: not judged, no message was confirmed'
+# All nodes are founders, and one never starts.
+run 2 --set nodes.config.founders=3 --set 'faults.timed=[{at: 0 s, kind: kill, nodes: n1}]' --set 'expect.liveness.core=[n2, n3]'
+says 'a founder is outside of the core'
 # If the core becomes a quorum again, its messages get their time from then on.
 removes 0 1h 'remove: 2' '{kind: reset, every: 1 h}' --set 'nodes={count: 3, program: broker, config: {durable: yes, check_quorum: off}}' \
     --set 'clients.0={program: producer, rate: 2/s, config: {topics: jobs}}' --set 'clients.3={program: consumer, config: {topics: jobs}}' \
     --set 'clients.4={program: members, start: 12 s, think: 1 h, timeout: 9 s, config: {add: 2}}' --set expect.drained_within=3s \
     --set "faults.timed=[$slow]" --set 'expect.liveness.core=[n2, n3]'
 says 'ok drained_within'
+# An observer excuses a lost quorum only if a damaged disk has caused it.
+for fault in 0:disk-wipe 1:reset; do
+    run "${fault%:*}" --set duration=4s --set nodes.config.founders=1 \
+        --set "faults.timed=[{at: 2 s, kind: ${fault#*:}, nodes: n1}, {at: 3 s, kind: crash, nodes: n1}]" \
+        --set 'expect={script: "latest(\"node.start\") at_end(\"excused\", excused)"}'
+done
 # A node may lag if it is cut off from a working leader.
 run 0 --set 'faults.timed=[{at: 2 s, kind: partition, nodes: n1, to: n2}]'
 # The healing ends a sync that hangs, also that of a process that was killed.
