@@ -402,7 +402,9 @@ scenario_read_choose(ScenarioReader *reader, const char *key,
     if (list == NULL || node->count != 1u + (with != NULL) ||
         list->kind != YAML_KIND_LIST || list->count == 0 ||
         (with != NULL && with->kind != YAML_KIND_SCALAR)) {
-        scenario_read_fail(reader, node, key, "a value or {choose: [...]}");
+        scenario_read_fail(
+            reader, node, key,
+            "a value or {choose: [...]}, which may have `with: NAME`");
         return NULL;
     }
     path = with != NULL ? g_strconcat("with ", with->text, NULL)

@@ -68,12 +68,14 @@ static const struct {
      "x.yaml:1:11: duration: found a list, expected a duration such as \"30 "
      "s\" (ns us ms s min h d)"},
     {"duration: {choose: []}\n", NULL,
-     "x.yaml:1:11: duration: found a map, expected a value or {choose: [...]}"},
+     "x.yaml:1:11: duration: found a map, expected a value or {choose: [...]}, "
+     "which may have `with: NAME`"},
     {"network: {links: {lan: delay 1ms, wan: delay 1s}}", NULL,
      "x.yaml:1:18: network.links: found a map, expected a value or {choose: "
-     "[...]}"},
+     "[...]}, which may have `with: NAME`"},
     {"duration: {chose: [1 s]}\n", NULL,
-     "x.yaml:1:11: duration: found a map, expected a value or {choose: [...]}"},
+     "x.yaml:1:11: duration: found a map, expected a value or {choose: [...]}, "
+     "which may have `with: NAME`"},
     {"duration: 9..5 s\n", NULL,
      "x.yaml:1:11: duration: found \"9..5 s\", expected a duration such as "
      "\"30 s\" (ns us ms s min h d)"},
@@ -189,7 +191,8 @@ static const struct {
      "up to 320 letters, digits and any of -_.*>"},
     {"nodes:\n  config:\n    a: [1]\n", NULL,
      "x.yaml:3:8: nodes.config.a: found a list, expected text of one line, "
-     "{draw: \"A..B\"} or {choose: [...]}"},
+     "{draw: \"A..B\"} or {choose: [...]}, "
+     "which may have `with: NAME`"},
     {"nodes:\n  config:\n    a: {draw: wide}\n", NULL,
      "x.yaml:3:15: nodes.config.a: found \"wide\", expected a range such as "
      "\"150..300 ms\""},
