@@ -20,7 +20,7 @@ bool raft_headway_gives_way(Raft *raft, Effects *fx);
 /* The leader has said that it gives way to let another node try. It says so
  * with a pre-vote that nobody asked for, which earlier releases ignore. */
 void raft_headway_begin_trial(Raft *raft);
-/* Returns how many bytes a batch should have at most. A leader on trial may have
+/* Returns the most bytes that a batch should have. A leader on trial may have
  * slow links, and gets all waiting requests at once. A large message would
  * leave its followers without news for too long. */
 size_t raft_headway_batch_max(const Raft *raft);
