@@ -166,7 +166,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
         if (peer->mode == RAFT_PROBE && peer->stream_index == 0 &&
             raft->now >= peer->reopen_at &&
             (peer->answered_sequence >= peer->probe_sequence ||
-             BUG(RAFT_PROBES_REPEATED))) {
+             BUG(RAFT_PROBES_REPEATED) || BUG(RAFT_REOPEN_UNPAUSED))) {
             peer->probe_sent = false;
         } else {
             send_empty(raft, id, fx);

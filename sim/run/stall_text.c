@@ -762,8 +762,14 @@ stall_text_write(Stall *stall, RunStall *result)
     StallWriter writer = {stall, out, .patience = SIM_S, .requests = requests,
                           .result = result};
     const StallHold *held;
+    SimTime from = stall->from;
 
-    g_string_printf(out, "period    %.3f s to %.3f s\n", SECONDS(stall->from),
+    /* The stall cannot begin before a fault that it needs. */
+    if (stall->known->trial == STALL_NEEDS && stall->known->needed_count == 1 &&
+        stall->faults[0].began < stall->until) {
+        from = MAX(from, stall->faults[0].began);
+    }
+    g_string_printf(out, "period    %.3f s to %.3f s\n", SECONDS(from),
                     SECONDS(stall->until));
     find_lagging(&writer);
     if (stall->wait != NULL) {

@@ -191,8 +191,7 @@ static const struct {
      "up to 320 letters, digits and any of -_.*>"},
     {"nodes:\n  config:\n    a: [1]\n", NULL,
      "x.yaml:3:8: nodes.config.a: found a list, expected text of one line, "
-     "{draw: \"A..B\"} or {choose: [...]}, "
-     "which may have `with: NAME`"},
+     "{draw: \"A..B\"} or {choose: [...]}"},
     {"nodes:\n  config:\n    a: {draw: wide}\n", NULL,
      "x.yaml:3:15: nodes.config.a: found \"wide\", expected a range such as "
      "\"150..300 ms\""},
