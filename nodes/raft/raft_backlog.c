@@ -37,8 +37,12 @@ raft_backlog_sample(Raft *raft)
         backlog->builds = shortest > timeout + backlog->floor;
         raft->service.slow |= backlog->builds;
         backlog->alone = false;
-    } else if (backlog->alone) {
-        backlog->floor = MIN(raft->now - marks[0].at, timeout);
+    } else if (backlog->count > 0) {
+        SimTime waited = raft->now - marks[0].at;
+
+        /* Nothing has arrived. No round trip that suits a leader is so long. */
+        backlog->builds |= waited > 2 * timeout;
+        backlog->floor = backlog->alone ? MIN(waited, timeout) : backlog->floor;
     }
     backlog->arrived = arrived;
     backlog->count -= done;

@@ -7,7 +7,8 @@ duration: 16 s
 nodes:
   count: {choose: [3, 5]}
   program: raft-kv
-  config: {batch_max_entries: {choose: [1, 2]}, inflight_max: 1}
+  # Without check_quorum, no leader gives way, and only refusals can end the overload.
+  config: {batch_max_entries: {choose: [1, 2]}, inflight_max: 1, check_quorum: {choose: [on, on, off]}}
 
 network: {links: delay 5ms 1ms}
 disk: {sync: 5..10 ms}

@@ -50,19 +50,24 @@ all_know_cordons(const RosterState *state)
 }
 
 /* Returns true if @node has been @suspected for longer than a silent node takes
- * to become offline. */
+ * to become offline. A slow node may seem alive for a while in between. */
 static bool
 stays_suspected(const ServiceLead *lead, NodeId node, bool suspected)
 {
     const RosterState *state = service_lead_state(lead, SERVICE_CLUSTER);
-    SimTime *since = &state->suspected_since[node];
+    SimTime patience = state->roster->rules->offline_after + LAG_MAX;
+    RosterSuspicion *seen = &state->suspicions[node];
 
     g_assert(node <= NODE_SET_MAX);
-    *since = !suspected ? 0 : *since != 0 ? *since : lead->steady;
-    return suspected &&
-           lead->steady >
-               *since + state->roster->rules->offline_after + LAG_MAX &&
-           all_know_cordons(state) && !BUG(TASK_AWAITS_LAGGARD);
+    if (!suspected) {
+        return false;
+    }
+    if (seen->since == 0 || lead->steady > seen->last + patience) {
+        seen->since = lead->steady;
+    }
+    seen->last = lead->steady;
+    return lead->steady > seen->since + patience && all_know_cordons(state) &&
+           !BUG(TASK_AWAITS_LAGGARD);
 }
 
 bool
@@ -269,7 +274,7 @@ make(void)
     RosterState *state = g_new0(RosterState, 1);
 
     state->roster = roster_new();
-    state->suspected_since = g_new0(SimTime, NODE_SET_MAX + 1);
+    state->suspicions = g_new0(RosterSuspicion, NODE_SET_MAX + 1);
     return state;
 }
 
@@ -277,7 +282,7 @@ static void
 destroy(void *state)
 {
     service_message_free(((RosterState *)state)->roster);
-    g_free(((RosterState *)state)->suspected_since);
+    g_free(((RosterState *)state)->suspicions);
     g_free(state);
 }
 

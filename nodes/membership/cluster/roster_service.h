@@ -14,14 +14,18 @@ typedef struct RosterContext {
     Swim *swim;
 } RosterContext;
 
+/* The steady times at which this node, as leader, has first and last found a
+ * member suspected; 0: never. */
+typedef struct RosterSuspicion {
+    SimTime since, last;
+} RosterSuspicion;
+
 typedef struct RosterState {
     Roster *roster;
     /* Members whose heartbeats this node has applied. The program clears the
      * set. It is not replicated. */
     NodeSet heard;
-    /* By node: the steady time since which this node, as leader, has found it
-     * suspected; 0: it is not. It is not replicated. */
-    SimTime *suspected_since;
+    RosterSuspicion *suspicions; /* by node; not replicated */
 } RosterState;
 
 /* Its state is a RosterState. */
