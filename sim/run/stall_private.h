@@ -20,7 +20,7 @@ typedef enum StallChangeKind {
 /* A hold of the world over all looks. */
 typedef struct StallHold {
     WorldHold what;
-    char *why; /* its faults, or how the node has ended; may be "" */
+    const char *why; /* its faults, or how the node has ended; may be "" */
     /* The delay at each look. Without one: the share of the messages or of the
      * time that it takes away, with SIM_S for all. */
     SimTime amounts[STALL_LOOKS];
@@ -45,9 +45,9 @@ typedef struct StallTalk {
     size_t size;
     uint8_t bytes[256];
     bool listed;      /* in a StallFault.lost */
-    char *words;      /* stands for a message that does not fit; else NULL */
+    char words[512];  /* stands for a message that does not fit; else "" */
     const char *drop; /* why it was lost, or NULL; static */
-    char *why;        /* the faults behind `drop` */
+    const char *why;  /* the faults behind `drop` */
 } StallTalk;
 
 /* An operation of a client. */
@@ -55,9 +55,9 @@ typedef struct StallRequest {
     NodeId client;
     uint64_t process, outcome; /* outcome 0: it is still open */
     SimTime began, ended;
-    NodeId target;  /* the node at which it has waited longest, or 0 */
-    SimTime waited; /* at the target */
-    char *reply;    /* the last words of the target, or NULL */
+    NodeId target;     /* the node at which it has waited longest, or 0 */
+    SimTime waited;    /* at the target */
+    const char *reply; /* the last words of the target, or NULL */
 } StallRequest;
 
 typedef struct StallHost {
@@ -66,16 +66,16 @@ typedef struct StallHost {
     const StallTalk *heard; /* the latest from `target`, or NULL */
     GPtrArray *open;        /* StallRequest; NULL before the first */
     unsigned administers;   /* open changes of members */
-    char *ended;            /* why it has halted, or NULL */
+    const char *ended;      /* why it has halted, or NULL */
     const char *removed;    /* in its StallChange, if it has lost its vote */
     NodeId asked_by[STALL_CHANGES]; /* the client that wants this, or 0 */
-    char *place;                    /* where its script waits, or NULL */
+    const char *place;              /* where its script waits, or NULL */
     SimTime place_since;
 } StallHost;
 
 /* Something that waits in a protocol, at consecutive looks. */
 typedef struct StallWait {
-    char *line;
+    const char *line; /* of the last look; only its first line stays the same */
     const char *topic; /* as in CheckWaitEach */
     uint64_t number;
     NodeId node;
@@ -92,19 +92,21 @@ typedef struct StallLook {
 typedef struct StallChange {
     SimTime at;
     bool of_leader;
-    char *text;
+    const char *text;
 } StallChange;
 
 /* A fault that the stall needs. */
 typedef struct StallFault {
     FaultKind kind;       /* FAULT_NONE: it has not begun */
     SimTime began, ended; /* SIM_NEVER: it lasts */
-    char *lost[3]; /* the first lost datagram of each of some talks, or NULL */
+    const char *lost[3];  /* the first lost datagrams of some talks, or NULL */
 } StallFault;
 
 struct Stall {
     const RunStall *known; /* what earlier repetitions have found */
     const RunViolation *violation;
+    GStringChunk *texts; /* owns the texts of all these facts */
+    Engine *engine;
     const World *world;
     const Checks *checks;
     const ClusterView *view;
@@ -124,7 +126,7 @@ struct Stall {
     StallFault faults[RUN_STALL_FAULTS]; /* as in known->needed */
     SimTime handover_at;                 /* a client last asked for one */
     StallLook looks[STALL_LOOKS];
-    unsigned look_count;
+    unsigned look_count, refusals;
     StallHost *hosts; /* by id */
     uint8_t *core;    /* by node; NULL: none was healed */
     GHashTable *hold_of, *talk_of;
@@ -133,9 +135,11 @@ struct Stall {
     GPtrArray *requests;              /* those without success in the period */
     StallRequest slowest;             /* of those that succeeded */
     uint64_t successes;
-    GArray *changes; /* StallChange */
+    const char *refusal; /* the last of the `refusals` to clients, or NULL */
+    GArray *changes;     /* StallChange */
     MembershipConfiguration members;
     NodeId leader; /* the last node that began to lead */
+    NodeId former; /* the last one that began to lead before the period */
 };
 
 /* A hold matters if it takes this many percent of the time that a request

@@ -9,6 +9,8 @@
 #include "nodes/ports.h"
 #include "sim/checks/core_quorum.h"
 #include "sim/engine/tcp.h"
+#include "sim/engine/world_visit.h"
+#include "sim/protocols/commands/commands_companion.h"
 #include "sim/trace/first_words.h"
 #include "sim/capture/frames.h"
 
@@ -99,7 +101,7 @@ stall_text_message(const StallTalk *talk, const uint8_t *data)
         return g_strdup(talk->chunk == CHUNK_SYN ? "a request to connect"
                                                  : "a reset of the connection");
     }
-    if (talk->words != NULL) {
+    if (talk->words[0] != '\0') {
         return g_strdup(talk->words);
     }
     bytes = stall_text_frame(talk, data);
@@ -118,6 +120,9 @@ stall_text_message(const StallTalk *talk, const uint8_t *data)
 
         g_string_append_printf(out, " %.120s%s", words + (*words == ' '),
                                strlen(words) > 120 ? "..." : "");
+    }
+    if (g_str_has_suffix(out->str, "...") && says->len == 0) {
+        g_string_append_printf(out, " (%zu bytes)", talk->size);
     }
     return without_fragments(out->str);
 }
@@ -246,6 +251,10 @@ put_requests(StallWriter *writer)
                                stall->successes, SECONDS(slowest));
         put_target(writer, &stall->slowest);
         g_string_append_c(writer->out, '\n');
+        if (stall->refusal != NULL) {
+            g_string_append_printf(writer->out, "refusals  %u, last with: %s\n",
+                                   stall->refusals, stall->refusal);
+        }
         g_ptr_array_add(writer->requests, &stall->slowest);
         writer->typical = &stall->slowest;
     }
@@ -286,8 +295,11 @@ age_of(const Stall *stall, unsigned at, uint64_t index, bool committed)
     const StallLook *looks = stall->looks;
     unsigned first = at + 1;
 
-    while (first > 0 && (committed ? looks[first - 1].commit
-                                   : looks[first - 1].last) > index) {
+    /* Another leader may have had another entry at this index. */
+    while (first > 0 &&
+           (committed ? looks[first - 1].commit > index
+                      : looks[first - 1].last > index &&
+                            looks[first - 1].leader == looks[at].leader)) {
         first--;
     }
     return first > at ? 0 : stall_time(stall, at) - stall_time(stall, first);
@@ -327,7 +339,7 @@ put_entry(StallWriter *writer)
     g_string_append(writer->out,
                     !node_set_is_empty(&look->members.voters) &&
                             core_quorum_reached(&look->members, &look->have)
-                        ? ", but is not yet synced, confirmed or counted\n"
+                        ? ", but the leader counts too few confirmations\n"
                         : "\n");
 }
 
@@ -542,6 +554,27 @@ by_interest(const void *left, const void *right, void *writer)
                ?: memcmp(one, other, offsetof(StallTalk, count));
 }
 
+/* Writes what the processes of @id wait for, if it runs Linux programs. */
+static void
+put_processes(const StallWriter *writer, NodeId id)
+{
+    const Stall *stall = writer->stall;
+    const Record *answer =
+        world_visit_ask(engine_leave(stall->engine), id, stall->now);
+    char words[200];
+
+    for (unsigned i = 0, shown = 0; answer && i < answer->fx->count; i++) {
+        const Effect *one = &answer->fx->items[i];
+
+        if (one->kind == EFFECT_PROBE && one->probe.id == MAILBOX_PROBE_WAIT &&
+            shown++ < 2) {
+            commands_companion_copy(words, sizeof words, record_payload(one));
+            g_string_append_printf(writer->out, "%-9s %s\n",
+                                   name_of(stall, id).text, words);
+        }
+    }
+}
+
 /* Writes the last messages of @host with @peer. 0 stands for any host. */
 static void
 put_talks(const StallWriter *writer, NodeId host, NodeId peer)
@@ -552,6 +585,7 @@ put_talks(const StallWriter *writer, NodeId host, NodeId peer)
         writer->stall->has_roles && (writer->entry || !writer->leader);
     unsigned limit = writer->result->trial == STALL_UNTRIED ? SHOWN : 2 * SHOWN;
     unsigned shown = 0;
+    NodeSet quiet = {0};
 
     EACH (StallTalk, talk, stall->talks) {
         NodeId other = talk->from == host ? talk->to : talk->from;
@@ -572,6 +606,7 @@ put_talks(const StallWriter *writer, NodeId host, NodeId peer)
         if (shown >= (silent ? SHOWN : limit)) {
             continue;
         }
+        add_host(&quiet, silent ? talk->from : 0);
         line = stall_text_talk(stall, talk);
         g_string_append_printf(writer->out, "%-9s %s%s%s%s\n",
                                shown++ ? "" : "last sent", line,
@@ -580,6 +615,9 @@ put_talks(const StallWriter *writer, NodeId host, NodeId peer)
                                : talk->why[0] ? talk->why
                                               : talk->drop,
                                silent ? "; nothing since" : "");
+    }
+    for (NodeId id = 0; (id = node_set_next(&quiet, id)) != 0;) {
+        put_processes(writer, id);
     }
 }
 
@@ -591,7 +629,7 @@ put_roles(const StallWriter *writer)
                                         "candidate", "leader"};
     const Stall *stall = writer->stall;
 
-    g_string_append(writer->out, "roles    ");
+    g_string_append(writer->out, "roles     when the period ends:");
     for (NodeId id = 1; id <= MIN(stall->view->node_count, 7); id++) {
         const ClusterNode *node = &stall->view->nodes[id];
 
@@ -609,7 +647,7 @@ put_roles(const StallWriter *writer)
 }
 
 /* Writes the faults that may have set off a mistake of @host. Returns true if
- * one of them has an effect that only the program knows. */
+ * one of them slows the last leader, or only the program knows its effect. */
 static bool
 put_other_faults(const StallWriter *writer, NodeId host)
 {
@@ -619,16 +657,23 @@ put_other_faults(const StallWriter *writer, NodeId host)
     EACH (StallHold, hold, writer->stall->holds) {
         const WorldHold *what = &hold->what;
         bool other = what->kind == WORLD_HOLD_OTHER;
+        /* The queues of a slow node are empty once it has given way. */
+        bool led = writer->leader == 0 && what->host == writer->stall->former &&
+                   what->kind < WORLD_HOLD_LINK_LOSS && !found;
 
-        if (what->kind >= WORLD_HOLD_PAUSED && what->faults[0] != 0 &&
+        if (what->faults[0] != 0 && (led || what->kind >= WORLD_HOLD_PAUSED) &&
             (!other || host == 0 || what->host == host ||
              what->host == writer->leader) &&
-            stall_blame_strength(writer, hold, ANY_LEADER) >= STRONG_ALONE &&
+            (led ||
+             stall_blame_strength(writer, hold, ANY_LEADER) >= STRONG_ALONE) &&
             shown++ < 2) {
             g_string_append_printf(writer->out, "besides   %s %s: %s\n",
                                    name_of(writer->stall, what->host).text,
-                                   other ? "runs" : "is away", hold->why);
-            found |= other;
+                                   led     ? "led before"
+                                   : other ? "runs"
+                                           : "is away",
+                                   hold->why);
+            found |= other || led;
         }
     }
     return found;
@@ -682,7 +727,7 @@ put_idle(const StallWriter *writer, RunStall *result)
                                       : "this node");
     g_strlcat(result->cause,
               put_other_faults(writer, host)
-                  ? ", perhaps because of a fault that holds nothing up"
+                  ? ", perhaps as a side effect of a fault"
                   : ", and no fault is in the way",
               sizeof result->cause);
     if (leader == 0 || host != leader || request != NULL ||

@@ -14,6 +14,17 @@
 #define WAITS_MAX 4096u
 #define TALKS_MAX 16384u
 
+/* Frees @text. Returns a copy that lasts as long as @stall. */
+static const char *
+keep(const Stall *stall, char *text)
+{
+    g_autofree char *owned = text;
+
+    return g_string_chunk_insert_const(stall->texts, owned);
+}
+
+#define KEEP(...) keep(stall, g_strdup_printf(__VA_ARGS__))
+
 static void
 add_amount(Stall *stall, const WorldHold *what, SimTime amount)
 {
@@ -24,10 +35,10 @@ add_amount(Stall *stall, const WorldHold *what, SimTime amount)
 
         hold = g_new0(StallHold, 1);
         hold->what = *what;
-        hold->why = what->kind == WORLD_HOLD_REMOVED ? g_strdup(host->removed)
+        hold->why = what->kind == WORLD_HOLD_REMOVED ? host->removed
                     : what->kind == WORLD_HOLD_DOWN && what->faults[0] == 0
-                        ? g_strdup(host->ended ?: "")
-                        : world_holds_text(stall->world, what);
+                        ? host->ended ?: ""
+                        : keep(stall, world_holds_text(stall->world, what));
         g_ptr_array_add(stall->holds, hold);
         g_hash_table_add(stall->hold_of, hold);
     }
@@ -49,26 +60,27 @@ on_wait(void *data, const char *topic, uint64_t number, NodeId node,
 {
     Stall *stall = data;
     g_autofree char *label = g_strdup_printf("%s %" PRIu64, topic, number);
-    StallWait wait = {g_strdup_printf("%-9s %s", label, text),
+    StallWait wait = {KEEP("%-9s %s", label, text),
                       topic,
                       number,
                       node,
                       stall->look_count,
                       stall->look_count};
+    size_t length = strcspn(wait.line, "\n");
 
     for (unsigned i = 0; i < stall->waits->len; i++) {
         StallWait *old = stall->waits->pdata[i];
 
-        if (old->last + 1 >= wait.last && g_str_equal(old->line, wait.line)) {
+        if (old->last + 1 >= wait.last &&
+            strncmp(old->line, wait.line, length) == 0 &&
+            strcspn(old->line, "\n") == length) {
             old->last = wait.last;
-            g_free(wait.line);
+            old->line = wait.line;
             return;
         }
     }
     if (stall->waits->len < WAITS_MAX) {
         g_ptr_array_add(stall->waits, g_memdup2(&wait, sizeof wait));
-    } else {
-        g_free(wait.line);
     }
 }
 
@@ -165,12 +177,11 @@ note_loss(Stall *stall, StallTalk *talk, WorldHold hold, const char *drop)
     StallFault *fault = find_fault(stall, hold.faults[0]);
 
     talk->drop = drop;
-    g_free(talk->why);
-    talk->why = world_holds_text(stall->world, &hold);
+    talk->why = keep(stall, world_holds_text(stall->world, &hold));
     for (unsigned i = 0;
          fault != NULL && !talk->listed && i < G_N_ELEMENTS(fault->lost); i++) {
         if (fault->lost[i] == NULL && talk->chunk == 0) {
-            fault->lost[i] = stall_text_talk(stall, talk);
+            fault->lost[i] = keep(stall, stall_text_talk(stall, talk));
             talk->listed = true;
         }
     }
@@ -200,9 +211,11 @@ on_send(Stall *stall, const Fact *fact)
     talk->at = stall->now;
     talk->link = fact->link;
     talk->size = fact->bytes.size;
-    g_clear_pointer(&talk->words, g_free);
+    talk->words[0] = '\0';
     if (talk->size > sizeof talk->bytes) {
-        talk->words = stall_text_message(talk, fact->bytes.data);
+        g_autofree char *words = stall_text_message(talk, fact->bytes.data);
+
+        g_strlcpy(talk->words, words[0] ? words : "...", sizeof talk->words);
     } else if (talk->size > 0) {
         memcpy(talk->bytes, fact->bytes.data, talk->size);
     }
@@ -219,6 +232,16 @@ on_send(Stall *stall, const Fact *fact)
         talk->count++;
         talk->sent++;
         talk->lost += talk->drop != NULL && !cut;
+    }
+    if (stall->now >= stall->from && stall->hosts[key.to].open != NULL) {
+        g_autofree char *words = stall_text_message(talk, talk->bytes);
+
+        if (g_str_has_prefix(words, "reply busy") ||
+            g_str_has_prefix(words, "HTTP 429") ||
+            g_str_has_prefix(words, "HTTP 503")) {
+            stall->refusals++;
+            stall->refusal = keep(stall, g_steal_pointer(&words));
+        }
     }
     if (stall->hosts[key.to].target == key.from) {
         stall->hosts[key.to].heard = talk;
@@ -255,12 +278,12 @@ note_wait(const Stall *stall, StallRequest *request)
     if (stall->now - since >= request->waited) {
         request->waited = stall->now - since;
         request->target = host->target;
-        g_free(request->reply);
         request->reply =
             host->heard != NULL && host->heard->at >= since &&
                     host->heard->drop == NULL &&
                     host->heard->at >= request->began
-                ? stall_text_message(host->heard, host->heard->bytes)
+                ? keep(stall,
+                       stall_text_message(host->heard, host->heard->bytes))
                 : NULL;
     }
     /* A success on its way is the answer to another request of this client. */
@@ -268,15 +291,8 @@ note_wait(const Stall *stall, StallRequest *request)
         (g_str_has_prefix(request->reply, "reply ok") ||
          g_str_has_prefix(request->reply, "reply mismatch") ||
          g_str_has_prefix(request->reply, "HTTP 2"))) {
-        g_clear_pointer(&request->reply, g_free);
+        request->reply = NULL;
     }
-}
-
-static void
-free_request(void *request)
-{
-    g_free(((StallRequest *)request)->reply);
-    g_free(request);
 }
 
 /* Notes the time without progress that ends now. */
@@ -311,7 +327,7 @@ end_request(Stall *stall, StallRequest *request, uint64_t outcome)
             note_wait(stall, request);
             g_ptr_array_add(stall->requests, request);
         } else {
-            free_request(request);
+            g_free(request);
         }
         return;
     }
@@ -323,9 +339,8 @@ end_request(Stall *stall, StallRequest *request, uint64_t outcome)
         stall->now - request->began > slowest->ended - slowest->began) {
         note_wait(stall, request);
         *slowest = *request;
-        slowest->reply = NULL;
     }
-    free_request(request);
+    g_free(request);
 }
 
 static void
@@ -375,11 +390,10 @@ on_effect(Stall *stall, StallHost *host, const Effect *effect)
     }
     text = record_payload(effect);
     if (values[1] <= PROBE_SCRIPT_FINISHED) {
-        g_free(host->place);
         host->place = values[1] == PROBE_SCRIPT_FINISHED
                           ? NULL
-                          : g_strdup_printf("%.*s:%" PRIu64, (int)text.size,
-                                            (const char *)text.data, values[0]);
+                          : KEEP("%.*s:%" PRIu64, (int)text.size,
+                                 (const char *)text.data, values[0]);
         host->place_since = stall->now;
     } else if (text.size == strlen(stall->metric) && text.size > 0 &&
                memcmp(text.data, stall->metric, text.size) == 0) {
@@ -401,15 +415,16 @@ add_change(Stall *stall, NodeId id, StallChangeKind kind)
     if (change.of_leader && stall->now - stall->handover_at > 2 * SIM_S) {
         client = 0;
     }
-    change.text = g_strdup_printf(
-        "n%u %s at %.3f s: %s", id, verbs[kind], SECONDS(stall->now),
-        client != 0        ? asked
-        : change.of_leader ? "elected"
-                           : "no client asked for it");
+    change.text =
+        KEEP("n%u %s at %.3f s: %s", id, verbs[kind], SECONDS(stall->now),
+             client != 0        ? asked
+             : change.of_leader ? "elected"
+                                : "no client asked for it");
     g_array_append_val(stall->changes, change);
     host->asked_by[kind] = 0;
     if (change.of_leader) {
         stall->leader = id;
+        stall->former = stall->now <= stall->from ? id : stall->former;
         for (NodeId other = 0; other <= stall->host_count; other++) {
             stall->hosts[other].asked_by[kind] = 0;
         }
@@ -477,10 +492,8 @@ on_halt(Stall *stall, const Fact *fact)
     g_autofree char *faults = world_holds_text(stall->world, &hold);
     StallHost *host = &stall->hosts[fact->node];
 
-    g_free(host->ended);
-    host->ended =
-        g_strdup_printf("at %.3f s (%s)%s%s", SECONDS(stall->now), fact->text,
-                        faults[0] ? ", during " : "", faults);
+    host->ended = KEEP("at %.3f s (%s)%s%s", SECONDS(stall->now), fact->text,
+                       faults[0] ? ", during " : "", faults);
 }
 
 void
@@ -534,31 +547,8 @@ same_talk(const void *one, const void *other)
     return memcmp(one, other, TALK_KEY) == 0;
 }
 
-static void
-free_hold(void *hold)
-{
-    g_free(((StallHold *)hold)->why);
-    g_free(hold);
-}
-
-static void
-free_talk(void *talk)
-{
-    g_free(((StallTalk *)talk)->words);
-    g_free(((StallTalk *)talk)->why);
-    g_free(talk);
-}
-
-static void
-free_wait(void *wait)
-{
-    g_free(((StallWait *)wait)->line);
-    g_free(wait);
-}
-
 Stall *
-stall_watch_new(const RunResult *failed, const Engine *engine,
-                const Checks *checks)
+stall_watch_new(const RunResult *failed, Engine *engine, const Checks *checks)
 {
     Stall *stall = g_new0(Stall, 1);
     bool found = stall_period_find(stall, failed, checks_expect(checks));
@@ -571,6 +561,8 @@ stall_watch_new(const RunResult *failed, const Engine *engine,
         stall->until = failed->stall.until;
     }
     stall->violation = &failed->violations[0];
+    stall->texts = g_string_chunk_new(4096);
+    stall->engine = engine;
     stall->world = engine_world(engine);
     stall->checks = checks;
     stall->view = checks_cluster(checks);
@@ -579,10 +571,10 @@ stall_watch_new(const RunResult *failed, const Engine *engine,
     stall->hosts = g_new0(StallHost, stall->host_count + 1);
     stall->hold_of = g_hash_table_new(hash_key, same_hold);
     stall->talk_of = g_hash_table_new(hash_key, same_talk);
-    stall->holds = g_ptr_array_new_with_free_func(free_hold);
-    stall->talks = g_ptr_array_new_with_free_func(free_talk);
-    stall->waits = g_ptr_array_new_with_free_func(free_wait);
-    stall->requests = g_ptr_array_new_with_free_func(free_request);
+    stall->holds = g_ptr_array_new_with_free_func(g_free);
+    stall->talks = g_ptr_array_new_with_free_func(g_free);
+    stall->waits = g_ptr_array_new_with_free_func(g_free);
+    stall->requests = g_ptr_array_new_with_free_func(g_free);
     stall->changes = g_array_new(FALSE, FALSE, sizeof(StallChange));
     return stall;
 }
@@ -615,18 +607,7 @@ stall_watch_finish(Stall *stall, RunStall *result)
             stall_text_write(stall, result);
         }
     }
-    for (NodeId id = 0; id <= stall->host_count; id++) {
-        g_free(stall->hosts[id].ended);
-        g_free(stall->hosts[id].place);
-    }
-    for (unsigned i = 0; i < stall->changes->len; i++) {
-        g_free(g_array_index(stall->changes, StallChange, i).text);
-    }
-    for (unsigned i = 0; i < RUN_STALL_FAULTS; i++) {
-        for (unsigned k = 0; k < G_N_ELEMENTS(stall->faults->lost); k++) {
-            g_free(stall->faults[i].lost[k]);
-        }
-    }
+    g_string_chunk_free(stall->texts);
     g_array_unref(stall->changes);
     g_hash_table_unref(stall->hold_of);
     g_hash_table_unref(stall->talk_of);

@@ -15,7 +15,7 @@ typedef struct Stall Stall;
 bool stall_watch_is_shown(const RunResult *result, const Scenario *scenario);
 /* stall_watch_is_shown() must be true for @failed. If its stall has a period,
  * that one is watched. Everything is borrowed. */
-Stall *stall_watch_new(const RunResult *failed, const Engine *engine,
+Stall *stall_watch_new(const RunResult *failed, Engine *engine,
                        const Checks *checks);
 /* Call it for each record, after the checks. */
 void stall_watch_observe(Stall *stall, const Record *record);
@@ -25,7 +25,7 @@ SimTime stall_watch_next_look(const Stall *stall);
 void stall_watch_look(Stall *stall);
 /* Writes the explanation to @result, and frees @stall. If the stall fills only
  * a part of the period, @result gets that part instead of an explanation. It
- * gets none either if it is STALL_TRYING; the run then has to go on. */
+ * gets none either if it is STALL_TRYING; only then can the run go on. */
 void stall_watch_finish(Stall *stall, RunStall *result);
 
 #endif

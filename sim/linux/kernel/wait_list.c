@@ -136,6 +136,7 @@ state_process(const Process *process)
     const Thread *thread, *best = TAILQ_FIRST(&process->threads);
     const char *name = name_of(process);
     Rank highest = RANK_OTHER;
+    unsigned locked = 0;
     Fifo text = {0};
 
     TAILQ_FOREACH (thread, &process->threads, sibling) {
@@ -143,14 +144,24 @@ state_process(const Process *process)
 
         best = rank > highest ? thread : best;
         highest = MAX(highest, rank);
+        locked += rank == RANK_FUTEX && !thread->deadline.set;
         fifo_clear(&text);
     }
     fifo_print(&text, "%s ", name);
     print_thread(&text, best);
+    if (text.size == strlen(name) + 1 && locked > 0) {
+        fifo_print(&text, "waits for another host");
+    }
     if (text.size > strlen(name) + 1) {
         if (best->deadline.set && best->deadline.at > border_now + SIM_S) {
             fifo_print(&text, ", for up to %lu s more",
                        (best->deadline.at - border_now) / SIM_S + 1);
+        }
+        if (locked > 0 && process->thread_count > 1) {
+            fifo_print(&text,
+                       "; threads that wait for a lock or a condition, without "
+                       "a time-out: %u of %u",
+                       locked, process->thread_count);
         }
         state(MAILBOX_PROBE_WAIT, (uint64_t)process->id, 0, fifo_bytes(&text),
               text.size);

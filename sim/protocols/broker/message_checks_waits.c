@@ -2,6 +2,7 @@
 /* Says what the oldest message of each group and of each producer waits for. */
 #include <inttypes.h>
 
+#include "nodes/broker/topics/range_tree.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
 static void
@@ -43,6 +44,29 @@ tell_group(const Tracker *tracker, const TrackedGroup *group,
          text->str);
 }
 
+/* Tells the first dead letter of each topic that @link still has to get. */
+static void
+tell_dead(const Tracker *tracker, const TrackedLink *link, CheckWaitEach each,
+          void *data)
+{
+    LADDER_EACH (node, tracker->topics) {
+        const TrackedTopic *topic = ladder_item(node);
+
+        for (unsigned i = 0; topic->dead && i < topic->messages->len; i++) {
+            const TrackedMessage *letter = topic->messages->pdata[i];
+
+            if (letter->pledge.tenure != NULL && letter->log == NULL &&
+                tracker_group_wants(link, topic)) {
+                each(data, "message", letter->sequence,
+                     tracker_host(tracker, link->client),
+                     "is removed after a rejection or its last delivery, but "
+                     "no dead letter of it appears");
+                break;
+            }
+        }
+    }
+}
+
 void
 tracker_waits_each(const void *family, CheckWaitEach each, void *data)
 {
@@ -67,6 +91,9 @@ tracker_waits_each(const void *family, CheckWaitEach each, void *data)
         const TrackedMessage *open = tracker_client_message(
             tracker, client->producer, client->outcomes + 1);
 
+        if (client->running && client->link && client->link->patterns) {
+            tell_dead(tracker, client->link, each, data);
+        }
         if (client->running && !client->ready) {
             each(data, "client", host, host, "has no connection to a broker");
         } else if (client->running && open != NULL) {

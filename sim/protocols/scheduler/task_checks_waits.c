@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Says what the oldest tasks that have not started wait for. */
+#include "sim/engine/clock.h"
 #include "sim/protocols/scheduler/task_checks_private.h"
 
 #define TASKS_TOLD 8u
-#define NODES_TOLD 4u
+#define NODES_TOLD 7u
 
 /* Appends why no node takes @task. Returns the node that is most to blame. */
 static NodeId
@@ -21,10 +22,11 @@ put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
             !ledger_model_qualifies(worker, task->spec)) {
             continue;
         }
-        if (fits && (blamed == 0 || worker->mode == TASK_MODE_OPEN)) {
+        if (fits && (blamed == 0 ||
+                     (worker->mode == TASK_MODE_OPEN && count < NODES_TOLD))) {
             blamed = id;
         }
-        if (count++ < NODES_TOLD) {
+        if (count++ < NODES_TOLD || id == blamed) {
             g_string_append_printf(
                 out, "%s n%u %s%s", count == 1 ? ":" : ",", id,
                 worker->mode != TASK_MODE_OPEN ? "is "
@@ -47,6 +49,7 @@ void
 ledger_waits_each(const void *family, CheckWaitEach each, void *data)
 {
     const Ledger *ledger = family;
+    SimTime wall = CLOCK_EPOCH + checks_now(ledger->checks);
     g_autoptr(GString) text = g_string_new(NULL);
 
     for (unsigned id = 1, told = 0;
@@ -54,7 +57,7 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
          id < ledger->model->tasks->len;
          id++) {
         const LedgerTask *task = ledger->model->tasks->pdata[id];
-        NodeId node;
+        NodeId node = 0;
 
         if (task->state == TASK_ASSIGNED) {
             node = task->parts->node;
@@ -63,6 +66,16 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
         } else if (task->state == TASK_QUEUED) {
             g_string_assign(text, "is queued for a suitable member");
             node = put_workers(ledger, task, text);
+        } else if (task->state == TASK_RECURRING &&
+                   checks_expect(ledger->checks)->liveness_lasting &&
+                   (task->fire + SIM_S * 5 < wall ||
+                    ledger->model->wall > wall + SIM_S * 5)) {
+            g_string_printf(text,
+                            "is a cron\n%10sby true time, it is due in %.1f s; "
+                            "the cluster's last time stamp is off by %+.1f s",
+                            "", (double)(int64_t)(task->fire - wall) / 1e9,
+                            (double)(int64_t)(ledger->model->wall - wall) /
+                                1e9);
         } else {
             continue;
         }

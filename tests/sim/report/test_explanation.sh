@@ -94,3 +94,6 @@ complain "cannot open '\$lost'" ''
 says 'data/.. lost un-synced'
 complain 'error in safe.db, other/$lost or x$lost; see the $lost' ''
 says_not 'lost un-synced changes'
+run 1 --set 'faults={}' --set 'expect={criteria: [answers >= 2]}' --set 'clients=[{start: 1 s, script: "connect(\"n1:90\"):read(9) count(\"answers\") sleep(\"1 h\")", background: true}]' \
+    --set "nodes={count: 1, command: 'exec perl -Mthreads -Mthreads::shared -MIO::Socket -e ''share \$l; lock \$l; async { lock \$l }; \$c = IO::Socket::INET->new(LocalPort => 90, Listen => 9)->accept; print \$c 8 x 900; <\$c>'''}"
+says '^  n1 +perl waits for another host; threads that wait for a lock .*: 1 of 2$'

@@ -21,7 +21,7 @@ stalls() { # the scenario, its faults, and the cause
 stalls raft.yaml '{at: 2 s, kind: kill, nodes: [n1, n2, n3]}' 'no leader: a node is down'
 says 'is down \(also n2 n3\): fault 1 \(kill n1 n2 n3\)'
 stalls raft.yaml '{at: 2 s, kind: disk-slow, nodes: all, amount: 3 s}' ".*'s disk is slow"
-says '^  entry [0-9]+ +waits [0-9.]+ s for a majority of n1 n2 n3; by then it has reached'
+says '^  entry [0-9]+ +waits [0-9.]+ s for a majority of n1 n2 n3; by then it has reached.* too few confirmations$'
 says 'syncs and reads take up to 3\.[0-9]+ s.*: fault 1 \(disk-slow n1 n2 n3: 3.000 s\)'
 
 stalls raft.yaml '{at: 2 s, kind: disk-full, nodes: all}' '.* has halted'

@@ -176,6 +176,22 @@ views_words_waiting(const Views *views, CheckWaitEach each, void *data)
                 g_string_new(runs ? "runs, but is" : "is gone, but is");
 
             put_beliefs(text, views, member);
+            for (NodeId id = 1, shown = 0; id <= views->node_count; id++) {
+                const ViewsNode *node = &views->nodes[id];
+                SimTime ping = node->pinged ? node->pinged[member] : 0;
+
+                if (node->view != NULL &&
+                    views_past_belief(&node->view[member]) ==
+                        BELIEF_FALSE_DEAD &&
+                    shown++ < 3) {
+                    g_string_append_printf(
+                        text, "\n%10sdead for n%u since %.3f s", "", id,
+                        seconds(node->view[member].changed));
+                    g_string_append_printf(
+                        text, ping ? ", which last pinged it at %.3f s" : "",
+                        seconds(ping));
+                }
+            }
             each(data, "member", member, member, text->str);
             told++;
         }
