@@ -554,11 +554,10 @@ by_interest(const void *left, const void *right, void *writer)
                ?: memcmp(one, other, offsetof(StallTalk, count));
 }
 
-/* Writes what the processes of @id wait for, if it runs Linux programs. */
+/* Writes what the processes of @id wait for. It must not be paused. */
 static void
-put_processes(const StallWriter *writer, NodeId id)
+put_processes(const Stall *stall, GString *out, NodeId id)
 {
-    const Stall *stall = writer->stall;
     const Record *answer =
         world_visit_ask(engine_leave(stall->engine), id, stall->now);
     char words[200];
@@ -569,8 +568,8 @@ put_processes(const StallWriter *writer, NodeId id)
         if (one->kind == EFFECT_PROBE && one->probe.id == MAILBOX_PROBE_WAIT &&
             shown++ < 2) {
             commands_companion_copy(words, sizeof words, record_payload(one));
-            g_string_append_printf(writer->out, "%-9s %s\n",
-                                   name_of(stall, id).text, words);
+            g_string_append_printf(out, "%-9s %s\n", name_of(stall, id).text,
+                                   words);
         }
     }
 }
@@ -617,7 +616,9 @@ put_talks(const StallWriter *writer, NodeId host, NodeId peer)
                                silent ? "; nothing since" : "");
     }
     for (NodeId id = 0; (id = node_set_next(&quiet, id)) != 0;) {
-        put_processes(writer, id);
+        if (id <= stall->view->node_count && !stall->view->nodes[id].paused) {
+            put_processes(stall, writer->out, id);
+        }
     }
 }
 

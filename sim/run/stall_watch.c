@@ -22,7 +22,6 @@ keep(const Stall *stall, char *text)
 
     return g_string_chunk_insert_const(stall->texts, owned);
 }
-
 #define KEEP(...) keep(stall, g_strdup_printf(__VA_ARGS__))
 
 static void
