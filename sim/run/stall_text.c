@@ -514,10 +514,14 @@ static bool
 fell_silent(const StallWriter *writer, const StallTalk *talk)
 {
     const Stall *stall = writer->stall;
+    const StallRequest *request = writer->typical;
+    bool owes = request != NULL && talk->from == request->target &&
+                talk->to == request->client;
 
     return talk->at < (stall->from + stall->until) / 2 &&
            (writer->result->trial != STALL_UNTRIED
-                ? talk->at + SIM_S >= MIN(stall->from, stall->progress_at)
+                ? owes ||
+                      talk->at + SIM_S >= MIN(stall->from, stall->progress_at)
                 : talk->drop != NULL &&
                       MAX(talk->from, talk->to) <= stall->scenario->node_count);
 }

@@ -96,11 +96,16 @@ stalls(const Trials *self)
 {
     const RunStall *first = &self->repeat->stalled->stall;
     const RunResult *trial = self->repeat->result;
+    /* A run that passes may be merely slow, as with a fallback. */
+    unsigned part = trial->verdict == RUN_PASS ? 16 : 2;
 
-    return self->usual == 0 ? fails_alike(self, true)
-                            : trial->virtual_ns >= first->until &&
-                                  trial->stall.progress <
-                                      (first->progress + self->usual) / 2;
+    if (self->usual == 0) {
+        return fails_alike(self, true);
+    }
+    g_assert(self->usual > first->progress);
+    return trial->virtual_ns >= first->until &&
+           trial->stall.progress <=
+               first->progress + (self->usual - first->progress) / part;
 }
 
 static void

@@ -6,6 +6,17 @@
 #define TASKS_TOLD 8u
 #define NODES_TOLD 7u
 
+static bool
+has_failed(const LedgerTask *task, NodeId node)
+{
+    for (const LedgerAttempt *at = task->last; at != NULL; at = at->previous) {
+        if (at->failed && at->node == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Appends why no node takes @task. Returns the node that is most to blame. */
 static NodeId
 put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
@@ -22,8 +33,9 @@ put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
             !ledger_model_qualifies(worker, task->spec)) {
             continue;
         }
-        if (fits && (blamed == 0 ||
-                     (worker->mode == TASK_MODE_OPEN && count < NODES_TOLD))) {
+        if (fits && !has_failed(task, id) &&
+            (blamed == 0 ||
+             (worker->mode == TASK_MODE_OPEN && count < NODES_TOLD))) {
             blamed = id;
         }
         if (count++ < NODES_TOLD || id == blamed) {
@@ -31,6 +43,7 @@ put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
                 out, "%s n%u %s%s", count == 1 ? ":" : ",", id,
                 worker->mode != TASK_MODE_OPEN ? "is "
                 : worker->cordoned             ? "is cordoned"
+                : has_failed(task, id)         ? "has failed it"
                 : fits                         ? "has room"
                                                : "is full",
                 worker->mode == TASK_MODE_SUSPECT
@@ -64,7 +77,10 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
             g_string_printf(text, "is assigned to n%u, but does not start",
                             node);
         } else if (task->state == TASK_QUEUED) {
-            g_string_assign(text, "is queued for a suitable member");
+            g_string_assign(text, task->failures > 0
+                                      ? "is queued for a retry, if possible on "
+                                        "a member that has not failed it"
+                                      : "is queued for a suitable member");
             node = put_workers(ledger, task, text);
         } else if (task->state == TASK_RECURRING &&
                    checks_expect(ledger->checks)->liveness_lasting &&

@@ -32,7 +32,7 @@ says '^one digest '
 # Over some seeds, every site does, and nearly every fact is reached.
 for seed in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24; do
     expect 0 "$seedbed" run "$scenarios/raft-chaos.yaml" --seed $seed --json \
-        --no-out --set buggify=on
+        --no-out --set buggify=on --set nodes.config.scrub_interval=2s
     cat "$folder/stdout" >>"$folder/all"
 done
 for site in $("$seedbed" list buggify | sed 1d | cut -d' ' -f1); do

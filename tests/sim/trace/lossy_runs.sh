@@ -12,7 +12,7 @@ lossy_run() {
     # Lost messages of several fragments, and lost segments.
     streams) set -- "$scenarios/raft-streams.yaml" --seed 3 --set duration=1s \
         --set network.links.loss=3% --set network.links.rate=80mbit \
-        --set 'faults.timed=[{at: 500 ms, kind: partition, nodes: followers}]' \
+        --set 'faults.timed=[{at: 800 ms, kind: partition, nodes: followers}]' --set clients.0.stop=500ms \
         --set clients.0.value_size='100 KiB' --set clients.1.value_size='2..20 KiB' "$@" ;;
     # Clients try to connect to nodes that are down.
     killed) set -- "$scenarios/raft-steady.yaml" --seed 1 --set duration=4s --set 'expect={}' \
