@@ -35,7 +35,10 @@ put_workers(const Ledger *ledger, const LedgerTask *task, GString *out)
         }
         if (fits && !has_failed(task, id) &&
             (blamed == 0 ||
-             (worker->mode == TASK_MODE_OPEN && count < NODES_TOLD))) {
+             (count < NODES_TOLD &&
+              (worker->mode == TASK_MODE_OPEN ||
+               (worker->mode == TASK_MODE_SUSPECT &&
+                ledger->model->workers[blamed].mode != TASK_MODE_OPEN))))) {
             blamed = id;
         }
         if (count++ < NODES_TOLD || id == blamed) {
