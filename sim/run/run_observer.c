@@ -229,14 +229,15 @@ clients_ended(const RunObserver *observer)
 static bool
 is_over(RunObserver *observer, const Record *record)
 {
-    bool met = observer->scenario->ends_with_clients;
+    bool with_clients = observer->scenario->ends_with_clients;
 
     if (observer->end_when != NULL) {
         criteria_observe(observer->end_when, record);
-        met = criteria_met(observer->end_when);
     }
-    if (!met ||
-        (observer->scenario->ends_with_clients && !clients_ended(observer)) ||
+    /* The clients come first, because the criteria take long. */
+    if ((with_clients && !clients_ended(observer)) ||
+        !(observer->end_when != NULL ? criteria_met(observer->end_when)
+                                     : with_clients) ||
         engine_awaits_services(observer->engine, observer->now)) {
         return false;
     }
