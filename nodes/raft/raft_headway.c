@@ -12,7 +12,7 @@
  * stall. By then the other nodes have had their turns. */
 #define MEMORY 16u
 /* A leader that does no better on trial stays so many times its patience. */
-#define TRIAL_PAUSE 32u
+#define TRIAL_PAUSE 128u
 /* Bytes; about one packet. */
 #define TRIAL_BATCH 1200u
 

@@ -17,7 +17,7 @@
 #define GROUPS_SHOWN    4u /* kinds of failures; reasons of unknown verdicts */
 #define VARIANTS_SHOWN  24u
 #define METRICS_SHOWN   8u
-#define NEVER_SHOWN     12u /* facts, or sites */
+#define NEVER_SHOWN     8u  /* facts, or sites */
 #define IDLE_SHOWN      4u  /* lines about invariants */
 #define TESTS_SHOWN     12u /* if all of them always passed */
 #define SIGNATURE_SHOWN 300 /* bytes of a signature */

@@ -147,7 +147,7 @@ run 0 --set 'nodes={count: 3, program: cluster, config: {member_heartbeat: 200 m
 # If all disks are slow, no other leader could be elected. If all links are, a leader
 # becomes patient enough for the large entry.
 all_slow() {
-    run 0 --set nodes.config.check_quorum=on --set 'duration=3 min' \
+    run 0 --set nodes.config.check_quorum=on --set 'duration=5 min' \
         --set "clients=[{start: 3 s, think: 1 s, timeout: 1 min, mix: {write: 1}, value_size: $2}]" \
         --set "faults.timed=[{at: 2 s, nodes: all, $1}]" \
         --set "expect={elections: 1..$3, criteria: [operations_ok >= 20]}"
