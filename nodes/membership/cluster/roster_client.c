@@ -156,7 +156,9 @@ make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
 {
     Client *client = g_new0(Client, 1);
     ConfigKey keys[ROSTER_ORDERS + 1] = {
-        [ROSTER_ORDERS] = {"protect", CONFIG_NODES, &client->protect}};
+        [ROSTER_ORDERS] = {.name = "protect",
+                           .kind = CONFIG_NODES,
+                           .target = &client->protect}};
 
     for (unsigned i = 0; i < ROSTER_ORDERS; i++) {
         keys[i] = (ConfigKey){.name = roster_wire_verbs[roster_wire_orders[i]],

@@ -187,9 +187,11 @@ views_words_waiting(const Views *views, CheckWaitEach each, void *data)
                     g_string_append_printf(
                         text, "\n%10sdead for n%u since %.3f s", "", id,
                         seconds(node->view[member].changed));
-                    g_string_append_printf(
-                        text, ping ? ", which last pinged it at %.3f s" : "",
-                        seconds(ping));
+                    if (ping != 0) {
+                        g_string_append_printf(
+                            text, ", which last pinged it at %.3f s",
+                            seconds(ping));
+                    }
                 }
             }
             each(data, "member", member, member, text->str);
