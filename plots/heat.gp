@@ -1,18 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # heat-METRIC.svg: a metric for each pair of values of the first two varied keys,
-# with a panel for each value of the others. The extra words are the ends of the
-# scale, what a cell is, the title of the first key, a caution or "", "bands" or
-# "plain", the axes that have numbers, and the title of the second key.
-scripts = ARG1
-picture = ARG2
-format = ARG3
-about = ARG4
-label = ARG5
-given = ARG6
-caption = ARG7
+# with a panel for each value of the others. The extra words are the scale, "bands"
+# or "plain", and the label of the scale after "xy"; an axis without numbers has "-".
+scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
+given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
 load scripts . "/sweep_words.gp"
-low = number_of(extra(1))
-high = number_of(extra(2))
+axis = extra(1)
+label = extra(3)[3:*]
+# The label of a value on an axis, or its number.
+tic(which, number, field) = strstrt(extra(3)[1:2], which) > 0 ? sprintf("%s%d", which, int(column(number)) + 1) : strcol(field)
 x_letters = 0
 y_letters = 0
 partial = 0
@@ -25,27 +21,23 @@ stats numbers skip 1 using (x_letters = larger(x_letters, strlen(tic("x", 1, 3))
 columns = int(STATS_max_x) + 1
 rows = int(STATS_max_y) + 1
 
-left = 44 + 6.6 * y_letters
-right = 104
+left = 54 + 9 * y_letters
+right = 116
 room = int(larger(1, (900 - left - right) / (36 * columns + 16)))
 room = room > 3 ? 3 : room
 # The label of the scale must fit beside the panels.
-plot_height = larger(larger(150, 6.6 * strlen(label) - 110), (panels == 1 ? 54 : 40) * rows)
-slanted = x_letters * 6.6 + 6 > (900 - left - right) / across_in(room) / columns
-tics_height = slanted ? 26 + 4.8 * x_letters : 30
-x_title = extra(4)
-y_title = extra(8)
-subtitle = extra(3) . " in each cell"
-notes = (extra(6) eq "bands" ? "'The CSV file has the 95 % confidence intervals.'" : "") . \
-    (cut ? " '≥ means " . AT_LEAST . "'" : "") . \
+plot_height = larger(larger(panels == 1 ? 260 : 170, 7.6 * strlen(label) - 110), (panels == 1 ? 54 : 40) * rows)
+slanted = x_letters * 9 + 6 > (900 - left - right) / across_in(room) / columns
+tics_height = slanted ? 26 + 6.4 * x_letters : 30
+notes = (cut ? "'≥: at least this value.'" : "") . \
     (equal ? " '" . ALIKE . "'" : "") . \
-    (extra(5) ne "" ? " '" . extra(5) . "'" : "") . \
     (partial ? " '* Some runs are left out, because they have no value or a failure stopped them.'" : "") . \
     (empty ? " 'none: no run has a value.'" : "")
 load scripts . "/panels.gp"
 set xrange [-0.5:columns - 0.5]
 set yrange [rows - 0.5:-0.5]
 set border 0
+unset grid
 set xtics scale 0
 set ytics scale 0
 if (slanted) { set xtics right rotate by 45 }
@@ -54,19 +46,16 @@ if (slanted) { set xtics right rotate by 45 }
 # same order.
 set palette defined (0 "#00224E", 0.25 "#35456C", 0.5 "#7C7B78", \
     0.75 "#BCAF6F", 1 "#FEE838")
-set cbrange [low:high]
-set cbtics round_step((high - low) / 6) font small_font
-set format cb "%.10g"
+set cbrange [0:1]
+eval "set cbtics " . tics(axis, 1)
 box_height = larger(plot_height, down > 1 ? 260 : 0)
-set colorbox vertical user origin x_at(810), y_at(42 + name_height + box_height) size x_at(16), box_height / (1.0 * picture_height)
-set label label at screen x_at(884), screen y_at(42 + name_height + box_height / 2) center rotate by 90 font small_font textcolor rgb INK
+set colorbox vertical user origin x_at(800), y_at(top + name_height + box_height) size x_at(16), box_height / (1.0 * picture_height)
+set label label at screen x_at(884), screen y_at(top + name_height + box_height / 2) center rotate by 90 font font_of(11) textcolor rgb INK
 
-text(value) = value == 0 ? "0" : abs(value) >= 1000 ? sprintf("%.0f", value) : \
-    value > 99 && value < 100 ? sprintf("%.2f", floor(value * 100) / 100.0) : sprintf("%.3g", value)
 # Light text on dark cells.
-paper(value) = (value - low) / (high - low) < 0.55 ? 0xFFFFFF : 0x222222
+paper(value) = value < 0.55 ? 0xFFFFFF : 0x222222
 filled(field) = column(10) == panel && column(5) > 0 ? column(field) : NaN
-number(field) = column(5) > 0 && !never(field) ? number_of(strcol(field)) : low
+number(field) = column(5) > 0 && !never(field) ? share(axis, number_of(strcol(field))) : 0
 suffix(signs) = signs eq "" ? "" : (plot_width / columns > 90 ? " " : "\n") . signs
 row_name(field) = first_in_row ? tic("y", 2, field) : ""
 cell_font = font_of(plot_width / columns > 70 ? 12 : plot_width / columns > 42 ? 9 : 8)
@@ -77,7 +66,7 @@ do for [panel = 1:shown] {
             with boxxyerror fillcolor rgb "#F2F2F2" fillstyle solid noborder, \
         numbers skip 1 using (filled(1)):2:(0.48):(0.46):(number(6)) with boxxyerror fillcolor palette fillstyle solid noborder, \
         numbers skip 1 using (never(6) ? filled(1) : NaN):2:(0.48):(0.46) with boxxyerror fillcolor rgb "#A63603" fillstyle solid noborder, \
-        numbers skip 1 using ($10 == panel ? $1 : NaN):2:($5 == 0 ? "none" : (never(6) ? "never" : (at_least(12) ? "≥" : "") . text(number(6))) . ($9 > 0 ? "*" : "") . suffix(marks($0))): \
+        numbers skip 1 using ($10 == panel ? $1 : NaN):2:($5 == 0 ? "none" : (never(6) ? "never" : (at_least(12) ? "≥" : "") . value_text($0)) . ($9 > 0 ? "*" : "") . suffix(marks($0))): \
             ($5 == 0 ? 0x777777 : paper(number(6))) with labels font cell_font textcolor rgb variable
 }
 unset multiplot

@@ -7,12 +7,11 @@
 #   plot_height   of a panel, in pixels like the following
 #   left, right   the margins of the picture
 #   tics_height   below each panel
-#   x_title, y_title
-#   subtitle      optional
-#   notes         lines of small text below the legend, as quoted words
+#   notes         small texts that begin the caption, as quoted words
+#   key_style     optional: the legend shows a "line", "points", "dots" or "bars"
 notes = notes . (shown < panels ? sprintf(" '%d more panels are in the CSV file.'", panels - shown) : "")
 notes = notes . (lines < all_lines ? sprintf(" '%d more lines are in the CSV file.'", all_lines - lines) : "")
-notes = notes . caption
+notes = caption eq "none" ? "" : notes . caption
 across = across_in(room)
 group_rows = (group + across - 1) / across
 column_of(i) = turned(room) ? (i - 1) / group : (i - 1) % group % across
@@ -21,66 +20,74 @@ down = row_of(shown) + 1
 gap = 22
 plot_width = (900.0 - left - right - gap * (across - 1)) / across
 
-# A name that is too long for its panel has a line for each key.
-letter = 6.6
-comma(text) = strstrt(text, "=") > 0 && strstrt(text, ", ") > strstrt(text, "=") && strstrt(text, "[") == 0 ? strstrt(text, ", ") : \
-    strstrt(text, "], ") > 0 ? strstrt(text, "], ") + 1 : 0
-# A key that is still too long has its value on the next line.
-split(text) = strlen(text) * letter <= plot_width || strstrt(text, "=") == 0 ? text : \
-    text[1:strstrt(text, "=")] . "\n" . text[strstrt(text, "=") + 1:*]
-wrapped(text) = strlen(text) * letter <= plot_width ? text : comma(text) == 0 ? split(text) : \
-    split(text[1:comma(text) - 1]) . "\n" . wrapped(text[comma(text) + 2:*])
-height_of(text) = text eq "" ? 0 : strstrt(text, "\n") == 0 ? 1 : 1 + height_of(text[strstrt(text, "\n") + 1:*])
+name_points = across > 2 ? 11 : 12
+wrapped(text) = fold(text, int((plot_width + 16) / (0.72 * name_points)))
 name_lines = 0
 do for [i = 1:shown] {
     name_lines = larger(name_lines, height_of(wrapped(panel_name(i))))
 }
-name_height = 16 * name_lines + 8
+name_height = 18 * name_lines + 10
 
-# The legend has two columns if its names are short.
-widest = 0
-do for [i = 1:lines] {
-    widest = larger(widest, strlen(line_name(i)))
+# The legend and the notes flow in rows. Entry 1 of the legend is its title.
+entries = lines > 1 || line_name(1) ne "" ? lines + 1 : 0
+entry(i) = i > 1 ? line_name(i - 1) : key_title eq "" ? "" : key_title . ":"
+key_points = (sum [i = 1:entries] strlen(entry(i))) > 110 ? 10 : 12
+texts = entries + words(notes)
+array text_x[texts + 1]
+array text_row[texts + 1]
+key_rows = note_rows = used = 0
+do for [i = 1:texts] {
+    width = i > entries ? 6.6 * strlen(word(notes, i - entries)) + 30 : \
+        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 66 : key_title ne "" ? 14 : 0)
+    if (i == 1 || i == entries + 1 || used + width > 870) {
+        used = 0
+        if (i > entries) { note_rows = note_rows + 1 } else { key_rows = key_rows + 1 }
+    }
+    text_x[i] = used
+    text_row[i] = i > entries ? note_rows : key_rows
+    used = used + width
+    if (i == entries) { key_left = key_rows > 1 ? 24 : (924 - used) / 2 }
 }
-key_columns = widest <= 48 && lines > 2 ? 2 : 1
-key_rows = widest == 0 ? 0 : (lines + key_columns - 1) / key_columns
+top = 62 + 24 * key_rows
 row_height = name_height + plot_height + tics_height
-key_top = 42 + down * row_height + 38
-picture_height = int(key_top + 19 * key_rows + 17 * words(notes) + 8)
+bottom = top + down * row_height + 30
+picture_height = int(bottom + 16 * note_rows + 4)
 load scripts . "/sweep_style.gp"
-x_at(pixels) = pixels / 900.0
-y_at(pixels) = 1 - pixels / (1.0 * picture_height)
 
 set multiplot
-unset title
 unset key
-unset xlabel
-set xtics font small_font
-set ytics font small_font
-heading = sprintf("%s: %s", picture_title, about)
-set label heading at screen 0.5, screen y_at(subtitle eq "" ? 20 : 15) center font font_of(strlen(heading) > 75 ? 12 : 15) textcolor rgb INK
-set label subtitle at screen 0.5, screen y_at(36) center font small_font textcolor rgb INK
-set label x_title at screen x_at((left + 900 - right) / 2), screen y_at(key_top - 28) center textcolor rgb INK
-set label y_title at screen x_at(16), screen y_at(42 + (down * row_height + name_height - tics_height) / 2) \
-    center rotate by 90 textcolor rgb INK
-do for [i = 1:(key_rows > 0 ? lines : 0)] {
-    key_x = (widest > 100 ? 16 : 70) + (i - 1) / key_rows * 410
-    key_y = y_at(key_top + 19 * ((i - 1) % key_rows))
-    set arrow from screen x_at(key_x), screen key_y to screen x_at(key_x + 28), screen key_y \
-        nohead linewidth 2.2 dashtype dashes(i) linecolor rgb colour(i)
-    set label line_name(i) at screen x_at(key_x + 36), screen key_y left font font_of(widest > 100 ? 9 : 10) textcolor rgb INK
+tics_font = font_of(across > 2 ? 11 : 12)
+set tics font tics_font
+set label x_title at screen x_at((left + 900 - right) / 2), screen y_at(bottom - 20) center font fitted(x_title, 13) textcolor rgb INK
+y_room = down * row_height - tics_height
+y_lines = fold(y_title, int((y_room + 40) / 7.6))
+set label y_lines at screen x_at(height_of(y_lines) > 1 ? 13 : 20), screen y_at(top + (y_room + name_height) / 2) \
+    center rotate by 90 font font_of(9.4 * strlen(y_title) > y_room + 30 ? 11 : 13) textcolor rgb INK
+do for [i = 1:entries] {
+    key_x = key_left + text_x[i]
+    key_y = y_at(50 + 24 * text_row[i])
+    set label entry(i) at screen x_at(key_x + (i > 1 ? 42 : 0)), screen key_y left font font_of(key_points) textcolor rgb INK
+    if (i > 1 && (key_style eq "line" || key_style eq "points")) {
+        set arrow from screen x_at(key_x), screen key_y to screen x_at(key_x + 36), screen key_y \
+            nohead linewidth 2.5 dashtype dashes(i - 1) linecolor rgb colour(i - 1)
+    }
+    if (i > 1 && key_style ne "line") {
+        set label "" at screen x_at(key_x + (key_style eq "points" ? 18 : 28)), screen key_y front point \
+            pointtype (key_style eq "bars" ? 5 : shape(i - 1)) pointsize 1.5 * mark linecolor rgb colour(i - 1)
+    }
 }
-do for [i = 1:words(notes)] {
-    set label word(notes, i) at screen x_at(70), screen y_at(key_top + 19 * key_rows + 17 * (i - 1) + 2) \
+do for [i = entries + 1:texts] {
+    set label word(notes, i - entries) at screen x_at(24 + text_x[i]), screen y_at(bottom + 16 * text_row[i] - 10) \
         left font small_font textcolor rgb "#555555"
 }
+set grid x y linetype 1 linewidth 0.6 linecolor rgb "#E6E6E6"
 
 # Only the first panel draws the texts above.
 PANEL = "if (panel > 1) { unset label; unset arrow };" . \
     "panel_left = left + column_of(panel) * (plot_width + gap);" . \
-    "panel_top = 42 + row_of(panel) * row_height + name_height;" . \
+    "panel_top = top + row_of(panel) * row_height + name_height;" . \
     "first_in_row = column_of(panel) == 0;" . \
     "set lmargin at screen x_at(panel_left); set rmargin at screen x_at(panel_left + plot_width);" . \
     "set tmargin at screen y_at(panel_top); set bmargin at screen y_at(panel_top + plot_height);" . \
     "set label wrapped(panel_name(panel)) at screen x_at(panel_left + plot_width / 2), " . \
-    "screen y_at(panel_top - name_height + 11) center font font_of(across > 1 ? 9 : 10) textcolor rgb INK"
+    "screen y_at(panel_top - name_height + 11) center font font_of(name_points) textcolor rgb INK"

@@ -23,7 +23,9 @@ if (format eq "svg") {
     set terminal svg size 900, picture_height font "DejaVu Sans,13" \
         background "#FFFFFF" noenhanced
 } else {
-    set terminal pngcairo size 900, picture_height font "DejaVu Sans,10" \
+    png_scale = exists("png_scale") ? png_scale : 1
+    set terminal pngcairo size 900 * png_scale, picture_height * png_scale \
+        font "DejaVu Sans,10" fontscale png_scale linewidth png_scale \
         background "#FFFFFF" noenhanced
 }
 set output sprintf("%s.%s.partial", picture, format)

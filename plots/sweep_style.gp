@@ -1,10 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by the pictures over many seeds: style.gp, and the name of their CSV file.
-# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS CAPTION
+# Shared by the pictures over many seeds: style.gp, with larger texts for slides.
+picture_title = about = ""
+# A PNG has twice as many pixels each way.
+png_scale = 2
 load scripts . "/style.gp"
-numbers = picture . ".csv"
+unset title
 # Points of the svg terminal are larger.
-mark = format eq "svg" ? 0.75 : 1.0
-# Returns the next number that is 1, 2 or 5 times a power of ten.
-round_step(least) = (decade = 10.0 ** floor(log10(least)), \
-    decade * (least <= decade ? 1 : least <= 2 * decade ? 2 : least <= 5 * decade ? 5 : 10))
+mark = format eq "svg" ? 0.75 : 2.0
+x_at(pixels) = pixels / 900.0
+y_at(pixels) = 1 - pixels / (1.0 * picture_height)
+fitted(text, points) = font_of(strlen(text) * points > 1120 ? larger(8, 1120 / strlen(text)) : points)
+set label heading at screen 0.5, screen y_at(22) center font fitted(heading, 17) textcolor rgb INK
+set label subtitle at screen 0.5, screen y_at(48) center font fitted(subtitle, 11) textcolor rgb "#555555"
+# Each line has other dashes, so that the lines below it show through.
+set dashtype 2 (16, 8)
+set dashtype 3 (5, 8)
+set dashtype 4 (16, 6, 2, 6)
+set dashtype 5 (10, 14)
+dashes(line) = (line - 1) % 5 + 1
+shape(line) = int(word("7 5 9 13 11 15", (line - 1) % 6 + 1))

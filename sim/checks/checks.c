@@ -487,6 +487,18 @@ checks_set_scenario(Checks *checks, const Scenario *scenario)
     checks->startup = startup_make(scenario->duration);
 }
 
+void
+checks_want_profile(Checks *checks)
+{
+    checks->profile = profile_new();
+}
+
+Profile *
+checks_profile(const Checks *checks)
+{
+    return checks->profile;
+}
+
 Startup *
 checks_startup(Checks *checks)
 {

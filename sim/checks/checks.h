@@ -165,6 +165,8 @@ bool checks_compare(const Checks *checks);
 
 /* Announces checks_draw(). Call it before the first record. */
 void checks_want_charts(Checks *checks);
+/* Makes the Profile of checks_profile(). Call it before the first record. */
+void checks_want_profile(Checks *checks);
 /* Returns the charts of all active families; none without checks_want_charts().
  * The caller owns them. */
 Charts *checks_draw(Checks *checks, SimTime end);
@@ -197,6 +199,8 @@ const Expect *checks_expect(const Checks *checks);
 const Scenario *checks_scenario(const Checks *checks);
 /* Returns the start of the run, for reading it and for reporting its steps. */
 Startup *checks_startup(Checks *checks);
+/* Returns the run's Profile, or NULL. The run finishes it. */
+Profile *checks_profile(const Checks *checks);
 SimTime checks_now(const Checks *checks);
 /* For finish(): returns true if the run was neither cut nor violated. */
 bool checks_whole(const Checks *checks);

@@ -38,6 +38,7 @@ struct Checks {
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
     Startup startup;
+    Profile *profile;                  /* or NULL */
     ChecksTell tell, detail, headline; /* or NULL */
     void *story;
     unsigned (*count_known)(void *user); /* or NULL */

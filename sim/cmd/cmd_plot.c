@@ -13,6 +13,7 @@ static bool is_sweep(const char *path);
 static const char *sweep_option(const SweepPlotOptions *options);
 static bool read_quantile(const char *text, SweepPlotOptions *options);
 static bool read_scale(const char *text, SweepPlotOptions *options);
+static bool check_texts(const SweepPlotOptions *options);
 static bool plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
                  GError **error);
 
@@ -21,14 +22,18 @@ cmd_plot(int argc, char **argv)
 {
     SweepPlotOptions options;
     g_autofree char *quantile = NULL, *scale = NULL, *out = NULL;
-    g_auto(GStrv) metrics = NULL, by = NULL;
-    gboolean quiet = FALSE;
+    g_autofree char *title = NULL, *x_label = NULL, *y_label = NULL;
+    g_auto(GStrv) metrics = NULL, by = NULL, pictures = NULL;
+    gboolean quiet = FALSE, logarithmic = FALSE, no_caption = FALSE;
     const GOptionEntry entries[] = {
         {"metric", 'm', 0, G_OPTION_ARG_STRING_ARRAY, &metrics,
          "of a sweep: the metric to draw, such as latency_p50_ns; may be "
          "repeated. One of `seedbed list metrics`, or also availability, "
          "failed, messages_sent, messages_delivered, messages_dropped, "
          "throughput, with_outage, virtual_ns, wall_ns, cpu_ns",
+         "NAME"},
+        {"picture", 0, 0, G_OPTION_ARG_STRING_ARRAY, &pictures,
+         "of a sweep: percentiles, throughput or timeline; may be repeated",
          "NAME"},
         {"by", 0, 0, G_OPTION_ARG_STRING_ARRAY, &by,
          "of a sweep: the varied key on the x axis; repeated, the key of the "
@@ -41,6 +46,16 @@ cmd_plot(int argc, char **argv)
         {"scale", 0, 0, G_OPTION_ARG_STRING, &scale,
          "of a sweep: the ends of the scale for --metric, such as 0..2000",
          "LOW..HIGH"},
+        {"log", 0, 0, G_OPTION_ARG_NONE, &logarithmic,
+         "of a sweep: make the scale logarithmic", NULL},
+        {"title", 0, 0, G_OPTION_ARG_FILENAME, &title,
+         "of a sweep: the title of the pictures", "TEXT"},
+        {"x-label", 0, 0, G_OPTION_ARG_FILENAME, &x_label,
+         "of a sweep: the label of the x axis", "TEXT"},
+        {"y-label", 0, 0, G_OPTION_ARG_FILENAME, &y_label,
+         "of a sweep: the label of the y axis", "TEXT"},
+        {"no-caption", 0, 0, G_OPTION_ARG_NONE, &no_caption,
+         "of a sweep: leave out the small text below the pictures", NULL},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "of a sweep: the folder for the pictures (default: the sweep's)",
          "DIR"},
@@ -58,8 +73,17 @@ cmd_plot(int argc, char **argv)
                        entries, NULL, 1, 2, operands, &status)) {
         return status;
     }
-    options = (SweepPlotOptions){.out = out, .metrics = metrics, .by = by};
-    if (!read_quantile(quantile, &options) || !read_scale(scale, &options)) {
+    options = (SweepPlotOptions){.out = out,
+                                 .metrics = metrics,
+                                 .by = by,
+                                 .no_caption = no_caption,
+                                 .logarithmic = logarithmic,
+                                 .title = title,
+                                 .x_label = x_label,
+                                 .y_label = y_label,
+                                 .pictures = (const char *const *)pictures};
+    if (!read_quantile(quantile, &options) || !read_scale(scale, &options) ||
+        !check_texts(&options)) {
         return RUN_BAD_ARGUMENTS;
     }
     options.folder = operands[0];
@@ -144,14 +168,48 @@ read_scale(const char *text, SweepPlotOptions *options)
         options->low = number_of(ends[0]);
         options->high = number_of(ends[1]);
     }
+    if (options->logarithmic && options->low <= 0) {
+        command_complain(
+            "plot", "--scale: found '%s', expected numbers above 0 for --log",
+            text);
+        return false;
+    }
     if (options->low < options->high) {
         return true;
     }
     command_complain("plot",
                      "--scale: found '%s', expected two rising numbers in the "
-                     "unit of the picture, such as 0..2000",
+                     "unit of the CSV file, such as 0..2000",
                      text);
     return false;
+}
+
+/* The user's texts are taken as bytes, because the locale may be C. */
+static bool
+check_texts(const SweepPlotOptions *options)
+{
+    const char *const texts[] = {options->title, options->x_label,
+                                 options->y_label};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(texts); i++) {
+        if (texts[i] != NULL && !g_utf8_validate(texts[i], -1, NULL)) {
+            command_complain("plot",
+                             "found a title or label that is not UTF-8");
+            return false;
+        }
+    }
+    for (const char *const *at = options->pictures; at != NULL && *at != NULL;
+         at++) {
+        if (!g_strv_contains((const char *[]){SWEEP_PLOT_PICTURES, NULL},
+                             *at)) {
+            command_complain("plot",
+                             "--picture: found '%s', expected percentiles, "
+                             "throughput or timeline",
+                             *at);
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool
@@ -167,10 +225,32 @@ static const char *
 sweep_option(const SweepPlotOptions *options)
 {
     return options->metrics != NULL                 ? "--metric"
+           : options->pictures != NULL              ? "--picture"
+           : options->title != NULL                 ? "--title"
+           : options->x_label != NULL               ? "--x-label"
+           : options->y_label != NULL               ? "--y-label"
+           : options->logarithmic                   ? "--log"
+           : options->no_caption                    ? "--no-caption"
            : options->out != NULL                   ? "--out"
            : options->by != NULL                    ? "--by"
            : options->quantile > 0 || options->mean ? "--quantile"
                                                     : NULL;
+}
+
+/* Draws the metrics and the pictures that are named, or else the usual ones. */
+static bool
+plot_sweep(SweepPlotOptions options, GPtrArray *files, GError **error)
+{
+    const char *const *pictures = options.pictures, *const usual[] = {NULL};
+
+    options.pictures = NULL;
+    if ((pictures == NULL || options.metrics != NULL) &&
+        !sweep_plot(&options, files, error)) {
+        return false;
+    }
+    options.pictures = pictures != NULL ? pictures : usual;
+    return (pictures == NULL && options.metrics != NULL) ||
+           sweep_plot(&options, files, error);
 }
 
 static bool
@@ -179,7 +259,7 @@ plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
 {
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     const char *folder = options->out != NULL ? options->out : options->folder;
-    bool good = sweep ? sweep_plot(options, files, error)
+    bool good = sweep ? plot_sweep(*options, files, error)
                       : plot_run(folder, files, error);
 
     for (unsigned i = 0; (good || sweep) && !quiet && i < files->len; i++) {

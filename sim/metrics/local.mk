@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/membership.c %D%/membership.h
 libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def
 libsim_a_SOURCES += %D%/metrics_files.c %D%/metrics_names.c %D%/metrics_private.h
 libsim_a_SOURCES += %D%/outage.c %D%/outage.h
+libsim_a_SOURCES += %D%/profile.c %D%/profile.h
 libsim_a_SOURCES += %D%/rare_facts.c %D%/rare_facts.h
 libsim_a_SOURCES += %D%/steady.c %D%/steady.h
 libsim_a_SOURCES += %D%/charts/charts.c %D%/charts/charts.h

@@ -743,7 +743,9 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
                                            : about->node_count);
     metrics->own_startup = startup_make(SIM_NEVER);
     metrics->startup = about->startup ?: &metrics->own_startup;
-    metrics->steady = steady_new(about->scenario, metrics->startup);
+    metrics->steady =
+        steady_new(about->scenario, metrics->startup, about->profile);
+    metrics->profile = about->profile;
     metrics->name_taken = is_name_taken();
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {

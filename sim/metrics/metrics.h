@@ -39,6 +39,7 @@ typedef struct MetricsAbout {
     const Scenario *scenario;
     /* That of checks_startup(), or NULL. It must outlive the metrics. */
     Startup *startup;
+    Profile *profile; /* gets operations and faults; or NULL */
 } MetricsAbout;
 
 /* Returns the default interval, times 10 as often as needed for a run of

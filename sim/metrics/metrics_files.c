@@ -90,6 +90,8 @@ metrics_write_bands(Metrics *metrics)
         size_t kind = strcspn(band->text, " :");
         SimTime end = MIN(band->end, metrics->now);
 
+        profile_fault(metrics->profile, fault_kind_name(band->kind),
+                      band->start, end);
         if (metrics->faults_file != NULL) {
             fprintf(whole_file_stream(metrics->faults_file),
                     "%" PRIu64 ",%.*s,%" PRIu64 ",%" PRIu64 ",%s,%s\n",

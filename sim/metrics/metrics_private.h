@@ -88,6 +88,7 @@ struct Metrics {
     Startup *startup; /* points to `own_startup` if there are no checks */
     Startup own_startup;
     Steady *steady;
+    Profile *profile; /* or NULL */
     /* A user's companion has a metric with a reserved name. Then the figures of
      * `steady` are not reported, because they are read together. */
     bool name_taken;

@@ -21,7 +21,7 @@ typedef struct Tally {
 
 /* An operation without an answer. */
 typedef struct Aside {
-    SimTime time;
+    SimTime time, at;
     unsigned group;
     SteadyEnd end;
     bool early; /* it ended before the cluster was up */
@@ -39,6 +39,7 @@ typedef struct Series {
 struct Steady {
     const Scenario *scenario;
     Startup *startup;
+    Profile *profile;
     SimTime started_at; /* `after` counts from this time on */
     SimTime from, to;   /* clients are active in this time */
     bool scripted;      /* some clients are active until their last input */
@@ -82,7 +83,7 @@ steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
            SteadyEnd end)
 {
     Startup *startup = steady->startup;
-    Aside one = {.group = group_of(steady, client), .end = end};
+    Aside one = {.at = at, .group = group_of(steady, client), .end = end};
 
     g_assert(began <= at && steady->whole.outage.open > 0);
     if (end == STEADY_ANSWERED) {
@@ -110,6 +111,7 @@ steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
         began < startup->up ? startup_after(startup, began, at) : at - began;
     if (end == STEADY_ANSWERED) {
         add_answered(steady, one.group, one.time);
+        profile_add(steady->profile, PROFILE_OPERATIONS, at, one.time, true);
     } else if (end != STEADY_REFUSED) {
         g_array_append_val(steady->aside, one);
     }
@@ -208,6 +210,8 @@ close_series(Steady *steady, unsigned index)
             high = high != NULL ? high : g_memdup2(low, sizeof(*low));
             histogram_add(low, one->time);
             histogram_add(high, ENDLESS);
+            profile_add(index == ALL ? steady->profile : NULL,
+                        PROFILE_OPERATIONS, one->at, one->time, false);
         }
     }
     series->measured = low->count > 0;
@@ -293,13 +297,14 @@ steady_group_count(const Steady *steady, unsigned index)
 }
 
 Steady *
-steady_new(const Scenario *scenario, Startup *startup)
+steady_new(const Scenario *scenario, Startup *startup, Profile *profile)
 {
     Steady *steady = g_new0(Steady, 1);
     unsigned groups = scenario != NULL ? scenario->client_group_count : 0;
 
     steady->scenario = scenario;
     steady->startup = startup;
+    steady->profile = profile;
     steady->from = groups > 0 ? SIM_NEVER : 0;
     steady->to = groups > 0 ? 0 : SIM_NEVER;
     for (unsigned i = 0; i < groups; i++) {

@@ -9,6 +9,7 @@
 #define SEEDBED_STEADY_H
 
 #include "sim/metrics/outage.h"
+#include "sim/metrics/profile.h"
 #include "sim/metrics/startup.h"
 #include "sim/scenario/scenario.h"
 
@@ -47,8 +48,9 @@ typedef struct SteadyFigures {
 
 typedef struct Steady Steady;
 
-/* @scenario may be NULL. It and @startup must outlive the result. */
-Steady *steady_new(const Scenario *scenario, Startup *startup);
+/* @scenario and @profile may be NULL. All must outlive the result. */
+Steady *steady_new(const Scenario *scenario, Startup *startup,
+                   Profile *profile);
 void steady_invoke(Steady *steady, SimTime at);
 /* An operation of @client ends at @at, or the run does. */
 void steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,

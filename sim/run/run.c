@@ -52,7 +52,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
 
     heap_keep();
     memset(result, 0, RUN_RESULT_HEAD);
-    result->points[0] = '\0';
+    result->points[0] = result->profile[0] = '\0';
     if (!run_bugs(options->bugs, error)) {
         return RUN_BAD_ARGUMENTS;
     }

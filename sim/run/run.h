@@ -129,6 +129,7 @@ typedef struct RunOptions {
     bool unsteady;       /* note in run.json that two runs of it differed */
     bool no_folder;      /* write no files: verify, benchmarks */
     bool coverage;       /* fill in RunResult.states: sweeps */
+    bool profiles;       /* fill in RunResult.profile: sweeps with variants */
     bool explains;       /* fill in RunResult.stall even without a folder */
     bool lists_points;   /* fill in RunResult.points: guided sweeps */
     bool reads_requests; /* for world_requests_all() in `visit` */
@@ -317,8 +318,9 @@ typedef struct RunResult {
     uint64_t printed;   /* the number of the last record printed */
     int print_error;    /* errno if the trace could not be printed, or 0 */
     char situation[SITUATION_SIZE];
-    char properties[256 << 10]; /* from properties_write() */
-    char points[128 << 10];     /* from world_points_text(), or "" */
+    char properties[256 << 10];      /* from properties_write() */
+    char points[128 << 10];          /* from world_points_text(), or "" */
+    char profile[PROFILE_TEXT_SIZE]; /* from profile_finish(), or "" */
 } RunResult;
 
 /* The bytes to clear in a RunResult. The rest is large, and seldom used. */

@@ -63,6 +63,8 @@ run_child_judge(RunBody *work, GError **error)
                RUN_RESULT_HEAD + strlen(area->result.properties));
         g_strlcpy(work->result->points, area->result.points,
                   sizeof area->result.points);
+        g_strlcpy(work->result->profile, area->result.profile,
+                  PROFILE_TEXT_SIZE);
     }
     if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady &&
         !run_files_have_tail(work->folder)) {

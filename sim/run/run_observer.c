@@ -505,6 +505,9 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     if (folder != NULL || options->trace_perfetto) {
         checks_want_charts(observer->checks);
     }
+    if (options->profiles) {
+        checks_want_profile(observer->checks);
+    }
     if (options->coverage) {
         observer->coverage = coverage_new(checks_cluster(observer->checks));
     }
@@ -513,6 +516,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
             catch_up_new(checks_cluster(observer->checks), scenario);
     }
     metrics.startup = checks_startup(observer->checks);
+    metrics.profile = checks_profile(observer->checks);
     observer->metrics = metrics_new(folder, &metrics, error);
     observer->onset =
         onset_new(checks_cluster(observer->checks), observer->metrics);

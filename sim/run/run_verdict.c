@@ -238,6 +238,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     digest_clear(&observer->digest);
     criteria_free(observer->criteria);
     criteria_free(observer->end_when);
+    profile_finish(checks_profile(observer->checks), result->profile);
     checks_free(observer->checks);
     g_ptr_array_unref(observer->roles);
     metrics_free(observer->metrics);

@@ -46,6 +46,8 @@
  * its nodes in processes the second time. */
 #define RECHECK_ONE_IN 100u
 #define PROCESS_ONE_IN 10u
+/* More seeds than this would not change the pictures of profiles. */
+#define PROFILED_SEEDS 100u
 /* The content of fresh memory the second time. */
 #define RECHECK_FILL 165
 /* The stack is this many bytes deeper then. */
@@ -121,7 +123,7 @@ sweep_job(void *data, GByteArray *bytes)
     g_byte_array_append(bytes, tail->data, tail->len);
 }
 
-/* Appends the further failures, the properties, and the points with padding. */
+/* Appends further failures, properties, profile, and points with padding. */
 static void
 add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
 {
@@ -143,6 +145,8 @@ add_tail(SweepReply *reply, const RunResult *result, GByteArray *tail)
     }
     g_byte_array_append(tail, (const guint8 *)result->properties,
                         (guint)strlen(result->properties) + 1);
+    g_byte_array_append(tail, (const guint8 *)result->profile,
+                        (guint)strlen(result->profile) + 1);
     g_byte_array_append(tail, (const guint8 *)result->points,
                         (guint)strlen(result->points));
     g_byte_array_append(tail, (const guint8[8]){0}, 8 - tail->len % 8);
@@ -258,6 +262,8 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     options->scenario_given = scenario;
     options->plan_given = options->plan_given ?: work->plan;
     options->coverage = true;
+    options->profiles = work->options->variant_count > 1 &&
+                        seed - work->options->run->seed < PROFILED_SEEDS;
     /* One more fault would change the others that a run aims. */
     options->lists_points &= !scenario->guided;
     if (try == NULL && !shared_start_is_shared(scenario, seed)) {

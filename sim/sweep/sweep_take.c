@@ -106,7 +106,8 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
         if (replies[i].tail_size > 0) {
             row->further = (const void *)tail;
             row->properties = (const char *)(row->further + row->further_count);
-            points = strchr(row->properties, '\0') + 1;
+            row->profile = strchr(row->properties, '\0') + 1;
+            points = strchr(row->profile, '\0') + 1;
             tail += replies[i].tail_size;
         }
         if (replies[i].status == RUN_BAD_ARGUMENTS) {

@@ -51,6 +51,9 @@ add(Meter *meter, MeterWay way, const MeterClient *client, MeterTopic *topic,
     SimTime time = startup_after(meter->startup, since, until);
 
     histogram_add(&meter->waits[way], time);
+    profile_add(checks_profile(meter->checks),
+                way == METER_CONFIRM ? PROFILE_CONFIRM : PROFILE_END_TO_END,
+                until, time, !open);
     meter->open[way] += open;
     add_to_parts(meter, way, client, topic, open);
     if (topic != NULL && topic->waits != NULL) {

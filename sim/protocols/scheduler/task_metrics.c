@@ -74,6 +74,8 @@ end_wait(Census *census, CensusTask *task)
         task->steady_queued = census->now - wait;
         histogram_add(census->waits, census->now - task->queued);
         histogram_add(census->steady_waits, wait);
+        profile_add(checks_profile(census->checks), PROFILE_TASK_WAIT,
+                    census->now, wait, task->state == TASK_RUNNING);
         if (census->chart != NULL) {
             curve_add(&census->chart->waits, task->queued, task->queued + 1,
                       wait, 1);

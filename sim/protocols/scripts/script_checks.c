@@ -53,6 +53,7 @@ typedef struct ScriptChecks {
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
     WaitTrend trend; /* of the operations of load{} that began */
+    bool counted_ok; /* the operation whose time comes next has succeeded */
     int faults_in_force;
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
@@ -107,7 +108,8 @@ total_of(const void *family, const char *name)
 }
 
 static void
-add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time)
+add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time,
+         bool ok)
 {
     static const struct {
         const char *suffix;
@@ -139,6 +141,11 @@ add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time)
     /* An operation that waited for the cluster belongs to the start. */
     if (began >= startup->up || now > startup->limit) {
         histogram_add(times + 1, startup_after(startup, began, now));
+    }
+    /* Without operations in a history, nothing says when a service is up. */
+    if (ok || began >= startup->up || now > startup->limit) {
+        profile_add(checks_profile(self->checks), PROFILE_LOAD, now,
+                    startup_after(startup, began, now), ok);
     }
 }
 
@@ -206,7 +213,7 @@ cut_operations(ScriptChecks *self, NodeId id, SimTime at)
         SimTime waited = at - MIN(open->begun, at) + open->late;
         g_autofree char *timeouts = g_strconcat(open->name, "_timeout", NULL);
 
-        add_time(self, id, open->name, waited);
+        add_time(self, id, open->name, waited, false);
         script_checks_metric(self, id, timeouts, waited > open->grace, true);
         if (open->blocks > 0) {
             note_cut(self, id, open, waited);
@@ -290,10 +297,12 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
             wait_trend_add(&self->trend, now - MIN(values[0], now), values[0]);
         }
         if (text[0] != '\0') {
-            add_time(self, host, text, values[0]);
+            add_time(self, host, text, values[0], self->counted_ok);
         }
+        self->counted_ok = false;
         break;
     default:
+        self->counted_ok = g_str_has_suffix(text, "_ok");
         script_checks_metric(self, host, text, values[0],
                              values[1] == PROBE_SCRIPT_ADD);
     }

@@ -72,6 +72,10 @@ results_add(Results *results, const ResultsRow *row, GError **error)
     if (sqlite3_changes(results->database) == 1) {
         if (!results_add_reached(results, row, error) ||
             !add_explanation(results, row, error) ||
+            (row->profile != NULL && row->profile[0] != '\0' &&
+             !results_run(results, error,
+                          "REPLACE INTO profiles VALUES (%u, %lld, %Q)",
+                          row->variant, (long long)row->seed, row->profile)) ||
             !results_add_states(results, row, error) ||
             !results_add_criteria(results, row, error) ||
             !results_add_properties(results, row, error) ||

@@ -84,10 +84,10 @@ typedef struct ResultsRow {
     Reached reached;
     CoverageState states[COVERAGE_STATES_MAX]; /* passed through */
     unsigned state_count;
-    /* Most runs have neither of these, so they follow the rows in the pipe, and
+    /* Most runs have none of these, so they follow the rows in the pipe, and
      * the receiver sets the pointers. */
-    const RunViolation *further; /* kinds besides `violation` */
-    const char *properties;      /* as in RunResult; may be NULL */
+    const RunViolation *further;      /* kinds besides `violation` */
+    const char *properties, *profile; /* as in RunResult; may be NULL */
     unsigned further_count;
 } ResultsRow;
 

@@ -44,6 +44,8 @@ static const char schema[] =
     "  PRIMARY KEY(signature, variant, seed)) WITHOUT ROWID;"
     "CREATE TABLE explanations(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
     "  stall TEXT, excuse TEXT, PRIMARY KEY(variant, seed));"
+    "CREATE TABLE profiles(variant INTEGER NOT NULL, seed INTEGER NOT NULL,"
+    "  profile TEXT NOT NULL, PRIMARY KEY(variant, seed)) WITHOUT ROWID;"
     "CREATE TABLE known_entries(entry INTEGER PRIMARY KEY, name TEXT NOT NULL,"
     "  reason TEXT NOT NULL);"
     "CREATE TABLE known_failures(entry INTEGER NOT NULL,"

@@ -29,6 +29,7 @@ static const Table tables[] = {
     {"runs", "DO NOTHING"},
     {"further_failures", "DO NOTHING"},
     {"explanations", "DO NOTHING"},
+    {"profiles", "DO NOTHING"},
     {"known_entries", "DO NOTHING"},
     {"known_failures", "DO NOTHING"},
     {"tries", "DO NOTHING"},

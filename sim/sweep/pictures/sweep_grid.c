@@ -125,7 +125,7 @@ fits_axis(const char *text)
 static void
 add_cell(SweepGrid *grid, const GPtrArray *keys, SweepGridCell cell)
 {
-    cell.x = cell.y = (SweepGridValue){"", "", "", 0};
+    cell.x = cell.y = (SweepGridValue){"", "", "", 0, "", 0};
     cell.rest = "";
     for (unsigned i = 0; i < keys->len; i++) {
         SweepGridValue value = value_of(grid, &cell, keys->pdata[i]);
@@ -158,11 +158,14 @@ value_of(SweepGrid *grid, const SweepGridCell *cell, const char *key)
     if (round_trip > 0) {
         value.place = round_trip;
         value.brief = keep(grid, g_strdup_printf("%.0f ms", round_trip));
+        value.label = value.brief;
         value.name = keep(
             grid, g_strdup_printf("round trip %s %s", value.brief, value.text));
     } else {
         value.place = number_of(value.text);
         value.brief = value.text;
+        value.label = keep(
+            grid, sweep_key_words_value(cell->table, key, value.text, NULL));
         value.name = keep(grid, g_strdup_printf("%s=%s", key, value.text));
     }
     return value;
@@ -222,22 +225,34 @@ static const char *
 title_of(SweepGrid *grid, const SweepTable *table, unsigned key)
 {
     const char *path = key < grid->key_count ? grid->keys->pdata[key] : NULL;
+    char *words = NULL;
 
-    return path == NULL ? ""
-           : strcmp(path, REGIONS_KEY) == 0
-               ? "longest round-trip time between the regions"
-               : keep(grid, sweep_key_words(table, path));
+    if (path == NULL || strcmp(path, REGIONS_KEY) == 0) {
+        return path == NULL ? ""
+                            : "longest round-trip time between the regions";
+    }
+    for (unsigned i = 0; words == NULL && i < SWEEP_AXES_MAX; i++) {
+        const char *value =
+            g_array_index(table->variants, SweepTableVariant, 0).values[i];
+
+        if (value != NULL && g_strcmp0(table->paths[i], path) == 0) {
+            g_free(sweep_key_words_value(table, path, value, &words));
+        }
+    }
+    return keep(grid, words != NULL ? words : sweep_key_words(table, path));
 }
 
 /* Keeps the places of the first key if they are different numbers.
- * Otherwise the values get equal distances. */
+ * Otherwise the values get equal distances. So do two values, and small numbers
+ * of nodes, when they are drawn. */
 static void
 place_cells(SweepGrid *grid)
 {
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     double *places = g_new0(double, grid->cells->len + 1);
     g_autofree double *sorted = NULL;
-    double linear, logarithmic;
+    double linear, logarithmic, last;
+    bool steps;
 
     for (unsigned i = 0; i < grid->cells->len; i++) {
         const SweepGridValue *x =
@@ -252,13 +267,23 @@ place_cells(SweepGrid *grid)
     statistics_sort(sorted, texts->len);
     linear = closest(sorted, texts->len, false);
     logarithmic = sorted[0] > 0 ? closest(sorted, texts->len, true) : 0;
-    grid->equal_steps = linear == 0 || grid->x_numbered;
-    grid->logarithmic = !grid->equal_steps && logarithmic > 1.5 * linear;
+    steps = linear == 0 || grid->x_numbered;
+    last = sorted[MAX(texts->len, 1) - 1];
+    grid->categories =
+        linear == 0 || texts->len < 3 ||
+        (last < 10 &&
+         g_regex_match_simple("^nodes.*\\.count$", grid->keys->pdata[0], 0, 0));
+    grid->logarithmic = !grid->categories && logarithmic > 1.5 * linear;
     for (unsigned i = 0; i < grid->cells->len; i++) {
         SweepGridValue *x = &g_array_index(grid->cells, SweepGridCell, i).x;
         unsigned number = sweep_grid_number(texts, x->text, "");
+        double place = places[number];
 
-        x->place = grid->equal_steps ? number : places[number];
+        x->place = steps ? number : place;
+        x->share = grid->categories ? number / MAX(texts->len - 1.0, 1)
+                   : grid->logarithmic
+                       ? log(place / sorted[0]) / log(last / sorted[0])
+                       : (place - sorted[0]) / (last - sorted[0]);
     }
     g_free(places);
 }

@@ -16,6 +16,8 @@ typedef struct SweepGridValue {
     const char *brief; /* for an axis: "104 ms" */
     const char *name;  /* for a legend, with its key */
     double place;      /* on a numeric axis; else 0, 1, 2, ... */
+    const char *label; /* `brief` without the words that all values have */
+    double share;      /* where the first key is drawn, from 0 to 1 */
 } SweepGridValue;
 
 typedef struct SweepGridCell {
@@ -32,8 +34,8 @@ typedef struct SweepGrid {
     unsigned key_count;
     const char *x_title, *y_title;
     bool logarithmic; /* the places of x are spread more evenly that way */
-    bool equal_steps; /* the places of x are only 0, 1, 2, ... */
-    /* A value does not fit on an axis, so all get numbers. */
+    bool categories;  /* nothing lies between the values of x */
+    /* A value does not fit on a heat map, so all get numbers. */
     bool x_numbered, y_numbered;
     GStringChunk *texts; /* owns all texts above */
 } SweepGrid;

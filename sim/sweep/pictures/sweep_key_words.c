@@ -70,6 +70,9 @@ static const struct {
 static const struct {
     const char *prefix, *after;
 } parts[] = {{"nodes.config.", ""},
+             {"nodes.variables.", ""},
+             {"nodes.environment.", ""},
+             {"clients.variables.", ""},
              {"nodes.", ""},
              {"clients.config.", " of the clients"},
              {"clients.", " of the clients"},
@@ -90,6 +93,9 @@ static const struct {
               {"^faults\\.\\w+(\\.\\d+\\.)", "faults.item\\1", ""},
               {"\\.0(?![^.])", "", ""},
               {"\\.(\\d+)(?![^.])", "", " (item \\1)"}};
+
+/* A value with more letters loses the words that all values have. */
+#define WHOLE_MAX 16u
 
 static char *words_of(const char *plain);
 
@@ -183,5 +189,133 @@ sweep_key_words_replace(const SweepTable *table, GString *text, const char *key)
 
     g_string_prepend_c(text, ' ');
     g_string_replace(text, from, to, 1);
+    g_string_erase(text, 0, 1);
+}
+
+/* Returns the words of @value without brackets and quotes. The caller owns
+ * them. */
+static char **
+split(const char *value)
+{
+    g_autofree char *plain =
+        g_strstrip(g_strdelimit(g_strdup(value), "{}[]\"'\n", ' '));
+
+    return g_regex_split_simple("\\s+(?![\\s,])", plain, G_REGEX_RAW, 0);
+}
+
+char *
+sweep_key_words_value(const SweepTable *table, const char *key,
+                      const char *value, char **words)
+{
+    g_auto(GStrv) own = split(value);
+    unsigned count = g_strv_length(own), before = count, after = count;
+    bool is_long = false, differs = false, option;
+    GString *text = g_string_new(NULL);
+
+    for (unsigned i = 0; i < table->variants->len * SWEEP_AXES_MAX; i++) {
+        const char *other = g_array_index(table->variants, SweepTableVariant,
+                                          i / SWEEP_AXES_MAX)
+                                .values[i % SWEEP_AXES_MAX];
+        g_auto(GStrv) theirs = NULL;
+        unsigned length, front = 0, back = 0;
+
+        if (other == NULL ||
+            g_strcmp0(table->paths[i % SWEEP_AXES_MAX], key) != 0) {
+            continue;
+        }
+        theirs = split(other);
+        length = g_strv_length(theirs);
+        /* Each value keeps a word. A unit stays with its number. */
+        while (front + 1 < MIN(count, length) &&
+               strcmp(own[front], theirs[front]) == 0) {
+            front++;
+        }
+        while (front + back + 1 < MIN(count, length) &&
+               strcmp(own[count - 1 - back], theirs[length - 1 - back]) == 0) {
+            back++;
+        }
+        before = MIN(before, front);
+        after = strcmp(value, other) != 0 ? MIN(after, back) : after;
+        differs |= strcmp(value, other) != 0;
+        is_long |= strlen(other) > WHOLE_MAX;
+    }
+    option = differs && before > 0 && own[before - 1][0] == '-';
+    if (!differs || (!is_long && !option) ||
+        strcmp(key, "nodes.regions") == 0) {
+        before = after = 0;
+    }
+    before -= !option && before > 0 && g_ascii_isdigit(own[before][0]);
+    after -= after > 0 && strcspn(own[count - after], ",") <= 3;
+    for (unsigned i = before; i + after < count; i++) {
+        g_string_append_printf(text, "%s%s", i > before ? " " : "", own[i]);
+    }
+    g_string_truncate(text,
+                      text->len - (g_str_has_suffix(text->str, ",") != 0));
+    if (words != NULL) {
+        *words = option
+                     ? g_strdup(own[before - 1] + strspn(own[before - 1], "-"))
+                     : sweep_key_words(table, key);
+    }
+    return g_string_free(g_string_append(text, count > 0 ? "" : "none"), FALSE);
+}
+
+static void
+shorten(const SweepTable *table, GString *text, const char *key,
+        const char *value, GPtrArray *keys)
+{
+    g_autofree char *from = g_strdup_printf(" %s=%s", key, value);
+    g_autofree char *words = NULL, *brief = NULL, *to = NULL;
+    const char *at = strstr(text->str, from), *counted;
+
+    /* The value must be whole. Marks and the number of runs may follow. */
+    if (at == NULL || !g_regex_match_simple("^(,|$| [(!?])", at + strlen(from),
+                                            G_REGEX_RAW, 0)) {
+        return;
+    }
+    brief = sweep_key_words_value(table, key, value, &words);
+    counted =
+        g_str_has_suffix(key, ".count") && g_str_has_prefix(words, "number of ")
+            ? words + strlen("number of ")
+            : NULL;
+    if (counted != NULL) {
+        size_t noun = strcspn(counted, " ");
+
+        to = g_strdup_printf(" %s %.*s%s", brief,
+                             (int)noun - (strcmp(brief, "1") == 0), counted,
+                             counted + noun);
+    } else {
+        g_autoptr(GString) few = g_string_new(words);
+
+        g_string_replace(few, " of the clients (group ", " (", 1);
+        g_string_replace(few, "rate of each client", "rate", 1);
+        to = g_strconcat(" ", keys != NULL ? "" : few->str,
+                         keys != NULL ? "" : " = ", brief, NULL);
+        if (keys != NULL && !g_ptr_array_find_with_equal_func(
+                                keys, few->str, g_str_equal, NULL)) {
+            g_ptr_array_add(keys, g_strdup(few->str));
+        }
+    }
+    g_string_replace(text, from, to, 1);
+}
+
+void
+sweep_key_words_shorten(const SweepTable *table, GString *text, GPtrArray *keys)
+{
+    g_autoptr(GRegex) regions =
+        g_regex_new("(?:round trip \\d+ ms |nodes\\.regions=)\\[([^]]*)]",
+                    G_REGEX_RAW, 0, NULL);
+    g_autofree char *plain =
+        g_regex_replace(regions, text->str, -1, 0, "\\1", 0, NULL);
+
+    g_string_printf(text, " %s", plain);
+    for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL; i++) {
+        for (unsigned j = 0; j < table->variants->len; j++) {
+            const char *value =
+                g_array_index(table->variants, SweepTableVariant, j).values[i];
+
+            shorten(table, text, table->paths[i], value != NULL ? value : "",
+                    keys);
+        }
+    }
     g_string_erase(text, 0, 1);
 }

@@ -12,5 +12,15 @@ char *sweep_key_words(const SweepTable *table, const char *key);
 /* Replaces "KEY=" in @text with "WORDS = ", where it begins a word. */
 void sweep_key_words_replace(const SweepTable *table, GString *text,
                              const char *key);
+/* Returns the part of @value that tells it from the other values of the varied
+ * @key: "no" of "redis-server --appendfsync no". If @words is not NULL, sets
+ * *@words to those of @key, or to the name of that option. The caller owns
+ * both. */
+char *sweep_key_words_value(const SweepTable *table, const char *key,
+                            const char *value, char **words);
+/* Replaces each "KEY=VALUE" in @text with "WORDS = VALUE" or "3 nodes". If
+ * @keys is not NULL, adds new words to it, and leaves only the values. */
+void sweep_key_words_shorten(const SweepTable *table, GString *text,
+                             GPtrArray *keys);
 
 #endif

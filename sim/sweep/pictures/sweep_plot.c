@@ -11,6 +11,8 @@
 #include "sim/sweep/pictures/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 
+#define SUBTITLE_MAX 115u /* letters */
+
 static bool plot_metric(SweepPlotWork *work, const char *name, GError **error);
 static bool draw_metric(SweepPlotWork *work, const SweepGrid *grid,
                         const SweepTableMetric *metric, GError **error);
@@ -41,7 +43,7 @@ plot_usual(SweepPlotWork *work, GError **error)
 bool
 sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
 {
-    char **metrics = options->metrics;
+    char **metrics = options->pictures == NULL ? options->metrics : NULL;
     g_autoptr(GPtrArray) caption = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GString) missing = g_string_new(NULL);
     SweepPlotWork work = {.options = options,
@@ -78,13 +80,16 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
         /* If this fails, creating the first file reports the error. */
         (void)g_mkdir_with_parents(options->out, 0777);
     }
-    good = good && (metrics != NULL || plot_usual(&work, error));
+    good = good && (options->pictures != NULL
+                        ? sweep_plot_profiles(&work, error)
+                        : metrics != NULL || plot_usual(&work, error));
     for (unsigned i = 0; good && metrics != NULL && metrics[i] != NULL; i++) {
         good = plot_metric(&work, metrics[i], error);
     }
     work.asked = false;
-    if (good && (metrics == NULL ||
-                 !g_strv_contains((const char *const *)metrics, "failed"))) {
+    if (good && options->pictures == NULL &&
+        (metrics == NULL ||
+         !g_strv_contains((const char *const *)metrics, "failed"))) {
         good = plot_metric(&work, "failed", error);
     }
     if (good && missing->len > 0) {
@@ -197,9 +202,9 @@ sweep_plot_values(const SweepGridCell *cell, const SweepTableMetric *metric,
 SweepPlotWords
 sweep_plot_words(void)
 {
-    return (SweepPlotWords){g_ptr_array_new_with_free_func(g_free),
-                            g_ptr_array_new_with_free_func(g_free),
-                            g_ptr_array_new_with_free_func(g_free), 0};
+    return (SweepPlotWords){.panels = g_ptr_array_new_with_free_func(g_free),
+                            .lines = g_ptr_array_new_with_free_func(g_free),
+                            .extras = g_ptr_array_new_with_free_func(g_free)};
 }
 
 void
@@ -210,42 +215,44 @@ sweep_plot_words_clear(SweepPlotWords *words)
     g_ptr_array_unref(words->extras);
 }
 
-/* Returns a copy of @name, a part of a legend, with words for the varied keys.
- * @data is the SweepPlotWork. */
-static gpointer
-in_words(gconstpointer name, gpointer data)
+/* Returns a copy of @name with words for the varied keys. If @keys is not NULL,
+ * the words of the keys go there, and only the values stay. */
+static char *
+in_words(const SweepPlotWork *work, const char *name, GPtrArray *keys)
 {
-    const SweepPlotWork *work = data;
-    const SweepTable *const tables[] = {work->table, work->other};
     GString *text = g_string_new(name);
 
-    for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
-        for (unsigned j = 0; j < SWEEP_AXES_MAX && tables[i]->paths[j] != NULL;
-             j++) {
-            sweep_key_words_replace(tables[i], text, tables[i]->paths[j]);
-        }
+    sweep_key_words_shorten(work->table, text, keys);
+    if (work->other != NULL) {
+        sweep_key_words_shorten(work->other, text, keys);
     }
     return g_string_free(text, FALSE);
 }
 
 bool
 sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
-                  const char *label, const SweepPlotWords *words,
-                  GError **error)
+                  const SweepPlotWords *words, GError **error)
 {
     g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
+    SweepPlotWords copy = *words;
 
     g_ptr_array_add(all, g_strdup_printf("%u", words->panels->len));
     g_ptr_array_add(all, g_strdup_printf("%u", words->lines->len));
     g_ptr_array_add(all, g_strdup_printf("%u", words->period));
-    g_ptr_array_extend(all, words->panels, in_words, work);
-    g_ptr_array_extend(all, words->lines, in_words, work);
+    for (unsigned i = 0; i < words->panels->len; i++) {
+        g_ptr_array_add(all, in_words(work, words->panels->pdata[i], NULL));
+    }
+    for (unsigned i = 0; i < words->lines->len; i++) {
+        g_ptr_array_add(all, in_words(work, words->lines->pdata[i], keys));
+    }
+    g_ptr_array_add(keys, NULL);
+    g_ptr_array_add(all, g_strjoinv(", ", (char **)keys->pdata));
     for (unsigned i = 0; i < words->extras->len; i++) {
         g_ptr_array_add(all, g_strdup(words->extras->pdata[i]));
     }
-    g_ptr_array_add(all, NULL);
-    return sweep_plot_draw(work, picture, name, label,
-                           (const char *const *)all->pdata, error);
+    copy.extras = all;
+    return sweep_plot_draw(work, picture, name, &copy, error);
 }
 
 static void
@@ -259,30 +266,58 @@ append_word(GString *words, const char *text)
     g_string_append_printf(words, "'%s' ", word->str);
 }
 
-/* gnuplot takes at most nine arguments, so @arguments are passed as one, as a
- * list of quoted words. So are the lines of the caption. */
+/* Returns the line below the title. The caller owns it. */
+static char *
+subtitle_of(const SweepTable *table, const char *note)
+{
+    YamlTree *tree = sweep_table_scenario(table);
+    const YamlNode *title =
+        tree != NULL ? yaml_tree_get(yaml_tree_root(tree), "title") : NULL;
+    char *text = title != NULL && title->text != NULL &&
+                         strlen(title->text) + strlen(note) < SUBTITLE_MAX
+                     ? g_strconcat(title->text, ". ", note, NULL)
+                     : g_strdup(note);
+
+    g_clear_pointer(&tree, yaml_tree_free);
+    return text;
+}
+
+/* gnuplot takes at most nine arguments, so the extra words are passed as one,
+ * as a list of quoted words. So are the lines of the caption. The user's texts
+ * are arguments of their own, so they need no quotes. A first letter keeps
+ * gnuplot from taking them for options. */
 bool
 sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
-                const char *label, const char *const *arguments, GError **error)
+                const SweepPlotWords *words, GError **error)
 {
     static const char *const formats[] = {"svg", "png"};
+    const SweepPlotOptions *options = work->options;
     g_autofree char *name = g_strdup_printf("%s-%s", picture, metric);
-    g_autofree char *script = g_strconcat(picture, ".gp", NULL);
-    g_autoptr(GString) words = g_string_new(NULL);
-    g_autoptr(GString) caption = g_string_new(" ");
-    const char *about =
-        work->table->scenario != NULL ? work->table->scenario : "sweep";
+    g_autofree char *script = words->script != NULL
+                                  ? g_strdup(words->script)
+                                  : g_strconcat(picture, ".gp", NULL);
+    g_autoptr(GString) given = g_string_new(NULL);
+    g_autoptr(GString) caption =
+        g_string_new(options->no_caption ? "none" : " ");
+    g_autofree char *subtitle = subtitle_of(work->table, words->note);
+    g_autofree char *title =
+        g_strconcat("T", options->title ?: words->title, NULL);
+    g_autofree char *x =
+        g_strconcat("X", options->x_label ?: words->x_label, NULL);
+    g_autofree char *y =
+        g_strconcat("Y", options->y_label ?: words->y_label, NULL);
+    g_autofree char *below = g_strconcat("S", subtitle, NULL);
 
-    for (unsigned i = 0; arguments[i] != NULL; i++) {
-        append_word(words, arguments[i]);
+    for (unsigned i = 0; i < words->extras->len; i++) {
+        append_word(given, words->extras->pdata[i]);
     }
-    for (unsigned i = 0; i < work->caption->len; i++) {
+    for (unsigned i = 0; !options->no_caption && i < work->caption->len; i++) {
         append_word(caption, work->caption->pdata[i]);
     }
-    for (unsigned i = 0;
-         i < (work->options->svg_only ? 1 : G_N_ELEMENTS(formats)); i++) {
-        const char *const all[] = {about, label, words->str, caption->str,
-                                   NULL};
+    for (unsigned i = 0; i < (options->svg_only ? 1 : G_N_ELEMENTS(formats));
+         i++) {
+        const char *const all[] = {title, y,     given->str, caption->str,
+                                   x,     below, NULL};
 
         if (!gnuplot_draw(work->out, script, name, formats[i], all, error)) {
             return false;

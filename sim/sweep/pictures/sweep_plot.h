@@ -9,6 +9,9 @@
 #include <glib.h>
 #include <stdbool.h>
 
+/* The pictures that pool the operations of each variant. */
+#define SWEEP_PLOT_PICTURES "percentiles", "throughput", "timeline"
+
 typedef struct SweepPlotOptions {
     const char *folder; /* of the sweep */
     const char *other;  /* of a sweep to compare with; or NULL */
@@ -20,7 +23,15 @@ typedef struct SweepPlotOptions {
     double low, high;   /* the scale of `metrics`; equal: it fits the values */
     bool svg_only;      /* draw no PNG files */
     bool tails;         /* draw the tail beside each line of medians */
-    bool one_each;      /* draw only the most telling picture of a metric */
+    /* For a page: only the most telling picture of a metric, whose caption only
+     * explains its signs. */
+    bool one_each;
+    bool no_caption;
+    bool logarithmic; /* the scale is, even if the values are close together */
+    const char *title, *x_label, *y_label; /* or NULL */
+    /* If not NULL, draws these of SWEEP_PLOT_PICTURES instead of metrics. An
+     * empty list stands for those that apply, which may be none. */
+    const char *const *pictures;
 } SweepPlotOptions;
 
 /* Writes one of these pictures for each default metric, and all for each named

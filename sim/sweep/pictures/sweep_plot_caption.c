@@ -8,7 +8,7 @@
 #include "sim/sweep/database/sweep_conditions.h"
 
 /* The letters that fit into a line of small text. */
-#define LETTERS_MAX   125
+#define LETTERS_MAX   122
 #define IDENTICAL_MAX 1u /* sets of variants */
 /* If two sweeps have more differences, all of them are written to the file. */
 #define DIFFERENCES_MAX  16u
@@ -16,6 +16,8 @@
 
 static bool add_remarks(SweepPlotWork *work, const SweepTableMetric *metric,
                         uint64_t all, uint64_t *explained, GError **error);
+static bool add_origin(SweepPlotWork *work, const SweepGrid *grid,
+                       GError **error);
 static void add_keys(GPtrArray *lines, const SweepGrid *grid);
 static void add_subject(GPtrArray *lines, const SweepTable *table, bool named);
 static void append_nodes(GString *line, const SweepTable *table,
@@ -34,6 +36,7 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
     uint64_t all = 0, stopped = 0, explained = 0;
     g_auto(GStrv) identical = sweep_table_identical(work->table);
     SweepMarks marks = {0};
+    bool brief = work->options->one_each;
     const char *legend;
 
     *valued = 0;
@@ -53,17 +56,23 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
     }
     g_ptr_array_set_size(work->caption, 0);
     for (unsigned i = 0; (legend = sweep_marks_legend(marks, i)); i++) {
-        add(work->caption, "%s.", legend);
+        add(work->caption, "%.*s.", (int)strcspn(legend, brief ? ":" : ""),
+            legend);
+    }
+    if (work->doubtful &&
+        (work->other != NULL || !sweep_table_all_same(work->table))) {
+        add(work->caption, "No clear difference%s.",
+            brief ? ""
+                  : ": the intervals overlap, or the "
+                    "values are less than 5 % apart");
+    }
+    if (brief) {
+        return true;
     }
     for (unsigned i = 0; identical[i] != NULL && i <= IDENTICAL_MAX; i++) {
         add(work->caption, "%s variants are %s.",
             i < IDENTICAL_MAX ? "These" : "More",
             i < IDENTICAL_MAX ? identical[i] : "identical; see the report");
-    }
-    if (work->doubtful &&
-        (work->other != NULL || !sweep_table_all_same(work->table))) {
-        add(work->caption, "No clear difference: the intervals overlap, or the "
-                           "values are less than 5 %% apart.");
     }
     if (metric->meaning != NULL) {
         add(work->caption, "%s", metric->meaning);
@@ -87,6 +96,26 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
             " runs that a failure stopped early.",
             stopped, all);
     }
+    return add_origin(work, grid, error);
+}
+
+bool
+sweep_plot_caption_pools(SweepPlotWork *work, const SweepGrid *grid,
+                         unsigned lacking, GError **error)
+{
+    g_ptr_array_set_size(work->caption, 0);
+    if (lacking > 0) {
+        add(work->caption,
+            "Left out: %u of %u variants without such operations in a complete "
+            "run.",
+            lacking, grid->cells->len);
+    }
+    return work->options->one_each || add_origin(work, grid, error);
+}
+
+static bool
+add_origin(SweepPlotWork *work, const SweepGrid *grid, GError **error)
+{
     add_keys(work->caption, grid);
     add_subject(work->caption, work->table, work->other != NULL);
     add_options(work->caption, work->table, work->other != NULL);

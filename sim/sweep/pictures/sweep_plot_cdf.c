@@ -34,6 +34,9 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
     g_autofree Tally *tallies = g_new0(Tally, cells->len);
     WholeFile *file = sweep_plot_csv(work, "cdf", metric->name, error);
     bool few = cells->len <= CURVES_MAX, bands = false;
+    SweepAxis axis = {.logarithmic = work->options->logarithmic,
+                      .tight = true,
+                      .percent = metric->percent};
     uint64_t drawn = 0;
 
     if (file == NULL) {
@@ -66,6 +69,8 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
         for (unsigned j = 0; j < values->len; j++) {
             tallies[curve].at_least +=
                 g_array_index(values, SweepTableValue, j).at_least;
+            sweep_axis_add(&axis,
+                           g_array_index(values, SweepTableValue, j).value);
         }
         drawn += finished(values);
         bands |= values->len >= SWEEP_ESTIMATE_RUNS_MIN;
@@ -81,10 +86,17 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
         words.lines->pdata[i] =
             legend(name, &tallies[i], words.panels->len > 1);
     }
+    sweep_axis_fit(&axis, metric->label);
+    words.title = axis.name;
+    words.note = "The distribution over the seeds";
+    words.x_label = axis.label;
+    words.y_label = "Share of seeds with at most this value";
+    g_ptr_array_add(words.extras,
+                    sweep_axis_words(&axis, words.panels->len > 1 ? 4 : 9));
     g_ptr_array_add(words.extras, g_strdup(bands ? "bands" : "plain"));
     return whole_file_finish(file, error) &&
-           (drawn == 0 || sweep_plot_panels(work, "cdf", metric->name,
-                                            metric->label, &words, error));
+           (drawn == 0 ||
+            sweep_plot_panels(work, "cdf", metric->name, &words, error));
 }
 
 /* Returns the number of values that are finite. */

@@ -7,6 +7,8 @@
 #include "sim/sweep/pictures/sweep_plot_private.h"
 #include "sim/sweep/summary/sweep_choice.h"
 
+#define TITLE_MAX 68u /* letters */
+
 static const struct {
     const char *word, *noun;
 } kinds[] = {[SWEEP_STATISTIC_SHARE] = {"", "Share"},
@@ -37,7 +39,7 @@ typedef struct Points {
     char *name;        /* of the files */
     const char *label; /* of the scale */
     char *note;        /* what a point is */
-    double low, high;  /* the scale */
+    SweepAxis axis;
 } Points;
 
 static bool measure(Points *points, const SweepTableMetric *metric,
@@ -48,7 +50,7 @@ static bool measure_recorded(Points *points, const SweepPlotWork *work,
 static bool measure_tails(Points *points, const SweepTableMetric *metric,
                           GError **error);
 static void choose_scale(Points *points, const SweepPlotWork *work,
-                         const SweepTableMetric *metric, bool bands);
+                         const SweepTableMetric *metric, bool lines);
 static char *describe(const Points *points, const char *what);
 static bool draw_lines(SweepPlotWork *work, const Points *points,
                        GError **error);
@@ -57,7 +59,8 @@ static bool draw_heat(SweepPlotWork *work, const Points *points,
 static const char *caution(const Points *points);
 static void add_extras(SweepPlotWords *words, const Points *points);
 static void write_numbers(FILE *file, const SweepEstimate *point);
-static void add_marks(SweepPlotWords *words, const GArray *rows);
+static void add_rows(SweepPlotWords *words, const Points *points,
+                     const GArray *rows);
 static void write_text(FILE *file, const char *text, char after);
 static int by_place(gconstpointer a, gconstpointer b);
 
@@ -132,23 +135,27 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
                                  : kinds[kind].noun);
     points.note = note;
     if (points.hidden > 0) {
-        g_ptr_array_insert(
-            work->caption, 0,
-            g_strconcat(sweep_marks_legend((SweepMarks){.hidden = 1}, 0), ".",
-                        NULL));
+        const char *legend = sweep_marks_legend((SweepMarks){.hidden = 1}, 0);
+
+        g_ptr_array_add(
+            work->caption,
+            g_strdup_printf(
+                "%.*s.",
+                (int)strcspn(legend, work->options->one_each ? ":" : ""),
+                legend));
+    }
+    if (!work->options->one_each && *caution(&points) != '\0') {
+        g_ptr_array_add(work->caption, g_strdup(caution(&points)));
     }
     choose_scale(&points, work, metric, true);
-    sweep_plot_caption_numbers(work, grid, false);
     good = draw_lines(work, &points, error);
     g_array_set_size(all, points.recorded ? all->len / 2 : all->len);
     choose_scale(&points, work, metric, false);
+    sweep_plot_caption_numbers(work, grid, false);
     sweep_plot_caption_numbers(work, grid, true);
     good = good &&
            (grid->key_count < 2 || work->options->one_each ||
             work->options->metrics == NULL || draw_heat(work, &points, error));
-    if (points.hidden > 0) {
-        g_ptr_array_remove_index(work->caption, 0);
-    }
     g_ptr_array_set_size(work->caption, (gint)shared_lines);
     return good;
 }
@@ -222,36 +229,31 @@ measure_tails(Points *points, const SweepTableMetric *metric, GError **error)
                    tail / 100.0, error);
 }
 
-/* The scale includes 0, so that small differences look small. It ends at 100
- * for percentages, and otherwise at a round number above the values and, with
- * @bands, above their intervals. */
+/* Fits the scale for @lines, or else for a heat map. */
 static void
 choose_scale(Points *points, const SweepPlotWork *work,
-             const SweepTableMetric *metric, bool bands)
+             const SweepTableMetric *metric, bool lines)
 {
-    static const double steps[] = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
-    double most = 0, decade;
+    SweepAxis *axis = &points->axis;
 
+    *axis = (SweepAxis){.logarithmic = lines && work->options->logarithmic,
+                        .linear = !lines,
+                        .percent = metric->percent,
+                        .high = metric->yes_or_no ? 100 : 0};
     if (work->options->low < work->options->high && work->asked) {
-        points->low = work->options->low;
-        points->high = work->options->high;
-        return;
+        axis->low = work->options->low;
+        axis->high = work->options->high;
     }
-    points->high = 0;
     for (unsigned i = 0; i < points->all->len; i++) {
         const SweepEstimate *point =
             &g_array_index(points->all, Point, i).estimate;
 
-        most = MAX(most, isfinite(point->value) ? point->value : 0);
-        most = MAX(most, bands && isfinite(point->interval.high)
-                             ? point->interval.high
-                             : 0);
+        sweep_axis_add(axis, point->runs > 0 ? point->value : (double)NAN);
+        if (lines && isfinite(point->interval.high)) {
+            axis->reach = MAX(axis->reach, point->interval.high);
+        }
     }
-    most = metric->percent ? 100 : most > 0 ? most : 1;
-    decade = pow(10, floor(log10(most)));
-    for (unsigned i = 0; i < G_N_ELEMENTS(steps) && points->high < most; i++) {
-        points->high = steps[i] * decade;
-    }
+    sweep_axis_fit(axis, points->label);
 }
 
 /* Returns "Median of 100 seeds" or "Median of 90 to 100 seeds". */
@@ -277,6 +279,14 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
 {
     g_auto(SweepPlotWords) words = sweep_plot_words();
     g_autoptr(GArray) sorted = g_array_copy(points->all);
+    const SweepGrid *grid = points->grid;
+    g_autofree char *note = g_strconcat(
+        points->note, points->bands ? ", with 95 % confidence intervals" : "",
+        NULL);
+    g_autofree char *x_label = g_strconcat(
+        grid->x_title, grid->logarithmic ? ", log scale" : "", NULL);
+    g_autofree char *title =
+        g_strconcat(points->axis.name, " by ", grid->x_title, NULL);
     WholeFile *csv = sweep_plot_csv(work, "line", points->name, error);
     FILE *file;
 
@@ -315,14 +325,20 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
         fprintf(file, "%d\n", point->estimate.at_least);
     }
     add_extras(&words, points);
+    words.title =
+        strlen(title) <= TITLE_MAX && strstr(points->axis.name, " by ") == NULL
+            ? title
+            : points->axis.name;
+    words.note = note;
+    x_label[0] =
+        strchr(x_label, ' ') != NULL ? g_ascii_toupper(x_label[0]) : x_label[0];
+    words.x_label = x_label;
+    words.y_label = points->axis.label;
     g_ptr_array_add(words.extras,
-                    g_strdup(points->grid->logarithmic   ? "log"
-                             : points->grid->equal_steps ? "steps"
-                                                         : "linear"));
-    add_marks(&words, sorted);
+                    g_strdup(grid->categories ? "categories" : "line"));
+    add_rows(&words, points, sorted);
     return whole_file_finish(csv, error) &&
-           sweep_plot_panels(work, "line", points->name, points->label, &words,
-                             error);
+           sweep_plot_panels(work, "line", points->name, &words, error);
 }
 
 static bool
@@ -364,11 +380,18 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
         words.panels->len % 2 == 0) {
         words.period = words.panels->len / 2; /* two builds or two sweeps */
     }
-    g_ptr_array_add(words.extras, g_strdup(points->grid->y_title));
-    add_marks(&words, points->all);
+    words.title = points->axis.name;
+    words.note = points->note;
+    words.x_label = points->grid->x_title;
+    words.y_label = points->grid->y_title;
+    g_ptr_array_add(words.extras,
+                    g_strdup_printf("%s%s%s",
+                                    points->grid->x_numbered ? "x" : "-",
+                                    points->grid->y_numbered ? "y" : "-",
+                                    points->axis.label));
+    add_rows(&words, points, points->all);
     return whole_file_finish(csv, error) &&
-           sweep_plot_panels(work, "heat", points->name, points->label, &words,
-                             error);
+           sweep_plot_panels(work, "heat", points->name, &words, error);
 }
 
 /* Returns a line for the caption about the limits of the statistic, or "". */
@@ -397,15 +420,10 @@ static void
 add_extras(SweepPlotWords *words, const Points *points)
 {
     words->period = sweep_grid_period(points->grid, 2);
-    g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->low));
-    g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->high));
-    g_ptr_array_add(words->extras, g_strdup(points->note));
-    g_ptr_array_add(words->extras, g_strdup(points->grid->x_title));
-    g_ptr_array_add(words->extras, g_strdup(caution(points)));
+    g_ptr_array_add(
+        words->extras,
+        sweep_axis_words(&points->axis, words->panels->len > 3 ? 4 : 7));
     g_ptr_array_add(words->extras, g_strdup(points->bands ? "bands" : "plain"));
-    g_ptr_array_add(words->extras,
-                    g_strconcat(points->grid->x_numbered ? "x" : "",
-                                points->grid->y_numbered ? "y" : "", NULL));
 }
 
 /* Writes the columns from runs to left_out. */
@@ -423,14 +441,23 @@ write_numbers(FILE *file, const SweepEstimate *point)
     fprintf(file, "%" G_GUINT64_FORMAT ",", point->left_out);
 }
 
-/* Adds a word for each of the @rows (Point) of the CSV file. */
+/* Adds the words of plots/sweep_words.gp for the @rows (Point) of the CSV file.
+ * gnuplot takes the text of a tic for a format. */
 static void
-add_marks(SweepPlotWords *words, const GArray *rows)
+add_rows(SweepPlotWords *words, const Points *points, const GArray *rows)
 {
     for (unsigned i = 0; i < rows->len; i++) {
-        SweepMarks marks = g_array_index(rows, Point, i).estimate.marks;
+        const Point *point = &g_array_index(rows, Point, i);
+        GString *tic = g_string_new(point->cell->x.label);
 
-        g_ptr_array_add(words->extras, g_strchug(sweep_marks_text(marks)));
+        g_string_replace(tic, "%", "%%", 0);
+        g_ptr_array_add(words->extras,
+                        g_strchug(sweep_marks_text(point->estimate.marks)));
+        g_ptr_array_add(words->extras,
+                        sweep_axis_text(&points->axis, point->estimate.value));
+        g_ptr_array_add(words->extras, g_string_free(tic, FALSE));
+        g_ptr_array_add(words->extras,
+                        g_strdup_printf("%.6f", point->cell->x.share));
     }
 }
 

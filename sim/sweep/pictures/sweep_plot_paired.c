@@ -91,22 +91,37 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
             ? statistics_mean((const double *)(const void *)seeds->data,
                               seeds->len, &mean)
             : (StatisticsInterval){0};
-    g_autofree char *count = g_strdup_printf("%u", pairs->len);
-    g_autofree char *middle = g_strdup_printf("%.9g", mean);
-    g_autofree char *low = g_strdup_printf("%.9g", interval.low);
-    g_autofree char *high = g_strdup_printf("%.9g", interval.high);
+    g_auto(SweepPlotWords) words = sweep_plot_words();
+    g_autofree char *title = NULL, *label = NULL;
+    g_autofree char *share =
+        g_strdup_printf("share of %u pairs, sorted by difference", pairs->len);
+    SweepAxis axis = {.linear = true};
     bool two = work->other != NULL;
-    const char *const arguments[] = {
-        count,
-        two ? work->options->folder : "build A",
-        two ? work->options->other : "build B",
-        middle,
-        isinf(interval.low) ? "none" : low, /* there is only one seed */
-        isinf(interval.high) ? "none" : high,
-        NULL};
 
-    return sweep_plot_draw(work, "paired", metric->name, metric->label,
-                           arguments, error);
+    for (unsigned i = 0; i < pairs->len; i++) {
+        sweep_axis_add(&axis,
+                       fabs(difference_of(&g_array_index(pairs, Pair, i))));
+    }
+    sweep_axis_fit(&axis, metric->label);
+    words.title = title = g_strconcat(axis.name, ", the same seeds", NULL);
+    words.y_label = label = g_strconcat("difference of ", axis.label, NULL);
+    words.x_label = share;
+    words.note = "";
+    g_ptr_array_add(words.extras, g_strdup_printf("%u", pairs->len));
+    g_ptr_array_add(words.extras,
+                    g_strdup(two ? work->options->folder : "build A"));
+    g_ptr_array_add(words.extras,
+                    g_strdup(two ? work->options->other : "build B"));
+    /* With only one seed, the ends of the interval are infinite. */
+    for (unsigned i = 0; i < 4; i++) {
+        double value = (double[]){mean, interval.low, interval.high, 1}[i];
+
+        g_ptr_array_add(words.extras,
+                        isinf(value)
+                            ? g_strdup("none")
+                            : g_strdup_printf("%.9g", value * axis.factor));
+    }
+    return sweep_plot_draw(work, "paired", metric->name, &words, error);
 }
 
 /* Returns the mean difference for each seed. Its variants are combined, because

@@ -4,6 +4,7 @@
 #ifndef SEEDBED_SWEEP_PLOT_PRIVATE_H
 #define SEEDBED_SWEEP_PLOT_PRIVATE_H
 
+#include "sim/sweep/pictures/sweep_axis.h"
 #include "sim/sweep/pictures/sweep_grid.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/summary/sweep_estimate.h"
@@ -23,11 +24,14 @@ typedef struct SweepPlotWork {
     SweepStatistic statistic; /* of that metric, unless the options name one */
 } SweepPlotWork;
 
-/* What plots/sweep_words.gp reads: three arrays of owned texts. */
+/* What plots/sweep_words.gp reads. The arrays own their texts. */
 typedef struct SweepPlotWords {
-    GPtrArray *panels, *lines; /* their names */
-    GPtrArray *extras;         /* see the script of the picture */
-    unsigned period;           /* sweep_grid_period() */
+    GPtrArray *panels, *lines;             /* their names */
+    GPtrArray *extras;                     /* see the script of the picture */
+    unsigned period;                       /* sweep_grid_period() */
+    const char *title, *x_label, *y_label; /* unless the options have them */
+    const char *note;                      /* what a point is */
+    const char *script;                    /* NULL: PICTURE.gp */
 } SweepPlotWords;
 
 SweepPlotWords sweep_plot_words(void);
@@ -39,6 +43,9 @@ G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(SweepPlotWords, sweep_plot_words_clear)
 bool sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
                         const SweepTableMetric *metric, uint64_t *valued,
                         GError **error);
+/* Sets the caption for a picture of profiles, which @lacking variants lack. */
+bool sweep_plot_caption_pools(SweepPlotWork *work, const SweepGrid *grid,
+                              unsigned lacking, GError **error);
 /* Adds lines to the caption that say which value each number on the x axis
  * stands for, or with @y on the y axis. */
 void sweep_plot_caption_numbers(SweepPlotWork *work, const SweepGrid *grid,
@@ -52,6 +59,8 @@ bool sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
 /* Draws paired-METRIC if there are seeds that ran both ways. */
 bool sweep_plot_paired(SweepPlotWork *work, const SweepTableMetric *metric,
                        GError **error);
+/* Draws SweepPlotOptions.pictures. */
+bool sweep_plot_profiles(SweepPlotWork *work, GError **error);
 
 /* Returns the SweepTableValue of each run of @cell in ascending order, and
  * counts its runs as sweep_table_runs() does. The caller owns the array. On an
@@ -60,14 +69,14 @@ GArray *sweep_plot_values(const SweepGridCell *cell,
                           const SweepTableMetric *metric, uint64_t *runs,
                           uint64_t *whole, GError **error);
 /* Draws PICTURE-METRIC.svg and .png from the CSV file of the same name, with
- * PICTURE.gp and @arguments. @label names the metric for people. */
+ * the texts of @words and its extra words. */
 bool sweep_plot_draw(SweepPlotWork *work, const char *picture,
-                     const char *metric, const char *label,
-                     const char *const *arguments, GError **error);
-/* Does the same for a picture with panels. */
+                     const char *metric, const SweepPlotWords *words,
+                     GError **error);
+/* Does the same for a picture with panels, whose names come first. */
 bool sweep_plot_panels(SweepPlotWork *work, const char *picture,
-                       const char *name, const char *label,
-                       const SweepPlotWords *words, GError **error);
+                       const char *name, const SweepPlotWords *words,
+                       GError **error);
 /* Creates PICTURE-METRIC.csv, which the caller fills. On an error, returns NULL
  * and sets @error. */
 WholeFile *sweep_plot_csv(const SweepPlotWork *work, const char *picture,

@@ -26,6 +26,7 @@ check_PROGRAMS += %D%/ask_sqlite %D%/check_junit
 %C%_check_junit_LDADD = $(GLIB_LIBS)
 SLOW_TESTS += %D%/test_sweep_numbers.sh
 SLOW_TESTS += %D%/test_sweep_pictures.sh
+SLOW_TESTS += %D%/test_sweep_profiles.sh
 SHELL_TESTS += %D%/test_sweep_report.sh
 SHELL_TESTS += %D%/test_sweep_summary.sh
 

@@ -132,9 +132,9 @@ START_TEST(own_metrics)
         "104, rare 0 to 1 (mean) always the same: zeros 0, fives 5");
     check_pictures("line-lag_ns.svg line-late.svg");
     ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
-    ck_assert_ptr_nonnull(strstr(svg, ">Lag (ms)<"));
-    ck_assert_ptr_nonnull(strstr(svg, ">number of nodes<"));
-    ck_assert_ptr_nonnull(strstr(svg, ">Varied: nodes.count<"));
+    ck_assert_ptr_nonnull(strstr(svg, ">Lag (µs)<"));
+    ck_assert_ptr_nonnull(strstr(svg, ">Number of nodes<"));
+    ck_assert_ptr_null(strstr(svg, ">Varied: ")); /* a page has its own */
 }
 END_TEST
 
@@ -241,7 +241,7 @@ START_TEST(operations_of_a_load)
                           {0}});
     check_pictures("line-load-p99_ns.svg line-load-p50_ns.svg");
     ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
-    ck_assert_ptr_nonnull(strstr(svg, ">Latency p99 by operation (ms)<"));
+    ck_assert_ptr_nonnull(strstr(svg, ">Latency p99 by operation"));
     ck_assert(strstr(svg, ">get<") != NULL && strstr(svg, ">put<") != NULL);
 }
 END_TEST

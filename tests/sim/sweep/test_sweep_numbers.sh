@@ -98,7 +98,7 @@ says line-throughput
 says line-with_outage
 expect 0 "$seedbed" plot rare -m outages_ns -m latency.p99
 has rare/heat-outages_ns.svg ">0 \[$count\]<"
-has rare/line-latency_p99_ns.svg '>\?<'
+has rare/line-latency_p99_ns.svg '>([0-9.]+ )?\?<'
 expect 0 "$seedbed" report full
 has full/report.html '/s !<'
 has full/report.html '<td>link from (client 2 to n1|n1 to client 2), '

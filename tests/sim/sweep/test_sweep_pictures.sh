@@ -57,11 +57,10 @@ expect 0 "$seedbed" plot maps -m events
 says_not 'failed'
 has maps/heat-events.svg '>y2<'
 has maps/heat-events.svg 'y1: nodes = \{count: 3, program: raft-kv\}'
-for picture in line heat; do
-    has maps/$picture-events.svg '>x2<'
-    has maps/$picture-events.svg 'x1: settings of the nodes = \{.*, heartbeat: 20ms\}'
-done
-has maps/line-events.svg 'settings of the nodes, not to scale'
+has maps/heat-events.svg '>x2<'
+has maps/heat-events.svg 'x1: settings of the nodes = \{.*, heartbeat: 20ms\}'
+has maps/line-events.svg '>election_timeout: 400..800ms<'
+has maps/line-events.svg '>count: 5<'
 has maps/line-events.svg 'A slow network; seedbed'
 
 # Without clients, only the missing leader shows that a run never worked.
@@ -134,7 +133,7 @@ expect 0 "$seedbed" plot swim -m detection-mean -m false-positives \
     --quantile mean
 has swim/line-detection_mean_ns-mean.svg 'so there is no mean'
 has swim/line-false_positives-mean.csv ',9,0,,,0,'
-has swim/line-false_positives-mean.svg '>False positives in a run.*: swim<'
+has swim/line-false_positives-mean.svg '>False positives in a run by length of the run<'
 if grep -v '<title>' swim/line-false_positives-mean.svg |
     grep -E 'never|Shaded|Arrow'; then
     fail "the caption explains what is not there"

@@ -7,17 +7,20 @@
 #include <string.h>
 
 #include "sim/report/plot.h"
+#include "sim/sweep/pictures/sweep_axis.h"
 #include "sim/sweep/pictures/sweep_grid.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/summary/sweep_table.h"
 
 static char *folder;
+static bool without_png; /* for plot() */
 
 static void
 set_up(void)
 {
     folder = g_dir_make_tmp("seedbed-test-XXXXXX", NULL);
     ck_assert_ptr_nonnull(folder);
+    without_png = false;
 }
 
 static void
@@ -99,8 +102,10 @@ plot(const char *one, const char *two)
     g_autofree char *first = under(one);
     g_autofree char *second = two != NULL ? under(two) : NULL;
     char *metrics[] = {(char *)"latency_p50_ns", NULL};
-    SweepPlotOptions options = {
-        .folder = first, .other = second, .metrics = metrics};
+    SweepPlotOptions options = {.folder = first,
+                                .other = second,
+                                .metrics = metrics,
+                                .svg_only = without_png};
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     GString *names = g_string_new(NULL);
     GError *error = NULL;
@@ -373,7 +378,7 @@ START_TEST(waits)
     check_has(line, "Left out: 1 of 6 runs without a value. A value needs ");
     check_has(line, "Settings: duration=15s");
     check_has(line, share ? "stalled again" : ">never<");
-    check_has(cdf, share ? "Not recovered: " : "(ms), logarithmic");
+    check_has(cdf, share ? "Not recovered: " : ", log scale<");
 }
 END_TEST
 
@@ -426,8 +431,7 @@ START_TEST(nothing_to_wait_for)
 }
 END_TEST
 
-/* The columns of panels follow a key. The intervals do
- * not widen the scale of a heat map. */
+/* The columns of panels follow a key. A wide interval squeezes no scale. */
 START_TEST(layout)
 {
     Results *results = make("three");
@@ -448,8 +452,9 @@ START_TEST(layout)
         }
     }
     results_close(results);
+    without_png = true;
     g_free(plot("three", NULL));
-    check_has("line-latency_p50_ns.svg", "3000<");
+    check_has("line-latency_p50_ns.svg", "Dotted: the interval goes on");
     check_has("heat-latency_p50_ns.svg", ">80<");
     table = sweep_table_open(path, NULL);
     grid = sweep_grid_new(table, NULL, NULL, NULL);
@@ -458,6 +463,38 @@ START_TEST(layout)
     ck_assert_uint_eq(sweep_grid_period(grid, 2), 0);
     ck_assert_uint_eq(sweep_grid_period(turned, 1), 3);
     sweep_table_free(table);
+}
+END_TEST
+
+/* The unit and the kind of an axis fit its values. */
+START_TEST(axes)
+{
+    static const struct {
+        double values[3];
+        const char *label, *want;
+    } cases[] = {
+        {{0.001, 0.005, 0.013}, "Wait (s)", "Wait (ms): 0 5 10"},
+        {{0.01, 0.5, 1.2}, "Wait (s)", "Wait, log scale: 10_ms 100_ms 1_s"},
+        {{0, 20, 3000}, "Wait (ms)", "Wait, log scale: 0 100_ms 1_s"},
+        {{9000, 20000, INFINITY}, "Wait (s)", "Wait (h): 0 2 4 6"},
+        {{2e6, 4e6, 6e6}, "Size (bytes)", "Size (MiB): 0 2 4 6"},
+        {{0, 0, 0}, "Losses", "Losses: 0 0.5 1"}};
+    g_autoptr(GString) got = g_string_new(NULL);
+    g_autofree char *text = NULL;
+    g_auto(GStrv) words = NULL;
+    SweepAxis axis = {0};
+
+    for (unsigned i = 0; i < 3; i++) {
+        sweep_axis_add(&axis, cases[_i].values[i]);
+    }
+    sweep_axis_fit(&axis, cases[_i].label);
+    words = g_strsplit(text = sweep_axis_words(&axis, 4), " ", 0);
+    g_string_printf(got, "%s:", axis.label);
+    for (unsigned i = 3; words[i] != NULL; i += 2) {
+        g_string_append_printf(got, " %s", words[i]);
+    }
+    g_string_replace(got, "\u00a0", "_", 0);
+    ck_assert_str_eq(got->str, cases[_i].want);
 }
 END_TEST
 
@@ -493,6 +530,7 @@ START_TEST(odd_panels)
         run(results, i + 1, 1, (i + 1) * SIM_MS, false);
     }
     results_close(results);
+    without_png = true;
     g_free(plot("three", NULL));
     if (_i == 0) { /* a column for each b; and 4 + 3 panels */
         ck_assert(title_x(cdf, ">b = 0, c = 0<") ==
@@ -712,6 +750,7 @@ main(void)
     tcase_add_test(cases, nothing_to_wait_for);
     tcase_add_test(cases, undetected_failure);
     tcase_add_test(cases, layout);
+    tcase_add_loop_test(cases, axes, 0, 6);
     tcase_add_loop_test(cases, odd_panels, 0, 2);
     tcase_add_test(cases, options_of_keys);
     tcase_add_test(cases, two_sweeps);

@@ -157,9 +157,18 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         /* A member that leaves has not failed. */
         detection->failures[id].away |= !views_live(after);
     } else if (!views_away(&detection->views->nodes[id])) {
+        const Failure *failure = &detection->failures[after->address];
+        Checks *checks = detection->views->checks;
+
+        if (failure->lacks > 0 && views_live(&change->before) &&
+            !views_live(after)) {
+            profile_add(checks_profile(checks), PROFILE_DETECTION,
+                        checks_now(checks), checks_now(checks) - failure->since,
+                        true);
+        }
         reach(detection, views_live(after) ? SUSPECTED : DECLARED, id,
               after->address);
-        if (detection->failures[after->address].lacks > 0) {
+        if (failure->lacks > 0) {
             follow(detection, after->address);
         }
     }

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+# percentiles-, throughput- and timeline-KIND.svg. The CSV file begins with curve,
+# panel, x and y. The extra words are a style and both axes. The style is
+# "percentiles"; "points" or "joined", with a further word for each row; or "time",
+# with a further word for each fault: its panel, start, end and kind.
+scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
+given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+load scripts . "/sweep_words.gp"
+style = extra(1)
+x_axis = extra(2)
+y_axis = extra(3)
+named = style eq "points" || style eq "joined"
+key_style = style eq "points" ? "dots" : named ? "points" : "line"
+stats numbers skip 1 using 3:4 nooutput
+last = STATS_max_x
+# Names of points stand on the side where the curve is lower.
+falls = STATS_pos_min_y > STATS_pos_max_y
+
+room = panels == 4 ? 2 : 3
+plot_height = panels <= 3 ? 330 : 190
+left = 66 + 9 * larger(tic_letters(y_axis, 4), 2)
+right = 34
+tics_height = 32
+notes = ""
+load scripts . "/panels.gp"
+# The rows of other curves must not interrupt a line.
+set datafile missing NaN
+set yrange [-0.02:1.08]
+set clip two
+set xrange [0:named ? 1.1 : 1.01]
+place(x) = style eq "percentiles" ? -log10(1 - x / 100.0) / 3 : share(x_axis, x)
+if (style eq "percentiles") {
+    set xtics ("p50" place(50), "p90" place(90), "p99" place(99), "p99.9" 1)
+    set xrange [0:(last > 99.01 ? 1 : last > 90.01 ? 0.67 : 0.34) * (across > 1 ? 1.08 : 1.01)]
+} else {
+    eval "set xtics " . tics(x_axis, 1)
+}
+
+fault(i) = sprintf("'%.3f %.3f %s' ", place(word(extra(i), 2) + 0.0), place(word(extra(i), 3) + 0.0), word(extra(i), 4))
+from(i) = word(word(faults, i), 1) + 0.0
+kind(i) = word(word(faults, i), 3)
+x(line) = column(1) == line && column(2) == panel ? place(column(3)) : NaN
+y(field) = is_log(y_axis) ? share(y_axis, column(field)) : column(field) / high_of(y_axis)
+# A point has no name if it would cover that of an earlier point.
+array taken[41 * 21]
+cell(a, b) = 1 + int(a * plot_width / 46) + 41 * int(b * plot_height / 22)
+name(line) = !named || x(line) != x(line) || taken[cell(x(line), y(4))] ? "" : \
+    (taken[cell(x(line), y(4))] = 1, extra(4 + int(column(0))))
+do for [panel = 1:shown] {
+    eval PANEL
+    eval "set ytics " . tics(y_axis, first_in_row)
+    do for [i = 1:|taken|] { taken[i] = 0 }
+    # Variants that share a fault mark it once. Many faults have no room for names.
+    faults = ""
+    do for [i = 4:(style eq "time" ? extras : 0)] {
+        faults = faults . (int(word(extra(i), 1)) != panel || strstrt(faults, fault(i)) > 0 ? "" : fault(i))
+    }
+    unset object
+    do for [i = 1:words(faults)] {
+        set object i rectangle from first from(i), graph 0 to first word(word(faults, i), 2) + 0.003, graph 1 \
+            behind fillcolor rgb "#000000" fillstyle transparent solid 0.07 noborder
+        if ((sum [j = 1:i - 1] (abs(from(j) - from(i)) * plot_width < 9 * strlen(kind(from(j) < from(i) ? j : i)) + 4)) == 0) {
+            set label kind(i) at first from(i), graph 1 offset 0.4, -0.6 left font font_of(11) textcolor rgb INK
+        }
+        set arrow from first from(i), graph 0 to first from(i), graph 1 nohead back linewidth 1 linecolor rgb "#666666"
+    }
+    plot for [line = 1:lines] numbers skip 1 using (style eq "points" ? NaN : x(line)):(y(4)) with lines \
+            linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \
+        for [line = 1:lines] numbers skip 1 using (named ? x(line) : NaN):(y(4)) with points \
+            pointtype shape(line) pointsize 1.3 * mark linecolor rgb colour(line), \
+        for [line = 1:(named ? lines : 0)] numbers skip 1 using (place($3)):(y(4)):(name(line)) with labels center \
+            offset (falls == line % 2 ? 2.2 : -2.2), (line % 2 ? 0.8 : -0.8) font font_of(11) textcolor rgb colour(line), \
+        -1
+}
+unset multiplot
+unset output
