@@ -9,6 +9,8 @@
 
 /* ln 2 x 2^32, rounded. */
 #define LN2 UINT64_C(2977044472)
+/* The normal distribution's quantile at 0.99, x DISTRIBUTION_ONE. */
+#define NORMAL_P99 152460
 
 static uint32_t mix(uint32_t fresh, Chance correlation, uint32_t *last);
 
@@ -81,6 +83,26 @@ distribution_draw(const Distribution *distribution, Stream *stream,
         return 0;
     }
     return time < DISTRIBUTION_TIME_MAX ? (SimTime)time : DISTRIBUTION_TIME_MAX;
+}
+
+SimTime
+distribution_tail(Stream *stream, SimTime median, SimTime p99)
+{
+    g_assert(median > 0 && median <= p99 && p99 <= DISTRIBUTION_TIME_MAX);
+
+    int32_t z =
+        distribution_quantile(distribution_find("normal"), stream_u64(stream));
+    uint64_t ratio = (uint64_t)((((unsigned __int128)median << 64) - 1) / p99);
+    uint64_t x =
+        distribution_minus_ln(ratio) * (uint64_t)MAX(z, 0) / NORMAL_P99;
+    /* e^x is 2^(x / ln 2) times the series for the remainder. */
+    unsigned __int128 term = (unsigned __int128)median << x / LN2, time = 0;
+
+    for (unsigned k = 1; term > 0 && time < DISTRIBUTION_TIME_MAX; k++) {
+        time += term;
+        term = (term * (x % LN2) >> 32) / k;
+    }
+    return (SimTime)MIN(time, DISTRIBUTION_TIME_MAX);
 }
 
 SimTime

@@ -74,6 +74,10 @@ SimTime distribution_draw(const Distribution *distribution, Stream *stream,
                           uint32_t *last);
 #define DISTRIBUTION_MEDIAN 0x80000000u
 
+/* Returns a log-normal time with @median and the 99th percentile @p99, but at
+ * least @median, which is not 0. Draws once. */
+SimTime distribution_tail(Stream *stream, SimTime median, SimTime p99);
+
 /* Returns the time to the next event if events happen at random, one every
  * @mean on average (a Poisson process): -ln(u) x @mean. @mean is from 1 to
  * DISTRIBUTION_TIME_MAX. The relative error is below 1e-4, and the longest time

@@ -38,7 +38,6 @@ static void queue_push(Link *link, SimTime gone, size_t bytes);
 static SimTime wire_time(const Link *link, uint64_t rate, size_t bytes,
                          size_t packets);
 static void use_uplink(Link *link, SimTime now, size_t bytes, size_t packets);
-static size_t packets_of(size_t bytes);
 static SimTime transmit(Link *link, SimTime now, size_t bytes, size_t packets,
                         bool first_out, Fate *fate);
 static SimTime delay_of(const NetemConfig *config, const Stream *stream,
@@ -75,7 +74,7 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
             fate->drop = FATE_QUEUE_FULL;
             return;
         }
-        use_uplink(link, now, bytes, packets_of(bytes));
+        use_uplink(link, now, bytes, link_packets(bytes));
     }
     /* Draw everything before any of it decides, even for a packet that will be
      * lost. So if the fate of one packet changes, the next one still has the
@@ -454,12 +453,6 @@ queue_push(Link *link, SimTime gone, size_t bytes)
     queue->bytes += bytes;
 }
 
-static size_t
-packets_of(size_t bytes)
-{
-    return MAX((bytes + LINK_SEGMENT_SIZE - 1) / LINK_SEGMENT_SIZE, 1);
-}
-
 static SimTime
 wire_time(const Link *link, uint64_t rate, size_t bytes, size_t packets)
 {
@@ -523,7 +516,8 @@ send_copy(Link *link, SimTime now, size_t bytes, SimTime delay, bool overtaking,
     FateCopy *copy = &fate->copies[fate->copy_count++];
     bool waits = link->config->rate != 0 && link->busy_until > now;
 
-    copy->at = transmit(link, now, bytes, packets_of(bytes), overtaking, fate);
+    copy->at =
+        transmit(link, now, bytes, link_packets(bytes), overtaking, fate);
     copy->at += link->config->distance;
     if (overtaking) {
         fate->reordered = true;

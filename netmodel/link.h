@@ -43,6 +43,13 @@ typedef struct LinkAccount {
 #define LINK_IP_AND_TCP   52u /* the part of the headers that an MTU counts */
 #define LINK_BURST_MAX    64u /* segments */
 
+/* Returns how many packets a datagram of @bytes needs. */
+static inline size_t
+link_packets(size_t bytes)
+{
+    return MAX((bytes + LINK_SEGMENT_SIZE - 1) / LINK_SEGMENT_SIZE, 1);
+}
+
 /* Segments of one stream that leave together, and have the same delay. */
 typedef struct LinkBurst {
     uint64_t start;  /* the position in the stream */

@@ -240,14 +240,18 @@ check_hosts(const KeyWarning *self)
         if (group->zone != NULL && !zones) {
             warn(self, key, "has a zone, but no node has one; set nodes.zones");
         }
-        for (unsigned k = 0;
-             group->uplink == 0 && k < MIN(group->on_count, group->count);
-             k++) {
-            if (scenario_node_group(scenario, group->on_first + k)->uplink >
-                0) {
+        for (unsigned k = 0; k < MIN(group->on_count, group->count); k++) {
+            const ScenarioGroup *node =
+                scenario_node_group(scenario, group->on_first + k);
+
+            if (group->uplink == 0 && node->uplink > 0) {
                 warn(self, key,
                      "does not share the uplink of its node; give it an uplink "
                      "of its own");
+            } else if (group->downlink == 0 && node->downlink > 0) {
+                warn(self, key,
+                     "does not share the downlink of its node; give it a "
+                     "downlink of its own");
             }
         }
     }
@@ -265,7 +269,8 @@ check_work(const KeyWarning *self)
     }
     if (words == 0 && !may_have_faults(self) &&
         self->scenario->groups->regions == NULL &&
-        self->scenario->groups->uplink == 0) {
+        self->scenario->groups->uplink == 0 &&
+        self->scenario->groups->downlink == 0) {
         warn_if_set(self, "network.stream.datagrams",
                     "hardly matters on perfect links; set network.links");
     }

@@ -6,14 +6,31 @@
 #include <errno.h>
 #include <string.h>
 
+#include "netmodel/distribution.h"
 #include "nodes/cold.h"
 
 static bool fits(Disk *disk, DiskFile *file, uint64_t end);
-static SimTime complete(Disk *disk, SimTime now, SimTime service);
+static SimTime complete(Disk *disk, SimTime now, SimTime service,
+                        SimTime jitter);
 static SimTime bytes_time(const Disk *disk, uint64_t bytes);
 static void end_sync(Disk *disk, unsigned index);
 static int sync_error(Disk *disk, const DiskSync *sync);
 static void crash_plain(Disk *disk, DiskLoss *loss);
+
+/* Puts the latest WRITE of @file into the page cache. */
+static inline void
+cache(const Disk *disk, DiskFile *file, uint64_t start, uint64_t end)
+{
+    if (file->cached_seq > disk->killed_seq && start >= file->cached_start &&
+        start <= file->cached_end) {
+        start =
+            CLAMP(file->changes[file->head].offset, file->cached_start, start);
+        end = MAX(end, file->cached_end);
+    }
+    file->cached_start = start;
+    file->cached_end = end;
+    file->cached_seq = disk->seq;
+}
 
 bool
 disk_write(Disk *disk, const char *name, uint64_t offset, const Slice *parts,
@@ -50,6 +67,7 @@ disk_write(Disk *disk, const char *name, uint64_t offset, const Slice *parts,
         file->changes[file->count - 1].ordered =
             disk->config.model == DISK_MODEL_EXT4 &&
             file->cut_seq > disk->closed_seq;
+        cache(disk, file, offset, offset + size);
     }
     disk_use(disk, file->size - before);
     return astray;
@@ -105,7 +123,7 @@ disk_sync(Disk *disk, SimTime now, uint64_t id, const Slice *names,
           unsigned name_count)
 {
     DiskSync *sync;
-    SimTime service = disk->config.sync;
+    SimTime service = disk->config.sync, jitter = disk->config.jitter;
 
     g_assert(name_count <= SYNC_FILES_MAX);
     if (disk->sync_count == disk->sync_capacity) {
@@ -129,11 +147,16 @@ disk_sync(Disk *disk, SimTime now, uint64_t id, const Slice *names,
             sync->files[sync->file_count++] = disk_file_ref(file);
         }
     }
+    if (RARE(disk->config.sync_p99 != 0)) {
+        service =
+            distribution_tail(&disk->latency, service, disk->config.sync_p99);
+        jitter = 0;
+    }
     service += disk->config.write * disk->debt_changes +
                bytes_time(disk, disk->debt_bytes);
     disk->debt_changes = 0;
     disk->debt_bytes = 0;
-    return complete(disk, now, service);
+    return complete(disk, now, service, jitter);
 }
 
 int
@@ -200,10 +223,20 @@ disk_read(Disk *disk, SimTime now, uint64_t id, const char *name,
         if (disk->scar_count > 0) {
             disk_fault_read(disk, file, offset, count);
         }
+        if (disk->config.model == DISK_MODEL_PLAIN &&
+            file->cached_seq > disk->killed_seq &&
+            offset >= file->cached_start &&
+            offset + count <= file->cached_end) {
+            SimTime due = now + MIN(disk->config.read, DISK_CACHE_TIME);
+
+            return complete(disk, now, due - CLAMP(disk->busy_until, now, due),
+                            0);
+        }
     } else if (disk_has_paths(disk)) {
         read->bytes = disk_journal_read(disk, name, offset, size);
     }
-    return complete(disk, now, disk->config.read + bytes_time(disk, count));
+    return complete(disk, now, disk->config.read + bytes_time(disk, count),
+                    disk->config.jitter);
 }
 
 int
@@ -288,6 +321,7 @@ disk_kill(Disk *disk)
         bytes_unref(disk->reads[i].bytes);
     }
     disk->read_count = 0;
+    disk->killed_seq = disk->seq;
 }
 
 bool
@@ -363,12 +397,12 @@ end_sync(Disk *disk, unsigned index)
 /* Returns the time when an operation ends that takes @service nanoseconds and
  * was issued at @now. */
 static SimTime
-complete(Disk *disk, SimTime now, SimTime service)
+complete(Disk *disk, SimTime now, SimTime service, SimTime jitter)
 {
     SimTime start = MAX(now, disk->busy_until);
 
-    if (disk->config.jitter > 0) {
-        service += stream_below(&disk->latency, disk->config.jitter + 1);
+    if (jitter > 0) {
+        service += stream_below(&disk->latency, jitter + 1);
     }
     if (RARE(disk->slow > 0)) {
         service += disk->slow;

@@ -28,6 +28,12 @@
  * jitter, and for each change since the last SYNC `write` and the time for its
  * bytes at `rate`. A READ takes `read`, the jitter, and the time for its bytes.
  *
+ * The page cache has the latest WRITE of each file, and the WRITEs just before
+ * it in the file that were not durable then. A kill or a power loss empties it.
+ * A READ from it still waits for earlier operations, as in the one thread of a
+ * live node, and faults still hit it. Otherwise it ends after DISK_CACHE_TIME,
+ * or after `read` if that is less.
+ *
  * File names have at most FILE_NAME_MAX bytes. The caller has checked them. */
 #ifndef SEEDBED_DISK_H
 #define SEEDBED_DISK_H
@@ -43,6 +49,7 @@
  *   in the page in which the file ended.
  * - A SYNC that fails drops the WRITEs that it covers. The next may succeed.
  * - A kill makes nothing durable.
+ * - The page cache is the kernel's, so each READ reaches the device.
  * - Faults go by the paths of files. A @prefix may begin after any slash. */
 typedef enum DiskModel {
     DISK_MODEL_PLAIN,
@@ -59,7 +66,10 @@ typedef struct DiskConfig {
     uint64_t rate;             /* bytes per second; 0: no limit */
     uint64_t size; /* the most bytes of all files with their holes; not 0 */
     DiskModel model;
+    SimTime sync_p99; /* not 0: `sync` is a median, and has no jitter */
 } DiskConfig;
+
+#define DISK_CACHE_TIME (100 * SIM_US)
 
 typedef struct Disk Disk;
 

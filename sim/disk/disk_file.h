@@ -79,6 +79,8 @@ typedef struct DiskFile {
     /* The last truncation. It zeroes the rest of its page, so ext4 writes that
      * page before the next commit, with the appends that it has by then. */
     uint64_t cut_seq;
+    /* The bytes in the page cache, and the WRITE that ended them. */
+    uint64_t cached_start, cached_end, cached_seq;
     SimTime flushed_at; /* its last WRITE of no bytes (disk_names.h) */
 } DiskFile;
 

@@ -60,6 +60,7 @@ struct Disk {
     unsigned most_files;
     uint64_t seq;         /* of the last change */
     uint64_t claimed_seq; /* likewise, of directory changes */
+    uint64_t killed_seq;  /* the page cache has only later changes */
     DiskEntry *entries;
     unsigned entry_count, entry_capacity;
     DiskSync *syncs; /* not ended yet, in the order of their issue */

@@ -57,6 +57,7 @@ receiver_of(Cell *cell, const Event *event)
                                       ? ((const Chunk *)event->data)->link
                                   : event->kind == EVENT_STREAM_RETRY ||
                                           event->kind == EVENT_STREAM_RESET ||
+                                          event->kind == EVENT_BURST_PASSED ||
                                           event->kind == EVENT_STREAM_ROOM
                                       ? event->a
                                   : event->kind == EVENT_VISIT ? event->b
@@ -76,6 +77,8 @@ receiver_of(Cell *cell, const Event *event)
 bool
 cell_handle(Cell *cell, const Event *event)
 {
+    Cell *host = cell;
+
     if (RARE(cell->senders != NULL)) {
         cell = receiver_of(cell, event);
     }
@@ -94,7 +97,14 @@ cell_handle(Cell *cell, const Event *event)
     cell->out->record.death = NULL;
     cell->out->record.absent_probes = UINT64_MAX;
 
-    switch (event->kind) {
+    switch (RARE(host->downlink != NULL) && cell_downlink_takes(host, event)
+                ? EVENT_BURST
+                : event->kind) {
+    case EVENT_BURST:
+        break;
+    case EVENT_BURST_PASSED:
+        cell_downlink_passed(cell, event);
+        break;
     case EVENT_CPU:
         if (cell->cpu_queued_at == cell->now) {
             cell->cpu_queued_at = 0;
@@ -240,14 +250,7 @@ must_wait(Cell *cell, const Event *event)
     }
     if (event->kind == EVENT_DATAGRAM &&
         cell->inbox->length >= cell->inbox_max + !cell->paused) {
-        Fact *fact = cell_fact(cell, FACT_DROP);
-
-        fact->message = event->a;
-        fact->link = link_datagram(event->flags);
-        fact->channel = (Channel)event->b;
-        fact->bytes = slice_bytes(event->data);
-        fact->text = "inbox full";
-        cell_scrap(cell, event->data);
+        cell_drop_datagram(cell, event, "inbox full");
         return true;
     }
     cell->paused_count += cell->paused;
@@ -434,20 +437,14 @@ on_datagram(Cell *cell, const Event *event)
     Bytes *bytes = event->data;
     const char *dropped = cell->up ? NULL : "node down";
 
-    cell_scrap(cell, bytes);
     if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
         dropped = cell_kernel_drops(cell, (Channel)event->b);
     }
     if (dropped != NULL) {
-        Fact *fact = cell_fact(cell, FACT_DROP);
-
-        fact->message = event->a;
-        fact->link = link_datagram(event->flags);
-        fact->channel = (Channel)event->b;
-        fact->bytes = slice_bytes(bytes);
-        fact->text = dropped;
+        cell_drop_datagram(cell, event, dropped);
         return true;
     }
+    cell_scrap(cell, bytes);
     cell->out->input.kind = INPUT_MESSAGE;
     cell->out->input.message.link = link_datagram(event->flags);
     cell->out->input.message.channel = (Channel)event->b;
@@ -764,6 +761,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->uplink.rate = 8 * (group != NULL     ? group->uplink
                              : clients != NULL ? clients->uplink
                                                : 0);
+    cell->downlink = cell_downlink_new(cell_downlink_rate(world->scenario, id));
     cell->next_seq = 1;
     cell->next_disk_operation = 1;
     cell->timers = g_array_new(FALSE, FALSE, sizeof(CellTimer));
@@ -779,6 +777,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     if (!is_client) {
         DiskConfig disk = {.write = group->disk_write,
                            .sync = group->disk_sync,
+                           .sync_p99 = group->disk_sync_p99,
                            .read = group->disk_read,
                            .jitter = group->disk_jitter,
                            .rate = group->disk_rate,
@@ -822,7 +821,6 @@ cell_free(Cell *cell)
     }
     cell_links_free(cell);
     usage_clear(&cell->cpu_usage);
-    usage_clear(&cell->uplink.usage);
     cell->carrier->ops->free(cell->carrier);
     g_clear_pointer(&cell->disk, disk_free);
     g_array_free(cell->timers, TRUE);

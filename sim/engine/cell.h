@@ -33,7 +33,7 @@ typedef enum EventKind {
     EVENT_START,         /* b = 1: the end of Cell.waits */
     EVENT_SYNCED,        /* a = disk operation, b = token, c = boot */
     EVENT_READ,          /* likewise */
-    EVENT_DATAGRAM,      /* a = message id, b = channel; data = Bytes */
+    EVENT_DATAGRAM,      /* a = id, b = channel, c = 1 in TCP; data = Bytes */
     EVENT_CHUNK,         /* of a stream, see tcp.h; data = Chunk */
     EVENT_STREAM_RETRY,  /* a = link, b = instance */
     EVENT_STREAM_RESET,  /* a = link at the receiver, b = instance */
@@ -58,6 +58,8 @@ typedef enum EventKind {
     EVENT_VISIT,  /* for a kernel: a = channel; data = Bytes, NULL to boot */
     EVENT_VOLUME, /* as EVENT_VISIT, from world_volumes.h; c = boot */
     EVENT_HOST,   /* a = a host, b = its new byte in Cell.hosts */
+    EVENT_BURST, /* at a downlink: a = sender's link, b = instance, c = bytes */
+    EVENT_BURST_PASSED, /* at its sender, with the a, b and c of the burst */
 } EventKind;
 
 /* The processes of a kernel (Carrier.has_kernel). */
@@ -113,6 +115,7 @@ typedef struct CellLink {
      * packet of this link. */
     uint64_t blamed;
     SimTime delay_back; /* of an acknowledgement */
+    uint64_t downlink;  /* of the peer, in bytes/s; 0: no limit */
     bool uses_tcp;      /* TCP has carried a datagram */
 } CellLink;
 
@@ -175,6 +178,7 @@ typedef struct CellOutput {
 
 /* Inputs that a program got in advance, and its effects. */
 typedef struct CellAhead CellAhead;
+typedef struct CellDownlink CellDownlink;
 
 typedef struct Cell {
     NodeId id;
@@ -229,6 +233,8 @@ typedef struct Cell {
      * yet. */
     CellLink **links[(NODE_ID_MAX + 1) / CELL_LINK_BLOCK];
     LinkUplink uplink;
+    CellDownlink *downlink; /* NULL: no limit */
+    Usage downlink_usage;
     GArray *held;       /* CellHeld, in order */
     GPtrArray *streams; /* StreamEnd (tcp.h), by link id */
 
@@ -330,6 +336,8 @@ void cell_slow_disk(Cell *cell, SimTime now, SimTime extra);
 void cell_heal_disk(Cell *cell, SimTime now);
 /* If events wait in the inbox, makes sure that the CPU will take the next. */
 void cell_wake(Cell *cell);
+/* Returns how long the last packet from @peer still waits. Needs a downlink. */
+SimTime cell_downlink_wait(const Cell *cell, NodeId peer);
 /* Returns the link to @peer, or NULL if there is none. */
 CellLink *cell_link(Cell *cell, NodeId peer);
 /* Like partition_check() for packets to @peer. @link is the link to it, or

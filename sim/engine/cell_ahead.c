@@ -46,13 +46,14 @@ cell_look_ahead(Cell *cell, const Event *event, SimTime end)
 }
 
 /* Only for a program that takes each event at once. If its CPU is slow or
- * paused, events wait and may change their order. */
+ * paused, or if it has a downlink, events wait and may change their order. */
 static bool
 may_look(const Cell *cell)
 {
     return cell->carrier->ops->batches && cell->up && !cell->paused &&
            cell->block == FACT_BLOCK_NONE && cell->service_time == 0 &&
-           cell->inbox->length == 0 && !cell_knows_answer(cell);
+           cell->inbox->length == 0 && cell->downlink == NULL &&
+           !cell_knows_answer(cell);
 }
 
 /* Returns how many messages follow each other, including @first. Events of the
@@ -62,8 +63,8 @@ static unsigned
 coming(Cell *cell, const Event *first, SimTime end)
 {
     const Scenario *scenario = cell->world->scenario;
-    SimTime soonest = MIN(MIN(cell->group->disk_sync, cell->group->disk_read),
-                          scenario->stream_retry);
+    SimTime disk = MIN(cell->group->disk_sync, cell->group->disk_read);
+    SimTime soonest = MIN(MIN(disk, DISK_CACHE_TIME), scenario->stream_retry);
     CellAhead *ahead = cell->ahead;
     unsigned count = 0, popped = 0;
 

@@ -37,10 +37,12 @@ cell_link(Cell *cell, NodeId peer)
     link = (*block)[peer % CELL_LINK_BLOCK] = g_new0(CellLink, 1);
     link_init(&link->link, config);
     link->link.header_size = LINK_HEADER_SIZE;
-    if (cell->uplink.rate != 0 && !is_local(cell, peer) &&
-        scenario_machine(cell->world->scenario, peer) !=
-            scenario_machine(cell->world->scenario, cell->id)) {
+    if (cell->uplink.rate != 0 && cell_link_is_remote(cell, peer)) {
         link->link.uplink = &cell->uplink;
+    }
+    link->downlink = cell_downlink_rate(cell->world->scenario, peer);
+    if (link->downlink != 0 && !cell_link_is_remote(cell, peer)) {
+        link->downlink = 0;
     }
     link->delay_back = cell_link_delay(cell, peer, cell->id);
     draw(cell, peer, link);
@@ -56,6 +58,27 @@ is_local(const Cell *cell, NodeId peer)
     return scenario->expect.commands &&
            scenario_networks_owner(scenario, cell->id) ==
                scenario_networks_owner(scenario, peer);
+}
+
+bool
+cell_link_is_remote(const Cell *cell, NodeId peer)
+{
+    return !is_local(cell, peer) &&
+           scenario_machine(cell->world->scenario, peer) !=
+               scenario_machine(cell->world->scenario, cell->id);
+}
+
+void
+cell_drop_datagram(Cell *cell, const Event *event, const char *reason)
+{
+    Fact *fact = cell_fact(cell, FACT_DROP);
+
+    fact->message = event->a;
+    fact->link = link_datagram(event->flags);
+    fact->channel = (Channel)event->b;
+    fact->bytes = slice_bytes(event->data);
+    fact->text = reason;
+    cell_scrap(cell, event->data);
 }
 
 PartitionVerdict
@@ -149,4 +172,7 @@ cell_links_free(Cell *cell)
     for (unsigned i = 0; i < G_N_ELEMENTS(cell->links); i++) {
         g_free(cell->links[i]);
     }
+    usage_clear(&cell->uplink.usage);
+    usage_clear(&cell->downlink_usage);
+    g_clear_pointer(&cell->downlink, cell_downlink_free);
 }

@@ -89,6 +89,19 @@ void cell_forget_answers(Cell *cell);
 void cell_ahead_free(Cell *cell);
 /* Returns the delay between two hosts, without jitter. */
 SimTime cell_link_delay(const Cell *cell, NodeId from, NodeId to);
+/* Returns true if packets to and from @peer take uplink and downlink. */
+bool cell_link_is_remote(const Cell *cell, NodeId peer);
+/* Returns the key `downlink` of host @id, in bytes/s. */
+uint64_t cell_downlink_rate(const Scenario *scenario, NodeId id);
+/* Returns NULL if @rate is 0. */
+CellDownlink *cell_downlink_new(uint64_t rate);
+void cell_downlink_free(CellDownlink *downlink);
+/* Returns true if @event is dropped, or comes again when it has passed. */
+bool cell_downlink_takes(Cell *cell, const Event *event);
+/* Handles EVENT_BURST_PASSED. */
+void cell_downlink_passed(Cell *cell, const Event *event);
+/* States that the datagram of @event is dropped, and releases its bytes. */
+void cell_drop_datagram(Cell *cell, const Event *event, const char *reason);
 /* Gives new random streams to all links. */
 void cell_links_redraw(Cell *cell);
 void cell_links_free(Cell *cell);

@@ -8,8 +8,6 @@
  * of two segments, or of a millisecond. */
 #define TURN_SEGMENTS 6u
 #define TURN_MS       3u
-/* At a rate, the segments of a quarter of a millisecond arrive together. */
-#define BURSTS_PER_S 4000u
 
 static void
 send_burst(Cell *cell, NodeId peer, CellLink *way, LinkBurst *burst, Fate *fate)
@@ -119,7 +117,7 @@ take_turn(const Cell *cell, StreamEnd *end, uint64_t rate, uint64_t segment)
         end->turn_left = (int64_t)MAX(per_s * TURN_MS / 1000, TURN_SEGMENTS);
     }
     return cell->now - end->turn_at < SCOREBOARD_JOIN_TIME && end->turn_left > 0
-               ? MAX(per_s / BURSTS_PER_S, 1) * segment
+               ? MAX(per_s / TCP_BURSTS_PER_S, 1) * segment
                : 0;
 }
 
@@ -143,6 +141,16 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     }
     end->segment_size = burst.segment_size;
     most -= MIN(most, board->next - end->released);
+    if (way != NULL && RARE(way->downlink != 0)) {
+        uint64_t room =
+            cell_downlink_room(end, way->downlink, burst.segment_size);
+
+        if (room == 0) {
+            end->stalled = false;
+            return false;
+        }
+        most = MIN(most, room);
+    }
     if (rate != 0) {
         uint64_t turn = take_turn(cell, end, rate, burst.segment_size);
 
@@ -176,6 +184,9 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     end->drained_at = burst.left_at;
     end->mattered |= fate.mattered;
     if (way != NULL && fate.copy_count > 0) {
+        if (RARE(way->downlink != 0)) {
+            cell_downlink_send(cell, end, &burst, fate.copies[0].at);
+        }
         end->retrying = end->stalled = false;
         end->last_arrival = MAX(end->last_arrival, fate.copies[0].at - 1);
         fate.copies[0].at += way->delay_back;
@@ -210,6 +221,7 @@ tcp_burst_hasten(Cell *cell, NodeId peer, SimTime before)
         if (link_peer(end->link) == peer) {
             scoreboard_hasten(&end->board, cell->now, before,
                               cell_link(cell, peer)->delay_back);
+            end->to_downlink = 0; /* EVENT_BURST_PASSED cannot be hastened */
             if (end->unsent_bytes > 0) {
                 tcp_burst_wake(cell, end, cell->now + 1);
             }

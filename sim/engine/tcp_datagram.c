@@ -86,6 +86,7 @@ tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at)
               &(Event){.kind = EVENT_DATAGRAM,
                        .a = chunk->message,
                        .b = chunk->channel,
+                       .c = 1,
                        .data = g_steal_pointer(&chunk->bytes)});
     tcp_chunk_free(chunk);
 }

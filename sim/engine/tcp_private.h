@@ -8,6 +8,8 @@
 #include "sim/engine/tcp.h"
 
 #define TCP_SEND_BUFFER_MAX (4u << 20) /* tcp_wmem */
+/* At a rate, the segments of a quarter of a millisecond arrive together. */
+#define TCP_BURSTS_PER_S 4000u
 
 /* One end of a connection. */
 typedef struct StreamEnd {
@@ -39,7 +41,8 @@ typedef struct StreamEnd {
     SimTime wake_at;       /* the pending wake-up, or SIM_NEVER */
     SimTime turn_at, drained_at; /* the latest turn in the queue of a rate */
     int64_t turn_left;           /* segments */
-    SimTime ordered_until;       /* no datagram overtakes before this time */
+    uint64_t to_downlink;  /* bytes that have not passed the peer's downlink */
+    SimTime ordered_until; /* no datagram overtakes before this time */
     /* Chunks on their way. The time of their acknowledgement is known. */
     GArray *unacked;        /* Unacked, in order, */
     unsigned unacked_first; /* index of the first one that still counts */
@@ -93,6 +96,14 @@ bool tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk,
 /* Sends a small packet without a fact. Returns its arrival, or 0 if it is
  * lost. */
 SimTime tcp_send_packet(Cell *cell, NodeId peer);
+
+/* In cell_downlink.c, for a peer with a downlink of @rate bytes/s. Returns the
+ * most bytes of the next burst. If that is 0, tcp_retry() follows in time. */
+uint64_t cell_downlink_room(const StreamEnd *end, uint64_t rate,
+                            uint64_t segment);
+/* The segments of @burst that are not lost reach that downlink at @at. */
+void cell_downlink_send(Cell *cell, StreamEnd *end, const LinkBurst *burst,
+                        SimTime at);
 
 /* In tcp_datagram.c. Takes @chunk, which arrives at @at. */
 void tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at);

@@ -93,11 +93,14 @@ report(const Search *search, WorldHoldKind kind, NodeId host, NodeId peer,
 
 static void
 search_link(const Search *search, const Cell *cell, NodeId peer,
-            const Link *link)
+            const CellLink *way)
 {
+    const Link *link = &way->link;
     const World *world = search->world;
     SimTime free_at = MAX(link->busy_until, cell->uplink.busy_until);
     SimTime delay = free_at - MIN(free_at, search->now);
+    uint64_t rate = MIN(link_rate(link) ?: UINT64_MAX,
+                        8 * (way->downlink ?: UINT64_MAX / 8));
     bool repeats = false;
 
     if (partition_check(world->shared->partition, cell->id, peer) !=
@@ -110,9 +113,11 @@ search_link(const Search *search, const Cell *cell, NodeId peer,
 
         if (link_peer(end->link) == peer && !end->held) {
             repeats |= end->retry_ns != 0 && end->unsent->length > 0;
-            delay += end->unsent_bytes * 8 * 1000 /
-                     (link_rate(link) ?: UINT64_MAX) * SIM_MS;
+            delay += end->unsent_bytes * 8 * 1000 / rate * SIM_MS;
         }
+    }
+    if (way->downlink != 0) {
+        delay += cell_downlink_wait(world->shared->cells[peer], cell->id);
     }
     if (world_holds_blame(world, WORLD_HOLD_LINK_SLOW, cell->id, peer)
             .faults[0] != 0) {
@@ -171,7 +176,7 @@ world_holds_each(const World *world, SimTime now, WorldHoldEach each,
 
         for (NodeId peer = 0;
              cell_runs(cell) && (way = cell_link_next(cell, &peer)) != NULL;) {
-            search_link(&search, cell, peer, &way->link);
+            search_link(&search, cell, peer, way);
         }
     }
 }

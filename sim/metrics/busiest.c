@@ -38,6 +38,8 @@ busiest_find(const CellWorld *world, SimTime from, SimTime to, SimTime end)
                  usage_ppb(&cell->cpu_usage, from, MIN(to, known)));
         consider(&busiest, BUSIEST_UPLINK, cell, 0,
                  usage_ppb(&cell->uplink.usage, from, to));
+        consider(&busiest, BUSIEST_DOWNLINK, cell, 0,
+                 usage_ppb(&cell->downlink_usage, from, to));
         if (cell->disk != NULL) {
             consider(&busiest, BUSIEST_DISK, cell, 0,
                      usage_ppb(disk_usage(cell->disk), from, to));
@@ -61,7 +63,7 @@ char *
 busiest_name(uint64_t code)
 {
     static const char *const kinds[BUSIEST_KINDS] = {
-        "CPU of ", "disk of ", "uplink of ", "link from "};
+        "CPU of ", "disk of ", "uplink of ", "link from ", "downlink of "};
     uint64_t kind = (code >> BUSIEST_KIND_SHIFT) % BUSIEST_KINDS;
     GString *text = g_string_new(kinds[kind]);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds and names the busiest CPU, disk, link or uplink of a run. */
+/* Finds and names the busiest CPU, disk, link, uplink or downlink of a run. */
 #ifndef SEEDBED_BUSIEST_H
 #define SEEDBED_BUSIEST_H
 
@@ -10,7 +10,14 @@
 /* A code without this many low bits tells only the kind. */
 #define BUSIEST_KIND_SHIFT 40
 
-enum { BUSIEST_CPU, BUSIEST_DISK, BUSIEST_UPLINK, BUSIEST_LINK, BUSIEST_KINDS };
+enum {
+    BUSIEST_CPU,
+    BUSIEST_DISK,
+    BUSIEST_UPLINK,
+    BUSIEST_LINK,
+    BUSIEST_DOWNLINK,
+    BUSIEST_KINDS
+};
 
 typedef struct Busiest {
     uint64_t code; /* for busiest_name(); sweeps store it; 0: all were idle */

@@ -136,11 +136,12 @@ typedef struct ScenarioGroup {
     char **zones;                /* `count` names and a NULL; or NULL */
     SimTime clock_offset_max;    /* each node draws 0..max at its start */
     int64_t clock_drift_ppb_max; /* each node draws -max..max */
-    uint64_t uplink;             /* bytes/s; 0: unlimited */
+    uint64_t uplink, downlink;   /* bytes/s; 0: unlimited */
     SimTime service_time;        /* CPU time of each input; 0: none */
     unsigned inbox_max;          /* that can wait for the CPU */
     uint64_t memory_budget;      /* 0: no budget */
     SimTime disk_write, disk_sync, disk_read; /* base latency */
+    SimTime disk_sync_p99;                    /* 0: syncs have no long tail */
     SimTime disk_jitter; /* SYNC and READ take up to this much longer */
     uint64_t disk_rate;  /* bytes/s, 0: unlimited */
     uint64_t disk_size;  /* bytes; then the disk is full */
@@ -169,9 +170,9 @@ typedef struct ClientGroup {
     SimTime timeout;      /* after which the outcome is `info` */
     unsigned outstanding; /* closed loop: operations at the same time, 1.. */
     SimTime start, stop;  /* SIM_NEVER: end of the run */
-    uint64_t uplink;      /* bytes/s; 0: unlimited */
-    char *region, *zone;  /* or NULL */
-    char *on;             /* selector of their nodes, or NULL; these are: */
+    uint64_t uplink, downlink; /* bytes/s; 0: unlimited */
+    char *region, *zone;       /* or NULL */
+    char *on; /* selector of their nodes, or NULL; these are: */
     NodeId on_first;
     unsigned on_count;
     /* Only for CLIENT_GROUP_KV. */

@@ -175,6 +175,17 @@ add_group(ScenarioReader *reader, const YamlNode *root, Scenario *scenario,
             own != NULL ? own : scenario_read_find(root, "nodes.program"),
             "program", "a program's name or path");
     }
+    if (group->disk_sync_p99 != 0 &&
+        (group->disk_sync == 0 || group->disk_sync_p99 < group->disk_sync)) {
+        const YamlNode *own = own_value(group, "disk.sync_p99");
+
+        g_string_assign(reader->path, own != NULL ? group->path : "");
+        return scenario_read_fail(
+            reader, own ?: scenario_read_find(root, "disk.sync_p99"),
+            "disk.sync_p99",
+            group->disk_sync == 0 ? "0, or a disk.sync above 0"
+                                  : "at least the median, disk.sync");
+    }
     if (group->outside && scenario->cluster_count == 0) {
         return scenario_read_refuse(
             reader, own_value(group, "outside"), true, "outside",

@@ -102,7 +102,7 @@ list_nodes(const ScenarioGroup *group, unsigned index, GArray *removals)
     ADD_IF(group->clock_offset_max > 0, REMOVE_OFFSET)
     ADD_IF(group->clock_drift_ppb_max > 0, REMOVE_DRIFT)
     ADD_IF(group->memory_budget > 0, REMOVE_MEMORY)
-    ADD_IF(group->disk_jitter > 0, REMOVE_DISK_JITTER)
+    ADD_IF(group->disk_jitter + group->disk_sync_p99 > 0, REMOVE_DISK_JITTER)
     ADD_IF(group->disk_rate > 0, REMOVE_DISK_RATE)
 #undef ADD_IF
 }
@@ -236,7 +236,7 @@ take_nodes(Scenario *scenario, const ShrinkRemoval *removal)
         group->memory_budget = 0;
         break;
     case REMOVE_DISK_JITTER:
-        group->disk_jitter = 0;
+        group->disk_jitter = group->disk_sync_p99 = 0;
         break;
     case REMOVE_DISK_RATE:
         group->disk_rate = 0;

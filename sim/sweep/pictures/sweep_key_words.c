@@ -36,6 +36,7 @@ static const struct {
     {"network.stream.reset", "time until a stream is reset"},
     {"disk.write", "time of a disk write"},
     {"disk.sync", "time of a disk sync"},
+    {"disk.sync_p99", "p99 of a disk sync"},
     {"disk.read", "time of a disk read"},
     {"disk.rate", "disk throughput"},
     {"clients.count", "number of clients"},

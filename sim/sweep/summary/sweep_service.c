@@ -114,6 +114,7 @@ sweep_service_overloaded(Results *results)
         results, "runs",
         "{waits_grew} OR "
         "max({busiest_cpu_ppb}, {busiest_link_ppb}, {busiest_uplink_ppb},"
+        "  {busiest_downlink_ppb},"
         "  {busiest_disk_ppb} * ({steady_latency_p50_open_ns} > 0 OR"
         "  max({latency_p90_ns}, {steady_confirm_p50_ns}) >= LONG)) >= 95e7");
 }

@@ -80,7 +80,7 @@ static const struct {
     DiskConfig config;
     SimTime slow;
     struct {
-        char kind; /* 'w': write so many bytes; 's', 'r': at that time */
+        char kind; /* 'w': write so many bytes; 's', 'r': then; 'k': kill */
         uint64_t value;
         SimTime want;
     } steps[6];
@@ -109,10 +109,14 @@ static const struct {
      {.rate = 3000000000u, .size = 9999},
      0,
      {{'w', 4, 0}, {'s', 1000, 1002}}},
-    {"a read pays its bytes, as many as there are",
+    {"a read from the page cache pays no bytes, but waits for a sync",
      {.read = 10, .rate = 1000000000, .size = 9999},
      0,
-     {{'w', 100, 0}, {'s', 0, 100}, {'r', 1000, 1110}}},
+     {{'w', 100, 0}, {'s', 0, 100}, {'r', 0, 101}, {'r', 200, 210}}},
+    {"a read from the device pays its bytes, as many as there are",
+     {.read = 10, .rate = 1000000000, .size = 9999},
+     0,
+     {{'w', 100, 0}, {'k', 0, 0}, {'r', 1000, 1110}}},
     {"slow",
      {.sync = 100, .read = 30, .size = 9999},
      5000,
@@ -135,6 +139,10 @@ START_TEST(time_of_operations)
             Slice part = slice_of(bytes, value);
 
             disk_write(disk, "log", 0, &part, 1);
+            continue;
+        }
+        if (times[_i].steps[i].kind == 'k') {
+            disk_kill(disk);
             continue;
         }
         operations++;

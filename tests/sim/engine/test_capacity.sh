@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# CPUs, uplinks and TCP against the formulas of their textbooks.
+# CPUs, disks, uplinks, downlinks and TCP against the formulas of their textbooks.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 cd "$folder"
@@ -51,6 +51,9 @@ END
 streams() {
     # With 66 bytes of headers for each 1,448, that is 3.346 s at 10 Mbit/s.
     takes 3346ms 3400ms --set clients.0.uplink=10Mbit
+    takes 3346ms 3400ms --set clients.0.uplink=10Mbit --set nodes.downlink=10Mbit
+    takes 3421ms 3600ms --set 'network.links=delay 25ms' --set nodes.downlink=10Mbit
+    takes 10s 10.1s --set clients.0.count=3 --set nodes.downlink=10Mbit --set duration=200s
     takes 3346ms 3400ms --set 'network.links=delay 1ms rate 10mbit limit 2'
     takes 3223ms 3260ms --set 'network.links=delay 1ms rate 10mbit mtu 9000'
     # Acknowledgements return quickly once a delay has ended.
@@ -82,6 +85,7 @@ nodes:
     end
 END
 takes 100us 8ms
+takes 100us 3ms --set nodes.uplink=0 --set nodes.downlink=10Mbit
 # Over TCP, a lost datagram is only late.
 takes 200ms 210ms --set nodes.uplink=0 --set network.stream.datagrams=true \
     --set 'faults.timed=[{at: 900 ms, kind: link, nodes: all, to: all, netem: loss 100%, for: 200 ms}]'
@@ -101,6 +105,69 @@ END
 takes 5s 6s --set 'faults.timed=[{at: 15 ms, kind: clog, nodes: n1, for: 5 s}]'
 takes 90ms 130ms --set 'faults.timed=[{at: 15 ms, kind: kill, nodes: n1}]'
 takes 65s 75s --set nodes.uplink=64kbit --set network.links.loss=2%
+takes 428ms 470ms --set nodes.downlink=10Mbit
+# A downlink slows its senders, so a sender's power loss takes the rest.
+expect 0 "$seedbed" run s.yaml --no-out --set nodes.downlink=1Mbit --set 'faults.timed=[{at: 1 s, kind: crash, nodes: n1}]' \
+    --set 'expect.criteria=[messages_delivered >= 2, messages_delivered <= 2]'
+expect 0 "$seedbed" verify s.yaml --set nodes.downlink=1Mbit --set 'network.topology=1>2'
+
+# Two floods fill the 1,000 packets of a downlink, and a third sender passes them.
+cat >s.yaml <<'END'
+nodes:
+  count: 3
+  script: |
+    if me.id == 3 then sleep("1 ms") return send(4, now()) end
+    for _ = 1, 1500 do send(4, ("x"):rep(1448)) end
+clients:
+  - downlink: 10 Mbit
+    script: |
+      for message, from in function() return receive("1 s") end do
+        if from == 3 then metric("took_ns", now() - message) end
+      end
+expect: {criteria: [messages_delivered >= 1000, messages_delivered <= 1600]}
+END
+expect 0 "$seedbed" run s.yaml --no-out
+takes 200us 1.3ms
+says 'busiest +downlink of client 4'
+
+# Syncs have the median and the p99 that they are given.
+cat >s.yaml <<'END'
+duration: 1 h
+disk: {sync: 2 ms, sync_p99: 50 ms}
+nodes:
+  count: 1
+  script: |
+    local times = {}
+    for i = 1, 10000 do
+      local began = now()
+      disk.sync("log")
+      times[i] = now() - began
+    end
+    table.sort(times)
+    metric("took_ns", times[tonumber(config.rank)])
+END
+takes 2ms 2ms --set nodes.config.rank=4700
+takes 2001us 2.5ms --set nodes.config.rank=5300
+takes 40ms 62ms --set nodes.config.rank=9900
+
+# The page cache answers quickly, but faults still hit.
+cat >s.yaml <<'END'
+disk: {read: 10 ms, jitter: 1 ms}
+nodes:
+  count: 1
+  script: |
+    if not disk.read("log") then
+      disk.append("log", "a") disk.append("log", "b")
+      disk.sync("log")
+    end
+    sleep("5 s")
+    local began = now()
+    metric("took_ns", disk.read("log") and now() - began or 0)
+END
+takes 100us 100us
+takes 10ms 11ms --set 'faults.timed=[{at: 4 s, kind: crash, nodes: n1, for: 1 ms}]'
+takes 1s 1.01s --set 'faults.timed=[{at: 4 s, kind: disk-slow, nodes: n1, amount: 1 s}]'
+takes 0 0 --set 'faults.timed=[{at: 4 s, kind: disk-eio, nodes: n1}]'
 
 # A Linux program has the same TCP.
 [ -x "$build/seedbed-linux" ] || skip "needs x86-64 Linux"

@@ -42,7 +42,7 @@ answer(const Input *input, Effects *fx)
         effects_sync(fx, input->dice.counter + 1, NULL, 0);
         break;
     case 't':
-        effects_timer(fx, 1, input->now + SIM_MS / 2);
+        effects_timer(fx, 1, input->now + DISK_CACHE_TIME / 2);
         break;
     case 'h':
         effects_halt(fx, "enough");
@@ -203,11 +203,14 @@ static const struct {
 } table[] = {
     {"at once", 0, {"a", "b", "c", "e"}, "4 "},
     {"alone", 0, {"a"}, "1 "},
-    {"before the disk could answer", SIM_MS / 4, {"a", "b", "c"}, "3 "},
-    {"after it could", SIM_MS, {"a", "b", "c"}, "1 1 1 "},
+    {"before the disk could answer",
+     DISK_CACHE_TIME / 4,
+     {"a", "b", "c"},
+     "3 "},
+    {"after it could", DISK_CACHE_TIME, {"a", "b", "c"}, "1 1 1 "},
     {"a sync holds nobody up", 0, {"s", "b", "c"}, "3 1 "},
     {"a timer does, from when it is due",
-     SIM_MS / 4,
+     DISK_CACHE_TIME / 4,
      {"t", "b", "c", "e"},
      "4 1 1 1 "},
     {"a halt ends it", 0, {"a", "h", "c", "e"}, "4 "},

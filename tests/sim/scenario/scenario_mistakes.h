@@ -198,6 +198,15 @@ static const struct {
     {"disk:\n  rate: 5\n", NULL,
      "x.yaml:2:9: disk.rate: found \"5\", expected a rate such as \"100 "
      "MiB/s\" or \"10 Mbit\""},
+    {"disk: {sync: 5 ms, sync_p99: 4 ms}\n", NULL,
+     "x.yaml:1:30: disk.sync_p99: found \"4 ms\", expected at least the "
+     "median, disk.sync"},
+    {"nodes:\n  groups: [{count: 1, disk: {sync: 0, sync_p99: 4 ms}}]\n", NULL,
+     "x.yaml:2:49: nodes.groups.0.disk.sync_p99: found \"4 ms\", expected 0, "
+     "or a disk.sync above 0"},
+    {"nodes:\n  downlink: 5\n", NULL,
+     "x.yaml:2:13: nodes.downlink: found \"5\", expected a rate such as \"100 "
+     "MiB/s\" or \"10 Mbit\""},
     {"disk:\n  size: 1 MHz\n", NULL,
      "x.yaml:2:9: disk.size: found \"1 MHz\", expected a size such as \"64 "
      "KiB\""},
