@@ -23,7 +23,7 @@ local works, arrivals = {}, {}
 
 function works.put(number) kv.put(number % 100, value(number)) end
 
-function works.publish(number) broker.publish("news", value(number)) end
+function works.publish(number) broker.publish("news", value(number), {level = config.level}) end
 
 function works.deliver(number)
   arrivals[number] = mailbox()
@@ -85,4 +85,4 @@ for _, percent in ipairs{50, 90, 99} do
   metric("figure_p" .. percent, times[math.ceil(#times * percent / 100)])
 end
 metric("figure_mean", sum / #times)
-metric("figure_rate", #times * 1e15 / length)
+count("figure_rate", #times * 1e15 / length)

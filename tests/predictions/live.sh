@@ -6,9 +6,10 @@
 # Runs a client's script against new live nodes, and prints its metrics. Each node
 # and the client has a network namespace. The script may print "kill N" and "start N".
 # Run this in the build folder. Everything ends with the namespace of processes.
+# The variables CLIENTS, DOWNLINK and DATA set the clients' number, a rate, and the nodes' folder.
 set -eu -o pipefail
 [ "$1" = inside ] || exec unshare --net --pid --mount-proc --kill-child bash "$0" inside "$@"
-count=$2 delay=$3 loss=$4 uplink=$5 configuration=$6 client=$(($2 + 1))
+count=$2 delay=$3 loss=$4 uplink=$5 configuration=$6 client=$(($2 + ${CLIENTS:-1}))
 shift 6
 PATH=$PATH:/usr/sbin
 mount -t tmpfs none /run
@@ -25,6 +26,11 @@ END
     # The overhead is Ethernet's header, which a TUN device lacks.
     [ "$uplink" = - ] || tc -n "h$n" qdisc add dev "w$n" root \
         tbf rate "$uplink" overhead 14 burst 3100 limit 1500000
+    [ -z "${DOWNLINK:-}" ] || nsenter --net="/run/netns/h$n" sh -ec "
+        ip link add name ifb up type ifb
+        tc qdisc add dev ifb root tbf rate $DOWNLINK overhead 14 burst 3100 limit 1500000
+        tc qdisc add dev w$n ingress
+        tc filter add dev w$n ingress u32 match u32 0 0 action mirred egress redirect dev ifb"
 done
 
 start() {
@@ -33,7 +39,7 @@ start() {
     disown
 }
 for n in $(seq "$count"); do
-    printf '%s\n' "self = $n" "data = /run/data$n" 'founding = auto' 'busy_poll = 0' \
+    printf '%s\n' "self = $n" "data = ${DATA:-/run}/data$n" 'founding = auto' 'busy_poll = 0' \
         "listen.clients = tcp:192.0.2.$n:8001" "$configuration" >"/run/$n.conf"
     seq "$count" | sed 's/.*/peer.& = tcp:192.0.2.&:7001/' >>"/run/$n.conf"
 done
@@ -41,9 +47,10 @@ chrt -r -p 1 $$ # other work on this machine must not delay the nodes
 for n in $(seq "$count"); do start "$n"; done
 while read -r word rest; do
     case $word in
+    failed) exit 1 ;;
     kill) kill -KILL "${pids[$rest]}" ;;
     start) start "$rest" ;;
     *) echo "$word $rest" ;;
     esac
-done < <(nsenter --net="/run/netns/h$client" ./seedbed script "$@" \
-    --connect "$(seq -s, -f 'tcp:192.0.2.%g:8001' "$count")" || tail -n 5 /run/*.log >&2)
+done < <(seq $((count + 1)) $client | xargs -P0 -I@ nsenter --net=/run/netns/h@ ./seedbed script "$@" \
+    --connect "$(seq -s, -f 'tcp:192.0.2.%g:8001' "$count")" || { tail -n 5 /run/*.log >&2; echo failed; })

@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatch
 from pathlib import Path
@@ -19,6 +20,9 @@ HERE = Path(__file__).resolve().parent
 STORED = HERE / "live.txt"
 DURATION, TIMEOUT = "10min", "30s"
 SETTINGS = {"cluster": {"run_tasks": "on"}, "broker": {"durable": "yes"}}
+FIO = ("fio --name=sync --rw=write --bs=4k --size=1g --runtime=10 --fdatasync=1 "
+       "--thinktime=2ms --fallocate=none --unlink=1")
+DISK = threading.Lock()  # one round at a time uses the real disk
 Figures = dict[str, list[float]]  # the values of all rounds or seeds, by CASE.FIGURE
 
 
@@ -40,12 +44,38 @@ class Case:
         """Adds the figures that a command prints, or reports its failure."""
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         found = dict(re.findall(r'figure_(\w+)"? ?[=:] ?(\d+)', done.stdout))
+        if "clients" in self.client:
+            found["rate"] = sum(map(int, re.findall(r'figure_rate"? ?[=:] ?(\d+)', done.stdout)))
         if done.returncode != 0 or not found:
             print(f"{self.name}: {command[0]} has failed:", done.stdout[:600], done.stderr,
                   sep="\n", file=sys.stderr)
             found = {}
         for figure in self.figures:
             into.setdefault(f"{self.name}.{figure}", []).append(int(found.get(figure, 0)) / 1e6)
+
+    def measure(self, into: Figures) -> None:
+        """Runs a live round. On a real disk, fio first measures the inputs of the simulation."""
+        env = ["env", *(f"{k.upper()}={self.client.get(k, '')}" for k in ("clients", "downlink"))]
+        if "disk" not in self.client:
+            self.run(env + self.live(), into)
+            return
+        with DISK, tempfile.TemporaryDirectory(dir=Path.cwd()) as folder:
+            job = json.loads(subprocess.check_output(
+                f"chrt -r 1 {FIO} --output-format=json".split(), cwd=folder))["jobs"][0]
+            for percent in 50, 99:
+                into.setdefault(f"{self.name}.fio{percent}", []).append(
+                    job["sync"]["lat_ns"]["percentile"][f"{percent}.000000"] / 1e6)
+            self.run(env + [f"DATA={folder}"] + self.live(), into)
+
+    def inputs(self, live: Figures) -> list[str]:
+        """Returns the keys for clients, downlinks and a real disk."""
+        keys = [f"clients.0.count={self.client.get('clients', 1)}"]
+        if "downlink" in self.client:
+            keys += [f"{host}.downlink={self.client['downlink']}" for host in ("nodes", "clients.0")]
+        if f"{self.name}.fio50" in live:
+            keys += [f"disk.{key}={median(live[f'{self.name}.{name}']):.3f}ms"
+                     for key, name in (("sync", "fio50"), ("sync_p99", "fio99"))]
+        return keys
 
     def live(self) -> list[str]:
         """Returns the command for a live round."""
@@ -91,12 +121,12 @@ def measure(cases: list[Case], rounds: int) -> Figures:
     random.shuffle(runs)  # so that the busy cases seldom meet
     print(f"{len(runs)} live runs of about a minute, four at a time for each core", flush=True)
     with ThreadPoolExecutor(4 * len(os.sched_getaffinity(0))) as pool:
-        for job in [pool.submit(case.run, case.live(), live) for case in runs]:
+        for job in [pool.submit(case.measure, live) for case in runs]:
             job.result()
     return live
 
 
-def simulate(cases: list[Case], folder: Path, options: argparse.Namespace) -> Figures:
+def simulate(cases: list[Case], live: Figures, folder: Path, options: argparse.Namespace) -> Figures:
     simulated: Figures = {}
     shutil.copyfile(HERE / "client.lua", folder / "client.lua")
     for case in cases:
@@ -104,7 +134,7 @@ def simulate(cases: list[Case], folder: Path, options: argparse.Namespace) -> Fi
         path.write_text(case.scenario())
         for seed in range(1, options.seeds + 1):
             case.run([options.seedbed, "run", str(path), "--no-out", "--json", f"--seed={seed}",
-                      *(f"--set={setting}" for setting in options.set)], simulated)
+                      *(f"--set={setting}" for setting in case.inputs(live) + options.set)], simulated)
     return simulated
 
 
@@ -161,7 +191,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as scratch:
         folder = options.out or Path(scratch)
         folder.mkdir(parents=True, exist_ok=True)
-        good = report(cases, live, simulate(cases, folder, options), folder)
+        good = report(cases, live, simulate(cases, live, folder, options), folder)
     if options.out:
         subprocess.run(["gnuplot", "-c", HERE / "predictions.gp", HERE / "../../plots", "svg"],
                        cwd=folder, check=True)
