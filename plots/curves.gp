@@ -50,19 +50,21 @@ do for [panel = 1:shown] {
     eval PANEL
     eval "set ytics " . tics(y_axis, first_in_row)
     do for [i = 1:|taken|] { taken[i] = 0 }
-    # Variants that share a fault mark it once. Many faults have no room for names.
+    # Variants that share a fault mark it once. Many faults get one shade and one name.
     faults = ""
     do for [i = 4:(style eq "time" ? extras : 0)] {
         faults = faults . (int(word(extra(i), 1)) != panel || strstrt(faults, fault(i)) > 0 ? "" : fault(i))
     }
+    many = words(faults) > 6
     unset object
     do for [i = 1:words(faults)] {
         set object i rectangle from first from(i), graph 0 to first word(word(faults, i), 2) + 0.003, graph 1 \
-            behind fillcolor rgb "#000000" fillstyle transparent solid 0.07 noborder
-        if ((sum [j = 1:i - 1] (abs(from(j) - from(i)) * plot_width < 9 * strlen(kind(from(j) < from(i) ? j : i)) + 4)) == 0) {
-            set label kind(i) at first from(i), graph 1 offset 0.4, -0.6 left font font_of(11) textcolor rgb INK
+            behind fillcolor rgb (many ? "#EDEDED" : "#000000") fillstyle transparent solid (many ? 1 : 0.07) noborder
+        if (i == 1 || (!many && (sum [j = 1:i - 1] (abs(from(j) - from(i)) * plot_width < 9 * strlen(kind(j)) + 4)) == 0)) {
+            words_of_fault = many ? "faults" : kind(i)
+            set label words_of_fault at first from(i), graph 1 offset 0.4, -0.6 left font font_of(11) textcolor rgb INK
         }
-        set arrow from first from(i), graph 0 to first from(i), graph 1 nohead back linewidth 1 linecolor rgb "#666666"
+        if (!many) { set arrow from first from(i), graph 0 to first from(i), graph 1 nohead back linecolor rgb "#666666" }
     }
     plot for [line = 1:lines] numbers skip 1 using (style eq "points" ? NaN : x(line)):(y(4)) with lines \
             linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \

@@ -79,7 +79,7 @@ dotted(field) = known(7) && (never(field) || off(field))
 upper(field) = !known(7) || dotted(field) ? y(6) : y(field)
 # A label stands above a short interval, and beside a long one.
 aside(field) = upper(field) - y(6) > 22 * pixel
-label_y(field) = (aside(field) ? y(6) : larger(upper(field), y(6) + (dotted(field) || at_least(12) ? 20 : bars ? 0 : 5) * pixel)) + 11 * pixel
+label_y(field) = (aside(field) ? y(6) : larger(upper(field), y(6) + (dotted(field) || at_least(12) ? 20 : bars && $9 == 0 ? 0 : 5) * pixel)) + 11 * pixel
 text(line) = !mine(line) || !bounded(6) ? "" : (labelled ? value_text(column(0)) : "") . \
     (marks(column(0)) eq "" || !labelled ? "" : roomy(column(0)) ? " " : "\n") . marks(column(0))
 roomy(row) = 8 * (strlen(value_text(row)) + strlen(marks(row)) + 1) < (joined ? pixels : slot)
@@ -114,7 +114,7 @@ do for [panel = 1:shown] {
             pointsize 0.6 * mark linecolor rgb "#FFFFFF", \
         for [line = 1:lines] numbers skip 1 using (beside(line)):(text_y(line)):(aside(8) ? "" : text(line)) \
             with labels center font label_font textcolor rgb ink(line), \
-        for [line = 1:lines] numbers skip 1 using (beside(line) + 4 * across_pixel):(text_y(line)):(aside(8) ? text(line) : "") \
+        for [line = 1:lines] numbers skip 1 using (beside(line) + (bars ? 4 : 7) * across_pixel):(text_y(line)):(aside(8) ? text(line) : "") \
             with labels left font label_font textcolor rgb ink(line)
 }
 unset multiplot

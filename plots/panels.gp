@@ -31,14 +31,14 @@ name_height = 18 * name_lines + 10
 # The legend and the notes flow in rows. Entry 1 of the legend is its title.
 entries = lines > 1 || line_name(1) ne "" ? lines + 1 : 0
 entry(i) = i > 1 ? line_name(i - 1) : key_title eq "" ? "" : key_title . ":"
-key_points = (sum [i = 1:entries] strlen(entry(i))) > 110 ? 10 : 12
+key_points = (sum [i = 1:entries] strlen(entry(i))) > 72 ? 10 : 12
 texts = entries + words(notes)
 array text_x[texts + 1]
 array text_row[texts + 1]
 key_rows = note_rows = used = 0
 do for [i = 1:texts] {
     width = i > entries ? 6.6 * strlen(word(notes, i - entries)) + 30 : \
-        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 66 : key_title ne "" ? 14 : 0)
+        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 5 * key_points + 4 : key_title ne "" ? 26 : 0)
     if (i == 1 || i == entries + 1 || used + width > 870) {
         used = 0
         if (i > entries) { note_rows = note_rows + 1 } else { key_rows = key_rows + 1 }

@@ -13,9 +13,10 @@ fitted(text, points) = font_of(strlen(text) * points > 1120 ? larger(8, 1120 / s
 set label heading at screen 0.5, screen y_at(22) center font fitted(heading, 17) textcolor rgb INK
 set label subtitle at screen 0.5, screen y_at(48) center font fitted(subtitle, 11) textcolor rgb "#555555"
 # Each line has other dashes, so that the lines below it show through.
-set dashtype 2 (16, 8)
-set dashtype 3 (5, 8)
-set dashtype 4 (16, 6, 2, 6)
-set dashtype 5 (10, 14)
+dash = format eq "svg" ? 0.6 : 1.0
+set dashtype 2 (16 * dash, 8 * dash)
+set dashtype 3 (5 * dash, 8 * dash)
+set dashtype 4 (16 * dash, 6 * dash, 2 * dash, 6 * dash)
+set dashtype 5 (10 * dash, 14 * dash)
 dashes(line) = (line - 1) % 5 + 1
-shape(line) = int(word("7 5 9 13 11 15", (line - 1) % 6 + 1))
+shape(line) = int(word("7 5 13 11 15 9", (line - 1) % 6 + 1))

@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* On a linear axis, a value that is so many times smaller looks like 0. */
-#define LINEAR_RATIO 30
+#define LINEAR_RATIO 50
 
 /* A unit suits values from @from times its size on. Times come first. */
 static const struct {

@@ -31,6 +31,9 @@ static const struct {
     {"nodes.memory", "memory limit of a node"},
     {"network.floor", "least delay of the network"},
     {"network.links", "network links"},
+    {"network.links.loss", "packet loss"},
+    {"network.links.delay", "delay of the links"},
+    {"network.links.rate", "rate of the links"},
     {"network.rules.netem", "links of a network rule"},
     {"network.stream.retry", "retransmission time-out"},
     {"network.stream.reset", "time until a stream is reset"},
@@ -253,9 +256,13 @@ sweep_key_words_value(const SweepTable *table, const char *key,
     g_string_truncate(text,
                       text->len - (g_str_has_suffix(text->str, ",") != 0));
     if (words != NULL) {
-        *words = option
-                     ? g_strdup(own[before - 1] + strspn(own[before - 1], "-"))
-                     : sweep_key_words(table, key);
+        g_autofree char *all = sweep_key_words(table, key);
+        GString *few = g_string_new(
+            option ? own[before - 1] + strspn(own[before - 1], "-") : all);
+
+        g_string_replace(few, " of the clients (group ", " (", 1);
+        g_string_replace(few, " (group ", " (", 1);
+        *words = g_string_free(few, FALSE);
     }
     return g_string_free(g_string_append(text, count > 0 ? "" : "none"), FALSE);
 }
@@ -286,11 +293,13 @@ shorten(const SweepTable *table, GString *text, const char *key,
                              counted + noun);
     } else {
         g_autoptr(GString) few = g_string_new(words);
+        /* "delay 1ms" explains itself. */
+        bool alone = keys != NULL ||
+                     (g_ascii_isalpha(brief[0]) && strchr(brief, ' ') != NULL);
 
-        g_string_replace(few, " of the clients (group ", " (", 1);
         g_string_replace(few, "rate of each client", "rate", 1);
-        to = g_strconcat(" ", keys != NULL ? "" : few->str,
-                         keys != NULL ? "" : " = ", brief, NULL);
+        to = g_strconcat(" ", alone ? "" : few->str, alone ? "" : " = ", brief,
+                         NULL);
         if (keys != NULL && !g_ptr_array_find_with_equal_func(
                                 keys, few->str, g_str_equal, NULL)) {
             g_ptr_array_add(keys, g_strdup(few->str));

@@ -27,14 +27,15 @@
 
 static const struct {
     const char *latency, *rate, *things;
+    unsigned hidden_by; /* bits of the kinds that say more */
 } kinds[PROFILE_KINDS] = {
-    {"Wait of tasks", "Tasks started per second", "tasks"},
-    {"Time to confirmation", "Confirmations per second", "messages"},
-    {"End-to-end latency", "Deliveries per second", "deliveries"},
-    {"Latency", "Successful operations per second", "operations"},
-    {"Latency", "Successful operations per second", "operations"},
+    {"Wait of tasks", "Tasks started per second", "tasks", 0},
+    {"Time to confirmation", "Confirmations per second", "messages", 0},
+    {"End-to-end latency", "Deliveries per second", "deliveries", 0},
+    {"Latency", "Successful operations per second", "operations", 0},
+    {"Latency", "Successful operations per second", "operations", ~0u},
     {"Time until a member knows of a failure", "Failures known to members",
-     "detections"}};
+     "detections", ~(1u << PROFILE_OPERATIONS)}};
 
 /* The operations of one variant. */
 typedef struct Pool {
@@ -479,11 +480,10 @@ sweep_plot_profiles(SweepPlotWork *work, GError **error)
         sweep_grid_new(work->table, work->other,
                        (const char *const *)work->options->by ?: load, error);
     g_autoptr(GString) rows = g_string_new(NULL);
-    bool good = grid != NULL, found = false;
+    bool good = grid != NULL;
+    unsigned found = 0;
 
-    for (ProfileKind kind = 0;
-         good && kind < PROFILE_KINDS && (!found || kind == PROFILE_END_TO_END);
-         kind++) {
+    for (ProfileKind kind = 0; good && kind < PROFILE_KINDS; kind++) {
         g_autoptr(GArray) pools = g_array_new(FALSE, FALSE, sizeof(Pool));
         Curves curves = {.work = work,
                          .grid = grid,
@@ -492,20 +492,22 @@ sweep_plot_profiles(SweepPlotWork *work, GError **error)
                          .rows = rows};
 
         g_array_set_clear_func(pools, clear_pool);
-        for (unsigned i = 0; good && i < grid->cells->len; i++) {
+        for (unsigned i = 0; good && (found & kinds[kind].hidden_by) == 0 &&
+                             i < grid->cells->len;
+             i++) {
             good =
                 add_pool(pools, &g_array_index(grid->cells, SweepGridCell, i),
                          kind, error);
         }
         if (good && pools->len > 0 && grid->key_count > 0) {
-            found = true;
+            found |= 1u << kind;
             g_array_sort(pools, by_place);
             good = sweep_plot_caption_pools(
                        work, grid, grid->cells->len - pools->len, error) &&
                    draw_all(&curves, error);
         }
     }
-    if (good && !found && work->options->pictures[0] != NULL) {
+    if (good && found == 0 && work->options->pictures[0] != NULL) {
         g_set_error(
             error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
             "%s: found no times of operations, expected a sweep of this "
