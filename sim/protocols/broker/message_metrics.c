@@ -447,6 +447,8 @@ finish(void *family, SimTime end)
         !(meter->serving &&
           checks_cluster(meter->checks)->nodes[meter->server].up)) {
         meter_groups_lose(meter);
+    } else {
+        meter_groups_lose_durable(meter);
     }
 }
 

@@ -174,6 +174,8 @@ void meter_groups_serving(Meter *meter, NodeId node, bool serving);
 void meter_groups_fact(Meter *meter, NodeId node, const Effect *probe);
 /* Counts the waiting messages of topics that are not durable as lost. */
 void meter_groups_lose(Meter *meter);
+/* Counts the confirmed messages that durable topics have lost, at the end. */
+void meter_groups_lose_durable(Meter *meter);
 /* Counts the backlogs of the private groups of @client as left behind. */
 void meter_groups_leave(Meter *meter, const MeterClient *client);
 /* Returns true if a new message of @topic enters a backlog. In a fanout topic

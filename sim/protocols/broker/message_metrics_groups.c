@@ -168,6 +168,48 @@ meter_groups_lose(Meter *meter)
     meter->tenure++;
 }
 
+/* A message is lost if an earlier tenure confirmed it, nobody took it, and it
+ * is in no backlog. Backlogs are only numbers, so this may count too few. */
+void
+meter_groups_lose_durable(Meter *meter)
+{
+    uint64_t lost = 0,
+             gone = meter->counts[METER_MISSED] + meter->counts[METER_DEAD];
+
+    LADDER_EACH (at, meter->producers) {
+        const GArray *all = ((MeterProducer *)ladder_item(at))->messages;
+
+        for (unsigned i = 0; i < all->len; i++) {
+            const MeterMessage *one = &g_array_index(all, MeterMessage, i);
+
+            if (one->kept && !one->taken && one->tenure < meter->tenure) {
+                one->topic->losing++;
+            }
+        }
+    }
+    LADDER_EACH (at, meter->topics) {
+        const MeterTopic *topic = ladder_item(at);
+        uint64_t backlog = 0;
+        bool stated = false;
+
+        for (const MeterGroup *group = topic->joined; group != NULL;
+             group = group->next) {
+            stated |= !group->private && g_tree_nnodes(group->shares) > 0;
+            backlog = MAX(backlog, group->backlog);
+        }
+        if (topic->durable && stated) {
+            lost += broker_excess(topic->losing,
+                                  broker_excess(backlog, topic->at_risk));
+        }
+    }
+    LADDER_EACH (at, meter->clients) {
+        const MeterClient *client = ladder_item(at);
+
+        gone += client->buffer != NULL ? client->buffer->backlog : 0;
+    }
+    meter->lost += broker_excess(lost, gone);
+}
+
 /* A backlog also has taken messages whose acknowledgement is on its way. */
 void
 meter_groups_leave(Meter *meter, const MeterClient *client)

@@ -38,7 +38,8 @@ const CompanionMetric meter_metrics[] = {
     {"broker_untaken", "broker-untaken", false, "messages",
      "confirmed messages that no consumer took"},
     {"broker_lost", "broker-lost", false, "messages",
-     "waiting messages that topics lost because they are not durable"},
+     "confirmed messages that topics lost, because they are not durable or had "
+     "not synced them"},
     {"broker_left_behind", "broker-left-behind", false, "messages",
      "the backlog of private groups when their consumers ended"},
     {"broker_backlog_max", "backlog.max", false, "messages",

@@ -104,6 +104,12 @@ says '7 confirmed but never taken \(7 in t\)'
 says 't is not durable, and lost a backlog of 7 '
 says 'topic.tt match no topic'
 says_not 'topic.t match'
+# A durable topic loses only what it has confirmed before its sync.
+for pair in received=10 synced=0; do
+    ten 0 '' --set nodes.config.durable=yes --set "$producer.level=${pair%=*}" --set disk.sync=20ms --set nodes.config.connection_timeout=1s \
+        --set 'faults.timed=[{at: 1010 ms, kind: crash, nodes: n1, for: 1 s}]'
+    counts "lost=${pair#*=}" confirmed=10
+done
 # A fanout topic has no backlog before its first subscriber, or after its last.
 for span in 'start: 5 s' 'stop: 500 ms'; do
     ten 0 '' --set nodes.config.routing=fanout \
