@@ -258,9 +258,13 @@ parse_operations(const char *text, int64_t *value)
     const char *slash = strchr(text, '/');
     uint64_t number = 0;
 
-    if (slash == NULL || strcmp(slash, "/s") != 0 ||
+    if (slash == NULL ||
+        (strcmp(slash, "/s") != 0 && strcmp(slash, "/min") != 0) ||
         !decimal(text, (size_t)(slash - text), 1000, &number)) {
         return false;
+    }
+    if (slash[1] == 'm' && number > 0) {
+        return take(number >= 60, (number + 30) / 60, value);
     }
     return take(true, number, value);
 }

@@ -77,6 +77,9 @@ const CompanionMetric census_metrics[] = {
      "the longest wait of a task" STEADY},
     {"steady_makespan_ns", "steady-makespan", false, "ns",
      "`makespan` without the start of the cluster"},
+    {"task_throughput_milli_per_s", "task-throughput", false, "milli_per_s",
+     "the rate of completed tasks in `steady-makespan`; with unfinished tasks "
+     "or crons, until the end of the run"},
     {0}};
 
 const CompanionUnfinished census_metrics_unfinished[] = {
@@ -91,10 +94,11 @@ const CompanionUnfinished census_metrics_unfinished[] = {
 const CompanionTitle census_metrics_titles[] = {
     {"tasks_completed", "Completed tasks", true},
     {"steady_task_wait_mean_ns", "Mean wait in the queue", true},
+    {"task_throughput_milli_per_s", "Throughput of tasks", false},
     {"task_wait_mean_ns", "Mean wait in the queue, with the start", false},
     {"utilisation_ppb", "Utilisation of the CPUs", true},
-    {"steady_makespan_ns", "First submission to last end", true},
-    {"makespan_ns", "First submission to last end, with the start", false},
+    {"steady_makespan_ns", "Time to finish all tasks", true},
+    {"makespan_ns", "Time to finish all tasks, with the start", false},
     {"gpu_utilisation_ppb", "Utilisation of the GPUs", true},
     {"memory_utilisation_ppb", "Utilisation of the memory", true},
     {"steady_task_turnaround_mean_ns", "Mean time from queue to end", true},
@@ -153,6 +157,10 @@ report(const Census *census, MetricsEach function, void *data)
     bool tried = events[TASK_EVENT_ASSIGNED] > 0;
     const Histogram *turnarounds = census->turnarounds;
     bool open = census->batch.ended < census->batch.submitted;
+    SimTime span = startup_after(
+        checks_startup(census->checks), census->batch.start,
+        census->batch.ended == census->submitted ? census->batch.end
+                                                 : census->now);
     uint64_t cpus, memory, gpus;
     bool has_cpus = census_metrics_utilisation(census, CENSUS_CPUS, &cpus);
     bool has_memory =
@@ -199,6 +207,8 @@ report(const Census *census, MetricsEach function, void *data)
         {startup_after(checks_startup(census->checks), census->batch.start,
                        census->batch.end),
          census->batch.ended > 0 && !open},
+        {states[TASK_COMPLETED] * 1000000000 / MAX(span / 1000, 1),
+         any && span > 0},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(census_metrics));

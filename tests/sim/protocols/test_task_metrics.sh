@@ -58,7 +58,7 @@ run 0 'task-wait.max <= 0.1 s, steady-task-turnaround.max >= 4 s' --set $load.ta
 run 2 'steady-task-turnaround.mean <= 5 s' --set duration=4s
 counts 'steady_task_turnaround_mean_ns=2[56].{8}' 'makespan_open_ns=29.{8}'
 
-run 0 'makespan >= 6 s, makespan <= 6.2 s'
+run 0 'makespan >= 6 s, makespan <= 6.2 s, task-throughput >= 48/min, task-throughput <= 50/min'
 run 0 'makespan >= 6.1 s, steady-makespan >= 6 s, steady-makespan <= 6.1 s' \
     --set clients.0.start=0s
 run 2 'steady-makespan <= 1 h' --set duration=4s

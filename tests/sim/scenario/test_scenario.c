@@ -117,6 +117,7 @@ static const struct {
     {"nodes.config.batch=64", "  config: {batch: \"64\"}\n"},
     {"nodes.config={a: 1, b: x y}", "  config: {a: \"1\", b: \"x y\"}\n"},
     {"clients.0.count=9", "  - {count: 9, rate: \"20/s\""},
+    {"clients.0.rate=6/min", "  - {count: 3, rate: \"0.1/s\""},
     {"clients.1={count: 2}", "  - {count: 2, rate: none, think: \"10 ms\""},
     {"clients.0.program=kv", "  - {count: 3, rate: \"20/s\""},
     {"clients.1={program: other, config: {a: 1, b: x y}}",
