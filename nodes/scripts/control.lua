@@ -294,21 +294,25 @@ function fact(name, values)
   core.probe("fact", name .. " " .. json.encode(values or {}))
 end
 
-local function state_metric(name, value, kind)
+local function state_metric(name, value, kind, about)
   expect(type(name) == "string" and name:find("^%l[%l%d_]*$"), name,
          "a metric's name of a-z, 0-9 and _")
   local whole = type(value) == "number" and value >= 0 and
                   math.tointeger(math.floor(value + 0.5))
   expect(whole, value, "a number of at least 0")
   core.probe("script", name, math.tointeger(value) or whole, kind)
+  if type(about) == "table" then
+    core.probe("script", ("%s %s %s"):format(name, about.harm and "harm" or about.better or "-",
+                                             about.title or ""), 0, core.METRIC_ADD)
+  end
 end
 
-function metric(name, value)
-  state_metric(name, value, core.METRIC_SET)
+function metric(name, value, about)
+  state_metric(name, value, core.METRIC_SET, about)
 end
 
-function count(name, amount)
-  state_metric(name, amount or 1, core.METRIC_ADD)
+function count(name, amount, about)
+  state_metric(name, amount or 1, core.METRIC_ADD, about)
 end
 
 function print(...)

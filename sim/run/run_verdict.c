@@ -329,8 +329,7 @@ tell_omitted(Checks *checks, RunResult *result)
 static void
 tell_properties(Checks *checks, RunResult *result)
 {
-    if (checks_expect(checks)->commands &&
-        properties_write(checks_properties(checks), result->properties,
+    if (properties_write(checks_properties(checks), result->properties,
                          sizeof(result->properties)) > 0) {
         checks_tell_idle(checks, "the list of tests and properties is too "
                                  "long, so some that passed are left out");

@@ -51,12 +51,20 @@ function at_end(name, check)
   table.insert(endings, judged(name, check))
 end
 
-function metric(name, value)
-  core.metric(name, value, false)
+local function state_metric(name, value, add, about)
+  core.metric(name, value, add)
+  if type(about) == "table" then
+    core.metric(("%s %s %s"):format(name, about.harm and "harm" or about.better or "-",
+                                    about.title or ""), 0, true)
+  end
 end
 
-function count(name, amount)
-  core.metric(name, amount or 1, true)
+function metric(name, value, about)
+  state_metric(name, value, false, about)
+end
+
+function count(name, amount, about)
+  state_metric(name, amount or 1, true, about)
 end
 
 function print(...)

@@ -9,6 +9,7 @@
 #include "nodes/scripts/runtime.h"
 #include "nodes/scripts/modules/script_operation.h"
 #include "sim/checks/after_faults.h"
+#include "sim/checks/properties.h"
 #include "sim/companion/trace_words.h"
 #include "sim/metrics/lower_bounds.h"
 #include "sim/scenario/scenario.h"
@@ -58,6 +59,25 @@ typedef struct ScriptChecks {
     SimTime fault_at; /* when one last began or ended */
 } ScriptChecks;
 
+/* The run's properties carry @text to the sweep; see sweep_traits.c. */
+static void
+declare(ScriptChecks *self, NodeId host, const char *text)
+{
+    g_autofree char *name = g_strconcat("metric ", text, NULL);
+
+    if (g_utf8_validate(text, -1, NULL) &&
+        g_regex_match_simple("^\\w+ (more|less|harm|-) \\P{Cc}{0,80}\\z", text,
+                             0, 0)) {
+        properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
+            ->held = 1;
+    } else {
+        checks_violate(self->checks, CHECK, host,
+                       "metric '%.*s': expected better = \"more\" or \"less\", "
+                       "and a title of at most 80 characters",
+                       (int)strcspn(text, " "), text);
+    }
+}
+
 void
 script_checks_metric(void *family, NodeId host, const char *name,
                      uint64_t value, bool add)
@@ -74,6 +94,10 @@ script_checks_metric(void *family, NodeId host, const char *name,
             ? "expected at most 128 different ones"
             : NULL;
 
+    if (strchr(name, ' ') != NULL && value == 0 && add) {
+        declare(self, host, name);
+        return;
+    }
     if (wrong != NULL) {
         checks_violate(self->checks, CHECK, host, "metric '%s': %s", name,
                        wrong);

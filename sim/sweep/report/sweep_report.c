@@ -14,6 +14,8 @@
 #include "sim/util/scratch.h"
 #include "sim/util/whole_file.h"
 
+#define PICTURES_MAX 4u /* for the answer */
+
 static bool load(SweepReport *report, const char *folder, GError **error);
 static bool is_merge(const MergePart *part);
 static bool lacks_runs(const MergePart *part);
@@ -22,6 +24,7 @@ static bool put_page(const SweepReport *report, GError **error);
 static void put_head(const SweepReport *report);
 static void put_warnings(const SweepReport *report);
 static void warn(GString *out, const char *format, ...) G_GNUC_PRINTF(2, 3);
+static void put_answer(const SweepReport *report);
 static bool put_pictures(const SweepReport *report, GError **error);
 static void put_tested(const SweepReport *report);
 static void put_origin(const SweepReport *report);
@@ -85,13 +88,25 @@ mixes_builds(const MergePart *part)
 static bool
 put_page(const SweepReport *report, GError **error)
 {
+    bool answered = report->summary->answer != NULL;
+
     put_head(report);
     put_warnings(report);
-    sweep_report_failures(report);
-    sweep_report_conditions(report);
-    if (!sweep_report_tables(report, error) || !put_pictures(report, error)) {
+    if (answered) {
+        put_answer(report);
+    } else {
+        sweep_report_failures(report);
+    }
+    if (!put_pictures(report, error)) {
         return false;
     }
+    if (answered) {
+        sweep_report_failures(report);
+    }
+    if (!sweep_report_tables(report, error)) {
+        return false;
+    }
+    sweep_report_conditions(report);
     put_tested(report);
     put_origin(report);
     g_string_append(report->out, "</body>\n</html>\n");
@@ -207,29 +222,97 @@ warn(GString *out, const char *format, ...)
     g_string_append(out, "</p>\n");
 }
 
-/* Draws the pictures anew, because those in the folder may be of fewer runs. */
+static void
+put_answer(const SweepReport *report)
+{
+    const GArray *lines = report->summary->answer;
+    GString *out = report->out;
+    size_t size = 0;
+
+    /* The answer should fit into a window of 1280 by 800 pixels. */
+    for (unsigned i = 0; i < lines->len; i++) {
+        size += strlen(g_array_index(lines, SweepAnswerLine, i).text) / 140 + 1;
+    }
+    g_string_append_printf(out, "<section class=\"answer long%s\">\n",
+                           size > 28 ? " dense" : "");
+    for (unsigned i = 0; i < lines->len; i++) {
+        const SweepAnswerLine *line = &g_array_index(lines, SweepAnswerLine, i);
+        bool key = g_str_equal(line->kind, "key");
+
+        if (key) {
+            g_string_append(out, "<h3>");
+        } else {
+            g_string_append_printf(out, "<p class=\"%s\"><b>%s</b> ",
+                                   line->kind, line->kind);
+        }
+        html_text(out, line->text);
+        g_string_append(out, key ? "</h3>\n" : "</p>\n");
+    }
+    g_string_append(out, "</section>\n");
+}
+
+/* Draws the first effects of all keys, then their second ones, and so on. One
+ * picture may show harm. */
+static void
+draw_answer(const GArray *lines, SweepPlotOptions options, GPtrArray *files,
+            GError **wrong)
+{
+    g_autoptr(GPtrArray) drawn = g_ptr_array_new();
+
+    for (unsigned i = 0; i < PICTURES_MAX * lines->len && *wrong == NULL; i++) {
+        const SweepAnswerLine *line =
+            &g_array_index(lines, SweepAnswerLine, i % lines->len);
+        unsigned before = files->len;
+
+        if (line->metric == NULL || line->rank != i / lines->len ||
+            before == PICTURES_MAX ||
+            g_ptr_array_find(drawn, line->metric, NULL) ||
+            (before > 0 && g_str_equal(line->kind, "harm"))) {
+            continue;
+        }
+        g_ptr_array_add(drawn, (void *)line->metric);
+        options.metrics = (char *[]){(char *)line->metric, NULL};
+        options.by =
+            line->key != NULL ? (char *[]){(char *)line->key, NULL} : NULL;
+        options.mean = line->mean;
+        (void)sweep_plot(&options, files, wrong);
+        g_ptr_array_set_size(files, (gint)MIN(files->len, before + 1));
+    }
+}
+
+/* Draws the pictures anew, because those in the folder may be of fewer runs. If
+ * the answer has fewer than two, the default ones take their place. */
 static bool
 put_pictures(const SweepReport *report, GError **error)
 {
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GError) wrong = NULL;
     char *scratch = scratch_new(&wrong);
+    const SweepPlotOptions options = {.folder = report->part->folder,
+                                      .out = scratch,
+                                      .metrics = report->metrics,
+                                      .svg_only = true,
+                                      .tails = true,
+                                      .one_each = true};
+    bool answered = report->metrics == NULL && report->summary->answer != NULL;
     GString *out = report->out;
 
-    if (scratch != NULL &&
-        !sweep_plot(&(SweepPlotOptions){.folder = report->part->folder,
-                                        .out = scratch,
-                                        .metrics = report->metrics,
-                                        .svg_only = true,
-                                        .tails = true,
-                                        .one_each = true},
-                    files, &wrong) &&
-        wrong->domain == G_FILE_ERROR) {
+    if (answered) {
+        draw_answer(report->summary->answer, options, files, &wrong);
+    }
+    if (wrong == NULL && files->len < 2) {
+        g_ptr_array_set_size(files, 0);
+        (void)sweep_plot(&options, files, &wrong);
+        g_ptr_array_set_size(
+            files, (gint)MIN(files->len, answered ? PICTURES_MAX : files->len));
+    }
+    if (scratch != NULL && wrong != NULL && wrong->domain == G_FILE_ERROR) {
         g_propagate_error(error, g_steal_pointer(&wrong));
         scratch_free(scratch);
         return false;
     }
-    g_string_append(out, "<section class=\"long\"><h2>Pictures</h2>\n");
+    g_string_append(out,
+                    "<section class=\"long pictures\"><h2>Pictures</h2>\n");
     if (wrong != NULL) {
         /* The temporary folder means nothing to a reader. */
         bool has_path =

@@ -87,6 +87,7 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
     g_autoptr(GPtrArray) columns = g_ptr_array_new();
     GString *out = report->out;
     g_auto(GStrv) identical = sweep_table_identical(report->table);
+    const GArray *answer = report->summary->answer;
     const char *legend;
     SweepChoice failed = {.statistic = SWEEP_STATISTIC_SHARE};
     bool good =
@@ -96,6 +97,11 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
     for (unsigned i = 0; i < choices->len; i++) {
         SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
+        for (unsigned j = 0; answer != NULL && j < answer->len; j++) {
+            choice->column |=
+                g_array_index(answer, SweepAnswerLine, j).metric ==
+                choice->metric.name;
+        }
         if (choice->column && strcmp(choice->metric.name, "failed") != 0) {
             g_ptr_array_add(columns, choice);
         }
@@ -384,7 +390,8 @@ put_others(GString *out, const GArray *choices, SweepChange change, bool same)
     for (unsigned i = 0; i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if ((!choice->column || choice->doubtful) && choice->change == change) {
+        if (!choice->extra && (!choice->column || choice->doubtful) &&
+            choice->change == change) {
             g_autofree char *range = sweep_choice_range(choice);
 
             g_string_append(out, any ? "; "

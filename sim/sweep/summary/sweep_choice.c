@@ -14,8 +14,6 @@
 
 /* Leaves room for the main metrics of companions. */
 #define OWN_MAX (SWEEP_CHOICE_MAIN_MAX - 16)
-/* A smaller share of a value looks flat in a picture. */
-#define CHANGE_MIN 0.05
 
 /* The metrics that belong to no protocol. A run without clients or without the
  * loss of a leader has no value of them, except for elections. */
@@ -37,6 +35,16 @@ static const struct {
     {"failover_time_max_ns", "failover-time", false},
 };
 
+/* What the main metrics are traded against, and further harm. */
+static const char extras[] =
+    "broker_lost broker_missed broker_dead_letters false_suspicions tasks_dead "
+    "tasks_failed steady_task_wait_max_ns steady_task_wait_p99_ns "
+    "tasks_unfinished task_requeues task_retries steady_confirm_p99_ns "
+    "broker_redelivered steady_outage_max_ns not_all_know_mean_ns "
+    "members_offline error-rate cross_region_per_operation_bytes "
+    "cross_zone_per_operation_bytes messages-per-operation sent_bytes "
+    "disk_syncs disk_written_bytes disk_max_bytes busiest_cpu_ppb";
+
 /* Metrics that are shown only if a sweep has no value of the better ones, as
  * those of older versions do. The better one must be considered first. */
 static const struct {
@@ -55,19 +63,12 @@ static const struct {
     {"makespan_open_ns", "makespan_ns"},
 };
 
-/* What the variants that were read so far have of a metric. */
-typedef struct Spread {
-    StatisticsInterval range; /* of all runs */
-    double floor, ceiling;    /* of the intervals: highest low, lowest high */
-    double hidden_floor, hidden_ceiling; /* for the shares of hidden runs */
-    bool bounded;                        /* some value is only a lower bound */
-    bool lacking; /* a variant has complete runs, but no value */
-} Spread;
-
 static bool add_named(GArray *choices, const SweepTable *table,
                       const SweepTable *other, GError **error);
-static bool add_part(GArray *choices, unsigned whole, const SweepTable *table,
-                     const SweepTable *other, GError **error);
+static bool add_parts(GArray *choices, unsigned whole, const SweepTable *table,
+                      const SweepTable *other, GError **error);
+static bool test(GArray *choices, const SweepTable *table,
+                 const SweepTable *other, GError **error);
 static void pick(GArray *choices, const SweepTable *table, bool compared);
 static unsigned add_main(Results *results, bool views, const char **names,
                          unsigned count);
@@ -78,8 +79,9 @@ static bool consider(GArray *choices, const SweepTable *table,
                      GError **error);
 static bool judge(SweepChoice *choice, const SweepTable *table,
                   const SweepTable *other, GError **error);
-static bool add_variants(SweepChoice *choice, Spread *spread,
-                         const SweepTable *table, GError **error);
+static bool read_sample(SweepChoice *choice, const SweepDesign *design,
+                        const SweepTable *table, const SweepTable *other,
+                        GError **error);
 static void clear_choice(void *choice);
 
 GArray *
@@ -92,7 +94,11 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     /* Tasks, clients and leaders matter more than the membership. */
     unsigned first = add_main(table->results, false, names, 0);
     unsigned count = add_main(table->results, true, names, first);
-    uint64_t leaders = 0, idle = 0;
+    uint64_t leaders = 0, idle = 0, tasks = 0;
+    g_auto(GStrv) more = g_strsplit(extras, " ", -1);
+    g_autofree char *any_task =
+        sweep_wait_sql(table->results, "runs",
+                       "SELECT max({task_throughput_milli_per_s}) FROM runs");
     /* Pauses of the clients decide the median of some variant. */
     g_autofree char *any_idle = sweep_wait_sql(
         table->results, "runs",
@@ -114,11 +120,17 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     }
     good = good &&
            results_numbers(table->results, any_led, &leaders, 1, error) &&
-           results_numbers(table->results, any_idle, &idle, 1, error);
+           results_numbers(table->results, any_idle, &idle, 1, error) &&
+           results_numbers(table->results, any_task, &tasks, 1, error);
     for (unsigned i = 0; good && i < G_N_ELEMENTS(common); i++) {
         SweepChoice choice = {.metric.name = common[i].name,
                               .heading = common[i].heading};
 
+        /* The operations of a scheduler's clients are only submissions. */
+        choice.extra = tasks > 0 && strstr(common[i].name, "latency") != NULL;
+        if (tasks > 0 && i == 0) {
+            choice = (SweepChoice){.metric.name = "task-throughput"};
+        }
         good =
             (common[i].of_leaders && leaders == 0) ||
             (idle > 0 && g_str_has_prefix(common[i].name, "failover_time")) ||
@@ -129,8 +141,16 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
                         (SweepChoice){.metric.name = names[i]}, error);
     }
     for (unsigned i = 0; good && i < choices->len; i++) {
-        good = add_part(choices, i, table, other, error);
+        good = g_array_index(choices, SweepChoice, i).extra ||
+               add_parts(choices, i, table, other, error);
     }
+    for (char **name = more; good && *name && table->variants->len > 1;
+         name++) {
+        good =
+            consider(choices, table, other,
+                     (SweepChoice){.metric.name = *name, .extra = true}, error);
+    }
+    good = good && test(choices, table, other, error);
     pick(choices, table, other != NULL);
     return good ? g_steal_pointer(&choices) : NULL;
 }
@@ -166,19 +186,17 @@ add_named(GArray *choices, const SweepTable *table, const SweepTable *other,
     return good;
 }
 
-/* A median of all waits hides those of a smaller topic or client group. If the
- * one at @whole does not change clearly, inserts the first part that does. */
+/* A median of all waits hides those of a smaller topic or client group. Inserts
+ * those after the one at @whole. */
 static bool
-add_part(GArray *choices, unsigned whole, const SweepTable *table,
-         const SweepTable *other, GError **error)
+add_parts(GArray *choices, unsigned whole, const SweepTable *table,
+          const SweepTable *other, GError **error)
 {
     const SweepChoice *all = &g_array_index(choices, SweepChoice, whole);
-    unsigned count = choices->len;
     sqlite3_stmt *list;
     bool good = true;
 
-    if (all->change == SWEEP_CHANGE_CLEAR ||
-        !g_str_has_suffix(all->metric.name, "_p50_ns")) {
+    if (!g_str_has_suffix(all->metric.name, "_p50_ns")) {
         return true;
     }
     list = results_prepare(
@@ -188,30 +206,77 @@ add_part(GArray *choices, unsigned whole, const SweepTable *table,
         "  '*_open_ns' ORDER BY name GLOB '*_p50_clients_*', name",
         NULL);
     sqlite3_bind_text(list, 1, all->metric.name, -1, SQLITE_STATIC);
-    while (good && choices->len == count && sqlite3_step(list) == SQLITE_ROW) {
+    while (good && sqlite3_step(list) == SQLITE_ROW) {
+        unsigned count = choices->len;
+
         good = consider(choices, table, other,
-                        (SweepChoice){.metric.name = results_column(list, 0)},
+                        (SweepChoice){.metric.name = results_column(list, 0),
+                                      .extra = true},
                         error);
-        if (choices->len > count &&
-            g_array_index(choices, SweepChoice, count).change !=
-                SWEEP_CHANGE_CLEAR) {
-            g_array_remove_index(choices, count);
+        if (choices->len > count) {
+            SweepChoice *first = &g_array_index(choices, SweepChoice, ++whole);
+            SweepChoice part = g_array_index(choices, SweepChoice, count);
+
+            memmove(first + 1, first, (count - whole) * sizeof(part));
+            *first = part;
         }
     }
     sqlite3_finalize(list);
-    if (choices->len > count) {
-        SweepChoice *first = &g_array_index(choices, SweepChoice, whole + 1);
-        SweepChoice part = g_array_index(choices, SweepChoice, count);
+    return good;
+}
 
-        memmove(first + 1, first, (count - whole - 1) * sizeof(part));
-        *first = part;
+/* Tests all metrics together, and sets their changes. An extra one becomes an
+ * ordinary one if it shows harm, or is the first part of an unchanged median
+ * that changes. */
+static bool
+test(GArray *choices, const SweepTable *table, const SweepTable *other,
+     GError **error)
+{
+    const SweepDesign design = sweep_pairs_design(table, other);
+    g_autofree SweepSample **samples = g_new(SweepSample *, choices->len);
+    SweepChoice *all = (void *)choices->data;
+    const SweepChoice *whole = NULL;
+    bool good = true;
+
+    for (unsigned i = 0; good && i < choices->len; i++) {
+        samples[i] = &all[i].sample;
+        good = design.key_count == 0 ||
+               read_sample(&all[i], &design, table, other, error);
+    }
+    sweep_pairs_judge(&design, samples, good ? choices->len : 0);
+    for (SweepChoice *one = all; good && one < all + choices->len; one++) {
+        SweepEffect effect = SWEEP_EFFECT_UNKNOWN;
+
+        for (unsigned key = 0; key < design.key_count; key++) {
+            effect = MAX(effect, one->sample.effects[key]);
+        }
+        if (effect >= SWEEP_EFFECT_LIKELY) {
+            one->change = SWEEP_CHANGE_CLEAR;
+        }
+        if (effect == SWEEP_EFFECT_CLEAR &&
+            one->statistic == SWEEP_STATISTIC_MEDIAN &&
+            sweep_pairs_change(&one->sample, one->least.value,
+                               one->most.value) < SWEEP_PAIRS_TINY) {
+            one->statistic = one->least.runs >= SWEEP_ESTIMATE_TAIL_RUNS_MIN
+                                 ? SWEEP_STATISTIC_TAIL
+                                 : SWEEP_STATISTIC_MEAN;
+            good = judge(one, table, other, error);
+            one->change = SWEEP_CHANGE_CLEAR;
+        }
+        if (one->change == SWEEP_CHANGE_CLEAR &&
+            (one->metric.harm ||
+             (whole != NULL && whole->change != SWEEP_CHANGE_CLEAR &&
+              g_regex_match_simple("_p50_.+_ns$", one->metric.name, 0, 0)))) {
+            one->extra = false;
+        }
+        whole = one->extra ? whole : one;
     }
     return good;
 }
 
 /* Gives the first metrics with a clear change a column and a picture. Those
  * with an unclear one fill up, unless only a key is varied. If that key changes
- * nothing, one picture shows so. Throughput and outages always have a
+ * nothing, one picture shows so. Throughput, outages and harm always have a
  * column. */
 static void
 pick(GArray *choices, const SweepTable *table, bool compared)
@@ -235,7 +300,11 @@ pick(GArray *choices, const SweepTable *table, bool compared)
                                   ? (const void *)choice->metric.family
                                   : choice;
 
+        if (choice->extra) {
+            continue;
+        }
         if (strcmp(choice->metric.name, "throughput") == 0 ||
+            strcmp(choice->heading, "task-throughput") == 0 ||
             strcmp(choice->metric.name, SWEEP_SERVICE_OUTAGE) == 0) {
             choice->column = true;
             choice->picture = choice->change != SWEEP_CHANGE_NONE;
@@ -243,7 +312,8 @@ pick(GArray *choices, const SweepTable *table, bool compared)
                                (compared || table->variants->len > 1);
             continue;
         }
-        choice->column |= g_strv_contains(rates, choice->metric.name);
+        choice->column |= g_strv_contains(rates, choice->metric.name) ||
+                          (choice->metric.harm && choice->worst > 0);
         if (choice->change !=
                 (clear ? SWEEP_CHANGE_CLEAR : SWEEP_CHANGE_UNCLEAR) ||
             (!clear && keys && !compared && drawn->len > 0)) {
@@ -366,7 +436,10 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
     choice.statistic =
         metric->yes_or_no ? SWEEP_STATISTIC_SHARE : SWEEP_STATISTIC_MEDIAN;
     good = !fresh || judge(&choice, table, other, error);
-    if (!good || choice.most.runs == 0) {
+    /* The pauses between ordinary operations are no outages. */
+    if (!good || choice.most.runs == 0 ||
+        (choice.extra && strstr(name, "outage") != NULL &&
+         choice.worst < 200)) {
         clear_choice(&choice);
         return good;
     }
@@ -376,102 +449,112 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
     return true;
 }
 
-/* Sets the change of @choice, and its least and greatest estimate. */
+/* Sets the estimates of @choice, and the change that needs no test. */
 static bool
 judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
       GError **error)
 {
-    Spread spread = {
-        .range = {INFINITY, 0}, .ceiling = INFINITY, .hidden_ceiling = 1};
-    double least, most;
-    bool apart, never;
+    unsigned own = table->variants->len;
+    unsigned count = own + (other != NULL ? other->variants->len : 0);
+    bool lacking = false, bounded = false;
+    double best = INFINITY;
 
     choice->least = choice->most = (SweepEstimate){0};
     choice->marks = (SweepMarks){0};
-    if (!add_variants(choice, &spread, table, error) ||
-        !add_variants(choice, &spread, other, error)) {
-        return false;
+    choice->estimates = g_renew(SweepEstimate, choice->estimates, count);
+    for (unsigned i = 0; i < count; i++) {
+        const SweepTable *source = i < own || other == NULL ? table : other;
+        SweepEstimate *one = &choice->estimates[i];
+
+        if (!sweep_estimate(source, &choice->metric,
+                            g_array_index(source->variants, SweepTableVariant,
+                                          i < own ? i : i - own)
+                                .number,
+                            choice->statistic, 0, one, error)) {
+            return false;
+        }
+        if (one->runs == 0) {
+            lacking |= one->whole > 0;
+            continue;
+        }
+        sweep_marks_add(&choice->marks, one->marks);
+        bounded |= one->at_least;
+        best = MIN(best, one->range.low);
+        choice->worst = MAX(choice->worst, one->range.high);
+        if (choice->least.runs == 0 || one->value < choice->least.value) {
+            choice->least = *one;
+        }
+        if (one->value >= choice->most.value) {
+            choice->most = *one;
+        }
     }
-    least = choice->least.value;
-    most = choice->most.value;
-    if (choice->statistic == SWEEP_STATISTIC_MEDIAN && most == 0 &&
-        spread.range.high > 0) {
+    if (choice->statistic == SWEEP_STATISTIC_MEDIAN &&
+        choice->most.value == 0 && choice->worst > 0) {
         choice->statistic = SWEEP_STATISTIC_MEAN;
         return judge(choice, table, other, error);
     }
-    /* An availability is judged by what is missing. */
-    apart = spread.floor > spread.ceiling &&
-            most - least >=
-                CHANGE_MIN *
-                    (choice->metric.percent ? MIN(most, 100 - least) : most);
-    never = isinf(spread.range.high) || choice->metric.yes_or_no;
-    choice->change = spread.range.high == 0             ? SWEEP_CHANGE_NONE
-                     : apart || never || spread.lacking ? SWEEP_CHANGE_CLEAR
-                     : spread.bounded || spread.range.low < spread.range.high
-                         ? SWEEP_CHANGE_UNCLEAR
-                         : SWEEP_CHANGE_NONE;
-    if (choice->statistic == SWEEP_STATISTIC_MEDIAN &&
-        choice->change == SWEEP_CHANGE_UNCLEAR &&
-        choice->least.runs >= SWEEP_ESTIMATE_TAIL_RUNS_MIN) {
-        SweepChoice tail = *choice;
-
-        tail.statistic = SWEEP_STATISTIC_TAIL;
-        if (!judge(&tail, table, other, error)) {
-            return false;
-        }
-        *choice = tail.change == SWEEP_CHANGE_CLEAR ? tail : *choice;
-    }
-    if (spread.hidden_floor > spread.hidden_ceiling) {
-        choice->change = SWEEP_CHANGE_CLEAR;
-    }
+    choice->change = choice->worst == 0 ? SWEEP_CHANGE_NONE
+                     : isinf(choice->worst) || choice->metric.harm || lacking
+                         ? SWEEP_CHANGE_CLEAR
+                     : bounded || best < choice->worst ? SWEEP_CHANGE_UNCLEAR
+                                                       : SWEEP_CHANGE_NONE;
     return true;
 }
 
-/* Does nothing if @table is NULL. */
+/* A seed's place is its rank in its sweep. So two sweeps of different seeds are
+ * paired too, which is valid but less sensitive. */
 static bool
-add_variants(SweepChoice *choice, Spread *spread, const SweepTable *table,
-             GError **error)
+read_sample(SweepChoice *choice, const SweepDesign *design,
+            const SweepTable *table, const SweepTable *other, GError **error)
 {
-    for (unsigned i = 0; table != NULL && i < table->variants->len; i++) {
-        unsigned number =
-            g_array_index(table->variants, SweepTableVariant, i).number;
-        SweepEstimate one;
-        StatisticsInterval hidden;
+    const SweepTableMetric *metric = &choice->metric;
+    SweepSample *sample = &choice->sample;
+    uint64_t seeds = 0;
+    bool good =
+        results_numbers(table->results, "SELECT count(DISTINCT seed) FROM runs",
+                        &seeds, 1, error);
 
-        if (!sweep_estimate(table, &choice->metric, number, choice->statistic,
-                            0, &one, error)) {
-            return false;
+    sample->seeds = (unsigned)seeds;
+    sample->values = g_new(double, seeds * design->cells);
+    sample->step = metric->scale == 1 && strchr(metric->name, '-') == NULL;
+    sample->ceiling = strstr(metric->name, "availability") != NULL ? 100.5 : 0;
+    for (unsigned cell = 0; good && cell < design->cells; cell++) {
+        const SweepTable *source = cell < table->variants->len ? table : other;
+        g_autoptr(GArray) runs =
+            sweep_table_values(source, metric,
+                               g_array_index(table->variants, SweepTableVariant,
+                                             cell % table->variants->len)
+                                   .number,
+                               error);
+        sqlite3_stmt *list = results_prepare(
+            source->results,
+            "SELECT DISTINCT seed FROM runs ORDER BY seed < 0, seed", NULL);
+
+        good = runs != NULL;
+        for (unsigned i = 0, at = 0; good && i < seeds; i++) {
+            const SweepTableValue *run =
+                &g_array_index(runs, SweepTableValue, at);
+            bool has = at < runs->len && sqlite3_step(list) == SQLITE_ROW &&
+                       run->seed == (uint64_t)sqlite3_column_int64(list, 0);
+
+            sample->values[cell * seeds + i] = !has            ? (double)NAN
+                                               : run->at_least ? -run->value
+                                                               : run->value;
+            at += has;
         }
-        if (one.runs == 0) {
-            spread->lacking |= one.whole > 0;
-            continue;
-        }
-        sweep_marks_add(&choice->marks, one.marks);
-        hidden = statistics_share(one.marks.hidden, one.runs, STATISTICS_Z95);
-        spread->hidden_floor = MAX(spread->hidden_floor, hidden.low);
-        spread->hidden_ceiling = MIN(spread->hidden_ceiling, hidden.high);
-        spread->bounded |= one.at_least;
-        spread->range.low = MIN(spread->range.low, one.range.low);
-        spread->range.high = MAX(spread->range.high, one.range.high);
-        /* The range of the runs stands in for a missing interval. */
-        spread->floor =
-            fmax(spread->floor, fmax(one.interval.low, one.range.low));
-        spread->ceiling =
-            fmin(spread->ceiling, fmin(one.interval.high, one.range.high));
-        if (choice->least.runs == 0 || one.value < choice->least.value) {
-            choice->least = one;
-        }
-        if (one.value >= choice->most.value) {
-            choice->most = one;
-        }
+        sqlite3_finalize(list);
     }
-    return true;
+    return good;
 }
 
 static void
-clear_choice(void *choice)
+clear_choice(void *data)
 {
-    sweep_table_metric_clear(&((SweepChoice *)choice)->metric);
+    SweepChoice *choice = data;
+
+    sweep_table_metric_clear(&choice->metric);
+    g_free(choice->sample.values);
+    g_free(choice->estimates);
 }
 
 GArray *

@@ -5,16 +5,15 @@
 #define SEEDBED_SWEEP_CHOICE_H
 
 #include "sim/sweep/summary/sweep_estimate.h"
+#include "sim/sweep/summary/sweep_pairs.h"
 
 #define SWEEP_CHOICE_MAIN_MAX 40u
 #define SWEEP_CHOICE_FEW      6u /* columns or pictures that are picked */
-#define SWEEP_CHOICE_ALWAYS   5u /* further ones: throughput and outages */
 
 /* How a metric depends on the variants. */
 typedef enum SweepChange {
-    /* The intervals of two variants are apart, and their values differ by 5 %.
-     * A wait that never ends also counts, and so do different shares of runs
-     * that the medians hide. */
+    /* The effect of some key is clear or likely. Harm also counts, and so do a
+     * wait that never ends and a variant without a value. */
     SWEEP_CHANGE_CLEAR,
     SWEEP_CHANGE_UNCLEAR, /* runs differ, but perhaps only by chance */
     SWEEP_CHANGE_NONE,    /* all runs have the same value */
@@ -27,11 +26,15 @@ typedef struct SweepChoice {
     SweepTableMetric metric; /* its name is static */
     const char *heading;     /* of its column on the screen; static */
     /* A share for yes or no, else the median. It is the mean if the median is 0
-     * in all variants, because that would hide the runs above 0. It is the
-     * tail if only that clearly differs. */
+     * in all variants, or hides an effect. With enough seeds, such an effect
+     * gets the tail. */
     SweepStatistic statistic;
     bool named; /* by a criterion */
+    bool extra; /* it is only for the answer, or is a part of another metric */
     SweepChange change;
+    SweepSample sample;
+    SweepEstimate *estimates;  /* by cell of sweep_pairs_design() */
+    double worst;              /* the highest value of a run */
     SweepEstimate least, most; /* of the variants */
     SweepMarks marks;          /* of all variants */
     bool column;               /* it is one of the few in a table */

@@ -5,8 +5,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/sweep/summary/sweep_choice.h"
-
 #define WIDTH 79u
 
 typedef struct Column {
@@ -16,7 +14,7 @@ typedef struct Column {
 } Column;
 
 struct SweepColumns {
-    Column shown[SWEEP_CHOICE_FEW + SWEEP_CHOICE_ALWAYS];
+    Column *shown;
     unsigned count;
     bool at_least, never, partial;      /* some cell is of this kind */
     GString *notes[SWEEP_CHANGE_COUNT]; /* what the cells do not show */
@@ -24,51 +22,46 @@ struct SweepColumns {
     char **identical;
 };
 
-static bool add_column(SweepColumns *columns, const SweepTable *table,
-                       const SweepChoice *choice, GError **error);
+static void add_column(SweepColumns *columns, const SweepTable *table,
+                       const SweepChoice *choice);
 static void add_cell(Column *column, unsigned variant, char *text);
 static void add_item(GString *note, const SweepChoice *choice, bool same);
 
 SweepColumns *
-sweep_columns_new(const char *path, GError **error)
+sweep_columns_new(const SweepTable *table, const GArray *choices)
 {
-    SweepTable *table = sweep_table_open(path, error);
-    g_autoptr(GArray) choices =
-        table != NULL ? sweep_choice_new(table, NULL, error) : NULL;
     SweepColumns *columns = g_new0(SweepColumns, 1);
-    bool good = choices != NULL;
 
+    columns->shown = g_new0(Column, choices->len);
     for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
         columns->notes[i] = g_string_new(NULL);
     }
-    for (unsigned i = 0; good && i < choices->len; i++) {
+    for (unsigned i = 0; i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
+        if (choice->extra) {
+            continue;
+        }
         sweep_marks_add(&columns->marks, choice->marks);
         if (choice->column) {
-            good = add_column(columns, table, choice, error);
+            add_column(columns, table, choice);
         }
         if (!choice->column || choice->doubtful) {
             add_item(columns->notes[choice->change], choice,
                      sweep_table_all_same(table));
         }
     }
-    columns->identical = good ? sweep_table_identical(table) : NULL;
-    sweep_table_free(table);
-    if (!good) {
-        g_clear_pointer(&columns, sweep_columns_free);
-    }
+    columns->identical = sweep_table_identical(table);
     return columns;
 }
 
-static bool
+static void
 add_column(SweepColumns *columns, const SweepTable *table,
-           const SweepChoice *choice, GError **error)
+           const SweepChoice *choice)
 {
     Column *column = &columns->shown[columns->count++];
     const char *word = sweep_choice_statistic(choice);
 
-    g_assert(columns->count <= G_N_ELEMENTS(columns->shown));
     column->cells = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     add_cell(column, 0,
              word != NULL ? g_strdup_printf("%s(%s)", word, choice->heading)
@@ -77,13 +70,9 @@ add_column(SweepColumns *columns, const SweepTable *table,
         unsigned number =
             g_array_index(table->variants, SweepTableVariant, i).number;
         g_autofree char *text = NULL, *marks = NULL;
-        SweepEstimate estimate;
+        SweepEstimate estimate = choice->estimates[i];
         bool partial;
 
-        if (!sweep_estimate(table, &choice->metric, number, choice->statistic,
-                            0, &estimate, error)) {
-            return false;
-        }
         text = sweep_estimate_text(&choice->metric, &estimate);
         marks = sweep_marks_text(estimate.marks);
         partial = estimate.runs > 0 && estimate.left_out > 0;
@@ -93,7 +82,6 @@ add_column(SweepColumns *columns, const SweepTable *table,
         columns->never |= isinf(estimate.value) != 0;
         columns->partial |= partial;
     }
-    return true;
 }
 
 /* @text is taken. */
@@ -184,6 +172,7 @@ sweep_columns_free(SweepColumns *columns)
     for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
         g_string_free(columns->notes[i], TRUE);
     }
+    g_free(columns->shown);
     g_strfreev(columns->identical);
     g_free(columns);
 }

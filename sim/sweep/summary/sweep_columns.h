@@ -4,14 +4,14 @@
 #ifndef SEEDBED_SWEEP_COLUMNS_H
 #define SEEDBED_SWEEP_COLUMNS_H
 
-#include <glib.h>
 #include <stdio.h>
+
+#include "sim/sweep/summary/sweep_choice.h"
 
 typedef struct SweepColumns SweepColumns;
 
-/* Reads the sweep or database at @path. On an error, returns NULL and sets
- * @error. */
-SweepColumns *sweep_columns_new(const char *path, GError **error);
+/* Returns the columns for the @choices of @table. */
+SweepColumns *sweep_columns_new(const SweepTable *table, const GArray *choices);
 /* NULL is allowed. */
 void sweep_columns_free(SweepColumns *columns);
 

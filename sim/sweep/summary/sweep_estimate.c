@@ -65,10 +65,7 @@ sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
 unsigned
 sweep_estimate_tail(const SweepTableMetric *metric)
 {
-    return g_regex_match_simple("(^|_)(availability|throughput)|_(per_s|ok)$",
-                                metric->name, G_REGEX_RAW, 0)
-               ? 10
-               : 90;
+    return metric->better > 0 ? 10 : 90;
 }
 
 /* Estimates twice: with the @values as they are, and with each lower bound as
@@ -145,14 +142,66 @@ sweep_estimate_has_interval(const SweepEstimate *estimate)
            (estimate->interval.low > 0 || isfinite(estimate->interval.high));
 }
 
+static bool
+is_time(const SweepTableMetric *metric)
+{
+    return g_str_has_suffix(metric->name, "_ns") ||
+           g_str_has_suffix(metric->label, "(ms)");
+}
+
+static bool
+is_rate(const SweepTableMetric *metric)
+{
+    return g_str_has_suffix(metric->name, COMPANION_RATE) ||
+           g_str_equal(metric->name, "throughput");
+}
+
+/* Returns how many decimals give @value three digits. */
+static int
+decimals(double value)
+{
+    return value > 0 && value < 100 ? 2 - (int)floor(log10(value)) : 0;
+}
+
+char *
+sweep_estimate_brief(const SweepTableMetric *metric,
+                     const SweepEstimate *estimate)
+{
+    double value = estimate->value / metric->scale;
+    const char *unit = "";
+    GString *text;
+
+    if (estimate->runs == 0 || isinf(value)) {
+        return g_strdup(estimate->runs == 0 ? "no value" : "never");
+    }
+    if (metric->percent && estimate->value > 99 && estimate->value < 100) {
+        return sweep_estimate_text(metric, estimate);
+    }
+    if (metric->percent || is_rate(metric)) {
+        unit = metric->percent ? " %" : "/s";
+        value = metric->percent ? estimate->value : value / 1e3;
+    } else if (is_time(metric)) {
+        unit = value < 9995e5 ? " ms" : value < 72e11 ? " s" : " h";
+        value /= value < 9995e5 ? 1e6 : value < 72e11 ? 1e9 : 36e11;
+    } else if (g_str_has_suffix(metric->name, "_bytes")) {
+        unit = value < 0x1p10 ? " B" : value < 0x1p20 ? " KiB" : " MiB";
+        value /= value < 0x1p10 ? 1 : value < 0x1p20 ? 0x1p10 : 0x1p20;
+    }
+    text = g_string_new(estimate->at_least ? ">=" : "");
+    g_string_append_printf(text, "%.*f", decimals(value), value);
+    while (strchr(text->str, '.') != NULL &&
+           strchr("0.", text->str[text->len - 1]) != NULL) {
+        g_string_truncate(text, text->len - 1);
+    }
+    return g_string_free(g_string_append(text, unit), FALSE);
+}
+
 char *
 sweep_estimate_text(const SweepTableMetric *metric,
                     const SweepEstimate *estimate)
 {
     const char *sign = estimate->at_least ? ">=" : "";
     double stored = estimate->value / metric->scale;
-    bool is_time = g_str_has_suffix(metric->name, "_ns") ||
-                   g_str_has_suffix(metric->label, "(ms)");
 
     if (estimate->runs == 0 || isinf(estimate->value)) {
         return g_strdup(estimate->runs == 0 ? "-" : "never");
@@ -164,19 +213,20 @@ sweep_estimate_text(const SweepTableMetric *metric,
                                    ? MIN(estimate->value, 99.99)
                                    : estimate->value);
     }
-    if (is_time && stored >= 36e11) {
+    if (is_time(metric) && stored >= 36e11) {
         return stored < 864e11
                    ? g_strdup_printf("%s%.3f h", sign, stored / 36e11)
                    : g_strdup_printf("%s%.3f d", sign, stored / 864e11);
     }
-    if (is_time) {
+    if (is_time(metric)) {
         return stored > 0 && stored < 1e8
                    ? g_strdup_printf("%s%.3f ms", sign, stored / 1e6)
                    : g_strdup_printf("%s%.3f s", sign, stored / 1e9);
     }
-    if (g_str_has_suffix(metric->name, COMPANION_RATE) ||
-        strcmp(metric->name, "throughput") == 0) {
-        return g_strdup_printf("%s%.1f/s", sign, stored / 1e3);
+    if (is_rate(metric)) {
+        return g_strdup_printf("%s%.*f/s", sign,
+                               CLAMP(decimals(stored / 1e3), 1, 4),
+                               stored / 1e3);
     }
     return g_str_has_suffix(metric->name, "_bytes")
                ? g_strdup_printf("%s%.0f B", sign, stored)

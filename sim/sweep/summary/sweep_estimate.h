@@ -53,5 +53,8 @@ bool sweep_estimate_has_interval(const SweepEstimate *estimate);
  * or "-" if there is none. The caller owns it. */
 char *sweep_estimate_text(const SweepTableMetric *metric,
                           const SweepEstimate *estimate);
+/* Like sweep_estimate_text(), but for a sentence: with three digits. */
+char *sweep_estimate_brief(const SweepTableMetric *metric,
+                           const SweepEstimate *estimate);
 
 #endif

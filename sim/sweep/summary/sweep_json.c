@@ -70,6 +70,18 @@ sweep_summary_json(const SweepSummary *summary)
     add_reached(json, "sometimes", summary->reached[RESULTS_SOMETIMES]);
     add_reached(json, "buggify", summary->reached[RESULTS_BUGGIFY]);
     add_variants(json, summary);
+    json_text_array(json, "answer");
+    for (unsigned i = 0; summary->answer != NULL && i < summary->answer->len;
+         i++) {
+        const SweepAnswerLine *line =
+            &g_array_index(summary->answer, SweepAnswerLine, i);
+
+        json_builder_begin_object(json);
+        MEMBER("kind", string, line->kind);
+        MEMBER("text", string, line->text);
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
     json_text_object(json, "rechecks");
     MEMBER("runs", int, (gint64)summary->rechecked);
     MEMBER("by_process", int, (gint64)summary->rechecked_by_process);

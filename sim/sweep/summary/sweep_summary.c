@@ -35,8 +35,14 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     tests_unmet = good && results_tests_unmet(results);
     results_close(results);
     if (good && options->variant_count > 1) {
-        summary->columns = sweep_columns_new(path, error);
-        good = summary->columns != NULL;
+        SweepTable *table = sweep_table_open(path, error);
+        g_autoptr(GArray) choices =
+            table != NULL ? sweep_choice_new(table, NULL, error) : NULL;
+
+        good = choices != NULL;
+        summary->columns = good ? sweep_columns_new(table, choices) : NULL;
+        summary->answer = good ? sweep_answer_new(table, choices) : NULL;
+        sweep_table_free(table);
     }
     if (!good) {
         sweep_summary_free(summary);
@@ -381,6 +387,7 @@ sweep_summary_free(SweepSummary *summary)
         }
     }
     g_clear_pointer(&summary->properties, g_array_unref);
+    g_clear_pointer(&summary->answer, g_array_unref);
     sweep_columns_free(summary->columns);
     sweep_compare_builds_clear(&summary->builds);
     g_clear_pointer(&summary->differences, g_array_unref);

@@ -10,6 +10,7 @@
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/sweep.h"
+#include "sim/sweep/summary/sweep_answer.h"
 #include "sim/sweep/summary/sweep_columns.h"
 #include "sim/sweep/summary/sweep_compare.h"
 #include "sim/sweep/database/sweep_conditions.h"
@@ -72,6 +73,7 @@ typedef struct SweepSummary {
     GArray *reached[2];        /* by ResultsReachedKind: of SweepReached */
     GArray *variants;          /* of SweepCompareVariant */
     SweepColumns *columns;     /* NULL if there is only one variant */
+    GArray *answer;            /* of SweepAnswerLine; NULL like `columns` */
     SweepCompareBuilds builds; /* of SweepOptions.against */
     const SweepSince *since;   /* borrowed; NULL: nothing to compare with */
     Conditions *conditions;

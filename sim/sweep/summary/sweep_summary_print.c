@@ -25,6 +25,7 @@
 #define CHANCE_SURE 0.99
 
 static void print_head(FILE *stream, const SweepSummary *summary);
+static void print_answer(FILE *stream, const GArray *lines);
 static void print_groups(FILE *stream, const SweepSummary *summary);
 static void print_group(FILE *stream, const SweepSummary *summary, unsigned at);
 static void print_unknowns(FILE *stream, const SweepSummary *summary);
@@ -55,6 +56,9 @@ void
 sweep_summary_print(FILE *stream, const SweepSummary *summary)
 {
     print_head(stream, summary);
+    if (summary->answer != NULL) {
+        print_answer(stream, summary->answer);
+    }
     print_groups(stream, summary);
     print_unknowns(stream, summary);
     if (summary->options->variant_count > 1) {
@@ -161,6 +165,29 @@ print_head(FILE *stream, const SweepSummary *summary)
             options->seed_count < options->shard
                 ? "there are fewer seeds than shards, and this shard has none"
                 : "the time of --for was over before the first run began");
+    }
+}
+
+static void
+print_answer(FILE *stream, const GArray *lines)
+{
+    for (unsigned i = 0; i < lines->len; i++) {
+        const SweepAnswerLine *line = &g_array_index(lines, SweepAnswerLine, i);
+        bool key = g_str_equal(line->kind, "key");
+        /* A number stays with its unit. */
+        g_auto(GStrv) words = g_regex_split_simple(
+            " (?!(?:m?s|%|[KM]?i?B)(?!\\w))", line->text, G_REGEX_RAW, 0);
+        size_t column = key ? 1 : 11;
+
+        fprintf(stream, key ? "\n " : "    %-7s", line->kind);
+        for (char **word = words; *word != NULL; word++) {
+            if (word != words && column + 1 + strlen(*word) > WIDTH) {
+                column = key ? 1 : 11;
+                fprintf(stream, "\n%*s", (int)column, "");
+            }
+            column += (size_t)fprintf(stream, " %s", *word);
+        }
+        fputs(i + 1 < lines->len ? "\n" : "\n\n", stream);
     }
 }
 

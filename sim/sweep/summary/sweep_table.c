@@ -10,6 +10,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
 #include "sim/sweep/summary/sweep_service.h"
+#include "sim/sweep/summary/sweep_traits.h"
 
 #define FAILED "failed"
 
@@ -128,9 +129,9 @@ usable(const SweepTableMetric *metric)
     return metric->yes_or_no ? "<> 'error'" : SWEEP_TABLE_WHOLE;
 }
 
-bool
-sweep_table_metric(const SweepTable *table, const char *name,
-                   SweepTableMetric *metric, GError **error)
+static bool
+find_metric(const SweepTable *table, const char *name, SweepTableMetric *metric,
+            GError **error)
 {
     static const char *const columns[] = {"events",
                                           "messages_sent",
@@ -187,6 +188,17 @@ sweep_table_metric(const SweepTable *table, const char *name,
     }
     sweep_table_metric_clear(metric);
     return no_metric(table, name, error);
+}
+
+bool
+sweep_table_metric(const SweepTable *table, const char *name,
+                   SweepTableMetric *metric, GError **error)
+{
+    if (!find_metric(table, name, metric, error)) {
+        return false;
+    }
+    sweep_traits_set(table->results, metric);
+    return true;
 }
 
 /* Sets the label, the scale and the meaning of @metric. */
@@ -267,6 +279,14 @@ title_of(const char *name)
         {"virtual_ns", "Virtual time of a run"},
         {"wall_ns", "Real time of a run"},
         {"cpu_ns", "CPU time of a run"},
+        {"operations_ok", "Successful operations"},
+        {"sent_bytes", "Bytes sent"},
+        {"disk_written_bytes", "Bytes written to disks"},
+        {"disk_max_bytes", "Most bytes on one disk"},
+        {"cross_zone_per_operation_bytes", "Bytes between zones per operation"},
+        {"cross_region_per_operation_bytes",
+         "Bytes between regions per operation"},
+        {"busiest_cpu_ppb", "Use of the busiest CPU"},
         {"busiest_ppb", "Use of the busiest resource"}};
     const CompanionTitle *row;
 

@@ -60,6 +60,10 @@ typedef struct SweepTableMetric {
     double scale;      /* factor from the column's unit to the label's */
     bool percent;      /* the values are from 0 to 100 */
     bool yes_or_no;    /* each run has 0 or 100 */
+    int better;        /* 1: more is better; -1: less; 0: not known */
+    bool harm;         /* any value above 0 is harm */
+    /* Metrics about the same thing share this static text; or NULL. */
+    const char *subject;
     const SweepTableFamily *family; /* static, or NULL */
     char *operation;                /* with a family: "get" */
     SweepTableRemark *remarks;

@@ -2,6 +2,7 @@
 UNIT_TESTS += %D%/test_results %D%/test_results_symptoms
 UNIT_TESTS += %D%/test_sweep_choice
 UNIT_TESTS += %D%/test_sweep_junit_csv
+UNIT_TESTS += %D%/test_sweep_pairs
 UNIT_TESTS += %D%/test_sweep_plot
 UNIT_TESTS += %D%/test_sweep_vary
 SLOW_TESTS += %D%/test_differences.sh

@@ -72,7 +72,9 @@ make(const Metric *metrics)
 static void
 check_table(const char *want)
 {
-    SweepColumns *columns = sweep_columns_new(folder, NULL);
+    SweepTable *table = sweep_table_open(folder, NULL);
+    g_autoptr(GArray) choices = sweep_choice_new(table, NULL, NULL);
+    SweepColumns *columns = sweep_columns_new(table, choices);
     g_autoptr(GString) text = NULL;
     char *printed = NULL;
     size_t size = 0;
@@ -91,6 +93,7 @@ check_table(const char *want)
     ck_assert_str_eq(g_strstrip(text->str), want);
     free(printed);
     sweep_columns_free(columns);
+    sweep_table_free(table);
 }
 
 static void

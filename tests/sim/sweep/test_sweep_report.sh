@@ -41,8 +41,9 @@ cmp page.html "a <i> 'b'/report.html" || fail "the same sweep has two pages"
     fail "the page has markup of the user, or needs another file"
 says '&lt;script&gt;alert'
 says 'VIOLATED 16 runs of 2 variants: 8 passed, 8 violated'
-grep -m 1 '<h2>' page.html | grep -q 'Kinds of failure' ||
-    fail "the page does not begin with its failures"
+[ "$(grep -o '<h2>[A-Z][a-z]*\|class="answer' page.html | head -n 4 | tr -d '\n')" = \
+    'class="answer<h2>Pictures<h2>Kinds<h2>Results' ] || fail "the page has another order"
+says '^ harm Violated, elections.*: in 8 of 8 seeds with number of nodes = 2; never with 3\.'
 says 'Seeds seeds 1..8'
 says 'vary nodes.count 2,3'
 says 'nodes.count \(varied\)'
@@ -101,6 +102,8 @@ tar -xzf "$srcdir/tests/released/75ca445.tar.gz" sweep small.yaml
 page sweep
 says 'build seedbed 0.1.0 c86c974c53512aaf'
 says 'Another build wrote this page'
+grep -m 1 '<h2>' page.html | grep -q 'Kinds of failure' ||
+    fail "the page does not begin with its failures"
 expect 1 "$seedbed" sweep small.yaml --seeds 3..3 --out today -q
 expect 1 "$seedbed" merge mixed sweep today
 page mixed

@@ -51,6 +51,35 @@ for wrong in --by=nodes --quantile=101 --quantile=x --scale=0..9 \
     expect 254 "$seedbed" plot varied $wrong
 done
 
+# The answer: a script declares its metrics. b matters only up to 2, and with
+# a = 2. The duration does not matter.
+cat >own.yaml <<'EOF'
+duration: 1 s
+nodes:
+  count: 1
+  config: {a: 1, b: 1}
+  script: |
+    local a, b, luck = tonumber(config.a), tonumber(config.b), math.random(100, 200)
+    metric("done", luck * (a == 2 and math.min(b, 2) or 1), {better = "more", title = "Orders"})
+    metric("price_ns", 1e6 * b, {better = config.better or "less"})
+    metric("luck", luck)
+    count("gone", a == 2 and b == 4 and 1 or 0, {harm = true})
+EOF
+expect 0 "$seedbed" sweep own.yaml --repeat 6 --jobs 1 --out own \
+    --vary nodes.config.b=1,2,3,4 --vary nodes.config.a=1,2 --vary duration=1s,2s
+says '^    harm    Gone \(up to 1\): in 6 of 6 seeds with b = 4 and a = 2; never'
+says '^    gain    Orders: '
+says '^    cost    Price: '
+expect 0 cat own/summary.json
+says '"B, from 1 to 4 \(numbers with a = 2 and length of the run = 1s\)"'
+says '"Orders: [0-9.]+ with 1, [0-9]+ with 2 to 4 .*higher in 6 of 6 seeds\). Values beyond 2 gain nothing more\."'
+says '"The effect on orders depends on a\. If that is 1, there is no clear one'
+says '"Price: 1 ms with 1, 2 ms with 2, 3 ms with 3, 4 ms with 4 \(4 against 1: 4.0 times'
+says '"Length of the run, from 1s to 2s: no clear effect'
+says '"Hardly any change in [^"]*luck'
+expect 1 "$seedbed" run own.yaml --no-out --set nodes.config.better=best
+says "metric 'price_ns': expected better = "
+
 # One warning if clients give up before a round trip of 253 ms has ended.
 far() {
     verb=$1

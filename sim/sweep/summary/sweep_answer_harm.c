@@ -1,0 +1,311 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the seeds with each kind of harm. One seed is enough, so there is no
+ * test. Variants with similar counts are named together. */
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_answer.h"
+#include "sim/sweep/summary/sweep_lower_bounds.h"
+
+#define GROUPS_SHOWN   6u
+#define FAILURES_SHOWN 3
+
+/* Harm that is no metric of its own. FAULTS is the number of a run's faults.
+ * Failed operations add little to outages, so they count only without any. */
+static const struct {
+    const char *kind, *words, *condition, *metric;
+} others[] = {
+    {"harm", "Runs without a verdict", "verdict IN ('unknown', 'error')", NULL},
+    {"harm", "Confirmed messages that nobody took",
+     "{crashes} AND {broker_untaken} > {broker_backlog_end} + {broker_lost}",
+     NULL},
+    {"harm", "No confirmation for 1 s or more", "{steady_gap_max_ns} >= LONG",
+     NULL},
+    {"harm", "Failed or unanswered operations",
+     "{steady_error_rate_ppb} > 0 AND NOT EXISTS (SELECT 1 FROM runs WHERE "
+     "{steady_outage_max_ns} >= LONG)",
+     "error-rate"},
+    {"harm", "A new leader without a fault", "{elections} > 1 AND FAULTS = 0",
+     "elections"},
+    {"harm", "Members offline without a fault",
+     "{members_offline} > 0 AND FAULTS = 0", NULL},
+    {"limit", "A CPU is full", "{busiest_cpu_ppb} >= 95e7", NULL},
+    {"limit", "A link is full", "{busiest_link_ppb} >= 95e7", NULL},
+    {"limit", "An uplink is full", "{busiest_uplink_ppb} >= 95e7", NULL},
+    {"limit", "A downlink is full", "{busiest_downlink_ppb} >= 95e7", NULL},
+    {"limit", "Work piles up", "{waits_grew}", NULL}};
+
+/* Metrics of harm that need other words than their labels, or more evidence. A
+ * lost backlog may have only messages that its consumers already held. */
+static const char *const reworded[][3] = {
+    {"with_outage", "Outages of 1 s or more", "1"},
+    {"unrecovered", "No recovery by the end", "1"},
+    {"broker_lost", "Lost confirmed messages",
+     "{broker_untaken} OR {broker_deliveries_open}"}};
+
+/* Variants that are named together: all combinations of some values. */
+typedef struct Group {
+    GString *values[SWEEP_PAIRS_KEYS];
+    unsigned counts[SWEEP_PAIRS_KEYS]; /* of these */
+    unsigned least, most, runs;
+} Group;
+
+static void
+clear_group(void *data)
+{
+    for (GString **text = ((Group *)data)->values; *text != NULL; text++) {
+        g_string_free(*text, TRUE);
+    }
+}
+
+/* Adds @two to @one if they differ only in @key, and their counts by at most
+ * @slack. */
+static bool
+join(const SweepDesign *design, unsigned key, Group *one, const Group *two,
+     unsigned slack)
+{
+    unsigned least = MIN(one->least, two->least);
+    unsigned most = MAX(one->most, two->most);
+    bool alike = one->runs == two->runs && (least > 0) == (most > 0) &&
+                 most - least <= slack;
+
+    for (unsigned i = 0; alike && i < design->key_count; i++) {
+        alike = i == key || g_string_equal(one->values[i], two->values[i]);
+    }
+    if (alike) {
+        g_string_append_printf(one->values[key], " or %s",
+                               two->values[key]->str);
+        one->counts[key]++;
+        one->least = least;
+        one->most = most;
+    }
+    return alike;
+}
+
+static int
+by_harm(const void *left, const void *right)
+{
+    return (int)((const Group *)right)->most - (int)((const Group *)left)->most;
+}
+
+/* *@named has a bit for each key that the group before has named. The same keys
+ * are not named again. */
+static void
+put_group(GString *out, const SweepTable *table, const SweepDesign *design,
+          const Group *group, unsigned *named)
+{
+    const char *glue = " with ";
+    unsigned keys = 0;
+
+    for (unsigned i = 0; i < design->key_count; i++) {
+        keys |= group->counts[i] < design->keys[i].count ? 1u << i : 0;
+    }
+    if (group->most == 0) {
+        g_string_append(out, "never");
+    } else {
+        g_string_append_printf(out, "in %u", group->least);
+        if (group->most > group->least) {
+            g_string_append_printf(out, " to %u", group->most);
+        }
+        g_string_append_printf(out, " of %u seeds", group->runs);
+    }
+    for (unsigned i = 0; i < design->key_count; i++) {
+        g_autofree char *words = sweep_answer_key(table, &design->keys[i]);
+        bool again = keys == *named;
+
+        if (keys >> i & 1) {
+            g_string_append_printf(out, "%s%s%s%s", glue, again ? "" : words,
+                                   again ? "" : " = ", group->values[i]->str);
+            glue = " and ";
+        }
+    }
+    g_string_append(out, keys == 0 ? " of every variant" : "");
+    *named = keys;
+}
+
+/* Returns a Group for each cell, with the runs that meet the SQL @condition. */
+static GArray *
+count_runs(const SweepTable *table, const SweepDesign *design,
+           const char *condition)
+{
+    g_autofree char *text = g_strdup_printf(
+        "SELECT total(%s), count(*) FROM runs WHERE variant = ?", condition);
+    sqlite3_stmt *count = results_prepare_failures(table->results, text, NULL);
+    GArray *groups = g_array_new(FALSE, FALSE, sizeof(Group));
+
+    g_array_set_clear_func(groups, clear_group);
+    for (unsigned cell = 0; count != NULL && cell < design->cells; cell++) {
+        Group group = {0};
+
+        sqlite3_reset(count);
+        sqlite3_bind_int64(
+            count, 1,
+            g_array_index(table->variants, SweepTableVariant, cell).number);
+        (void)sqlite3_step(count);
+        group.least = group.most = (unsigned)sqlite3_column_int(count, 0);
+        group.runs = (unsigned)sqlite3_column_int(count, 1);
+        for (unsigned i = 0; group.runs > 0 && i < design->key_count; i++) {
+            group.values[i] =
+                g_string_new(sweep_answer_value(table, &design->keys[i], cell));
+            group.counts[i] = 1;
+        }
+        g_array_append_vals(groups, &group, group.runs > 0);
+    }
+    sqlite3_finalize(count);
+    return groups;
+}
+
+/* Appends @line with @words and the counts. Returns false if all are 0. */
+static bool
+add(GArray *lines, const SweepTable *table, const char *condition,
+    const char *words, SweepAnswerLine line)
+{
+    const SweepDesign design = sweep_pairs_design(table, NULL);
+    g_autoptr(GArray) groups = count_runs(table, &design, condition);
+    Group *all = (void *)groups->data;
+    Group least = {.most = UINT_MAX}, most = {0};
+    unsigned named = 0, harmed = 0;
+    GString *out;
+
+    for (unsigned i = 0; i < groups->len; i++) {
+        harmed += all[i].most > 0;
+        least = all[i].most < least.most ? all[i] : least;
+        most = all[i].most > most.most ? all[i] : most;
+    }
+    if (harmed == 0) {
+        return false;
+    }
+    for (unsigned key = design.key_count; key-- > 0;) {
+        for (unsigned i = 0; i < groups->len; i++) {
+            for (unsigned j = i + 1; j < groups->len; j++) {
+                if (join(&design, key, &all[i], &all[j],
+                         harmed > GROUPS_SHOWN ? most.runs / 3 : 0)) {
+                    g_array_remove_index(groups, j--);
+                }
+            }
+        }
+    }
+    g_array_sort(groups, by_harm); /* stable */
+    out = g_string_new(words);
+    for (unsigned i = 0; i < groups->len; i++) {
+        g_string_append(out, i == 0 ? ": " : "; ");
+        if (all[i].most == 0 && i + 1 < groups->len) {
+            g_string_append(out, "never otherwise");
+            break;
+        }
+        if (i == GROUPS_SHOWN && all[i].most > 0) {
+            g_string_append_printf(out, "in up to %u with some others",
+                                   all[i].most);
+            break;
+        }
+        put_group(out, table, &design, &all[i], &named);
+    }
+    if (groups->len > 1 && least.most > 0 &&
+        statistics_fewer(least.most, least.runs, most.most, most.runs) > 0.1) {
+        g_string_append(out, ". These counts may differ by chance");
+    }
+    line.metric = groups->len > 1 ? line.metric : NULL;
+    line.text = g_string_free(g_string_append_c(out, '.'), FALSE);
+    g_array_append_val(lines, line);
+    return true;
+}
+
+/* Returns false if no run has failed. */
+static bool
+add_failures(GArray *lines, const SweepTable *table)
+{
+    sqlite3_stmt *list = results_prepare_failures(
+        table->results,
+        "SELECT 'Violated, ' || kind, printf('(variant, seed) IN (SELECT "
+        "variant, seed"
+        "  FROM failures WHERE instr(signature, %Q) = 1)', kind), count(*) "
+        "OVER () FROM"
+        "  (SELECT substr(signature, 1, min(120, instr(signature || '; cause', "
+        "'; cause') - 1))"
+        "  AS kind FROM failures) GROUP BY kind ORDER BY count(*) DESC, kind"
+        "  LIMIT " G_STRINGIFY(FAILURES_SHOWN),
+        NULL);
+    const SweepAnswerLine line = {.kind = "harm", .metric = "failed"};
+    int kinds = 0;
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        kinds = sqlite3_column_int(list, 2);
+        (void)add(lines, table, results_column(list, 1),
+                  results_column(list, 0), line);
+    }
+    sqlite3_finalize(list);
+    if (kinds > FAILURES_SHOWN) {
+        (void)add(lines, table, "verdict = 'violated'", "Violated in any way",
+                  line);
+    }
+    return kinds > 0;
+}
+
+void
+sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
+{
+    g_autoptr(GString) none = g_string_new(NULL);
+    g_autoptr(GString) faults = g_string_new("0");
+
+    for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
+        g_autofree char *column =
+            results_fault_column((FaultKind)kind, "applied");
+
+        if (results_has_column(table->results, column)) {
+            g_string_append_printf(faults, " + ifnull(%s, 0)", column);
+        }
+    }
+    g_string_append(none, add_failures(lines, table) ? "" : ", violations");
+    for (unsigned i = 0; i < choices->len; i++) {
+        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+        const SweepTableMetric *metric = &choice->metric;
+        g_autofree char *condition = NULL;
+        g_autoptr(GString) words = g_string_new(NULL);
+        const char *label = metric->label, *also = "1";
+
+        if (!metric->harm) {
+            continue;
+        }
+        for (unsigned j = 0; j < G_N_ELEMENTS(reworded); j++) {
+            if (g_str_equal(metric->name, reworded[j][0])) {
+                label = reworded[j][1];
+                also = reworded[j][2];
+            }
+        }
+        condition = sweep_wait_sql(table->results, "runs", "(%s) > 0 AND (%s)",
+                                   metric->expression, also);
+        sweep_answer_title(words, label);
+        if (!metric->yes_or_no) {
+            g_autofree char *most = sweep_estimate_brief(
+                metric, &(SweepEstimate){.runs = 1, .value = choice->worst});
+
+            g_string_append_printf(words, " (up to %s)", most);
+        }
+        if (!add(lines, table, condition, words->str,
+                 (SweepAnswerLine){.kind = "harm",
+                                   .metric = metric->name,
+                                   .mean = !metric->yes_or_no}) &&
+            !g_str_has_prefix(label, "No ") &&
+            (!choice->extra || metric->subject != NULL)) {
+            sweep_answer_title(g_string_append(none, ", "), label);
+        }
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(others); i++) {
+        g_autoptr(GString) text = g_string_new(others[i].condition);
+        g_autofree char *condition = NULL;
+
+        g_string_replace(text, "FAULTS", faults->str, 0);
+        condition = sweep_wait_sql(table->results, "runs", "%s", text->str);
+        (void)add(lines, table, condition, others[i].words,
+                  (SweepAnswerLine){.kind = others[i].kind,
+                                    .metric = others[i].metric,
+                                    .mean = true});
+    }
+    if (none->len > 0) {
+        SweepAnswerLine line = {
+            .kind = "safe",
+            .text = g_strdup_printf("Seen in no seed: %s.", none->str + 2)};
+
+        g_array_append_val(lines, line);
+    }
+}

@@ -1,0 +1,303 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each comparison has a sign test, and a t-test for few seeds. Bonferroni's
+ * correction covers both tests, the comparisons and the keys. That of Benjamini
+ * and Hochberg (1995) covers the metrics. */
+#include "sim/sweep/summary/sweep_pairs.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/util/statistics.h"
+
+/* The rest of 5 % is for winners in SWEEP_PAIRS_SEEDS seeds. */
+#define LEVEL 0.04
+/* A key with more values has each one compared only with the first and last. */
+#define VALUES_MAX 12u
+
+/* All comparisons of one key for one metric. */
+typedef struct Finding {
+    SweepPair best;
+    double chance, factor; /* of `best`, with and by which it is corrected */
+    unsigned won;          /* the seeds, if one value wins in all; else 0 */
+    bool any, large;       /* some pair has values; some may differ by 10 % */
+} Finding;
+
+SweepDesign
+sweep_pairs_design(const SweepTable *table, const SweepTable *other)
+{
+    const SweepTableVariant *all = (const void *)table->variants->data;
+    unsigned total = table->variants->len;
+    SweepDesign design = {.cells = MIN(total, 1)};
+    bool same = other != NULL && other->variants->len == total;
+
+    /* The last axis changes fastest, and the build slowest. */
+    for (unsigned i = 1; i <= SWEEP_AXES_MAX + 1 && total > 0; i++) {
+        unsigned axis = i <= SWEEP_AXES_MAX ? SWEEP_AXES_MAX - i : i - 1;
+        unsigned count = 1;
+
+        for (unsigned at = design.cells;
+             at + design.cells <= total &&
+             (axis == SWEEP_AXES_MAX
+                  ? count == 1 && all[at].build != all[0].build
+                  : g_strcmp0(all[at].values[axis], all[0].values[axis]) != 0);
+             at += design.cells) {
+            count++;
+        }
+        if (count > 1) {
+            memmove(design.keys + 1, design.keys,
+                    design.key_count++ * sizeof(SweepKey));
+            design.keys[0] = (SweepKey){axis, count, design.cells};
+            design.cells *= count;
+        }
+    }
+    for (unsigned i = 0; same && i < total; i++) {
+        same = g_str_equal(
+            all[i].name,
+            g_array_index(other->variants, SweepTableVariant, i).name);
+    }
+    if (same && design.cells == total) {
+        design.keys[design.key_count++] = (SweepKey){SWEEP_AXES_MAX, 2, total};
+        design.cells *= 2;
+    }
+    return design;
+}
+
+unsigned
+sweep_pairs_value(const SweepKey *key, unsigned cell)
+{
+    return cell / key->stride % key->count;
+}
+
+double
+sweep_pairs_change(const SweepSample *sample, double a, double b)
+{
+    if (a == b || isinf(a) || isinf(b)) {
+        return a == b ? 0 : a < b ? 2 : -2;
+    }
+    return (b - a) / fabs(sample->ceiling - (a + b) / 2);
+}
+
+/* Returns the chance of a Student's t of at least @t in either direction
+ * (Abramowitz and Stegun, 26.7.3 and 26.7.4). */
+static double
+student_chance(double t, unsigned freedom)
+{
+    double angle = atan(fabs(t) / sqrt(freedom)), cosine = cos(angle);
+    double term = freedom % 2 == 1 ? cosine : 1, sum = 0;
+
+    for (unsigned i = freedom % 2; i + 2 <= freedom; i += 2) {
+        sum += term;
+        term *= cosine * cosine * (i + 1) / (i + 2);
+    }
+    sum *= sin(angle);
+    return fmax(0, 1 - (freedom % 2 == 1 ? (angle + sum) * 2 / G_PI : sum));
+}
+
+/* Returns the chance of @pair if it had @seeds with the same results. */
+static double
+chance_with(const SweepPair *pair, unsigned seeds)
+{
+    unsigned tosses = (pair->higher + pair->lower) * seeds / pair->seeds;
+    double sign = 0;
+
+    for (unsigned i = 0;
+         i <= MIN(pair->higher, pair->lower) * seeds / pair->seeds; i++) {
+        sign += 2 * exp(lgamma(tosses + 1) - lgamma(i + 1) -
+                        lgamma(tosses - i + 1) - tosses * G_LN2);
+    }
+    return seeds < 3 || tosses == 0
+               ? 1
+               : fmin(sign,
+                      student_chance(pair->mean * sqrt(seeds) / pair->deviation,
+                                     seeds - 1));
+}
+
+/* Returns the change from the run @a to the run @b, or NAN. Adds to *@grain
+ * the square of the least change that these values could show. */
+static double
+change_of(const SweepSample *sample, double a, double b, double *grain)
+{
+    double low = fabs(a) < fabs(b) ? a : b, high = fabs(a) < fabs(b) ? b : a;
+
+    /* A lower bound does not show that it is below an exact value. */
+    if (isnan(a + b) || (low < 0 && high > 0 && isfinite(high))) {
+        return NAN;
+    }
+    if (a != b) {
+        *grain += low == 0 || isinf(high)
+                      ? 4
+                      : pow(2 * sample->step / (fabs(a) + fabs(b)), 2);
+    }
+    return sweep_pairs_change(sample, fabs(a), fabs(b));
+}
+
+/* Averages each seed over the @count @shifts of @a and @b, or with @minus takes
+ * the difference of two. Contexts share the seed, so they are no new trials.
+ * @noise is the usual variance in one context, or 0. */
+static SweepPair
+compare(const SweepSample *sample, unsigned a, unsigned b, const int *shifts,
+        unsigned count, bool minus, double noise)
+{
+    SweepPair pair = {.chance = 1};
+    double squares = 0, grain = 0;
+
+    for (unsigned seed = 0; seed < sample->seeds; seed++) {
+        const double *runs = sample->values + seed;
+        double sum = 0;
+        unsigned found = 0;
+
+        for (unsigned i = 0; i < count; i++) {
+            double one = change_of(
+                sample, runs[(size_t)((int)a + shifts[i]) * sample->seeds],
+                runs[(size_t)((int)b + shifts[i]) * sample->seeds], &grain);
+
+            sum += isnan(one) ? 0 : minus && i > 0 ? -one : one;
+            found += isnan(one) ? 0 : 1;
+        }
+        if (found > (minus ? 1 : 0)) {
+            sum /= minus ? 1 : found;
+            pair.seeds++;
+            pair.higher += sum > 0;
+            pair.lower += sum < 0;
+            pair.mean += sum;
+            squares += sum * sum;
+        }
+    }
+    if (pair.seeds > 0) {
+        pair.mean /= pair.seeds;
+        squares -= pair.mean * pair.mean * pair.seeds;
+        /* Coarse values, or two modes, can give equal differences by chance. */
+        noise = fmax(noise, grain / count / pair.seeds) / count / 6;
+        pair.deviation =
+            sqrt(fmax(squares / MAX(pair.seeds - 1, 1), 1e-4 + noise));
+        pair.chance = chance_with(&pair, pair.seeds);
+    }
+    return pair;
+}
+
+SweepPair
+sweep_pairs_compare(const SweepSample *sample, unsigned a, unsigned b,
+                    int shift)
+{
+    return compare(sample, a, b, (const int[]){0, shift}, shift != 0 ? 2 : 1,
+                   shift != 0, 0);
+}
+
+static void
+note(Finding *found, SweepPair pair, double factor)
+{
+    found->any |= pair.seeds > 0;
+    found->large |=
+        pair.seeds > 0 && pair.higher + pair.lower > 0 &&
+        (fabs(pair.mean) >= SWEEP_PAIRS_TINY ||
+         fabs(pair.mean) + 2 * pair.deviation / sqrt(pair.seeds) >= 0.1);
+    if (fabs(pair.mean) >= SWEEP_PAIRS_TINY &&
+        pair.chance * factor < found->chance) {
+        found->best = pair;
+        found->factor = factor;
+        found->chance = pair.chance * factor;
+    }
+}
+
+/* Most effects grow with the value, so the comparison of the first value with
+ * the last one gets half of the level. */
+static Finding
+find(const SweepDesign *design, const SweepKey *key, const SweepSample *sample)
+{
+    g_autofree int *contexts = g_new(int, design->cells);
+    g_autofree int *wins = g_new0(int, key->count);
+    unsigned count = 0, last = key->count - 1;
+    Finding found = {.chance = INFINITY};
+    double others, noise = 0;
+
+    for (unsigned cell = 0; cell < design->cells; cell++) {
+        contexts[count] = (int)cell;
+        count += sweep_pairs_value(key, cell) == 0;
+        if (sweep_pairs_value(key, cell) > 0) {
+            noise +=
+                pow(sweep_pairs_compare(sample, cell - key->stride, cell, 0)
+                        .deviation,
+                    2);
+        }
+    }
+    noise /= count * last;
+    others = (key->count > VALUES_MAX ? 2 * last : key->count * last / 2) *
+                 (count > 1 ? count + 1.0 : 1) -
+             1;
+    for (unsigned a = 0; a < last; a++) {
+        for (unsigned b = a == 0 || key->count <= VALUES_MAX ? a + 1 : last;
+             b <= last; b++) {
+            unsigned one = a * key->stride, two = b * key->stride;
+            SweepPair pair =
+                compare(sample, one, two, contexts, count, false, noise);
+            bool ends = a == 0 && b == last;
+
+            note(&found, pair, others == 0 ? 2 : ends ? 4 : 4 * others);
+            for (unsigned i = 0; count > 1 && i < count; i++) {
+                note(&found,
+                     compare(sample, one, two, contexts + i, 1, false, noise),
+                     4 * others);
+            }
+            if (MAX(pair.higher, pair.lower) == pair.seeds &&
+                fabs(pair.mean) >= SWEEP_PAIRS_TINY) {
+                wins[a] += pair.mean < 0 ? 1 : -1;
+                wins[b] -= pair.mean < 0 ? 1 : -1;
+                if (ends || MAX(ABS(wins[a]), ABS(wins[b])) == (int)last) {
+                    found.won = MAX(found.won, pair.seeds);
+                }
+            }
+        }
+    }
+    return found;
+}
+
+/* Returns the seeds that a likely effect needs for the @level. */
+static unsigned
+seeds_for(const Finding *found, double level)
+{
+    unsigned seeds = found->best.seeds + 1;
+
+    while (seeds < 10 * (found->best.seeds + 1) &&
+           chance_with(&found->best, seeds) * found->factor > level) {
+        seeds += 1 + seeds / 10;
+    }
+    /* The effect was picked for its size, so it is probably smaller. */
+    return found->won > 0 ? SWEEP_PAIRS_SEEDS : (seeds * 3 / 2 + 9) / 10 * 10;
+}
+
+void
+sweep_pairs_judge(const SweepDesign *design, SweepSample **samples,
+                  unsigned count)
+{
+    g_autofree Finding *all = g_new(Finding, count);
+    g_autofree double *chances = g_new(double, count);
+
+    for (unsigned key = 0; key < design->key_count; key++) {
+        unsigned tested = 0;
+        double level, limit = -1;
+
+        for (unsigned i = 0; i < count; i++) {
+            all[i] = find(design, &design->keys[key], samples[i]);
+            chances[tested] = all[i].chance;
+            tested += all[i].large;
+        }
+        level = LEVEL / design->key_count / MAX(tested, 1);
+        statistics_sort(chances, tested);
+        for (unsigned i = 0; i < tested; i++) {
+            limit = chances[i] <= level * (i + 1) ? chances[i] : limit;
+        }
+        for (unsigned i = 0; i < count; i++) {
+            SweepEffect *effect = &samples[i]->effects[key];
+
+            *effect = all[i].chance <= limit || all[i].won >= SWEEP_PAIRS_SEEDS
+                          ? SWEEP_EFFECT_CLEAR
+                      : all[i].chance <= 0.15 || all[i].won > 0
+                          ? SWEEP_EFFECT_LIKELY
+                      : all[i].large ? SWEEP_EFFECT_UNCLEAR
+                      : all[i].any   ? SWEEP_EFFECT_TINY
+                                     : SWEEP_EFFECT_UNKNOWN;
+            samples[i]->needed[key] =
+                *effect == SWEEP_EFFECT_LIKELY ? seeds_for(&all[i], level) : 0;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tests whether a key changes a metric. Variants share their seeds, so two of
+ * them are compared seed by seed. */
+#ifndef SEEDBED_SWEEP_PAIRS_H
+#define SEEDBED_SWEEP_PAIRS_H
+
+#include "sim/sweep/summary/sweep_table.h"
+
+#define SWEEP_PAIRS_KEYS  (SWEEP_AXES_MAX + 2) /* with build and sweep */
+#define SWEEP_PAIRS_TINY  0.05 /* a smaller relative difference is none */
+#define SWEEP_PAIRS_SEEDS 12u  /* a winner in so many seeds is always clear */
+
+/* The variants are cells, counted from 0. In cell c, a key has its value number
+ * c / stride % count. A context is a cell in which it has its first value. */
+typedef struct SweepKey {
+    unsigned axis; /* SWEEP_AXES_MAX: the build, or the sweep */
+    unsigned count, stride;
+} SweepKey;
+
+typedef struct SweepDesign {
+    SweepKey keys[SWEEP_PAIRS_KEYS];
+    unsigned key_count, cells;
+} SweepDesign;
+
+typedef enum SweepEffect {
+    SWEEP_EFFECT_UNKNOWN, /* no two variants have a value for the same seed */
+    SWEEP_EFFECT_TINY,    /* there is none, or it is tiny */
+    SWEEP_EFFECT_UNCLEAR,
+    SWEEP_EFFECT_LIKELY, /* more seeds may make it clear */
+    SWEEP_EFFECT_CLEAR
+} SweepEffect;
+
+/* One metric in all runs. */
+typedef struct SweepSample {
+    /* By cell, and then by seed. NAN: no value. A lower bound is negated. */
+    double *values;
+    unsigned seeds;
+    double step;    /* the least possible difference, or 0 */
+    double ceiling; /* if not 0, a value is judged by its distance from this */
+    SweepEffect effects[SWEEP_PAIRS_KEYS];
+    unsigned needed[SWEEP_PAIRS_KEYS]; /* seeds for a likely effect */
+} SweepSample;
+
+/* The relative differences from one value of a key to another. */
+typedef struct SweepPair {
+    unsigned seeds, higher, lower;
+    double mean, deviation;
+    double chance; /* of such differences if the key has no effect */
+} SweepPair;
+
+/* Finds the keys of @table that have several values. @other may be NULL. If it
+ * has the same variants, its cells follow, and the sweep is the last key. */
+SweepDesign sweep_pairs_design(const SweepTable *table,
+                               const SweepTable *other);
+/* Returns the number of the value that @key has in @cell. */
+unsigned sweep_pairs_value(const SweepKey *key, unsigned cell);
+/* Returns the difference from @a to @b relative to their mean, from -2 to 2. */
+double sweep_pairs_change(const SweepSample *sample, double a, double b);
+/* Compares the cells @a and @b. If @shift is not 0, tests instead whether their
+ * difference is another one than that of the cells @shift further on. */
+SweepPair sweep_pairs_compare(const SweepSample *sample, unsigned a, unsigned b,
+                              int shift);
+/* Sets the effects of all @count @samples. If no key has an effect, the chance
+ * that one is called clear is below 5 %. */
+void sweep_pairs_judge(const SweepDesign *design, SweepSample **samples,
+                       unsigned count);
+
+#endif

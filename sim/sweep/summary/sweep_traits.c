@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Goes by the name, so it also serves the sweeps of older builds, and guesses
+ * for the metrics that a user has not declared. */
+#include "sim/sweep/summary/sweep_traits.h"
+
+#include <string.h>
+
+#include "sim/checks/properties.h"
+#include "sim/sweep/database/results_private.h"
+
+#define WORD(words) "(^|_)(" words ")(_|$)"
+
+/* The first row whose pattern matches counts. */
+static const struct {
+    const char *pattern, *subject; /* NULL: the metric is its own subject */
+    int better;
+    bool harm;
+} rows[] = {
+    {"^(with_outage|unrecovered|tasks_(dead|failed)|jobs_too_large|"
+     "broker_(refused|missed|dead_letters))$",
+     NULL, -1, true},
+    {"^false_(positives|suspicions)", "false alarms", -1, true},
+    {"^broker_lost$", "loss", -1, true},
+    {"^broker_untaken$", "loss", -1, false},
+    {"^(failover|takeover|steady_outage|(steady|broker)_gap)_.*_?ns$", "outage",
+     -1, false},
+    {"availability", NULL, 1, false},
+    {"^tasks_completed$", "tasks", 1, false},
+    {"makespan|^tasks_unfinished$", "tasks", -1, false},
+    {"throughput|_per_s$|_ok$", "throughput", 1, false},
+    {"utilisation_ppb$", "utilisation", 1, false},
+    {"task_wait_(max|p99)", "longest wait", -1, false},
+    {"task_(wait|turnaround)|job_delay", "wait", -1, false},
+    {"_confirm_.*_ns$", "confirmation", -1, false},
+    {"_end_to_end_.*_ns$|^broker_backlog", "delivery", -1, false},
+    {"^(undetected|detection|not_all_know)_", "detection", -1, false},
+    {"^(steady_)?(latency|load)_.*_ns$", "latency", -1, false},
+    {"^cross_", "distant traffic", -1, false},
+    {"^(steady_)?(messages[-_]|period_bytes|sent_bytes)", "traffic", -1, false},
+    {"^disk_", "disk", -1, false},
+    {"^busiest_", "load", -1, false},
+    {"_(failed|timeout)$|error.rate", "errors", -1, false},
+    {"^(?!.*_ns$).*" WORD("lost|stale|corrupt|duplicated?s?"), NULL, -1, true},
+    {WORD("latency|wait|gap|outage|lag|delay|recovery|failover|downtime|p\\d+|"
+          "errors?|failures|timeouts|retries|requeues|redelivered|backlog|"
+          "elections|offline"),
+     NULL, -1, false},
+    {"", NULL, 0, false}};
+
+void
+sweep_traits_set(Results *results, SweepTableMetric *metric)
+{
+    sqlite3_stmt *find = results_prepare(
+        results,
+        "SELECT substr(name, length(?1) + 9) FROM properties WHERE kind = "
+        "'" PROPERTIES_SUITE "' AND name GLOB 'metric ' || ?1 || ' *'",
+        NULL);
+    unsigned row = 0;
+
+    while (!g_regex_match_simple(rows[row].pattern, metric->name, G_REGEX_RAW,
+                                 0)) {
+        row++;
+    }
+    metric->better = rows[row].better;
+    metric->harm = rows[row].harm;
+    metric->subject = rows[row].subject;
+    if (find != NULL &&
+        sqlite3_bind_text(find, 1, metric->name, -1, NULL) == SQLITE_OK &&
+        sqlite3_step(find) == SQLITE_ROW) {
+        /* See script_checks_metric(). */
+        const char *text = results_column(find, 0), *title = strchr(text, ' ');
+        g_autofree char *old = metric->label;
+
+        if (text[0] != '-') {
+            metric->better = g_str_has_prefix(text, "more") ? 1 : -1;
+            metric->harm = g_str_has_prefix(text, "harm");
+        }
+        metric->subject = NULL;
+        metric->label = title == NULL || title[1] == '\0'
+                            ? g_strdup(old)
+                            : g_strconcat(title + 1, strstr(old, " ("), NULL);
+    }
+    sqlite3_finalize(find);
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How often the paired comparison is wrong, on random numbers. */
+#include <check.h>
+#include <math.h>
+
+#include "sim/sweep/summary/sweep_pairs.h"
+
+#define METRICS 16u
+#define PAGES   300u
+
+static const struct {
+    SweepDesign design;
+    unsigned seeds;
+} sweeps[] = {{{{{0, 2, 1}}, 1, 2}, 5},
+              {{{{0, 2, 1}}, 1, 2}, 12},
+              {{{{0, 2, 1}}, 1, 2}, 30},
+              {{{{0, 6, 1}}, 1, 6}, 5},
+              {{{{0, 6, 1}}, 1, 6}, 12},
+              {{{{0, 2, 6}, {1, 3, 2}, {2, 2, 1}}, 3, 12}, 12}};
+
+/* The metrics are independent, which is the worst case. They are even, have a
+ * long tail, are small counts, or depend on which of two nodes leads. */
+static void
+draw(SweepSample *samples, SweepSample **list, unsigned sweep, GRand *dice)
+{
+    unsigned runs = sweeps[sweep].design.cells * sweeps[sweep].seeds;
+
+    for (unsigned i = 0; i < METRICS; i++) {
+        list[i] = &samples[i];
+        samples[i].values = g_renew(double, samples[i].values, runs);
+        samples[i].seeds = sweeps[sweep].seeds;
+        samples[i].step = i % 4 == 2;
+        for (unsigned run = 0; run < runs; run++) {
+            double x = g_rand_double(dice);
+
+            samples[i].values[run] =
+                (double[]){1 + x, 1 / (1 - x), floor(3 * x),
+                           x + (x < 0.5 ? 9 : 90)}[i % 4];
+        }
+    }
+}
+
+START_TEST(false_claims_and_winners)
+{
+    const SweepDesign *design = &sweeps[_i].design;
+    g_autoptr(GRand) dice = g_rand_new_with_seed(1);
+    SweepSample samples[METRICS] = {0}, *list[METRICS];
+    unsigned claims = 0, seeds = sweeps[_i].seeds;
+
+    for (unsigned page = 0; page < PAGES; page++) {
+        bool claimed = false;
+
+        draw(samples, list, (unsigned)_i, dice);
+        sweep_pairs_judge(design, list, METRICS);
+        for (unsigned i = 0; i < METRICS * design->key_count; i++) {
+            claimed |=
+                samples[i % METRICS].effects[i / METRICS] == SWEEP_EFFECT_CLEAR;
+        }
+        claims += claimed;
+    }
+    ck_assert_uint_le(claims, PAGES / 20);
+    /* The second value wins by very different amounts, by a steady half, and by
+     * a steady but tiny amount. */
+    for (unsigned run = 0; run < design->cells * seeds; run++) {
+        bool wins = sweep_pairs_value(design->keys, run / seeds) == 1;
+        unsigned seed = run % seeds;
+
+        samples[0].values[run] = !wins ? 10 : seed == 0 ? 0.1 : 9.9;
+        samples[1].values[run] = (1 + seed) * (wins ? 0.5 : 1);
+        samples[3].values[run] = (1 + seed) * (wins ? 0.98 : 1);
+    }
+    sweep_pairs_judge(design, list, METRICS);
+    ck_assert_int_eq(samples[0].effects[0],
+                     seeds < 12 ? SWEEP_EFFECT_LIKELY : SWEEP_EFFECT_CLEAR);
+    ck_assert_uint_eq(samples[0].needed[0], seeds < 12 ? 12 : 0);
+    ck_assert_int_eq(samples[1].effects[0], SWEEP_EFFECT_CLEAR);
+    ck_assert_int_eq(samples[3].effects[0], SWEEP_EFFECT_TINY);
+    for (unsigned i = 0; i < METRICS; i++) {
+        g_free(samples[i].values);
+    }
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("sweep_pairs");
+    TCase *cases = tcase_create("sweep_pairs");
+    SRunner *runner = srunner_create(suite);
+    int failed;
+
+    tcase_set_timeout(cases, 120);
+    tcase_add_loop_test(cases, false_claims_and_winners, 0,
+                        G_N_ELEMENTS(sweeps));
+    suite_add_tcase(suite, cases);
+    srunner_run_all(runner, CK_NORMAL);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
