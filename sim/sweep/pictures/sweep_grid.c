@@ -8,7 +8,7 @@
 #include "netmodel/regions.h"
 #include "nodes/quantity.h"
 #include "sim/report/plot.h"
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/util/statistics.h"
 
 #define REGIONS_KEY "nodes.regions"

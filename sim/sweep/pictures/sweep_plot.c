@@ -8,7 +8,7 @@
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot.h"
 #include "sim/sweep/summary/sweep_choice.h"
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 
 #define SUBTITLE_MAX 115u /* letters */

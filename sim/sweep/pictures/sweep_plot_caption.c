@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_read.h"
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 

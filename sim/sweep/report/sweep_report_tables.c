@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/report/sweep_report_private.h"
 #include "sim/sweep/summary/sweep_choice.h"
 

@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 
 #define LIST_MAX   5u   /* metrics in one sentence */
 #define VALUES_MAX 8u   /* of a key with more, only the main ones are listed */
@@ -38,18 +38,29 @@ sweep_answer_value(const SweepTable *table, const SweepKey *key, unsigned cell)
 {
     const SweepTableVariant *variant =
         &g_array_index(table->variants, SweepTableVariant, cell);
+    g_autofree char *text =
+        key->axis < SWEEP_AXES_MAX
+            ? sweep_key_words_value(table, table->paths[key->axis],
+                                    variant->values[key->axis] ?: "", NULL)
+            : g_strndup(&variant->build, 1);
 
-    return key->axis < SWEEP_AXES_MAX ? variant->values[key->axis]
-           : variant->build == 'A'    ? "A"
-                                      : "B";
+    return g_intern_string(text);
 }
 
 char *
 sweep_answer_key(const SweepTable *table, const SweepKey *key)
 {
-    return key->axis < SWEEP_AXES_MAX
-               ? sweep_key_words(table, table->paths[key->axis])
-               : g_strdup("build");
+    char *words = NULL;
+
+    if (key->axis < SWEEP_AXES_MAX) {
+        g_free(sweep_key_words_value(
+            table, table->paths[key->axis],
+            g_array_index(table->variants, SweepTableVariant, 0)
+                    .values[key->axis]
+                ?: "",
+            &words));
+    }
+    return words ?: g_strdup("build");
 }
 
 void

@@ -24,7 +24,7 @@ GArray *sweep_answer_new(const SweepTable *table, const GArray *choices);
 /* Appends the lines about harm. */
 void sweep_answer_harm(GArray *lines, const SweepTable *table,
                        const GArray *choices);
-/* Returns the text of @key's value in @cell. Borrowed. */
+/* Returns the text of @key's value in @cell. Static. */
 const char *sweep_answer_value(const SweepTable *table, const SweepKey *key,
                                unsigned cell);
 /* Returns the words for @key. The caller owns them. */

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/summary/sweep_choice.h"
 #include "sim/sweep/summary/sweep_columns.h"

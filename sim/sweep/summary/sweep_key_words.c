@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A table has the keys whose names do not explain them. The words of the others
  * are made from their names. */
-#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 
 #include <stdlib.h>
 #include <string.h>
