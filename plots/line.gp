@@ -20,7 +20,7 @@ known(field) = bands && bounded(6) && bounded(field) && (bounded(field + 1) || n
 partial = empty = open = beyond = endless = cut = equal = letters = 0
 stats numbers skip 1 using (partial = partial || ($5 > 0 && $9 > 0), empty = empty || $5 == 0, \
     endless = endless || never(6), cut = cut || at_least(12), equal = equal || alike(6), \
-    open = open || (known(7) && (never(8) || off(8))), beyond = beyond || off(6), \
+    open = open || (known(7) && !at_least(12) && (never(8) || off(8))), beyond = beyond || off(6), \
     letters = larger(letters, bounded(6) ? strlen(value_text($0)) : 0), $1) nooutput
 count = STATS_records
 # The least distance between two values, as a share of the axis.

@@ -87,6 +87,7 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
     g_autofree char *unit = open != NULL && open > label
                                 ? g_strndup(open + 1, strcspn(open + 1, ")"))
                                 : NULL;
+    g_autoptr(GString) brief = g_string_new(NULL);
     const char *shown = unit;
 
     g_assert(!axis->logarithmic || !axis->linear);
@@ -109,7 +110,9 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
                                        : unit;
         }
     }
-    g_snprintf(axis->label, sizeof(axis->label), "%s%s%s%s%s", axis->name,
+    g_string_assign(brief, axis->name);
+    g_string_replace(brief, "99th percentile of the ", "p99 of the ", 1);
+    g_snprintf(axis->label, sizeof(axis->label), "%s%s%s%s%s", brief->str,
                shown != NULL ? " (" : "", shown != NULL ? shown : "",
                shown != NULL ? ")" : "",
                axis->logarithmic ? ", log scale" : "");

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/report/report.h"
+#include "sim/sweep/database/results_private.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/report/sweep_report_private.h"
@@ -306,6 +307,12 @@ put_pictures(const SweepReport *report, GError **error)
         g_ptr_array_set_size(
             files, (gint)MIN(files->len, answered ? PICTURES_MAX : files->len));
     }
+    if (wrong == NULL && report->metrics == NULL) {
+        SweepPlotOptions pooled = options;
+
+        pooled.pictures = (const char *[]){NULL};
+        (void)sweep_plot(&pooled, files, &wrong);
+    }
     if (scratch != NULL && wrong != NULL && wrong->domain == G_FILE_ERROR) {
         g_propagate_error(error, g_steal_pointer(&wrong));
         scratch_free(scratch);
@@ -325,6 +332,12 @@ put_pictures(const SweepReport *report, GError **error)
     }
     for (unsigned i = 0; i < files->len; i++) {
         report_picture(out, scratch, files->pdata[i]);
+    }
+    if (report->table->paths[0] != NULL &&
+        !results_has_table(report->table->results, "profiles")) {
+        g_string_append(
+            out, "<p class=\"note\">This sweep is of an older version, so it "
+                 "has no data for the pictures of all operations.</p>\n");
     }
     g_string_append(out, "</section>\n");
     scratch_free(scratch);

@@ -41,6 +41,8 @@ has naps/throughput-load.csv '^1,2,200[.0-9]*,15,"","p99","4"$'
 has naps/timeline-load.csv '^2,1,2\.[0-9]*,(96|104|112),.*"pause"$'
 has naps/timeline-load.csv '^2,1,0\.[0-9]*,(96|104|112),.*""$'
 has naps/timeline-latency-load.svg '>pause<'
+expect 0 "$seedbed" report naps
+has naps/report.html 'alt="throughput-load"'
 
 title="-it's \"a_b^2\" \`>run\` @x 5%s <&> \\né"
 expect 0 "$seedbed" plot naps -m events --picture throughput --no-caption --log \
@@ -60,4 +62,5 @@ says '^0$'
 "$build/tests/sim/sweep/ask_sqlite" naps/results.sqlite 'DROP TABLE profiles'
 expect 254 "$seedbed" plot naps --picture timeline
 complains 'seedbed plot: naps: found no times of operations, expected a sweep of this version with --vary, and with clients or a failing member'
-expect 0 "$seedbed" plot naps
+expect 0 "$seedbed" report naps
+has naps/report.html 'no data for the pictures of all operations'
