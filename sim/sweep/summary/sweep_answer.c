@@ -446,7 +446,7 @@ same_subject(const SweepChoice *one, const SweepChoice *two)
 }
 
 /* Adds the line of @shapes[0]. It also tells those among the @count that have
- * the same subject and kind. */
+ * the same subject and kind, except for rates that level off elsewhere. */
 static void
 add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
 {
@@ -459,11 +459,12 @@ add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
     put_advice(g_string_append(out, ")."), work, shapes);
     for (Shape *one = shapes; one < shapes + count; one++) {
         if (!same_subject(one->choice, shapes->choice) ||
-            one->kind != shapes->kind) {
+            one->kind != shapes->kind ||
+            (one->to != shapes->to && one->choice->metric.better > 0)) {
             continue;
         }
         one->told = true;
-        if (one != shapes && folded < (work->design->key_count > 1 ? 1 : 2) &&
+        if (one != shapes && folded < (work->design->key_count > 2 ? 1 : 2) &&
             one->context == shapes->context &&
             differ(work, one, shapes->from, shapes->to)) {
             sweep_answer_title(
@@ -531,9 +532,14 @@ add_list(const Work *work, SweepEffect effect, GPtrArray *named)
     for (unsigned i = 0; i < work->choices->len; i++) {
         const SweepChoice *choice =
             &g_array_index(work->choices, SweepChoice, i);
-        Shape shape = {.choice = choice, .context = work->context};
+        SweepEffect own = choice->sample.effects[work->number];
+        Shape shape = own >= SWEEP_EFFECT_LIKELY
+                          ? find_shape(work, choice)
+                          : (Shape){.choice = choice, .context = work->context};
         bool likely = effect == SWEEP_EFFECT_LIKELY;
-        bool skip = choice->sample.effects[work->number] != effect ||
+        /* The numbers that are shown may not have the effect. */
+        bool skip = (shape.from == shape.to ? MIN(own, SWEEP_EFFECT_UNCLEAR)
+                                            : own) != effect ||
                     choice->metric.harm || choice->most.value == 0 ||
                     g_strcmp0(choice->metric.subject, "loss") == 0 ||
                     (g_str_equal(choice->metric.name, "elections") &&
@@ -543,11 +549,9 @@ add_list(const Work *work, SweepEffect effect, GPtrArray *named)
 
         for (unsigned j = 0; !skip && j < named->len; j++) {
             skip = same_subject(choice, named->pdata[j]) &&
-                   (choice->extra || effect == SWEEP_EFFECT_UNCLEAR ||
-                    j + listed >= named->len);
+                   (choice->extra || j + listed >= named->len);
         }
-        shape = likely && !skip ? find_shape(work, choice) : shape;
-        if (skip || (likely && shape.from == shape.to)) {
+        if (skip) {
             continue;
         }
         g_ptr_array_add(named, (void *)choice);
@@ -613,7 +617,7 @@ add_key(Work *work)
     g_autofree char *words = sweep_answer_key(work->table, work->key);
     GString *out = g_string_new(words);
     unsigned last = work->key->count - 1;
-    bool compared = false;
+    SweepEffect most = SWEEP_EFFECT_UNKNOWN;
     bool busier = false; /* the throughput changes, and totals only follow it */
 
     work->ordered = true;
@@ -625,8 +629,7 @@ add_key(Work *work)
         const SweepChoice *choice =
             &g_array_index(work->choices, SweepChoice, i);
 
-        compared |=
-            choice->sample.effects[work->number] != SWEEP_EFFECT_UNKNOWN;
+        most = MAX(most, choice->sample.effects[work->number]);
         if (choice->sample.effects[work->number] == SWEEP_EFFECT_CLEAR &&
             !choice->metric.yes_or_no &&
             !(busier && choice->extra &&
@@ -645,11 +648,13 @@ add_key(Work *work)
     g_string_append_printf(out, ", from %s to %s", name_of(work, 0),
                            name_of(work, last));
     if (shapes->len == 0) {
-        g_string_append(out, sweep_table_all_same(work->table)
+        g_string_append(out, most == SWEEP_EFFECT_LIKELY
+                                 ? ": no effect is clear with these seeds"
+                             : sweep_table_all_same(work->table)
                                  ? ": no effect, the runs are identical"
-                             : compared
-                                 ? ": no clear effect on the metrics below"
-                                 : ": no metric can be compared");
+                             : most == SWEEP_EFFECT_UNKNOWN
+                                 ? ": no metric can be compared"
+                                 : ": no clear effect on the metrics below");
     }
     if (work->design->key_count > 1) {
         put_context(g_string_append(out, " (numbers"), work, work->context,

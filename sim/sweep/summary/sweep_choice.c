@@ -457,7 +457,7 @@ judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
     unsigned own = table->variants->len;
     unsigned count = own + (other != NULL ? other->variants->len : 0);
     bool lacking = false, bounded = false;
-    double best = INFINITY;
+    double best = HUGE_VAL;
 
     choice->least = choice->most = (SweepEstimate){0};
     choice->marks = (SweepMarks){0};
@@ -520,12 +520,12 @@ read_sample(SweepChoice *choice, const SweepDesign *design,
     sample->ceiling = strstr(metric->name, "availability") != NULL ? 100.5 : 0;
     for (unsigned cell = 0; good && cell < design->cells; cell++) {
         const SweepTable *source = cell < table->variants->len ? table : other;
-        g_autoptr(GArray) runs =
-            sweep_table_values(source, metric,
-                               g_array_index(table->variants, SweepTableVariant,
-                                             cell % table->variants->len)
-                                   .number,
-                               error);
+        g_autoptr(GArray) runs = sweep_table_values(
+            source, metric,
+            g_array_index(table->variants, SweepTableVariant,
+                          source == table ? cell : cell - table->variants->len)
+                .number,
+            error);
         sqlite3_stmt *list = results_prepare(
             source->results,
             "SELECT DISTINCT seed FROM runs ORDER BY seed < 0, seed", NULL);
@@ -537,9 +537,7 @@ read_sample(SweepChoice *choice, const SweepDesign *design,
             bool has = at < runs->len && sqlite3_step(list) == SQLITE_ROW &&
                        run->seed == (uint64_t)sqlite3_column_int64(list, 0);
 
-            sample->values[cell * seeds + i] = !has            ? (double)NAN
-                                               : run->at_least ? -run->value
-                                                               : run->value;
+            sample->values[cell * seeds + i] = has ? run->value : (double)NAN;
             at += has;
         }
         sqlite3_finalize(list);

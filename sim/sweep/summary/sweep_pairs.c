@@ -19,6 +19,7 @@ typedef struct Finding {
     SweepPair best;
     double chance, factor; /* of `best`, with and by which it is corrected */
     unsigned won;          /* the seeds, if one value wins in all; else 0 */
+    bool steady;           /* some comparison has a winner in enough seeds */
     bool any, large;       /* some pair has values; some may differ by 10 % */
 } Finding;
 
@@ -97,11 +98,12 @@ student_chance(double t, unsigned freedom)
 static double
 chance_with(const SweepPair *pair, unsigned seeds)
 {
-    unsigned tosses = (pair->higher + pair->lower) * seeds / pair->seeds;
+    unsigned known = MAX(pair->seeds, 1);
+    unsigned tosses = (pair->higher + pair->lower) * seeds / known;
     double sign = 0;
 
-    for (unsigned i = 0;
-         i <= MIN(pair->higher, pair->lower) * seeds / pair->seeds; i++) {
+    for (unsigned i = 0; i <= MIN(pair->higher, pair->lower) * seeds / known;
+         i++) {
         sign += 2 * exp(lgamma(tosses + 1) - lgamma(i + 1) -
                         lgamma(tosses - i + 1) - tosses * G_LN2);
     }
@@ -117,18 +119,12 @@ chance_with(const SweepPair *pair, unsigned seeds)
 static double
 change_of(const SweepSample *sample, double a, double b, double *grain)
 {
-    double low = fabs(a) < fabs(b) ? a : b, high = fabs(a) < fabs(b) ? b : a;
-
-    /* A lower bound does not show that it is below an exact value. */
-    if (isnan(a + b) || (low < 0 && high > 0 && isfinite(high))) {
-        return NAN;
-    }
-    if (a != b) {
-        *grain += low == 0 || isinf(high)
+    if (a != b && !isnan(a + b)) {
+        *grain += a == 0 || b == 0 || isinf(a + b)
                       ? 4
-                      : pow(2 * sample->step / (fabs(a) + fabs(b)), 2);
+                      : pow(2 * sample->step / (a + b), 2);
     }
-    return sweep_pairs_change(sample, fabs(a), fabs(b));
+    return isnan(a + b) ? a + b : sweep_pairs_change(sample, a, b);
 }
 
 /* Averages each seed over the @count @shifts of @a and @b, or with @minus takes
@@ -191,6 +187,9 @@ note(Finding *found, SweepPair pair, double factor)
         pair.seeds > 0 && pair.higher + pair.lower > 0 &&
         (fabs(pair.mean) >= SWEEP_PAIRS_TINY ||
          fabs(pair.mean) + 2 * pair.deviation / sqrt(pair.seeds) >= 0.1);
+    found->steady |= fabs(pair.mean) >= SWEEP_PAIRS_TINY &&
+                     pair.seeds >= SWEEP_PAIRS_SEEDS &&
+                     MAX(pair.higher, pair.lower) == pair.seeds;
     if (fabs(pair.mean) >= SWEEP_PAIRS_TINY &&
         pair.chance * factor < found->chance) {
         found->best = pair;
@@ -207,7 +206,7 @@ find(const SweepDesign *design, const SweepKey *key, const SweepSample *sample)
     g_autofree int *contexts = g_new(int, design->cells);
     g_autofree int *wins = g_new0(int, key->count);
     unsigned count = 0, last = key->count - 1;
-    Finding found = {.chance = INFINITY};
+    Finding found = {.chance = HUGE_VAL};
     double others, noise = 0;
 
     for (unsigned cell = 0; cell < design->cells; cell++) {
@@ -289,7 +288,9 @@ sweep_pairs_judge(const SweepDesign *design, SweepSample **samples,
         for (unsigned i = 0; i < count; i++) {
             SweepEffect *effect = &samples[i]->effects[key];
 
-            *effect = all[i].chance <= limit || all[i].won >= SWEEP_PAIRS_SEEDS
+            /* A key that has an effect needs less proof of further ones. */
+            *effect = all[i].chance <= limit || (limit >= 0 && all[i].steady) ||
+                              all[i].won >= SWEEP_PAIRS_SEEDS
                           ? SWEEP_EFFECT_CLEAR
                       : all[i].chance <= 0.15 || all[i].won > 0
                           ? SWEEP_EFFECT_LIKELY

@@ -32,8 +32,7 @@ typedef enum SweepEffect {
 
 /* One metric in all runs. */
 typedef struct SweepSample {
-    /* By cell, and then by seed. NAN: no value. A lower bound is negated. */
-    double *values;
+    double *values; /* by cell, and then by seed; NAN: no value */
     unsigned seeds;
     double step;    /* the least possible difference, or 0 */
     double ceiling; /* if not 0, a value is judged by its distance from this */

@@ -59,14 +59,17 @@ START_TEST(false_claims_and_winners)
         claims += claimed;
     }
     ck_assert_uint_le(claims, PAGES / 20);
-    /* The second value wins by very different amounts, by a steady half, and by
-     * a steady but tiny amount. */
+    /* The second value wins by very different amounts, by a steady half, in one
+     * context, and by a steady but tiny amount. */
     for (unsigned run = 0; run < design->cells * seeds; run++) {
         bool wins = sweep_pairs_value(design->keys, run / seeds) == 1;
         unsigned seed = run % seeds;
 
         samples[0].values[run] = !wins ? 10 : seed == 0 ? 0.1 : 9.9;
         samples[1].values[run] = (1 + seed) * (wins ? 0.5 : 1);
+        samples[2].values[run] = run / seeds % design->keys[0].stride == 0
+                                     ? samples[0].values[run]
+                                     : 1 + run % 7;
         samples[3].values[run] = (1 + seed) * (wins ? 0.98 : 1);
     }
     sweep_pairs_judge(design, list, METRICS);
@@ -74,6 +77,7 @@ START_TEST(false_claims_and_winners)
                      seeds < 12 ? SWEEP_EFFECT_LIKELY : SWEEP_EFFECT_CLEAR);
     ck_assert_uint_eq(samples[0].needed[0], seeds < 12 ? 12 : 0);
     ck_assert_int_eq(samples[1].effects[0], SWEEP_EFFECT_CLEAR);
+    ck_assert(seeds < 12 || samples[2].effects[0] == SWEEP_EFFECT_CLEAR);
     ck_assert_int_eq(samples[3].effects[0], SWEEP_EFFECT_TINY);
     for (unsigned i = 0; i < METRICS; i++) {
         g_free(samples[i].values);
