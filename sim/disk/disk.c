@@ -227,9 +227,7 @@ disk_read(Disk *disk, SimTime now, uint64_t id, const char *name,
             file->cached_seq > disk->killed_seq &&
             offset >= file->cached_start &&
             offset + count <= file->cached_end) {
-            SimTime due = now + MIN(disk->config.read, DISK_CACHE_TIME);
-
-            return complete(disk, now, due - CLAMP(disk->busy_until, now, due),
+            return complete(disk, now, MIN(disk->config.read, DISK_CACHE_TIME),
                             0);
         }
     } else if (disk_has_paths(disk)) {

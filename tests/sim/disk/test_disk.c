@@ -112,7 +112,7 @@ static const struct {
     {"a read from the page cache pays no bytes, but waits for a sync",
      {.read = 10, .rate = 1000000000, .size = 9999},
      0,
-     {{'w', 100, 0}, {'s', 0, 100}, {'r', 0, 101}, {'r', 200, 210}}},
+     {{'w', 100, 0}, {'s', 0, 100}, {'r', 0, 110}, {'r', 200, 210}}},
     {"a read from the device pays its bytes, as many as there are",
      {.read = 10, .rate = 1000000000, .size = 9999},
      0,
