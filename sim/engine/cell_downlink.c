@@ -161,7 +161,9 @@ cell_downlink_takes(Cell *cell, const Event *event)
 SimTime
 cell_downlink_wait(const Cell *cell, NodeId peer)
 {
-    SimTime all = 0, wait = 0;
+    const Packet *first = cell->downlink->passing;
+    SimTime all = first != NULL ? wire_time(cell->downlink, first->size) : 0;
+    SimTime wait = first != NULL && first->event.flags == peer ? all : 0;
 
     for (GSequenceIter *at = g_sequence_get_begin_iter(cell->downlink->waiting);
          !g_sequence_iter_is_end(at); at = g_sequence_iter_next(at)) {

@@ -260,9 +260,9 @@ START_TEST(a_read_sees_the_writes_before_it_and_a_start_every_file)
     rig_run(rig, 400 * SIM_MS);
     check_lines(rig, "n1 read",
                 "0.100 n1 read 1 0 'written'\n"
-                "0.100 n1 read 2 0 'tolde'\n"
-                "1.100 n1 read 3 2\n"
-                "1.100 n1 read 4 0 'n'\n");
+                "0.200 n1 read 2 0 'tolde'\n"
+                "1.200 n1 read 3 2\n"
+                "1.300 n1 read 4 0 'n'\n");
     rig_run(rig, 501 * SIM_MS + 2);
     check_lines(rig, "n1 start", "501.000 n1 start 2 b-2:4 c:7\n");
     rig_free(rig);

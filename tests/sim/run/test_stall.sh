@@ -63,8 +63,10 @@ says '^  n2 +inputs wait up to 0.900 s: fault 2 \(slow n2: 900 ms\)'
 says_not 'fault 1 \('
 stalls ring.yaml "$idle, {at: 2 s, kind: link, nodes: n2, netem: delay 1s}" "a node's link is slow"
 says_not 'fault 1 \('
-expect 1 "$seedbed" run ring.yaml --no-out --set nodes.downlink=1kbit
-says "a node's link is slow, without a fault"
+echo '{duration: 8 s, nodes: {count: 1, program: raft-kv, downlink: 100 kbit}, expect: {criteria: [availability >= 90%]},
+  clients: [{rate: 20/s, value_size: 8 KiB, mix: {write: 1}}]}' >full.yaml
+expect 1 "$seedbed" run full.yaml --no-out
+says "a client's link is slow, without a fault"
 stalls ring.yaml '{at: 2 s, kind: partition, nodes: n2, for: 200 ms}' \
     'a fault is over, but the program does not recover in time'
 says '^  period +2\.[0-9]+ s to 8.000 s'

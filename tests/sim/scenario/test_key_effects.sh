@@ -68,7 +68,7 @@ warns() {
 warns 'network.links has a distribution' --set 'network.links=delay 1ms distribution normal'
 warns 'nodes.zones has more names' --set 'nodes.zones=[a, b, c, d, e, f]'
 warns 'clients.0 does not share' --set clients.0.on=n1 --set nodes.uplink=1Mbit
-warns 'not share the downlink' --set clients.0.on=n1 --set nodes.downlink=1Mbit
+warns 'clients.0 does not share the downlink' --set clients.0.on=n1 --set nodes.downlink=1Mbit
 warns 'network.rules.0 has no effect' --set 'network={topology: multi-hop line, rules: [{from: n1, to: n3, netem: loss 1%}]}'
 echo 'nodes: {groups: [{count: 2, script: x = 1, disk: {sync: 5 ms}}]}' >bare.yaml
 warns 'disk.sync has no effect'
