@@ -330,8 +330,9 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
             ? title
             : points->axis.name;
     words.note = note;
-    x_label[0] =
-        strchr(x_label, ' ') != NULL ? g_ascii_toupper(x_label[0]) : x_label[0];
+    if (strchr(x_label, ' ') != NULL) { /* one word may be a program's option */
+        x_label[0] = g_ascii_toupper(x_label[0]);
+    }
     words.x_label = x_label;
     words.y_label = points->axis.label;
     g_ptr_array_add(words.extras,

@@ -229,7 +229,8 @@ finish(Curves *curves, const char *picture, const char *style,
            sweep_plot_panels(curves->work, picture, name, &words, error);
 }
 
-#define EACH(pool, curves)                                                     \
+/* Goes through the pools with `pool`, which stays before `end`. */
+#define EACH(curves)                                                           \
     for (const Pool *pool = (const void *)(curves)->pools->data,               \
                     *end = pool + (curves)->pools->len;                        \
          pool < end; pool++)
@@ -240,7 +241,7 @@ describe(const Curves *curves)
 {
     double least = INFINITY, most = 0, open = 0;
 
-    EACH (pool, curves) {
+    EACH (curves) {
         least = MIN(least, pool->runs);
         most = MAX(most, pool->runs);
         open += pool->open;
@@ -261,7 +262,7 @@ draw_percentiles(Curves *curves, GError **error)
     g_autofree char *note = describe(curves);
 
     begin(curves, "percentile,latency_ms,name,panel_name,count");
-    EACH (pool, curves) {
+    EACH (curves) {
         g_autofree char *count = g_strdup_printf("%.0f", pool->count);
 
         for (unsigned i = 1; i <= 90; i++) {
@@ -295,7 +296,7 @@ draw_throughput(Curves *curves, GError **error)
 
     begin(curves, "per_second,latency_ms,name,panel_name,value");
     for (unsigned i = !both; i < 2; i++) {
-        EACH (pool, curves) {
+        EACH (curves) {
             add_row(curves, pool,
                     !both    ? ""
                     : i == 0 ? "median"
@@ -378,7 +379,7 @@ draw_timeline(Curves *curves, bool latency, GError **error)
     g_autofree char *note = NULL, *seeds = NULL;
     double width = 0, least = INFINITY, most = 0;
 
-    EACH (pool, curves) {
+    EACH (curves) {
         double each = pool->count * pool->alike / pool->runs;
 
         width = MAX(width, pool->interval_ns);
@@ -397,7 +398,7 @@ draw_timeline(Curves *curves, bool latency, GError **error)
     curves->y.linear = !latency && !curves->y.logarithmic;
     curves->words.title = title;
     curves->words.note = note;
-    EACH (pool, curves) {
+    EACH (curves) {
         if (!add_course(curves, pool, width, latency, error)) {
             sweep_plot_words_clear(&curves->words);
             return false;
@@ -425,7 +426,7 @@ draw_all(Curves *curves, GError **error)
     g_autoptr(GPtrArray) ys = g_ptr_array_new_with_free_func(g_free);
     bool timeline;
 
-    EACH (pool, curves) {
+    EACH (curves) {
         (void)sweep_grid_number(xs, pool->cell->x.text, "");
         (void)sweep_grid_number(ys, pool->cell->y.text, "");
         faults |= pool->faults->len > 0;
