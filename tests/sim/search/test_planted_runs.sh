@@ -14,8 +14,9 @@ json 'verdict="violated"' 'bugs=["raft-ack-before-sync"]'
 # The checks of calls judge what the gateway answers.
 expect 1 "$seedbed" run "$srcdir/tests/nodes/platform/stale_read.yaml" --bug kv-read-local --no-out
 says call-order
-expect 1 "$seedbed" sweep "$scenarios/platform/swarm.yaml" --bug kv-unknown-is-no \
-    --seeds 1..300 --fail-fast 1 --no-out
+late=$srcdir/tests/nodes/platform/late_commit.yaml
+expect 0 "$seedbed" run "$late" --no-out
+expect 1 "$seedbed" run "$late" --bug kv-unknown-is-no --no-out
 says call-once
 
 # A planted bug in a protocol that does not run tests nothing.
