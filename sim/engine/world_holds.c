@@ -58,7 +58,7 @@ causes(const World *world, const Active *active, const WorldHold *hold)
         found = active->nodes[host] && kind_of(kind) == hold->kind &&
                 (kind == FAULT_CLOCK_STEP
                      ? ABS(active->fault->amount) >= (int64_t)SIM_S
-                     : fault_kind_is(kind, FAULT_FOR));
+                     : fault_kind_is(kind, FAULT_FOR | FAULT_DESTROYS));
     }
     return found;
 }
@@ -68,12 +68,18 @@ world_holds_blame(const World *world, WorldHoldKind kind, NodeId host,
                   NodeId peer)
 {
     WorldHold hold = {kind, host, peer, {0}};
+    FaultKind kinds[WORLD_HOLD_FAULTS];
 
     for (unsigned i = 0, n = 0; i < world->plan->count; i++) {
         const Active *active = &world->actives[i];
 
-        if (active->in_force && n < WORLD_HOLD_FAULTS &&
-            causes(world, active, &hold)) {
+        if (!active->in_force || !causes(world, active, &hold)) {
+            continue;
+        }
+        /* If the list is full of one kind, another kind gets its last place. */
+        n -= n == WORLD_HOLD_FAULTS && kinds[0] == kinds[n - 1];
+        if (n < WORLD_HOLD_FAULTS) {
+            kinds[n] = active->fault->kind;
             hold.faults[n++] = active->fault->number;
         }
     }

@@ -105,7 +105,7 @@ add_entry(const TrendPage *page, const TrendNews *news)
         html_text(out, news->text);
     }
     if (news->stall != NULL && news->stall[0] != '\0') {
-        g_string_append(out, "<pre class=\"death\">");
+        g_string_append(out, "<pre class=\"stall\">");
         html_text(out, news->stall);
         g_string_append(out, "</pre>");
     }

@@ -337,7 +337,7 @@ add_row(const TrendPage *page, const TrendRow *row, bool plan)
     }
     if (stall != NULL && stall[0] != '\0') {
         g_string_append_printf(
-            page->out, "</tr>\n<tr><td colspan=\"%u\"><pre class=\"death\">",
+            page->out, "</tr>\n<tr><td colspan=\"%u\"><pre class=\"stall\">",
             row->cell_count + 1);
         html_text(page->out, stall);
         g_string_append(page->out, "</pre></td>");

@@ -329,7 +329,7 @@ put_stall(GString *out, const ReportData *data)
     g_autofree char *text = g_strjoinv("\n", lines);
 
     if (stall != NULL) {
-        g_string_append(out, "<pre class=\"death\">");
+        g_string_append(out, "<pre class=\"stall\">");
         html_printf(out, "cause     %s\n%s", json_read_text(stall, "cause"),
                     text);
         g_string_append(out, "</pre>\n");

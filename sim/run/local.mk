@@ -48,7 +48,7 @@ libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
 libsim_a_SOURCES += %D%/signature.c %D%/signature.h
 libsim_a_SOURCES += %D%/stall_watch.c %D%/stall_watch.h %D%/stall_private.h %D%/stall_text.c
 libsim_a_SOURCES += %D%/stall_blame.c %D%/stall_period.c %D%/stall_trial.c %D%/stall_trial.h
-libsim_a_SOURCES += %D%/stall_output.c %D%/stall_output.h
+libsim_a_SOURCES += %D%/stall_output.c %D%/stall_output.h %D%/stall_talk.c %D%/stall_waiters.c
 libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
 libsim_a_SOURCES += %D%/stored_files.c %D%/stored_files.h
 

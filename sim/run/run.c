@@ -10,10 +10,12 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "sim/linux/mailbox.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/node_files.h"
+#include "sim/run/run_baseline.h"
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stall_trial.h"
@@ -147,20 +149,6 @@ out:
     return status;
 }
 
-/* Returns the options for a repetition of a run that writes nothing. */
-static RunOptions
-plain_options(const RunOptions *first)
-{
-    RunOptions options;
-
-    run_options_init(&options);
-    options.seed = first->seed;
-    options.explore = first->explore;
-    options.isolation = first->isolation;
-    options.known = first->known;
-    return options;
-}
-
 /* If @first lacks progress and somebody will read why, repeats it. The verdict
  * stands even if the repetition fails. */
 static void
@@ -168,6 +156,7 @@ explain_stall(const RunBody *first)
 {
     const RunOptions *given = first->options;
     RunStall *stall = &first->result->stall;
+    CommandRefusal *kept = first->result->refusals;
     g_autofree RunResult *result = NULL;
     RunOptions options;
 
@@ -178,7 +167,7 @@ explain_stall(const RunBody *first)
         !stall_watch_is_shown(first->result, first->scenario)) {
         return;
     }
-    options = plain_options(given);
+    options = run_baseline_options(given);
     options.keep_going = given->keep_going;
     options.no_fork = given->no_fork;
     result = g_new0(RunResult, 1);
@@ -206,6 +195,14 @@ explain_stall(const RunBody *first)
             plan_free(all);
         }
     }
+    /* A connection that was refused well before a stall does not explain it. */
+    for (const CommandRefusal *row = kept; row->host != 0; row++) {
+        if (row->kind != MAILBOX_REFUSAL_CONNECTION ||
+            row->at + SIM_S >= stall->from) {
+            *kept++ = *row;
+        }
+    }
+    kept->host = 0;
 }
 
 /* If checks have changed the world after the end of @first, takes the files of
@@ -220,7 +217,7 @@ keep_files(const RunBody *first, GError **error)
         first->result->interrupted || !node_files_are_kept(first->scenario)) {
         return true;
     }
-    options = plain_options(first->options);
+    options = run_baseline_options(first->options);
     options.keeps_in = first->folder;
     result = g_new0(RunResult, 1);
     if (run_child_judge(&(RunBody){.options = &options,

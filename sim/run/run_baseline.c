@@ -61,6 +61,19 @@ strip_plan(const RunOptions *failed, const Scenario *scenario, Plan *into)
     return found;
 }
 
+RunOptions
+run_baseline_options(const RunOptions *first)
+{
+    RunOptions options;
+
+    run_options_init(&options);
+    options.seed = first->seed;
+    options.explore = first->explore;
+    options.isolation = first->isolation;
+    options.known = first->known;
+    return options;
+}
+
 bool
 run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
                    const char *signature, uint64_t events)
@@ -69,15 +82,10 @@ run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
     g_autoptr(GError) error = NULL;
     Plan *plan = plan_new();
     char found[SIGNATURE_SIZE] = "";
-    RunOptions run;
+    RunOptions run = run_baseline_options(failed);
 
-    run_options_init(&run);
     run.scenario = failed->scenario;
-    run.seed = failed->seed;
-    run.isolation = failed->isolation;
-    run.explore = failed->explore;
     run.bugs = failed->bugs;
-    run.known = failed->known;
     run.keep_going = failed->keep_going;
     run.scenario_given = scenario;
     run.plan_given = plan;

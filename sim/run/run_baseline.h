@@ -11,6 +11,8 @@
  * remove, or if @scenario has Linux programs, which cost too much. */
 bool run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
                         const char *signature, uint64_t events);
+/* Returns the options for a repetition of @first that writes nothing. */
+RunOptions run_baseline_options(const RunOptions *first);
 /* Returns false for the lines of a plan that stay in such a run. */
 bool run_baseline_is_fault(FaultKind kind);
 /* Returns the event limit for a run with fewer faults than one of @events. */

@@ -167,7 +167,8 @@ blame_needs(const StallWriter *writer, const StallLook *look)
     unsigned all = 0;
     bool needs_all =
         (writer->entry != NULL && writer->entry->leader == leader) ||
-        (writer->typical == NULL && writer->lagging == 0);
+        (writer->typical == NULL && writer->lagging == 0 &&
+         (stall->wait == NULL || leader == 0));
 
     EACH (StallRequest, request, writer->requests) {
         if (leader_at(stall, (request->began + request->ended) / 2) == leader) {
@@ -191,12 +192,17 @@ blame_needs(const StallWriter *writer, const StallLook *look)
             blame(writer, other, 0, leader ? ROLE_LEADER : ROLE_NODE);
         }
     }
+    /* If no entry waits, the followers do not hold up a task or a message. */
+    if (stall->wait != NULL) {
+        blame(writer, leader, 0, ROLE_LEADER);
+    }
     if (needs_all && writer->stall->has_roles) {
         blame_quorum(writer, look);
     }
 }
 
-/* Follows the stall under each leader that lasted for a good part of it. */
+/* Follows the stall under each leader that lasted for a good part of it. A wait
+ * that outlasts a leader is not explained by that leader's holds. */
 static void
 follow(StallWriter *writer)
 {
@@ -215,7 +221,7 @@ follow(StallWriter *writer)
 
         if (seen[id]++ == counts[id] / 2 &&
             counts[id] * 5 >= stall->look_count &&
-            counts[id] * 3 >= counts[writer->leader]) {
+            counts[id] * (stall->wait ? 1 : 3) >= counts[writer->leader]) {
             EACH (StallHold, hold, stall->holds) {
                 hold->now = stall_blame_strength(writer, hold, id);
             }

@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/engine/tcp.h"
+
 /* Returns true if the criterion @one demands progress. */
 static bool
 demands_progress(const Criterion *one)
@@ -89,26 +91,30 @@ stall_watch_is_shown(const RunResult *result, const Scenario *scenario)
            stall_period_find(stall, result, &scenario->expect);
 }
 
-/* Returns the longest wait that the violation may be about, or NULL. */
+/* Returns the longest wait that the violation may be about, or NULL. A message
+ * that it names may merely be behind an older one, but counts fourfold. */
 static const StallWait *
 find_wait(const Stall *stall)
 {
     const RunViolation *violation = stall->violation;
-    bool names = stall->named;
     bool any = g_str_equal(violation->check, "drained") ||
                g_str_equal(violation->check, "step-unfinished");
     const StallWait *best = NULL;
+    unsigned most = 0;
 
-    for (unsigned i = 0; i < stall->waits->len; i++) {
-        const StallWait *wait = stall->waits->pdata[i];
+    EACH (StallWait, wait, stall->waits) {
         g_autofree char *label =
             g_strdup_printf("%s %" PRIu64 " ", wait->topic, wait->number);
+        const char *word = strstr(violation->message, wait->topic);
+        const char *after = word != NULL ? word + strlen(wait->topic) : "";
+        bool numbered = after[0] == ' ' && g_ascii_isdigit(after[1]);
+        unsigned looks = wait->last - wait->first + 1;
+        unsigned weight = strstr(violation->message, label) != NULL ? 4
+                          : any ? looks > STALL_LOOKS / 4
+                                : word != NULL && !numbered;
 
-        if ((names ? strstr(violation->message, label) != NULL
-                   : any || strstr(violation->message, wait->topic) != NULL) &&
-            wait->last - wait->first >= (best ? best->last - best->first + 1
-                                         : any && !names ? STALL_LOOKS / 4
-                                                         : 0)) {
+        if (looks * weight > most) {
+            most = looks * weight;
             best = wait;
         }
     }
@@ -141,6 +147,31 @@ find_failures(const Stall *stall, RunStall *result)
             result->until = stall_time(stall, i + 1);
         }
     }
+}
+
+SimTime
+stall_period_start(const Stall *stall, RunTrial trial)
+{
+    SimTime from = stall->from, answered = 0;
+
+    /* Without any progress to go by, the last answer to a client marks it. */
+    EACH (StallTalk, talk, stall->talks) {
+        if (talk->to > stall->scenario->node_count &&
+            (talk->chunk == 0 || talk->chunk == CHUNK_DATA)) {
+            answered = MAX(answered, talk->at);
+        }
+    }
+    if (trial != STALL_UNTRIED && stall->whole &&
+        stall->progress_at <= answered &&
+        answered < stall->until - (stall->until - from) / 4) {
+        from = MAX(from, answered);
+    }
+    /* The stall cannot begin before a fault that it needs. */
+    if (trial == STALL_NEEDS && stall->known->needed_count == 1 &&
+        stall->faults[0].began < stall->until) {
+        from = MAX(from, stall->faults[0].began);
+    }
+    return from;
 }
 
 bool

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stall_watch.c collects these facts. stall_blame.c and stall_text.c choose
- * among them. */
+/* stall_watch.c collects these facts. The other files choose among them. */
 #ifndef SEEDBED_STALL_PRIVATE_H
 #define SEEDBED_STALL_PRIVATE_H
 
@@ -9,6 +8,7 @@
 
 #define STALL_LOOKS    128u
 #define STALL_REQUESTS 65536u /* the most that are kept */
+#define SHOWN          4u     /* the most lines of one kind */
 
 typedef enum StallChangeKind {
     STALL_LEADS,
@@ -41,11 +41,8 @@ typedef struct StallTalk {
     unsigned sent, lost; /* since the last look */
     /* The rest is about the last message. */
     SimTime at;
-    LinkId link;
-    size_t size;
-    uint8_t bytes[256];
-    bool listed;      /* in a StallFault.lost */
-    char words[512];  /* stands for a message that does not fit; else "" */
+    bool listed; /* in a StallFault.lost */
+    char words[512];
     const char *drop; /* why it was lost, or NULL; static */
     const char *why;  /* the faults behind `drop` */
 } StallTalk;
@@ -55,27 +52,27 @@ typedef struct StallRequest {
     NodeId client;
     uint64_t process, outcome; /* outcome 0: it is still open */
     SimTime began, ended;
-    NodeId target;     /* the node at which it has waited longest, or 0 */
-    SimTime waited;    /* at the target */
-    const char *reply; /* the last words of the target, or NULL */
+    NodeId target;  /* the node at which it has waited longest, or 0 */
+    SimTime waited; /* at the target */
 } StallRequest;
 
 typedef struct StallHost {
     NodeId target; /* the last host that a client has turned to */
     SimTime target_since;
-    const StallTalk *heard; /* the latest from `target`, or NULL */
-    GPtrArray *open;        /* StallRequest; NULL before the first */
-    unsigned administers;   /* open changes of members */
-    const char *ended;      /* why it has halted, or NULL */
-    const char *removed;    /* in its StallChange, if it has lost its vote */
+    GPtrArray *open;      /* StallRequest; NULL before the first */
+    unsigned administers; /* open changes of members */
+    const char *ended;    /* why it has halted, or NULL */
+    const char *removed;  /* in its StallChange, if it has lost its vote */
     NodeId asked_by[STALL_CHANGES]; /* the client that wants this, or 0 */
-    const char *place;              /* where its script waits, or NULL */
-    SimTime place_since;
+    uint64_t refusals;              /* of requests, in the period */
+    const char *refusal;            /* the usual one */
+    int lead;                       /* of `refusal` over other words */
+    const char *warning;            /* its last one that may matter, or NULL */
 } StallHost;
 
 /* Something that waits in a protocol, at consecutive looks. */
 typedef struct StallWait {
-    const char *line; /* of the last look; only its first line stays the same */
+    const char *text; /* of the last look; only its first line stays the same */
     const char *topic; /* as in CheckWaitEach */
     uint64_t number;
     NodeId node;
@@ -126,7 +123,7 @@ struct Stall {
     StallFault faults[RUN_STALL_FAULTS]; /* as in known->needed */
     SimTime handover_at;                 /* a client last asked for one */
     StallLook looks[STALL_LOOKS];
-    unsigned look_count, refusals;
+    unsigned look_count;
     StallHost *hosts; /* by id */
     uint8_t *core;    /* by node; NULL: none was healed */
     GHashTable *hold_of, *talk_of;
@@ -135,11 +132,11 @@ struct Stall {
     GPtrArray *requests;              /* those without success in the period */
     StallRequest slowest;             /* of those that succeeded */
     uint64_t successes;
-    const char *refusal; /* the last of the `refusals` to clients, or NULL */
-    GArray *changes;     /* StallChange */
+    GArray *changes; /* StallChange */
     MembershipConfiguration members;
-    NodeId leader; /* the last node that began to lead */
-    NodeId former; /* the last one that began to lead before the period */
+    NodeId refuser; /* the node with the most refusals, or 0 */
+    NodeId leader;  /* the last node that began to lead */
+    NodeId former;  /* the last one that began to lead before the period */
 };
 
 /* A hold matters if it takes this many percent of the time that a request
@@ -167,9 +164,14 @@ typedef struct StallWriter {
     const StallLook *entry;      /* when an entry has waited longest, or NULL */
     NodeId lagging;              /* or 0 */
     NodeId leader;               /* at most looks, or 0 */
-    bool replied; /* the node of `typical` has replied to most requests */
+    NodeId refuser;              /* refuses many requests; or 0 */
+    SimTime from;                /* see stall_period_start() */
     RunStall *result;
 } StallWriter;
+
+typedef struct StallName {
+    char text[56];
+} StallName;
 
 /* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define EACH(type, item, array)                                                \
@@ -203,6 +205,11 @@ bool stall_period_find(Stall *stall, const RunResult *result,
 /* Sets the wait of @stall and the period of @result. Returns true if that
  * period is much shorter than the watched one, and needs a closer look. */
 bool stall_period_narrow(Stall *stall, RunStall *result);
+/* Returns when the stall began, which may be later than the watched period. */
+SimTime stall_period_start(const Stall *stall, RunTrial trial);
+
+/* Also sets the fields of @writer that say who waits. */
+void stall_waiters_write(StallWriter *writer);
 
 /* Returns how many percent of the time @hold takes while @leader leads. */
 unsigned stall_blame_strength(const StallWriter *writer, const StallHold *hold,
@@ -212,12 +219,19 @@ bool stall_blame_outlasts(const Stall *stall);
 /* Marks the holds that matter, and sets the leader of @writer. */
 void stall_blame_holds(StallWriter *writer);
 
-/* @bytes are those of the last message of @talk. Returns its last frame. */
-Slice stall_text_frame(const StallTalk *talk, const uint8_t *bytes);
-/* Returns the last message of @talk in words, which the caller owns. */
-char *stall_text_message(const StallTalk *talk, const uint8_t *bytes);
-/* Like stall_text_message(), but with the hosts and the time. */
-char *stall_text_talk(const Stall *stall, const StallTalk *talk);
+/* Returns the last frame of the message that @fact sends. */
+Slice stall_talk_frame(const Fact *fact);
+/* Returns that message in words, which the caller owns. */
+char *stall_talk_message(const Fact *fact);
+/* Returns the last message of @talk with its hosts and its time. */
+char *stall_talk_line(const Stall *stall, const StallTalk *talk);
+/* Writes the last messages of @host with @peer. 0 stands for any host. */
+void stall_talk_write(const StallWriter *writer, NodeId host, NodeId peer);
+
+StallName stall_name(const Stall *stall, NodeId id);
+void stall_put_hosts(const Stall *stall, GString *out, const NodeSet *set);
+/* Ignores an @id for which @set has no room. */
+void stall_add_host(NodeSet *set, NodeId id);
 void stall_text_write(Stall *stall, RunStall *result);
 
 #endif

@@ -2,10 +2,10 @@
 /* Collects what happens in the period of a stall. */
 #include "sim/run/stall_private.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/host/log_line.h"
 #include "nodes/service/service_members.h"
 #include "sim/engine/tcp.h"
 
@@ -58,23 +58,21 @@ on_wait(void *data, const char *topic, uint64_t number, NodeId node,
         const char *text)
 {
     Stall *stall = data;
-    g_autofree char *label = g_strdup_printf("%s %" PRIu64, topic, number);
-    StallWait wait = {KEEP("%-9s %s", label, text),
+    StallWait wait = {g_string_chunk_insert_const(stall->texts, text),
                       topic,
                       number,
                       node,
                       stall->look_count,
                       stall->look_count};
-    size_t length = strcspn(wait.line, "\n");
+    size_t length = strcspn(text, "\n");
 
-    for (unsigned i = 0; i < stall->waits->len; i++) {
-        StallWait *old = stall->waits->pdata[i];
-
-        if (old->last + 1 >= wait.last &&
-            strncmp(old->line, wait.line, length) == 0 &&
-            strcspn(old->line, "\n") == length) {
+    EACH (StallWait, old, stall->waits) {
+        if (old->last + 1 >= wait.last && old->number == number &&
+            g_str_equal(old->topic, topic) &&
+            strncmp(old->text, text, length) == 0 &&
+            strcspn(old->text, "\n") == length) {
             old->last = wait.last;
-            old->line = wait.line;
+            old->text = wait.text;
             return;
         }
     }
@@ -180,7 +178,7 @@ note_loss(Stall *stall, StallTalk *talk, WorldHold hold, const char *drop)
     for (unsigned i = 0;
          fault != NULL && !talk->listed && i < G_N_ELEMENTS(fault->lost); i++) {
         if (fault->lost[i] == NULL && talk->chunk == 0) {
-            fault->lost[i] = keep(stall, stall_text_talk(stall, talk));
+            fault->lost[i] = keep(stall, stall_talk_line(stall, talk));
             talk->listed = true;
         }
     }
@@ -194,7 +192,9 @@ on_send(Stall *stall, const Fact *fact)
                      .channel = fact->channel,
                      .chunk = (uint32_t)fact->value};
     StallTalk *talk = g_hash_table_lookup(stall->talk_of, &key);
+    StallHost *host = &stall->hosts[key.from];
     bool cut = fact->fate.drop == FATE_PARTITION;
+    g_autofree char *words = NULL;
 
     if (key.to == 0 || key.to > stall->host_count ||
         (talk == NULL && stall->talks->len == TALKS_MAX) ||
@@ -208,16 +208,8 @@ on_send(Stall *stall, const Fact *fact)
         g_hash_table_add(stall->talk_of, talk);
     }
     talk->at = stall->now;
-    talk->link = fact->link;
-    talk->size = fact->bytes.size;
-    talk->words[0] = '\0';
-    if (talk->size > sizeof talk->bytes) {
-        g_autofree char *words = stall_text_message(talk, fact->bytes.data);
-
-        g_strlcpy(talk->words, words[0] ? words : "...", sizeof talk->words);
-    } else if (talk->size > 0) {
-        memcpy(talk->bytes, fact->bytes.data, talk->size);
-    }
+    words = stall_talk_message(fact);
+    g_strlcpy(talk->words, words, sizeof talk->words);
     talk->drop = NULL;
     if (fact->fate.copy_count == 0) {
         note_loss(
@@ -232,21 +224,19 @@ on_send(Stall *stall, const Fact *fact)
         talk->sent++;
         talk->lost += talk->drop != NULL && !cut;
     }
-    if (stall->now >= stall->from && stall->hosts[key.to].open != NULL) {
-        g_autofree char *words = stall_text_message(talk, talk->bytes);
-
-        if (g_str_has_prefix(words, "reply busy") ||
-            g_str_has_prefix(words, "HTTP 429") ||
-            g_str_has_prefix(words, "HTTP 503")) {
-            stall->refusals++;
-            stall->refusal = keep(stall, g_steal_pointer(&words));
+    /* A node that forwards a request may get the refusal, too. */
+    if (stall->now >= stall->from && (g_str_has_prefix(words, "reply busy") ||
+                                      g_str_has_prefix(words, "HTTP 429") ||
+                                      g_str_has_prefix(words, "HTTP 5"))) {
+        if (++host->refusals > stall->hosts[stall->refuser].refusals) {
+            stall->refuser = key.from;
         }
+        /* This is the majority vote of Boyer and Moore. */
+        host->refusal = host->lead > 0 ? host->refusal : KEEP("%s", words);
+        host->lead += g_str_equal(host->refusal, words) ? 1 : -1;
     }
-    if (stall->hosts[key.to].target == key.from) {
-        stall->hosts[key.to].heard = talk;
-    }
-    if (stall->hosts[key.from].administers > 0 && key.to == stall->leader) {
-        note_wishes(stall, key.from, stall_text_frame(talk, fact->bytes.data));
+    if (host->administers > 0 && key.to == stall->leader) {
+        note_wishes(stall, key.from, stall_talk_frame(fact));
     }
 }
 
@@ -277,20 +267,6 @@ note_wait(const Stall *stall, StallRequest *request)
     if (stall->now - since >= request->waited) {
         request->waited = stall->now - since;
         request->target = host->target;
-        request->reply =
-            host->heard != NULL && host->heard->at >= since &&
-                    host->heard->drop == NULL &&
-                    host->heard->at >= request->began
-                ? keep(stall,
-                       stall_text_message(host->heard, host->heard->bytes))
-                : NULL;
-    }
-    /* A success on its way is the answer to another request of this client. */
-    if (request->reply != NULL &&
-        (g_str_has_prefix(request->reply, "reply ok") ||
-         g_str_has_prefix(request->reply, "reply mismatch") ||
-         g_str_has_prefix(request->reply, "HTTP 2"))) {
-        request->reply = NULL;
     }
 }
 
@@ -368,8 +344,9 @@ on_operation(Stall *stall, NodeId id, const RecordOperation *operation)
 }
 
 static void
-on_effect(Stall *stall, StallHost *host, const Effect *effect)
+on_effect(Stall *stall, NodeId id, const Effect *effect)
 {
+    StallHost *host = &stall->hosts[id];
     const uint64_t *values = effect->probe.values;
     NodeId to = effect->kind == EFFECT_SEND   ? link_peer(effect->send.link)
                 : effect->kind == EFFECT_OPEN ? link_peer(effect->stream.link)
@@ -382,21 +359,27 @@ on_effect(Stall *stall, StallHost *host, const Effect *effect)
         }
         host->target = to;
         host->target_since = stall->now;
-        host->heard = NULL;
     }
-    if (effect->kind != EFFECT_PROBE || effect->probe.id != PROBE_SCRIPT) {
+    if (effect->kind != EFFECT_PROBE) {
         return;
     }
     text = record_payload(effect);
-    if (values[1] <= PROBE_SCRIPT_FINISHED) {
-        host->place = values[1] == PROBE_SCRIPT_FINISHED
-                          ? NULL
-                          : KEEP("%.*s:%" PRIu64, (int)text.size,
-                                 (const char *)text.data, values[0]);
-        host->place_since = stall->now;
-    } else if (text.size == strlen(stall->metric) && text.size > 0 &&
-               memcmp(text.data, stall->metric, text.size) == 0) {
+    if (effect->probe.id == PROBE_SCRIPT && values[1] > PROBE_SCRIPT_FINISHED &&
+        text.size == strlen(stall->metric) && text.size > 0 &&
+        memcmp(text.data, stall->metric, text.size) == 0) {
         note_progress(stall);
+    } else if (effect->probe.id == PROBE_LOG &&
+               (values[0] == PROBE_LOG_WARNING ||
+                values[0] == PROBE_LOG_ERROR)) {
+        /* A node may warn only once of a fault that lasts. */
+        WorldHold hold =
+            world_holds_blame(stall->world, WORLD_HOLD_OTHER, id, 0);
+        g_autofree char *words = log_line_text(effect);
+
+        host->warning =
+            stall->now >= stall->from || hold.faults[0] != 0
+                ? KEEP("at %.3f s: %.160s", SECONDS(stall->now), words)
+                : NULL;
     }
 }
 
@@ -419,7 +402,10 @@ add_change(Stall *stall, NodeId id, StallChangeKind kind)
              client != 0        ? asked
              : change.of_leader ? "elected"
                                 : "no client asked for it");
-    g_array_append_val(stall->changes, change);
+    /* Nodes that join by themselves are routine. */
+    g_array_append_vals(stall->changes, &change,
+                        kind != STALL_ADDED || client != 0 ||
+                            stall->now > stall->from);
     host->asked_by[kind] = 0;
     if (change.of_leader) {
         stall->leader = id;
@@ -505,7 +491,7 @@ stall_watch_observe(Stall *stall, const Record *record)
         on_operation(stall, id, &record->operations[i]);
     }
     for (unsigned i = 0; record->input != NULL && i < record->fx->count; i++) {
-        on_effect(stall, &stall->hosts[id], &record->fx->items[i]);
+        on_effect(stall, id, &record->fx->items[i]);
     }
     for (unsigned i = 0; i < record->fact_count; i++) {
         const Fact *fact = &record->facts[i];

@@ -197,6 +197,7 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
         for (uint64_t i = 0;
              !file->scratch && (message = message_of(&entry, i)) != NULL; i++) {
             message->written = true;
+            message->written_at = entry.offset + i;
             release_old_slot(message, entry.offset + i);
         }
     }

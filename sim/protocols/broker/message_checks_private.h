@@ -67,6 +67,7 @@ struct TrackedMessage {
     bool written, synced, sync_failed, damaged;
     TrackedLog *log; /* its last known place, or NULL */
     uint64_t offset;
+    uint64_t written_at; /* its offset in the last write */
 };
 
 /* One offset of a log. */

@@ -54,15 +54,33 @@ tell_dead(const Tracker *tracker, const TrackedLink *link, CheckWaitEach each,
 
         for (unsigned i = 0; topic->dead && i < topic->messages->len; i++) {
             const TrackedMessage *letter = topic->messages->pdata[i];
+            const TrackedMessage *older;
+            char text[200] = "is removed without a dead letter: it was "
+                             "rejected, or had its last delivery";
 
-            if (letter->pledge.tenure != NULL && letter->log == NULL &&
-                tracker_group_wants(link, topic)) {
-                each(data, "message", letter->sequence,
-                     tracker_host(tracker, link->client),
-                     "is removed after a rejection or its last delivery, but "
-                     "no dead letter of it appears");
-                break;
+            if (letter->pledge.tenure == NULL || letter->log != NULL ||
+                !tracker_group_wants(link, topic)) {
+                continue;
             }
+            older =
+                topic->durable != NULL
+                    ? tracker_log_message(topic->durable, letter->written_at)
+                    : NULL;
+            if (letter->written) {
+                g_snprintf(text, sizeof text,
+                           "%s: its dead letter is written at offset %" PRIu64
+                           " of %s",
+                           older != NULL
+                               ? "gets an offset that another one already had"
+                               : "is stored, but not delivered",
+                           letter->written_at, topic->name);
+            }
+            each(data, "message", letter->sequence,
+                 letter->written && older == NULL
+                     ? tracker_host(tracker, link->client)
+                     : 0,
+                 text);
+            break;
         }
     }
 }
@@ -97,10 +115,11 @@ tracker_waits_each(const void *family, CheckWaitEach each, void *data)
         if (client->running && !client->ready) {
             each(data, "client", host, host, "has no connection to a broker");
         } else if (client->running && open != NULL) {
-            g_autofree char *text =
-                g_strdup_printf("of c%u waits for its confirmation: %s", host,
-                                open->arrivals == 0 ? "it has reached no broker"
-                                                    : "a broker has it");
+            g_autofree char *text = g_strdup_printf(
+                "waits for its confirmation: c%u has published it, and %s",
+                host,
+                open->arrivals == 0 ? "no broker has read it"
+                                    : "a broker has it");
 
             each(data, "message", open->sequence, host, text);
         }

@@ -77,12 +77,12 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
 
         if (task->state == TASK_ASSIGNED) {
             node = task->parts->node;
-            g_string_printf(text, "is assigned to n%u, but does not start",
-                            node);
+            g_string_printf(
+                text, "is assigned, but does not start: it is for n%u", node);
         } else if (task->state == TASK_QUEUED) {
             g_string_assign(text, task->failures > 0
-                                      ? "is queued for a retry, if possible on "
-                                        "a member that has not failed it"
+                                      ? "is queued for a retry (if possible on "
+                                        "a member that has not failed it)"
                                       : "is queued for a suitable member");
             node = put_workers(ledger, task, text);
         } else if (task->state == TASK_RECURRING &&
@@ -90,15 +90,19 @@ ledger_waits_each(const void *family, CheckWaitEach each, void *data)
                    (task->fire + SIM_S * 5 < wall ||
                     ledger->model->wall > wall + SIM_S * 5)) {
             g_string_printf(text,
-                            "is a cron\n%10sby true time, it is due in %.1f s; "
+                            "%s\n%10sby true time, it is due in %.1f s; "
                             "the cluster's last time stamp is off by %+.1f s",
+                            ledger->model->wall > wall + SIM_S * 5
+                                ? "follows a cluster clock that is ahead"
+                                : "is overdue",
                             "", (double)(int64_t)(task->fire - wall) / 1e9,
                             (double)(int64_t)(ledger->model->wall - wall) /
                                 1e9);
         } else {
             continue;
         }
-        each(data, "task", id, node, text->str);
+        each(data, task->state == TASK_RECURRING ? "cron" : "task", id, node,
+             text->str);
         told++;
     }
 }

@@ -66,7 +66,7 @@ put_kind(const SweepReport *report, const ResultsGroup *group)
 
     begin_kind(report, group->signature, group->message, group->count, fastest);
     if (group->stall[0] != '\0') {
-        g_string_append(report->out, "<pre class=\"death\">");
+        g_string_append(report->out, "<pre class=\"stall\">");
         html_text(report->out, group->stall);
         g_string_append(report->out, "</pre>\n");
     }

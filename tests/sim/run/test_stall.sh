@@ -26,6 +26,9 @@ says 'syncs and reads take up to 3\.[0-9]+ s.*: fault 1 \(disk-slow n1 n2 n3: 3.
 
 stalls raft.yaml '{at: 2 s, kind: disk-full, nodes: all}' '.* has halted'
 says 'has halted.*during fault 1 \(disk-full'
+expect 1 "$seedbed" run raft.yaml --no-out --set duration=4s --set nodes.config.pending_max_wait=100ms \
+    --set clients.0.count=5 --set 'faults.timed=[{at: 1 s, kind: disk-slow, nodes: all, amount: 3 s}]'
+says '^  refusals +[0-9]+ by n[1-3]: reply busy, earlier requests wait too long for a commit'
 # The pauses of a client belong to the period.
 expect 1 "$seedbed" run raft.yaml --no-out --set duration=30s --set clients.0.think=5s \
     --set 'faults.timed=[{at: 2 s, kind: kill, nodes: all}]'
@@ -106,6 +109,9 @@ expect 1 "$seedbed" run decoy.yaml --no-out --set nodes.config.limit=40 --set "f
 says '^  cause +work is left undone, even without faults$'
 # Bytes in hex would hide a secret from the masks.
 says '^  last sent n1 to n3 at [0-9.]+ s: message [0-9]+ bytes; nothing since$'
+expect 1 "$seedbed" run decoy.yaml --no-out --set 'nodes.script=sleep("3 s") send(4, "last")' \
+    --set 'clients=[{script: count("steps") receive()}]'
+says '^  period +3.000 s to 8.000 s$'
 # A program that has recovered is not blamed.
 stalls decoy.yaml '{at: 2 s, kind: pause, nodes: n3, for: 4 s}' 'a node is paused'
 
@@ -153,3 +159,19 @@ expect: {safety: true, drained_within: 2 s}
 END
 stalls broker.yaml '{at: 2 s, kind: pause, nodes: c3}' '.* is paused'
 says '^  message [0-9]+ at offset [0-9]+ of .*: c3 has it, and does not acknowledge it'
+
+# Correct nodes do not show the lines for dead letters, members and crons.
+"$seedbed" run ring.yaml --no-out --bug swim-never-merges 2>&1 | grep -q 'no planted bugs' && exit 0
+set -- broker.yaml --no-out --set 'clients.2={program: consumer, config: {topics: dead.>, group: g}}' \
+    --set 'clients.1.config={topics: jobs, poison: 20%, on_poison: reject}'
+expect 1 "$seedbed" run "$@" --bug broker-dead-letter-lost
+says '^  cause +a message is removed without a dead letter, and no fault is in the way$'
+echo '{duration: 60 s, nodes: {count: 2, program: swim}, expect: {views_within: 20 s}}' >swim.yaml
+expect 1 "$seedbed" run swim.yaml --no-out --bug swim-never-merges \
+    --set 'faults.timed=[{at: 5 s, kind: partition, nodes: n2, for: 30 s}]'
+says '^  member [12] +runs, but is (falsely )?dead for n[12]'
+expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set 'expect={liveness: {within: 10 s, lasting: true}}' \
+    --set 'nodes={count: 3, program: cluster, config: {founders: 3}}' \
+    --set 'clients=[{program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
+    --set 'faults.timed=[{at: 3 s, kind: clock-step, nodes: leader, amount: -1 h}, {at: 4 s, kind: heal-core, nodes: followers}]'
+says '^  cause +a cron is overdue, perhaps as a side effect of a fault$'

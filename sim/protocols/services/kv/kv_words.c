@@ -123,6 +123,10 @@ kv_reply(GString *name, GString *says, const uint8_t *data, size_t size)
                                service_wire_statuses[reply->status]);
         if (reply->absent) {
             g_string_append(says, ", absent");
+        } else if (reply->value.len > 0 &&
+                   (unsigned)reply->status == SERVICE_BUSY) {
+            trace_words_text(g_string_append(says, ", "),
+                             (const char *)reply->value.data, reply->value.len);
         } else if (reply->value.len > 0) {
             g_string_append(says, ", ");
             trace_words_bytes(says, reply->value.data, reply->value.len);
