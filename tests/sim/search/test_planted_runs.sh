@@ -45,7 +45,17 @@ json after.faults=0
 expect 1 "$seedbed" replay bug/shrunk
 says '^the same: VIOLATED'
 # One that is known when the run is over only: its end stays where it is.
-find_bug "$srcdir/tests/seeds/chaos-1.yaml" kv-unknown-is-no
+cat >late.yaml <<END
+duration: 4 s
+nodes: {count: 2, program: raft-kv}
+network: {links: delay 2ms}
+clients: [{count: 4, rate: 25/s, keys: 2, timeout: 1 s}]
+faults:
+  timed:
+    - {at: 500 ms, kind: disk-slow, nodes: one, amount: 5 ms, for: 200 ms}
+    - {at: 1 s, kind: crash, nodes: followers, for: 1500 ms}
+END
+find_bug late.yaml kv-unknown-is-no
 mv run late
 expect 0 "$seedbed" shrink late --json
 json check='"linearizability"' after.faults=1
