@@ -3,10 +3,11 @@
 #include "netmodel/fate.h"
 
 static const char *const drops[FATE_DROPS] = {
-    [FATE_NOT_DROPPED] = "delivered", [FATE_LOSS] = "loss",
-    [FATE_QUEUE_FULL] = "queue-full", [FATE_MTU] = "mtu",
-    [FATE_PARTITION] = "partition",   [FATE_NO_LINK] = "no-link",
-    [FATE_NODE_DOWN] = "node-down",   [FATE_CHECKSUM] = "checksum",
+    [FATE_NOT_DROPPED] = "delivered",       [FATE_LOSS] = "loss",
+    [FATE_QUEUE_FULL] = "queue-full",       [FATE_MTU] = "mtu",
+    [FATE_PARTITION] = "partition",         [FATE_NO_LINK] = "no-link",
+    [FATE_NODE_DOWN] = "node-down",         [FATE_CHECKSUM] = "checksum",
+    [FATE_NO_CONNECTION] = "no-connection",
 };
 
 void

@@ -10,15 +10,16 @@
 
 typedef enum FateDrop {
     FATE_NOT_DROPPED = 0,
-    FATE_LOSS,       /* lost by the loss model */
-    FATE_QUEUE_FULL, /* the queue was full: `limit` or `limit-bytes` */
-    FATE_MTU,        /* larger than `mtu N drop` allows */
-    FATE_PARTITION,  /* by the simulator: a partition is in the way */
-    FATE_NO_LINK,    /* by the simulator: there is no such link */
-    FATE_NODE_DOWN,  /* by the simulator: the receiver is down */
-    FATE_CHECKSUM,   /* the receiver's checksum showed the damage */
+    FATE_LOSS,          /* lost by the loss model */
+    FATE_QUEUE_FULL,    /* the queue was full: `limit` or `limit-bytes` */
+    FATE_MTU,           /* larger than `mtu N drop` allows */
+    FATE_PARTITION,     /* by the simulator: a partition is in the way */
+    FATE_NO_LINK,       /* by the simulator: there is no such link */
+    FATE_NODE_DOWN,     /* by the simulator: the receiver is down */
+    FATE_CHECKSUM,      /* the receiver's checksum showed the damage */
+    FATE_NO_CONNECTION, /* by the simulator: the sender has to dial again */
 } FateDrop;
-#define FATE_DROPS 8u
+#define FATE_DROPS 9u
 
 #define FATE_COPIES_MAX 2u
 
@@ -35,7 +36,8 @@ typedef struct Fate {
     FateDrop drop;
     unsigned copy_count; /* 0..FATE_COPIES_MAX */
     FateCopy copies[FATE_COPIES_MAX];
-    bool reordered;     /* copy 0 skipped the delay and the queue */
+    bool reordered; /* copy 0 skipped the delay and the queue */
+    bool unheard;   /* by the simulator: TCP's answer from the peer is lost */
     unsigned fragments; /* how many fragments the packet had; at least 1 */
     uint32_t mattered;  /* NetemWord bits that made a difference */
 } Fate;
@@ -44,7 +46,7 @@ typedef struct Fate {
 void fate_verify(Fate *fate);
 
 /* Returns "delivered", "loss", "queue-full", "mtu", "partition", "no-link",
- * "node-down" or "checksum". */
+ * "node-down", "checksum" or "no-connection". */
 const char *fate_drop_text(FateDrop drop);
 
 #endif

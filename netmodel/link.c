@@ -47,6 +47,18 @@ static void send_copy(Link *link, SimTime now, size_t bytes, SimTime delay,
 static void send_second(Link *link, SimTime now, size_t bytes,
                         const LinkStreams *streams, uint64_t first, Fate *fate);
 
+static inline SimTime
+draw_delay(Link *link, const LinkStreams *streams, uint64_t index)
+{
+    SimTime delay =
+        delay_of(link->config, &streams->delay, index, &link->delay_last);
+
+    if (link->account.median != 0) {
+        count(link, RATES_DELAY, delay > link->account.median);
+    }
+    return delay;
+}
+
 void
 link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
           Fate *fate)
@@ -79,12 +91,14 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
     /* Draw everything before any of it decides, even for a packet that will be
      * lost. So if the fate of one packet changes, the next one still has the
      * same correlations. */
-    SimTime delay = delay_of(config, &streams->delay, first, &link->delay_last);
+    SimTime delay = draw_delay(link, streams, first);
     uint64_t damage = 0;
     bool damaged = false;
 
-    if (link->account.median != 0) {
-        count(link, RATES_DELAY, delay > link->account.median);
+    for (unsigned i = 1; i < fate->fragments; i++) {
+        SimTime own = draw_delay(link, streams, first + i);
+
+        delay = MAX(delay, own);
     }
     if (config->words & NETEM_CORRUPT) {
         damage = draw(&streams->corrupt, first);
@@ -185,15 +199,19 @@ link_send_burst(Link *link, SimTime now, LinkBurst *burst,
     fate->fragments = 1;
     burst->lost = 0;
     if (burst->count > 0 || link->burst_delay == SIM_NEVER) {
-        link->burst_delay =
-            delay_of(config, &streams->delay, first, &link->delay_last);
-        if (link->account.median != 0) {
-            count(link, RATES_DELAY, link->burst_delay > link->account.median);
-        }
-        if ((config->words & NETEM_REORDER) &&
-            overtakes(link, streams, first)) {
-            fate->mattered |= link->burst_delay != 0 ? NETEM_REORDER : 0;
-            link->burst_delay = 0;
+        bool varies = config->jitter != 0 || (config->words & NETEM_REORDER);
+        unsigned draws = varies ? MAX(burst->count, 1) : 1;
+
+        link->burst_delay = 0;
+        for (unsigned i = 0; i < draws; i++) {
+            SimTime own = draw_delay(link, streams, first + i);
+
+            if ((config->words & NETEM_REORDER) &&
+                overtakes(link, streams, first + i)) {
+                fate->mattered |= own != 0 ? NETEM_REORDER : 0;
+                own = 0;
+            }
+            link->burst_delay = MAX(link->burst_delay, own);
         }
     }
     if (config->words &

@@ -50,7 +50,8 @@ link_packets(size_t bytes)
     return MAX((bytes + LINK_SEGMENT_SIZE - 1) / LINK_SEGMENT_SIZE, 1);
 }
 
-/* Segments of one stream that leave together, and have the same delay. */
+/* Segments of one stream that leave together. They count as arrived with the
+ * latest of them. */
 typedef struct LinkBurst {
     uint64_t start;  /* the position in the stream */
     uint32_t size;   /* bytes */
@@ -115,8 +116,8 @@ void link_configure(Link *link, const NetemConfig *config);
  * - Packets that wait for the `rate` or are being sent make up the queue, which
  *   `limit` and `limit-bytes` bound. Without a `rate` there is no queue. (netem
  *   also counts packets that are being delayed.)
- * - A packet larger than `mtu` has several fragments. The loss model judges
- *   each, and the packet is lost if one of them is.
+ * - A packet larger than `mtu` has several fragments. Each has its own delay
+ *   and loss. The packet arrives with the latest, and is lost if one is.
  * - A reordered packet skips the queue and the delay, but not the distance.
  * - Each packet takes its time on the uplink, even if it is lost later.
  *
@@ -125,9 +126,10 @@ void link_configure(Link *link, const NetemConfig *config);
 void link_send(Link *link, SimTime now, size_t bytes,
                const LinkStreams *streams, Fate *fate);
 
-/* Like link_send(), but loses or damages each segment by itself, and fills in
- * `lost` and `left_at`. @fate has a copy if anything arrives, and a reason if
- * anything is lost. No limit drops a burst: the caller waits for `left_at`. */
+/* Like link_send(), but delays, loses or damages each segment by itself, and
+ * fills in `lost` and `left_at`. @fate has a copy if anything arrives, and a
+ * reason if anything is lost. No limit drops a burst: the caller waits for
+ * `left_at`. */
 void link_send_burst(Link *link, SimTime now, LinkBurst *burst,
                      const LinkStreams *streams, Fate *fate);
 

@@ -76,7 +76,8 @@ static SimTime
 probe_time(const Scoreboard *board)
 {
     if (board->state != SCOREBOARD_OPEN || board->probed ||
-        board->ack_count > 0 || board->in_flight < 2) {
+        board->ack_count > 0 || board->in_flight < 2 ||
+        !scoreboard_has_holes(board)) {
         return SIM_NEVER;
     }
     return MAX(board->sent_at, board->acked_at) + board->round_trip +
@@ -138,7 +139,7 @@ end_silence(Scoreboard *board, SimTime now)
 {
     Cubic *cubic = &board->cubic;
     SimTime silence = now - board->sent_at;
-    SimTime time_out = board->round_trip + board->time_out_min;
+    SimTime time_out = scoreboard_interval(board);
 
     if (cubic->epoch != 0) {
         cubic->epoch = MIN(cubic->epoch + silence, now);
@@ -221,9 +222,10 @@ reveal(Scoreboard *board, SimTime now)
     }
 }
 
-/* Returns how many segments of @burst arrive. */
-static unsigned
-note_losses(Scoreboard *board, SimTime now, const LinkBurst *burst)
+/* The first @heard segments that arrive are acknowledged. */
+static void
+note_losses(Scoreboard *board, SimTime now, const LinkBurst *burst,
+            unsigned heard)
 {
     Hole *last = board->holes ? hole_at(board, board->holes->len - 1) : NULL;
     unsigned arriving = 0;
@@ -235,8 +237,9 @@ note_losses(Scoreboard *board, SimTime now, const LinkBurst *burst)
         uint32_t from = link_burst_offset(burst, i);
 
         if ((burst->lost >> i & 1) == 0) {
-            reveal(board, now);
-            arriving++;
+            if (arriving++ < heard) {
+                reveal(board, now);
+            }
             continue;
         }
         add_hole(board, (Hole){.start = burst->start + from,
@@ -247,7 +250,6 @@ note_losses(Scoreboard *board, SimTime now, const LinkBurst *burst)
     if (hole_at(board, 0) != NULL) {
         board->through = hole_at(board, 0)->start;
     }
-    return arriving;
 }
 
 static void
@@ -265,8 +267,18 @@ add_ack(Scoreboard *board, unsigned count)
         board->ack_capacity = capacity;
         board->ack_first = 0;
     }
-    *ack_at(board, board->ack_count++) =
-        (ScoreboardAck){board->acked_at, board->through, count};
+    *ack_at(board, board->ack_count++) = (ScoreboardAck){
+        board->acked_at, board->through, count + board->unheard};
+    board->heard = board->through;
+    board->unheard = 0;
+}
+
+void
+scoreboard_hear(Scoreboard *board, SimTime at)
+{
+    g_assert(board->unheard > 0);
+    board->acked_at = MAX(board->acked_at, at);
+    add_ack(board, 0);
 }
 
 static void
@@ -284,10 +296,10 @@ note_use(Scoreboard *board)
 
 void
 scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
-                SimTime acked_at)
+                SimTime acked_at, unsigned unheard)
 {
     uint64_t before = board->through;
-    unsigned arriving = burst->count;
+    unsigned heard = burst->count - unheard;
 
     g_assert(burst->start >= before && burst->start <= board->next);
     if (burst->start < board->next) {
@@ -299,19 +311,26 @@ scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
                                                (burst->size - burst->joined);
     }
     if (acked_at != 0) {
+        SimTime sample = acked_at - now, mean = board->round_trip;
+
         g_assert(acked_at > now);
         board->acked_at = MAX(board->acked_at, acked_at);
-        board->round_trip = (7 * board->round_trip + acked_at - now) / 8;
+        board->variation =
+            (3 * board->variation + MAX(mean, sample) - MIN(mean, sample)) / 4;
+        board->round_trip = (7 * mean + sample) / 8;
     }
     board->through = board->next;
     if (burst->lost != 0 || board->holes != NULL) {
-        arriving = note_losses(board, now, burst);
+        heard -= MIN((unsigned)__builtin_popcountll(burst->lost), burst->count);
+        note_losses(board, now, burst, heard);
     }
-    g_assert(board->through >= before);
-    if (arriving > 0 || board->through > before) {
+    g_assert(board->through >= before && heard <= burst->count);
+    if (heard > 0 ||
+        (board->through > before && board->unheard + unheard == 0)) {
         g_assert(acked_at != 0);
-        add_ack(board, arriving);
+        add_ack(board, heard);
     }
+    board->unheard += unheard;
     if (burst->count > 0) {
         board->in_flight += burst->count;
         board->sent_at = now;
@@ -358,11 +377,17 @@ scoreboard_probe(Scoreboard *board)
 {
     Hole *first = hole_at(board, 0);
 
-    if (first == NULL || board->probed || board->state != SCOREBOARD_OPEN) {
+    if (!scoreboard_has_losses(board) || board->probed ||
+        board->state != SCOREBOARD_OPEN) {
         return false;
     }
-    notice(board, first);
-    board->probed = board->urgent = true;
+    /* Only a later acknowledgement ends a probe (RFC 8985, section 7.3). */
+    if (first != NULL && board->acked >= board->probe_end) {
+        notice(board, first);
+        board->urgent = true;
+        board->probe_end = board->next + 1;
+    }
+    board->probed = true;
     return true;
 }
 
@@ -379,6 +404,7 @@ scoreboard_time_out(Scoreboard *board)
     }
     board->cubic = (Cubic){.window = 1, .threshold = board->cubic.threshold};
     board->state = SCOREBOARD_TIMED_OUT;
+    board->probe_end = 0;
     board->recover = board->next;
     board->urgent = true;
 }

@@ -27,12 +27,16 @@ typedef struct Scoreboard {
     Cubic cubic;
     ScoreboardState state;
     uint64_t acked;
-    uint64_t through; /* all bytes before it arrive */
-    uint64_t next;    /* the first byte that was never sent */
-    uint64_t recover; /* the state is open again when this is acknowledged */
-    uint64_t noticed; /* the end of the last loss that the sender knows of */
+    uint64_t through;   /* all bytes before it arrive */
+    uint64_t next;      /* the first byte that was never sent */
+    uint64_t recover;   /* the state is open again when this is acknowledged */
+    uint64_t noticed;   /* the end of the last loss that the sender knows of */
+    uint64_t probe_end; /* no probe leaves until this is acknowledged */
+    uint64_t heard;     /* `acked` after all acknowledgements that will come */
     uint32_t in_flight, retransmits; /* segments */
-    SimTime round_trip, time_out_min;
+    uint32_t
+        unheard; /* segments that arrive, but stay in flight for the sender */
+    SimTime round_trip, variation, time_out_min;
     SimTime sent_at;  /* when the latest segment left */
     SimTime acked_at; /* when the last acknowledgement comes */
     uint32_t spare;   /* free bytes in the latest segment */
@@ -49,15 +53,28 @@ typedef struct Scoreboard {
     GArray *holes; /* lost segments by position; NULL until the first */
 } Scoreboard;
 
-/* The retransmission time-out is the round trip plus @time_out_min. */
 void scoreboard_init(Scoreboard *board, SimTime round_trip,
                      SimTime time_out_min);
 void scoreboard_clear(Scoreboard *board);
+
+/* Returns the retransmission time-out, without back-off (RFC 6298). */
+static inline SimTime
+scoreboard_interval(const Scoreboard *board)
+{
+    return board->round_trip + MAX(4 * board->variation, board->time_out_min);
+}
 
 static inline bool
 scoreboard_has_holes(const Scoreboard *board)
 {
     return board->through < board->next;
+}
+
+/* Returns true if a segment or its acknowledgement is lost. */
+static inline bool
+scoreboard_has_losses(const Scoreboard *board)
+{
+    return scoreboard_has_holes(board) || board->unheard > 0;
 }
 
 /* Brings the window up to date, as scoreboard_choose() does. */
@@ -75,15 +92,19 @@ void scoreboard_hasten(Scoreboard *board, SimTime now, SimTime before,
 bool scoreboard_choose(Scoreboard *board, SimTime now, uint64_t most,
                        LinkBurst *burst);
 /* The segments of @burst that are not lost are acknowledged at @acked_at,
- * which is 0 if nothing arrives. */
+ * which is 0 if nothing arrives. The acknowledgements of the last @unheard of
+ * them are lost; any later one replaces these. */
 void scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
-                     SimTime acked_at);
+                     SimTime acked_at, unsigned unheard);
+/* Another packet acknowledges the unheard segments at @at. */
+void scoreboard_hear(Scoreboard *board, SimTime at);
 
 /* Returns when scoreboard_choose() may find something again, or SIM_NEVER if
  * that needs new bytes or a time-out. */
 SimTime scoreboard_due(const Scoreboard *board);
-/* Lets the first lost segment leave again, as a tail loss probe. Returns false
- * if Linux would send no probe now. */
+/* Lets the first lost segment leave again, as a tail loss probe. If only
+ * acknowledgements are lost, the caller sends the probe. Returns false if Linux
+ * would send none now. */
 bool scoreboard_probe(Scoreboard *board);
 /* The retransmission time-out has passed: starts again with one segment. */
 void scoreboard_time_out(Scoreboard *board);

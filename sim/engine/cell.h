@@ -117,6 +117,14 @@ typedef struct CellLink {
     SimTime delay_back; /* of an acknowledgement */
     uint64_t downlink;  /* of the peer, in bytes/s; 0: no limit */
     bool uses_tcp;      /* TCP has carried a datagram */
+    bool cut_back;      /* for cell_link_cut_back(), at `checked_back` */
+    uint64_t checked_back;
+    const NetemConfig *back; /* of the other direction, or NULL */
+    /* For TCP's packets that are no events: */
+    LossState unseen_loss;
+    Stream unseen;
+    SimTime handshake; /* a dial's round trip, until TCP has taken it */
+    struct Dial *dial; /* NULL unless its datagrams' connection is failing */
 } CellLink;
 
 /* A SYNC or a READ that has not ended. */
@@ -286,6 +294,7 @@ typedef struct Cell {
     /* Cells with this id that have only one link each (world_sender.c). */
     GSList *senders;
     LinkId only_link;
+    GQueue dials; /* each CellLink that has a dial */
 } Cell;
 
 /* Returns true if the program has started and not ended. It may be paused. */

@@ -294,8 +294,9 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
         hold(cell, cell->held, (CellHeld){peer, channel, seq, bytes});
         return;
     }
-    if (way != NULL && verdict == PARTITION_OPEN &&
+    if (way != NULL &&
         RARE(bytes->size > LINK_SEGMENT_SIZE || way->uses_tcp ||
+             verdict == PARTITION_CUT || way->dial != NULL ||
              cell->uplink.rate != 0 ||
              cell->world->scenario->stream_datagrams) &&
         tcp_datagram_send(cell, way, (CellHeld){peer, channel, seq, bytes})) {

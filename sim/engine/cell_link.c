@@ -45,6 +45,7 @@ cell_link(Cell *cell, NodeId peer)
         link->downlink = 0;
     }
     link->delay_back = cell_link_delay(cell, peer, cell->id);
+    link->back = ways_between(cell->world->ways, peer, cell->id);
     draw(cell, peer, link);
     return link;
 }
@@ -100,6 +101,29 @@ cell_link_check(const Cell *cell, NodeId peer, CellLink *link)
     return link->verdict;
 }
 
+bool
+cell_link_cut_back(const Cell *cell, NodeId peer, CellLink *link)
+{
+    const Partition *partition = cell->world->partition;
+
+    if (RARE(link->checked_back != partition_version(partition))) {
+        link->checked_back = partition_version(partition);
+        link->cut_back =
+            !is_local(cell, peer) &&
+            MAX(partition_check(partition, peer, cell->id),
+                ways_check(cell->world->ways, peer, cell->id)) == PARTITION_CUT;
+    }
+    return link->cut_back;
+}
+
+bool
+cell_link_loses(CellLink *link, const NetemConfig *config)
+{
+    return config != NULL && (config->words & NETEM_LOSS) &&
+           loss_draw(&config->loss, &link->unseen_loss,
+                     stream_u64(&link->unseen)) != LOSS_KEPT;
+}
+
 CellLink *
 cell_link_next(const Cell *cell, NodeId *peer)
 {
@@ -120,6 +144,7 @@ cell_links_changed(Cell *cell)
 {
     CellLink *link;
 
+    tcp_dial_update(cell);
     for (NodeId peer = 0; (link = cell_link_next(cell, &peer)) != NULL;) {
         const NetemConfig *config =
             ways_between(cell->world->ways, cell->id, peer);
@@ -129,7 +154,8 @@ cell_links_changed(Cell *cell)
         if (link->delay_back < before && cell->only_link == 0) {
             tcp_burst_hasten(cell, peer, before);
         }
-        link->checked = link->blamed = 0;
+        link->back = ways_between(cell->world->ways, peer, cell->id);
+        link->checked = link->checked_back = link->blamed = 0;
         if (config != link->link.config) {
             link_configure(&link->link, config);
         }
@@ -151,6 +177,7 @@ draw(const Cell *cell, NodeId peer, CellLink *link)
 {
     uint64_t seed = cell->world->seed ^ cell->world->salt;
 
+    link->unseen = streams_make(seed, "link.unseen", cell->id, peer);
     link->streams = (LinkStreams){
         .delay = streams_make(seed, "link.delay", cell->id, peer),
         .loss = streams_make(seed, "link.loss", cell->id, peer),

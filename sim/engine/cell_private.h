@@ -14,6 +14,7 @@ static inline void
 cell_fate_known(Cell *cell, const Fact *fact)
 {
     cell->out->facts.odd |= fact->fate.drop != FATE_NOT_DROPPED ||
+                            fact->fate.unheard ||
                             (fact->fate.mattered & ~(uint32_t)NETEM_DELAY) != 0;
 }
 
@@ -102,6 +103,10 @@ bool cell_downlink_takes(Cell *cell, const Event *event);
 void cell_downlink_passed(Cell *cell, const Event *event);
 /* States that the datagram of @event is dropped, and releases its bytes. */
 void cell_drop_datagram(Cell *cell, const Event *event, const char *reason);
+/* Returns true if a partition drops the packets from @peer. */
+bool cell_link_cut_back(const Cell *cell, NodeId peer, CellLink *link);
+/* Draws whether @config, which may be NULL, loses a packet that is no event. */
+bool cell_link_loses(CellLink *link, const NetemConfig *config);
 /* Gives new random streams to all links. */
 void cell_links_redraw(Cell *cell);
 void cell_links_free(Cell *cell);

@@ -27,6 +27,7 @@ libsim_a_SOURCES += %D%/resolve.c %D%/resolve.h
 libsim_a_SOURCES += %D%/statements.c %D%/statements.h
 libsim_a_SOURCES += %D%/tcp.c %D%/tcp.h
 libsim_a_SOURCES += %D%/tcp_burst.c %D%/tcp_cut.c %D%/tcp_datagram.c
+libsim_a_SOURCES += %D%/tcp_dial.c
 libsim_a_SOURCES += %D%/tcp_flow.c %D%/tcp_flow.h
 libsim_a_SOURCES += %D%/tcp_idle.c
 libsim_a_SOURCES += %D%/tcp_ports.c

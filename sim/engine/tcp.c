@@ -142,6 +142,11 @@ tcp_chunk(Cell *cell, const Event *event)
         tcp_chunk_free(chunk);
         return true;
     }
+    /* A chunk from the peer also acknowledges the bytes that it has got. */
+    if (RARE(end->board.unheard > 0) && cell->now > end->last_arrival &&
+        !scoreboard_has_holes(&end->board) && !end->finished) {
+        tcp_burst_hear(cell, end, cell->now);
+    }
     return tcp_arrive(cell, end, chunk);
 }
 
@@ -440,6 +445,7 @@ tcp_emit_reset(Cell *cell, NodeId peer, SimTime at, LinkId far_link,
 void
 tcp_kill(Cell *cell)
 {
+    tcp_dial_forget(cell);
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
 
@@ -489,6 +495,7 @@ tcp_kill(Cell *cell)
 void
 tcp_crash(Cell *cell)
 {
+    tcp_dial_forget(cell);
     while (cell->streams->len > 0) {
         StreamEnd *end = cell->streams->pdata[cell->streams->len - 1];
         const Chunk *first = g_queue_peek_head(end->unsent);

@@ -12,9 +12,9 @@
  *
  * SYN, SYN-ACK and FIN are chunks, too, and keep their order with the data.
  * There is no event for an acknowledgement: the sender knows at once whether a
- * chunk arrives, and an end that lost its state answers with a reset. A machine
- * without power does not answer. When it is back, or after
- * network.stream.reset, the sender is reset.
+ * chunk arrives, and whether the way back loses the answer. An end that lost
+ * its state answers with a reset. A machine without power does not answer. When
+ * it is back, or after network.stream.reset, the sender is reset.
  *
  * If a Linux program is at one end, tcp_flow.h adds its sockets' rules. */
 #ifndef SEEDBED_TCP_H
@@ -61,7 +61,8 @@ void tcp_send(Cell *cell, LinkId link, Channel channel, uint64_t seq,
               Bytes *bytes);
 void tcp_close(Cell *cell, LinkId link, uint64_t seq);
 void tcp_pause(Cell *cell, LinkId link, bool paused);
-/* Takes the bytes of @datagram and returns true if it travels over TCP. */
+/* Takes the bytes of @datagram and returns true if it travels over TCP, or
+ * if it is dropped because there is no connection. */
 bool tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram);
 /* Returns false if the LOCAL @effect is not about a socket. */
 bool tcp_socket_effect(Cell *cell, const Effect *effect);
@@ -91,6 +92,9 @@ void tcp_crash(Cell *cell);
 /* Resets this end of all streams to @peer. Returns true if one was in use. */
 bool tcp_reset_all(Cell *cell, NodeId peer);
 void tcp_network_changed(Cell *cell, SimTime at);
+/* Judges the attempts to dial so far. Call it before a link's configuration
+ * changes, and after a partition has. */
+void tcp_dial_update(Cell *cell);
 /* Acknowledgements from @peer now take less time than @before. */
 void tcp_burst_hasten(Cell *cell, NodeId peer, SimTime before);
 /* Sends the chunks that a block has held. */

@@ -121,6 +121,49 @@ take_turn(const Cell *cell, StreamEnd *end, uint64_t rate, uint64_t segment)
                : 0;
 }
 
+/* Returns how many of the last of @arriving segments get no acknowledgement.
+ * Flows send theirs as events. */
+static unsigned
+count_unheard(Cell *cell, StreamEnd *end, CellLink *way, unsigned arriving)
+{
+    unsigned unheard = 0;
+
+    if (end->flow != NULL) {
+        return 0;
+    }
+    if (cell_link_cut_back(cell, link_peer(end->link), way)) {
+        return arriving;
+    }
+    while (unheard < arriving && cell_link_loses(way, way->back)) {
+        end->mattered |= NETEM_LOSS;
+        unheard++;
+    }
+    return unheard;
+}
+
+void
+tcp_burst_hear(Cell *cell, StreamEnd *end, SimTime at)
+{
+    scoreboard_hear(&end->board, at);
+    end->retrying = false;
+    end->retry_ns = 0;
+    if (end->unsent->length > 0) {
+        tcp_burst_wake(cell, end, cell->now + 1);
+    }
+}
+
+void
+tcp_burst_repeat(Cell *cell, StreamEnd *end)
+{
+    CellLink *way = cell_link(cell, link_peer(end->link));
+    SimTime at = tcp_send_packet(cell, link_peer(end->link));
+
+    end->clogged = way->verdict == PARTITION_HELD;
+    if (at != 0 && count_unheard(cell, end, way, 1) == 0) {
+        tcp_burst_hear(cell, end, at + way->delay_back);
+    }
+}
+
 bool
 tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
 {
@@ -129,6 +172,7 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     Scoreboard *board = &end->board;
     uint64_t rate = way != NULL ? link_rate(&way->link) : 0;
     LinkBurst burst = {.segment_size = LINK_SEGMENT_SIZE};
+    unsigned unheard = 0;
     Fate fate;
 
     if (way != NULL && way->link.config->mtu && !way->link.config->mtu_drop) {
@@ -168,7 +212,7 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     if (!scoreboard_choose(board, cell->now, most, &burst)) {
         SimTime due = scoreboard_due(board);
 
-        end->stalled = due == SIM_NEVER && scoreboard_has_holes(board);
+        end->stalled = due == SIM_NEVER && scoreboard_has_losses(board);
         if (most > 0 || scoreboard_has_holes(board)) {
             tcp_burst_wake(cell, end, due);
         }
@@ -184,14 +228,21 @@ tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most)
     end->drained_at = burst.left_at;
     end->mattered |= fate.mattered;
     if (way != NULL && fate.copy_count > 0) {
+        unsigned arriving =
+            burst.count -
+            (burst.lost != 0 ? (unsigned)__builtin_popcountll(burst.lost) : 0);
+
         if (RARE(way->downlink != 0)) {
             cell_downlink_send(cell, end, &burst, fate.copies[0].at);
         }
-        end->retrying = end->stalled = false;
+        unheard = count_unheard(cell, end, way, arriving);
+        if (unheard < arriving || unheard + board->unheard == 0) {
+            end->retrying = end->stalled = false;
+        }
         end->last_arrival = MAX(end->last_arrival, fate.copies[0].at - 1);
         fate.copies[0].at += way->delay_back;
     }
-    scoreboard_sent(board, cell->now, &burst, fate.copies[0].at);
+    scoreboard_sent(board, cell->now, &burst, fate.copies[0].at, unheard);
     return true;
 }
 
@@ -207,6 +258,7 @@ tcp_burst_release(Cell *cell, StreamEnd *end, const Chunk *chunk)
     fact->fate.copy_count = 1;
     fact->fate.copies[0].at = ++end->last_arrival;
     fact->fate.mattered = end->mattered;
+    fact->fate.unheard = end->board.unheard > 0;
     end->mattered = 0;
     cell_fate_known(cell, fact);
     return end->last_arrival;

@@ -5,47 +5,78 @@
 #include "sim/engine/tcp_private.h"
 #include "sim/scenario/scenario_command.h"
 
-#define BUFFER_MAX (1u << 20) /* datagram_buffer of a live node */
+#define BUFFER_MAX        (1u << 20)     /* datagram_buffer of a live node */
+#define LIVE_TIME_OUT_MIN (200 * SIM_MS) /* Linux's */
+
+/* Returns true if @datagram depends on a connection. */
+static bool
+has_connection(const Cell *cell, const CellHeld *datagram)
+{
+    const Scenario *scenario = cell->world->scenario;
+    Channel channel = datagram->channel;
+    bool built_in = channel <= CHANNEL_FORWARD && channel != CHANNEL_SCRIPT &&
+                    channel != CHANNEL_ECHO;
+
+    return (built_in || scenario->stream_datagrams) && channel != CHANNEL_UDP &&
+           datagram->peer != cell->id && cell->up &&
+           scenario_command_of(scenario, cell->id) == NULL &&
+           scenario_command_of(scenario, datagram->peer) == NULL;
+}
 
 /* Single packets stay free to be lost, doubled and reordered, because that
  * tests a protocol. TCP decides the speed of all others. */
 static bool
-needs_tcp(const Cell *cell, const StreamEnd *end, Channel channel, size_t size)
+needs_tcp(const Cell *cell, const StreamEnd *end, size_t size)
 {
-    bool built_in = channel <= CHANNEL_FORWARD && channel != CHANNEL_SCRIPT &&
-                    channel != CHANNEL_ECHO;
-
-    return built_in &&
-           (size > LINK_SEGMENT_SIZE || cell->uplink.busy_until > cell->now ||
-            (end != NULL &&
-             (end->unsent_bytes > 0 || end->ordered_until > cell->now)));
+    return cell->world->scenario->stream_datagrams ||
+           size > LINK_SEGMENT_SIZE || cell->uplink.busy_until > cell->now ||
+           (end != NULL &&
+            (end->unsent_bytes > 0 || end->ordered_until > cell->now));
 }
 
 static void
-state_drop(Cell *cell, const StreamEnd *end, const Chunk *chunk, FateDrop drop)
+state_drop(Cell *cell, LinkId link, const Chunk *chunk, FateDrop drop,
+           uint32_t mattered)
 {
-    Fact *fact = tcp_burst_fact(cell, FACT_SEND, end->link, chunk);
+    Fact *fact = tcp_burst_fact(cell, FACT_SEND, link, chunk);
 
     fact->fate.drop = drop;
-    fact->fate.mattered = end->mattered;
+    fact->fate.mattered = mattered;
+    fact->fate.unheard = drop == FATE_NO_CONNECTION;
     cell_fate_known(cell, fact);
 }
 
 bool
 tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
 {
-    const Scenario *scenario = cell->world->scenario;
-    LinkId link = link_datagram(datagram.peer);
+    NodeId peer = datagram.peer;
+    LinkId link = link_datagram(peer);
     StreamEnd *end = tcp_find(cell, link);
     size_t size = datagram.bytes->size;
+    bool waits = way->dial != NULL && tcp_dial_waits(cell, way);
     Chunk *chunk;
 
-    if (datagram.peer == cell->id || datagram.channel == CHANNEL_UDP ||
-        size == 0 || !cell->up ||
-        !(scenario->stream_datagrams ||
-          needs_tcp(cell, end, datagram.channel, size)) ||
-        scenario_command_of(scenario, cell->id) != NULL ||
-        scenario_command_of(scenario, datagram.peer) != NULL) {
+    if (cell_link_check(cell, peer, way) == PARTITION_CUT) {
+        if (way->dial == NULL && has_connection(cell, &datagram)) {
+            SimTime time_out =
+                tcp_delay(cell, peer) + way->delay_back + LIVE_TIME_OUT_MIN;
+
+            tcp_dial_begin(cell, peer,
+                           cell->now + tcp_datagram_patience(time_out));
+        }
+        return false;
+    }
+    if (waits && has_connection(cell, &datagram)) {
+        state_drop(cell, link,
+                   &(Chunk){.channel = datagram.channel,
+                            .message = (uint64_t)cell->id << 40 | datagram.seq,
+                            .bytes = datagram.bytes},
+                   FATE_NO_CONNECTION, 0);
+        bytes_unref(datagram.bytes);
+        return true;
+    }
+    if (size == 0 || !needs_tcp(cell, end, size) ||
+        !has_connection(cell, &datagram)) {
         if (end != NULL && end->unsent_bytes == 0) {
             scoreboard_keep_warm(&end->board, cell->now);
         }
@@ -53,11 +84,16 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     }
     way->uses_tcp = true;
     end = end ?: tcp_add(cell, link, datagram.seq);
+    if (way->handshake != 0) {
+        end->board.round_trip = way->handshake;
+        end->board.variation = way->handshake / 2;
+        way->handshake = 0;
+    }
     chunk =
         tcp_chunk_new(cell, end, CHUNK_DATA, datagram.channel, datagram.seq);
     chunk->bytes = datagram.bytes;
     if (end->unsent_bytes + size > BUFFER_MAX) {
-        state_drop(cell, end, chunk, FATE_QUEUE_FULL);
+        state_drop(cell, link, chunk, FATE_QUEUE_FULL, end->mattered);
         tcp_chunk_free(chunk);
         return true;
     }
@@ -99,7 +135,11 @@ tcp_datagram_give_up(Cell *cell, StreamEnd *end)
         cell_link_check(cell, peer, cell_link(cell, peer)) != PARTITION_OPEN;
 
     for (const GList *at = end->unsent->head; at != NULL; at = at->next) {
-        state_drop(cell, end, at->data, cut ? FATE_PARTITION : FATE_LOSS);
+        state_drop(cell, end->link, at->data, cut ? FATE_PARTITION : FATE_LOSS,
+                   end->mattered);
+    }
+    if (cell->up) {
+        tcp_dial_begin(cell, peer, cell->now);
     }
     tcp_drop(cell, end);
 }

@@ -85,6 +85,10 @@ bool tcp_burst_send(Cell *cell, StreamEnd *end, uint64_t most);
 /* States that @chunk, the first of the ready bytes, is on its way. Returns its
  * arrival. Call it in the event that has made it ready. */
 SimTime tcp_burst_release(Cell *cell, StreamEnd *end, const Chunk *chunk);
+/* Repeats a segment whose acknowledgement is lost. */
+void tcp_burst_repeat(Cell *cell, StreamEnd *end);
+/* The unheard segments of @end are acknowledged at @at. */
+void tcp_burst_hear(Cell *cell, StreamEnd *end, SimTime at);
 /* Asks for tcp_retry() at @at or earlier. */
 void tcp_burst_wake(Cell *cell, StreamEnd *end, SimTime at);
 Fact *tcp_burst_fact(Cell *cell, FactKind kind, LinkId link,
@@ -107,8 +111,24 @@ void cell_downlink_send(Cell *cell, StreamEnd *end, const LinkBurst *burst,
 
 /* In tcp_datagram.c. Takes @chunk, which arrives at @at. */
 void tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at);
-/* Drops @end, and states the loss of its datagrams. */
+/* Drops @end, states the loss of its datagrams, and dials again. */
 void tcp_datagram_give_up(Cell *cell, StreamEnd *end);
+
+/* Returns how long after a first loss a live node gives up a connection for
+ * datagrams: Linux probes, times out, and then allows TCP_USER_TIMEOUT. */
+static inline SimTime
+tcp_datagram_patience(SimTime time_out)
+{
+    return 2 * time_out + 2 * SIM_S;
+}
+
+/* In tcp_dial.c. The connection for datagrams to @peer ends at @lost_at, unless
+ * the way is open before. Does nothing if it is failing already. */
+void tcp_dial_begin(Cell *cell, NodeId peer, SimTime lost_at);
+/* Returns true if @way, which must have a dial, has no connection now. */
+bool tcp_dial_waits(Cell *cell, CellLink *way);
+/* For a process that ends. */
+void tcp_dial_forget(Cell *cell);
 
 /* Returns network.stream.reset for a step program. */
 static inline SimTime

@@ -4,9 +4,6 @@
 #include "sim/engine/cell_private.h"
 #include "sim/engine/tcp_flow.h"
 
-/* A live node gives up a silent connection for datagrams after this time. */
-#define DATAGRAMS_SILENCE (2 * SIM_S)
-
 static void account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at);
 static void settle(Cell *cell, StreamEnd *end);
 
@@ -43,20 +40,32 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
     tcp_send_queued(cell, end);
 }
 
-/* The first chunk is lost, or a part of it. */
+/* Returns when @end is given up if it carries datagrams and keeps failing. */
+static SimTime
+give_up_time(const StreamEnd *end)
+{
+    return link_is_stream(end->link) || end->retry_ns == 0 || end->clogged
+               ? SIM_NEVER
+               : end->failing_since +
+                     tcp_datagram_patience(scoreboard_interval(&end->board));
+}
+
+/* The first chunk is lost, a part of it, or an acknowledgement. */
 static void
 await_time_out(Cell *cell, StreamEnd *end, bool stalled)
 {
     if (end->retry_ns == 0) {
         end->failing_since = cell->now;
-        end->retry_ns = end->board.round_trip + end->board.time_out_min;
+        end->retry_ns = scoreboard_interval(&end->board);
     }
     if (stalled && !end->retrying) {
         end->retrying = true;
         end->retry_at = cell->now + end->retry_ns;
     }
     if (end->retrying) {
-        tcp_burst_wake(cell, end, MAX(end->retry_at, cell->now + 1));
+        SimTime at = MIN(end->retry_at, give_up_time(end));
+
+        tcp_burst_wake(cell, end, MAX(at, cell->now + 1));
     }
 }
 
@@ -69,16 +78,17 @@ send_first(Cell *cell, StreamEnd *end, const Chunk *chunk)
     size_t size = tcp_chunk_size(chunk);
 
     if (size == 0) {
-        if (end->retrying ||
+        if ((end->retrying && board->unheard == 0) ||
             !tcp_transmit(cell, end->link, chunk, &end->last_arrival)) {
             await_time_out(cell, end, true);
             return false;
         }
+        end->retrying = false;
         end->retry_ns = 0;
         return true;
     }
     while (tcp_burst_ready(end) < size) {
-        uint64_t through = board->through;
+        uint64_t heard = board->heard;
         bool holes = scoreboard_has_holes(board);
 
         if (!tcp_burst_send(
@@ -86,13 +96,13 @@ send_first(Cell *cell, StreamEnd *end, const Chunk *chunk)
                 holes ? MIN(end->unsent_bytes,
                             tcp_burst_ready(end) + TCP_SEND_BUFFER_MAX)
                       : size)) {
-            if (holes &&
-                (end->stalled || board->retransmits != end->repaired)) {
+            if (end->stalled ||
+                (holes && board->retransmits != end->repaired)) {
                 await_time_out(cell, end, end->stalled);
             }
             return false;
         }
-        if (board->through > through) {
+        if (board->heard > heard) {
             end->retry_ns = 0;
             end->repaired = board->retransmits;
         }
@@ -137,6 +147,10 @@ tcp_send_queued(Cell *cell, StreamEnd *end)
             }
             tcp_finish(cell, end, arrival);
         }
+    }
+    if (RARE(end->board.unheard > 0) && !end->finished &&
+        (end->held || end->unsent->length == 0)) {
+        await_time_out(cell, end, true);
     }
 }
 
@@ -220,14 +234,31 @@ tcp_room(Cell *cell, const Event *event)
 }
 
 static void
+time_out(Cell *cell, StreamEnd *end)
+{
+    Scoreboard *board = &end->board;
+
+    end->retrying = false;
+    scoreboard_take_acks(board, cell->now);
+    if (!scoreboard_probe(board)) {
+        end->retry_ns = MIN(end->retry_ns * 2, tcp_reset_time(cell));
+        if (scoreboard_has_losses(board)) {
+            scoreboard_time_out(board);
+        }
+    }
+    if (board->unheard > 0 && !scoreboard_has_holes(board)) {
+        tcp_burst_repeat(cell, end);
+    }
+}
+
+static void
 wake(Cell *cell, StreamEnd *end)
 {
     SimTime failing = end->retry_ns != 0 ? cell->now - end->failing_since : 0;
 
     if (end->finished) {
         tcp_abandon(cell, end);
-    } else if (!link_is_stream(end->link) && failing >= DATAGRAMS_SILENCE &&
-               !end->clogged) {
+    } else if (give_up_time(end) <= cell->now) {
         tcp_datagram_give_up(cell, end);
     } else if (link_is_stream(end->link) && failing >= tcp_reset_time(cell)) {
         if (end->orphaned) {
@@ -237,13 +268,7 @@ wake(Cell *cell, StreamEnd *end)
         }
     } else {
         if (end->retrying && end->retry_at <= cell->now) {
-            end->retrying = false;
-            if (!scoreboard_probe(&end->board)) {
-                end->retry_ns = MIN(end->retry_ns * 2, tcp_reset_time(cell));
-                if (scoreboard_has_holes(&end->board)) {
-                    scoreboard_time_out(&end->board);
-                }
-            }
+            time_out(cell, end);
         }
         tcp_send_queued(cell, end);
     }
@@ -269,7 +294,7 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
 
 /* The program at the other end has stopped reading (PAUSE), or reads again. In
  * TCP, the window closes when the receive buffer is full. This message is no
- * packet of its own and is never lost, like an acknowledgement. */
+ * packet of its own and is never lost. */
 void
 tcp_window(Cell *cell, const Event *event)
 {
@@ -313,6 +338,7 @@ tcp_forget_blocked(Cell *cell)
 void
 tcp_network_changed(Cell *cell, SimTime at)
 {
+    tcp_dial_update(cell);
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
         NodeId peer = link_peer(end->link);
@@ -321,7 +347,9 @@ tcp_network_changed(Cell *cell, SimTime at)
             tcp_flow_network_changed(cell, end);
         } else if (end->retrying &&
                    cell_link_check(cell, peer, cell_link(cell, peer)) ==
-                       PARTITION_OPEN) {
+                       PARTITION_OPEN &&
+                   (end->board.unheard == 0 ||
+                    !cell_link_cut_back(cell, peer, cell_link(cell, peer)))) {
             SimTime soon = at + cell->world->scenario->stream_retry;
 
             end->retry_ns = cell->world->scenario->stream_retry;

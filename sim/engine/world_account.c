@@ -15,6 +15,7 @@ static bool is_built_in(const Cell *cell);
 static void observe_fact(World *world, const Fact *fact);
 static void blame_stops(World *world, NodeId node);
 static void blame(World *world, const Fact *fact);
+static void blame_hop(World *world, NodeId from, NodeId to);
 static void blame_links(World *world, const Fact *fact);
 static uint64_t work_of(const Cell *cell);
 static bool was_missed(const World *world, const Active *active);
@@ -178,6 +179,9 @@ observe_fact(World *world, const Fact *fact)
     case FACT_SEND:
         if (fact->fate.drop == FATE_PARTITION || world->multi_hop) {
             blame(world, fact);
+        }
+        if (fact->fate.unheard) {
+            blame_hop(world, link_peer(fact->link), fact->node);
         }
         if (fact->fate.mattered != 0 && world->link_count > 0) {
             blame_links(world, fact);

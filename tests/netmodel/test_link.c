@@ -335,7 +335,7 @@ START_TEST(golden)
     for (const char *c = history; *c != '\0'; c++) {
         hash = (hash ^ (uint8_t)*c) * UINT64_C(0x100000001b3);
     }
-    ck_assert_uint_eq(hash, UINT64_C(6325897468664021605));
+    ck_assert_uint_eq(hash, UINT64_C(2935551685072755078));
 }
 END_TEST
 
@@ -479,6 +479,29 @@ START_TEST(busy_share)
 }
 END_TEST
 
+/* The latest of 39 delays between 5 and 45 ms has a mean of 44 ms. */
+START_TEST(latest_packet_decides)
+{
+    NetemConfig config = config_of("delay 25ms 20ms mtu 1000");
+    LinkStreams streams = {.delay.key = 1};
+    LinkBurst burst = {.size = 39 * 900, .segment_size = 900, .count = 39};
+    SimTime segments = 0, packets = 0;
+    Link link;
+    Fate fate;
+
+    link_init(&link, &config);
+    for (unsigned i = 0; i < 1000; i++) {
+        link_send_burst(&link, 0, &burst, &streams, &fate);
+        segments += fate.copies[0].at;
+        link_send(&link, 0, 39000, &streams, &fate);
+        packets += fate.copies[0].at;
+    }
+    ck_assert_double_eq_tol((double)segments / SIM_S, 44, 0.2);
+    ck_assert_double_eq_tol((double)packets / SIM_S, 44, 0.2);
+    link_clear(&link);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -496,6 +519,7 @@ main(void)
     tcase_add_test(packets, busy_share);
     tcase_add_test(packets, reconfigured);
     tcase_add_test(packets, fragments);
+    tcase_add_test(packets, latest_packet_decides);
     tcase_add_test(packets, correlated_events);
     suite_add_tcase(suite, packets);
     srunner_run_all(runner, CK_NORMAL);

@@ -9,7 +9,7 @@
 #define TIME_OUT   (200 * SIM_MS)
 
 /* Sends @count segments from @began on, and loses transmission n if @lost has
- * bit n. Returns the milliseconds until the last one leaves. */
+ * bit n, or its acknowledgement with bit 32 + n. Returns the milliseconds until the last one leaves. */
 static uint64_t
 transfer(Scoreboard *board, SimTime began, uint64_t count, uint64_t lost)
 {
@@ -23,9 +23,9 @@ transfer(Scoreboard *board, SimTime began, uint64_t count, uint64_t lost)
                               MIN(end - board->next, LINK_SEGMENT_SIZE),
                               &burst)) {
             burst.lost = lost & 1;
-            lost >>= 1;
             scoreboard_sent(board, now, &burst,
-                            burst.lost ? 0 : now + ROUND_TRIP);
+                            burst.lost ? 0 : now + ROUND_TRIP, lost >> 32 & 1);
+            lost = lost >> 1 & ~(UINT64_C(1) << 31);
         } else if (scoreboard_due(board) != SIM_NEVER) {
             ck_assert_uint_gt(scoreboard_due(board), now);
             now = scoreboard_due(board);
@@ -50,6 +50,8 @@ static const struct {
     {1, 0x1, 220, 7},  /* nothing reveals it */
     {2, 0x3, 62, 7},   /* a probe after two round trips reveals the other */
     {4, 0x11, 240, 1}, /* the retransmission is lost, too */
+    {11, 0x1ffull << 32, 20, 20},  /* the last acknowledgement replaces nine */
+    {4, 0xeull << 32 | 1, 62, 10}, /* nothing reveals the loss before a probe */
 };
 
 START_TEST(test_losses)

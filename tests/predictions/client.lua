@@ -50,6 +50,18 @@ function works.dead()
   return outage(node, function() becomes "dead" end)
 end
 
+function works.heal(number)
+  local alone, cut = {}, nil
+  for node = 1, #nodes do alone[node] = {node} end
+  if me.live then print("cut") else cut = fault{kind = "partition", groups = alone} end
+  sleep(math.random(duration("3 s"), duration("6 s")))
+  if me.live then print("heal") else cut:heal() end
+  local began = now()
+  works.put(number)
+  return now() - began
+end
+
+if config.work == "suspect" then return sleep(config.time) end -- predict.py counts
 sleep(FOUNDING)
 -- A task on the leader saves a round trip, so the first election would decide the figure.
 if config.work == "task" then assert(cluster.cordon((cluster.leader()))) end

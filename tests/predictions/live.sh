@@ -4,7 +4,7 @@
 #     live.sh NODES DELAY LOSS UPLINK CONFIGURATION SCRIPT [OPTION]...
 #
 # Runs a client's script against new live nodes, and prints its metrics. Each node
-# and the client has a network namespace. The script may print "kill N" and "start N".
+# and the client has a network namespace. The script may print "kill N", "start N", "cut" and "heal".
 # Run this in the build folder. Everything ends with the namespace of processes.
 # The variables CLIENTS, DOWNLINK and DATA set the clients' number, a rate, and the nodes' folder.
 set -eu -o pipefail
@@ -14,7 +14,7 @@ shift 6
 PATH=$PATH:/usr/sbin
 mount -t tmpfs none /run
 
-read -r _ < <(exec chrt -f 2 tests/predictions/wire $client "${delay%ms}" "${loss%\%}")
+read -r wire < <(exec chrt -f 2 tests/predictions/wire $client "${delay//ms/}" "${loss%\%}")
 for n in $(seq $client); do
     ip netns add "h$n"
     ip link set "w$n" netns "h$n"
@@ -50,7 +50,12 @@ while read -r word rest; do
     failed) exit 1 ;;
     kill) kill -KILL "${pids[$rest]}" ;;
     start) start "$rest" ;;
+    cut | heal) kill -USR1 "$wire" ;;
     *) echo "$word $rest" ;;
     esac
 done < <(seq $((count + 1)) $client | xargs -P0 -I@ nsenter --net=/run/netns/h@ ./seedbed script "$@" \
     --connect "$(seq -s, -f 'tcp:192.0.2.%g:8001' "$count")" || { tail -n 5 /run/*.log >&2; echo failed; })
+# With log_probes, this counts how often a node has accused a live member by its own decision.
+for n in $(seq "$count"); do sed -n "s/.*probe view /$n /p" "/run/$n.log"; done |
+    awk '{ n += $7 == 2 && $6 == $1 && state[$1, $2] < 2; state[$1, $2] = $7 }
+         END { print "false_suspicions=" n + 0 }'

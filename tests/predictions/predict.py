@@ -35,7 +35,8 @@ class Case:
         assert self.delay.endswith("ms") and self.loss.endswith("%"), row
         self.group, self.figures = group, figures.split(",")
         self.client = {"work": work, "retry": "10s"}
-        self.nodes = {"election_timeout": "1..2s", **SETTINGS.get(self.program, {})}
+        self.nodes = {} if self.program == "swim" else {"election_timeout": "1..2s"}
+        self.nodes |= SETTINGS.get(self.program, {})
         for key, value in (setting.split("=") for setting in settings):
             config = self.nodes if key.startswith("nodes.") else self.client
             config[key.removeprefix("nodes.")] = value
@@ -46,6 +47,9 @@ class Case:
         found = dict(re.findall(r'figure_(\w+)"? ?[=:] ?(\d+)', done.stdout))
         if "clients" in self.client:
             found["rate"] = sum(map(int, re.findall(r'figure_rate"? ?[=:] ?(\d+)', done.stdout)))
+        if self.client["work"] == "suspect":
+            found = {"rate": int(count) * 10**6 // int(self.client["time"].removesuffix("s"))
+                     for count in re.findall(r'false_suspicions"? ?[=:] ?(\d+)', done.stdout)}
         if done.returncode != 0 or not found:
             print(f"{self.name}: {command[0]} has failed:", done.stdout[:600], done.stderr,
                   sep="\n", file=sys.stderr)
@@ -80,6 +84,7 @@ class Case:
     def live(self) -> list[str]:
         """Returns the command for a live round."""
         lines = [f"program = {self.program}", *(f"config.{k} = {v}" for k, v in self.nodes.items())]
+        lines += ["log_probes = yes"] * (self.client["work"] == "suspect")
         return [str(HERE / "live.sh"), self.count, self.delay, self.loss, self.uplink,
                 "\n".join(lines), str(HERE / "client.lua"), "--duration", DURATION,
                 "--timeout", TIMEOUT, *(f"--config={k}={v}" for k, v in self.client.items())]
@@ -90,7 +95,9 @@ class Case:
         return f"""duration: {DURATION}
 end_when: [clients]
 nodes: {{count: {self.count}, program: {self.program}{uplink}, config: {json.dumps(self.nodes)}}}
-network: {{links: delay {self.delay}{loss}}}
+network:
+  links: delay {self.delay.replace(",", " ")}{loss}
+  stream: {{datagrams: {self.client.get("datagrams", "false")}}}
 disk: {{sync: 20 us, jitter: 0}} # tmpfs
 clients:
   - {{script_file: client.lua, timeout: {TIMEOUT}{uplink}, config: {json.dumps(self.client)}}}

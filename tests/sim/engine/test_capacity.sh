@@ -169,6 +169,29 @@ takes 10ms 11ms --set 'faults.timed=[{at: 4 s, kind: crash, nodes: n1, for: 1 ms
 takes 1s 1.01s --set 'faults.timed=[{at: 4 s, kind: disk-slow, nodes: n1, amount: 1 s}]'
 takes 0 0 --set 'faults.timed=[{at: 4 s, kind: disk-eio, nodes: n1}]'
 
+# Node 1 sends every 10 ms. The metric is the longest time between two arrivals.
+cat >s.yaml <<'END'
+duration: 9 s
+nodes:
+  count: 2
+  script: |
+    while me.id == 1 and now() < 8e9 do send(2, 0) sleep("10 ms") end
+    local last, longest = 0, 0
+    while me.id == 2 and receive("7 s") and now() < 7.9e9 do
+      last, longest = now(), math.max(longest, now() - last)
+    end
+    if me.id == 2 then metric("took_ns", math.max(longest, now() - last)) end
+network: {links: delay 10ms, stream: {datagrams: true}}
+END
+cut='faults.timed=[{at: 995 ms, kind: partition'
+takes 2010ms 2010ms --set "$cut, nodes: n1, for: 2 s}]"
+# The connection ends at 3.44 s. SYNs leave at 3.45, 4.45, 4.51, 5.51, 5.76 and 6.76 s.
+takes 3540ms 3540ms --set "$cut, nodes: n1, for: 3.5 s}]"
+takes 5790ms 5790ms --set "$cut, nodes: n1, for: 5 s}]"
+# Without acknowledgements, the sender stops after one window of 100 ms, and then dials as above.
+takes 5600ms 5800ms --set "$cut-one-way, nodes: n2, to: n1, for: 5 s}]"
+takes 7s 7s --set 'network.rules=[{from: n2, to: n1, netem: delay 10ms loss 100%}]'
+
 # A Linux program has the same TCP.
 [ -x "$build/seedbed-linux" ] || skip "needs x86-64 Linux"
 cat >s.yaml <<END
