@@ -271,6 +271,7 @@ add_ack(Scoreboard *board, unsigned count)
         board->acked_at, board->through, count + board->unheard};
     board->heard = board->through;
     board->unheard = 0;
+    board->unheard_at = 0;
 }
 
 void
@@ -294,6 +295,16 @@ note_use(Scoreboard *board)
     }
 }
 
+static void
+measure(Scoreboard *board, SimTime sample)
+{
+    SimTime mean = board->round_trip;
+
+    board->variation =
+        (3 * board->variation + MAX(mean, sample) - MIN(mean, sample)) / 4;
+    board->round_trip = (7 * mean + sample) / 8;
+}
+
 void
 scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
                 SimTime acked_at, unsigned unheard)
@@ -311,13 +322,8 @@ scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
                                                (burst->size - burst->joined);
     }
     if (acked_at != 0) {
-        SimTime sample = acked_at - now, mean = board->round_trip;
-
         g_assert(acked_at > now);
         board->acked_at = MAX(board->acked_at, acked_at);
-        board->variation =
-            (3 * board->variation + MAX(mean, sample) - MIN(mean, sample)) / 4;
-        board->round_trip = (7 * mean + sample) / 8;
     }
     board->through = board->next;
     if (burst->lost != 0 || board->holes != NULL) {
@@ -328,7 +334,12 @@ scoreboard_sent(Scoreboard *board, SimTime now, const LinkBurst *burst,
     if (heard > 0 ||
         (board->through > before && board->unheard + unheard == 0)) {
         g_assert(acked_at != 0);
+        measure(board, acked_at - (board->unheard_at ?: now));
         add_ack(board, heard);
+    }
+    if (unheard > 0 && board->unheard == 0 && !scoreboard_has_holes(board) &&
+        board->state == SCOREBOARD_OPEN) {
+        board->unheard_at = now;
     }
     board->unheard += unheard;
     if (burst->count > 0) {
@@ -388,6 +399,7 @@ scoreboard_probe(Scoreboard *board)
         board->probe_end = board->next + 1;
     }
     board->probed = true;
+    board->unheard_at = 0;
     return true;
 }
 
@@ -404,7 +416,7 @@ scoreboard_time_out(Scoreboard *board)
     }
     board->cubic = (Cubic){.window = 1, .threshold = board->cubic.threshold};
     board->state = SCOREBOARD_TIMED_OUT;
-    board->probe_end = 0;
+    board->probe_end = board->unheard_at = 0;
     board->recover = board->next;
     board->urgent = true;
 }

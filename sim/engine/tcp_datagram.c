@@ -7,6 +7,7 @@
 
 #define BUFFER_MAX        (1u << 20)     /* datagram_buffer of a live node */
 #define LIVE_TIME_OUT_MIN (200 * SIM_MS) /* Linux's */
+#define PROBE_AFTER       (10 * SIM_S)   /* of a live node */
 
 /* Returns true if @datagram depends on a connection. */
 static bool
@@ -46,6 +47,25 @@ state_drop(Cell *cell, LinkId link, const Chunk *chunk, FateDrop drop,
     cell_fate_known(cell, fact);
 }
 
+/* Judges the keep-alive probes since the last acknowledgement. Each end sends
+ * one, and gives up if it has no answer when the next one is due. */
+static void
+probe_idle(Cell *cell, CellLink *way, StreamEnd *end)
+{
+    SimTime *heard_at = &end->board.acked_at;
+
+    while (*heard_at + PROBE_AFTER + SIM_S <= cell->now && way->dial == NULL &&
+           end->unsent_bytes == 0 && end->board.unheard == 0) {
+        *heard_at += PROBE_AFTER;
+        for (unsigned packet = 0; packet < 4; packet++) {
+            if (cell_link_loses(way,
+                                packet % 2 ? way->back : way->link.config)) {
+                tcp_dial_begin(cell, link_peer(end->link), *heard_at + SIM_S);
+            }
+        }
+    }
+}
+
 bool
 tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
 {
@@ -53,9 +73,13 @@ tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram)
     LinkId link = link_datagram(peer);
     StreamEnd *end = tcp_find(cell, link);
     size_t size = datagram.bytes->size;
-    bool waits = way->dial != NULL && tcp_dial_waits(cell, way);
+    bool waits;
     Chunk *chunk;
 
+    if (end != NULL && cell->world->scenario->stream_datagrams) {
+        probe_idle(cell, way, end);
+    }
+    waits = way->dial != NULL && tcp_dial_waits(cell, way);
     if (cell_link_check(cell, peer, way) == PARTITION_CUT) {
         if (way->dial == NULL && has_connection(cell, &datagram)) {
             SimTime time_out =

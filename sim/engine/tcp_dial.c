@@ -34,7 +34,7 @@ tcp_dial_begin(Cell *cell, NodeId peer, SimTime lost_at)
 {
     CellLink *way = cell_link(cell, peer);
 
-    g_assert(way != NULL && lost_at >= cell->now);
+    g_assert(way != NULL);
     if (way->dial == NULL) {
         way->dial = g_new(Dial, 1);
         *way->dial = (Dial){.peer = peer,

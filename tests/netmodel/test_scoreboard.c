@@ -79,6 +79,19 @@ START_TEST(test_silence)
 }
 END_TEST
 
+/* After a lost acknowledgement, the round trip seems to be 200 ms longer. */
+START_TEST(test_interval)
+{
+    Scoreboard board;
+
+    scoreboard_init(&board, ROUND_TRIP, 10 * SIM_MS);
+    transfer(&board, SIM_S, 1, UINT64_C(1) << 32);
+    transfer(&board, 1200 * SIM_MS, 1, 0);
+    ck_assert_uint_eq(scoreboard_interval(&board), (45 + 4 * 50) * SIM_MS);
+    scoreboard_clear(&board);
+}
+END_TEST
+
 /* RFC 9438: from 700, the window is back at 1,000 after K = 9.1 s. */
 START_TEST(test_curve)
 {
@@ -104,6 +117,7 @@ main(void)
 
     tcase_add_loop_test(tcase, test_losses, 0, G_N_ELEMENTS(losses));
     tcase_add_test(tcase, test_silence);
+    tcase_add_test(tcase, test_interval);
     tcase_add_test(tcase, test_curve);
     suite_add_tcase(suite, tcase);
     srunner_run_all(runner, CK_NORMAL);
