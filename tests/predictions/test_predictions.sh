@@ -3,5 +3,8 @@
 # The simulator predicts the stored figures of live nodes.
 . "${srcdir:-.}/tests/helpers/skip.sh"
 requires python3
-[ "${TEST_FULL:-}" = 1 ] || set -- --seeds 1
+if [ "${TEST_FULL:-}" != 1 ]; then
+    python3 "${srcdir:-.}/tests/predictions/predict.py" first further --seeds 1 || exit
+    set -- gaps # one seed is too few for its counts and tails
+fi
 exec python3 "${srcdir:-.}/tests/predictions/predict.py" "$@"
