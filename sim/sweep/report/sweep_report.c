@@ -228,14 +228,8 @@ put_answer(const SweepReport *report)
 {
     const GArray *lines = report->summary->answer;
     GString *out = report->out;
-    size_t size = 0;
 
-    /* The answer should fit into a window of 1280 by 800 pixels. */
-    for (unsigned i = 0; i < lines->len; i++) {
-        size += strlen(g_array_index(lines, SweepAnswerLine, i).text) / 140 + 1;
-    }
-    g_string_append_printf(out, "<section class=\"answer long%s\">\n",
-                           size > 28 ? " dense" : "");
+    g_string_append(out, "<section class=\"answer long\">\n");
     for (unsigned i = 0; i < lines->len; i++) {
         const SweepAnswerLine *line = &g_array_index(lines, SweepAnswerLine, i);
         bool key = g_str_equal(line->kind, "key");

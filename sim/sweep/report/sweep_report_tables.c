@@ -121,8 +121,7 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
         "<div class=\"note\"><p>Beside each median is the tail: one run in "
         "ten lies beyond it. Below each number is its 95 % confidence "
         "interval over the seeds, which takes 6 runs for a median and 36 "
-        "for both ends of a tail; ∞ "
-        "means that the runs give no upper end. <b>≥</b> marks a lower "
+        "for a tail. <b>≥</b> marks a lower "
         "bound: a wait had not ended when its "
         "run did, an operation timed out, or a run was not judged. "
         "Percentiles, also those with ≥, are up to 0.8 % too high.</p>\n");
@@ -304,11 +303,10 @@ begin_row(const SweepReport *report, const SweepTableVariant *variant)
 static void
 put_label(GString *out, const char *label)
 {
-    const char *unit =
-        g_str_has_suffix(label, ")") ? g_strrstr(label, " (") : NULL;
+    g_autoptr(GString) title = g_string_new(NULL);
 
-    html_text_size(out, label,
-                   unit != NULL ? (size_t)(unit - label) : strlen(label));
+    sweep_answer_title(title, label);
+    html_text(out, title->str);
 }
 
 static void
@@ -342,20 +340,14 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
     put_number(out, metric, estimate.value, estimate.at_least);
     marks = sweep_marks_text(estimate.marks);
     g_string_append(out, marks);
-    if (estimate.interval.low <= 0 && isinf(estimate.interval.high)) {
-        g_string_append(out, "<small>no interval</small>");
-    } else if (!isnan(estimate.interval.high) &&
-               isfinite(estimate.interval.low)) {
+    if (isfinite(estimate.interval.low + estimate.interval.high)) {
         g_string_append(out, "<small>");
         put_number(out, metric, estimate.interval.low, false);
         g_string_append(out, " to ");
-        if (metric->percent) {
-            put_number(out, metric, MIN(estimate.interval.high, 100), false);
-        } else if (isinf(estimate.interval.high)) {
-            g_string_append(out, "∞");
-        } else {
-            put_number(out, metric, estimate.interval.high, false);
-        }
+        put_number(out, metric,
+                   metric->percent ? MIN(estimate.interval.high, 100)
+                                   : estimate.interval.high,
+                   false);
         g_string_append(out, "</small>");
     }
     if (estimate.left_out > 0) {
@@ -371,7 +363,7 @@ static void
 put_number(GString *out, const SweepTableMetric *metric, double value,
            bool at_least)
 {
-    g_autofree char *text = sweep_estimate_text(
+    g_autofree char *text = sweep_estimate_brief(
         metric, &(SweepEstimate){.runs = 1, .value = value});
 
     html_printf(out, "%s%s", at_least ? "≥ " : "", text);

@@ -11,6 +11,7 @@
 #define LIST_MAX   5u   /* metrics in one sentence */
 #define VALUES_MAX 8u   /* of a key with more, only the main ones are listed */
 #define NOTABLE    0.15 /* a relative difference that is worth mentioning */
+#define FAR        0.66 /* that of a factor of 2 */
 
 /* The key whose sentences are being written. */
 typedef struct Work {
@@ -21,6 +22,8 @@ typedef struct Work {
     unsigned number, context; /* of the key; the context of most sentences */
     bool ordered;             /* its values are quantities */
     GArray *lines;
+    GPtrArray *named; /* the choices that its sentences have had */
+    unsigned (*dependent)[SWEEP_PAIRS_KEYS]; /* lines, by key and other key */
 } Work;
 
 /* How a metric depends on the key in one context. */
@@ -32,36 +35,6 @@ typedef struct Shape {
     const char *kind;
     bool told;
 } Shape;
-
-const char *
-sweep_answer_value(const SweepTable *table, const SweepKey *key, unsigned cell)
-{
-    const SweepTableVariant *variant =
-        &g_array_index(table->variants, SweepTableVariant, cell);
-    g_autofree char *text =
-        key->axis < SWEEP_AXES_MAX
-            ? sweep_key_words_value(table, table->paths[key->axis],
-                                    variant->values[key->axis] ?: "", NULL)
-            : g_strndup(&variant->build, 1);
-
-    return g_intern_string(text);
-}
-
-char *
-sweep_answer_key(const SweepTable *table, const SweepKey *key)
-{
-    char *words = NULL;
-
-    if (key->axis < SWEEP_AXES_MAX) {
-        g_free(sweep_key_words_value(
-            table, table->paths[key->axis],
-            g_array_index(table->variants, SweepTableVariant, 0)
-                    .values[key->axis]
-                ?: "",
-            &words));
-    }
-    return words ?: g_strdup("build");
-}
 
 void
 sweep_answer_title(GString *out, const char *label)
@@ -82,8 +55,8 @@ sweep_answer_title(GString *out, const char *label)
 static const char *
 name_of(const Work *work, unsigned value)
 {
-    return sweep_answer_value(work->table, work->key,
-                              value * work->key->stride);
+    return sweep_key_words_cell(work->table, work->key,
+                                value * work->key->stride);
 }
 
 static const SweepEstimate *
@@ -222,25 +195,30 @@ put_context(GString *out, const Work *work, unsigned cell,
 
     for (unsigned i = 0; i < work->design->key_count; i++) {
         const SweepKey *key = &work->design->keys[i];
-        g_autofree char *words = sweep_answer_key(work->table, key);
+        g_autofree char *words = sweep_key_words_brief(work->table, key);
 
         if (key != work->key &&
             (known == NULL ||
              sweep_pairs_value(key, cell) != sweep_pairs_value(key, *known))) {
-            g_string_append_printf(out, "%s%s = %s", glue, words,
-                                   sweep_answer_value(work->table, key, cell));
+            g_string_append_printf(
+                out, "%s%s = %s", glue, words,
+                sweep_key_words_cell(work->table, key, cell));
             glue = " and ";
         }
     }
 }
 
+/* The mean of a rare event comes with its number of seeds. */
 static void
 put_number(GString *out, const Work *work, const Shape *shape, unsigned value)
 {
-    g_autofree char *text = sweep_estimate_brief(
-        &shape->choice->metric, estimate_of(work, shape, value));
+    const SweepEstimate *one = estimate_of(work, shape, value);
+    g_autofree char *text = sweep_estimate_brief(&shape->choice->metric, one);
 
     g_string_append(out, text);
+    if (shape->choice->rare && one->hits > 0 && one->hits < one->runs) {
+        g_string_append_printf(out, " (%u of %u seeds)", one->hits, one->runs);
+    }
 }
 
 /* Appends "9 ms with 1, 14 ms with 2 to 8"; without @all only the change. */
@@ -302,68 +280,49 @@ put_evidence(GString *out, const Work *work, const Shape *shape)
                                ratio < 2 ? 100 * ratio - 100 : ratio);
     }
     g_string_append_printf(
-        out, "%s in %u of %u seeds", higher ? "higher" : "lower",
-        higher ? shape->pair.higher : shape->pair.lower, shape->pair.seeds);
+        out, "%s in %u of %u seeds%s", higher ? "higher" : "lower",
+        higher ? shape->pair.higher : shape->pair.lower, shape->pair.seeds,
+        shape->pair.seeds < shape->choice->sample.seeds ? " with a value" : "");
 }
 
-/* Names the value @best, and those that are not clearly worse. */
-static void
-put_best(GString *out, const Work *work, const Shape *shape, unsigned best)
-{
-    const char *glue = "; not clearly worse: ";
-
-    g_string_append_printf(out, " Best: %s", name_of(work, best));
-    for (unsigned i = 0; i < MIN(work->key->count, VALUES_MAX); i++) {
-        if (i != best && !isnan(change(work, shape, best, i)) &&
-            !differ(work, shape, best, i)) {
-            g_string_append_printf(out, "%s%s", glue, name_of(work, i));
-            glue = ", ";
-        }
-    }
-    g_string_append_c(out, '.');
-}
-
-/* Says which value is best, or where the metric begins or stops changing. */
+/* Says which values are best, or else where the gain ends. */
 static void
 put_advice(GString *out, const Work *work, const Shape *shape)
 {
-    unsigned last = work->key->count - 1, flat = 0;
-    unsigned best = extreme(work, shape, shape->choice->metric.better);
-    double range = estimate_of(work, shape, extreme(work, shape, 1))->value -
-                   estimate_of(work, shape, extreme(work, shape, -1))->value;
+    const SweepTableMetric *metric = &shape->choice->metric;
+    unsigned last = work->key->count - 1;
+    unsigned best = extreme(work, shape, metric->better);
+    const char *glue = "; not clearly worse: ";
 
-    if (last > 1 && shape->choice->metric.better != 0 &&
-        (!work->ordered || (!alike(work, shape, best, 0, 0) &&
-                            !alike(work, shape, best, last, last)))) {
-        put_best(out, work, shape, best);
-    }
-    if (last < 2 || !work->ordered) {
+    if (last < 2 || metric->better == 0 ||
+        (work->ordered && (alike(work, shape, best, 0, 0) ||
+                           alike(work, shape, best, last, last)))) {
+        if (work->ordered && shape->to < last &&
+            g_str_equal(shape->kind, "gain") &&
+            alike(work, shape, shape->to, shape->to, last)) {
+            g_string_append_printf(out, " Values beyond %s gain nothing more.",
+                                   name_of(work, shape->to));
+        }
         return;
     }
-    while (flat + 1 < shape->to && alike(work, shape, 0, 0, flat + 1)) {
-        flat++;
-    }
-    if (flat > 0) {
-        g_string_append_printf(out, " It hardly changes up to %s.",
-                               name_of(work, flat));
-    }
-    if (shape->to < last && alike(work, shape, shape->to, shape->to, last)) {
-        g_string_append_printf(out,
-                               g_str_equal(shape->kind, "gain")
-                                   ? " Values beyond %s gain nothing more."
-                                   : " It levels off at %s.",
-                               name_of(work, shape->to));
-        return;
-    }
-    for (unsigned i = 0; last > 2 && i < last; i++) {
-        if (fabs(estimate_of(work, shape, i + 1)->value -
-                 estimate_of(work, shape, i)->value) > 0.7 * range &&
-            differ(work, shape, i, i + 1)) {
-            g_string_append_printf(
-                out, " Most of the change lies between %s and %s.",
-                name_of(work, i), name_of(work, i + 1));
+    g_string_append_printf(out, " Best: %s", name_of(work, best));
+    for (unsigned i = 0; i < MIN(work->key->count, VALUES_MAX); i++) {
+        const SweepEstimate *one = estimate_of(work, shape, i);
+        SweepEstimate worst = {.runs = 1, .value = one->range.high};
+        g_autofree char *text = sweep_estimate_brief(metric, &worst);
+
+        if (i == best || isnan(change(work, shape, best, i)) ||
+            differ(work, shape, best, i)) {
+            continue;
+        }
+        g_string_append_printf(out, "%s%s", glue, name_of(work, i));
+        glue = ", ";
+        if (metric->better < 0 &&
+            worst.value > 2 * estimate_of(work, shape, best)->range.high) {
+            g_string_append_printf(out, " (but %s in its worst seed)", text);
         }
     }
+    g_string_append_c(out, '.');
 }
 
 /* Takes @text, and adds no line if it is empty. @shape may be NULL. */
@@ -383,33 +342,13 @@ add_line(const Work *work, const char *kind, GString *text, const Shape *shape,
     g_array_append_vals(work->lines, &line, line.text != NULL);
 }
 
-/* Returns true if the effect of @shape is another one in @context. */
-static bool
-depends(const Work *work, const Shape *shape, unsigned context, unsigned tests)
-{
-    Shape there = shape_of(work, shape->choice, context);
-
-    for (const Shape *one = shape; one != NULL;
-         one = one == shape ? &there : NULL) {
-        SweepPair pair = pair_of(work, shape, one->from, one->to,
-                                 (int)context - (int)shape->context);
-
-        if (pair.chance * tests <= 0.01 && fabs(pair.mean) >= NOTABLE &&
-            fabs(change(work, shape, one->from, one->to) -
-                 change(work, &there, one->from, one->to)) >= NOTABLE) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Adds a line with the other values of @other, if it changes the effect. */
 static bool
 add_dependence(const Work *work, const Shape *shape, const SweepKey *other)
 {
     unsigned own = sweep_pairs_value(other, shape->context);
     unsigned first = shape->context - own * other->stride;
-    g_autofree char *words = sweep_answer_key(work->table, other);
+    g_autofree char *words = sweep_key_words_brief(work->table, other);
     g_autoptr(GString) out = g_string_new("The effect on ");
     bool any = false;
 
@@ -421,12 +360,19 @@ add_dependence(const Work *work, const Shape *shape, const SweepKey *other)
         bool flat = there.from == there.to;
 
         if (i != own) {
-            any |= depends(work, shape, context, other->count - 1);
+            SweepPair pair = pair_of(work, shape, shape->from, shape->to,
+                                     (int)context - (int)shape->context);
+
+            any |=
+                pair.chance * (other->count - 1) <= 0.01 &&
+                fabs(pair.mean) >= NOTABLE &&
+                fabs(change(work, shape, shape->from, shape->to) -
+                     change(work, &there, shape->from, shape->to)) >= NOTABLE;
             there.from = flat ? shape->from : there.from;
             there.to = flat ? shape->to : there.to;
             g_string_append_printf(
                 out, " If that is %s%s: ",
-                sweep_answer_value(work->table, other, context),
+                sweep_key_words_cell(work->table, other, context),
                 flat ? ", there is no clear one" : "");
             put_values(out, work, &there, other->count <= 3);
             g_string_append_c(out, '.');
@@ -445,13 +391,19 @@ same_subject(const SweepChoice *one, const SweepChoice *two)
                           one->metric.subject == two->metric.subject);
 }
 
+static bool
+is_main_time(const SweepChoice *choice)
+{
+    return !choice->extra && g_str_has_suffix(choice->metric.name, "_ns");
+}
+
 /* Adds the line of @shapes[0]. It also tells those among the @count that have
- * the same subject and kind, except for rates that level off elsewhere. */
+ * the same subject and kind, except for times that change far more or less. */
 static void
 add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
 {
     GString *out = g_string_new(NULL);
-    unsigned folded = 0;
+    bool folded = false;
 
     put_subject(out, work, shapes);
     put_values(g_string_append(out, ": "), work, shapes, true);
@@ -460,96 +412,141 @@ add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
     for (Shape *one = shapes; one < shapes + count; one++) {
         if (!same_subject(one->choice, shapes->choice) ||
             one->kind != shapes->kind ||
-            (one->to != shapes->to && one->choice->metric.better > 0)) {
+            (is_main_time(one->choice) &&
+             fabs(change(work, one, shapes->from, shapes->to) -
+                  change(work, shapes, shapes->from, shapes->to)) > FAR)) {
             continue;
         }
         one->told = true;
-        if (one != shapes && folded < (work->design->key_count > 2 ? 1 : 2) &&
-            one->context == shapes->context &&
+        if (one != shapes && !folded && one->context == shapes->context &&
             differ(work, one, shapes->from, shapes->to)) {
-            sweep_answer_title(
-                g_string_append(out, folded++ == 0 ? " Likewise " : " and "),
-                one->choice->metric.label);
-            put_number(g_string_append(out, " ("), work, one, shapes->from);
+            sweep_answer_title(g_string_append(out, " Likewise "),
+                               one->choice->metric.label);
+            put_number(g_string_append(out, ": "), work, one, shapes->from);
             put_number(g_string_append(out, " to "), work, one, shapes->to);
-            g_string_append_c(out, ')');
+            g_string_append_c(out, '.');
+            folded = true;
         }
     }
-    g_string_append(out, folded > 0 ? "." : "");
-    add_line(work, shapes->kind, out, shapes, rank);
+    add_line(work, shapes->choice->side ? "change" : shapes->kind, out, shapes,
+             rank);
+}
+
+/* Adds a line if a far longer time of the same subject stays as it is. */
+static bool
+add_contrast(const Work *work, const Shape *shape)
+{
+    for (unsigned i = 0; i < work->choices->len; i++) {
+        Shape same = {.choice = &g_array_index(work->choices, SweepChoice, i),
+                      .context = shape->context};
+
+        if (same_subject(same.choice, shape->choice) &&
+            is_main_time(same.choice) &&
+            same.choice->sample.effects[work->number] == SWEEP_EFFECT_TINY &&
+            same.choice->least.value > 2 * shape->choice->most.value &&
+            alike(work, &same, 0, 0, work->key->count - 1)) {
+            GString *out = g_string_new("Hardly any change in ");
+
+            put_subject(out, work, &same);
+            put_values(g_string_append(out, ": "), work, &same, true);
+            add_line(work, "same", g_string_append_c(out, '.'), &same, 0);
+            g_ptr_array_add(work->named, (void *)same.choice);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Adds a line for the first @shapes of each kind, and for further ones while
- * there is room. The rest share a line. */
+ * there is room. A side metric gets one only if nothing else changes. */
 static void
 add_effects(const Work *work, Shape *shapes, unsigned count)
 {
-    unsigned room = MAX(6 / work->design->key_count, 2), rank = 0, listed = 0;
+    unsigned keys = work->design->key_count, rank = 0;
     g_autoptr(GPtrArray) kinds = g_ptr_array_new();
-    unsigned dependent[SWEEP_PAIRS_KEYS] = {0};
-    GString *rest = g_string_new(NULL);
+    unsigned *dependent = work->dependent[work->number];
 
     for (unsigned i = 0; i < count; i++) {
         Shape *shape = &shapes[i];
 
-        if (shape->told) {
+        if (shape->told || (shape->choice->side && rank > 0) ||
+            (rank >= MAX(5 / keys, 2) &&
+             g_ptr_array_find(kinds, shape->kind, NULL))) {
             continue;
         }
-        if (rank < room || !g_ptr_array_find(kinds, shape->kind, NULL)) {
-            g_ptr_array_add(kinds, (void *)shape->kind);
-            add_effect(work, shape, count - i, rank++);
-        } else if (listed++ < LIST_MAX - 2) {
-            put_subject(g_string_append(rest, rest->len > 0 ? "; " : ""), work,
-                        shape);
-            put_values(g_string_append(rest, ": "), work, shape, false);
-            for (Shape *one = shape; one < shapes + count; one++) {
-                one->told |= same_subject(one->choice, shape->choice);
-            }
-            continue;
-        }
-        for (unsigned k = 0; shape->told && k < work->design->key_count; k++) {
-            dependent[k] +=
-                k != work->number &&
-                dependent[k] < (work->design->key_count > 2 ? 1 : 2) &&
-                add_dependence(work, shape, &work->design->keys[k]);
+        g_ptr_array_add(kinds, (void *)shape->kind);
+        rank += rank == 0 && add_contrast(work, shape);
+        add_effect(work, shape, count - i, rank++);
+        for (unsigned k = 0; !shape->choice->side && k < keys; k++) {
+            dependent[k] += k != work->number &&
+                            work->dependent[k][work->number] == 0 &&
+                            dependent[k] < (keys > 2 ? 1 : 2) &&
+                            add_dependence(work, shape, &work->design->keys[k]);
         }
     }
-    add_line(work, "also", g_string_append(rest, listed > 0 ? "." : ""), NULL,
-             0);
 }
 
-/* Lists the metrics with @effect whose subject is not yet in @named. */
+/* Adds one line for those @shapes that are not yet told, and are @side ones. */
 static void
-add_list(const Work *work, SweepEffect effect, GPtrArray *named)
+add_rest(const Work *work, Shape *shapes, unsigned count, bool side)
+{
+    GString *out = g_string_new(NULL);
+    unsigned listed = 0;
+
+    for (Shape *one = shapes; one < shapes + count && listed < 3; one++) {
+        if (!one->told && one->choice->side == side &&
+            (!side || fabs(one->pair.mean) >= NOTABLE)) {
+            put_subject(g_string_append(out, listed++ > 0 ? "; " : ""), work,
+                        one);
+            put_values(g_string_append(out, ": "), work, one, false);
+            for (Shape *two = one; two < shapes + count; two++) {
+                two->told |= same_subject(two->choice, one->choice);
+            }
+        }
+    }
+    add_line(work, side ? "side" : "also",
+             g_string_append(out, listed > 0 ? "." : ""), NULL, 0);
+}
+
+/* Lists the metrics with @effect whose subject has not been named. */
+static void
+add_list(const Work *work, SweepEffect effect)
 {
     static const char *const kinds[][2] = {
         [SWEEP_EFFECT_TINY] = {"same", "Hardly any change in "},
         [SWEEP_EFFECT_UNCLEAR] = {"unclear", "No clear difference in "},
         [SWEEP_EFFECT_LIKELY] = {"open", "Too few seeds to tell for "}};
+    bool likely = effect == SWEEP_EFFECT_LIKELY;
+    const SweepChoice *all = (void *)work->choices->data;
+    GPtrArray *named = work->named;
     GString *out = g_string_new(NULL);
-    unsigned listed = 0, needed = 0;
+    unsigned listed = 0;
 
     for (unsigned i = 0; i < work->choices->len; i++) {
-        const SweepChoice *choice =
-            &g_array_index(work->choices, SweepChoice, i);
+        const SweepChoice *choice = &all[i];
         SweepEffect own = choice->sample.effects[work->number];
         Shape shape = own >= SWEEP_EFFECT_LIKELY
                           ? find_shape(work, choice)
                           : (Shape){.choice = choice, .context = work->context};
-        bool likely = effect == SWEEP_EFFECT_LIKELY;
-        /* The numbers that are shown may not have the effect. */
-        bool skip = (shape.from == shape.to ? MIN(own, SWEEP_EFFECT_UNCLEAR)
-                                            : own) != effect ||
-                    choice->metric.harm || choice->most.value == 0 ||
+        unsigned low = extreme(work, &shape, -1),
+                 top = extreme(work, &shape, 1);
+        double spread = change(work, &shape, low, top);
+        /* The numbers that are shown, or too few seeds, may belie the test. */
+        bool belied = own == SWEEP_EFFECT_TINY
+                          ? spread > 0.1
+                          : own >= SWEEP_EFFECT_LIKELY &&
+                                (shape.from == shape.to ||
+                                 2 * shape.pair.seeds < choice->sample.seeds);
+        bool skip = (belied ? SWEEP_EFFECT_UNCLEAR : own) != effect ||
+                    choice->metric.harm || choice->side || isnan(spread) ||
+                    choice->most.value == 0 ||
                     g_strcmp0(choice->metric.subject, "loss") == 0 ||
-                    (g_str_equal(choice->metric.name, "elections") &&
-                     (choice->worst == 1 || work->design->key_count > 1)) ||
-                    (choice->extra && named->len >= LIST_MAX) ||
                     listed == (likely ? 2 : LIST_MAX);
 
         for (unsigned j = 0; !skip && j < named->len; j++) {
-            skip = same_subject(choice, named->pdata[j]) &&
-                   (choice->extra || j + listed >= named->len);
+            skip = choice == named->pdata[j] ||
+                   (same_subject(choice, named->pdata[j]) &&
+                    (choice->extra || j + listed >= named->len));
         }
         if (skip) {
             continue;
@@ -561,24 +558,18 @@ add_list(const Work *work, SweepEffect effect, GPtrArray *named)
         if (likely) {
             put_values(out, work, &shape, true);
             put_evidence(g_string_append(out, "; "), work, &shape);
-            needed = MAX(needed, choice->sample.needed[work->number]);
-        } else if (change(work, &shape, extreme(work, &shape, -1),
-                          extreme(work, &shape, 1)) > 0.02) {
-            put_number(out, work, &shape, extreme(work, &shape, -1));
-            g_string_append(out, " to ");
-        }
-        if (!likely) {
-            put_number(out, work, &shape, extreme(work, &shape, 1));
+        } else if (spread > 0.02) {
+            put_number(out, work, &shape, low);
+            put_number(g_string_append(out, " to "), work, &shape, top);
+        } else {
+            put_number(out, work, &shape, top);
         }
         g_string_append_c(out, ')');
-        if (effect == SWEEP_EFFECT_UNCLEAR &&
-            choice->sample.seeds < SWEEP_PAIRS_SEEDS - 2) {
-            needed = SWEEP_PAIRS_SEEDS;
-        }
     }
     g_string_append(out, listed > 0 ? "." : "");
-    if (needed > 0) {
-        g_string_append_printf(out, " Run %u seeds or more.", needed);
+    if (likely && listed > 0) {
+        g_string_append_printf(out, " Run %u seeds or more.",
+                               MAX(3 * all->sample.seeds, SWEEP_PAIRS_SEEDS));
     }
     add_line(work, kinds[effect][0], out, NULL, 0);
 }
@@ -598,7 +589,8 @@ choose_context(Work *work)
             const SweepChoice *choice =
                 &g_array_index(work->choices, SweepChoice, i);
 
-            if (choice->sample.effects[work->number] == SWEEP_EFFECT_CLEAR) {
+            if (choice->sample.effects[work->number] == SWEEP_EFFECT_CLEAR &&
+                !choice->side) {
                 Shape shape = shape_of(work, choice, cell);
 
                 sum += shape.from != shape.to ? 1 + fabs(shape.pair.mean) : 0;
@@ -614,12 +606,12 @@ add_key(Work *work)
 {
     g_autoptr(GArray) shapes = g_array_new(FALSE, FALSE, sizeof(Shape));
     g_autoptr(GPtrArray) named = g_ptr_array_new();
-    g_autofree char *words = sweep_answer_key(work->table, work->key);
+    g_autofree char *words = sweep_key_words_brief(work->table, work->key);
     GString *out = g_string_new(words);
     unsigned last = work->key->count - 1;
-    SweepEffect most = SWEEP_EFFECT_UNKNOWN;
-    bool busier = false; /* the throughput changes, and totals only follow it */
+    unsigned first = 0; /* of the side metrics among the shapes */
 
+    work->named = named;
     work->ordered = true;
     for (unsigned i = 0; i <= last; i++) {
         work->ordered &= strpbrk(name_of(work, i), G_CSET_DIGITS) != NULL;
@@ -629,17 +621,13 @@ add_key(Work *work)
         const SweepChoice *choice =
             &g_array_index(work->choices, SweepChoice, i);
 
-        most = MAX(most, choice->sample.effects[work->number]);
         if (choice->sample.effects[work->number] == SWEEP_EFFECT_CLEAR &&
-            !choice->metric.yes_or_no &&
-            !(busier && choice->extra &&
-              g_regex_match_simple("^(sent|disk)_", choice->metric.name, 0,
-                                   0))) {
+            !choice->metric.yes_or_no) {
             Shape shape = find_shape(work, choice);
 
             if (shape.from != shape.to) {
-                busier |= g_strcmp0(choice->metric.subject, "throughput") == 0;
-                g_array_append_val(shapes, shape);
+                g_array_insert_val(shapes, choice->side ? shapes->len : first++,
+                                   shape);
                 g_ptr_array_add(named, (void *)choice);
             }
         }
@@ -648,12 +636,8 @@ add_key(Work *work)
     g_string_append_printf(out, ", from %s to %s", name_of(work, 0),
                            name_of(work, last));
     if (shapes->len == 0) {
-        g_string_append(out, most == SWEEP_EFFECT_LIKELY
-                                 ? ": no effect is clear with these seeds"
-                             : sweep_table_all_same(work->table)
+        g_string_append(out, sweep_table_all_same(work->table)
                                  ? ": no effect, the runs are identical"
-                             : most == SWEEP_EFFECT_UNKNOWN
-                                 ? ": no metric can be compared"
                                  : ": no clear effect on the metrics below");
     }
     if (work->design->key_count > 1) {
@@ -663,9 +647,11 @@ add_key(Work *work)
     }
     add_line(work, "key", out, NULL, 0);
     add_effects(work, (Shape *)(void *)shapes->data, shapes->len);
-    add_list(work, SWEEP_EFFECT_LIKELY, named);
-    add_list(work, SWEEP_EFFECT_TINY, named);
-    add_list(work, SWEEP_EFFECT_UNCLEAR, named);
+    add_rest(work, (Shape *)(void *)shapes->data, first, false);
+    add_list(work, SWEEP_EFFECT_LIKELY);
+    add_list(work, SWEEP_EFFECT_TINY);
+    add_list(work, SWEEP_EFFECT_UNCLEAR);
+    add_rest(work, (Shape *)(void *)shapes->data, shapes->len, true);
 }
 
 static void
@@ -679,6 +665,7 @@ sweep_answer_new(const SweepTable *table, const GArray *choices)
 {
     const SweepDesign design = sweep_pairs_design(table, NULL);
     GArray *lines = g_array_new(FALSE, FALSE, sizeof(SweepAnswerLine));
+    unsigned dependent[SWEEP_PAIRS_KEYS][SWEEP_PAIRS_KEYS] = {0};
 
     g_array_set_clear_func(lines, clear_line);
     if (design.key_count > 0) {
@@ -690,7 +677,8 @@ sweep_answer_new(const SweepTable *table, const GArray *choices)
                         .design = &design,
                         .key = &design.keys[i],
                         .number = i,
-                        .lines = lines});
+                        .lines = lines,
+                        .dependent = dependent});
     }
     return lines;
 }

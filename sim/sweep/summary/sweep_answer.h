@@ -24,11 +24,6 @@ GArray *sweep_answer_new(const SweepTable *table, const GArray *choices);
 /* Appends the lines about harm. */
 void sweep_answer_harm(GArray *lines, const SweepTable *table,
                        const GArray *choices);
-/* Returns the text of @key's value in @cell. Static. */
-const char *sweep_answer_value(const SweepTable *table, const SweepKey *key,
-                               unsigned cell);
-/* Returns the words for @key. The caller owns them. */
-char *sweep_answer_key(const SweepTable *table, const SweepKey *key);
 /* Appends the label of @metric without its unit; with a capital only if @out is
  * empty. */
 void sweep_answer_title(GString *out, const char *label);

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts the seeds with each kind of harm. One seed is enough, so there is no
  * test. Variants with similar counts are named together. */
-#include <string.h>
-
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_answer.h"
+#include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
 
 #define GROUPS_SHOWN   6u
@@ -88,18 +87,12 @@ by_harm(const void *left, const void *right)
     return (int)((const Group *)right)->most - (int)((const Group *)left)->most;
 }
 
-/* *@named has a bit for each key that the group before has named. The same keys
- * are not named again. */
 static void
 put_group(GString *out, const SweepTable *table, const SweepDesign *design,
-          const Group *group, unsigned *named)
+          const Group *group)
 {
     const char *glue = " with ";
-    unsigned keys = 0;
 
-    for (unsigned i = 0; i < design->key_count; i++) {
-        keys |= group->counts[i] < design->keys[i].count ? 1u << i : 0;
-    }
     if (group->most == 0) {
         g_string_append(out, "never");
     } else {
@@ -110,17 +103,16 @@ put_group(GString *out, const SweepTable *table, const SweepDesign *design,
         g_string_append_printf(out, " of %u seeds", group->runs);
     }
     for (unsigned i = 0; i < design->key_count; i++) {
-        g_autofree char *words = sweep_answer_key(table, &design->keys[i]);
-        bool again = keys == *named;
+        g_autofree char *words = sweep_key_words_brief(table, &design->keys[i]);
 
-        if (keys >> i & 1) {
-            g_string_append_printf(out, "%s%s%s%s", glue, again ? "" : words,
-                                   again ? "" : " = ", group->values[i]->str);
+        if (group->counts[i] < design->keys[i].count) {
+            g_string_append_printf(out, "%s%s = %s", glue, words,
+                                   group->values[i]->str);
             glue = " and ";
         }
     }
-    g_string_append(out, keys == 0 ? " of every variant" : "");
-    *named = keys;
+    g_string_append(out,
+                    g_str_equal(glue, " with ") ? " of every variant" : "");
 }
 
 /* Returns a Group for each cell, with the runs that meet the SQL @condition. */
@@ -145,8 +137,8 @@ count_runs(const SweepTable *table, const SweepDesign *design,
         group.least = group.most = (unsigned)sqlite3_column_int(count, 0);
         group.runs = (unsigned)sqlite3_column_int(count, 1);
         for (unsigned i = 0; group.runs > 0 && i < design->key_count; i++) {
-            group.values[i] =
-                g_string_new(sweep_answer_value(table, &design->keys[i], cell));
+            group.values[i] = g_string_new(
+                sweep_key_words_cell(table, &design->keys[i], cell));
             group.counts[i] = 1;
         }
         g_array_append_vals(groups, &group, group.runs > 0);
@@ -163,14 +155,12 @@ add(GArray *lines, const SweepTable *table, const char *condition,
     const SweepDesign design = sweep_pairs_design(table, NULL);
     g_autoptr(GArray) groups = count_runs(table, &design, condition);
     Group *all = (void *)groups->data;
-    Group least = {.most = UINT_MAX}, most = {0};
-    unsigned named = 0, harmed = 0;
+    const SweepAnswerLine *before = (void *)lines->data;
+    unsigned harmed = 0, at = lines->len;
     GString *out;
 
     for (unsigned i = 0; i < groups->len; i++) {
         harmed += all[i].most > 0;
-        least = all[i].most < least.most ? all[i] : least;
-        most = all[i].most > most.most ? all[i] : most;
     }
     if (harmed == 0) {
         return false;
@@ -179,7 +169,7 @@ add(GArray *lines, const SweepTable *table, const char *condition,
         for (unsigned i = 0; i < groups->len; i++) {
             for (unsigned j = i + 1; j < groups->len; j++) {
                 if (join(&design, key, &all[i], &all[j],
-                         harmed > GROUPS_SHOWN ? most.runs / 3 : 0)) {
+                         harmed > GROUPS_SHOWN ? all[i].runs / 3 : 0)) {
                     g_array_remove_index(groups, j--);
                 }
             }
@@ -198,20 +188,19 @@ add(GArray *lines, const SweepTable *table, const char *condition,
                                    all[i].most);
             break;
         }
-        put_group(out, table, &design, &all[i], &named);
-    }
-    if (groups->len > 1 && least.most > 0 &&
-        statistics_fewer(least.most, least.runs, most.most, most.runs) > 0.1) {
-        g_string_append(out, ". These counts may differ by chance");
+        put_group(out, table, &design, &all[i]);
     }
     line.metric = groups->len > 1 ? line.metric : NULL;
     line.text = g_string_free(g_string_append_c(out, '.'), FALSE);
-    g_array_append_val(lines, line);
+    while (at > 0 && !g_str_equal(line.kind, "rare") &&
+           g_str_equal(before[at - 1].kind, "rare")) {
+        at--;
+    }
+    g_array_insert_val(lines, at, line);
     return true;
 }
 
-/* Returns false if no run has failed. */
-static bool
+static void
 add_failures(GArray *lines, const SweepTable *table)
 {
     sqlite3_stmt *list = results_prepare_failures(
@@ -238,13 +227,13 @@ add_failures(GArray *lines, const SweepTable *table)
         (void)add(lines, table, "verdict = 'violated'", "Violated in any way",
                   line);
     }
-    return kinds > 0;
 }
 
 void
 sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
 {
     g_autoptr(GString) none = g_string_new(NULL);
+    SweepAnswerLine unseen = {.kind = "unseen"};
     g_autoptr(GString) faults = g_string_new("0");
 
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
@@ -255,7 +244,7 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
             g_string_append_printf(faults, " + ifnull(%s, 0)", column);
         }
     }
-    g_string_append(none, add_failures(lines, table) ? "" : ", violations");
+    add_failures(lines, table);
     for (unsigned i = 0; i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
         const SweepTableMetric *metric = &choice->metric;
@@ -263,7 +252,7 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
         g_autoptr(GString) words = g_string_new(NULL);
         const char *label = metric->label, *also = "1";
 
-        if (!metric->harm) {
+        if (!metric->harm && (!choice->rare || choice->extra)) {
             continue;
         }
         for (unsigned j = 0; j < G_N_ELEMENTS(reworded); j++) {
@@ -282,7 +271,7 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
             g_string_append_printf(words, " (up to %s)", most);
         }
         if (!add(lines, table, condition, words->str,
-                 (SweepAnswerLine){.kind = "harm",
+                 (SweepAnswerLine){.kind = metric->harm ? "harm" : "rare",
                                    .metric = metric->name,
                                    .mean = !metric->yes_or_no}) &&
             !g_str_has_prefix(label, "No ") &&
@@ -302,10 +291,7 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
                                     .mean = true});
     }
     if (none->len > 0) {
-        SweepAnswerLine line = {
-            .kind = "safe",
-            .text = g_strdup_printf("Seen in no seed: %s.", none->str + 2)};
-
-        g_array_append_val(lines, line);
+        unseen.text = g_strdup_printf("Seen in no seed: %s.", none->str + 2);
+        g_array_append_val(lines, unseen);
     }
 }

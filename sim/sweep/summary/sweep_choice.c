@@ -35,13 +35,14 @@ static const struct {
     {"failover_time_max_ns", "failover-time", false},
 };
 
-/* What the main metrics are traded against, and further harm. */
+/* What the main metrics are traded against, and further harm. The side metrics
+ * follow the empty name. */
 static const char extras[] =
     "broker_lost broker_missed broker_dead_letters false_suspicions tasks_dead "
-    "tasks_failed steady_task_wait_max_ns steady_task_wait_p99_ns "
+    "false_deaths tasks_failed steady_task_wait_max_ns steady_task_wait_p99_ns "
     "tasks_unfinished task_requeues task_retries steady_confirm_p99_ns "
-    "broker_redelivered steady_outage_max_ns not_all_know_mean_ns "
-    "members_offline error-rate cross_region_per_operation_bytes "
+    "broker_redelivered steady_outage_max_ns all_know_max_ns "
+    "members_offline error-rate  cross_region_per_operation_bytes "
     "cross_zone_per_operation_bytes messages-per-operation sent_bytes "
     "disk_syncs disk_written_bytes disk_max_bytes busiest_cpu_ppb";
 
@@ -95,6 +96,7 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     unsigned first = add_main(table->results, false, names, 0);
     unsigned count = add_main(table->results, true, names, first);
     uint64_t leaders = 0, idle = 0, tasks = 0;
+    SweepChoice extra = {.extra = true};
     g_auto(GStrv) more = g_strsplit(extras, " ", -1);
     g_autofree char *any_task =
         sweep_wait_sql(table->results, "runs",
@@ -127,7 +129,8 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
                               .heading = common[i].heading};
 
         /* The operations of a scheduler's clients are only submissions. */
-        choice.extra = tasks > 0 && strstr(common[i].name, "latency") != NULL;
+        choice.side = choice.extra =
+            tasks > 0 && strstr(common[i].name, "latency") != NULL;
         if (tasks > 0 && i == 0) {
             choice = (SweepChoice){.metric.name = "task-throughput"};
         }
@@ -137,8 +140,10 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
             consider(choices, table, other, choice, error);
     }
     for (unsigned i = first; good && i < count; i++) {
-        good = consider(choices, table, other,
-                        (SweepChoice){.metric.name = names[i]}, error);
+        SweepChoice choice = {.metric.name = names[i]};
+
+        choice.side = tasks > 0 && strstr(names[i], "messages") != NULL;
+        good = consider(choices, table, other, choice, error);
     }
     for (unsigned i = 0; good && i < choices->len; i++) {
         good = g_array_index(choices, SweepChoice, i).extra ||
@@ -146,9 +151,9 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     }
     for (char **name = more; good && *name && table->variants->len > 1;
          name++) {
-        good =
-            consider(choices, table, other,
-                     (SweepChoice){.metric.name = *name, .extra = true}, error);
+        extra.metric.name = *name;
+        extra.side |= **name == '\0';
+        good = **name == '\0' || consider(choices, table, other, extra, error);
     }
     good = good && test(choices, table, other, error);
     pick(choices, table, other != NULL);
@@ -479,6 +484,8 @@ judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
         }
         sweep_marks_add(&choice->marks, one->marks);
         bounded |= one->at_least;
+        choice->rare |= !choice->metric.yes_or_no && one->hits > 0 &&
+                        2 * one->hits <= one->runs;
         best = MIN(best, one->range.low);
         choice->worst = MAX(choice->worst, one->range.high);
         if (choice->least.runs == 0 || one->value < choice->least.value) {
@@ -488,8 +495,7 @@ judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
             choice->most = *one;
         }
     }
-    if (choice->statistic == SWEEP_STATISTIC_MEDIAN &&
-        choice->most.value == 0 && choice->worst > 0) {
+    if (choice->statistic == SWEEP_STATISTIC_MEDIAN && choice->rare) {
         choice->statistic = SWEEP_STATISTIC_MEAN;
         return judge(choice, table, other, error);
     }

@@ -25,12 +25,13 @@ typedef enum SweepChange {
 typedef struct SweepChoice {
     SweepTableMetric metric; /* its name is static */
     const char *heading;     /* of its column on the screen; static */
-    /* A share for yes or no, else the median. It is the mean if the median is 0
-     * in all variants, or hides an effect. With enough seeds, such an effect
-     * gets the tail. */
+    /* A share for yes or no, else the median. It is the mean if that hides
+     * a rare event or an effect. With many seeds, an effect gets the tail. */
     SweepStatistic statistic;
     bool named; /* by a criterion */
     bool extra; /* it is only for the answer, or is a part of another metric */
+    bool side;  /* it is a use of resources, and seldom decides */
+    bool rare;  /* a variant has it in some seeds, but at most in half */
     SweepChange change;
     SweepSample sample;
     SweepEstimate *estimates;  /* by cell of sweep_pairs_design() */

@@ -83,6 +83,8 @@ estimate_runs(SweepEstimate *point, SweepStatistic kind, const GArray *values,
     for (unsigned i = 0; i < point->runs; i++) {
         SweepTableValue run = g_array_index(values, SweepTableValue, i);
 
+        point->hits += run.value > 0;
+        worst.hits += run.value > 0 || run.at_least;
         least[i] = run.value;
         most[i] = run.at_least ? (double)INFINITY : run.value;
     }
@@ -103,14 +105,11 @@ estimate_one(SweepEstimate *point, SweepStatistic kind, const double *data,
              double quantile)
 {
     double most = data[point->runs - 1];
-    unsigned hits = 0;
 
     if (kind == SWEEP_STATISTIC_SHARE) {
-        for (unsigned i = 0; i < point->runs; i++) {
-            hits += data[i] > 0;
-        }
-        point->value = 100.0 * hits / point->runs;
-        point->interval = statistics_share(hits, point->runs, STATISTICS_Z95);
+        point->value = 100.0 * point->hits / point->runs;
+        point->interval =
+            statistics_share(point->hits, point->runs, STATISTICS_Z95);
         point->interval.low *= 100;
         point->interval.high *= 100;
     } else if (kind == SWEEP_STATISTIC_MAX ||

@@ -33,6 +33,7 @@ typedef struct SweepEstimate {
     StatisticsInterval interval;
     StatisticsInterval range; /* of the values of the runs */
     SweepMarks marks;
+    unsigned hits; /* runs with a value above 0 */
 } SweepEstimate;
 
 /* Fills in @estimate for the variant with the number @variant. @quantile, from

@@ -260,11 +260,44 @@ sweep_key_words_value(const SweepTable *table, const char *key,
         GString *few = g_string_new(
             option ? own[before - 1] + strspn(own[before - 1], "-") : all);
 
-        g_string_replace(few, " of the clients (group ", " (", 1);
-        g_string_replace(few, " (group ", " (", 1);
+        g_string_replace(few, " of the clients (group ", " (group ", 1);
+        if (!g_regex_match_simple("\\(group \\d+\\)", all, G_REGEX_RAW, 0)) {
+            g_string_replace(few, " (group ", " (", 1);
+        }
         *words = g_string_free(few, FALSE);
     }
     return g_string_free(g_string_append(text, count > 0 ? "" : "none"), FALSE);
+}
+
+const char *
+sweep_key_words_cell(const SweepTable *table, const SweepKey *key,
+                     unsigned cell)
+{
+    const SweepTableVariant *variant =
+        &g_array_index(table->variants, SweepTableVariant, cell);
+    g_autofree char *text =
+        key->axis < SWEEP_AXES_MAX
+            ? sweep_key_words_value(table, table->paths[key->axis],
+                                    variant->values[key->axis] ?: "", NULL)
+            : g_strndup(&variant->build, 1);
+
+    return g_intern_string(text);
+}
+
+char *
+sweep_key_words_brief(const SweepTable *table, const SweepKey *key)
+{
+    char *words = NULL;
+
+    if (key->axis < SWEEP_AXES_MAX) {
+        g_free(sweep_key_words_value(
+            table, table->paths[key->axis],
+            g_array_index(table->variants, SweepTableVariant, 0)
+                    .values[key->axis]
+                ?: "",
+            &words));
+    }
+    return words ?: g_strdup("build");
 }
 
 static void

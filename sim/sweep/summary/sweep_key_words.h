@@ -3,7 +3,7 @@
 #ifndef SEEDBED_SWEEP_KEY_WORDS_H
 #define SEEDBED_SWEEP_KEY_WORDS_H
 
-#include "sim/sweep/summary/sweep_table.h"
+#include "sim/sweep/summary/sweep_pairs.h"
 
 /* Returns "election time-out" for "nodes.config.election_timeout". Any key gets
  * words, also a setting of the user's program. The caller owns them.
@@ -18,6 +18,11 @@ void sweep_key_words_replace(const SweepTable *table, GString *text,
  * both. */
 char *sweep_key_words_value(const SweepTable *table, const char *key,
                             const char *value, char **words);
+/* Both parts for @key of a design. The value in @cell is static; the caller
+ * owns the words. */
+const char *sweep_key_words_cell(const SweepTable *table, const SweepKey *key,
+                                 unsigned cell);
+char *sweep_key_words_brief(const SweepTable *table, const SweepKey *key);
 /* Replaces each "KEY=VALUE" in @text with "WORDS = VALUE" or "3 nodes". If
  * @keys is not NULL, adds new words to it, and leaves only the values. */
 void sweep_key_words_shorten(const SweepTable *table, GString *text,

@@ -16,11 +16,10 @@
 
 /* All comparisons of one key for one metric. */
 typedef struct Finding {
-    SweepPair best;
-    double chance, factor; /* of `best`, with and by which it is corrected */
-    unsigned won;          /* the seeds, if one value wins in all; else 0 */
-    bool steady;           /* some comparison has a winner in enough seeds */
-    bool any, large;       /* some pair has values; some may differ by 10 % */
+    double chance;   /* of the clearest one, corrected */
+    unsigned won;    /* the seeds, if one value wins in all; else 0 */
+    bool steady;     /* some comparison has a winner in enough seeds */
+    bool any, large; /* some pair has values; some may differ by 10 % */
 } Finding;
 
 SweepDesign
@@ -94,16 +93,14 @@ student_chance(double t, unsigned freedom)
     return fmax(0, 1 - (freedom % 2 == 1 ? (angle + sum) * 2 / G_PI : sum));
 }
 
-/* Returns the chance of @pair if it had @seeds with the same results. */
+/* Returns the chance of @pair, by the better of both tests. */
 static double
-chance_with(const SweepPair *pair, unsigned seeds)
+chance_of(const SweepPair *pair)
 {
-    unsigned known = MAX(pair->seeds, 1);
-    unsigned tosses = (pair->higher + pair->lower) * seeds / known;
+    unsigned seeds = pair->seeds, tosses = pair->higher + pair->lower;
     double sign = 0;
 
-    for (unsigned i = 0; i <= MIN(pair->higher, pair->lower) * seeds / known;
-         i++) {
+    for (unsigned i = 0; i <= MIN(pair->higher, pair->lower); i++) {
         sign += 2 * exp(lgamma(tosses + 1) - lgamma(i + 1) -
                         lgamma(tosses - i + 1) - tosses * G_LN2);
     }
@@ -166,7 +163,7 @@ compare(const SweepSample *sample, unsigned a, unsigned b, const int *shifts,
         noise = fmax(noise, grain / count / pair.seeds) / count / 6;
         pair.deviation =
             sqrt(fmax(squares / MAX(pair.seeds - 1, 1), 1e-4 + noise));
-        pair.chance = chance_with(&pair, pair.seeds);
+        pair.chance = chance_of(&pair);
     }
     return pair;
 }
@@ -187,14 +184,10 @@ note(Finding *found, SweepPair pair, double factor)
         pair.seeds > 0 && pair.higher + pair.lower > 0 &&
         (fabs(pair.mean) >= SWEEP_PAIRS_TINY ||
          fabs(pair.mean) + 2 * pair.deviation / sqrt(pair.seeds) >= 0.1);
-    found->steady |= fabs(pair.mean) >= SWEEP_PAIRS_TINY &&
-                     pair.seeds >= SWEEP_PAIRS_SEEDS &&
-                     MAX(pair.higher, pair.lower) == pair.seeds;
-    if (fabs(pair.mean) >= SWEEP_PAIRS_TINY &&
-        pair.chance * factor < found->chance) {
-        found->best = pair;
-        found->factor = factor;
-        found->chance = pair.chance * factor;
+    if (fabs(pair.mean) >= SWEEP_PAIRS_TINY) {
+        found->chance = fmin(found->chance, pair.chance * factor);
+        found->steady |= pair.seeds >= SWEEP_PAIRS_SEEDS &&
+                         MAX(pair.higher, pair.lower) == pair.seeds;
     }
 }
 
@@ -250,20 +243,6 @@ find(const SweepDesign *design, const SweepKey *key, const SweepSample *sample)
     return found;
 }
 
-/* Returns the seeds that a likely effect needs for the @level. */
-static unsigned
-seeds_for(const Finding *found, double level)
-{
-    unsigned seeds = found->best.seeds + 1;
-
-    while (seeds < 10 * (found->best.seeds + 1) &&
-           chance_with(&found->best, seeds) * found->factor > level) {
-        seeds += 1 + seeds / 10;
-    }
-    /* The effect was picked for its size, so it is probably smaller. */
-    return found->won > 0 ? SWEEP_PAIRS_SEEDS : (seeds * 3 / 2 + 9) / 10 * 10;
-}
-
 void
 sweep_pairs_judge(const SweepDesign *design, SweepSample **samples,
                   unsigned count)
@@ -286,19 +265,15 @@ sweep_pairs_judge(const SweepDesign *design, SweepSample **samples,
             limit = chances[i] <= level * (i + 1) ? chances[i] : limit;
         }
         for (unsigned i = 0; i < count; i++) {
-            SweepEffect *effect = &samples[i]->effects[key];
-
             /* A key that has an effect needs less proof of further ones. */
-            *effect = all[i].chance <= limit || (limit >= 0 && all[i].steady) ||
-                              all[i].won >= SWEEP_PAIRS_SEEDS
-                          ? SWEEP_EFFECT_CLEAR
-                      : all[i].chance <= 0.15 || all[i].won > 0
-                          ? SWEEP_EFFECT_LIKELY
-                      : all[i].large ? SWEEP_EFFECT_UNCLEAR
-                      : all[i].any   ? SWEEP_EFFECT_TINY
-                                     : SWEEP_EFFECT_UNKNOWN;
-            samples[i]->needed[key] =
-                *effect == SWEEP_EFFECT_LIKELY ? seeds_for(&all[i], level) : 0;
+            samples[i]->effects[key] =
+                all[i].chance <= limit || (limit >= 0 && all[i].steady) ||
+                        all[i].won >= SWEEP_PAIRS_SEEDS
+                    ? SWEEP_EFFECT_CLEAR
+                : all[i].chance <= 0.15 || all[i].won > 0 ? SWEEP_EFFECT_LIKELY
+                : all[i].large                            ? SWEEP_EFFECT_UNCLEAR
+                : all[i].any                              ? SWEEP_EFFECT_TINY
+                             : SWEEP_EFFECT_UNKNOWN;
         }
     }
 }

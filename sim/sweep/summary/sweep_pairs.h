@@ -37,7 +37,6 @@ typedef struct SweepSample {
     double step;    /* the least possible difference, or 0 */
     double ceiling; /* if not 0, a value is judged by its distance from this */
     SweepEffect effects[SWEEP_PAIRS_KEYS];
-    unsigned needed[SWEEP_PAIRS_KEYS]; /* seeds for a likely effect */
 } SweepSample;
 
 /* The relative differences from one value of a key to another. */

@@ -19,7 +19,7 @@ static const struct {
     {"^(with_outage|unrecovered|tasks_(dead|failed)|jobs_too_large|"
      "broker_(refused|missed|dead_letters))$",
      NULL, -1, true},
-    {"^false_(positives|suspicions)", "false alarms", -1, true},
+    {"^false_(positives|suspicions|deaths)", "false alarms", -1, true},
     {"^broker_lost$", "loss", -1, true},
     {"^broker_untaken$", "loss", -1, false},
     {"^(failover|takeover|steady_outage|(steady|broker)_gap)_.*_?ns$", "outage",
@@ -37,6 +37,7 @@ static const struct {
     {"^(steady_)?(latency|load)_.*_ns$", "latency", -1, false},
     {"^cross_", "distant traffic", -1, false},
     {"^(steady_)?(messages[-_]|period_bytes|sent_bytes)", "traffic", -1, false},
+    {"^all_know_|^disk_max", NULL, -1, false},
     {"^disk_", "disk", -1, false},
     {"^busiest_", "load", -1, false},
     {"_(failed|timeout)$|error.rate", "errors", -1, false},

@@ -77,9 +77,13 @@ says 'keeps members apart'
 # Node 3 was paused at the ping, or only before it.
 pause='{at: 1500 ms, kind: pause, nodes: n3, for: 1 s}'
 views 0 "$pause" '' "2 1 3 0 0 $ping" "$@"
-has false_suspicions=0 false_positives=0
+has false_suspicions=0 false_positives=0 false_deaths=1
+views 0 '{at: 2 s, kind: pause, nodes: n3, for: 9 s}' '' "$@"
+has false_positives=0 false_deaths=1
+views 0 '{at: 2 s, kind: crash, nodes: n3, for: 9 s}' '' "$@"
+has false_deaths=0
 views 0 "$pause" '' "3 1 3 0 0 $ping" "$@"
-has false_suspicions=1 false_positives=2
+has false_suspicions=1 false_positives=2 false_deaths=0
 
 views 0 "$crash" 'views_within: 2 s' "2 3 3 0 0 $left" "3 1 3 0 0 $left" "3 2 3 0 0 $left"
 has member_failures=0

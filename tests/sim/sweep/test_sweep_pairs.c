@@ -75,7 +75,6 @@ START_TEST(false_claims_and_winners)
     sweep_pairs_judge(design, list, METRICS);
     ck_assert_int_eq(samples[0].effects[0],
                      seeds < 12 ? SWEEP_EFFECT_LIKELY : SWEEP_EFFECT_CLEAR);
-    ck_assert_uint_eq(samples[0].needed[0], seeds < 12 ? 12 : 0);
     ck_assert_int_eq(samples[1].effects[0], SWEEP_EFFECT_CLEAR);
     ck_assert(seeds < 12 || samples[2].effects[0] == SWEEP_EFFECT_CLEAR);
     ck_assert_int_eq(samples[3].effects[0], SWEEP_EFFECT_TINY);

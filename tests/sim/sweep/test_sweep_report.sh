@@ -43,7 +43,7 @@ says '&lt;script&gt;alert'
 says 'VIOLATED 16 runs of 2 variants: 8 passed, 8 violated'
 [ "$(grep -o '<h2>[A-Z][a-z]*\|class="answer' page.html | head -n 4 | tr -d '\n')" = \
     'class="answer<h2>Pictures<h2>Kinds<h2>Results' ] || fail "the page has another order"
-says '^ harm Violated, elections.*: in 8 of 8 seeds with number of nodes = 2; never with 3\.'
+says '^ harm Violated, elections.*: in 8 of 8 seeds with number of nodes = 2; never with number of nodes = 3\.'
 says 'Seeds seeds 1..8'
 says 'vary nodes.count 2,3'
 says 'nodes.count \(varied\)'
@@ -52,7 +52,7 @@ says 'clients.1.timeout 2 s'
 says 'faults.timed.0 \{at: 1 s, kind: kill, nodes: leader\}'
 says 'build seedbed '
 says '^ 2 8 100[.0]* % 67\.[56]+ % to 100[.0]* % '
-says '^ 2 .*≥ [0-9.]+ m?s [0-9.]+ m?s to ∞'
+says '^ 2 .*≥ [0-9.]+ m?s '
 says 'Latency by client group'
 says '^ 3 clients.1 \(kv\) [0-9.]+ ms [0-9.]+ ms to [0-9.]+ ms'
 says '^ 3 clients.1 .* n = [1-9][0-9] [^n]* n = [1-9][0-9], too few'
@@ -73,7 +73,7 @@ says 'elections >= 2'
 expect 2 "$seedbed" sweep "$@" --seeds 1..2 --set nodes.count=2 \
     --set 'expect.criteria=[failover-time <= 9 s]' --out unjudged
 page unjudged
-says '2 not judged ≥ 0.00 % 0.00 % to 100.00 % '
+says '2 not judged ≥ 0 % 0 % to 100 % '
 
 # Shards, a merge that lacks one, the whole, and a sweep that was stopped.
 expect 0 "$seedbed" sweep "$@" --seeds 1..4 --shard 1/2 --out 1
@@ -121,7 +121,7 @@ EOF
 expect 0 "$seedbed" sweep topics.yaml --seeds 1..2 --out topics
 page topics
 says 'Latency by topic'
-says ' ms no interval'
+says_not ' ms to |∞'
 says '^ orders [0-9.]+ [mu]?s.* n = [1-9][0-9], too few'
 
 expect 254 "$seedbed" report all -m nothing

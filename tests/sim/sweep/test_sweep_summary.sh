@@ -63,6 +63,7 @@ nodes:
     metric("done", luck * (a == 2 and math.min(b, 2) or 1), {better = "more", title = "Orders"})
     metric("price_ns", 1e6 * b, {better = config.better or "less"})
     metric("luck", luck)
+    metric("twice", b == 1 and 6 or b == 2 and luck > 170 and 6 or 0)
     count("gone", a == 2 and b == 4 and 1 or 0, {harm = true})
 EOF
 expect 0 "$seedbed" sweep own.yaml --repeat 6 --jobs 1 --out own \
@@ -74,6 +75,8 @@ expect 0 cat own/summary.json
 says '"B, from 1 to 4 \(numbers with a = 2 and length of the run = 1s\)"'
 says '"Orders: [0-9.]+ with 1, [0-9]+ with 2 to 4 .*higher in 6 of 6 seeds\). Values beyond 2 gain nothing more\."'
 says '"The effect on orders depends on a\. If that is 1, there is no clear one'
+says '"Twice \(up to 6\): in 6 of 6 seeds with b = 1; in [1-3] of 6 seeds with b = 2; never'
+says '"Twice \(mean of seeds\): 6 with 1, (1 \(1|2 \(2|3 \(3) of 6 seeds\) with 2, 0 with 3 or 4 '
 says '"Price: 1 ms with 1, 2 ms with 2, 3 ms with 3, 4 ms with 4 \(4 against 1: 4.0 times'
 says '"Length of the run, from 1s to 2s: no clear effect'
 says '"Hardly any change in [^"]*luck'

@@ -93,6 +93,9 @@ static const CompanionMetric metrics[] = {
     {"false_positives_healthy", "false-positives-healthy", false, "accusations",
      "false positives in the views of members that had never been paused, "
      "blocked or slow (FP-)"},
+    {"false_deaths", "false-deaths", false, "failures",
+     "how often a member was declared dead for a pause or block, and came back "
+     "without a restart"},
     {"accusations_unjudged", "accusations-unjudged", false, "accusations",
      "how often a view accused a running node that had never stated "
      "view.start"},
@@ -153,6 +156,7 @@ static const CompanionTitle titles[] = {
     {"all_know_max_ns", "Longest time until all know of a failure", false},
     {"false_suspicions", "False suspicions in a run", false},
     {"false_positives_healthy", "False positives at healthy members", false},
+    {"false_deaths", "Frozen members declared dead", false},
     {"accusations_unjudged", "Accusations that were not judged", false},
     {"pings", "Probes of all members", false},
     {"messages_per_minute", "Messages per member and minute, with the start",

@@ -11,7 +11,8 @@ typedef struct Failure {
     SimTime since;
     SimTime known_after; /* 0 unless it has reached the last stage */
     unsigned
-        lacks; /* how many stages it has not reached; 0: none is measured */
+        lacks;   /* how many stages it has not reached; 0: none is measured */
+    bool thawed; /* it is back without a restart, and none has called it dead */
 } Failure;
 
 typedef struct Times {
@@ -24,7 +25,7 @@ typedef struct Times {
 typedef struct ViewsDetection {
     const Views *views;
     bool unsettled; /* nodes may have gone away or come back */
-    uint64_t count;
+    uint64_t count, false_deaths;
     Times times[STAGES];
     Failure failures[]; /* by node */
 } ViewsDetection;
@@ -98,8 +99,13 @@ follow(ViewsDetection *detection, NodeId id)
     SimTime now = checks_now(views->checks);
 
     if (failure->away != views_away(node)) {
+        bool thawed = failure->away && node->began <= failure->since;
+        bool dead = failure->lacks == 1 || failure->known_after != 0;
+
+        detection->false_deaths += thawed && dead;
         add_open(failure, now, detection->times);
-        *failure = (Failure){views_away(node), node->name, now, 0, 0};
+        *failure =
+            (Failure){views_away(node), node->name, now, 0, 0, thawed && !dead};
         if (failure->away && is_held(views, id, node->name)) {
             failure->lacks = STAGES;
             detection->count++;
@@ -157,9 +163,14 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         /* A member that leaves has not failed. */
         detection->failures[id].away |= !views_live(after);
     } else if (!views_away(&detection->views->nodes[id])) {
-        const Failure *failure = &detection->failures[after->address];
+        Failure *failure = &detection->failures[after->address];
         Checks *checks = detection->views->checks;
 
+        if (failure->thawed && !failure->away && !views_live(after) &&
+            !after->mistaken) {
+            detection->false_deaths++; /* its refutation came too late */
+            failure->thawed = false;
+        }
         if (failure->lacks > 0 && views_live(&change->before) &&
             !views_live(after)) {
             profile_add(checks_profile(checks), PROFILE_DETECTION,
@@ -199,6 +210,7 @@ totals(const void *family, MetricsEach function, void *data)
         add_open(&detection->failures[id], checks_now(views->checks), times);
     }
     function(data, "member_failures", detection->count);
+    function(data, "false_deaths", detection->false_deaths);
     function(data, "failures_known", times[KNOWN].count);
     for (unsigned stage = 0; stage < STAGES; stage++) {
         uint64_t open = 0;
