@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # cdf-METRIC.svg: the share of seeds with at most this value, with one curve per
-# variant and its 95 % band. The extra words are the x axis, and "bands" or "plain".
-scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
-given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+# variant and its 95 % band. The extra word is "bands" or "plain".
+scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_words.gp"
-axis = extra(1)
-bands = extra(2) eq "bands"
+axis = more(1)
+bands = extra(1) eq "bands"
 cut = 0
 stats numbers skip 1 using (cut = cut || at_least(9), $3) nooutput
 

@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # percentiles-, throughput- and timeline-KIND.svg. The CSV file begins with curve,
-# panel, x and y. The extra words are a style and both axes. The style is
-# "percentiles"; "points" or "joined", with a further word for each row; or "time",
-# with a further word for each fault: its panel, start, end and kind.
-scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
-given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+# panel, x and y. ADDED ends with a style and both axes. The style is
+# "percentiles"; "points" or "joined", with an extra word for each row; or "time",
+# with an extra word for each fault: its panel, start, end and kind.
+scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_words.gp"
-style = extra(1)
-x_axis = extra(2)
-y_axis = extra(3)
+style = more(1)
+x_axis = more(2)
+y_axis = more(3)
 named = style eq "points" || style eq "joined"
 key_style = style eq "points" ? "dots" : named ? "points" : "line"
 stats numbers skip 1 using 3:4 nooutput
@@ -42,17 +41,17 @@ kind(i) = word(word(faults, i), 3)
 x(line) = column(1) == line && column(2) == panel ? place(column(3)) : NaN
 y(field) = is_log(y_axis) ? share(y_axis, column(field)) : column(field) / high_of(y_axis)
 # A point has no name if it would cover that of an earlier point.
-array taken[41 * 21]
-cell(a, b) = 1 + int(a * plot_width / 46) + 41 * int(b * plot_height / 22)
-name(line) = !named || x(line) != x(line) || taken[cell(x(line), y(4))] ? "" : \
-    (taken[cell(x(line), y(4))] = 1, extra(4 + int(column(0))))
+array taken[41 * 40]
+cell(a, b) = 42 + int(a * plot_width / 46) + 41 * int(b * plot_height / 14)
+name(line) = !named || x(line) != x(line) || (sum [near = -1:1] taken[cell(x(line), y(4)) + 41 * near]) > 0 ? "" : \
+    (taken[cell(x(line), y(4))] = 1, extra(1 + int(column(0))))
 do for [panel = 1:shown] {
     eval PANEL
     eval "set ytics " . tics(y_axis, first_in_row)
-    do for [i = 1:|taken|] { taken[i] = 0 }
+    do for [i = 1:(named ? |taken| : 0)] { taken[i] = 0 }
     # Variants that share a fault mark it once. Many faults get one shade and one name.
     faults = ""
-    do for [i = 4:(style eq "time" ? extras : 0)] {
+    do for [i = 1:(style eq "time" ? extras : 0)] {
         faults = faults . (int(word(extra(i), 1)) != panel || strstrt(faults, fault(i)) > 0 ? "" : fault(i))
     }
     many = words(faults) > 6

@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # heat-METRIC.svg: a metric for each pair of values of the first two varied keys,
-# with a panel for each value of the others. The extra words are the scale, "bands"
-# or "plain", and the label of the scale after "xy"; an axis without numbers has "-".
-scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
-given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+# with a panel for each value of the others. The last word labels the scale.
+scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_words.gp"
-axis = extra(1)
-label = extra(3)[3:*]
+axis = more(1)
+label = last_word
 # The label of a value on an axis, or its number.
-tic(which, number, field) = strstrt(extra(3)[1:2], which) > 0 ? sprintf("%s%d", which, int(column(number)) + 1) : strcol(field)
+tic(which, number, field) = strstrt(extra(7), which) > 0 ? sprintf("%s%d", which, int(column(number)) + 1) : strcol(field)
 x_letters = 0
 y_letters = 0
 partial = 0
@@ -31,6 +29,7 @@ slanted = x_letters * 9 + 6 > (900 - left - right) / across_in(room) / columns
 tics_height = slanted ? 26 + 6.4 * x_letters : 30
 notes = (cut ? "'≥: at least this value.'" : "") . \
     (equal ? " '" . ALIKE . "'" : "") . \
+    (extra(5) ne "" ? " '" . extra(5) . "'" : "") . \
     (partial ? " '* Some runs are left out, because they have no value or a failure stopped them.'" : "") . \
     (empty ? " 'none: no run has a value.'" : "")
 load scripts . "/panels.gp"

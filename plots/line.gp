@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # line-METRIC.svg: a metric against the first varied key, with a line for each value
-# of the second, and a panel for each value of the others. The extra words are the
-# y axis, "bands" or "plain", and "line" or "categories". Categories get bars, or
-# dots if the axis does not begin at 0.
-scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
-given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+# of the second, and a panel for each value of the others. The last word is "line" or
+# "categories". Categories get bars, or dots if the axis does not begin at 0.
+scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_words.gp"
-axis = extra(1)
-bands = extra(2) eq "bands"
-joined = extra(3) eq "line"
+axis = more(1)
+bands = extra(6) eq "bands"
+joined = last_word eq "line"
 bars = !joined && low_of(axis) == 0
 key_style = joined ? "points" : bars ? "bars" : "dots"
 bounded(field) = strcol(field) ne "" && strstrt(strcol(field), "inf") == 0
@@ -49,22 +47,26 @@ tics_height = slanted ? 16 + 5.2 * longest + 14 * highest : 14 + 18 * highest
 notes = (cut ? "'Arrow: at least this value.'" : "") . \
     (open ? " 'Dotted: the interval goes on.'" : "") . \
     (equal ? " '" . ALIKE . "'" : "") . \
+    (extra(5) ne "" ? " '" . extra(5) . "'" : "") . \
     (partial ? " 'Hollow: without runs that stopped or have no value.'" : "") . \
     (empty ? " 'Gap: no run has a value.'" : "") . \
     (beyond ? " 'Large triangle: off the scale.'" : "")
+# The tics have whole values, so the caption need not explain numbers.
+caption = strstrt(caption, "'x1: ") > 0 ? caption[1:strstrt(caption, "'x1: ") - 1] : caption
 load scripts . "/panels.gp"
 set xrange [-margin:(alone ? 0 : 1) + margin]
 across_pixel = (1 + 2 * margin) / plot_width
-pixel = 1.0 / (plot_height - (endless ? 50 : 28))
+floor_room = joined ? 32 : 8
+pixel = 1.0 / (plot_height - (endless ? 50 : 28) - floor_room)
 # "never" has a row of its own above the scale.
 never_at = 1 + 38 * pixel
-set yrange [bars ? 0 : -8 * pixel:1 + (endless ? 50 : 28) * pixel]
+set yrange [bars ? 0 : -floor_room * pixel:1 + (endless ? 50 : 28) * pixel]
 # The distance between the points at one value, so that none hides another.
 slot = (joined ? 0.5 : 0.84) * pixels / lines
 slot = -larger(-slot, joined ? -9 : -110)
 shift = slot * across_pixel
-labelled = joined ? lines == 1 && pixels > 8 * letters : slot + 3 >= 7.4 * letters || lines == 1
-label_font = font_of(joined || slot > 10 * letters + 8 ? 12 : 10)
+labelled = joined ? lines <= 3 && pixels > 8 * letters : slot + 3 >= 7.4 * letters || lines == 1
+label_font = font_of((joined && across == 1) || slot > 10 * letters + 8 ? 12 : 10)
 if (!joined) { set grid noxtics; set xtics scale 0 }
 set xtics ()
 do for [row = 0:count - 1] { set xtics add (tic(row) x_share(row)) }
@@ -77,13 +79,27 @@ y(field) = bounded(field) ? share(axis, number(field)) : 0
 dotted(field) = known(7) && (never(field) || off(field))
 # An interval that goes on is cut short.
 upper(field) = !known(7) || dotted(field) ? y(6) : y(field)
-# A label stands above a short interval, and beside a long one.
-aside(field) = upper(field) - y(6) > 22 * pixel
-label_y(field) = (aside(field) ? y(6) : larger(upper(field), y(6) + (dotted(field) || at_least(12) ? 20 : bars && $9 == 0 ? 0 : 5) * pixel)) + 11 * pixel
-text(line) = !mine(line) || !bounded(6) ? "" : (labelled ? value_text(column(0)) : "") . \
-    (marks(column(0)) eq "" || !labelled ? "" : roomy(column(0)) ? " " : "\n") . marks(column(0))
+lower(field) = known(7) ? y(field) : y(6)
+# On a line, a label avoids the next points of other lines, and then its own line.
+array ys[count]; array xs[count]; array curve[count]; array sheet[count]
+stats [*:*][*:*] numbers skip 1 using (r = int($0) + 1, ys[r] = bounded(6) ? y(6) : -9, xs[r] = x_share($0), curve[r] = $1, sheet[r] = $10) nooutput
+close(gap) = gap > 0 && gap < 36 * pixel
+crowded(r, side) = joined && labelled && (sum [o = 1:count] (xs[o] == xs[r] && sheet[o] == sheet[r] && close(side * (ys[o] - ys[r] + (r - o) * 1e-9)))) > 0
+rise(r, o) = !joined || o < 1 || o > count || curve[o] != curve[r] || xs[o] == xs[r] || sheet[o] != sheet[r] || ys[o] < 0 ? 0 : \
+    (ys[o] - ys[r]) / pixel / abs(xs[o] - xs[r]) * across_pixel
+under(r) = crowded(r, 1) || (labelled && !crowded(r, -1) && (rise(r, r + 1) > 0.15 || (rise(r, r - 1) > 0.3 && rise(r, r + 1) > -0.1)))
+array sides[count]
+do for [r = 1:count] { sides[r] = under(r) ? -1 : 1 }
+side(row) = sides[int(row) + 1]
+# It stands beyond a short interval, and beside a long one.
+reach(row) = side(row) < 0 ? y(6) - lower(7) : larger(upper(8) - y(6), (dotted(8) || at_least(12)) * 20 * pixel)
+aside(row) = reach(row) > 22 * pixel || side(row) * rise(int(row) + 1, int(row)) > 0.3
+text(line) = !mine(line) || !bounded(6) ? "" : named(column(0)) . \
+    (marks(column(0)) eq "" || named(column(0)) eq "" ? "" : roomy(column(0)) ? " " : "\n") . marks(column(0))
+named(row) = labelled && !(side(row) < 0 && crowded(int(row) + 1, -1)) ? value_text(row) : ""
 roomy(row) = 8 * (strlen(value_text(row)) + strlen(marks(row)) + 1) < (joined ? pixels : slot)
-text_y(line) = label_y(8) + (larger(height_of(text(line)), 1) - 1) * 15 * pixel + (joined && !labelled ? (line - 1) * 13 * pixel : 0)
+text_y(line) = y(6) + side(column(0)) * (aside(column(0)) ? 14 * pixel : larger(reach(column(0)), bars && $9 == 0 ? 0 : 5 * pixel) + 11 * pixel) + \
+    (side(column(0)) > 0 && height_of(text(line)) > 1 ? 15 * pixel : 0) + (joined && !labelled ? (line - 1) * 13 * pixel : 0)
 ink(line) = bars ? INK : colour(line)
 # Rows without a label get an empty one: gnuplot 5.4 may crash if all labels are at NaN.
 do for [panel = 1:shown] {
@@ -99,7 +115,7 @@ do for [panel = 1:shown] {
         for [line = 1:lines] numbers skip 1 using (known(7) ? at(line) : NaN):(y(7)):(0):(upper(8) - y(7)) \
             with vectors nohead linewidth 1.3 linecolor rgb ink(line), \
         for [line = 1:lines] numbers skip 1 using (dotted(8) && !at_least(12) ? at(line) : NaN):(y(6)):(0):(21 * pixel) \
-            with vectors nohead linewidth 1.5 dashtype (1, 5) linecolor rgb ink(line), \
+            with vectors nohead linewidth 1.5 dashtype (3, 4) linecolor rgb ink(line), \
         for [line = 1:lines] numbers skip 1 using (joined ? at(line) : NaN):(y(6)) with lines \
             linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (bars && $9 == 0 ? NaN : at(line)):(y(6)) with points \
@@ -112,9 +128,9 @@ do for [panel = 1:shown] {
             with points pointtype 2 pointsize 1.3 * mark linewidth 2.5 linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using ($9 > 0 ? at(line) : NaN):(y(6)) with points pointtype 7 \
             pointsize 0.6 * mark linecolor rgb "#FFFFFF", \
-        for [line = 1:lines] numbers skip 1 using (beside(line)):(text_y(line)):(aside(8) ? "" : text(line)) \
+        for [line = 1:lines] numbers skip 1 using (beside(line)):(text_y(line)):(aside($0) ? "" : text(line)) \
             with labels center font label_font textcolor rgb ink(line), \
-        for [line = 1:lines] numbers skip 1 using (beside(line) + (bars ? 4 : 7) * across_pixel):(text_y(line)):(aside(8) ? text(line) : "") \
+        for [line = 1:lines] numbers skip 1 using (beside(line) + (bars ? 4 : 7) * across_pixel):(text_y(line)):(aside($0) ? text(line) : "") \
             with labels left font label_font textcolor rgb ink(line)
 }
 unset multiplot

@@ -1,20 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # paired-METRIC.svg: the same seeds run in two ways, sorted by difference. The
 # words are the number of pairs, the names of both ways, the mean difference and
-# its 95 % interval, or "none", and the factor for the unit of the picture. A pair
+# its 95 % interval, or "none". ADDED ends with the factor for the unit. A pair
 # with one "never" has a row of its own above or below the scale.
-scripts = ARG1; picture = ARG2; format = ARG3; heading = ARG4; y_title = ARG5
-given = ARG6; caption = ARG7; x_title = ARG8; subtitle = ARG9
+scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_numbers.gp"
 count = int(word(given, 1))
 before = word(given, 2)
 after = word(given, 3)
-mean = number_of(word(given, 4))
+factor = word(added, 2) + 0.0
+mean = factor * number_of(word(given, 4))
 bounded = word(given, 5) ne "none"
-low = bounded ? number_of(word(given, 5)) : mean
-high = bounded ? number_of(word(given, 6)) : mean
-factor = number_of(word(given, 7))
-wanted = caption ne "none"
+low = bounded ? factor * number_of(word(given, 5)) : mean
+high = bounded ? factor * number_of(word(given, 6)) : mean
 
 # Counts the pairs of each kind, and finds the ends of the scale.
 measured(field) = !never(4) && !never(5) ? factor * number_of(strcol(field)) : NaN
@@ -37,7 +35,7 @@ caption = (ended < count ? sprintf("'Never: %d of %d pairs only before, %d only 
 caption = (cut > 0 ? sprintf("'Circle: in %d of %d pairs, a value is only a lower bound, so the difference is not known.' ", \
     cut, count) : "") . caption
 caption = sprintf("'Before: %s. After: %s. A pair is one seed of one variant.' ", before, after) . caption
-caption = wanted ? caption : ""
+caption = with_caption ? caption : ""
 caption_height = 17.0 * words(caption)
 picture_height = int(470 + caption_height)
 load scripts . "/sweep_style.gp"

@@ -11,7 +11,7 @@
 #   key_style     optional: the legend shows a "line", "points", "dots" or "bars"
 notes = notes . (shown < panels ? sprintf(" '%d more panels are in the CSV file.'", panels - shown) : "")
 notes = notes . (lines < all_lines ? sprintf(" '%d more lines are in the CSV file.'", all_lines - lines) : "")
-notes = caption eq "none" ? "" : notes . caption
+notes = with_caption ? notes . caption : ""
 across = across_in(room)
 group_rows = (group + across - 1) / across
 column_of(i) = turned(room) ? (i - 1) / group : (i - 1) % group % across
@@ -26,7 +26,7 @@ name_lines = 0
 do for [i = 1:shown] {
     name_lines = larger(name_lines, height_of(wrapped(panel_name(i))))
 }
-name_height = 18 * name_lines + 10
+name_height = 18 * name_lines + (name_lines > 0 ? 20 : 10)
 
 # The legend and the notes flow in rows. Entry 1 of the legend is its title.
 entries = lines > 1 || line_name(1) ne "" ? lines + 1 : 0
@@ -38,7 +38,7 @@ array text_row[texts + 1]
 key_rows = note_rows = used = 0
 do for [i = 1:texts] {
     width = i > entries ? 6.6 * strlen(word(notes, i - entries)) + 30 : \
-        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 5 * key_points + 4 : key_title ne "" ? 26 : 0)
+        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 5 * key_points + 8 : 18)
     if (i == 1 || i == entries + 1 || used + width > 870) {
         used = 0
         if (i > entries) { note_rows = note_rows + 1 } else { key_rows = key_rows + 1 }
@@ -90,4 +90,4 @@ PANEL = "if (panel > 1) { unset label; unset arrow };" . \
     "set lmargin at screen x_at(panel_left); set rmargin at screen x_at(panel_left + plot_width);" . \
     "set tmargin at screen y_at(panel_top); set bmargin at screen y_at(panel_top + plot_height);" . \
     "set label wrapped(panel_name(panel)) at screen x_at(panel_left + plot_width / 2), " . \
-    "screen y_at(panel_top - name_height + 11) center font font_of(name_points) textcolor rgb INK"
+    "screen y_at(panel_top - name_height + 21) center font font_of(name_points) textcolor rgb INK"

@@ -1,14 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # How the pictures over many seeds read their arguments and CSV files:
-# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT TITLE YLABEL WORDS CAPTION XLABEL SUBTITLE
-# Each of the four texts follows a letter. CAPTION is "none", or has a quoted word
-# for each line.
-heading = heading[2:*]
-y_title = y_title[2:*]
-x_title = x_title[2:*]
-subtitle = subtitle[2:*]
-numbers = picture . ".csv"
+# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS CAPTION ADDED TITLES
+# CAPTION has a quoted word for each line. In TITLES, each text ends with the byte 31.
 set encoding utf8
+part(text, i) = i == 1 ? text[1:strstrt(text, "\037") - 1] : part(text[strstrt(text, "\037") + 1:*], i - 1)
+with_caption = part(titles, 1) eq "1"
+heading = part(titles, 2); x_title = part(titles, 3); y_title = part(titles, 4); subtitle = part(titles, 5)
+numbers = picture . ".csv"
 set datafile separator ","
 larger(a, b) = a > b ? a : b
 never(field) = strcol(field) eq "inf"

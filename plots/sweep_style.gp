@@ -18,5 +18,6 @@ set dashtype 2 (16 * dash, 8 * dash)
 set dashtype 3 (5 * dash, 8 * dash)
 set dashtype 4 (16 * dash, 6 * dash, 2 * dash, 6 * dash)
 set dashtype 5 (10 * dash, 14 * dash)
-dashes(line) = (line - 1) % 5 + 1
+set dashtype 6 (26 * dash, 5 * dash)
+dashes(line) = line == 1 ? 1 : (line - 2) % 5 + 2
 shape(line) = int(word("7 5 13 11 15 9", (line - 1) % 6 + 1))

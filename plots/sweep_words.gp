@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The WORDS of a picture with panels (sim/sweep/pictures/sweep_plot_private.h): the
-# numbers of panels and of lines, the period of the panels, their names, the title
-# of the legend, and what the script needs besides.
+# numbers of panels and of lines, the period of the panels, their names, and extra
+# words. ADDED has short names of the lines, the title of the legend, and more words.
 load scripts . "/sweep_numbers.gp"
 panels = int(word(given, 1))
 all_lines = int(word(given, 2))
@@ -10,18 +10,23 @@ lines = all_lines > 14 ? 14 : all_lines
 # Bands are lighter if many may overlap.
 faint = lines > 3 ? 0.5 / lines : 0.16
 panel_name(i) = word(given, 3 + i)
-line_name(i) = word(given, 3 + panels + i)
-key_title = word(given, 4 + panels + all_lines)
-extra(i) = word(given, 4 + panels + all_lines + i)
-extras = words(given) - 4 - panels - all_lines
+extra(i) = word(given, 3 + panels + all_lines + i)
+extras = words(given) - 3 - panels - all_lines
+line_name(i) = word(added, i)
+key_title = word(added, all_lines + 1)
+more(i) = word(added, all_lines + 1 + i)
 key_style = "line"
 # The field says that the value is only a lower bound.
 at_least(field) = column(field) > 0
-# In lines and heat maps, four words for each row of the CSV file follow three others.
-marks(row) = extra(4 + 4 * int(row))
-value_text(row) = extra(5 + 4 * int(row))
-x_text(row) = extra(6 + 4 * int(row))
-x_share(row) = extra(7 + 4 * int(row)) + 0.0
+# Lines and heat maps have eight extra words: the ends of a linear scale, what a point
+# is, the title of the first key, a caution or "", "bands" or "plain", the axes that
+# have numbers, and "log", "linear" or "steps", or the title of the second key. The marks
+# of each row of the CSV file follow. ADDED has the scale, three words a row, and a last one.
+marks(row) = extra(9 + int(row))
+value_text(row) = more(2 + 3 * int(row))
+x_text(row) = more(3 + 3 * int(row))
+x_share(row) = more(4 + 3 * int(row)) + 0.0
+last_word = word(added, words(added))
 # The value in the field has no interval.
 alike(field) = strcol(field) ne "" && strcol(field + 2) eq ""
 ALIKE = "Where all seeds have the same value, the mean has no interval."

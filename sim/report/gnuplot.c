@@ -13,7 +13,7 @@
 
 static bool keep(const char *partial, const char *final, const char *format,
                  GError **error);
-static char *find_scripts(void);
+static char *find_scripts(const char *script);
 static char *last_line(const char *text);
 
 bool
@@ -21,7 +21,7 @@ gnuplot_draw(const char *folder, const char *script, const char *name,
              const char *format, const char *const *arguments, GError **error)
 {
     g_autofree char *gnuplot = g_find_program_in_path("gnuplot");
-    g_autofree char *scripts = find_scripts();
+    g_autofree char *scripts = find_scripts(script);
     g_autofree char *path = g_build_filename(scripts, script, NULL);
     g_autofree char *partial =
         g_strdup_printf("%s/%s.%s.partial", folder, name, format);
@@ -98,13 +98,16 @@ keep(const char *partial, const char *final, const char *format, GError **error)
 }
 
 /* An installed program uses the installed scripts. A program in a build folder
- * uses those of the source tree. */
+ * uses those of the source tree. A picture that the user's folder lacks takes no
+ * other script from there either, because those may be of an older release. */
 static char *
-find_scripts(void)
+find_scripts(const char *script)
 {
     const char *asked = g_getenv("SEEDBED_PLOTS");
+    g_autofree char *own = g_build_filename(asked ?: "", script, NULL);
 
-    if (asked != NULL && asked[0] != '\0') {
+    if (asked != NULL && asked[0] != '\0' &&
+        (access(own, F_OK) == 0 || access(asked, X_OK) != 0)) {
         return g_canonicalize_filename(asked, NULL);
     }
     return build_id_data("plots", "plots");

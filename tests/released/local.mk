@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_accepted_tries
 SHELL_TESTS += %D%/test_accepted_runs.sh %D%/test_metric_names.sh
-SHELL_TESTS += %D%/test_released.sh
+SHELL_TESTS += %D%/test_released.sh %D%/test_plot_scripts.sh
 SLOW_TESTS += %D%/test_upgrade.sh
 
 EXTRA_DIST += %D%/75ca445.tar.gz %D%/d874705e-full.tar.gz %D%/rolling_upgrade.sh

@@ -252,7 +252,6 @@ place_cells(SweepGrid *grid)
     double *places = g_new0(double, grid->cells->len + 1);
     g_autofree double *sorted = NULL;
     double linear, logarithmic, last;
-    bool steps;
 
     for (unsigned i = 0; i < grid->cells->len; i++) {
         const SweepGridValue *x =
@@ -267,7 +266,7 @@ place_cells(SweepGrid *grid)
     statistics_sort(sorted, texts->len);
     linear = closest(sorted, texts->len, false);
     logarithmic = sorted[0] > 0 ? closest(sorted, texts->len, true) : 0;
-    steps = linear == 0 || grid->x_numbered;
+    grid->equal_steps = linear == 0 || grid->x_numbered;
     last = sorted[MAX(texts->len, 1) - 1];
     grid->categories =
         linear == 0 || texts->len < 3 ||
@@ -279,7 +278,7 @@ place_cells(SweepGrid *grid)
         unsigned number = sweep_grid_number(texts, x->text, "");
         double place = places[number];
 
-        x->place = steps ? number : place;
+        x->place = grid->equal_steps ? number : place;
         x->share = grid->categories ? number / MAX(texts->len - 1.0, 1)
                    : grid->logarithmic
                        ? log(place / sorted[0]) / log(last / sorted[0])

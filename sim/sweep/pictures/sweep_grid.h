@@ -34,6 +34,7 @@ typedef struct SweepGrid {
     unsigned key_count;
     const char *x_title, *y_title;
     bool logarithmic; /* the places of x are spread more evenly that way */
+    bool equal_steps; /* the places of x are only 0, 1, 2, ... */
     bool categories;  /* nothing lies between the values of x */
     /* A value does not fit on a heat map, so all get numbers. */
     bool x_numbered, y_numbered;

@@ -204,7 +204,8 @@ sweep_plot_words(void)
 {
     return (SweepPlotWords){.panels = g_ptr_array_new_with_free_func(g_free),
                             .lines = g_ptr_array_new_with_free_func(g_free),
-                            .extras = g_ptr_array_new_with_free_func(g_free)};
+                            .extras = g_ptr_array_new_with_free_func(g_free),
+                            .more = g_ptr_array_new_with_free_func(g_free)};
 }
 
 void
@@ -213,46 +214,7 @@ sweep_plot_words_clear(SweepPlotWords *words)
     g_ptr_array_unref(words->panels);
     g_ptr_array_unref(words->lines);
     g_ptr_array_unref(words->extras);
-}
-
-/* Returns a copy of @name with words for the varied keys. If @keys is not NULL,
- * the words of the keys go there, and only the values stay. */
-static char *
-in_words(const SweepPlotWork *work, const char *name, GPtrArray *keys)
-{
-    GString *text = g_string_new(name);
-
-    sweep_key_words_shorten(work->table, text, keys);
-    if (work->other != NULL) {
-        sweep_key_words_shorten(work->other, text, keys);
-    }
-    return g_string_free(text, FALSE);
-}
-
-bool
-sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
-                  const SweepPlotWords *words, GError **error)
-{
-    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
-    SweepPlotWords copy = *words;
-
-    g_ptr_array_add(all, g_strdup_printf("%u", words->panels->len));
-    g_ptr_array_add(all, g_strdup_printf("%u", words->lines->len));
-    g_ptr_array_add(all, g_strdup_printf("%u", words->period));
-    for (unsigned i = 0; i < words->panels->len; i++) {
-        g_ptr_array_add(all, in_words(work, words->panels->pdata[i], NULL));
-    }
-    for (unsigned i = 0; i < words->lines->len; i++) {
-        g_ptr_array_add(all, in_words(work, words->lines->pdata[i], keys));
-    }
-    g_ptr_array_add(keys, NULL);
-    g_ptr_array_add(all, g_strjoinv(", ", (char **)keys->pdata));
-    for (unsigned i = 0; i < words->extras->len; i++) {
-        g_ptr_array_add(all, g_strdup(words->extras->pdata[i]));
-    }
-    copy.extras = all;
-    return sweep_plot_draw(work, picture, name, &copy, error);
+    g_ptr_array_unref(words->more);
 }
 
 static void
@@ -264,6 +226,31 @@ append_word(GString *words, const char *text)
     g_string_replace(word, "'", "\u2019", 0);
     g_string_replace(word, "\"", "\u201d", 0);
     g_string_append_printf(words, "'%s' ", word->str);
+}
+
+/* Appends @names with words for the varied keys. If @keys is not NULL, the
+ * words of the keys go there, and only the values stay. */
+static void
+append_names(GString *words, const SweepPlotWork *work, const GPtrArray *names,
+             GPtrArray *keys)
+{
+    for (unsigned i = 0; i < names->len; i++) {
+        g_autoptr(GString) text = g_string_new(names->pdata[i]);
+
+        sweep_key_words_shorten(work->table, text, keys);
+        if (work->other != NULL) {
+            sweep_key_words_shorten(work->other, text, keys);
+        }
+        append_word(words, text->str);
+    }
+}
+
+static void
+append_all(GString *words, const GPtrArray *texts)
+{
+    for (unsigned i = 0; i < texts->len; i++) {
+        append_word(words, texts->pdata[i]);
+    }
 }
 
 /* Returns the line below the title. The caller owns it. */
@@ -282,10 +269,8 @@ subtitle_of(const SweepTable *table, const char *note)
     return text;
 }
 
-/* gnuplot takes at most nine arguments, so the extra words are passed as one,
- * as a list of quoted words. So are the lines of the caption. The user's texts
- * are arguments of their own, so they need no quotes. A first letter keeps
- * gnuplot from taking them for options. */
+/* gnuplot takes at most nine arguments, so lists of quoted words are passed as
+ * one (plots/sweep_numbers.gp). */
 bool
 sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
                 const SweepPlotWords *words, GError **error)
@@ -293,37 +278,47 @@ sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
     static const char *const formats[] = {"svg", "png"};
     const SweepPlotOptions *options = work->options;
     g_autofree char *name = g_strdup_printf("%s-%s", picture, metric);
-    g_autofree char *script = words->script != NULL
-                                  ? g_strdup(words->script)
-                                  : g_strconcat(picture, ".gp", NULL);
-    g_autoptr(GString) given = g_string_new(NULL);
-    g_autoptr(GString) caption =
-        g_string_new(options->no_caption ? "none" : " ");
+    g_autofree char *script =
+        g_strconcat(words->script ?: picture, ".gp", NULL);
+    g_autoptr(GString) given = g_string_new(NULL), more = g_string_new(" ");
+    g_autoptr(GString) caption = g_string_new(" ");
+    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *subtitle = subtitle_of(work->table, words->note);
-    g_autofree char *title =
-        g_strconcat("T", options->title ?: words->title, NULL);
-    g_autofree char *x =
-        g_strconcat("X", options->x_label ?: words->x_label, NULL);
-    g_autofree char *y =
-        g_strconcat("Y", options->y_label ?: words->y_label, NULL);
-    g_autofree char *below = g_strconcat("S", subtitle, NULL);
+    g_autofree char *legend = NULL;
+    g_autofree char *texts = g_strjoin(
+        "\037", options->no_caption ? "0" : "1", options->title ?: words->title,
+        options->x_label ?: words->x_label, options->y_label ?: words->y_label,
+        subtitle, "", NULL);
 
-    for (unsigned i = 0; i < words->extras->len; i++) {
-        append_word(given, words->extras->pdata[i]);
+    if (words->panels->len > 0) {
+        g_string_printf(given, "%u %u %u ", words->panels->len,
+                        words->lines->len, words->period);
     }
-    for (unsigned i = 0; !options->no_caption && i < work->caption->len; i++) {
-        append_word(caption, work->caption->pdata[i]);
+    append_names(given, work, words->panels, NULL);
+    append_names(given, work, words->lines, NULL);
+    append_all(given, words->extras);
+    append_names(more, work, words->lines, keys);
+    g_ptr_array_add(keys, NULL);
+    legend = g_strjoinv(", ", (char **)keys->pdata);
+    append_word(more, legend);
+    append_all(more, words->more);
+    if (!options->no_caption) {
+        append_all(caption, work->caption);
     }
     for (unsigned i = 0; i < (options->svg_only ? 1 : G_N_ELEMENTS(formats));
          i++) {
-        const char *const all[] = {title, y,     given->str, caption->str,
-                                   x,     below, NULL};
+        const char *const all[] = {work->table->scenario ?: "sweep",
+                                   words->label,
+                                   given->str,
+                                   caption->str,
+                                   more->str,
+                                   texts,
+                                   NULL};
 
         if (!gnuplot_draw(work->out, script, name, formats[i], all, error)) {
             return false;
         }
-        g_ptr_array_add(work->files,
-                        g_strdup_printf("%s.%s", name, formats[i]));
+        ADD_WORD(work->files, "%s.%s", name, formats[i]);
     }
     return true;
 }

@@ -87,16 +87,17 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
             legend(name, &tallies[i], words.panels->len > 1);
     }
     sweep_axis_fit(&axis, metric->label);
+    words.label = metric->label;
     words.title = axis.name;
     words.note = "The distribution over the seeds";
     words.x_label = axis.label;
     words.y_label = "Share of seeds with at most this value";
-    g_ptr_array_add(words.extras,
+    g_ptr_array_add(words.more,
                     sweep_axis_words(&axis, words.panels->len > 1 ? 4 : 9));
     g_ptr_array_add(words.extras, g_strdup(bands ? "bands" : "plain"));
     return whole_file_finish(file, error) &&
            (drawn == 0 ||
-            sweep_plot_panels(work, "cdf", metric->name, &words, error));
+            sweep_plot_draw(work, "cdf", metric->name, &words, error));
 }
 
 /* Returns the number of values that are finite. */

@@ -39,6 +39,7 @@ typedef struct Points {
     char *name;        /* of the files */
     const char *label; /* of the scale */
     char *note;        /* what a point is */
+    bool scaled;       /* the user has given the ends of the axis */
     SweepAxis axis;
 } Points;
 
@@ -57,10 +58,9 @@ static bool draw_lines(SweepPlotWork *work, const Points *points,
 static bool draw_heat(SweepPlotWork *work, const Points *points,
                       GError **error);
 static const char *caution(const Points *points);
-static void add_extras(SweepPlotWords *words, const Points *points);
+static void add_words(SweepPlotWords *words, const Points *points,
+                      const char *last, const GArray *rows);
 static void write_numbers(FILE *file, const SweepEstimate *point);
-static void add_rows(SweepPlotWords *words, const Points *points,
-                     const GArray *rows);
 static void write_text(FILE *file, const char *text, char after);
 static int by_place(gconstpointer a, gconstpointer b);
 
@@ -137,21 +137,15 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     if (points.hidden > 0) {
         const char *legend = sweep_marks_legend((SweepMarks){.hidden = 1}, 0);
 
-        g_ptr_array_add(
-            work->caption,
-            g_strdup_printf(
-                "%.*s.",
-                (int)strcspn(legend, work->options->one_each ? ":" : ""),
-                legend));
+        ADD_WORD(work->caption, "%.*s.",
+                 (int)strcspn(legend, work->options->one_each ? ":" : ""),
+                 legend);
     }
-    if (!work->options->one_each && *caution(&points) != '\0') {
-        g_ptr_array_add(work->caption, g_strdup(caution(&points)));
-    }
+    sweep_plot_caption_numbers(work, grid, false);
     choose_scale(&points, work, metric, true);
     good = draw_lines(work, &points, error);
     g_array_set_size(all, points.recorded ? all->len / 2 : all->len);
     choose_scale(&points, work, metric, false);
-    sweep_plot_caption_numbers(work, grid, false);
     sweep_plot_caption_numbers(work, grid, true);
     good = good &&
            (grid->key_count < 2 || work->options->one_each ||
@@ -240,7 +234,8 @@ choose_scale(Points *points, const SweepPlotWork *work,
                         .linear = !lines,
                         .percent = metric->percent,
                         .high = metric->yes_or_no ? 100 : 0};
-    if (work->options->low < work->options->high && work->asked) {
+    points->scaled = work->options->low < work->options->high && work->asked;
+    if (points->scaled) {
         axis->low = work->options->low;
         axis->high = work->options->high;
     }
@@ -324,7 +319,12 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
         write_text(file, words.panels->pdata[point->panel], ',');
         fprintf(file, "%d\n", point->estimate.at_least);
     }
-    add_extras(&words, points);
+    add_words(&words, points,
+              grid->equal_steps   ? "steps"
+              : grid->logarithmic ? "log"
+                                  : "linear",
+              sorted);
+    ADD_WORD(words.more, "%s", grid->categories ? "categories" : "line");
     words.title =
         strlen(title) <= TITLE_MAX && strstr(points->axis.name, " by ") == NULL
             ? title
@@ -335,11 +335,8 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
     }
     words.x_label = x_label;
     words.y_label = points->axis.label;
-    g_ptr_array_add(words.extras,
-                    g_strdup(grid->categories ? "categories" : "line"));
-    add_rows(&words, points, sorted);
     return whole_file_finish(csv, error) &&
-           sweep_plot_panels(work, "line", points->name, &words, error);
+           sweep_plot_draw(work, "line", points->name, &words, error);
 }
 
 static bool
@@ -373,7 +370,8 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
         write_text(file, words.panels->pdata[panel], ',');
         fprintf(file, "%d\n", point->estimate.at_least);
     }
-    add_extras(&words, points);
+    add_words(&words, points, points->grid->y_title, points->all);
+    ADD_WORD(words.more, "%s", points->axis.label);
     if (words.period == 0 &&
         strcmp(g_array_index(points->all, Point, 0).cell->source,
                g_array_index(points->all, Point, points->all->len - 1)
@@ -385,14 +383,8 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
     words.note = points->note;
     words.x_label = points->grid->x_title;
     words.y_label = points->grid->y_title;
-    g_ptr_array_add(words.extras,
-                    g_strdup_printf("%s%s%s",
-                                    points->grid->x_numbered ? "x" : "-",
-                                    points->grid->y_numbered ? "y" : "-",
-                                    points->axis.label));
-    add_rows(&words, points, points->all);
     return whole_file_finish(csv, error) &&
-           sweep_plot_panels(work, "heat", points->name, &words, error);
+           sweep_plot_draw(work, "heat", points->name, &words, error);
 }
 
 /* Returns a line for the caption about the limits of the statistic, or "". */
@@ -417,14 +409,41 @@ caution(const Points *points)
                : "";
 }
 
+/* Adds the words of plots/sweep_words.gp. @rows (Point) are those of the CSV
+ * file. gnuplot takes the text of a tic for a format. */
 static void
-add_extras(SweepPlotWords *words, const Points *points)
+add_words(SweepPlotWords *words, const Points *points, const char *last,
+          const GArray *rows)
 {
-    words->period = sweep_grid_period(points->grid, 2);
-    g_ptr_array_add(
-        words->extras,
-        sweep_axis_words(&points->axis, words->panels->len > 3 ? 4 : 7));
-    g_ptr_array_add(words->extras, g_strdup(points->bands ? "bands" : "plain"));
+    const SweepAxis *axis = &points->axis;
+    const SweepGrid *grid = points->grid;
+
+    words->period = sweep_grid_period(grid, 2);
+    words->label = points->label;
+    ADD_WORD(words->extras, "%.9g", points->scaled ? axis->low : 0);
+    ADD_WORD(words->extras, "%.9g",
+             MAX(axis->high, points->scaled ? 0 : axis->reach));
+    ADD_WORD(words->extras, "%s", points->note);
+    ADD_WORD(words->extras, "%s", grid->x_title);
+    ADD_WORD(words->extras, "%s", caution(points));
+    ADD_WORD(words->extras, "%s", points->bands ? "bands" : "plain");
+    ADD_WORD(words->extras, "%s%s", grid->x_numbered ? "x" : "",
+             grid->y_numbered ? "y" : "");
+    ADD_WORD(words->extras, "%s", last);
+    g_ptr_array_add(words->more,
+                    sweep_axis_words(axis, words->panels->len > 3 ? 4 : 7));
+    for (unsigned i = 0; i < rows->len; i++) {
+        const Point *point = &g_array_index(rows, Point, i);
+        GString *tic = g_string_new(point->cell->x.label);
+
+        g_string_replace(tic, "%", "%%", 0);
+        g_ptr_array_add(words->extras,
+                        g_strchug(sweep_marks_text(point->estimate.marks)));
+        g_ptr_array_add(words->more,
+                        sweep_axis_text(axis, point->estimate.value));
+        g_ptr_array_add(words->more, g_string_free(tic, FALSE));
+        ADD_WORD(words->more, "%.6f", point->cell->x.share);
+    }
 }
 
 /* Writes the columns from runs to left_out. */
@@ -440,26 +459,6 @@ write_numbers(FILE *file, const SweepEstimate *point)
         fputs("0,,,,", file);
     }
     fprintf(file, "%" G_GUINT64_FORMAT ",", point->left_out);
-}
-
-/* Adds the words of plots/sweep_words.gp for the @rows (Point) of the CSV file.
- * gnuplot takes the text of a tic for a format. */
-static void
-add_rows(SweepPlotWords *words, const Points *points, const GArray *rows)
-{
-    for (unsigned i = 0; i < rows->len; i++) {
-        const Point *point = &g_array_index(rows, Point, i);
-        GString *tic = g_string_new(point->cell->x.label);
-
-        g_string_replace(tic, "%", "%%", 0);
-        g_ptr_array_add(words->extras,
-                        g_strchug(sweep_marks_text(point->estimate.marks)));
-        g_ptr_array_add(words->extras,
-                        sweep_axis_text(&points->axis, point->estimate.value));
-        g_ptr_array_add(words->extras, g_string_free(tic, FALSE));
-        g_ptr_array_add(words->extras,
-                        g_strdup_printf("%.6f", point->cell->x.share));
-    }
 }
 
 static void

@@ -107,20 +107,20 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
     words.y_label = label = g_strconcat("difference of ", axis.label, NULL);
     words.x_label = share;
     words.note = "";
-    g_ptr_array_add(words.extras, g_strdup_printf("%u", pairs->len));
-    g_ptr_array_add(words.extras,
-                    g_strdup(two ? work->options->folder : "build A"));
-    g_ptr_array_add(words.extras,
-                    g_strdup(two ? work->options->other : "build B"));
+    words.label = metric->label;
+    ADD_WORD(words.extras, "%u", pairs->len);
+    ADD_WORD(words.extras, "%s", two ? work->options->folder : "build A");
+    ADD_WORD(words.extras, "%s", two ? work->options->other : "build B");
+    ADD_WORD(words.extras, "%.9g", mean);
     /* With only one seed, the ends of the interval are infinite. */
-    for (unsigned i = 0; i < 4; i++) {
-        double value = (double[]){mean, interval.low, interval.high, 1}[i];
+    for (unsigned i = 0; i < 2; i++) {
+        double end = i == 0 ? interval.low : interval.high;
 
-        g_ptr_array_add(words.extras,
-                        isinf(value)
-                            ? g_strdup("none")
-                            : g_strdup_printf("%.9g", value * axis.factor));
+        g_ptr_array_add(words.extras, isinf(end)
+                                          ? g_strdup("none")
+                                          : g_strdup_printf("%.9g", end));
     }
+    ADD_WORD(words.more, "%.9e", axis.factor);
     return sweep_plot_draw(work, "paired", metric->name, &words, error);
 }
 

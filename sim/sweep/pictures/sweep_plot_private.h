@@ -24,15 +24,20 @@ typedef struct SweepPlotWork {
     SweepStatistic statistic; /* of that metric, unless the options name one */
 } SweepPlotWork;
 
-/* What plots/sweep_words.gp reads. The arrays own their texts. */
+/* What plots/sweep_words.gp reads. The arrays own their texts. Users have
+ * copies of the scripts, so no word may change its place or meaning. */
 typedef struct SweepPlotWords {
-    GPtrArray *panels, *lines;             /* their names */
-    GPtrArray *extras;                     /* see the script of the picture */
-    unsigned period;                       /* sweep_grid_period() */
+    GPtrArray *panels, *lines; /* their names */
+    GPtrArray *extras, *more;  /* see the script of the picture */
+    unsigned period;           /* sweep_grid_period() */
+    const char *label;         /* of the metric, with the CSV file's unit */
     const char *title, *x_label, *y_label; /* unless the options have them */
     const char *note;                      /* what a point is */
     const char *script;                    /* NULL: PICTURE.gp */
 } SweepPlotWords;
+
+/* Adds a formatted text to an array of SweepPlotWords. */
+#define ADD_WORD(to, ...) g_ptr_array_add(to, g_strdup_printf(__VA_ARGS__))
 
 SweepPlotWords sweep_plot_words(void);
 void sweep_plot_words_clear(SweepPlotWords *words);
@@ -68,15 +73,10 @@ bool sweep_plot_profiles(SweepPlotWork *work, GError **error);
 GArray *sweep_plot_values(const SweepGridCell *cell,
                           const SweepTableMetric *metric, uint64_t *runs,
                           uint64_t *whole, GError **error);
-/* Draws PICTURE-METRIC.svg and .png from the CSV file of the same name, with
- * the texts of @words and its extra words. */
+/* Draws PICTURE-METRIC.svg and .png from the CSV file of the same name. */
 bool sweep_plot_draw(SweepPlotWork *work, const char *picture,
                      const char *metric, const SweepPlotWords *words,
                      GError **error);
-/* Does the same for a picture with panels, whose names come first. */
-bool sweep_plot_panels(SweepPlotWork *work, const char *picture,
-                       const char *name, const SweepPlotWords *words,
-                       GError **error);
 /* Creates PICTURE-METRIC.csv, which the caller fills. On an error, returns NULL
  * and sets @error. */
 WholeFile *sweep_plot_csv(const SweepPlotWork *work, const char *picture,

@@ -205,7 +205,7 @@ finish(Curves *curves, const char *picture, const char *style,
     g_auto(SweepPlotWords) words = curves->words;
     const char *name = profile_name(curves->kind);
     WholeFile *csv = sweep_plot_csv(curves->work, picture, name, error);
-    bool panels = words.panels->len > 1;
+    unsigned panels = words.panels->len;
 
     if (csv == NULL) {
         return false;
@@ -218,15 +218,15 @@ finish(Curves *curves, const char *picture, const char *style,
     }
     words.x_label = curves->x.label;
     words.y_label = curves->y.label;
-    words.script = "curves.gp";
-    g_ptr_array_insert(words.extras, 0, g_strdup(style));
-    g_ptr_array_insert(words.extras, 1,
-                       sweep_axis_words(&curves->x, panels ? 4 : 9));
-    g_ptr_array_insert(
-        words.extras, 2,
-        sweep_axis_words(&curves->y, words.panels->len > 3 ? 4 : 7));
+    words.script = "curves";
+    words.label = y_label;
+    ADD_WORD(words.more, "%s", style);
+    g_ptr_array_add(words.more,
+                    sweep_axis_words(&curves->x, panels > 1 ? 4 : 9));
+    g_ptr_array_add(words.more,
+                    sweep_axis_words(&curves->y, panels > 3 ? 4 : 7));
     return whole_file_finish(csv, error) &&
-           sweep_plot_panels(curves->work, picture, name, &words, error);
+           sweep_plot_draw(curves->work, picture, name, &words, error);
 }
 
 /* Goes through the pools with `pool`, which stays before `end`. */
@@ -303,8 +303,7 @@ draw_throughput(Curves *curves, GError **error)
                              : "p99",
                     pool->rate, latency_at(pool, i == 0 ? 50 : 99),
                     pool->cell->x.text);
-            g_ptr_array_add(curves->words.extras,
-                            g_strdup(pool->cell->x.label));
+            ADD_WORD(curves->words.extras, "%s", pool->cell->x.label);
         }
     }
     curves->words.title = title;
@@ -357,12 +356,9 @@ add_course(Curves *curves, const Pool *pool, double width, bool latency,
     statistics_sort(rates, count);
     curves->usual = MAX(curves->usual, statistics_quantile(rates, count, 0.9));
     for (unsigned j = 0; j < pool->faults->len; j += 3) {
-        g_ptr_array_add(
-            curves->words.extras,
-            g_strdup_printf(
-                "%u %.9f %.9f %s", curves->panel, AT(pool->faults, j),
-                AT(pool->faults, j + 1),
-                g_quark_to_string((GQuark)AT(pool->faults, j + 2))));
+        ADD_WORD(curves->words.extras, "%u %.9f %.9f %s", curves->panel,
+                 AT(pool->faults, j), AT(pool->faults, j + 1),
+                 g_quark_to_string((GQuark)AT(pool->faults, j + 2)));
     }
     return rows != NULL;
 }
@@ -377,13 +373,17 @@ draw_timeline(Curves *curves, bool latency, GError **error)
     g_autofree char *title = g_strconcat(
         latency ? kinds[curves->kind].latency : label, " over time", NULL);
     g_autofree char *note = NULL, *seeds = NULL;
+    bool rate = !latency && curves->kind != PROFILE_DETECTION;
     double width = 0, least = INFINITY, most = 0;
 
     EACH (curves) {
         double each = pool->count * pool->alike / pool->runs;
 
         width = MAX(width, pool->interval_ns);
-        while (each * width < 200 * pool->end_ns && 50 * width < pool->end_ns) {
+        while (
+            (each * width < 200 * pool->end_ns && 50 * width < pool->end_ns) ||
+            (rate && each * width < 5 * pool->end_ns &&
+             15 * width < pool->end_ns)) {
             width *= 2;
         }
         least = MIN(least, pool->alike);
@@ -405,8 +405,7 @@ draw_timeline(Curves *curves, bool latency, GError **error)
         }
     }
     /* The burst after an outage would make the outage itself look flat. */
-    if (curves->y.linear && curves->kind != PROFILE_DETECTION &&
-        curves->usual > 0) {
+    if (rate && curves->y.linear && curves->usual > 0) {
         curves->y.most = MIN(curves->y.most, 2.5 * curves->usual);
     }
     return finish(curves, latency ? "timeline-latency" : "timeline", "time",
