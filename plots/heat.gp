@@ -27,9 +27,7 @@ room = room > 3 ? 3 : room
 plot_height = larger(larger(panels == 1 ? 260 : 170, 7.6 * strlen(label) - 110), (panels == 1 ? 54 : 40) * rows)
 slanted = x_letters * 9 + 6 > (900 - left - right) / across_in(room) / columns
 tics_height = slanted ? 26 + 6.4 * x_letters : 30
-notes = (cut ? "'≥: at least this value.'" : "") . \
-    (equal ? " '" . ALIKE . "'" : "") . \
-    (extra(5) ne "" ? " '" . extra(5) . "'" : "") . \
+notes = (cut ? "'≥: at least this value.'" : "") . cautions(equal) . \
     (partial ? " '* Some runs are left out, because they have no value or a failure stopped them.'" : "") . \
     (empty ? " 'none: no run has a value.'" : "")
 load scripts . "/panels.gp"

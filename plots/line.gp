@@ -45,9 +45,7 @@ do for [row = 0:count - 1] {
 slanted = longest * 8.4 > pixels
 tics_height = slanted ? 16 + 5.2 * longest + 14 * highest : 14 + 18 * highest
 notes = (cut ? "'Arrow: at least this value.'" : "") . \
-    (open ? " 'Dotted: the interval goes on.'" : "") . \
-    (equal ? " '" . ALIKE . "'" : "") . \
-    (extra(5) ne "" ? " '" . extra(5) . "'" : "") . \
+    (open ? " 'Dotted: the interval goes on.'" : "") . cautions(equal) . \
     (partial ? " 'Hollow: without runs that stopped or have no value.'" : "") . \
     (empty ? " 'Gap: no run has a value.'" : "") . \
     (beyond ? " 'Large triangle: off the scale.'" : "")

@@ -17,12 +17,7 @@ high = bounded ? factor * number_of(word(given, 6)) : mean
 # Counts the pairs of each kind, and finds the ends of the scale.
 measured(field) = !never(4) && !never(5) ? factor * number_of(strcol(field)) : NaN
 uncertain(field) = !never(4) && !never(5) && column(field) + column(field + 1) > 0
-only_before = 0
-only_after = 0
-both = 0
-cut = 0
-more = 0
-less = 0
+only_before = only_after = both = cut = more = less = 0
 least = low < 0 ? low : 0.0
 most = high > 0 ? high : 0.0
 stats numbers skip 1 using (value = never(4) || never(5) ? 0 : measured(6), \

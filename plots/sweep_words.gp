@@ -29,7 +29,7 @@ x_share(row) = more(4 + 3 * int(row)) + 0.0
 last_word = word(added, words(added))
 # The value in the field has no interval.
 alike(field) = strcol(field) ne "" && strcol(field + 2) eq ""
-ALIKE = "Where all seeds have the same value, the mean has no interval."
+cautions(equal) = (equal ? " 'Where all seeds have the same value, the mean has no interval.'" : "") . (extra(5) ne "" ? " '" . extra(5) . "'" : "")
 
 # With several keys, the panels form groups in which only the last key changes. A
 # row never mixes groups. If the groups are long and few, each is a column.

@@ -188,15 +188,11 @@ read_scale(const char *text, SweepPlotOptions *options)
 static bool
 check_texts(const SweepPlotOptions *options)
 {
-    const char *const texts[] = {options->title, options->x_label,
-                                 options->y_label};
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(texts); i++) {
-        if (texts[i] != NULL && !g_utf8_validate(texts[i], -1, NULL)) {
-            command_complain("plot",
-                             "found a title or label that is not UTF-8");
-            return false;
-        }
+    if (!g_utf8_validate(options->title ?: "", -1, NULL) ||
+        !g_utf8_validate(options->x_label ?: "", -1, NULL) ||
+        !g_utf8_validate(options->y_label ?: "", -1, NULL)) {
+        command_complain("plot", "found a title or label that is not UTF-8");
+        return false;
     }
     for (const char *const *at = options->pictures; at != NULL && *at != NULL;
          at++) {

@@ -7,9 +7,6 @@
 
 #include "sim/sweep/summary/sweep_table.h"
 
-/* The end of a key that says how long a fault lasts. */
-#define SWEEP_GRID_LENGTH ".for"
-
 /* A value of a key. Without such a key, all texts are empty. */
 typedef struct SweepGridValue {
     const char *text;  /* as the user gave it: "[Frankfurt, Ohio]" */

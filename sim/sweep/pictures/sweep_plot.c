@@ -16,7 +16,6 @@
 static bool plot_metric(SweepPlotWork *work, const char *name, GError **error);
 static bool draw_metric(SweepPlotWork *work, const SweepGrid *grid,
                         const SweepTableMetric *metric, GError **error);
-static const char *length_key(const SweepTable *table);
 
 static bool
 plot_usual(SweepPlotWork *work, GError **error)
@@ -101,12 +100,11 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
     return good;
 }
 
-/* Returns the varied key that says how long a fault lasts, or NULL. */
-static const char *
-length_key(const SweepTable *table)
+const char *
+sweep_plot_key(const SweepTable *table, const char *pattern)
 {
     for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL; i++) {
-        if (g_str_has_suffix(table->paths[i], SWEEP_GRID_LENGTH)) {
+        if (g_regex_match_simple(pattern, table->paths[i], G_REGEX_RAW, 0)) {
             return table->paths[i];
         }
     }
@@ -117,7 +115,7 @@ static bool
 plot_metric(SweepPlotWork *work, const char *name, GError **error)
 {
     const char *const *by = (const char *const *)work->options->by;
-    const char *const length[] = {length_key(work->table), NULL};
+    const char *const length[] = {sweep_plot_key(work->table, "\\.for$"), NULL};
     g_autoptr(SweepGrid) grid = NULL;
     SweepTableMetric metric;
     GError *wrong = NULL;
@@ -333,10 +331,11 @@ sweep_plot_csv(const SweepPlotWork *work, const char *picture,
     return whole_file_new(path, error);
 }
 
-char *
+const char *
 sweep_plot_quoted(const char *text)
 {
     g_autofree char *single = g_strdelimit(g_strdup(text), "\"", '\'');
+    g_autofree char *field = g_strdup_printf("\"%s\"", single);
 
-    return g_strdup_printf("\"%s\"", single);
+    return g_intern_string(field);
 }

@@ -75,8 +75,8 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
         drawn += finished(values);
         bands |= values->len >= SWEEP_ESTIMATE_RUNS_MIN;
         write_curve(whole_file_stream(file), values, curve + 1,
-                    words.lines->pdata[curve], panel + 1,
-                    words.panels->pdata[panel]);
+                    sweep_plot_quoted(words.lines->pdata[curve]), panel + 1,
+                    sweep_plot_quoted(words.panels->pdata[panel]));
     }
     for (unsigned i = 0; i < words.lines->len; i++) {
         g_autofree char *plain = words.lines->pdata[i];
@@ -122,8 +122,6 @@ write_curve(FILE *file, GArray *values, unsigned curve, const char *name,
     unsigned count = finished(values), exact = 0;
     unsigned every = (count + POINTS_MAX - 1) / POINTS_MAX;
     double band = statistics_cdf_band(MAX(values->len, 1));
-    g_autofree char *curve_text = sweep_plot_quoted(name);
-    g_autofree char *panel_text = sweep_plot_quoted(panel_name);
 
     /* The curve begins at 0, not at its first step. */
     for (unsigned i = 0; count > 0 && i <= count; i++) {
@@ -133,10 +131,10 @@ write_curve(FILE *file, GArray *values, unsigned curve, const char *name,
 
         exact += i > 0 && !run->at_least;
         if (i == 0 || (i - 1) % every == 0 || i == count) {
-            fprintf(file, "%u,%s,%.9g,%.6f,%.6f,%.6f,%u,%s,%d\n", curve,
-                    curve_text, run->value, share,
+            fprintf(file, "%u,%s,%.9g,%.6f,%.6f,%.6f,%u,%s,%d\n", curve, name,
+                    run->value, share,
                     MAX((double)exact / values->len - band, 0),
-                    MIN(share + band, 1), panel, panel_text,
+                    MIN(share + band, 1), panel, panel_name,
                     i > 0 && run->at_least);
         }
     }

@@ -60,8 +60,8 @@ static bool draw_heat(SweepPlotWork *work, const Points *points,
 static const char *caution(const Points *points);
 static void add_words(SweepPlotWords *words, const Points *points,
                       const char *last, const GArray *rows);
-static void write_numbers(FILE *file, const SweepEstimate *point);
-static void write_text(FILE *file, const char *text, char after);
+static void write_rest(FILE *file, const Point *point, const char *name,
+                       unsigned panel, const SweepPlotWords *words);
 static int by_place(gconstpointer a, gconstpointer b);
 
 /* Returns the percentile to draw, or 0 if the statistic of @work decides. */
@@ -312,12 +312,8 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
         const Point *point = &g_array_index(sorted, Point, i);
 
         fprintf(file, "%u,%.15g,", point->line + 1, point->cell->x.place);
-        write_text(file, point->cell->x.brief, ',');
-        write_text(file, words.lines->pdata[point->line], ',');
-        write_numbers(file, &point->estimate);
-        fprintf(file, "%u,", point->panel + 1);
-        write_text(file, words.panels->pdata[point->panel], ',');
-        fprintf(file, "%d\n", point->estimate.at_least);
+        write_rest(file, point, words.lines->pdata[point->line], point->panel,
+                   &words);
     }
     add_words(&words, points,
               grid->equal_steps   ? "steps"
@@ -363,12 +359,7 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
 
         fprintf(file, "%u,%u,", sweep_grid_number(xs, cell->x.text, ""),
                 sweep_grid_number(ys, cell->y.text, ""));
-        write_text(file, cell->x.brief, ',');
-        write_text(file, cell->y.brief, ',');
-        write_numbers(file, &point->estimate);
-        fprintf(file, "%u,", panel + 1);
-        write_text(file, words.panels->pdata[panel], ',');
-        fprintf(file, "%d\n", point->estimate.at_least);
+        write_rest(file, point, cell->y.brief, panel, &words);
     }
     add_words(&words, points, points->grid->y_title, points->all);
     ADD_WORD(words.more, "%s", points->axis.label);
@@ -446,27 +437,25 @@ add_words(SweepPlotWords *words, const Points *points, const char *last,
     }
 }
 
-/* Writes the columns from runs to left_out. */
+/* Writes the columns from x on. */
 static void
-write_numbers(FILE *file, const SweepEstimate *point)
+write_rest(FILE *file, const Point *point, const char *name, unsigned panel,
+           const SweepPlotWords *words)
 {
-    if (point->runs > 0 && isnan(point->interval.high)) {
-        fprintf(file, "%u,%.9g,,,", point->runs, point->value);
-    } else if (point->runs > 0) {
-        fprintf(file, "%u,%.9g,%.9g,%.9g,", point->runs, point->value,
-                point->interval.low, point->interval.high);
+    const SweepEstimate *is = &point->estimate;
+
+    fprintf(file, "%s,%s,%u,", sweep_plot_quoted(point->cell->x.brief),
+            sweep_plot_quoted(name), is->runs);
+    if (is->runs == 0) {
+        fputs(",,,", file);
+    } else if (isnan(is->interval.high)) {
+        fprintf(file, "%.9g,,,", is->value);
     } else {
-        fputs("0,,,,", file);
+        fprintf(file, "%.9g,%.9g,%.9g,", is->value, is->interval.low,
+                is->interval.high);
     }
-    fprintf(file, "%" G_GUINT64_FORMAT ",", point->left_out);
-}
-
-static void
-write_text(FILE *file, const char *text, char after)
-{
-    g_autofree char *field = sweep_plot_quoted(text);
-
-    fprintf(file, "%s%c", field, after);
+    fprintf(file, "%" G_GUINT64_FORMAT ",%u,%s,%d\n", is->left_out, panel + 1,
+            sweep_plot_quoted(words->panels->pdata[panel]), is->at_least);
 }
 
 static int

@@ -64,12 +64,11 @@ sweep_plot_paired(SweepPlotWork *work, const SweepTableMetric *metric,
             "after_at_least\n");
     for (unsigned i = 0; i < pairs->len; i++) {
         const Pair *pair = &g_array_index(pairs, Pair, i);
-        g_autofree char *variant = sweep_plot_quoted(pair->variant);
 
         fprintf(whole_file_stream(file),
                 "%.6f,%s,%" G_GUINT64_FORMAT ",%.9g,%.9g,",
-                (i + 0.5) / pairs->len, variant, pair->seed, pair->before,
-                pair->after);
+                (i + 0.5) / pairs->len, sweep_plot_quoted(pair->variant),
+                pair->seed, pair->before, pair->after);
         if (isfinite(pair->before) || isfinite(pair->after)) {
             fprintf(whole_file_stream(file), "%.9g", difference_of(pair));
         }
@@ -113,13 +112,9 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
     ADD_WORD(words.extras, "%s", two ? work->options->other : "build B");
     ADD_WORD(words.extras, "%.9g", mean);
     /* With only one seed, the ends of the interval are infinite. */
-    for (unsigned i = 0; i < 2; i++) {
-        double end = i == 0 ? interval.low : interval.high;
-
-        g_ptr_array_add(words.extras, isinf(end)
-                                          ? g_strdup("none")
-                                          : g_strdup_printf("%.9g", end));
-    }
+    ADD_WORD(words.extras, isinf(interval.low) ? "none" : "%.9g", interval.low);
+    ADD_WORD(words.extras, isinf(interval.low) ? "none" : "%.9g",
+             interval.high);
     ADD_WORD(words.more, "%.9e", axis.factor);
     return sweep_plot_draw(work, "paired", metric->name, &words, error);
 }

@@ -81,7 +81,9 @@ bool sweep_plot_draw(SweepPlotWork *work, const char *picture,
  * and sets @error. */
 WholeFile *sweep_plot_csv(const SweepPlotWork *work, const char *picture,
                           const char *metric, GError **error);
-/* Returns @text as a field of CSV. The caller owns it. */
-char *sweep_plot_quoted(const char *text);
+/* Returns the first varied key that matches the regular @pattern, or NULL. */
+const char *sweep_plot_key(const SweepTable *table, const char *pattern);
+/* Returns @text as a field of CSV. The result is interned. */
+const char *sweep_plot_quoted(const char *text);
 
 #endif

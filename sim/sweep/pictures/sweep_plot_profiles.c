@@ -9,6 +9,7 @@
 #include "sim/sweep/pictures/sweep_plot_private.h"
 
 #define CURVES_MAX 4u /* with more variants, all keys but one get panels */
+#define LOAD_KEYS  "(?i)^clients.*\\.(rate|count|outstanding|think|users)$"
 /* The runs of variant ?1 that have waits at the JSON path ?2. */
 #define RUNS                                                                   \
     "WITH own AS (SELECT seed, profile -> ?2 AS waits, profile -> 'faults'"    \
@@ -177,22 +178,24 @@ add_row(Curves *curves, const Pool *pool, const char *along, double x, double y,
     unsigned panel =
         sweep_grid_number(words->panels, along ?: (few ? "" : other),
                           along == NULL && few ? "" : cell->rest);
-    g_autofree char *name = sweep_plot_quoted(words->lines->pdata[curve]);
-    g_autofree char *place = sweep_plot_quoted(words->panels->pdata[panel]);
-    g_autofree char *last = sweep_plot_quoted(note);
 
     g_string_append_printf(curves->rows, "%u,%u,%.9g,%.9g,%s,%s,%s\n",
-                           curve + 1, panel + 1, x, y, name, place, last);
+                           curve + 1, panel + 1, x, y,
+                           sweep_plot_quoted(words->lines->pdata[curve]),
+                           sweep_plot_quoted(words->panels->pdata[panel]),
+                           sweep_plot_quoted(note));
     curves->panel = panel + 1;
     sweep_axis_add(&curves->x, x);
     sweep_axis_add(&curves->y, y);
 }
 
 static void
-begin(Curves *curves, const char *columns)
+begin(Curves *curves, const char *title, const char *note, const char *columns)
 {
     g_string_printf(curves->rows, "curve,panel,%s\n", columns);
     curves->words = sweep_plot_words();
+    curves->words.title = title;
+    curves->words.note = note;
     curves->x = (SweepAxis){.linear = true};
     curves->y = (SweepAxis){.logarithmic = curves->work->options->logarithmic};
 }
@@ -261,7 +264,7 @@ draw_percentiles(Curves *curves, GError **error)
     g_autofree char *title = g_strconcat(latency, " by percentile", NULL);
     g_autofree char *note = describe(curves);
 
-    begin(curves, "percentile,latency_ms,name,panel_name,count");
+    begin(curves, title, note, "percentile,latency_ms,name,panel_name,count");
     EACH (curves) {
         g_autofree char *count = g_strdup_printf("%.0f", pool->count);
 
@@ -274,8 +277,6 @@ draw_percentiles(Curves *curves, GError **error)
             }
         }
     }
-    curves->words.title = title;
-    curves->words.note = note;
     return finish(curves, "percentiles", "percentiles", "Percentile", label,
                   error);
 }
@@ -294,7 +295,7 @@ draw_throughput(Curves *curves, GError **error)
     g_autofree char *all = describe(curves);
     g_autofree char *note = g_strconcat(all, ". Points: ", grid->x_title, NULL);
 
-    begin(curves, "per_second,latency_ms,name,panel_name,value");
+    begin(curves, title, note, "per_second,latency_ms,name,panel_name,value");
     for (unsigned i = !both; i < 2; i++) {
         EACH (curves) {
             add_row(curves, pool,
@@ -306,8 +307,6 @@ draw_throughput(Curves *curves, GError **error)
             ADD_WORD(curves->words.extras, "%s", pool->cell->x.label);
         }
     }
-    curves->words.title = title;
-    curves->words.note = note;
     return finish(curves, "throughput", grid->categories ? "points" : "joined",
                   members ? "Messages per second" : kinds[curves->kind].rate,
                   label, error);
@@ -393,11 +392,10 @@ draw_timeline(Curves *curves, bool latency, GError **error)
                       : g_strdup_printf("Mean of %s%.0f seeds",
                                         least < most ? "up to " : "", most);
     note = g_strdup_printf("%s, in intervals of %.3g s", seeds, width / 1e9);
-    begin(curves, latency ? "at_s,longest_ms,name,panel_name,fault"
-                          : "at_s,value,name,panel_name,fault");
+    begin(curves, title, note,
+          latency ? "at_s,longest_ms,name,panel_name,fault"
+                  : "at_s,value,name,panel_name,fault");
     curves->y.linear = !latency && !curves->y.logarithmic;
-    curves->words.title = title;
-    curves->words.note = note;
     EACH (curves) {
         if (!add_course(curves, pool, width, latency, error)) {
             sweep_plot_words_clear(&curves->words);
@@ -458,24 +456,10 @@ by_place(gconstpointer a, gconstpointer b)
                : (left > right) - (left < right);
 }
 
-/* Returns the first varied key that sets the load, or NULL. */
-static const char *
-load_key(const SweepTable *table)
-{
-    for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL; i++) {
-        if (g_regex_match_simple(
-                "^clients.*\\.(rate|count|outstanding|think|users)$",
-                table->paths[i], G_REGEX_CASELESS, 0)) {
-            return table->paths[i];
-        }
-    }
-    return NULL;
-}
-
 bool
 sweep_plot_profiles(SweepPlotWork *work, GError **error)
 {
-    const char *const load[] = {load_key(work->table), NULL};
+    const char *const load[] = {sweep_plot_key(work->table, LOAD_KEYS), NULL};
     g_autoptr(SweepGrid) grid =
         sweep_grid_new(work->table, work->other,
                        (const char *const *)work->options->by ?: load, error);
