@@ -106,8 +106,8 @@ sweep_plot_caption_pools(SweepPlotWork *work, const SweepGrid *grid,
     g_ptr_array_set_size(work->caption, 0);
     if (lacking > 0) {
         add(work->caption,
-            "Left out: %u of %u variants without such operations in a complete "
-            "run.",
+            "Left out: %u of %u variants, for which no complete run has stored "
+            "such operations.",
             lacking, grid->cells->len);
     }
     return work->options->one_each || add_origin(work, grid, error);
