@@ -98,8 +98,8 @@ keep(const char *partial, const char *final, const char *format, GError **error)
 }
 
 /* An installed program uses the installed scripts. A program in a build folder
- * uses those of the source tree. A picture that the user's folder lacks takes no
- * other script from there either, because those may be of an older release. */
+ * uses those of the source tree. A picture that the user's folder lacks takes
+ * nothing from there, because those scripts may be of an older release. */
 static char *
 find_scripts(const char *script)
 {

@@ -102,8 +102,10 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
                        fabs(difference_of(&g_array_index(pairs, Pair, i))));
     }
     sweep_axis_fit(&axis, metric->label);
-    words.title = title = g_strconcat(axis.name, ", the same seeds", NULL);
-    words.y_label = label = g_strconcat("difference of ", axis.label, NULL);
+    title = g_strconcat(axis.name, ", the same seeds", NULL);
+    label = g_strconcat("difference of ", axis.label, NULL);
+    words.title = title;
+    words.y_label = label;
     words.x_label = share;
     words.note = "";
     words.label = metric->label;
