@@ -39,8 +39,8 @@ typedef struct Scoreboard {
     SimTime round_trip, variation, time_out_min;
     SimTime sent_at;  /* when the latest segment left */
     SimTime acked_at; /* when the last acknowledgement comes */
-    /* When the first unheard segment left, or 0 after a time-out. Linux measures
-     * the next round trip from then. */
+    /* When the first unheard segment left, or 0 after a time-out. Linux
+     * measures the next round trip from then. */
     SimTime unheard_at;
     uint32_t spare; /* free bytes in the latest segment */
     bool urgent;    /* one retransmission may exceed the window */

@@ -119,9 +119,13 @@ cell_link_cut_back(const Cell *cell, NodeId peer, CellLink *link)
 bool
 cell_link_loses(CellLink *link, const NetemConfig *config)
 {
-    return config != NULL && (config->words & NETEM_LOSS) &&
-           loss_draw(&config->loss, &link->unseen_loss,
-                     stream_u64(&link->unseen)) != LOSS_KEPT;
+    uint64_t number;
+
+    if (config == NULL || !(config->words & NETEM_LOSS)) {
+        return false;
+    }
+    number = stream_u64(&link->unseen);
+    return loss_draw(&config->loss, &link->unseen_loss, number) != LOSS_KEPT;
 }
 
 CellLink *

@@ -67,7 +67,7 @@ tcp_dial_waits(Cell *cell, CellLink *way)
         /* A first SYN is never too slow, because runs begin connected. */
         bool open =
             !dial->cut && (!dial->repeats || syn_at + round_trip < ends_at);
-        /* The peer repeats its answer to the first SYN, which then looks slow. */
+        /* The peer repeats its answer to the first SYN, which looks slow. */
         bool late = open && dial->repeats && dial->arrived &&
                     !cell_link_loses(way, way->back);
 

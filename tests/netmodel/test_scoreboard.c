@@ -9,7 +9,8 @@
 #define TIME_OUT   (200 * SIM_MS)
 
 /* Sends @count segments from @began on, and loses transmission n if @lost has
- * bit n, or its acknowledgement with bit 32 + n. Returns the milliseconds until the last one leaves. */
+ * bit n, or its acknowledgement with bit 32 + n. Returns the milliseconds until
+ * the last one leaves. */
 static uint64_t
 transfer(Scoreboard *board, SimTime began, uint64_t count, uint64_t lost)
 {

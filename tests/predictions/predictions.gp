@@ -18,7 +18,7 @@ ratio(simulated, live) = simulated < 0.4 * live ? 0.4 : simulated > 2.5 * live ?
 plot "pairs.csv" using (1):0:($6 / $5):($7 / $5):ytic(1) with xerrorbars \
         pointtype -1 linewidth 2 linecolor rgb GREY title "range of live rounds", \
     for [group = 1:int(system("tail -n 1 pairs.csv | cut -d, -f2"))] \
-        "" using ($2 == group ? ratio($4, $5) : NaN):0 pointtype int(word("7 5 9", group)) \
-        linecolor rgb colour(group) title word("first further gaps", group) . " predictions", \
+        "" using ($2 == group ? ratio($4, $5) : NaN):0 pointtype int(word("7 5 9 13", group)) \
+        linecolor rgb colour(group) title word("first further gaps blind", group) . " set", \
     "" using (2.5):0:(sprintf($5 < 100 ? "%.1f / %.1f %s" : "%.0f / %.0f %s", $4, $5, strcol(3))) \
         with labels left offset 1, 0 notitle

@@ -293,7 +293,7 @@ append_total(void *totals, const char *name, uint64_t value)
 
 START_TEST(test_runs)
 {
-    MetricsAbout about = {3, 100, NULL, NULL};
+    MetricsAbout about = {3, 100, NULL, NULL, NULL};
     GError *error = NULL;
     Metrics *metrics = metrics_new(folder, &about, &error);
     GString *totals = g_string_new(" ");
@@ -459,7 +459,7 @@ END_TEST
 
 START_TEST(test_no_folder)
 {
-    MetricsAbout about = {3, 0, NULL, NULL};
+    MetricsAbout about = {.node_count = 3};
     GError *error = NULL;
     Metrics *metrics = metrics_new("/nowhere/at/all", &about, &error);
 
