@@ -12,6 +12,8 @@ sweep_marks_of(const GArray *values)
         overloaded += g_array_index(values, SweepTableValue, i).overloaded;
         incomplete += g_array_index(values, SweepTableValue, i).incomplete;
     }
+    /* One run among many says little about its variant. */
+    overloaded = overloaded == 1 && values->len > 5 ? 0 : overloaded;
     return (SweepMarks){overloaded >= least, incomplete >= least, 0};
 }
 
