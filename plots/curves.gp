@@ -12,8 +12,6 @@ named = style eq "points" || style eq "joined"
 key_style = style eq "points" ? "dots" : named ? "points" : "line"
 stats numbers skip 1 using 3:4 nooutput
 last = STATS_max_x
-# Names of points stand on the side where the curve is lower.
-falls = STATS_pos_min_y > STATS_pos_max_y
 
 room = panels == 4 ? 2 : 3
 plot_height = panels <= 3 ? 330 : 190
@@ -40,15 +38,44 @@ from(i) = word(word(faults, i), 1) + 0.0
 kind(i) = word(word(faults, i), 3)
 x(line) = column(1) == line && column(2) == panel ? place(column(3)) : NaN
 y(field) = is_log(y_axis) ? share(y_axis, column(field)) : column(field) / high_of(y_axis)
-# A point has no name if it would cover that of an earlier point.
-array taken[41 * 40]
-cell(a, b) = 42 + int(a * plot_width / 46) + 41 * int(b * plot_height / 14)
-name(line) = !named || x(line) != x(line) || (sum [near = -1:1] taken[cell(x(line), y(4)) + 41 * near]) > 0 ? "" : \
-    (taken[cell(x(line), y(4))] = 1, extra(1 + int(column(0))))
+# Names take the nearest free place on a grid of 6 pixels, in which points, lines and
+# other names have put the number of their panel.
+count = named ? extras : 0
+array taken[named ? 170 * 80 : 1]; array px[count + 1]; array py[count + 1]; array curve[count + 1]; array sheet[count + 1]
+do for [i = 1:|taken|] { taken[i] = 0 }
+if (named) {
+    stats [*:*][*:*] numbers skip 1 using (r = int($0) + 1, px[r] = place($3) / 1.1 * plot_width, \
+        py[r] = (y(4) + 0.02) / 1.1 * plot_height, curve[r] = int($1), sheet[r] = $2) nooutput
+}
+cell(a, b) = 1 + int(a / 6 + 10) + 170 * int(b / 6 + 10)
+box(a, b, w, take) = sum [u = -w:w] sum [v = -1:1] (c = cell(a + 6 * u, b + 6 * v), take ? (taken[c] = panel) : taken[c] == panel)
+stroke(a, b, to_a, to_b) = (n = int(abs(to_a - a) + abs(to_b - b)) / 4 + 1, \
+    sum [s = 0:n] (taken[cell(a + (to_a - a) * s / n, b + (to_b - b) * s / n)] = panel))
+array latest[lines]
 do for [panel = 1:shown] {
     eval PANEL
     eval "set ytics " . tics(y_axis, first_in_row)
-    do for [i = 1:(named ? |taken| : 0)] { taken[i] = 0 }
+    do for [i = 1:lines] { latest[i] = 0 }
+    do for [r = 1:count] {
+        if (sheet[r] != panel || curve[r] > lines) { continue }
+        o = style eq "joined" && latest[curve[r]] > 0 ? latest[curve[r]] : r
+        latest[curve[r]] = r
+        done = box(px[r], py[r], 1, 1) + stroke(px[r], py[r], px[o], py[o])
+    }
+    do for [r = 1:count] {
+        w = int(0.7 * strlen(extra(r)) + 1)
+        do for [try = 0:(sheet[r] == panel && curve[r] <= lines ? 59 : -1)] {
+            turn = pi / 2 + (try % 12 + 1) / 2 * (try % 2 ? -pi : pi) / 6
+            end_a = px[r] + (11 + try / 12 * 13) * cos(turn); a = end_a + 6 * w * sgn(int(9 * cos(turn)))
+            end_b = py[r] + (11 + try / 12 * 13) * sin(turn); b = end_b + 8 * sin(turn)
+            if (a < 6 * w || a > plot_width + 8 - 6 * w || b < 9 || b > plot_height || box(a, b, w, 0) > 0) { continue }
+            done = box(a, b, w, 1) + stroke(px[r], py[r], end_a, end_b)
+            set label extra(r) at graph a / plot_width, b / plot_height center front font font_of(11) textcolor rgb colour(curve[r])
+            set arrow from graph px[r] / plot_width, py[r] / plot_height to graph end_a / plot_width, end_b / plot_height \
+                nohead back linewidth 0.8 linecolor rgb "#666666"
+            break
+        }
+    }
     # Variants that share a fault mark it once. Many faults get one shade and one name.
     faults = ""
     do for [i = 1:(style eq "time" ? extras : 0)] {
@@ -69,8 +96,6 @@ do for [panel = 1:shown] {
             linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (named ? x(line) : NaN):(y(4)) with points \
             pointtype shape(line) pointsize 1.3 * mark linecolor rgb colour(line), \
-        for [line = 1:(named ? lines : 0)] numbers skip 1 using (place($3)):(y(4)):(name(line)) with labels center \
-            offset (falls == line % 2 ? 2.2 : -2.2), (line % 2 ? 0.8 : -0.8) font font_of(11) textcolor rgb colour(line), \
         -1
 }
 unset multiplot

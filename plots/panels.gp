@@ -38,7 +38,7 @@ array text_row[texts + 1]
 key_rows = note_rows = used = 0
 do for [i = 1:texts] {
     width = i > entries ? 6.6 * strlen(word(notes, i - entries)) + 30 : \
-        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 5 * key_points + 8 : 18)
+        0.72 * key_points * strlen(entry(i)) + (i > 1 ? 5 * key_points + 8 : 26)
     if (i == 1 || i == entries + 1 || used + width > 870) {
         used = 0
         if (i > entries) { note_rows = note_rows + 1 } else { key_rows = key_rows + 1 }
@@ -50,7 +50,9 @@ do for [i = 1:texts] {
 }
 top = 62 + 24 * key_rows
 row_height = name_height + plot_height + tics_height
-bottom = top + down * row_height + 30
+x_title = fold(x_title, 90)
+x_more = 21 * larger(height_of(x_title) - 1, 0)
+bottom = top + down * row_height + 30 + x_more
 picture_height = int(bottom + 16 * note_rows + 4)
 load scripts . "/sweep_style.gp"
 
@@ -58,7 +60,7 @@ set multiplot
 unset key
 tics_font = font_of(across > 2 ? 11 : 12)
 set tics font tics_font
-set label x_title at screen x_at((left + 900 - right) / 2), screen y_at(bottom - 20) center font fitted(x_title, 13) textcolor rgb INK
+set label x_title at screen x_at((left + 900 - right) / 2), screen y_at(bottom - 20 - x_more) center font fitted(x_title, 13) textcolor rgb INK
 y_room = down * row_height - tics_height
 y_lines = fold(y_title, int((y_room + 40) / 7.6))
 set label y_lines at screen x_at(height_of(y_lines) > 1 ? 13 : 20), screen y_at(top + (y_room + name_height) / 2) \

@@ -6,8 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-/* On a linear axis, a value that is so many times smaller looks like 0. */
-#define LINEAR_RATIO 50
+/* A value so many times smaller looks like 0. Bars and zeros prefer linear. */
+#define LINEAR_RATIO(axis) ((axis)->bars || (axis)->zero ? 50 : 20)
 
 /* A unit suits values from @from times its size on. Times come first. */
 static const struct {
@@ -70,7 +70,7 @@ fit_ends(SweepAxis *axis)
         axis->high = round_up(CLAMP(axis->reach, most, 10 * most));
         return;
     }
-    axis->high = CLAMP(axis->reach, most, 2 * most);
+    axis->high = CLAMP(axis->reach, most, 3 * most);
     axis->low =
         axis->tight && !axis->zero && axis->least < most ? axis->least : 0;
     step = step_of(axis, 7);
@@ -95,7 +95,7 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
                (int)(unit != NULL ? (size_t)(open - 1 - label) : strlen(label)),
                label);
     axis->logarithmic |= !axis->linear && !axis->percent && !given &&
-                         axis->most >= LINEAR_RATIO * axis->least;
+                         axis->most >= LINEAR_RATIO(axis) * axis->least;
     axis->logarithmic &= given ? axis->low > 0 : axis->most > 0;
     axis->factor = 1;
     for (unsigned i = 0; !given && i < G_N_ELEMENTS(units); i++) {

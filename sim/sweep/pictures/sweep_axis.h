@@ -11,6 +11,7 @@
 typedef struct SweepAxis {
     bool logarithmic, linear; /* neither: the values decide */
     bool tight;               /* a linear axis need not begin at 0 */
+    bool bars;                /* a linear axis would have bars */
     bool percent;             /* it is linear, and ends at 100 or before */
     double low, high;         /* equal: they fit the values */
     double reach;             /* the highest end of an interval */

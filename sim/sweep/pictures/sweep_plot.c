@@ -215,10 +215,21 @@ sweep_plot_words_clear(SweepPlotWords *words)
     g_ptr_array_unref(words->more);
 }
 
+/* Returns @text as one line that XML allows. The result is interned. */
+static const char *
+one_line(const char *text)
+{
+    g_auto(GStrv) parts = g_regex_split_simple(
+        "(?:[\\x01-\\x1f]|\\xef\\xbf[\\xbe\\xbf])+", text, G_REGEX_RAW, 0);
+    g_autofree char *line = g_strjoinv(" ", parts);
+
+    return g_intern_string(line);
+}
+
 static void
 append_word(GString *words, const char *text)
 {
-    g_autoptr(GString) word = g_string_new(text);
+    g_autoptr(GString) word = g_string_new(one_line(text));
 
     /* gnuplot would end the word at either kind of quote. */
     g_string_replace(word, "'", "\u2019", 0);
@@ -283,10 +294,12 @@ sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
     g_autofree char *subtitle = subtitle_of(work->table, words->note);
     g_autofree char *legend = NULL;
-    g_autofree char *texts = g_strjoin(
-        "\037", options->no_caption ? "0" : "1", options->title ?: words->title,
-        options->x_label ?: words->x_label, options->y_label ?: words->y_label,
-        subtitle, "", NULL);
+    g_autofree char *texts =
+        g_strjoin("\037", options->no_caption ? "0" : "1",
+                  one_line(options->title ?: words->title),
+                  one_line(options->x_label ?: words->x_label),
+                  one_line(options->y_label ?: words->y_label),
+                  one_line(subtitle), "", NULL);
 
     if (words->panels->len > 0) {
         g_string_printf(given, "%u %u %u ", words->panels->len,

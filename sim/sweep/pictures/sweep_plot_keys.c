@@ -232,6 +232,7 @@ choose_scale(Points *points, const SweepPlotWork *work,
 
     *axis = (SweepAxis){.logarithmic = lines && work->options->logarithmic,
                         .linear = !lines,
+                        .bars = points->grid->categories,
                         .percent = metric->percent,
                         .high = metric->yes_or_no ? 100 : 0};
     points->scaled = work->options->low < work->options->high && work->asked;

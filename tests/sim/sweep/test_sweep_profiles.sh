@@ -52,6 +52,8 @@ for picture in line-events cdf-events throughput-load; do
     [ "$(grep -cF -- "$title<" plain)" -eq 3 ] || fail "$picture changes the user's texts"
     ! grep -q 'Scenario:' plain || fail "$picture has a caption"
 done
+expect 0 "$seedbed" plot naps --picture throughput --title "$(printf 'a\001b\037c\nd')"
+has naps/throughput-load.svg '>a b c d<'
 [ ! -e naps/run ] || fail "a title was run"
 expect 254 "$seedbed" plot naps --picture pie
 
