@@ -301,8 +301,15 @@ local function state_metric(name, value, kind, about)
                   math.tointeger(math.floor(value + 0.5))
   expect(whole, value, "a number of at least 0")
   core.probe("script", name, math.tointeger(value) or whole, kind)
+  -- Any other third argument may be a further result of a call, as of assert().
+  expect(about ~= "more" and about ~= "less", about, "a table")
   if type(about) == "table" then
-    core.probe("script", ("%s %s %s"):format(name, about.harm and "harm" or about.better or "-",
+    for key, given in pairs(about) do
+      expect(type(given) == ({better = "string", harm = "boolean", title = "string"})[key],
+             key, "better or title with a string, or harm with a boolean")
+    end
+    core.probe("script", ("%s %s %s"):format(name, about.harm and "harm" or about.better or
+                                             about.harm == false and "safe" or "-",
                                              about.title or ""), 0, core.METRIC_ADD)
   end
 end

@@ -51,11 +51,20 @@ function at_end(name, check)
   table.insert(endings, judged(name, check))
 end
 
+local traits = {better = "string", harm = "boolean", title = "string"}
+
 local function state_metric(name, value, add, about)
   core.metric(name, value, add)
-  if type(about) == "table" then
-    core.metric(("%s %s %s"):format(name, about.harm and "harm" or about.better or "-",
-                                    about.title or ""), 0, true)
+  -- Any other third argument may be a further result of a call, as of assert().
+  if type(about) == "table" or about == "more" or about == "less" then
+    for key, given in pairs(expect(about, "table")) do
+      if type(given) ~= traits[key] then
+        error(("metric '%s': found %s = %s, expected better or title with a string, or harm with a boolean")
+              :format(name, tostring(key), tostring(given)), 0)
+      end
+    end
+    core.metric(("%s %s %s"):format(name, about.harm and "harm" or about.better or
+                                    about.harm == false and "safe" or "-", about.title or ""), 0, true)
   end
 end
 

@@ -66,8 +66,8 @@ declare(ScriptChecks *self, NodeId host, const char *text)
     g_autofree char *name = g_strconcat("metric ", text, NULL);
 
     if (g_utf8_validate(text, -1, NULL) &&
-        g_regex_match_simple("^\\w+ (more|less|harm|-) \\P{Cc}{0,80}\\z", text,
-                             0, 0)) {
+        g_regex_match_simple("^\\w+ (more|less|harm|safe|-) \\P{Cc}{0,80}\\z",
+                             text, 0, 0)) {
         properties_get(checks_properties(self->checks), PROPERTIES_SUITE, name)
             ->held = 1;
     } else {

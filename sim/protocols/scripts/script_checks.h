@@ -11,7 +11,7 @@ extern const CheckFamily script_checks_family;
 /* Sets the metric @name to @value, or with @add increases it. If the name is
  * taken or there are too many, reports a violation of @host. @family is the
  * state of script_checks_family. Adding 0 to "NAME BETTER TITLE" declares a
- * metric; BETTER is more, less, harm or -. */
+ * metric; BETTER is more, less, harm, safe or -. */
 void script_checks_metric(void *family, NodeId host, const char *name,
                           uint64_t value, bool add);
 /* Reports that @host violates @check. @error is a line and a traceback. */

@@ -246,8 +246,8 @@ put_answer(const SweepReport *report)
     g_string_append(out, "</section>\n");
 }
 
-/* Draws the first effects of all keys, then their second ones, and so on. One
- * picture may show harm. */
+/* Draws the first effects of all keys, then their second ones, and so on. Two
+ * pictures may show harm. The statistic is that of the metric's last line. */
 static void
 draw_answer(const GArray *lines, SweepPlotOptions options, GPtrArray *files,
             GError **wrong)
@@ -261,15 +261,21 @@ draw_answer(const GArray *lines, SweepPlotOptions options, GPtrArray *files,
 
         if (line->metric == NULL || line->rank != i / lines->len ||
             before == PICTURES_MAX ||
-            g_ptr_array_find(drawn, line->metric, NULL) ||
-            (before > 0 && g_str_equal(line->kind, "harm"))) {
+            g_ptr_array_find_with_equal_func(drawn, line->metric, g_str_equal,
+                                             NULL) ||
+            (before > 1 && g_str_equal(line->kind, "harm"))) {
             continue;
         }
         g_ptr_array_add(drawn, (void *)line->metric);
         options.metrics = (char *[]){(char *)line->metric, NULL};
         options.by =
             line->key != NULL ? (char *[]){(char *)line->key, NULL} : NULL;
-        options.mean = line->mean;
+        for (const SweepAnswerLine *one = line;
+             one < &g_array_index(lines, SweepAnswerLine, lines->len); one++) {
+            options.mean = g_strcmp0(one->metric, line->metric) == 0
+                               ? one->mean
+                               : options.mean;
+        }
         (void)sweep_plot(&options, files, wrong);
         g_ptr_array_set_size(files, (gint)MIN(files->len, before + 1));
     }

@@ -121,8 +121,8 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
         "<div class=\"note\"><p>Beside each median is the tail: one run in "
         "ten lies beyond it. Below each number is its 95 % confidence "
         "interval over the seeds, which takes 6 runs for a median and 36 "
-        "for a tail. <b>≥</b> marks a lower "
-        "bound: a wait had not ended when its "
+        "for a tail. An interval with an open end is left out. <b>≥</b> "
+        "marks a lower bound: a wait had not ended when its "
         "run did, an operation timed out, or a run was not judged. "
         "Percentiles, also those with ≥, are up to 0.8 % too high.</p>\n");
     for (unsigned i = 0;

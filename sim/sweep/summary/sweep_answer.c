@@ -8,10 +8,12 @@
 
 #include "sim/sweep/summary/sweep_key_words.h"
 
-#define LIST_MAX   5u   /* metrics in one sentence */
+#define LIST_MAX   4u   /* metrics in one sentence */
 #define VALUES_MAX 8u   /* of a key with more, only the main ones are listed */
 #define NOTABLE    0.15 /* a relative difference that is worth mentioning */
 #define FAR        0.66 /* that of a factor of 2 */
+#define SLIGHT     0.02 /* a smaller one is not worth any advice */
+#define LATE       3u   /* the rank of a picture that only fills up */
 
 /* The key whose sentences are being written. */
 typedef struct Work {
@@ -21,6 +23,8 @@ typedef struct Work {
     const SweepKey *key;
     unsigned number, context; /* of the key; the context of most sentences */
     bool ordered;             /* its values are quantities */
+    unsigned *cells;          /* of its values in their order, in context 0 */
+    const bool *harmed;       /* by cell */
     GArray *lines;
     GPtrArray *named; /* the choices that its sentences have had */
     unsigned (*dependent)[SWEEP_PAIRS_KEYS]; /* lines, by key and other key */
@@ -33,37 +37,20 @@ typedef struct Shape {
     unsigned from, to; /* the values between which it changes; equal: none */
     SweepPair pair;    /* of these */
     const char *kind;
-    bool told;
+    bool told, side;
+    unsigned place; /* a lower one is told earlier */
 } Shape;
-
-void
-sweep_answer_title(GString *out, const char *label)
-{
-    const char *unit =
-        g_str_has_suffix(label, ")") ? g_strrstr(label, " (") : NULL;
-    size_t start = out->len;
-
-    g_string_append_len(out, label, unit != NULL ? unit - label : -1);
-    if (g_str_has_suffix(out->str, " in a run")) {
-        g_string_truncate(out, out->len - strlen(" in a run"));
-    }
-    if (start > 0 && label[0] != '\0' && !g_ascii_isupper(label[1])) {
-        out->str[start] = g_ascii_tolower(label[0]);
-    }
-}
 
 static const char *
 name_of(const Work *work, unsigned value)
 {
-    return sweep_key_words_cell(work->table, work->key,
-                                value * work->key->stride);
+    return sweep_key_words_cell(work->table, work->key, work->cells[value]);
 }
 
 static const SweepEstimate *
 estimate_of(const Work *work, const Shape *shape, unsigned value)
 {
-    return &shape->choice
-                ->estimates[shape->context + value * work->key->stride];
+    return &shape->choice->estimates[shape->context + work->cells[value]];
 }
 
 /* Returns the relative change of the numbers that are shown, or NAN. */
@@ -83,24 +70,27 @@ static SweepPair
 pair_of(const Work *work, const Shape *shape, unsigned a, unsigned b, int shift)
 {
     return sweep_pairs_compare(&shape->choice->sample,
-                               shape->context + a * work->key->stride,
-                               shape->context + b * work->key->stride, shift);
+                               shape->context + work->cells[a],
+                               shape->context + work->cells[b], shift);
 }
 
 /* The effect has passed its corrected test, so its details need none. */
 static bool
-differ(const Work *work, const Shape *shape, unsigned a, unsigned b)
+differ_by(const Work *work, const Shape *shape, unsigned a, unsigned b,
+          double least)
 {
     double size = change(work, shape, a, b);
     SweepPair pair;
 
-    if (!(fabs(size) >= SWEEP_PAIRS_TINY)) {
+    if (!(fabs(size) >= least)) {
         return false;
     }
     pair = pair_of(work, shape, a, b, 0);
     return size * pair.mean > 0 &&
            (pair.chance <= 0.05 || MAX(pair.higher, pair.lower) == pair.seeds);
 }
+
+#define differ(...) differ_by(__VA_ARGS__, SWEEP_PAIRS_TINY)
 
 /* Returns true if all values from @first to @last are like @value. */
 static bool
@@ -150,6 +140,7 @@ shape_of(const Work *work, const SweepChoice *choice, unsigned context)
     for (unsigned end = shape.to;
          work->ordered && shape.to > shape.from + 1 &&
          alike(work, &shape, shape.to - 1, shape.to, end) &&
+         !differ_by(work, &shape, shape.to - 1, end, SLIGHT) &&
          differ(work, &shape, shape.from, shape.to - 1);) {
         shape.to--;
     }
@@ -185,40 +176,11 @@ find_shape(const Work *work, const SweepChoice *choice)
     return best;
 }
 
-/* Appends the values that the other keys have in @cell, unless they have them
- * in @known, too. */
-static void
-put_context(GString *out, const Work *work, unsigned cell,
-            const unsigned *known)
-{
-    const char *glue = " with ";
-
-    for (unsigned i = 0; i < work->design->key_count; i++) {
-        const SweepKey *key = &work->design->keys[i];
-        g_autofree char *words = sweep_key_words_brief(work->table, key);
-
-        if (key != work->key &&
-            (known == NULL ||
-             sweep_pairs_value(key, cell) != sweep_pairs_value(key, *known))) {
-            g_string_append_printf(
-                out, "%s%s = %s", glue, words,
-                sweep_key_words_cell(work->table, key, cell));
-            glue = " and ";
-        }
-    }
-}
-
-/* The mean of a rare event comes with its number of seeds. */
 static void
 put_number(GString *out, const Work *work, const Shape *shape, unsigned value)
 {
-    const SweepEstimate *one = estimate_of(work, shape, value);
-    g_autofree char *text = sweep_estimate_brief(&shape->choice->metric, one);
-
-    g_string_append(out, text);
-    if (shape->choice->rare && one->hits > 0 && one->hits < one->runs) {
-        g_string_append_printf(out, " (%u of %u seeds)", one->hits, one->runs);
-    }
+    sweep_choice_number(out, shape->choice, estimate_of(work, shape, value),
+                        false);
 }
 
 /* Appends "9 ms with 1, 14 ms with 2 to 8"; without @all only the change. */
@@ -232,7 +194,8 @@ put_values(GString *out, const Work *work, const Shape *shape, bool all)
     for (unsigned i = 0; i < work->key->count; i++) {
         if ((all && work->key->count <= VALUES_MAX) || i == shape->from ||
             i == shape->to) {
-            put_number(g_string_truncate(text, 0), work, shape, i);
+            sweep_choice_number(g_string_truncate(text, 0), shape->choice,
+                                estimate_of(work, shape, i), all);
             if (!g_string_equal(text, before)) {
                 g_string_append_printf(out, "%s%s with ", end > 0 ? ", " : "",
                                        text->str);
@@ -257,7 +220,8 @@ put_subject(GString *out, const Work *work, const Shape *shape)
     if (statistic != NULL) {
         g_string_append_printf(out, " (%s of seeds)", statistic);
     }
-    put_context(out, work, shape->context, &work->context);
+    sweep_key_words_context(out, work->table, work->key, shape->context,
+                            &work->context);
 }
 
 /* Appends "23 % lower in 12 of 12 seeds". */
@@ -285,44 +249,70 @@ put_evidence(GString *out, const Work *work, const Shape *shape)
         shape->pair.seeds < shape->choice->sample.seeds ? " with a value" : "");
 }
 
-/* Says which values are best, or else where the gain ends. */
+/* Returns true if a value after @value is clearly better in any respect. */
+static bool
+gains_later(const Work *work, unsigned value)
+{
+    const SweepChoice *all = (void *)work->choices->data;
+    unsigned cells = work->design->cells;
+    bool gains = false;
+
+    for (unsigned i = 0; i < work->choices->len * cells; i++) {
+        const SweepChoice *one = &all[i / cells];
+        Shape shape = {.choice = one, .context = i % cells};
+
+        for (unsigned later = value + 1;
+             later < work->key->count &&
+             sweep_pairs_value(work->key, i % cells) == 0;
+             later++) {
+            gains |=
+                !one->side &&
+                one->sample.effects[work->number] >= SWEEP_EFFECT_LIKELY &&
+                one->metric.better * change(work, &shape, value, later) > 0 &&
+                differ_by(work, &shape, value, later, SLIGHT);
+        }
+    }
+    return gains;
+}
+
+/* Says which safe values are best, or else where the gain ends. */
 static void
 put_advice(GString *out, const Work *work, const Shape *shape)
 {
-    const SweepTableMetric *metric = &shape->choice->metric;
-    unsigned last = work->key->count - 1;
-    unsigned best = extreme(work, shape, metric->better);
-    const char *glue = "; not clearly worse: ";
+    int better = shape->choice->side ? 0 : shape->choice->metric.better;
+    unsigned last = work->key->count - 1, best = extreme(work, shape, better);
+    g_autofree bool *safe = sweep_answer_safe(
+        work->choices, work->key, work->harmed, work->design->cells);
+    unsigned listed = 0;
 
-    if (last < 2 || metric->better == 0 ||
+    if (last < 2 || better == 0 ||
         (work->ordered && (alike(work, shape, best, 0, 0) ||
                            alike(work, shape, best, last, last)))) {
         if (work->ordered && shape->to < last &&
-            g_str_equal(shape->kind, "gain") &&
-            alike(work, shape, shape->to, shape->to, last)) {
+            better * shape->pair.mean > 0 &&
+            safe[shape->context + work->cells[shape->to]] &&
+            alike(work, shape, shape->to, shape->to, last) &&
+            !gains_later(work, shape->to)) {
             g_string_append_printf(out, " Values beyond %s gain nothing more.",
                                    name_of(work, shape->to));
         }
         return;
     }
-    g_string_append_printf(out, " Best: %s", name_of(work, best));
-    for (unsigned i = 0; i < MIN(work->key->count, VALUES_MAX); i++) {
-        const SweepEstimate *one = estimate_of(work, shape, i);
-        SweepEstimate worst = {.runs = 1, .value = one->range.high};
-        g_autofree char *text = sweep_estimate_brief(metric, &worst);
+    for (unsigned i = 0; i <= last && listed < VALUES_MAX; i++) {
+        unsigned value = i == 0 ? best : i - (i <= best);
 
-        if (i == best || isnan(change(work, shape, best, i)) ||
-            differ(work, shape, best, i)) {
-            continue;
-        }
-        g_string_append_printf(out, "%s%s", glue, name_of(work, i));
-        glue = ", ";
-        if (metric->better < 0 &&
-            worst.value > 2 * estimate_of(work, shape, best)->range.high) {
-            g_string_append_printf(out, " (but %s in its worst seed)", text);
+        if (safe[shape->context + work->cells[value]] &&
+            !differ(work, shape, best, value) &&
+            fabs(change(work, shape, best, value)) <
+                (listed > 0 ? FAR : SWEEP_PAIRS_TINY)) {
+            g_string_append(out, listed == 0   ? " Best: "
+                                 : listed == 1 ? "; not clearly worse: "
+                                               : ", ");
+            g_string_append(out, name_of(work, value));
+            listed++;
         }
     }
-    g_string_append_c(out, '.');
+    g_string_append(out, listed > 0 ? "." : "");
 }
 
 /* Takes @text, and adds no line if it is empty. @shape may be NULL. */
@@ -384,55 +374,43 @@ add_dependence(const Work *work, const Shape *shape, const SweepKey *other)
     return any;
 }
 
-static bool
-same_subject(const SweepChoice *one, const SweepChoice *two)
-{
-    return one == two || (one->metric.subject != NULL &&
-                          one->metric.subject == two->metric.subject);
-}
-
-static bool
-is_main_time(const SweepChoice *choice)
-{
-    return !choice->extra && g_str_has_suffix(choice->metric.name, "_ns");
-}
-
-/* Adds the line of @shapes[0]. It also tells those among the @count that have
- * the same subject and kind, except for times that change far more or less. */
+/* Adds the line of @shapes[0]. It also tells those among the @count of the same
+ * subject and kind, unless they change far more, or as times far less. */
 static void
 add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
 {
     GString *out = g_string_new(NULL);
-    bool folded = false;
+    unsigned folded = 0;
 
     put_subject(out, work, shapes);
     put_values(g_string_append(out, ": "), work, shapes, true);
     put_evidence(g_string_append(out, " ("), work, shapes);
     put_advice(g_string_append(out, ")."), work, shapes);
     for (Shape *one = shapes; one < shapes + count; one++) {
-        if (!same_subject(one->choice, shapes->choice) ||
-            one->kind != shapes->kind ||
-            (is_main_time(one->choice) &&
-             fabs(change(work, one, shapes->from, shapes->to) -
-                  change(work, shapes, shapes->from, shapes->to)) > FAR)) {
+        double more = fabs(change(work, one, shapes->from, shapes->to)) -
+                      fabs(change(work, shapes, shapes->from, shapes->to));
+
+        if (!sweep_choice_related(one->choice, shapes->choice) ||
+            !g_str_equal(one->kind, shapes->kind) ||
+            (sweep_choice_is_main_time(one->choice) ? fabs(more) : more) >
+                FAR) {
             continue;
         }
         one->told = true;
-        if (one != shapes && !folded && one->context == shapes->context &&
+        if (one != shapes && folded < 2 && one->context == shapes->context &&
             differ(work, one, shapes->from, shapes->to)) {
-            sweep_answer_title(g_string_append(out, " Likewise "),
-                               one->choice->metric.label);
+            sweep_answer_title(
+                g_string_append(out, folded++ > 0 ? "; " : " Likewise "),
+                one->choice->metric.label);
             put_number(g_string_append(out, ": "), work, one, shapes->from);
             put_number(g_string_append(out, " to "), work, one, shapes->to);
-            g_string_append_c(out, '.');
-            folded = true;
         }
     }
-    add_line(work, shapes->choice->side ? "change" : shapes->kind, out, shapes,
-             rank);
+    g_string_append(out, folded > 0 ? "." : "");
+    add_line(work, shapes->side ? "change" : shapes->kind, out, shapes, rank);
 }
 
-/* Adds a line if a far longer time of the same subject stays as it is. */
+/* Adds a line if a far longer time of the same or a wider subject stays. */
 static bool
 add_contrast(const Work *work, const Shape *shape)
 {
@@ -440,8 +418,9 @@ add_contrast(const Work *work, const Shape *shape)
         Shape same = {.choice = &g_array_index(work->choices, SweepChoice, i),
                       .context = shape->context};
 
-        if (same_subject(same.choice, shape->choice) &&
-            is_main_time(same.choice) &&
+        if (g_str_has_prefix(same.choice->metric.subject ?: "",
+                             shape->choice->metric.subject ?: "-") &&
+            sweep_choice_is_main_time(same.choice) &&
             same.choice->sample.effects[work->number] == SWEEP_EFFECT_TINY &&
             same.choice->least.value > 2 * shape->choice->most.value &&
             alike(work, &same, 0, 0, work->key->count - 1)) {
@@ -469,7 +448,7 @@ add_effects(const Work *work, Shape *shapes, unsigned count)
     for (unsigned i = 0; i < count; i++) {
         Shape *shape = &shapes[i];
 
-        if (shape->told || (shape->choice->side && rank > 0) ||
+        if (shape->told || (shape->side && rank > 0) ||
             (rank >= MAX(5 / keys, 2) &&
              g_ptr_array_find(kinds, shape->kind, NULL))) {
             continue;
@@ -491,21 +470,29 @@ static void
 add_rest(const Work *work, Shape *shapes, unsigned count, bool side)
 {
     GString *out = g_string_new(NULL);
+    static const double least[] = {0, NOTABLE, FAR};
+    const Shape *first = NULL;
     unsigned listed = 0;
 
-    for (Shape *one = shapes; one < shapes + count && listed < 3; one++) {
-        if (!one->told && one->choice->side == side &&
-            (!side || fabs(one->pair.mean) >= NOTABLE)) {
+    for (Shape *one = shapes; one < shapes + count; one++) {
+        bool full = listed >= (side ? 2 : LIST_MAX);
+
+        if (!one->told && one->side == side &&
+            fabs(one->pair.mean) >= least[side + full]) {
+            first = first ?: one;
             put_subject(g_string_append(out, listed++ > 0 ? "; " : ""), work,
                         one);
-            put_values(g_string_append(out, ": "), work, one, false);
+            put_values(g_string_append(out, ": "), work, one,
+                       !side && work->key->count <= 4);
             for (Shape *two = one; two < shapes + count; two++) {
-                two->told |= same_subject(two->choice, one->choice);
+                two->told |= sweep_choice_related(two->choice, one->choice) &&
+                             g_str_equal(two->kind, one->kind);
             }
         }
     }
     add_line(work, side ? "side" : "also",
-             g_string_append(out, listed > 0 ? "." : ""), NULL, 0);
+             g_string_append(out, listed > 0 ? "." : ""), side ? NULL : first,
+             LATE - 1);
 }
 
 /* Lists the metrics with @effect whose subject has not been named. */
@@ -519,6 +506,7 @@ add_list(const Work *work, SweepEffect effect)
     bool likely = effect == SWEEP_EFFECT_LIKELY;
     const SweepChoice *all = (void *)work->choices->data;
     GPtrArray *named = work->named;
+    Shape first = {0};
     GString *out = g_string_new(NULL);
     unsigned listed = 0;
 
@@ -537,30 +525,35 @@ add_list(const Work *work, SweepEffect effect)
                           : own >= SWEEP_EFFECT_LIKELY &&
                                 (shape.from == shape.to ||
                                  2 * shape.pair.seeds < choice->sample.seeds);
-        bool skip = (belied ? SWEEP_EFFECT_UNCLEAR : own) != effect ||
-                    choice->metric.harm || choice->side || isnan(spread) ||
-                    choice->most.value == 0 ||
-                    g_strcmp0(choice->metric.subject, "loss") == 0 ||
-                    listed == (likely ? 2 : LIST_MAX);
+        bool skip =
+            (belied ? SWEEP_EFFECT_UNCLEAR : own) != effect ||
+            choice->metric.harm || choice->side || isnan(spread) ||
+            choice->most.value == 0 ||
+            (!likely && g_str_equal(choice->metric.name, "elections")) ||
+            g_strcmp0(choice->metric.subject, "loss") == 0 ||
+            listed == (likely ? 2 : LIST_MAX);
 
         for (unsigned j = 0; !skip && j < named->len; j++) {
             skip = choice == named->pdata[j] ||
-                   (same_subject(choice, named->pdata[j]) &&
-                    (choice->extra || j + listed >= named->len));
+                   (sweep_choice_related(choice, named->pdata[j]) &&
+                    ((choice->extra && !sweep_choice_is_tail(choice)) ||
+                     j + listed >= named->len));
         }
         if (skip) {
             continue;
         }
         g_ptr_array_add(named, (void *)choice);
+        first = listed == 0 ? shape : first;
         g_string_append(out, listed++ == 0 ? kinds[effect][1] : "; ");
         put_subject(out, work, &shape);
         g_string_append(out, " (");
         if (likely) {
             put_values(out, work, &shape, true);
             put_evidence(g_string_append(out, "; "), work, &shape);
-        } else if (spread > 0.02) {
-            put_number(out, work, &shape, low);
-            put_number(g_string_append(out, " to "), work, &shape, top);
+        } else if (spread > SLIGHT) {
+            put_number(out, work, &shape, MIN(low, top));
+            put_number(g_string_append(out, " to "), work, &shape,
+                       MAX(low, top));
         } else {
             put_number(out, work, &shape, top);
         }
@@ -571,7 +564,8 @@ add_list(const Work *work, SweepEffect effect)
         g_string_append_printf(out, " Run %u seeds or more.",
                                MAX(3 * all->sample.seeds, SWEEP_PAIRS_SEEDS));
     }
-    add_line(work, kinds[effect][0], out, NULL, 0);
+    add_line(work, kinds[effect][0], out,
+             listed > 0 && effect != SWEEP_EFFECT_TINY ? &first : NULL, LATE);
 }
 
 /* Chooses the context in which the clear effects are largest. */
@@ -601,21 +595,43 @@ choose_context(Work *work)
     }
 }
 
+/* Inserts @shape by its place. A tail goes before the rest of its subject. */
+static void
+insert(const Work *work, GArray *shapes, Shape shape)
+{
+    double size = fabs(change(work, &shape, shape.from, shape.to));
+    const char *subject = shape.choice->metric.subject ?: "";
+    const Shape *all = (void *)shapes->data;
+    unsigned at = 0;
+
+    shape.side =
+        shape.choice->side && (size < FAR || !g_str_equal(subject, "storage"));
+    shape.place =
+        shape.side ? 2 : size < NOTABLE || g_str_equal(subject, "utilisation");
+    while (at < shapes->len && all[at].place <= shape.place &&
+           !(all[at].place == shape.place &&
+             sweep_choice_is_tail(shape.choice) &&
+             !sweep_choice_is_tail(all[at].choice) &&
+             sweep_choice_related(shape.choice, all[at].choice))) {
+        at++;
+    }
+    g_array_insert_val(shapes, at, shape);
+}
+
 static void
 add_key(Work *work)
 {
-    g_autoptr(GArray) shapes = g_array_new(FALSE, FALSE, sizeof(Shape));
+    g_autoptr(GArray) shapes =
+        g_array_sized_new(FALSE, FALSE, sizeof(Shape), 1);
+    g_autofree unsigned *cells =
+        sweep_key_words_order(work->table, work->key, &work->ordered);
     g_autoptr(GPtrArray) named = g_ptr_array_new();
     g_autofree char *words = sweep_key_words_brief(work->table, work->key);
     GString *out = g_string_new(words);
-    unsigned last = work->key->count - 1;
-    unsigned first = 0; /* of the side metrics among the shapes */
+    bool harm = memchr(work->harmed, true, work->design->cells) != NULL;
 
     work->named = named;
-    work->ordered = true;
-    for (unsigned i = 0; i <= last; i++) {
-        work->ordered &= strpbrk(name_of(work, i), G_CSET_DIGITS) != NULL;
-    }
+    work->cells = cells;
     choose_context(work);
     for (unsigned i = 0; i < work->choices->len; i++) {
         const SweepChoice *choice =
@@ -626,50 +642,44 @@ add_key(Work *work)
             Shape shape = find_shape(work, choice);
 
             if (shape.from != shape.to) {
-                g_array_insert_val(shapes, choice->side ? shapes->len : first++,
-                                   shape);
+                insert(work, shapes, shape);
                 g_ptr_array_add(named, (void *)choice);
             }
         }
     }
     out->str[0] = g_ascii_toupper(out->str[0]);
     g_string_append_printf(out, ", from %s to %s", name_of(work, 0),
-                           name_of(work, last));
-    if (shapes->len == 0) {
-        g_string_append(out, sweep_table_all_same(work->table)
-                                 ? ": no effect, the runs are identical"
-                                 : ": no clear effect on the metrics below");
+                           name_of(work, work->key->count - 1));
+    if (shapes->len == 0 && sweep_table_all_same(work->table)) {
+        g_string_append(out, ": no effect, the runs are identical");
+    } else if (shapes->len == 0) {
+        g_string_append(out, harm ? ": no clear effect, harm aside"
+                                  : ": no clear effect");
     }
     if (work->design->key_count > 1) {
-        put_context(g_string_append(out, " (numbers"), work, work->context,
-                    NULL);
+        sweep_key_words_context(g_string_append(out, " (numbers"), work->table,
+                                work->key, work->context, NULL);
         g_string_append_c(out, ')');
     }
     add_line(work, "key", out, NULL, 0);
     add_effects(work, (Shape *)(void *)shapes->data, shapes->len);
-    add_rest(work, (Shape *)(void *)shapes->data, first, false);
+    add_rest(work, (void *)shapes->data, shapes->len, false);
+    add_rest(work, (void *)shapes->data, shapes->len, true);
     add_list(work, SWEEP_EFFECT_LIKELY);
     add_list(work, SWEEP_EFFECT_TINY);
     add_list(work, SWEEP_EFFECT_UNCLEAR);
-    add_rest(work, (Shape *)(void *)shapes->data, shapes->len, true);
-}
-
-static void
-clear_line(void *line)
-{
-    g_free(((SweepAnswerLine *)line)->text);
 }
 
 GArray *
 sweep_answer_new(const SweepTable *table, const GArray *choices)
 {
     const SweepDesign design = sweep_pairs_design(table, NULL);
-    GArray *lines = g_array_new(FALSE, FALSE, sizeof(SweepAnswerLine));
+    GArray *lines = sweep_answer_lines();
     unsigned dependent[SWEEP_PAIRS_KEYS][SWEEP_PAIRS_KEYS] = {0};
+    g_autofree bool *harmed = g_new0(bool, design.cells);
 
-    g_array_set_clear_func(lines, clear_line);
     if (design.key_count > 0) {
-        sweep_answer_harm(lines, table, choices);
+        sweep_answer_harm(lines, table, choices, harmed);
     }
     for (unsigned i = 0; i < design.key_count; i++) {
         add_key(&(Work){.table = table,
@@ -677,6 +687,7 @@ sweep_answer_new(const SweepTable *table, const GArray *choices)
                         .design = &design,
                         .key = &design.keys[i],
                         .number = i,
+                        .harmed = harmed,
                         .lines = lines,
                         .dependent = dependent});
     }

@@ -21,9 +21,15 @@ GArray *sweep_answer_new(const SweepTable *table, const GArray *choices);
 
 /* The rest is shared by the files of sweep_answer. */
 
-/* Appends the lines about harm. */
+/* Appends the lines about harm, and marks the cells that do it in @harmed. */
 void sweep_answer_harm(GArray *lines, const SweepTable *table,
-                       const GArray *choices);
+                       const GArray *choices, bool *harmed);
+/* Returns for each of the @cells whether it is not @harmed, and achieves nearly
+ * as much as with any other value of @key. The caller owns them. */
+bool *sweep_answer_safe(const GArray *choices, const SweepKey *key,
+                        const bool *harmed, unsigned cells);
+/* Returns an empty array of SweepAnswerLine. The caller owns it. */
+GArray *sweep_answer_lines(void);
 /* Appends the label of @metric without its unit; with a capital only if @out is
  * empty. */
 void sweep_answer_title(GString *out, const char *label);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts the seeds with each kind of harm. One seed is enough, so there is no
  * test. Variants with similar counts are named together. */
+#include "sim/checks/criterion.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_answer.h"
 #include "sim/sweep/summary/sweep_key_words.h"
@@ -19,7 +20,7 @@ static const struct {
      "{crashes} AND {broker_untaken} > {broker_backlog_end} + {broker_lost}",
      NULL},
     {"harm", "No confirmation for 1 s or more", "{steady_gap_max_ns} >= LONG",
-     NULL},
+     "steady_gap_max_ns"},
     {"harm", "Failed or unanswered operations",
      "{steady_error_rate_ppb} > 0 AND NOT EXISTS (SELECT 1 FROM runs WHERE "
      "{steady_outage_max_ns} >= LONG)",
@@ -44,7 +45,7 @@ static const char *const reworded[][3] = {
 
 /* Variants that are named together: all combinations of some values. */
 typedef struct Group {
-    GString *values[SWEEP_PAIRS_KEYS];
+    GString *values[SWEEP_PAIRS_KEYS]; /* one in each line */
     unsigned counts[SWEEP_PAIRS_KEYS]; /* of these */
     unsigned least, most, runs;
 } Group;
@@ -72,8 +73,7 @@ join(const SweepDesign *design, unsigned key, Group *one, const Group *two,
         alike = i == key || g_string_equal(one->values[i], two->values[i]);
     }
     if (alike) {
-        g_string_append_printf(one->values[key], " or %s",
-                               two->values[key]->str);
+        g_string_append_printf(one->values[key], "\n%s", two->values[key]->str);
         one->counts[key]++;
         one->least = least;
         one->most = most;
@@ -106,8 +106,9 @@ put_group(GString *out, const SweepTable *table, const SweepDesign *design,
         g_autofree char *words = sweep_key_words_brief(table, &design->keys[i]);
 
         if (group->counts[i] < design->keys[i].count) {
-            g_string_append_printf(out, "%s%s = %s", glue, words,
-                                   group->values[i]->str);
+            g_string_append_printf(out, "%s%s = ", glue, words);
+            sweep_key_words_list(out, table, &design->keys[i],
+                                 group->values[i]->str);
             glue = " and ";
         }
     }
@@ -115,10 +116,11 @@ put_group(GString *out, const SweepTable *table, const SweepDesign *design,
                     g_str_equal(glue, " with ") ? " of every variant" : "");
 }
 
-/* Returns a Group for each cell, with the runs that meet the SQL @condition. */
+/* Returns a Group for each cell, with the runs that meet the SQL @condition.
+ * Marks the cells that have some in @harmed, unless it is NULL. */
 static GArray *
 count_runs(const SweepTable *table, const SweepDesign *design,
-           const char *condition)
+           const char *condition, bool *harmed)
 {
     g_autofree char *text = g_strdup_printf(
         "SELECT total(%s), count(*) FROM runs WHERE variant = ?", condition);
@@ -136,6 +138,9 @@ count_runs(const SweepTable *table, const SweepDesign *design,
         (void)sqlite3_step(count);
         group.least = group.most = (unsigned)sqlite3_column_int(count, 0);
         group.runs = (unsigned)sqlite3_column_int(count, 1);
+        if (harmed != NULL && group.most > 0) {
+            harmed[cell] = true;
+        }
         for (unsigned i = 0; group.runs > 0 && i < design->key_count; i++) {
             group.values[i] = g_string_new(
                 sweep_key_words_cell(table, &design->keys[i], cell));
@@ -149,11 +154,13 @@ count_runs(const SweepTable *table, const SweepDesign *design,
 
 /* Appends @line with @words and the counts. Returns false if all are 0. */
 static bool
-add(GArray *lines, const SweepTable *table, const char *condition,
+add(GArray *lines, bool *cells, const SweepTable *table, const char *condition,
     const char *words, SweepAnswerLine line)
 {
     const SweepDesign design = sweep_pairs_design(table, NULL);
-    g_autoptr(GArray) groups = count_runs(table, &design, condition);
+    bool harm = g_str_equal(line.kind, "harm");
+    g_autoptr(GArray) groups =
+        count_runs(table, &design, condition, harm ? cells : NULL);
     Group *all = (void *)groups->data;
     const SweepAnswerLine *before = (void *)lines->data;
     unsigned harmed = 0, at = lines->len;
@@ -169,7 +176,10 @@ add(GArray *lines, const SweepTable *table, const char *condition,
         for (unsigned i = 0; i < groups->len; i++) {
             for (unsigned j = i + 1; j < groups->len; j++) {
                 if (join(&design, key, &all[i], &all[j],
-                         harmed > GROUPS_SHOWN ? all[i].runs / 3 : 0)) {
+                         harmed > GROUPS_SHOWN ||
+                                 g_str_equal(line.kind, "limit")
+                             ? all[i].runs / 3
+                             : 0)) {
                     g_array_remove_index(groups, j--);
                 }
             }
@@ -192,8 +202,10 @@ add(GArray *lines, const SweepTable *table, const char *condition,
     }
     line.metric = groups->len > 1 ? line.metric : NULL;
     line.text = g_string_free(g_string_append_c(out, '.'), FALSE);
-    while (at > 0 && !g_str_equal(line.kind, "rare") &&
-           g_str_equal(before[at - 1].kind, "rare")) {
+    if (g_str_equal(line.kind, "rare") && 2 * all->most > all->runs) {
+        line.kind = "seen";
+    }
+    while (at > 0 && harm && !g_str_equal(before[at - 1].kind, "harm")) {
         at--;
     }
     g_array_insert_val(lines, at, line);
@@ -201,7 +213,7 @@ add(GArray *lines, const SweepTable *table, const char *condition,
 }
 
 static void
-add_failures(GArray *lines, const SweepTable *table)
+add_failures(GArray *lines, bool *harmed, const SweepTable *table)
 {
     sqlite3_stmt *list = results_prepare_failures(
         table->results,
@@ -219,19 +231,38 @@ add_failures(GArray *lines, const SweepTable *table)
 
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         kinds = sqlite3_column_int(list, 2);
-        (void)add(lines, table, results_column(list, 1),
+        (void)add(lines, harmed, table, results_column(list, 1),
                   results_column(list, 0), line);
     }
     sqlite3_finalize(list);
     if (kinds > FAILURES_SHOWN) {
-        (void)add(lines, table, "verdict = 'violated'", "Violated in any way",
-                  line);
+        (void)add(lines, harmed, table, "verdict = 'violated'",
+                  "Violated in any way", line);
     }
 }
 
-void
-sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
+/* Counts the seeds of a delay that no median hints at. */
+static void
+add_outliers(GArray *lines, const SweepTable *table, const SweepChoice *one)
 {
+    SweepEstimate top = {.runs = 1, .value = one->worst};
+    g_autoptr(GString) words = g_string_new(NULL);
+    g_autofree char *condition = sweep_wait_sql(
+        table->results, "runs", "(%s) > %.0f", one->metric.expression,
+        2 * one->most.value / one->metric.scale);
+
+    sweep_answer_title(words, one->metric.label);
+    g_string_append(words, " over twice any median (up to ");
+    sweep_choice_number(words, one, &top, false);
+    (void)add(lines, NULL, table, condition, g_string_append_c(words, ')')->str,
+              (SweepAnswerLine){.kind = "rare"});
+}
+
+void
+sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices,
+                  bool *harmed)
+{
+    bool lost = false;
     g_autoptr(GString) none = g_string_new(NULL);
     SweepAnswerLine unseen = {.kind = "unseen"};
     g_autoptr(GString) faults = g_string_new("0");
@@ -244,7 +275,13 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
             g_string_append_printf(faults, " + ifnull(%s, 0)", column);
         }
     }
-    add_failures(lines, table);
+    add_failures(lines, harmed, table);
+    for (unsigned i = 0; i < choices->len; i++) {
+        const SweepChoice *one = &g_array_index(choices, SweepChoice, i);
+
+        lost |=
+            g_str_equal(one->metric.name, "broker_missed") && one->worst > 0;
+    }
     for (unsigned i = 0; i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
         const SweepTableMetric *metric = &choice->metric;
@@ -270,11 +307,12 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
 
             g_string_append_printf(words, " (up to %s)", most);
         }
-        if (!add(lines, table, condition, words->str,
+        if (!add(lines, harmed, table, condition, words->str,
                  (SweepAnswerLine){.kind = metric->harm ? "harm" : "rare",
                                    .metric = metric->name,
                                    .mean = !metric->yes_or_no}) &&
             !g_str_has_prefix(label, "No ") &&
+            !(lost && g_strcmp0(metric->subject, "loss") == 0) &&
             (!choice->extra || metric->subject != NULL)) {
             sweep_answer_title(g_string_append(none, ", "), label);
         }
@@ -285,13 +323,80 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices)
 
         g_string_replace(text, "FAULTS", faults->str, 0);
         condition = sweep_wait_sql(table->results, "runs", "%s", text->str);
-        (void)add(lines, table, condition, others[i].words,
-                  (SweepAnswerLine){.kind = others[i].kind,
-                                    .metric = others[i].metric,
-                                    .mean = true});
+        (void)add(lines, harmed, table, condition, others[i].words,
+                  (SweepAnswerLine){
+                      .kind = others[i].kind,
+                      .metric = others[i].metric != NULL
+                                    ? g_intern_string(
+                                          criterion_long_name(others[i].metric))
+                                    : NULL,
+                      .mean = true});
+    }
+    for (unsigned i = 0; lines->len == 0 && i < choices->len; i++) {
+        const SweepChoice *one = &g_array_index(choices, SweepChoice, i);
+
+        if (sweep_choice_is_delay(one) && one->worst > 2 * one->most.value) {
+            add_outliers(lines, table, one);
+        }
     }
     if (none->len > 0) {
         unseen.text = g_strdup_printf("Seen in no seed: %s.", none->str + 2);
         g_array_append_val(lines, unseen);
+    }
+}
+
+bool *
+sweep_answer_safe(const GArray *choices, const SweepKey *key,
+                  const bool *harmed, unsigned cells)
+{
+    bool *safe = g_new(bool, cells);
+
+    for (unsigned cell = 0; cell < cells; cell++) {
+        unsigned first = cell - sweep_pairs_value(key, cell) * key->stride;
+
+        safe[cell] = !harmed[cell];
+        for (unsigned i = 0; i < choices->len * key->count; i++) {
+            const SweepChoice *one =
+                &g_array_index(choices, SweepChoice, i / key->count);
+
+            safe[cell] &=
+                one->metric.better <= 0 ||
+                g_strcmp0(one->metric.subject, "utilisation") == 0 ||
+                one->estimates[cell].value >=
+                    0.8 * one->estimates[first + i % key->count * key->stride]
+                              .value;
+        }
+    }
+    return safe;
+}
+
+static void
+clear_line(void *line)
+{
+    g_free(((SweepAnswerLine *)line)->text);
+}
+
+GArray *
+sweep_answer_lines(void)
+{
+    GArray *lines = g_array_new(FALSE, FALSE, sizeof(SweepAnswerLine));
+
+    g_array_set_clear_func(lines, clear_line);
+    return lines;
+}
+
+void
+sweep_answer_title(GString *out, const char *label)
+{
+    const char *unit =
+        g_str_has_suffix(label, ")") ? g_strrstr(label, " (") : NULL;
+    size_t start = out->len;
+
+    g_string_append_len(out, label, unit != NULL ? unit - label : -1);
+    if (g_str_has_suffix(out->str, " in a run")) {
+        g_string_truncate(out, out->len - strlen(" in a run"));
+    }
+    if (start > 0 && label[0] != '\0' && !g_ascii_isupper(label[1])) {
+        out->str[start] = g_ascii_tolower(label[0]);
     }
 }

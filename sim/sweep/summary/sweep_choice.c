@@ -39,12 +39,14 @@ static const struct {
  * follow the empty name. */
 static const char extras[] =
     "broker_lost broker_missed broker_dead_letters false_suspicions tasks_dead "
-    "false_deaths tasks_failed steady_task_wait_max_ns steady_task_wait_p99_ns "
-    "tasks_unfinished task_requeues task_retries steady_confirm_p99_ns "
-    "broker_redelivered steady_outage_max_ns all_know_max_ns "
-    "members_offline error-rate  cross_region_per_operation_bytes "
-    "cross_zone_per_operation_bytes messages-per-operation sent_bytes "
-    "disk_syncs disk_written_bytes disk_max_bytes busiest_cpu_ppb";
+    "false_deaths tasks_failed tasks_refused steady_task_wait_p99_ns "
+    "steady_task_turnaround_p99_ns steady_task_wait_max_ns tasks_unfinished "
+    "task_requeues task_retries steady_confirm_p99_ns broker_redelivered "
+    "steady_job_delay_max_ns steady_outage_max_ns all_know_max_ns "
+    "members_offline error-rate  log_max_bytes disk_max_bytes "
+    "cross_region_per_operation_bytes cross_zone_per_operation_bytes "
+    "messages-per-operation sent_bytes disk_written_bytes disk_syncs "
+    "busiest_cpu_ppb";
 
 /* Metrics that are shown only if a sweep has no value of the better ones, as
  * those of older versions do. The better one must be considered first. */
@@ -523,7 +525,9 @@ read_sample(SweepChoice *choice, const SweepDesign *design,
     sample->seeds = (unsigned)seeds;
     sample->values = g_new(double, seeds * design->cells);
     sample->step = metric->scale == 1 && strchr(metric->name, '-') == NULL;
-    sample->ceiling = strstr(metric->name, "availability") != NULL ? 100.5 : 0;
+    sample->ceiling =
+        metric->percent && strstr(metric->name, "availability") != NULL ? 100.5
+                                                                        : 0;
     for (unsigned cell = 0; good && cell < design->cells; cell++) {
         const SweepTable *source = cell < table->variants->len ? table : other;
         g_autoptr(GArray) runs = sweep_table_values(
@@ -538,12 +542,12 @@ read_sample(SweepChoice *choice, const SweepDesign *design,
 
         good = runs != NULL;
         for (unsigned i = 0, at = 0; good && i < seeds; i++) {
-            const SweepTableValue *run =
-                &g_array_index(runs, SweepTableValue, at);
+            const SweepTableValue *run = (void *)runs->data;
             bool has = at < runs->len && sqlite3_step(list) == SQLITE_ROW &&
-                       run->seed == (uint64_t)sqlite3_column_int64(list, 0);
+                       run[at].seed == (uint64_t)sqlite3_column_int64(list, 0);
 
-            sample->values[cell * seeds + i] = has ? run->value : (double)NAN;
+            sample->values[cell * seeds + i] =
+                has ? run[at].value : (double)NAN;
             at += has;
         }
         sqlite3_finalize(list);
@@ -564,7 +568,7 @@ clear_choice(void *data)
 GArray *
 sweep_choice_array(void)
 {
-    GArray *choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+    GArray *choices = g_array_sized_new(FALSE, TRUE, sizeof(SweepChoice), 1);
 
     g_array_set_clear_func(choices, clear_choice);
     return choices;
@@ -592,4 +596,50 @@ sweep_choice_statistic(const SweepChoice *choice)
         return sweep_estimate_tail(&choice->metric) == 10 ? "p10" : "p90";
     }
     return choice->statistic == SWEEP_STATISTIC_MEAN ? "mean" : NULL;
+}
+
+void
+sweep_choice_number(GString *out, const SweepChoice *choice,
+                    const SweepEstimate *estimate, bool worst)
+{
+    SweepEstimate top = {.runs = 1, .value = estimate->range.high};
+    g_autofree char *text = sweep_estimate_brief(&choice->metric, estimate);
+    g_autofree char *high = sweep_estimate_brief(&choice->metric, &top);
+
+    g_string_append(out, text);
+    if (choice->rare && estimate->hits > 0 && estimate->hits < estimate->runs) {
+        g_string_append_printf(out, " (%u of %u seeds)", estimate->hits,
+                               estimate->runs);
+    } else if (worst && sweep_choice_is_delay(choice) &&
+               top.value > 1.5 * estimate->value) {
+        g_string_append_printf(out, " (worst seed %s)", high);
+    }
+}
+
+bool
+sweep_choice_related(const SweepChoice *one, const SweepChoice *two)
+{
+    return one == two ||
+           (one->metric.subject != NULL &&
+            g_strcmp0(one->metric.subject, two->metric.subject) == 0);
+}
+
+bool
+sweep_choice_is_delay(const SweepChoice *choice)
+{
+    return choice->metric.better < 0 &&
+           choice->statistic == SWEEP_STATISTIC_MEDIAN &&
+           g_str_has_suffix(choice->metric.name, "_ns");
+}
+
+bool
+sweep_choice_is_main_time(const SweepChoice *choice)
+{
+    return !choice->extra && g_str_has_suffix(choice->metric.name, "_ns");
+}
+
+bool
+sweep_choice_is_tail(const SweepChoice *choice)
+{
+    return g_str_has_suffix(choice->metric.name, "_p99_ns");
 }

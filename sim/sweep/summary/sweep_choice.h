@@ -60,6 +60,17 @@ char *sweep_choice_range(const SweepChoice *choice);
 /* Returns "mean", "p10" or "p90"; NULL for a median or a share. */
 const char *sweep_choice_statistic(const SweepChoice *choice);
 
+/* Appends @estimate of @choice for a sentence. The mean of a rare event gets
+ * its number of seeds, and with @worst a delay gets a much worse seed. */
+void sweep_choice_number(GString *out, const SweepChoice *choice,
+                         const SweepEstimate *estimate, bool worst);
+/* Returns true if both are about the same subject. */
+bool sweep_choice_related(const SweepChoice *one, const SweepChoice *two);
+/* Returns true for the median of a time that should be short. */
+bool sweep_choice_is_delay(const SweepChoice *choice);
+bool sweep_choice_is_main_time(const SweepChoice *choice);
+bool sweep_choice_is_tail(const SweepChoice *choice);
+
 /* Writes the names of the main metrics that @results have to @names, and
  * returns their number. Those that are not built in come first, and then those
  * that companions call main, or did in older versions. The names are static. */

@@ -3,9 +3,11 @@
  * are made from their names. */
 #include "sim/sweep/summary/sweep_key_words.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "nodes/quantity.h"
 #include "sim/scenario/scenario_read.h"
 
 /* The keys are without the numbers of list items. */
@@ -23,6 +25,7 @@ static const struct {
     {"nodes.config.reserve_after", "wait until a task reserves a node"},
     {"nodes.config.offline_after", "silence until a member is offline"},
     {"nodes.config.ageing", "wait until a task gains priority"},
+    {"nodes.config.when_full", "overflow policy"},
     {"nodes.service_time", "CPU time of an input"},
     {"nodes.groups", "groups of nodes"},
     {"nodes.clock.offset", "clock offset"},
@@ -100,6 +103,8 @@ static const struct {
 
 /* A value with more letters loses the words that all values have. */
 #define WHOLE_MAX 16u
+/* What a rate of 0 is called. */
+#define NO_LIMIT "no limit"
 
 static char *words_of(const char *plain);
 
@@ -255,6 +260,12 @@ sweep_key_words_value(const SweepTable *table, const char *key,
     }
     g_string_truncate(text,
                       text->len - (g_str_has_suffix(text->str, ",") != 0));
+    if (g_regex_match_simple(
+            "(\\.(up|down)link|^network\\..*\\.rate|disk\\.rate)$", key,
+            G_REGEX_RAW, 0) &&
+        g_regex_match_simple("^0 ?[A-Za-z/]*$", text->str, G_REGEX_RAW, 0)) {
+        g_string_assign(text, NO_LIMIT);
+    }
     if (words != NULL) {
         g_autofree char *all = sweep_key_words(table, key);
         GString *few = g_string_new(
@@ -298,6 +309,103 @@ sweep_key_words_brief(const SweepTable *table, const SweepKey *key)
             &words));
     }
     return words ?: g_strdup("build");
+}
+
+/* Returns the quantity in @text, or NAN. Sets *@unit to an unknown one. */
+static double
+size_of(const char *text, char **unit)
+{
+    const char *start =
+        text[0] == '-' ? text : text + strcspn(text, G_CSET_DIGITS);
+    double number = g_ascii_strtod(start, unit);
+    QuantityRange range;
+
+    if (*unit == start) {
+        return strcmp(text, NO_LIMIT) == 0 ? HUGE_VAL : (double)NAN;
+    }
+    if (quantity_range(start, &range, NULL) ||
+        quantity_size(start, &range.low, NULL) ||
+        quantity_rate(start, &range.low, NULL)) {
+        *unit += strlen(*unit);
+        return (double)range.low;
+    }
+    return number;
+}
+
+unsigned *
+sweep_key_words_order(const SweepTable *table, const SweepKey *key,
+                      bool *ordered)
+{
+    g_autofree double *sizes = g_new(double, key->count);
+    unsigned *cells = g_new(unsigned, key->count);
+    char *unit, *usual = NULL;
+
+    *ordered = true;
+    for (unsigned i = 0; i < key->count; i++) {
+        sizes[i] =
+            size_of(sweep_key_words_cell(table, key, i * key->stride), &unit);
+        if (sizes[i] != 0 && !isinf(sizes[i])) {
+            usual = usual ?: unit;
+            *ordered &= !isnan(sizes[i]) && strcmp(unit, usual) == 0;
+        }
+    }
+    for (unsigned i = 0; i < key->count; i++) {
+        double sign = sizes[0] > sizes[key->count - 1] ? -1 : 1;
+        unsigned at = i;
+
+        for (; *ordered && at > 0 &&
+               sign * sizes[cells[at - 1] / key->stride] > sign * sizes[i];
+             at--) {
+            cells[at] = cells[at - 1];
+        }
+        cells[at] = i * key->stride;
+    }
+    return cells;
+}
+
+void
+sweep_key_words_list(GString *out, const SweepTable *table, const SweepKey *key,
+                     const char *values)
+{
+    g_auto(GStrv) all = g_strsplit(values, "\n", -1);
+    bool ordered;
+    g_autofree unsigned *cells = sweep_key_words_order(table, key, &ordered);
+    size_t start = out->len, end = 0; /* of the first value of a run */
+
+    for (unsigned i = 0, run = 0; i < key->count; i++) {
+        const char *name = sweep_key_words_cell(table, key, cells[i]);
+
+        run = g_strv_contains((const char **)all, name) ? run + 1 : 0;
+        if (ordered && run > 3) {
+            g_string_append_printf(g_string_truncate(out, end), " to %s", name);
+        } else if (run > 0) {
+            g_string_append_printf(out, "%s%s", out->len > start ? " or " : "",
+                                   name);
+            end = run == 1 ? out->len : end;
+        }
+    }
+}
+
+void
+sweep_key_words_context(GString *out, const SweepTable *table,
+                        const SweepKey *own, unsigned cell,
+                        const unsigned *usual)
+{
+    const SweepDesign design = sweep_pairs_design(table, NULL);
+    const char *glue = " with ";
+
+    for (const SweepKey *key = design.keys;
+         key < design.keys + design.key_count; key++) {
+        g_autofree char *words = sweep_key_words_brief(table, key);
+
+        if (key->axis != own->axis &&
+            (usual == NULL ||
+             sweep_pairs_value(key, cell) != sweep_pairs_value(key, *usual))) {
+            g_string_append_printf(out, "%s%s = %s", glue, words,
+                                   sweep_key_words_cell(table, key, cell));
+            glue = " and ";
+        }
+    }
 }
 
 static void

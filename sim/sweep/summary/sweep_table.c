@@ -28,16 +28,25 @@ static void clear_variant(void *variant);
 unsigned
 sweep_table_same_as(Results *results, unsigned variant)
 {
-    /* A run without events has no digest. */
+    sqlite3_stmt *list = results_prepare(
+        results,
+        "SELECT group_concat('a.' || name), group_concat('b.' || name) FROM"
+        "  pragma_table_info('runs') WHERE name GLOB 'metric_*' OR name = "
+        "'verdict'",
+        NULL);
+    bool listed = list != NULL && sqlite3_step(list) == SQLITE_ROW;
+    /* A run without events has no digest, and no digest covers the metrics. */
     g_autofree char *text = g_strdup_printf(
         "SELECT min(variant) FROM variants AS other WHERE variant < %u AND"
         "  EXISTS (SELECT 1 FROM runs WHERE variant = %u) AND NOT EXISTS"
         "  (SELECT 1 FROM runs AS a LEFT JOIN runs AS b ON b.seed = a.seed AND"
         "  b.variant = other.variant WHERE a.variant = %u AND (a.events = 0 OR"
-        "  a.digest IS NOT b.digest OR a.verdict <> b.verdict))",
-        variant, variant, variant);
+        "  a.digest IS NOT b.digest OR (%s) <> (%s)))",
+        variant, variant, variant, listed ? results_column(list, 0) : "0",
+        listed ? results_column(list, 1) : "1");
     uint64_t first = 0;
 
+    sqlite3_finalize(list);
     return variant > 1 && results_numbers(results, text, &first, 1, NULL)
                ? (unsigned)first
                : 0;
@@ -282,6 +291,7 @@ title_of(const char *name)
         {"operations_ok", "Successful operations"},
         {"sent_bytes", "Bytes sent"},
         {"disk_written_bytes", "Bytes written to disks"},
+        {"log_max_bytes", "Size of the largest Raft log"},
         {"disk_max_bytes", "Most bytes on one disk"},
         {"cross_zone_per_operation_bytes", "Bytes between zones per operation"},
         {"cross_region_per_operation_bytes",

@@ -83,8 +83,8 @@ typedef struct SweepTableValue {
 SweepTable *sweep_table_open(const char *path, GError **error);
 void sweep_table_free(SweepTable *table);
 
-/* Returns the first variant before @variant that has the same digest and
- * verdict in all its seeds, or 0. */
+/* Returns the first variant before @variant that has the same digest, verdict
+ * and metrics in all its seeds, or 0. */
 unsigned sweep_table_same_as(Results *results, unsigned variant);
 /* Returns true if @table has several variants, and all are identical. */
 bool sweep_table_all_same(const SweepTable *table);

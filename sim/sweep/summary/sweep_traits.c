@@ -10,13 +10,18 @@
 
 #define WORD(words) "(^|_)(" words ")(_|$)"
 
+#define MISHAPS                                                                \
+    "errors?|fail(ed|ures)|timeouts|retries|drop(s|ped)|refus(ed|als)|"        \
+    "rejected|misse[sd]|elections|unavailability"
+#define LOSSES "lost|stale|corrupt|duplicated?s?"
+
 /* The first row whose pattern matches counts. */
 static const struct {
     const char *pattern, *subject; /* NULL: the metric is its own subject */
     int better;
     bool harm;
 } rows[] = {
-    {"^(with_outage|unrecovered|tasks_(dead|failed)|jobs_too_large|"
+    {"^(with_outage|unrecovered|tasks_(dead|failed|refused)|jobs_too_large|"
      "broker_(refused|missed|dead_letters))$",
      NULL, -1, true},
     {"^false_(positives|suspicions|deaths)", "false alarms", -1, true},
@@ -24,27 +29,28 @@ static const struct {
     {"^broker_untaken$", "loss", -1, false},
     {"^(failover|takeover|steady_outage|(steady|broker)_gap)_.*_?ns$", "outage",
      -1, false},
-    {"availability", NULL, 1, false},
-    {"^tasks_completed$", "tasks", 1, false},
+    {"(^|_)availability", NULL, 1, false},
+    {"^tasks_completed$|^task_throughput", "tasks", 1, false},
     {"makespan|^tasks_unfinished$", "tasks", -1, false},
-    {"throughput|_per_s$|_ok$", "throughput", 1, false},
+    {"(^|_)throughput|_ok$|^(?!.*" WORD(MISHAPS "|" LOSSES) ").*_per_s$",
+     "throughput", 1, false},
     {"utilisation_ppb$", "utilisation", 1, false},
-    {"task_wait_(max|p99)", "longest wait", -1, false},
-    {"task_(wait|turnaround)|job_delay", "wait", -1, false},
+    {"task_turnaround", "wait and run", -1, false},
+    {"task_wait|job_delay", "wait", -1, false},
     {"_confirm_.*_ns$", "confirmation", -1, false},
     {"_end_to_end_.*_ns$|^broker_backlog", "delivery", -1, false},
     {"^(undetected|detection|not_all_know)_", "detection", -1, false},
     {"^(steady_)?(latency|load)_.*_ns$", "latency", -1, false},
     {"^cross_", "distant traffic", -1, false},
     {"^(steady_)?(messages[-_]|period_bytes|sent_bytes)", "traffic", -1, false},
-    {"^all_know_|^disk_max", NULL, -1, false},
+    {"^all_know_", NULL, -1, false},
+    {"^(disk|log)_max_bytes$", "storage", -1, false},
     {"^disk_", "disk", -1, false},
     {"^busiest_", "load", -1, false},
     {"_(failed|timeout)$|error.rate", "errors", -1, false},
-    {"^(?!.*_ns$).*" WORD("lost|stale|corrupt|duplicated?s?"), NULL, -1, true},
+    {"^(?!.*_ns$).*" WORD(LOSSES), NULL, -1, true},
     {WORD("latency|wait|gap|outage|lag|delay|recovery|failover|downtime|p\\d+|"
-          "errors?|failures|timeouts|retries|requeues|redelivered|backlog|"
-          "elections|offline"),
+          "requeues|redelivered|backlog|offline|" MISHAPS),
      NULL, -1, false},
     {"", NULL, 0, false}};
 
@@ -73,7 +79,9 @@ sweep_traits_set(Results *results, SweepTableMetric *metric)
         g_autofree char *old = metric->label;
 
         if (text[0] != '-') {
-            metric->better = g_str_has_prefix(text, "more") ? 1 : -1;
+            metric->better = g_str_has_prefix(text, "safe")   ? metric->better
+                             : g_str_has_prefix(text, "more") ? 1
+                                                              : -1;
             metric->harm = g_str_has_prefix(text, "harm");
         }
         metric->subject = NULL;

@@ -82,6 +82,31 @@ says '"Length of the run, from 1s to 2s: no clear effect'
 says '"Hardly any change in [^"]*luck'
 expect 1 "$seedbed" run own.yaml --no-out --set nodes.config.better=best
 says "metric 'price_ns': expected better = "
+# The values are out of order. The fastest one does harm, and `lost` is none.
+cat >advice.yaml <<'EOF'
+duration: 1 s
+nodes:
+  count: 1
+  config: {x: 1}
+  script: |
+    local x = tonumber(config.x)
+    metric("score", 1000 + 20 * x, {better = "more"})
+    metric("wait_ns", x == 5 and 1e6 or 9e6)
+    metric("gone", x == 5 and 1 or 0, {[config.key or "harm"] = true})
+    metric("lost", 1, {harm = false})
+    metric("errors_per_s", x)
+EOF
+expect 0 "$seedbed" sweep advice.yaml --repeat 12 --jobs 1 --out advice --vary nodes.config.x=1,9,5
+expect 0 cat advice/summary.json
+says '"X, from 1 to 9"'
+says '"Score: 1020 with 1, 1100 with 5, 1180 with 9 '
+says_not 'Best: 5|gain nothing|Lost \(up to'
+expect 0 "$seedbed" report advice
+expect 0 cat advice/report.html
+says '<b>cost</b> Errors'
+says_not identical
+expect 1 "$seedbed" run advice.yaml --no-out --set nodes.config.key=harmful
+says 'harmful.*expected better or title'
 
 # One warning if clients give up before a round trip of 253 ms has ended.
 far() {
