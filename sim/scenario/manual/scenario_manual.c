@@ -34,8 +34,8 @@ static void append_regions(GString *out);
 static const char *const quantities[][2] = {
     {"durations", "30 s, 150 ms, 1.5 us. Units: ns us ms s min h d."},
     {"sizes", "64 KiB. Units: B kB MB GB TB KiB MiB GiB TiB."},
-    {"rates", "10 Mbit, 100 MiB/s; of operations: 20/s, or 6/min, which is "
-              "rounded to 0.001/s."},
+    {"rates", "10 Mbit, 100 MiB/s; of operations: 20/s or 6/min. These are "
+              "rounded to a multiple of 0.001/s."},
     {"shares", "0.5%, 50 ppm."},
     {"ranges",
      "A range such as \"150..300 ms\" may stand for a single number, and "

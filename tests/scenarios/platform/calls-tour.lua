@@ -130,7 +130,7 @@ assert(http.get(2, "/metrics").body:find("\nseedbed_telemetry_read 1\n"))
 services.events.publish{topic = "late"}
 for _ = 1, 45 do paid(economics.deposit(PAY)) end
 cut:heal()
-like(takes(0, 1250 + 500, await, stale), nil) -- The nodes must dial again.
+like(takes(0, 1000 + 500, await, stale), nil) -- The nodes must dial again.
 like(socket:next("5 ms"), {topic = "late"})
 socket:close()
 for node = 2, 3 do paid(takes(0, 100, post, node).json) end

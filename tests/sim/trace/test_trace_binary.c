@@ -212,8 +212,11 @@ odd_record(Maker *maker, InputKind kind)
 
         switch (fact_kind % 4) {
         case 0:
-            fact->fate = (Fate){
-                FATE_NOT_DROPPED, 2, {{1, 2, true}, {3, 4, false}}, true, 5, 6};
+            fact->fate = (Fate){.copy_count = 2,
+                                .copies = {{1, 2, true}, {3, 4, false}},
+                                .reordered = true,
+                                .fragments = 5,
+                                .mattered = 6};
             fact->bytes = parts[0];
             break;
         case 1:
