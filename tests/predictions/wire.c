@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* wire HOSTS DELAY_MS[,JITTER_MS] LOSS_PERCENT: for kernels without netem.
+/* wire HOSTS DELAY[,JITTER] LOSS, in ms and %: for kernels without netem.
  *
  * Makes the TUN devices w1, w2 and so on, and prints its process id. Move each
  * into a network namespace, with an IPv4 address that ends with its number.
