@@ -488,7 +488,8 @@ START_TEST(axes)
         sweep_axis_add(&axis, cases[_i].values[i]);
     }
     sweep_axis_fit(&axis, cases[_i].label);
-    words = g_strsplit(text = sweep_axis_words(&axis, 4), " ", 0);
+    text = sweep_axis_words(&axis, 4);
+    words = g_strsplit(text, " ", 0);
     g_string_printf(got, "%s:", axis.label);
     for (unsigned i = 3; words[i] != NULL; i += 2) {
         g_string_append_printf(got, " %s", words[i]);
