@@ -20,6 +20,8 @@ right = 34
 tics_height = 32
 notes = ""
 load scripts . "/panels.gp"
+# A line is wider than the later ones, so that it shows where they cover it.
+thick(line) = named || lines > 4 ? 2.5 : 2.5 + 1.5 * (lines - line) / larger(lines - 1, 1)
 # The rows of other curves must not interrupt a line.
 set datafile missing NaN
 set yrange [-0.02:1.08]
@@ -76,7 +78,7 @@ do for [panel = 1:shown] {
             break
         }
     }
-    # Variants that share a fault mark it once. Many faults get one shade and one name.
+    # Variants that share a fault mark it once. A name has all kinds that begin near it. Many faults get one shade and one name.
     faults = ""
     do for [i = 1:(style eq "time" ? extras : 0)] {
         faults = faults . (int(word(extra(i), 1)) != panel || strstrt(faults, fault(i)) > 0 ? "" : fault(i))
@@ -86,14 +88,18 @@ do for [panel = 1:shown] {
     do for [i = 1:words(faults)] {
         set object i rectangle from first from(i), graph 0 to first word(word(faults, i), 2) + 0.003, graph 1 \
             behind fillcolor rgb (many ? "#EDEDED" : "#000000") fillstyle transparent solid (many ? 1 : 0.07) noborder
-        if (i == 1 || (!many && (sum [j = 1:i - 1] (abs(from(j) - from(i)) * plot_width < 9 * strlen(kind(j)) + 4)) == 0)) {
-            words_of_fault = many ? "faults" : kind(i)
-            set label words_of_fault at first from(i), graph 1 offset 0.4, -0.6 left font font_of(11) textcolor rgb INK
+        name = ""
+        do for [j = 1:words(faults)] {
+            if (abs(from(j) - from(i)) * plot_width > 70 || strstrt(name . " ", " " . kind(j) . " ") > 0) { continue }
+            if (j < i) { break }
+            name = name . (name eq "" ? " " : " / ") . kind(j)
         }
+        name = many ? (i == 1 ? "faults" : "") : name[2:]
+        set label name at first from(i), graph 1 offset 0.4, -0.6 left font font_of(11) textcolor rgb INK
         if (!many) { set arrow from first from(i), graph 0 to first from(i), graph 1 nohead back linecolor rgb "#666666" }
     }
     plot for [line = 1:lines] numbers skip 1 using (style eq "points" ? NaN : x(line)):(y(4)) with lines \
-            linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \
+            linewidth thick(line) dashtype dashes(line) linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (named ? x(line) : NaN):(y(4)) with points \
             pointtype shape(line) pointsize 1.3 * mark linecolor rgb colour(line), \
         -1

@@ -47,15 +47,23 @@ typedef struct Pool {
     double alike, interval_ns, end_ns; /* of the runs of the timeline */
 } Pool;
 
+typedef struct Point {
+    unsigned curve, panel;
+    double x, y;
+    bool calm; /* in a timeline: it ends well before the first fault */
+} Point;
+
 /* A picture that is being made. */
 typedef struct Curves {
     SweepPlotWork *work;
     const SweepGrid *grid;
     ProfileKind kind;
     const GArray *pools;
-    GString *rows; /* of the CSV file */
+    GString *rows;  /* of the CSV file */
+    GArray *points; /* a Point for each row */
     SweepPlotWords words;
     SweepAxis x, y;
+    bool calm;      /* for the next Point */
     unsigned panel; /* of the last row */
     bool turned;    /* the curves are the values of the second key */
     double usual;   /* most rates of each timeline are below this */
@@ -184,6 +192,8 @@ add_row(Curves *curves, const Pool *pool, const char *along, double x, double y,
                            sweep_plot_quoted(words->lines->pdata[curve]),
                            sweep_plot_quoted(words->panels->pdata[panel]),
                            sweep_plot_quoted(note));
+    g_array_append_vals(curves->points,
+                        &(Point){curve, panel, x, y, curves->calm}, 1);
     curves->panel = panel + 1;
     sweep_axis_add(&curves->x, x);
     sweep_axis_add(&curves->y, y);
@@ -193,6 +203,8 @@ static void
 begin(Curves *curves, const char *title, const char *note, const char *columns)
 {
     g_string_printf(curves->rows, "curve,panel,%s\n", columns);
+    g_array_set_size(curves->points, 0);
+    curves->calm = false;
     curves->words = sweep_plot_words();
     curves->words.title = title;
     curves->words.note = note;
@@ -200,22 +212,78 @@ begin(Curves *curves, const char *title, const char *note, const char *columns)
     curves->y = (SweepAxis){.logarithmic = curves->work->options->logarithmic};
 }
 
-/* Writes the CSV file, and draws it. @style is for plots/curves.gp. */
+/* Returns the distance of two values, in tenths of @axis. */
+static double
+gap(const SweepAxis *axis, double a, double b)
+{
+    return 10 * (axis->logarithmic
+                     ? fabs(log(MAX(a, axis->low) / MAX(b, axis->low))) /
+                           log(axis->high / axis->low)
+                     : fabs(a - b) / (axis->high - axis->low));
+}
+
+/* Returns true if the picture is easy to read and shows a difference. The
+ * effect of a fault must stand out from the noise before it. */
+static bool
+is_clear(const Curves *curves, const char *style)
+{
+    const Point *all = (const void *)curves->points->data;
+    unsigned count = curves->points->len, lines = curves->words.lines->len;
+    unsigned panels = curves->words.panels->len, apart = 0, rates = 0;
+    double noise = 0, swing = 0, widest = 0;
+
+    if (count == 0 || panels > 4 || lines > 6) {
+        return false;
+    }
+    for (const Point *a = all; a < all + count; a++) {
+        bool piled = false, differs = false;
+
+        for (const Point *b = all; b < all + count; b++) {
+            double dy = gap(&curves->y, a->y, b->y);
+
+            if (a->panel == b->panel && a->curve == b->curve) {
+                piled |= b < a && gap(&curves->x, a->x, b->x) < 1;
+                noise = MAX(noise, a->calm && b->calm ? dy : 0);
+                swing = MAX(swing, dy);
+            } else if (a->panel == b->panel && a->x == b->x) {
+                differs |= dy > 1.5;
+                widest = MAX(widest, dy);
+            }
+        }
+        apart += differs;
+        rates += !piled;
+    }
+    return strcmp(style, "time") == 0
+               ? lines <= CURVES_MAX && MIN(swing, widest) > 1 + 2 * noise
+           : strcmp(style, "percentiles") == 0
+               ? 5 * apart >= count
+               : rates >= 3 * lines * panels &&
+                     (3 * rates >= 2 * count ||
+                      sweep_plot_key(curves->work->table, LOAD_KEYS) != NULL);
+}
+
+/* Writes the CSV file, and draws it, if the picture is clear or the user named
+ * it. @style is for plots/curves.gp. */
 static bool
 finish(Curves *curves, const char *picture, const char *style,
        const char *x_label, const char *y_label, GError **error)
 {
     g_auto(SweepPlotWords) words = curves->words;
     const char *name = profile_name(curves->kind);
-    WholeFile *csv = sweep_plot_csv(curves->work, picture, name, error);
     unsigned panels = words.panels->len;
+    WholeFile *csv;
 
+    sweep_axis_fit(&curves->x, x_label);
+    sweep_axis_fit(&curves->y, y_label);
+    if (curves->work->options->pictures[0] == NULL &&
+        !is_clear(curves, style)) {
+        return true;
+    }
+    csv = sweep_plot_csv(curves->work, picture, name, error);
     if (csv == NULL) {
         return false;
     }
     fputs(curves->rows->str, whole_file_stream(csv));
-    sweep_axis_fit(&curves->x, x_label);
-    sweep_axis_fit(&curves->y, y_label);
     if (strcmp(style, "time") == 0 && curves->x.most > 0) {
         curves->x.high = curves->x.most * 1.02;
     }
@@ -329,21 +397,26 @@ add_course(Curves *curves, const Pool *pool, double width, bool latency,
     g_autofree double *rates = g_new0(double, PROFILE_INTERVALS);
     unsigned count = 0;
     double done = 0;
+    bool begun = sum;
 
+    curves->calm = true;
     for (unsigned i = 0; rows != NULL && i < rows->len; i += 3) {
         double from = AT(rows, i) * width / 1e9, to = from + width / 1e9;
         const char *fault = "";
 
         for (unsigned j = 0; j < pool->faults->len; j += 3) {
+            curves->calm &= AT(pool->faults, j) > to + (to - from) / 2;
             if (AT(pool->faults, j) < to && AT(pool->faults, j + 1) >= from) {
                 fault = g_quark_to_string((GQuark)AT(pool->faults, j + 2));
             }
         }
         done = (sum ? done : 0) + AT(rows, i + 1) / pool->alike;
         rates[count++ % PROFILE_INTERVALS] = done / (to - from);
-        /* The last interval is incomplete, so its rate would be too low. */
-        if (latency ? AT(rows, i + 2) >= 0
-                    : sum || i == 0 || i + 3 < rows->len) {
+        /* The clients' first and last intervals are incomplete. */
+        if (!begun && curves->calm && i + 6 < rows->len) {
+            begun = done > 0;
+        } else if (latency ? AT(rows, i + 2) >= 0
+                           : sum || i == 0 || i + 3 < rows->len) {
             add_row(curves, pool, NULL, sum ? to : (from + to) / 2,
                     latency ? AT(rows, i + 2)
                     : sum   ? done
@@ -411,36 +484,30 @@ draw_timeline(Curves *curves, bool latency, GError **error)
                   label, error);
 }
 
-/* Unless the user names them, pictures need a reason: a fault for the timeline,
- * and clearly different rates along the first key for the throughput. */
+/* By default, a timeline needs many operations and at most three faults. It
+ * shows the latency, since the rate follows the clients' rhythm. */
 static bool
 draw_all(Curves *curves, GError **error)
 {
     const char *const *asked = curves->work->options->pictures;
-    bool usual = asked[0] == NULL, faults = false, loads = false;
-    bool first = curves->kind != PROFILE_END_TO_END;
+    bool usual = asked[0] == NULL;
+    bool timeline = usual || g_strv_contains(asked, "timeline");
     g_autoptr(GPtrArray) xs = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) ys = g_ptr_array_new_with_free_func(g_free);
-    bool timeline;
 
     EACH (curves) {
         (void)sweep_grid_number(xs, pool->cell->x.text, "");
         (void)sweep_grid_number(ys, pool->cell->y.text, "");
-        faults |= pool->faults->len > 0;
-        for (const Pool *other = pool; other < end; other++) {
-            loads |= pool->cell->y.name == other->cell->y.name &&
-                     pool->cell->rest == other->cell->rest &&
-                     fabs(log2(pool->rate / other->rate)) > 0.5;
-        }
+        timeline &= !usual || (pool->faults->len / 3 <= 3 &&
+                               pool->count >= 200 * pool->runs);
     }
     curves->turned = ys->len > 1 && xs->len <= MAX(ys->len, 3);
-    timeline = usual ? faults && first : g_strv_contains(asked, "timeline");
     return ((!usual && !g_strv_contains(asked, "percentiles")) ||
             draw_percentiles(curves, error)) &&
-           (!(usual ? loads && first && !curves->grid->categories
+           (!(usual ? !curves->grid->categories
                     : g_strv_contains(asked, "throughput")) ||
             draw_throughput(curves, error)) &&
-           (!timeline || draw_timeline(curves, false, error)) &&
+           (!timeline || usual || draw_timeline(curves, false, error)) &&
            (!timeline || curves->kind == PROFILE_DETECTION ||
             draw_timeline(curves, true, error));
 }
@@ -464,16 +531,22 @@ sweep_plot_profiles(SweepPlotWork *work, GError **error)
         sweep_grid_new(work->table, work->other,
                        (const char *const *)work->options->by ?: load, error);
     g_autoptr(GString) rows = g_string_new(NULL);
+    g_autoptr(GArray) points = g_array_new(FALSE, FALSE, sizeof(Point));
     bool good = grid != NULL;
-    unsigned found = 0;
+    unsigned found = 0, before = work->files->len;
 
-    for (ProfileKind kind = 0; good && kind < PROFILE_KINDS; kind++) {
+    /* By default, the first kind with a clear picture is the only one. */
+    for (ProfileKind kind = 0;
+         good && kind < PROFILE_KINDS &&
+         (work->options->pictures[0] != NULL || work->files->len == before);
+         kind++) {
         g_autoptr(GArray) pools = g_array_new(FALSE, FALSE, sizeof(Pool));
         Curves curves = {.work = work,
                          .grid = grid,
                          .kind = kind,
                          .pools = pools,
-                         .rows = rows};
+                         .rows = rows,
+                         .points = points};
 
         g_array_set_clear_func(pools, clear_pool);
         for (unsigned i = 0; good && (found & kinds[kind].hidden_by) == 0 &&

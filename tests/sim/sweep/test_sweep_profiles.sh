@@ -14,6 +14,12 @@ has() {
     grep -qE -- "$2" "$1" || fail "$1 lacks '$2'"
 }
 
+page_has() {
+    expect 0 "$seedbed" report "$1"
+    found=$(grep -oE 'alt="(percentiles|throughput|timeline)-[^"]*' "$1/report.html" | cut -c6- | xargs)
+    [ "$found" = "$2" ] || fail "$1 has the pictures '$found', expected '$2'"
+}
+
 # In each client, 196 operations take 10 ms, and 4 take 15 ms.
 cat >naps.yaml <<'END'
 duration: 5 s
@@ -41,8 +47,22 @@ has naps/throughput-load.csv '^1,2,200[.0-9]*,15,"","p99","4"$'
 has naps/timeline-load.csv '^2,1,2\.[0-9]*,(96|104|112),.*"pause"$'
 has naps/timeline-load.csv '^2,1,0\.[0-9]*,(96|104|112),.*""$'
 has naps/timeline-latency-load.svg '>pause<'
-expect 0 "$seedbed" report naps
-has naps/report.html 'alt="throughput-load"'
+# The latencies coincide, and the fault changes nothing.
+page_has naps throughput-load
+expect 0 "$seedbed" sweep naps.yaml --seeds 1..1 --out two_rates --vary clients.0.count=1,2
+page_has two_rates ''
+
+# The only server is away. With few operations, a timeline is noise.
+echo '{duration: 5 s, nodes: {count: 1, program: raft-kv}, clients: [{count: 2, think: 10 ms}],
+  faults: {timed: [{at: 2 s, kind: pause, nodes: n1, for: 1 s}]}}' >away.yaml
+for think in 10 100; do
+    expect 0 "$seedbed" sweep away.yaml --seeds 1..2 --out away$think --set clients.0.think=${think}ms \
+        --vary faults.timed.0.kind=pause,kill --vary faults.timed.0.for=100ms,1s
+done
+page_has away10 'percentiles-operations timeline-latency-operations'
+page_has away100 percentiles-operations
+expect 0 "$seedbed" plot away100 --picture timeline
+has away100/timeline-operations.svg '>pause / kill<'
 
 title="-it's \"a_b^2\" \`>run\` @x 5%s <&> \\né"
 expect 0 "$seedbed" plot naps -m events --picture throughput --no-caption --log \
