@@ -49,7 +49,7 @@ has naps/timeline-load.csv '^2,1,0\.[0-9]*,(96|104|112),.*""$'
 has naps/timeline-latency-load.svg '>pause<'
 # The latencies coincide, and the fault changes nothing.
 page_has naps throughput-load
-expect 0 "$seedbed" sweep naps.yaml --seeds 1..1 --out two_rates --vary clients.0.count=1,2
+expect 0 "$seedbed" sweep naps.yaml --seeds 1..1 --out two_rates --vary clients.0.count=1,12,13
 page_has two_rates ''
 
 # The only server is away. With few operations, a timeline is noise.
