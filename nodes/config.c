@@ -143,6 +143,12 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
     QuantityRange range = {0, 0};
     bool good = false;
 
+    /* The word null keeps the default, unless it is a value of the key. */
+    if (strcmp(text, "null") == 0 && key->kind != CONFIG_TEXT) {
+        return key->kind != CONFIG_CHOICE ||
+               !g_strv_contains(((ConfigChoice *)key->target)->names, text) ||
+               parse_choice(text, key->target, error);
+    }
     switch (key->kind) {
     case CONFIG_SWITCH:
         return parse_switch(text, key->target, error);

@@ -212,6 +212,9 @@ scenario_read_mix(ScenarioReader *reader, const char *key, const YamlNode *node,
                 "found an unknown operation, expected one of read, write, "
                 "cas, append, delete");
         }
+        if (scenario_read_find(node, item->key) == NULL) {
+            continue; /* null */
+        }
         item = scenario_read_choose(reader, path, item);
         if (item == NULL ||
             !scenario_read_number(reader, &field, path, item, &into[at])) {

@@ -78,7 +78,8 @@ set_word(YamlTree *tree, const char *path, const char *word, const char *value,
         g_autofree char *all =
             replaced(node != NULL && !yaml_tree_is_null(node) ? node->text : "",
                      word, value);
-        g_autofree char *option = g_strdup_printf("%s=%s", path, all);
+        g_autofree char *option =
+            g_strdup_printf("%s=%s", path, all[0] != '\0' ? all : "''");
 
         return yaml_tree_set(tree, option, key_words, error);
     }
@@ -154,7 +155,8 @@ node_at(const YamlTree *tree, const char *path)
 }
 
 /* Returns @text in which @value replaces everything between @word and the next
- * word. A single time replaces only the first time of a delay. */
+ * word. A single time replaces only the first time of a delay. The value null
+ * removes @word. */
 static char *
 replaced(const char *text, const char *word, const char *value)
 {
@@ -171,7 +173,9 @@ replaced(const char *text, const char *word, const char *value)
             g_string_append_printf(drop ? old : out, "%s ", *part);
         }
     }
-    g_string_append_printf(out, "%s %s", word, value);
+    if (strcmp(value, "null") != 0) {
+        g_string_append_printf(out, "%s %s", word, value);
+    }
     if (g_regex_match_simple("^ *" TIME " *$", value, 0, 0)) {
         g_auto(GStrv) rest =
             g_regex_split_simple("^delay " TIME "(?= )", old->str, 0, 0);

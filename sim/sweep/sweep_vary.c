@@ -15,6 +15,7 @@ typedef struct Axis {
 
 static bool read_axis(const char *option, Axis *axis, GError **error);
 static GPtrArray *split(const char *text);
+static const char *skip_quoted(const char *at, char before);
 static void share_unit(GPtrArray *values);
 static size_t number_length(const char *text);
 static bool judge_values(const char *option, const GPtrArray *values,
@@ -105,28 +106,35 @@ split(const char *text)
     GPtrArray *values = g_ptr_array_new_with_free_func(g_free);
     const char *begin = text;
     unsigned depth = 0;
-    char quote = '\0';
 
     for (const char *at = text;; at++) {
-        if (*at == '\0' || (*at == ',' && depth == 0 && quote == '\0')) {
+        if (*at == '\0' || (*at == ',' && depth == 0)) {
             g_ptr_array_add(values,
                             g_strstrip(g_strndup(begin, (size_t)(at - begin))));
             begin = at + 1;
             if (*at == '\0') {
                 return values;
             }
-        } else if (quote != '\0') {
-            if (*at == quote) {
-                quote = '\0';
-            }
         } else if (*at == '"' || *at == '\'') {
-            quote = *at;
+            at = skip_quoted(at, at > text ? at[-1] : ',');
         } else if (*at == '[' || *at == '{') {
             depth++;
         } else if ((*at == ']' || *at == '}') && depth > 0) {
             depth--;
         }
     }
+}
+
+/* Returns the quote that closes the one at @at. Returns @at if there is none,
+ * or for the apostrophes in it's,that's. Unlike in YAML, a quote may open in
+ * the middle of a value, because commands need that: cut -d',' -f1. */
+static const char *
+skip_quoted(const char *at, char before)
+{
+    const char *end = strchr(at + 1, *at);
+    bool in_word = *at == '\'' && (g_ascii_isalnum(before) || (before & 0x80));
+
+    return end == NULL || (in_word && g_ascii_isalnum(end[1])) ? at : end;
 }
 
 static void
@@ -141,6 +149,10 @@ share_unit(GPtrArray *values)
     for (unsigned i = 0; i + 1 < values->len; i++) {
         const char *value = values->pdata[i];
 
+        /* Sizes need no unit, so null,512,4KiB means 512 bytes. */
+        if (strcmp(value, "null") == 0 && !g_str_has_suffix(unit, "B")) {
+            continue;
+        }
         if (value[0] == '\0' || number_length(value) != strlen(value)) {
             return;
         }
@@ -148,7 +160,8 @@ share_unit(GPtrArray *values)
     for (unsigned i = 0; i + 1 < values->len; i++) {
         char *value = values->pdata[i];
 
-        values->pdata[i] = g_strconcat(value, unit, NULL);
+        values->pdata[i] =
+            g_strconcat(value, number_length(value) > 0 ? unit : "", NULL);
         g_free(value);
     }
 }

@@ -31,6 +31,7 @@ static const struct {
     {"nodes=none", NULL},
     {"nodes=3,257",
      "nodes: found \"3,257\", expected numbers from 1 to 256, or none"},
+    {"count=null\nswitch=null\nnodes=null\nchoice=null", NULL},
     {"choice=second", NULL},
     {"choice=third", "choice: found \"third\", expected one of first, second"},
     {"duration=5", "duration: found \"5\", expected a duration such as \"150 "
@@ -64,10 +65,12 @@ START_TEST(lines)
         ck_assert_str_eq(error, cases[_i].error);
     }
     ck_assert_uint_eq(choice.chosen,
-                      good && strstr(cases[_i].text, "choice") != NULL);
+                      good && strstr(cases[_i].text, "second") != NULL);
     if (_i == 2 || _i == 3) {
         ck_assert_uint_eq(count, 7);
         ck_assert(on == (_i == 3));
+    } else if (strstr(cases[_i].text, "null") != NULL) {
+        ck_assert(count == 3 && on);
     }
     if (strstr(cases[_i].text, "n3") != NULL) {
         ck_assert_uint_eq(node_set_next(&nodes, 0), 3);

@@ -388,7 +388,8 @@ names_durable(const BrokerSettings *settings, const char *name)
             g_string_append(lines, ((const GString *)ladder_item(node))->str);
         }
     }
-    return strstr(lines->str, "\ndurable=") != NULL ||
+    return g_regex_match_simple("\ndurable=(?!null)", lines->str, G_REGEX_RAW,
+                                0) ||
            (topic_name_source(name, source) && names_durable(settings, source));
 }
 

@@ -195,7 +195,8 @@ scenario_manual(const ScenarioManualSettings *const *settings,
         "The option \\-\\-set path.to.key=VALUE of seedbed(1) replaces a value "
         "of the file. An item of a list is named by its index from 0, as in "
         "\\-\\-set clients.0.count=5; the index after the last one adds an "
-        "item. The value null restores the default.\n"
+        "item. The value null restores the default. A program gets it as the "
+        "word null, which is an ordinary value for a setting that takes text.\n"
         ".SH QUANTITIES\n");
 
     for (unsigned i = 0; i < G_N_ELEMENTS(quantities); i++) {

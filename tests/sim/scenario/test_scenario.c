@@ -143,6 +143,7 @@ static const struct {
     {"network.regions=atlantic",
      "  regions: [us-east-1, eu-west-1, eu-central-1, us-east-1, "
      "eu-west-1]\n"},
+    {"clients.0.mix.read=null", "mix: {write: 35, cas: 15}"},
     {"clients.0.zipf=0.99", "zipf: 0.99"},
     {"title=a \\ \"quote\"", "title: \"a \\\\ \\\"quote\\\"\"\n"},
 };

@@ -45,6 +45,10 @@ static const struct {
     {"network.rules[1].netem.mtu=1500",
      {"network", "rules", "1", "netem"},
      "mtu 1500"},
+    {"network.links.delay=null", {"network", "links"}, "loss 0.5% corrupt 1%"},
+    {"network.rules.0.netem.delay=null",
+     {"network", "rules", "0", "netem"},
+     ""},
     /* not a netem word */
     {"network.links=loss 1%", {"network", "links"}, "loss 1%"},
     {"loss.rate=8", {"loss", "rate"}, "8"},

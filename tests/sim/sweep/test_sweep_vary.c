@@ -27,7 +27,13 @@ static const struct {
     {{"a=-5,5 ppm"}, false, "A a=-5 ppm\nA a=5 ppm\n"},
     {{"a=1,2..3 ms"}, false, "A a=1\nA a=2..3 ms\n"},
     {{"a=x,5%"}, false, "A a=x\nA a=5%\n"},
+    {{"a=null,1,3ms"}, false, "A a=null\nA a=1ms\nA a=3ms\n"},
+    {{"a=null,512,4KiB"}, false, "A a=null\nA a=512\nA a=4KiB\n"},
+    /* apostrophes */
+    {{"a=it's,other"}, false, "A a=it's\nA a=other\n"},
+    {{"a=it's,José's,'b,c'"}, false, "A a=it's\nA a=José's\nA a='b,c'\n"},
     /* commas that part nothing */
+    {{"a=cut -d',' 'b,c'd,e"}, false, "A a=cut -d',' 'b,c'd\nA a=e\n"},
     {{"a=[1, 2],[3]"}, false, "A a=[1, 2]\nA a=[3]\n"},
     {{"a={x: 1, y: [2,3]},{}"}, false, "A a={x: 1, y: [2,3]}\nA a={}\n"},
     {{"a=\"1,2\",'3,]'"}, false, "A a=\"1,2\"\nA a='3,]'\n"},
