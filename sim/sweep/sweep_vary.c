@@ -15,7 +15,7 @@ typedef struct Axis {
 
 static bool read_axis(const char *option, Axis *axis, GError **error);
 static GPtrArray *split(const char *text);
-static const char *skip_quoted(const char *at, char before);
+static const char *skip_quoted(const char *at, int before);
 static void share_unit(GPtrArray *values);
 static size_t number_length(const char *text);
 static bool judge_values(const char *option, const GPtrArray *values,
@@ -129,7 +129,7 @@ split(const char *text)
  * or for the apostrophes in it's,that's. Unlike in YAML, a quote may open in
  * the middle of a value, because commands need that: cut -d',' -f1. */
 static const char *
-skip_quoted(const char *at, char before)
+skip_quoted(const char *at, int before)
 {
     const char *end = strchr(at + 1, *at);
     bool in_word = *at == '\'' && (g_ascii_isalnum(before) || (before & 0x80));
