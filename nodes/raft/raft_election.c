@@ -13,6 +13,9 @@
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_storage.h"
 
+#define FOUNDING_TERMS 4u /* split votes that founders leave to chance */
+
+static SimTime founding_delay(const Raft *raft);
 static void check_quorum(Raft *raft, Effects *fx);
 static uint64_t heard_at(const Raft *raft, NodeId id);
 static void campaign(Raft *raft, bool pre_vote, Effects *fx);
@@ -32,8 +35,8 @@ static void tell_role(Raft *raft, Effects *fx);
 void
 raft_election_timer(Raft *raft, Effects *fx)
 {
-    SimTime base =
-        raft->timer_base + raft_idle_patience(raft) + raft_headway_delay(raft);
+    SimTime base = raft->timer_base + raft_idle_patience(raft) +
+                   raft_headway_delay(raft) + founding_delay(raft);
     SimTime least = base + raft->settings.election_timeout.low;
 
     if (raft->role == RAFT_LEADER) {
@@ -248,6 +251,17 @@ raft_election_flush(Raft *raft, Effects *fx)
         raft->ask_votes = false;
         ask(raft, false, after, fx);
     }
+}
+
+/* The first leader needs the votes of all founders, so any rival splits them.
+ * If that keeps happening, each waits a time-out for each founder before it. */
+static SimTime
+founding_delay(const Raft *raft)
+{
+    return raft->self <= raft->settings.founders && raft->log.last_index == 0 &&
+                   raft->term >= FOUNDING_TERMS
+               ? (raft->self - 1) * raft->settings.election_timeout.high
+               : 0;
 }
 
 /* A leader that has not heard a quorum for the time of an election timeout

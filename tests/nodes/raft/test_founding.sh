@@ -1,0 +1,17 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Distant founders soon have a leader, although it needs all their votes.
+# shellcheck disable=SC2154  # $seedbed and $folder come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+cat >founders.yaml <<'END'
+duration: 3 s
+nodes: {count: 8, config: {founders: 7}}
+network: {links: delay 40ms 10ms}
+clients: []
+expect: {criteria: [elections >= 1]}
+END
+expect 0 "$seedbed" sweep founders.yaml --seeds 1..60 --jobs 1 --no-out
+says '60 passed'
