@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 # line-METRIC.svg: a metric against the first varied key, with a line for each value
-# of the second, and a panel for each value of the others. The last word is "line" or
-# "categories". Categories get bars, or dots if the axis does not begin at 0.
+# of the second, and a panel for each value of the others. The last word is "line",
+# "bars" or "categories". Categories get bars, or dots if the axis does not begin at 0.
+# With the word "seeds", line-METRIC-seeds.csv has each run of each row.
 scripts = ARG1; picture = ARG2; format = ARG3; given = ARG6; caption = ARG7; added = ARG8; titles = ARG9
 load scripts . "/sweep_words.gp"
 axis = more(1)
 bands = extra(6) eq "bands"
+seeds = extra(6) eq "seeds"
 joined = last_word eq "line"
-bars = !joined && low_of(axis) == 0
+bars = last_word eq "bars" || (!joined && low_of(axis) == 0)
 key_style = joined ? "points" : bars ? "bars" : "dots"
 bounded(field) = strcol(field) ne "" && strstrt(strcol(field), "inf") == 0
 number(field) = number_of(strcol(field))
@@ -19,10 +21,11 @@ text(row) = (bounded(6) ? value_text(row) : never(6) ? "never" : "") . (marks(ro
 
 partial = empty = open = beyond = endless = cut = equal = letters = 0
 stats numbers skip 1 using (partial = partial || ($5 > 0 && $9 > 0), empty = empty || $5 == 0, \
-    endless = endless || never(6), cut = cut || at_least(12), equal = equal || alike(6), \
+    endless = endless || never(6), cut = cut || at_least(12), equal = equal || (last_word ne "bars" && !seeds && alike(6)), \
     open = open || (known(7) && !at_least(12) && (never(8) || off(8))), beyond = beyond || off(6), \
     letters = larger(letters, strlen(text($0))), $1) nooutput
 count = STATS_records
+if (seeds) { stats picture . "-seeds.csv" skip 1 using (endless = endless || never(3), $1) nooutput }
 # The least distance between two values, as a share of the axis.
 closest = 1.0
 do for [row = 1:count - 1] {
@@ -51,7 +54,7 @@ slot = -larger(-(joined ? 0.5 : 0.84) * pixels / lines, joined ? -9 : -110)
 own = lines == 1 ? pixels : joined ? 0 : slot
 direct = own >= 7.4 * letters
 tabled = !direct && lines <= 6 && pixels >= 7.4 * letters && (panels == 1 || 2 * margin * pixels / closest + 16 >= 7.4 * letters)
-table_top = slanted ? 16 + 5.2 * longest + 14 * highest : 14 + 18 * highest
+table_top = slanted ? 16 + 5.2 * longest + 14 * highest : 10 + 22 * highest
 tics_height = table_top + (tabled ? 19 * lines + 4 : 0)
 notes = (cut ? "'Arrow: at least this value.'" : "") . \
     (open ? " 'Dotted: the interval goes on.'" : "") . cautions(equal) . \
@@ -88,6 +91,11 @@ ink(line) = bars ? INK : colour(line)
 array ys[count]; array tops[count]; array curve[count]; array sheet[count]; array cells[count]
 stats [*:*][*:*] numbers skip 1 using (r = int($0) + 1, ys[r] = bounded(6) ? y(6) : -1, curve[r] = int($1), sheet[r] = $10, cells[r] = text($0), \
     tops[r] = larger(upper(8) + dotted(8) * 21 * pixel, y(6) + (at_least(12) ? 21 : 4) * pixel), $1) nooutput
+# Dots that would lie behind the value of their bar go to its edges.
+aside_of(r, i) = !joined && y(3) > tops[r] - 2 * pixel && y(3) < tops[r] + 28 * pixel ? \
+    (i % 2 ? -1 : 1) * (0.45 - 0.04 * (i / 2 % 3)) : 0.6 * (i * 5 % 13 / 12.0 - 0.5)
+seed_x(r) = sheet[r] != panel || curve[r] > lines ? NaN : x_share(r - 1) + \
+    (curve[r] - (lines + 1) / 2.0 + aside_of(r, int(column(0)))) * shift
 # How many pixels the line rises for each pixel from row r towards row o.
 rise(r, o) = !joined || o < 1 || o > count || curve[o] != curve[r] || sheet[o] != sheet[r] || ys[o] < 0 || x_share(o - 1) == x_share(r - 1) ? 0 : \
     larger(0, (ys[o] - ys[r]) / pixel / abs(x_share(o - 1) - x_share(r - 1)) * across_pixel)
@@ -116,17 +124,19 @@ do for [panel = 1:shown] {
         side = abs(x_share(r - 1) + 2 * side * half * across_pixel - 0.5) > 0.5 + margin ? -side : side
         above = larger((tops[r] - ys[r]) / pixel, half * larger(rise(r, r - 1), rise(r, r + 1)))
         aside = 2 * half * rise(r, r + side)
-        side = above > aside + 24 && own > (joined ? 3.4 : 4) * half ? side : 0
+        side = !seeds && above > aside + 24 && own > (joined ? 3.4 : 4) * half ? side : 0
         set label (direct ? cells[r] : marks(r - 1)) at first x_share(r - 1) + (curve[r] - (lines + 1) / 2.0) * shift + side * half * across_pixel, \
             first ys[r] + ((side != 0 ? aside : above) + 12 + (joined ? 13 * (curve[r] - 1) : 0)) * pixel \
             center front font font_of(label_points) textcolor rgb ink(curve[r])
     }
     plot for [line = 1:(bars ? lines : 0)] numbers skip 1 using (at(line)):(y(6) / 2):(0.46 * shift):(larger(y(6) / 2, pixel)) \
-            with boxxyerror fillcolor rgb colour(line) fillstyle solid 0.85 noborder, \
+            with boxxyerror fillcolor rgb colour(line) fillstyle solid 0.78 noborder, \
         for [line = 1:lines] numbers skip 1 using (known(7) ? at(line) : NaN):(y(7)):(0):(upper(8) - y(7)) \
             with vectors nohead linewidth 1.3 linecolor rgb ink(line), \
         for [line = 1:lines] numbers skip 1 using (dotted(8) && !at_least(12) ? at(line) : NaN):(upper(8)):(0):(21 * pixel) \
             with vectors nohead linewidth 1.5 dashtype (3, 4) linecolor rgb ink(line), \
+        for [file = 1:seeds] picture . "-seeds.csv" skip 1 using (seed_x(int($1))):(never(3) ? never_at : y(3)) \
+            with points pointtype 7 pointsize 0.62 * mark linecolor rgb "#40222222", \
         for [line = 1:lines] numbers skip 1 using (joined ? at(line) : NaN):(y(6)) with lines \
             linewidth 2.5 dashtype dashes(line) linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (bars && $9 == 0 ? NaN : at(line)):(y(6)) with points \

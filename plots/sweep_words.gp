@@ -19,7 +19,7 @@ key_style = "line"
 # The field says that the value is only a lower bound.
 at_least(field) = column(field) > 0
 # Lines and heat maps have eight extra words: the ends of a linear scale, what a point
-# is, the title of the first key, a caution or "", "bands" or "plain", the axes that
+# is, the title of the first key, a caution or "", "bands", "seeds" or "plain", the axes that
 # have numbers, and "log", "linear" or "steps", or the title of the second key. The marks
 # of each row of the CSV file follow. ADDED has the scale, three words a row, and a last one.
 marks(row) = extra(9 + int(row))

@@ -205,7 +205,7 @@ const CompanionTitle meter_metrics_titles[] = {
     {"broker_missed", "Messages that consumers missed", false},
     {"broker_skipped", "Messages that blocked producers skipped", false},
     {"broker_untaken", "Confirmed messages that nobody took", true},
-    {"broker_lost", "Messages that topics lost", false},
+    {"broker_lost", "Confirmed messages that the broker lost", false},
     {"broker_left_behind", "Messages that private consumers left behind",
      false},
     {"broker_backlog_end", "Backlog at the end", false},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A linear axis begins at 0, so that small differences look small. A
- * logarithmic one has 0 at its lower end, and a unit for each time. */
+ * logarithmic one has 0 at its lower end, and a unit for each value. */
 #include "sim/sweep/pictures/sweep_axis.h"
 
 #include <math.h>
@@ -89,6 +89,9 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
                                 : NULL;
     g_autoptr(GString) brief = g_string_new(NULL);
     const char *shown = unit;
+    /* "Bytes sent" has its unit in its name. */
+    const char *given_in =
+        unit ?: (strstr(label, "ytes ") != NULL ? "bytes" : NULL);
 
     g_assert(!axis->logarithmic || !axis->linear);
     g_snprintf(axis->name, sizeof(axis->name), "%.*s",
@@ -101,13 +104,14 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
     for (unsigned i = 0; !given && i < G_N_ELEMENTS(units); i++) {
         unsigned best = unit_for(axis->most * units[i].size, units[i].time);
 
-        if (g_strcmp0(unit, units[i].name) == 0 && axis->most > 0) {
-            axis->seconds = units[i].time ? units[i].size : 0;
+        if (g_strcmp0(given_in, units[i].name) == 0 && axis->most > 0) {
+            axis->size = units[i].size;
+            axis->time = units[i].time;
             axis->factor =
                 axis->logarithmic ? 1 : units[i].size / units[best].size;
-            shown = !axis->logarithmic ? units[best].name
-                    : units[i].time    ? NULL
-                                       : unit;
+            shown = axis->logarithmic ? NULL
+                    : best == i       ? unit
+                                      : units[best].name;
         }
     }
     g_string_assign(brief, axis->name);
@@ -125,12 +129,16 @@ sweep_axis_fit(SweepAxis *axis, const char *label)
 static char *
 text_of(const SweepAxis *axis, double value, int digits)
 {
-    unsigned unit = unit_for(CLAMP(value * axis->seconds, 0, 1), true);
-    bool own = axis->logarithmic && axis->seconds > 0 && value > 0;
+    bool own = axis->size > 0 && value > 0 &&
+               (axis->logarithmic ||
+                (digits < 9 && axis->bars && axis->least * axis->factor < 1));
+    unsigned unit = !own         ? 0
+                    : axis->time ? unit_for(MIN(value * axis->size, 1), true)
+                                 : unit_for(4 * value * axis->size, false);
 
-    value *= own ? axis->seconds / units[unit].size : axis->factor;
+    value *= own ? axis->size / units[unit].size : axis->factor;
     return g_strdup_printf("%.*g%s%s", value >= 999.5 ? 15 : digits,
-                           value >= 999.5 && digits < 9 ? round(value) : value,
+                           value >= 999.5 && digits < 9 ? rint(value) : value,
                            own ? "\u00a0" : "", own ? units[unit].name : "");
 }
 

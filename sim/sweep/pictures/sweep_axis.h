@@ -19,8 +19,9 @@ typedef struct SweepAxis {
     double least, most; /* of the values above 0 */
     bool zero;          /* a value is 0 */
     double factor;      /* from a value to its text on a linear axis */
-    double seconds;     /* of the value 1; 0: the values are no times */
-    char name[160];     /* the label without its unit */
+    double size;        /* of the value 1, in seconds or bytes; 0: neither */
+    bool time;
+    char name[160]; /* the label without its unit */
     char label[200];
 } SweepAxis;
 

@@ -13,8 +13,9 @@
 
 #define REGIONS_KEY "nodes.regions"
 /* The longest value that an axis has room for. */
-#define BRIEF_MAX 32u
-#define WORD_ENDS " ,{}[]"
+#define BRIEF_MAX  32u
+#define SPREAD_MAX 5u /* values */
+#define WORD_ENDS  " ,{}[]"
 
 static GPtrArray *keys_of(const SweepTable *const tables[2],
                           const char *const *first, GError **error);
@@ -285,6 +286,40 @@ place_cells(SweepGrid *grid)
                        : (place - sorted[0]) / (last - sorted[0]);
     }
     g_free(places);
+}
+
+void
+sweep_grid_spread(SweepGrid *grid)
+{
+    SweepGridCell *all = (void *)grid->cells->data;
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    bool regions =
+        grid->key_count > 0 && g_str_equal(grid->keys->pdata[0], REGIONS_KEY);
+    double places[SPREAD_MAX];
+
+    for (unsigned i = 0; i < grid->cells->len; i++) {
+        unsigned number = sweep_grid_number(texts, all[i].x.text, "");
+
+        if (number == SPREAD_MAX) {
+            return;
+        }
+        places[number] = all[i].x.place;
+    }
+    grid->categories = true;
+    grid->logarithmic = false;
+    grid->x_title = regions ? "regions" : grid->x_title;
+    for (unsigned i = 0; i < grid->cells->len; i++) {
+        if (regions) {
+            all[i].x.label =
+                keep(grid, sweep_key_words_value(all[i].table, REGIONS_KEY,
+                                                 all[i].x.text, NULL));
+        }
+        all[i].x.share = 0;
+        for (unsigned j = 0; j < texts->len; j++) {
+            all[i].x.share +=
+                (places[j] < all[i].x.place) / MAX(texts->len - 1.0, 1);
+        }
+    }
 }
 
 /* If @texts differ in only one word, as "delay 10ms" and "delay 40ms" do, sets

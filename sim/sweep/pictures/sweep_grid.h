@@ -46,6 +46,9 @@ SweepGrid *sweep_grid_new(const SweepTable *table, const SweepTable *other,
 void sweep_grid_free(SweepGrid *grid);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SweepGrid, sweep_grid_free)
 
+/* If the first key has only a few values, makes them categories. */
+void sweep_grid_spread(SweepGrid *grid);
+
 /* The keys from number @first on have panels. If these are several keys,
  * returns how many values the key has that changes from one panel to the next.
  * Otherwise returns 0. */

@@ -86,7 +86,7 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
         good = plot_metric(&work, metrics[i], error);
     }
     work.asked = false;
-    if (good && options->pictures == NULL &&
+    if (good && options->pictures == NULL && options->condition == NULL &&
         (metrics == NULL ||
          !g_strv_contains((const char *const *)metrics, "failed"))) {
         good = plot_metric(&work, "failed", error);
@@ -122,8 +122,17 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
     uint64_t valued = 0;
     bool good;
 
-    if (!sweep_table_common_metric(work->table, work->other, name, &metric,
-                                   &wrong)) {
+    if (work->options->condition != NULL) {
+        metric = (SweepTableMetric){
+            .name = name,
+            .scale = 100,
+            .percent = true,
+            .yes_or_no = true,
+            .expression = g_strdup_printf("ifnull((%s) > 0, 0)",
+                                          work->options->condition),
+            .label = g_strdup("Share of the seeds (%)")};
+    } else if (!sweep_table_common_metric(work->table, work->other, name,
+                                          &metric, &wrong)) {
         g_set_error_literal(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
                             wrong->message);
         g_error_free(wrong);
@@ -133,6 +142,9 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
         by = length;
     }
     grid = sweep_grid_new(work->table, work->other, by, error);
+    if (grid != NULL && work->options->one_each) {
+        sweep_grid_spread(grid);
+    }
     good =
         grid != NULL && sweep_plot_caption(work, grid, &metric, &valued, error);
     if (good && valued == 0 && work->asked && metric.needs != NULL) {
@@ -266,16 +278,11 @@ append_all(GString *words, const GPtrArray *texts)
 static char *
 subtitle_of(const SweepTable *table, const char *note)
 {
-    YamlTree *tree = sweep_table_scenario(table);
-    const YamlNode *title =
-        tree != NULL ? yaml_tree_get(yaml_tree_root(tree), "title") : NULL;
-    char *text = title != NULL && title->text != NULL &&
-                         strlen(title->text) + strlen(note) < SUBTITLE_MAX
-                     ? g_strconcat(title->text, ". ", note, NULL)
-                     : g_strdup(note);
+    g_autofree char *title = sweep_table_title(table);
 
-    g_clear_pointer(&tree, yaml_tree_free);
-    return text;
+    return title != NULL && strlen(title) + strlen(note) < SUBTITLE_MAX
+               ? g_strconcat(title, ". ", note, NULL)
+               : g_strdup(note);
 }
 
 /* gnuplot takes at most nine arguments, so lists of quoted words are passed as

@@ -6,8 +6,7 @@
 
 #include "sim/sweep/pictures/sweep_plot_private.h"
 #include "sim/sweep/summary/sweep_choice.h"
-
-#define TITLE_MAX 68u /* letters */
+#include "sim/sweep/summary/sweep_key_words.h"
 
 static const struct {
     const char *word, *noun;
@@ -30,6 +29,8 @@ typedef struct Points {
     SweepStatistic kind;
     bool above_zero; /* the value of some point is */
     bool never;      /* the value of some point is infinite */
+    bool seeds;      /* each run is a dot, in the place of the intervals */
+    bool counted;    /* a share is written as "3 of 12" */
     bool bands;      /* some point has an interval to show */
     bool few;    /* some point has too few runs for the interval of a median */
     GArray *all; /* Point */
@@ -54,7 +55,7 @@ static void choose_scale(Points *points, const SweepPlotWork *work,
                          const SweepTableMetric *metric, bool lines);
 static char *describe(const Points *points, const char *what);
 static bool draw_lines(SweepPlotWork *work, const Points *points,
-                       GError **error);
+                       const SweepTableMetric *metric, GError **error);
 static bool draw_heat(SweepPlotWork *work, const Points *points,
                       GError **error);
 static const char *caution(const Points *points);
@@ -75,6 +76,22 @@ percentile(const SweepPlotWork *work, const SweepTableMetric *metric)
     return work->options->tails && work->choices == NULL
                ? 50
                : sweep_estimate_tail(metric);
+}
+
+/* Gives each run a dot in the place of the intervals, unless all dots would lie
+ * on their points. */
+static void
+show_seeds(Points *points)
+{
+    points->bands = points->few = false;
+    points->hidden = 0;
+    for (unsigned i = 0; i < points->all->len; i++) {
+        SweepEstimate *one = &g_array_index(points->all, Point, i).estimate;
+
+        one->marks.hidden = 0;
+        points->seeds |= points->kind != SWEEP_STATISTIC_SHARE &&
+                         one->range.high > 1.15 * one->range.low;
+    }
 }
 
 bool
@@ -129,6 +146,13 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     if (!good || (!points.above_zero && !work->asked)) {
         return good;
     }
+    points.counted = work->options->condition != NULL;
+    if (work->options->one_each && !tails && family == NULL &&
+        !points.recorded &&
+        (points.counted ||
+         points.runs < (uint64_t)all->len * SWEEP_ESTIMATE_TAIL_RUNS_MIN)) {
+        show_seeds(&points);
+    }
     note = describe(&points, tails ? "Median and tail"
                              : kind == SWEEP_STATISTIC_QUANTILE
                                  ? noun
@@ -143,7 +167,7 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     }
     sweep_plot_caption_numbers(work, grid, false);
     choose_scale(&points, work, metric, true);
-    good = draw_lines(work, &points, error);
+    good = draw_lines(work, &points, metric, error);
     g_array_set_size(all, points.recorded ? all->len / 2 : all->len);
     choose_scale(&points, work, metric, false);
     sweep_plot_caption_numbers(work, grid, true);
@@ -223,6 +247,21 @@ measure_tails(Points *points, const SweepTableMetric *metric, GError **error)
                    tail / 100.0, error);
 }
 
+static double
+highest_run(const Points *points)
+{
+    double most = 0;
+
+    for (unsigned i = 0; i < points->all->len; i++) {
+        const SweepEstimate *point =
+            &g_array_index(points->all, Point, i).estimate;
+
+        most = fmax(most, isinf(point->range.high) ? point->value
+                                                   : point->range.high);
+    }
+    return most;
+}
+
 /* Fits the scale for @lines, or else for a heat map. */
 static void
 choose_scale(Points *points, const SweepPlotWork *work,
@@ -245,8 +284,21 @@ choose_scale(Points *points, const SweepPlotWork *work,
             &g_array_index(points->all, Point, i).estimate;
 
         sweep_axis_add(axis, point->runs > 0 ? point->value : (double)NAN);
-        if (lines && isfinite(point->interval.high)) {
+        if (lines && !points->seeds && isfinite(point->interval.high)) {
             axis->reach = MAX(axis->reach, point->interval.high);
+        }
+    }
+    /* A few small runs, or counts from 0 on, need no logarithmic scale. */
+    axis->linear |= points->seeds && !axis->logarithmic &&
+                    (points->kind == SWEEP_STATISTIC_MEAN ||
+                     highest_run(points) < 30 * axis->least);
+    for (unsigned i = 0; points->seeds && i < points->all->len; i++) {
+        const SweepEstimate *point =
+            &g_array_index(points->all, Point, i).estimate;
+
+        if (point->runs > 0) {
+            sweep_axis_add(axis, point->range.low);
+            sweep_axis_add(axis, point->range.high);
         }
     }
     sweep_axis_fit(axis, points->label);
@@ -270,19 +322,53 @@ describe(const Points *points, const char *what)
                                  most == 1 ? "" : "s");
 }
 
+/* Writes the value of each run of the @rows (Point) for plots/line.gp. */
 static bool
-draw_lines(SweepPlotWork *work, const Points *points, GError **error)
+write_seeds(const SweepPlotWork *work, const Points *points, const GArray *rows,
+            const SweepTableMetric *metric, GError **error)
+{
+    g_autofree char *name = g_strconcat(points->name, "-seeds", NULL);
+    g_autoptr(GString) text = g_string_new("row,seed,value\n");
+    WholeFile *csv;
+
+    for (unsigned i = 0; i < rows->len; i++) {
+        const SweepGridCell *cell = g_array_index(rows, Point, i).cell;
+        g_autoptr(GArray) runs = sweep_table_values(
+            cell->table, metric, cell->variant->number, error);
+
+        if (runs == NULL) {
+            return false;
+        }
+        for (unsigned j = 0; j < runs->len; j++) {
+            const SweepTableValue *run =
+                &g_array_index(runs, SweepTableValue, j);
+
+            g_string_append_printf(text, "%u,%" G_GUINT64_FORMAT ",%.9g\n",
+                                   i + 1, run->seed, run->value);
+        }
+    }
+    csv = sweep_plot_csv(work, "line", name, error);
+    if (csv != NULL) {
+        fputs(text->str, whole_file_stream(csv));
+    }
+    return csv != NULL && whole_file_finish(csv, error);
+}
+
+static bool
+draw_lines(SweepPlotWork *work, const Points *points,
+           const SweepTableMetric *metric, GError **error)
 {
     g_auto(SweepPlotWords) words = sweep_plot_words();
     g_autoptr(GArray) sorted = g_array_copy(points->all);
     const SweepGrid *grid = points->grid;
-    g_autofree char *note = g_strconcat(
-        points->note, points->bands ? ", with 95 % confidence intervals" : "",
-        NULL);
+    g_autofree char *note =
+        g_strconcat(points->note,
+                    points->bands   ? ", with 95 % confidence intervals"
+                    : points->seeds ? "; each dot is one seed"
+                                    : "",
+                    NULL);
     g_autofree char *x_label = g_strconcat(
         grid->x_title, grid->logarithmic ? ", log scale" : "", NULL);
-    g_autofree char *title =
-        g_strconcat(points->axis.name, " by ", grid->x_title, NULL);
     WholeFile *csv = sweep_plot_csv(work, "line", points->name, error);
     FILE *file;
 
@@ -321,18 +407,18 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
               : grid->logarithmic ? "log"
                                   : "linear",
               sorted);
-    ADD_WORD(words.more, "%s", grid->categories ? "categories" : "line");
-    words.title =
-        strlen(title) <= TITLE_MAX && strstr(points->axis.name, " by ") == NULL
-            ? title
-            : points->axis.name;
+    ADD_WORD(words.more, "%s",
+             !grid->categories         ? "line"
+             : work->options->one_each ? "bars"
+                                       : "categories");
+    words.title = points->axis.name;
     words.note = note;
-    if (strchr(x_label, ' ') != NULL) { /* one word may be a program's option */
-        x_label[0] = g_ascii_toupper(x_label[0]);
-    }
+    sweep_key_words_capital(x_label);
     words.x_label = x_label;
     words.y_label = points->axis.label;
     return whole_file_finish(csv, error) &&
+           (!points->seeds ||
+            write_seeds(work, points, sorted, metric, error)) &&
            sweep_plot_draw(work, "line", points->name, &words, error);
 }
 
@@ -418,7 +504,10 @@ add_words(SweepPlotWords *words, const Points *points, const char *last,
     ADD_WORD(words->extras, "%s", points->note);
     ADD_WORD(words->extras, "%s", grid->x_title);
     ADD_WORD(words->extras, "%s", caution(points));
-    ADD_WORD(words->extras, "%s", points->bands ? "bands" : "plain");
+    ADD_WORD(words->extras, "%s",
+             points->bands   ? "bands"
+             : points->seeds ? "seeds"
+                             : "plain");
     ADD_WORD(words->extras, "%s%s", grid->x_numbered ? "x" : "",
              grid->y_numbered ? "y" : "");
     ADD_WORD(words->extras, "%s", last);
@@ -432,7 +521,10 @@ add_words(SweepPlotWords *words, const Points *points, const char *last,
         g_ptr_array_add(words->extras,
                         g_strchug(sweep_marks_text(point->estimate.marks)));
         g_ptr_array_add(words->more,
-                        sweep_axis_text(axis, point->estimate.value));
+                        points->counted
+                            ? g_strdup_printf("%u of %u", point->estimate.hits,
+                                              point->estimate.runs)
+                            : sweep_axis_text(axis, point->estimate.value));
         g_ptr_array_add(words->more, g_string_free(tic, FALSE));
         ADD_WORD(words->more, "%.6f", point->cell->x.share);
     }

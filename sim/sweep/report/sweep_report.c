@@ -15,8 +15,6 @@
 #include "sim/util/scratch.h"
 #include "sim/util/whole_file.h"
 
-#define PICTURES_MAX 4u /* for the answer */
-
 static bool load(SweepReport *report, const char *folder, GError **error);
 static bool is_merge(const MergePart *part);
 static bool lacks_runs(const MergePart *part);
@@ -25,8 +23,8 @@ static bool put_page(const SweepReport *report, GError **error);
 static void put_head(const SweepReport *report);
 static void put_warnings(const SweepReport *report);
 static void warn(GString *out, const char *format, ...) G_GNUC_PRINTF(2, 3);
-static void put_answer(const SweepReport *report);
-static bool put_pictures(const SweepReport *report, GError **error);
+static bool put_pictures(const SweepReport *report, bool pooled,
+                         GError **error);
 static void put_tested(const SweepReport *report);
 static void put_origin(const SweepReport *report);
 
@@ -39,6 +37,7 @@ sweep_report_write(const char *folder, char **metrics, const char *path,
     bool good = load(&report, folder, error) && put_page(&report, error) &&
                 whole_file_write(path, out->str, out->len, error);
 
+    g_clear_pointer(&report.choices, g_array_unref);
     sweep_table_free(report.table);
     sweep_summary_free(report.summary);
     merge_part_free(report.part);
@@ -62,7 +61,10 @@ load(SweepReport *report, const char *folder, GError **error)
     if (report->summary != NULL) {
         report->table = sweep_table_open(folder, error);
     }
-    return report->table != NULL;
+    if (report->table != NULL) {
+        report->choices = sweep_choice_new(report->table, NULL, error);
+    }
+    return report->choices != NULL;
 }
 
 static bool
@@ -94,17 +96,18 @@ put_page(const SweepReport *report, GError **error)
     put_head(report);
     put_warnings(report);
     if (answered) {
-        put_answer(report);
+        sweep_report_answer(report);
     } else {
         sweep_report_failures(report);
     }
-    if (!put_pictures(report, error)) {
+    if (!put_pictures(report, false, error)) {
         return false;
     }
     if (answered) {
         sweep_report_failures(report);
     }
-    if (!sweep_report_tables(report, error)) {
+    if (!sweep_report_tables(report, error) ||
+        (report->metrics == NULL && !put_pictures(report, true, error))) {
         return false;
     }
     sweep_report_conditions(report);
@@ -223,103 +226,44 @@ warn(GString *out, const char *format, ...)
     g_string_append(out, "</p>\n");
 }
 
-static void
-put_answer(const SweepReport *report)
-{
-    const GArray *lines = report->summary->answer;
-    GString *out = report->out;
-
-    g_string_append(out, "<section class=\"answer long\">\n");
-    for (unsigned i = 0; i < lines->len; i++) {
-        const SweepAnswerLine *line = &g_array_index(lines, SweepAnswerLine, i);
-        bool key = g_str_equal(line->kind, "key");
-
-        if (key) {
-            g_string_append(out, "<h3>");
-        } else {
-            g_string_append_printf(out, "<p class=\"%s\"><b>%s</b> ",
-                                   line->kind, line->kind);
-        }
-        html_text(out, line->text);
-        g_string_append(out, key ? "</h3>\n" : "</p>\n");
-    }
-    g_string_append(out, "</section>\n");
-}
-
-/* Draws the first effects of all keys, then their second ones, and so on. Two
- * pictures may show harm. The statistic is that of the metric's last line. */
-static void
-draw_answer(const GArray *lines, SweepPlotOptions options, GPtrArray *files,
-            GError **wrong)
-{
-    g_autoptr(GPtrArray) drawn = g_ptr_array_new();
-
-    for (unsigned i = 0; i < PICTURES_MAX * lines->len && *wrong == NULL; i++) {
-        const SweepAnswerLine *line =
-            &g_array_index(lines, SweepAnswerLine, i % lines->len);
-        unsigned before = files->len;
-
-        if (line->metric == NULL || line->rank != i / lines->len ||
-            before == PICTURES_MAX ||
-            g_ptr_array_find_with_equal_func(drawn, line->metric, g_str_equal,
-                                             NULL) ||
-            (before > 1 && g_str_equal(line->kind, "harm"))) {
-            continue;
-        }
-        g_ptr_array_add(drawn, (void *)line->metric);
-        options.metrics = (char *[]){(char *)line->metric, NULL};
-        options.by =
-            line->key != NULL ? (char *[]){(char *)line->key, NULL} : NULL;
-        for (const SweepAnswerLine *one = line;
-             one < &g_array_index(lines, SweepAnswerLine, lines->len); one++) {
-            options.mean = g_strcmp0(one->metric, line->metric) == 0
-                               ? one->mean
-                               : options.mean;
-        }
-        (void)sweep_plot(&options, files, wrong);
-        g_ptr_array_set_size(files, (gint)MIN(files->len, before + 1));
-    }
-}
-
-/* Draws the pictures anew, because those in the folder may be of fewer runs. If
- * the answer has fewer than two, the default ones take their place. */
+/* Draws the pictures anew, because those in the folder may be of fewer runs.
+ * Those that are @pooled show all operations. */
 static bool
-put_pictures(const SweepReport *report, GError **error)
+put_pictures(const SweepReport *report, bool pooled, GError **error)
 {
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GError) wrong = NULL;
     char *scratch = scratch_new(&wrong);
-    const SweepPlotOptions options = {.folder = report->part->folder,
-                                      .out = scratch,
-                                      .metrics = report->metrics,
-                                      .svg_only = true,
-                                      .tails = true,
-                                      .one_each = true};
-    bool answered = report->metrics == NULL && report->summary->answer != NULL;
+    const SweepPlotOptions options = {
+        .folder = report->part->folder,
+        .out = scratch,
+        .metrics = report->metrics,
+        .pictures = pooled ? (const char *[]){NULL} : NULL,
+        .svg_only = true,
+        .tails = true,
+        .one_each = true};
+    bool old = pooled && report->table->paths[0] != NULL &&
+               !results_has_table(report->table->results, "profiles");
     GString *out = report->out;
 
-    if (answered) {
-        draw_answer(report->summary->answer, options, files, &wrong);
-    }
-    if (wrong == NULL && files->len < 2) {
-        g_ptr_array_set_size(files, 0);
+    if (wrong == NULL && !pooled && report->metrics == NULL &&
+        report->summary->answer != NULL) {
+        sweep_report_draw(report, options, files, &wrong);
+    } else if (wrong == NULL) {
         (void)sweep_plot(&options, files, &wrong);
-        g_ptr_array_set_size(
-            files, (gint)MIN(files->len, answered ? PICTURES_MAX : files->len));
-    }
-    if (wrong == NULL && report->metrics == NULL) {
-        SweepPlotOptions pooled = options;
-
-        pooled.pictures = (const char *[]){NULL};
-        (void)sweep_plot(&pooled, files, &wrong);
     }
     if (scratch != NULL && wrong != NULL && wrong->domain == G_FILE_ERROR) {
         g_propagate_error(error, g_steal_pointer(&wrong));
         scratch_free(scratch);
         return false;
     }
-    g_string_append(out,
-                    "<section class=\"long pictures\"><h2>Pictures</h2>\n");
+    if (pooled && !old && files->len == 0 && wrong == NULL) {
+        scratch_free(scratch);
+        return true;
+    }
+    g_string_append_printf(out,
+                           "<section class=\"long pictures\"><h2>%s</h2>\n",
+                           pooled ? "All operations" : "Pictures");
     if (wrong != NULL) {
         /* The temporary folder means nothing to a reader. */
         bool has_path =
@@ -328,16 +272,13 @@ put_pictures(const SweepReport *report, GError **error)
         warn(out, "Not drawn: %s",
              wrong->message + (has_path ? strlen(scratch) + 1 : 0));
     } else if (files->len == 0) {
-        g_string_append(out, "<p>None: no metric varies.</p>\n");
+        g_string_append(out,
+                        old ? "<p>This sweep is of an older version, so it "
+                              "has no data for these pictures.</p>\n"
+                            : "<p>None: no metric varies.</p>\n");
     }
     for (unsigned i = 0; i < files->len; i++) {
         report_picture(out, scratch, files->pdata[i]);
-    }
-    if (report->table->paths[0] != NULL &&
-        !results_has_table(report->table->results, "profiles")) {
-        g_string_append(
-            out, "<p class=\"note\">This sweep is of an older version, so it "
-                 "has no data for the pictures of all operations.</p>\n");
     }
     g_string_append(out, "</section>\n");
     scratch_free(scratch);

@@ -4,9 +4,16 @@
 #define SEEDBED_SWEEP_REPORT_PRIVATE_H
 
 #include "sim/sweep/merge/merge_part.h"
+#include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/summary/sweep_summary.h"
 #include "sim/sweep/summary/sweep_table.h"
 #include "sim/util/html.h"
+
+/* Goes through the GArray @array with the pointer @one. */
+#define EACH(type, one, array)                                                 \
+    for (const type *one = (const void *)(array)->data;                        \
+         one < (const type *)(const void *)(array)->data + (array)->len;       \
+         one++)
 
 /* The page while it is written. */
 typedef struct SweepReport {
@@ -14,9 +21,16 @@ typedef struct SweepReport {
     MergePart *part; /* the options of the sweep */
     SweepSummary *summary;
     SweepTable *table;
-    char **metrics; /* that the user has named, or NULL; borrowed */
+    GArray *choices; /* sweep_choice_new() */
+    char **metrics;  /* that the user has named, or NULL; borrowed */
 } SweepReport;
 
+/* Appends the sentences of the answer, and a grid of its numbers. */
+void sweep_report_answer(const SweepReport *report);
+/* Draws up to four pictures of the answer with @options, and adds their names
+ * to @files. On an error, sets @error. */
+void sweep_report_draw(const SweepReport *report, SweepPlotOptions options,
+                       GPtrArray *files, GError **error);
 void sweep_report_conditions(const SweepReport *report);
 /* Appends the tables of metrics, and of latencies by client group and topic. On
  * an error, returns false and sets @error. */

@@ -53,9 +53,9 @@ static bool put_split_row(const SweepReport *report, const Split *split,
 bool
 sweep_report_tables(const SweepReport *report, GError **error)
 {
-    g_autoptr(GArray) choices =
-        report->metrics != NULL ? named_choices(report, error)
-                                : sweep_choice_new(report->table, NULL, error);
+    g_autoptr(GArray) choices = report->metrics != NULL
+                                    ? named_choices(report, error)
+                                    : g_array_ref(report->choices);
 
     return choices != NULL && put_results(report, choices, error) &&
            put_split(report, "clients", "client group", error) &&
@@ -340,7 +340,9 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
     put_number(out, metric, estimate.value, estimate.at_least);
     marks = sweep_marks_text(estimate.marks);
     g_string_append(out, marks);
-    if (isfinite(estimate.interval.low + estimate.interval.high)) {
+    if (isfinite(estimate.interval.low + estimate.interval.high) &&
+        (statistic != SWEEP_STATISTIC_TAIL ||
+         estimate.runs >= SWEEP_ESTIMATE_TAIL_RUNS_MIN)) {
         g_string_append(out, "<small>");
         put_number(out, metric, estimate.interval.low, false);
         g_string_append(out, " to ");

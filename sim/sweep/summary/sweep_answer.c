@@ -7,13 +7,14 @@
 #include <string.h>
 
 #include "sim/sweep/summary/sweep_key_words.h"
+#include "sim/sweep/summary/sweep_traits.h"
 
-#define LIST_MAX   4u   /* metrics in one sentence */
-#define VALUES_MAX 8u   /* of a key with more, only the main ones are listed */
-#define NOTABLE    0.15 /* a relative difference that is worth mentioning */
-#define FAR        0.66 /* that of a factor of 2 */
-#define SLIGHT     0.02 /* a smaller one is not worth any advice */
-#define LATE       3u   /* the rank of a picture that only fills up */
+#define LIST_MAX    3u   /* metrics in one sentence */
+#define VALUES_MAX  8u   /* in advice, or of another key */
+#define LETTERS_MAX 72u  /* for the numbers of all values of a key */
+#define NOTABLE     0.15 /* a relative difference that is worth mentioning */
+#define FAR         0.66 /* that of a factor of 2 */
+#define SLIGHT      0.02 /* a smaller one is not worth any advice */
 
 /* The key whose sentences are being written. */
 typedef struct Work {
@@ -27,8 +28,17 @@ typedef struct Work {
     const bool *harmed;       /* by cell */
     GArray *lines;
     GPtrArray *named; /* the choices that its sentences have had */
-    unsigned (*dependent)[SWEEP_PAIRS_KEYS]; /* lines, by key and other key */
+    bool (*dependent)[SWEEP_PAIRS_KEYS]; /* these two keys have a line */
 } Work;
+
+/* The order in which effects are told. */
+typedef enum Place {
+    PLACE_ASKED,
+    PLACE_LARGE,
+    PLACE_SMALL,
+    PLACE_SIDE,
+    PLACE_SLIGHT_SIDE /* not at all */
+} Place;
 
 /* How a metric depends on the key in one context. */
 typedef struct Shape {
@@ -37,8 +47,8 @@ typedef struct Shape {
     unsigned from, to; /* the values between which it changes; equal: none */
     SweepPair pair;    /* of these */
     const char *kind;
-    bool told, side;
-    unsigned place; /* a lower one is told earlier */
+    bool told;
+    Place place;
 } Shape;
 
 static const char *
@@ -53,6 +63,12 @@ estimate_of(const Work *work, const Shape *shape, unsigned value)
     return &shape->choice->estimates[shape->context + work->cells[value]];
 }
 
+static bool
+flatters(const Work *work, const Shape *shape, unsigned value)
+{
+    return shape->choice->flatters[shape->context + work->cells[value]];
+}
+
 /* Returns the relative change of the numbers that are shown, or NAN. */
 static double
 change(const Work *work, const Shape *shape, unsigned a, unsigned b)
@@ -60,7 +76,8 @@ change(const Work *work, const Shape *shape, unsigned a, unsigned b)
     const SweepEstimate *one = estimate_of(work, shape, a);
     const SweepEstimate *two = estimate_of(work, shape, b);
 
-    return one->runs == 0 || two->runs == 0
+    return one->runs == 0 || two->runs == 0 || flatters(work, shape, a) ||
+                   flatters(work, shape, b)
                ? (double)NAN
                : sweep_pairs_change(&shape->choice->sample, one->value,
                                     two->value);
@@ -179,8 +196,20 @@ find_shape(const Work *work, const SweepChoice *choice)
 static void
 put_number(GString *out, const Work *work, const Shape *shape, unsigned value)
 {
-    sweep_choice_number(out, shape->choice, estimate_of(work, shape, value),
-                        false);
+    const SweepEstimate *estimate = estimate_of(work, shape, value);
+    g_autofree char *text =
+        sweep_estimate_brief(&shape->choice->metric, estimate);
+
+    g_string_append(out, flatters(work, shape, value) ? "overloaded" : text);
+}
+
+/* Appends "9 ms to 14 ms". */
+static void
+put_change(GString *out, const Work *work, const Shape *shape, unsigned from,
+           unsigned to)
+{
+    put_number(out, work, shape, from);
+    put_number(g_string_append(out, " to "), work, shape, to);
 }
 
 /* Appends "9 ms with 1, 14 ms with 2 to 8"; without @all only the change. */
@@ -192,10 +221,10 @@ put_values(GString *out, const Work *work, const Shape *shape, bool all)
     size_t end = 0; /* of the first value that has the number `before` */
 
     for (unsigned i = 0; i < work->key->count; i++) {
-        if ((all && work->key->count <= VALUES_MAX) || i == shape->from ||
-            i == shape->to) {
-            sweep_choice_number(g_string_truncate(text, 0), shape->choice,
-                                estimate_of(work, shape, i), all);
+        if (all || i == shape->from || i == shape->to ||
+            (g_str_equal(shape->kind, "optimum") &&
+             (i == 0 || i + 1 == work->key->count))) {
+            put_number(g_string_truncate(text, 0), work, shape, i);
             if (!g_string_equal(text, before)) {
                 g_string_append_printf(out, "%s%s with ", end > 0 ? ", " : "",
                                        text->str);
@@ -224,15 +253,16 @@ put_subject(GString *out, const Work *work, const Shape *shape)
                             &work->context);
 }
 
-/* Appends "23 % lower in 12 of 12 seeds". */
+/* Appends "-23 %, lower in 12 of 12 seeds". If they are @named, the two values
+ * come before that, unless they are the first and the last. */
 static void
-put_evidence(GString *out, const Work *work, const Shape *shape)
+put_evidence(GString *out, const Work *work, const Shape *shape, bool named)
 {
     double ratio = estimate_of(work, shape, shape->to)->value /
                    estimate_of(work, shape, shape->from)->value;
     bool higher = shape->pair.mean > 0;
 
-    if (work->key->count > 2) {
+    if (named && (shape->from > 0 || shape->to + 1 < work->key->count)) {
         g_string_append_printf(out, "%s against %s: ", name_of(work, shape->to),
                                name_of(work, shape->from));
     }
@@ -285,6 +315,9 @@ put_advice(GString *out, const Work *work, const Shape *shape)
         work->choices, work->key, work->harmed, work->design->cells);
     unsigned listed = 0;
 
+    for (unsigned i = 0; i <= last; i++) {
+        better = estimate_of(work, shape, i)->runs > 0 ? better : 0;
+    }
     if (last < 2 || better == 0 ||
         (work->ordered && (alike(work, shape, best, 0, 0) ||
                            alike(work, shape, best, last, last)))) {
@@ -299,17 +332,13 @@ put_advice(GString *out, const Work *work, const Shape *shape)
         return;
     }
     for (unsigned i = 0; i <= last && listed < VALUES_MAX; i++) {
-        unsigned value = i == 0 ? best : i - (i <= best);
-
-        if (safe[shape->context + work->cells[value]] &&
-            !differ(work, shape, best, value) &&
-            fabs(change(work, shape, best, value)) <
-                (listed > 0 ? FAR : SWEEP_PAIRS_TINY)) {
-            g_string_append(out, listed == 0   ? " Best: "
-                                 : listed == 1 ? "; not clearly worse: "
-                                               : ", ");
-            g_string_append(out, name_of(work, value));
-            listed++;
+        if (safe[shape->context + work->cells[i]] &&
+            !differ(work, shape, best, i) &&
+            fabs(change(work, shape, best, i)) <
+                (safe[shape->context + work->cells[best]] ? FAR
+                                                          : SWEEP_PAIRS_TINY)) {
+            g_string_append(out, listed++ == 0 ? " Best: " : " or ");
+            g_string_append(out, name_of(work, i));
         }
     }
     g_string_append(out, listed > 0 ? "." : "");
@@ -322,12 +351,8 @@ add_line(const Work *work, const char *kind, GString *text, const Shape *shape,
 {
     SweepAnswerLine line = {.kind = kind, .rank = rank};
 
-    if (shape != NULL && work->key->axis < SWEEP_AXES_MAX) {
-        line.key = g_intern_string(work->table->paths[work->key->axis]);
-    }
     line.metric = shape != NULL ? shape->choice->metric.name : NULL;
-    line.mean =
-        shape != NULL && shape->choice->statistic == SWEEP_STATISTIC_MEAN;
+    line.slight = shape != NULL && shape->place == PLACE_SMALL;
     line.text = g_string_free(text, text->len == 0);
     g_array_append_vals(work->lines, &line, line.text != NULL);
 }
@@ -339,11 +364,11 @@ add_dependence(const Work *work, const Shape *shape, const SweepKey *other)
     unsigned own = sweep_pairs_value(other, shape->context);
     unsigned first = shape->context - own * other->stride;
     g_autofree char *words = sweep_key_words_brief(work->table, other);
-    g_autoptr(GString) out = g_string_new("The effect on ");
+    g_autoptr(GString) out = g_string_new(NULL);
+    unsigned listed = 0;
     bool any = false;
 
     sweep_answer_title(out, shape->choice->metric.label);
-    g_string_append_printf(out, " depends on %s.", words);
     for (unsigned i = 0; i < MIN(other->count, VALUES_MAX); i++) {
         unsigned context = first + i * other->stride;
         Shape there = shape_of(work, shape->choice, context);
@@ -358,141 +383,93 @@ add_dependence(const Work *work, const Shape *shape, const SweepKey *other)
                 fabs(pair.mean) >= NOTABLE &&
                 fabs(change(work, shape, shape->from, shape->to) -
                      change(work, &there, shape->from, shape->to)) >= NOTABLE;
-            there.from = flat ? shape->from : there.from;
-            there.to = flat ? shape->to : there.to;
+            g_string_append(out, listed++ == 0 ? ": " : "; ");
+            if (flat) {
+                g_string_append(out, "no clear effect");
+            } else {
+                put_change(out, work, &there, shape->from, shape->to);
+            }
             g_string_append_printf(
-                out, " If that is %s%s: ",
-                sweep_key_words_cell(work->table, other, context),
-                flat ? ", there is no clear one" : "");
-            put_values(out, work, &there, other->count <= 3);
-            g_string_append_c(out, '.');
+                out, " with %s%s%s", listed == 1 ? words : "",
+                listed == 1 ? " = " : "",
+                sweep_key_words_cell(work->table, other, context));
         }
     }
     if (any) {
-        add_line(work, "depends", g_steal_pointer(&out), NULL, 0);
+        add_line(work, "depends", g_string_append_c(g_steal_pointer(&out), '.'),
+                 NULL, 0);
     }
     return any;
 }
 
-/* Adds the line of @shapes[0]. It also tells those among the @count of the same
- * subject and kind, unless they change far more, or as times far less. */
+/* Marks the @count @shapes that have the kind of the first, and its subject or
+ * nearly its numbers. */
 static void
-add_effect(const Work *work, Shape *shapes, unsigned count, unsigned rank)
+mark_told(const Work *work, Shape *shapes, unsigned count)
 {
-    GString *out = g_string_new(NULL);
-    unsigned folded = 0;
-
-    put_subject(out, work, shapes);
-    put_values(g_string_append(out, ": "), work, shapes, true);
-    put_evidence(g_string_append(out, " ("), work, shapes);
-    put_advice(g_string_append(out, ")."), work, shapes);
     for (Shape *one = shapes; one < shapes + count; one++) {
-        double more = fabs(change(work, one, shapes->from, shapes->to)) -
-                      fabs(change(work, shapes, shapes->from, shapes->to));
-
-        if (!sweep_choice_related(one->choice, shapes->choice) ||
-            !g_str_equal(one->kind, shapes->kind) ||
-            (sweep_choice_is_main_time(one->choice) ? fabs(more) : more) >
-                FAR) {
-            continue;
-        }
-        one->told = true;
-        if (one != shapes && folded < 2 && one->context == shapes->context &&
-            differ(work, one, shapes->from, shapes->to)) {
-            sweep_answer_title(
-                g_string_append(out, folded++ > 0 ? "; " : " Likewise "),
-                one->choice->metric.label);
-            put_number(g_string_append(out, ": "), work, one, shapes->from);
-            put_number(g_string_append(out, " to "), work, one, shapes->to);
-        }
+        one->told |= g_str_equal(one->kind, shapes->kind) &&
+                     (sweep_choice_related(one->choice, shapes->choice) ||
+                      sweep_choice_repeats(one->choice, shapes->choice,
+                                           work->design->cells));
     }
-    g_string_append(out, folded > 0 ? "." : "");
-    add_line(work, shapes->side ? "change" : shapes->kind, out, shapes, rank);
 }
 
-/* Adds a line if a far longer time of the same or a wider subject stays. */
-static bool
-add_contrast(const Work *work, const Shape *shape)
-{
-    for (unsigned i = 0; i < work->choices->len; i++) {
-        Shape same = {.choice = &g_array_index(work->choices, SweepChoice, i),
-                      .context = shape->context};
-
-        if (g_str_has_prefix(same.choice->metric.subject ?: "",
-                             shape->choice->metric.subject ?: "-") &&
-            sweep_choice_is_main_time(same.choice) &&
-            same.choice->sample.effects[work->number] == SWEEP_EFFECT_TINY &&
-            same.choice->least.value > 2 * shape->choice->most.value &&
-            alike(work, &same, 0, 0, work->key->count - 1)) {
-            GString *out = g_string_new("Hardly any change in ");
-
-            put_subject(out, work, &same);
-            put_values(g_string_append(out, ": "), work, &same, true);
-            add_line(work, "same", g_string_append_c(out, '.'), &same, 0);
-            g_ptr_array_add(work->named, (void *)same.choice);
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Adds a line for the first @shapes of each kind, and for further ones while
- * there is room. A side metric gets one only if nothing else changes. */
+/* Adds a line for the first gain and the first cost, and for further @shapes
+ * while there is room. One line lists the rest. */
 static void
 add_effects(const Work *work, Shape *shapes, unsigned count)
 {
-    unsigned keys = work->design->key_count, rank = 0;
+    unsigned keys = work->design->key_count, rank = 0, listed = 0;
     g_autoptr(GPtrArray) kinds = g_ptr_array_new();
-    unsigned *dependent = work->dependent[work->number];
-
-    for (unsigned i = 0; i < count; i++) {
-        Shape *shape = &shapes[i];
-
-        if (shape->told || (shape->side && rank > 0) ||
-            (rank >= MAX(5 / keys, 2) &&
-             g_ptr_array_find(kinds, shape->kind, NULL))) {
-            continue;
-        }
-        g_ptr_array_add(kinds, (void *)shape->kind);
-        rank += rank == 0 && add_contrast(work, shape);
-        add_effect(work, shape, count - i, rank++);
-        for (unsigned k = 0; !shape->choice->side && k < keys; k++) {
-            dependent[k] += k != work->number &&
-                            work->dependent[k][work->number] == 0 &&
-                            dependent[k] < (keys > 2 ? 1 : 2) &&
-                            add_dependence(work, shape, &work->design->keys[k]);
-        }
-    }
-}
-
-/* Adds one line for those @shapes that are not yet told, and are @side ones. */
-static void
-add_rest(const Work *work, Shape *shapes, unsigned count, bool side)
-{
-    GString *out = g_string_new(NULL);
-    static const double least[] = {0, NOTABLE, FAR};
-    const Shape *first = NULL;
-    unsigned listed = 0;
+    GString *rest = g_string_new(NULL);
 
     for (Shape *one = shapes; one < shapes + count; one++) {
-        bool full = listed >= (side ? 2 : LIST_MAX);
+        bool first = one->choice->metric.better != 0 &&
+                     !g_ptr_array_find_with_equal_func(kinds, one->kind,
+                                                       g_str_equal, NULL);
+        GString *out;
+        size_t start;
+        bool two;
 
-        if (!one->told && one->side == side &&
-            fabs(one->pair.mean) >= least[side + full]) {
-            first = first ?: one;
-            put_subject(g_string_append(out, listed++ > 0 ? "; " : ""), work,
-                        one);
-            put_values(g_string_append(out, ": "), work, one,
-                       !side && work->key->count <= 4);
-            for (Shape *two = one; two < shapes + count; two++) {
-                two->told |= sweep_choice_related(two->choice, one->choice) &&
-                             g_str_equal(two->kind, one->kind);
-            }
+        if (one->told || one->place == PLACE_SLIGHT_SIDE ||
+            (!first && rank > 0 &&
+             (one->place >= PLACE_SIDE || rank >= MAX(4 / keys, 1)))) {
+            continue;
+        }
+        g_ptr_array_add(kinds, (void *)one->kind);
+        put_subject(out = g_string_new(NULL), work, one);
+        start = g_string_append(out, ": ")->len;
+        put_values(out, work, one, true);
+        two = out->len - start > LETTERS_MAX;
+        if (two) {
+            put_values(g_string_truncate(out, start), work, one, false);
+        }
+        put_evidence(g_string_append(out, " ("), work, one,
+                     !two || g_str_equal(one->kind, "optimum"));
+        put_advice(g_string_append(out, ")."), work, one);
+        add_line(work, one->kind, out, one, rank++);
+        mark_told(work, one, count - (unsigned)(one - shapes));
+        for (unsigned k = 0; !one->choice->side && k < keys; k++) {
+            bool *has =
+                &work->dependent[MIN(k, work->number)][MAX(k, work->number)];
+
+            *has = *has || k == work->number ||
+                   add_dependence(work, one, &work->design->keys[k]);
         }
     }
-    add_line(work, side ? "side" : "also",
-             g_string_append(out, listed > 0 ? "." : ""), side ? NULL : first,
-             LATE - 1);
+    for (Shape *one = shapes; one < shapes + count; one++) {
+        if (!one->told && one->place != PLACE_SLIGHT_SIDE &&
+            listed < 2 * LIST_MAX) {
+            put_subject(g_string_append(rest, listed++ > 0 ? "; " : ""), work,
+                        one);
+            put_change(g_string_append(rest, ": "), work, one, one->from,
+                       one->to);
+            mark_told(work, one, count - (unsigned)(one - shapes));
+        }
+    }
+    add_line(work, "also", g_string_append(rest, listed > 0 ? "." : ""), NULL,
+             0);
 }
 
 /* Lists the metrics with @effect whose subject has not been named. */
@@ -506,7 +483,6 @@ add_list(const Work *work, SweepEffect effect)
     bool likely = effect == SWEEP_EFFECT_LIKELY;
     const SweepChoice *all = (void *)work->choices->data;
     GPtrArray *named = work->named;
-    Shape first = {0};
     GString *out = g_string_new(NULL);
     unsigned listed = 0;
 
@@ -527,33 +503,32 @@ add_list(const Work *work, SweepEffect effect)
                                  2 * shape.pair.seeds < choice->sample.seeds);
         bool skip =
             (belied ? SWEEP_EFFECT_UNCLEAR : own) != effect ||
-            choice->metric.harm || choice->side || isnan(spread) ||
-            choice->most.value == 0 ||
-            (!likely && g_str_equal(choice->metric.name, "elections")) ||
-            g_strcmp0(choice->metric.subject, "loss") == 0 ||
+            choice->metric.harm || (choice->side && !choice->asked) ||
+            isnan(spread) ||
+            memchr(choice->flatters, true, work->design->cells) != NULL ||
+            estimate_of(work, &shape, top)->value == 0 ||
+            g_str_equal(choice->metric.name, "elections") ||
+            g_strcmp0(choice->metric.subject, SWEEP_TRAITS_LOSS) == 0 ||
             listed == (likely ? 2 : LIST_MAX);
 
         for (unsigned j = 0; !skip && j < named->len; j++) {
             skip = choice == named->pdata[j] ||
                    (sweep_choice_related(choice, named->pdata[j]) &&
-                    ((choice->extra && !sweep_choice_is_tail(choice)) ||
+                    ((choice->extra && !sweep_choice_leads(choice)) ||
                      j + listed >= named->len));
         }
         if (skip) {
             continue;
         }
         g_ptr_array_add(named, (void *)choice);
-        first = listed == 0 ? shape : first;
         g_string_append(out, listed++ == 0 ? kinds[effect][1] : "; ");
         put_subject(out, work, &shape);
         g_string_append(out, " (");
         if (likely) {
-            put_values(out, work, &shape, true);
-            put_evidence(g_string_append(out, "; "), work, &shape);
+            put_change(out, work, &shape, shape.from, shape.to);
+            put_evidence(g_string_append(out, "; "), work, &shape, true);
         } else if (spread > SLIGHT) {
-            put_number(out, work, &shape, MIN(low, top));
-            put_number(g_string_append(out, " to "), work, &shape,
-                       MAX(low, top));
+            put_change(out, work, &shape, MIN(low, top), MAX(low, top));
         } else {
             put_number(out, work, &shape, top);
         }
@@ -564,8 +539,7 @@ add_list(const Work *work, SweepEffect effect)
         g_string_append_printf(out, " Run %u seeds or more.",
                                MAX(3 * all->sample.seeds, SWEEP_PAIRS_SEEDS));
     }
-    add_line(work, kinds[effect][0], out,
-             listed > 0 && effect != SWEEP_EFFECT_TINY ? &first : NULL, LATE);
+    add_line(work, kinds[effect][0], out, NULL, 0);
 }
 
 /* Chooses the context in which the clear effects are largest. */
@@ -595,23 +569,44 @@ choose_context(Work *work)
     }
 }
 
-/* Inserts @shape by its place. A tail goes before the rest of its subject. */
+/* Inserts @shape by its place. In a subject, sweep_choice_leads() decides. */
 static void
 insert(const Work *work, GArray *shapes, Shape shape)
 {
-    double size = fabs(change(work, &shape, shape.from, shape.to));
-    const char *subject = shape.choice->metric.subject ?: "";
+    const SweepChoice *choice = shape.choice;
+    double from = estimate_of(work, &shape, shape.from)->value;
+    double to = estimate_of(work, &shape, shape.to)->value;
+    bool small =
+        MAX(from, to) <
+            ((choice->side || choice->metric.better > 0) && !choice->asked
+                 ? 1.5
+                 : 1 + NOTABLE) *
+                MIN(from, to) ||
+        (choice->metric.percent && !choice->side && MAX(from, to) < 10);
+    const char *subject = choice->metric.subject ?: "";
+    g_autofree bool *able =
+        sweep_answer_safe(work->choices, work->key, NULL, work->design->cells);
     const Shape *all = (void *)shapes->data;
     unsigned at = 0;
 
-    shape.side =
-        shape.choice->side && (size < FAR || !g_str_equal(subject, "storage"));
-    shape.place =
-        shape.side ? 2 : size < NOTABLE || g_str_equal(subject, "utilisation");
+    /* A variant that achieves little also uses little. Where there is harm, it
+     * says more than the availability. */
+    small |= choice->side && !(able[shape.context + work->cells[shape.from]] &&
+                               able[shape.context + work->cells[shape.to]]);
+    small |= g_str_equal(choice->metric.name, "elections") ||
+             g_str_equal(choice->metric.name, "broker_backlog_max") ||
+             (!choice->asked &&
+              (g_str_equal(subject, SWEEP_TRAITS_USE) ||
+               (g_str_equal(subject, SWEEP_TRAITS_SERVED) &&
+                memchr(work->harmed, true, work->design->cells) != NULL)));
+    small |= memchr(choice->flatters, true, work->design->cells) != NULL;
+    shape.place = choice->asked && !small ? PLACE_ASKED
+                  : choice->side ? (small ? PLACE_SLIGHT_SIDE : PLACE_SIDE)
+                  : small        ? PLACE_SMALL
+                                 : PLACE_LARGE;
     while (at < shapes->len && all[at].place <= shape.place &&
-           !(all[at].place == shape.place &&
-             sweep_choice_is_tail(shape.choice) &&
-             !sweep_choice_is_tail(all[at].choice) &&
+           !(all[at].place == shape.place && sweep_choice_leads(shape.choice) &&
+             !sweep_choice_leads(all[at].choice) &&
              sweep_choice_related(shape.choice, all[at].choice))) {
         at++;
     }
@@ -629,6 +624,7 @@ add_key(Work *work)
     g_autofree char *words = sweep_key_words_brief(work->table, work->key);
     GString *out = g_string_new(words);
     bool harm = memchr(work->harmed, true, work->design->cells) != NULL;
+    bool doubts;
 
     work->named = named;
     work->cells = cells;
@@ -647,7 +643,8 @@ add_key(Work *work)
             }
         }
     }
-    out->str[0] = g_ascii_toupper(out->str[0]);
+    doubts = work->design->key_count < 3 || shapes->len == 0; /* have room */
+    sweep_key_words_capital(out->str);
     g_string_append_printf(out, ", from %s to %s", name_of(work, 0),
                            name_of(work, work->key->count - 1));
     if (shapes->len == 0 && sweep_table_all_same(work->table)) {
@@ -663,11 +660,13 @@ add_key(Work *work)
     }
     add_line(work, "key", out, NULL, 0);
     add_effects(work, (Shape *)(void *)shapes->data, shapes->len);
-    add_rest(work, (void *)shapes->data, shapes->len, false);
-    add_rest(work, (void *)shapes->data, shapes->len, true);
-    add_list(work, SWEEP_EFFECT_LIKELY);
+    if (doubts && shapes->len < 2) {
+        add_list(work, SWEEP_EFFECT_LIKELY);
+    }
     add_list(work, SWEEP_EFFECT_TINY);
-    add_list(work, SWEEP_EFFECT_UNCLEAR);
+    if (doubts) {
+        add_list(work, SWEEP_EFFECT_UNCLEAR);
+    }
 }
 
 GArray *
@@ -675,7 +674,7 @@ sweep_answer_new(const SweepTable *table, const GArray *choices)
 {
     const SweepDesign design = sweep_pairs_design(table, NULL);
     GArray *lines = sweep_answer_lines();
-    unsigned dependent[SWEEP_PAIRS_KEYS][SWEEP_PAIRS_KEYS] = {0};
+    bool dependent[SWEEP_PAIRS_KEYS][SWEEP_PAIRS_KEYS] = {0};
     g_autofree bool *harmed = g_new0(bool, design.cells);
 
     if (design.key_count > 0) {

@@ -9,10 +9,14 @@
 typedef struct SweepAnswerLine {
     const char *kind; /* static; seedbed-sweep(5) lists them */
     char *text;
-    /* A picture that shows it: a static name or NULL, and a key or NULL. */
-    const char *metric, *key;
-    bool mean;     /* the picture needs the mean */
-    unsigned rank; /* among the pictures of its key */
+    const char *metric; /* that it is about; static, or NULL */
+    unsigned rank;      /* among the effects of its key */
+    bool slight;        /* the effect is small, or follows from another one */
+    /* If it counts seeds: what they have, in words and in SQL, and "3 of 12"
+     * for each cell. */
+    char *words, *condition, **counts;
+    double spread; /* from the least share of the seeds to the highest */
+    bool partly;   /* some share is neither 0 nor 1 */
 } SweepAnswerLine;
 
 /* Returns the SweepAnswerLine for the @choices of @table; none if it has no
@@ -24,13 +28,14 @@ GArray *sweep_answer_new(const SweepTable *table, const GArray *choices);
 /* Appends the lines about harm, and marks the cells that do it in @harmed. */
 void sweep_answer_harm(GArray *lines, const SweepTable *table,
                        const GArray *choices, bool *harmed);
-/* Returns for each of the @cells whether it is not @harmed, and achieves nearly
- * as much as with any other value of @key. The caller owns them. */
+/* Returns for each of the @cells whether it is not @harmed, which may be NULL,
+ * and achieves nearly as much as with any other value of @key. The caller owns
+ * them. */
 bool *sweep_answer_safe(const GArray *choices, const SweepKey *key,
                         const bool *harmed, unsigned cells);
 /* Returns an empty array of SweepAnswerLine. The caller owns it. */
 GArray *sweep_answer_lines(void);
-/* Appends the label of @metric without its unit; with a capital only if @out is
+/* Appends @label without its unit; with a capital only if @out is
  * empty. */
 void sweep_answer_title(GString *out, const char *label);
 

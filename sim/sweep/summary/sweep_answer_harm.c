@@ -6,6 +6,7 @@
 #include "sim/sweep/summary/sweep_answer.h"
 #include "sim/sweep/summary/sweep_key_words.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
+#include "sim/sweep/summary/sweep_traits.h"
 
 #define GROUPS_SHOWN   6u
 #define FAILURES_SHOWN 3
@@ -19,6 +20,8 @@ static const struct {
     {"harm", "Confirmed messages that nobody took",
      "{crashes} AND {broker_untaken} > {broker_backlog_end} + {broker_lost}",
      NULL},
+    {"harm", "Incomplete lists of members at the end",
+     "{smallest_view} BETWEEN 1 AND {group_size} - 1", NULL},
     {"harm", "No confirmation for 1 s or more", "{steady_gap_max_ns} >= LONG",
      "steady_gap_max_ns"},
     {"harm", "Failed or unanswered operations",
@@ -26,7 +29,7 @@ static const struct {
      "{steady_outage_max_ns} >= LONG)",
      "error-rate"},
     {"harm", "A new leader without a fault", "{elections} > 1 AND FAULTS = 0",
-     "elections"},
+     NULL},
     {"harm", "Members offline without a fault",
      "{members_offline} > 0 AND FAULTS = 0", NULL},
     {"limit", "A CPU is full", "{busiest_cpu_ppb} >= 95e7", NULL},
@@ -35,13 +38,11 @@ static const struct {
     {"limit", "A downlink is full", "{busiest_downlink_ppb} >= 95e7", NULL},
     {"limit", "Work piles up", "{waits_grew}", NULL}};
 
-/* Metrics of harm that need other words than their labels, or more evidence. A
- * lost backlog may have only messages that its consumers already held. */
+/* Metrics of harm that need other words than their labels, and the metrics that
+ * show how bad it is. */
 static const char *const reworded[][3] = {
-    {"with_outage", "Outages of 1 s or more", "1"},
-    {"unrecovered", "No recovery by the end", "1"},
-    {"broker_lost", "Lost confirmed messages",
-     "{broker_untaken} OR {broker_deliveries_open}"}};
+    {"with_outage", "Outages of 1 s or more", "steady_outage_max_ns"},
+    {"unrecovered", "No recovery by the end", NULL}};
 
 /* Variants that are named together: all combinations of some values. */
 typedef struct Group {
@@ -117,10 +118,11 @@ put_group(GString *out, const SweepTable *table, const SweepDesign *design,
 }
 
 /* Returns a Group for each cell, with the runs that meet the SQL @condition.
- * Marks the cells that have some in @harmed, unless it is NULL. */
+ * Marks the cells that have some in @harmed, unless it is NULL. Sets the text
+ * of each cell in @counts. */
 static GArray *
 count_runs(const SweepTable *table, const SweepDesign *design,
-           const char *condition, bool *harmed)
+           const char *condition, bool *harmed, char **counts)
 {
     g_autofree char *text = g_strdup_printf(
         "SELECT total(%s), count(*) FROM runs WHERE variant = ?", condition);
@@ -138,6 +140,7 @@ count_runs(const SweepTable *table, const SweepDesign *design,
         (void)sqlite3_step(count);
         group.least = group.most = (unsigned)sqlite3_column_int(count, 0);
         group.runs = (unsigned)sqlite3_column_int(count, 1);
+        counts[cell] = g_strdup_printf("%u of %u", group.most, group.runs);
         if (harmed != NULL && group.most > 0) {
             harmed[cell] = true;
         }
@@ -152,6 +155,26 @@ count_runs(const SweepTable *table, const SweepDesign *design,
     return groups;
 }
 
+/* Joins the @groups whose counts differ by at most a third of their runs if
+ * they may be @rough, or else not at all. The most harm comes first. */
+static void
+join_all(const SweepDesign *design, GArray *groups, bool rough)
+{
+    Group *all = (void *)groups->data;
+
+    for (unsigned key = design->key_count; key-- > 0;) {
+        for (unsigned i = 0; i < groups->len; i++) {
+            for (unsigned j = i + 1; j < groups->len; j++) {
+                if (join(design, key, &all[i], &all[j],
+                         rough ? all[i].runs / 3 : 0)) {
+                    g_array_remove_index(groups, j--);
+                }
+            }
+        }
+    }
+    g_array_sort(groups, by_harm); /* stable */
+}
+
 /* Appends @line with @words and the counts. Returns false if all are 0. */
 static bool
 add(GArray *lines, bool *cells, const SweepTable *table, const char *condition,
@@ -159,33 +182,27 @@ add(GArray *lines, bool *cells, const SweepTable *table, const char *condition,
 {
     const SweepDesign design = sweep_pairs_design(table, NULL);
     bool harm = g_str_equal(line.kind, "harm");
+    g_auto(GStrv) counts = g_new0(char *, design.cells + 1);
     g_autoptr(GArray) groups =
-        count_runs(table, &design, condition, harm ? cells : NULL);
+        count_runs(table, &design, condition, harm ? cells : NULL, counts);
     Group *all = (void *)groups->data;
     const SweepAnswerLine *before = (void *)lines->data;
     unsigned harmed = 0, at = lines->len;
+    double least = 1, most = 0;
     GString *out;
 
     for (unsigned i = 0; i < groups->len; i++) {
         harmed += all[i].most > 0;
+        line.partly |= all[i].most > 0 && all[i].most < all[i].runs;
+        least = MIN(least, (double)all[i].most / all[i].runs);
+        most = MAX(most, (double)all[i].most / all[i].runs);
     }
     if (harmed == 0) {
         return false;
     }
-    for (unsigned key = design.key_count; key-- > 0;) {
-        for (unsigned i = 0; i < groups->len; i++) {
-            for (unsigned j = i + 1; j < groups->len; j++) {
-                if (join(&design, key, &all[i], &all[j],
-                         harmed > GROUPS_SHOWN ||
-                                 g_str_equal(line.kind, "limit")
-                             ? all[i].runs / 3
-                             : 0)) {
-                    g_array_remove_index(groups, j--);
-                }
-            }
-        }
-    }
-    g_array_sort(groups, by_harm); /* stable */
+    join_all(&design, groups,
+             harmed > GROUPS_SHOWN || design.key_count > 1 ||
+                 g_str_equal(line.kind, "limit"));
     out = g_string_new(words);
     for (unsigned i = 0; i < groups->len; i++) {
         g_string_append(out, i == 0 ? ": " : "; ");
@@ -200,7 +217,12 @@ add(GArray *lines, bool *cells, const SweepTable *table, const char *condition,
         }
         put_group(out, table, &design, &all[i]);
     }
-    line.metric = groups->len > 1 ? line.metric : NULL;
+    line.words = g_strndup(
+        words,
+        (size_t)((strstr(words, " (up to ") ?: strchr(words, '\0')) - words));
+    line.condition = g_strdup(condition);
+    line.spread = most - least;
+    line.counts = g_steal_pointer(&counts);
     line.text = g_string_free(g_string_append_c(out, '.'), FALSE);
     if (g_str_equal(line.kind, "rare") && 2 * all->most > all->runs) {
         line.kind = "seen";
@@ -241,23 +263,6 @@ add_failures(GArray *lines, bool *harmed, const SweepTable *table)
     }
 }
 
-/* Counts the seeds of a delay that no median hints at. */
-static void
-add_outliers(GArray *lines, const SweepTable *table, const SweepChoice *one)
-{
-    SweepEstimate top = {.runs = 1, .value = one->worst};
-    g_autoptr(GString) words = g_string_new(NULL);
-    g_autofree char *condition = sweep_wait_sql(
-        table->results, "runs", "(%s) > %.0f", one->metric.expression,
-        2 * one->most.value / one->metric.scale);
-
-    sweep_answer_title(words, one->metric.label);
-    g_string_append(words, " over twice any median (up to ");
-    sweep_choice_number(words, one, &top, false);
-    (void)add(lines, NULL, table, condition, g_string_append_c(words, ')')->str,
-              (SweepAnswerLine){.kind = "rare"});
-}
-
 void
 sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices,
                   bool *harmed)
@@ -287,21 +292,23 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices,
         const SweepTableMetric *metric = &choice->metric;
         g_autofree char *condition = NULL;
         g_autoptr(GString) words = g_string_new(NULL);
-        const char *label = metric->label, *also = "1";
+        const char *label = metric->label, *shown = metric->name;
 
-        if (!metric->harm && (!choice->rare || choice->extra)) {
+        if (!metric->harm &&
+            (!choice->rare || choice->extra ||
+             g_strcmp0(metric->subject, SWEEP_TRAITS_LOSS) == 0)) {
             continue;
         }
         for (unsigned j = 0; j < G_N_ELEMENTS(reworded); j++) {
             if (g_str_equal(metric->name, reworded[j][0])) {
                 label = reworded[j][1];
-                also = reworded[j][2];
+                shown = reworded[j][2];
             }
         }
-        condition = sweep_wait_sql(table->results, "runs", "(%s) > 0 AND (%s)",
-                                   metric->expression, also);
+        condition = sweep_wait_sql(table->results, "runs", "(%s) > 0",
+                                   metric->expression);
         sweep_answer_title(words, label);
-        if (!metric->yes_or_no) {
+        if (!metric->yes_or_no && choice->worst != 1) {
             g_autofree char *most = sweep_estimate_brief(
                 metric, &(SweepEstimate){.runs = 1, .value = choice->worst});
 
@@ -309,10 +316,9 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices,
         }
         if (!add(lines, harmed, table, condition, words->str,
                  (SweepAnswerLine){.kind = metric->harm ? "harm" : "rare",
-                                   .metric = metric->name,
-                                   .mean = !metric->yes_or_no}) &&
+                                   .metric = shown}) &&
             !g_str_has_prefix(label, "No ") &&
-            !(lost && g_strcmp0(metric->subject, "loss") == 0) &&
+            !(lost && g_strcmp0(metric->subject, SWEEP_TRAITS_LOSS) == 0) &&
             (!choice->extra || metric->subject != NULL)) {
             sweep_answer_title(g_string_append(none, ", "), label);
         }
@@ -329,15 +335,7 @@ sweep_answer_harm(GArray *lines, const SweepTable *table, const GArray *choices,
                       .metric = others[i].metric != NULL
                                     ? g_intern_string(
                                           criterion_long_name(others[i].metric))
-                                    : NULL,
-                      .mean = true});
-    }
-    for (unsigned i = 0; lines->len == 0 && i < choices->len; i++) {
-        const SweepChoice *one = &g_array_index(choices, SweepChoice, i);
-
-        if (sweep_choice_is_delay(one) && one->worst > 2 * one->most.value) {
-            add_outliers(lines, table, one);
-        }
+                                    : NULL});
     }
     if (none->len > 0) {
         unseen.text = g_strdup_printf("Seen in no seed: %s.", none->str + 2);
@@ -354,14 +352,13 @@ sweep_answer_safe(const GArray *choices, const SweepKey *key,
     for (unsigned cell = 0; cell < cells; cell++) {
         unsigned first = cell - sweep_pairs_value(key, cell) * key->stride;
 
-        safe[cell] = !harmed[cell];
+        safe[cell] = harmed == NULL || !harmed[cell];
         for (unsigned i = 0; i < choices->len * key->count; i++) {
             const SweepChoice *one =
                 &g_array_index(choices, SweepChoice, i / key->count);
 
             safe[cell] &=
                 one->metric.better <= 0 ||
-                g_strcmp0(one->metric.subject, "utilisation") == 0 ||
                 one->estimates[cell].value >=
                     0.8 * one->estimates[first + i % key->count * key->stride]
                               .value;
@@ -371,9 +368,14 @@ sweep_answer_safe(const GArray *choices, const SweepKey *key,
 }
 
 static void
-clear_line(void *line)
+clear_line(void *data)
 {
-    g_free(((SweepAnswerLine *)line)->text);
+    SweepAnswerLine *line = data;
+
+    g_free(line->text);
+    g_free(line->words);
+    g_free(line->condition);
+    g_strfreev(line->counts);
 }
 
 GArray *
@@ -393,10 +395,11 @@ sweep_answer_title(GString *out, const char *label)
     size_t start = out->len;
 
     g_string_append_len(out, label, unit != NULL ? unit - label : -1);
+    g_string_replace(out, "99th percentile of the ", "p99 of the ", 0);
     if (g_str_has_suffix(out->str, " in a run")) {
         g_string_truncate(out, out->len - strlen(" in a run"));
     }
     if (start > 0 && label[0] != '\0' && !g_ascii_isupper(label[1])) {
-        out->str[start] = g_ascii_tolower(label[0]);
+        out->str[start] = g_ascii_tolower(out->str[start]);
     }
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out which metrics apply to the program of a sweep, and picks the few
- * that depend on its variants. */
+/* Finds out which metrics apply to a sweep, and measures them. */
 #include "sim/sweep/summary/sweep_choice.h"
 
 #include <math.h>
@@ -41,12 +40,14 @@ static const char extras[] =
     "broker_lost broker_missed broker_dead_letters false_suspicions tasks_dead "
     "false_deaths tasks_failed tasks_refused steady_task_wait_p99_ns "
     "steady_task_turnaround_p99_ns steady_task_wait_max_ns tasks_unfinished "
-    "task_requeues task_retries steady_confirm_p99_ns broker_redelivered "
+    "repeated-attempts steady_confirm_p99_ns broker_redelivered "
+    "steady_end_to_end_max_ns failures_undetected "
     "steady_job_delay_max_ns steady_outage_max_ns all_know_max_ns "
-    "members_offline error-rate  log_max_bytes disk_max_bytes "
+    "members_offline error-rate  busiest_cpu_ppb "
     "cross_region_per_operation_bytes cross_zone_per_operation_bytes "
-    "messages-per-operation sent_bytes disk_written_bytes disk_syncs "
-    "busiest_cpu_ppb";
+    "messages-per-operation messages_sent sent_bytes log_max_bytes "
+    "disk_max_bytes "
+    "disk_written_bytes disk_syncs";
 
 /* Metrics that are shown only if a sweep has no value of the better ones, as
  * those of older versions do. The better one must be considered first. */
@@ -72,7 +73,6 @@ static bool add_parts(GArray *choices, unsigned whole, const SweepTable *table,
                       const SweepTable *other, GError **error);
 static bool test(GArray *choices, const SweepTable *table,
                  const SweepTable *other, GError **error);
-static void pick(GArray *choices, const SweepTable *table, bool compared);
 static unsigned add_main(Results *results, bool views, const char **names,
                          unsigned count);
 static bool is_built_in(const char *name);
@@ -158,7 +158,7 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
         good = **name == '\0' || consider(choices, table, other, extra, error);
     }
     good = good && test(choices, table, other, error);
-    pick(choices, table, other != NULL);
+    sweep_choice_show(choices, table, other != NULL);
     return good ? g_steal_pointer(&choices) : NULL;
 }
 
@@ -193,7 +193,7 @@ add_named(GArray *choices, const SweepTable *table, const SweepTable *other,
     return good;
 }
 
-/* A median of all waits hides those of a smaller topic or client group. Inserts
+/* A quantile of all waits hides those of a smaller topic or client group. Inserts
  * those after the one at @whole. */
 static bool
 add_parts(GArray *choices, unsigned whole, const SweepTable *table,
@@ -203,14 +203,15 @@ add_parts(GArray *choices, unsigned whole, const SweepTable *table,
     sqlite3_stmt *list;
     bool good = true;
 
-    if (!g_str_has_suffix(all->metric.name, "_p50_ns")) {
+    if (!g_regex_match_simple("_p(50|99)_ns$", all->metric.name, G_REGEX_RAW,
+                              0)) {
         return true;
     }
     list = results_prepare(
         table->results,
         "SELECT substr(name, 8) FROM pragma_table_info('runs') WHERE name GLOB"
         "  'metric_' || rtrim(?, 'ns') || '*_*_ns' AND name NOT GLOB"
-        "  '*_open_ns' ORDER BY name GLOB '*_p50_clients_*', name",
+        "  '*_open_ns' ORDER BY name GLOB '*_p??_clients_*', name",
         NULL);
     sqlite3_bind_text(list, 1, all->metric.name, -1, SQLITE_STATIC);
     while (good && sqlite3_step(list) == SQLITE_ROW) {
@@ -279,63 +280,6 @@ test(GArray *choices, const SweepTable *table, const SweepTable *other,
         whole = one->extra ? whole : one;
     }
     return good;
-}
-
-/* Gives the first metrics with a clear change a column and a picture. Those
- * with an unclear one fill up, unless only a key is varied. If that key changes
- * nothing, one picture shows so. Throughput, outages and harm always have a
- * column. */
-static void
-pick(GArray *choices, const SweepTable *table, bool compared)
-{
-    static const char *const rates[] = {"steady_confirms_milli_per_s",
-                                        "steady_deliveries_milli_per_s",
-                                        "tasks_completed", NULL};
-    g_autoptr(GPtrArray) drawn = g_ptr_array_new();
-    bool keys = table->paths[0] != NULL;
-    unsigned columns = 0;
-
-    for (unsigned i = 0; i < table->variants->len; i++) {
-        compared |=
-            g_array_index(table->variants, SweepTableVariant, i).build == 'B';
-    }
-    for (unsigned i = 0; i < 2 * choices->len; i++) {
-        bool clear = i < choices->len;
-        SweepChoice *choice =
-            &g_array_index(choices, SweepChoice, clear ? i : i - choices->len);
-        const void *subject = keys && choice->metric.family != NULL
-                                  ? (const void *)choice->metric.family
-                                  : choice;
-
-        if (choice->extra) {
-            continue;
-        }
-        if (strcmp(choice->metric.name, "throughput") == 0 ||
-            strcmp(choice->heading, "task-throughput") == 0 ||
-            strcmp(choice->metric.name, SWEEP_SERVICE_OUTAGE) == 0) {
-            choice->column = true;
-            choice->picture = choice->change != SWEEP_CHANGE_NONE;
-            choice->doubtful = choice->change == SWEEP_CHANGE_UNCLEAR &&
-                               (compared || table->variants->len > 1);
-            continue;
-        }
-        choice->column |= g_strv_contains(rates, choice->metric.name) ||
-                          (choice->metric.harm && choice->worst > 0);
-        if (choice->change !=
-                (clear ? SWEEP_CHANGE_CLEAR : SWEEP_CHANGE_UNCLEAR) ||
-            (!clear && keys && !compared && drawn->len > 0)) {
-            continue;
-        }
-        choice->column = choice->column || columns++ < SWEEP_CHOICE_FEW;
-        choice->doubtful = !clear && (compared || table->variants->len > 1);
-        choice->picture =
-            drawn->len < SWEEP_CHOICE_FEW &&
-            !g_ptr_array_find(drawn, subject, NULL) &&
-            (choice->named || strcmp(choice->metric.name, "elections") != 0);
-        if (choice->picture) {
-            g_ptr_array_add(drawn, (void *)subject);
-        }
-    }
 }
 
 unsigned
@@ -450,6 +394,10 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
         clear_choice(&choice);
         return good;
     }
+    choice.asked =
+        choice.named ||
+        (!choice.extra && metric->family == NULL &&
+         g_str_has_prefix(metric->expression, "metric_") && !is_built_in(name));
     choice.heading =
         g_intern_string(choice.heading ?: criterion_short_name(name));
     g_array_append_val(choices, choice);
@@ -563,6 +511,7 @@ clear_choice(void *data)
     sweep_table_metric_clear(&choice->metric);
     g_free(choice->sample.values);
     g_free(choice->estimates);
+    g_free(choice->flatters);
 }
 
 GArray *
@@ -572,74 +521,4 @@ sweep_choice_array(void)
 
     g_array_set_clear_func(choices, clear_choice);
     return choices;
-}
-
-char *
-sweep_choice_range(const SweepChoice *choice)
-{
-    g_autofree char *low = sweep_estimate_text(&choice->metric, &choice->least);
-    g_autofree char *high = sweep_estimate_text(&choice->metric, &choice->most);
-    const char *word = sweep_choice_statistic(choice);
-    g_autofree char *marks =
-        sweep_marks_text((SweepMarks){.incomplete = choice->marks.incomplete,
-                                      .hidden = choice->marks.hidden});
-    bool same = strcmp(low, high) == 0;
-
-    return g_strconcat(low, same ? "" : " to ", same ? "" : high, marks,
-                       word != NULL ? " (" : NULL, word, ")", NULL);
-}
-
-const char *
-sweep_choice_statistic(const SweepChoice *choice)
-{
-    if (choice->statistic == SWEEP_STATISTIC_TAIL) {
-        return sweep_estimate_tail(&choice->metric) == 10 ? "p10" : "p90";
-    }
-    return choice->statistic == SWEEP_STATISTIC_MEAN ? "mean" : NULL;
-}
-
-void
-sweep_choice_number(GString *out, const SweepChoice *choice,
-                    const SweepEstimate *estimate, bool worst)
-{
-    SweepEstimate top = {.runs = 1, .value = estimate->range.high};
-    g_autofree char *text = sweep_estimate_brief(&choice->metric, estimate);
-    g_autofree char *high = sweep_estimate_brief(&choice->metric, &top);
-
-    g_string_append(out, text);
-    if (choice->rare && estimate->hits > 0 && estimate->hits < estimate->runs) {
-        g_string_append_printf(out, " (%u of %u seeds)", estimate->hits,
-                               estimate->runs);
-    } else if (worst && sweep_choice_is_delay(choice) &&
-               top.value > 1.5 * estimate->value) {
-        g_string_append_printf(out, " (worst seed %s)", high);
-    }
-}
-
-bool
-sweep_choice_related(const SweepChoice *one, const SweepChoice *two)
-{
-    return one == two ||
-           (one->metric.subject != NULL &&
-            g_strcmp0(one->metric.subject, two->metric.subject) == 0);
-}
-
-bool
-sweep_choice_is_delay(const SweepChoice *choice)
-{
-    return choice->metric.better < 0 &&
-           choice->statistic == SWEEP_STATISTIC_MEDIAN &&
-           g_str_has_suffix(choice->metric.name, "_ns");
-}
-
-bool
-sweep_choice_is_main_time(const SweepChoice *choice)
-{
-    return !choice->extra && g_str_has_suffix(choice->metric.name, "_ns");
-}
-
-bool
-sweep_choice_is_tail(const SweepChoice *choice)
-{
-    return g_str_has_suffix(choice->metric.name, "_p99_ns");
 }

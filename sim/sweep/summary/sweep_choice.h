@@ -29,12 +29,16 @@ typedef struct SweepChoice {
      * a rare event or an effect. With many seeds, an effect gets the tail. */
     SweepStatistic statistic;
     bool named; /* by a criterion */
+    bool asked; /* `named`, the user's own, in the title, or a busy CPU */
     bool extra; /* it is only for the answer, or is a part of another metric */
     bool side;  /* it is a use of resources, and seldom decides */
     bool rare;  /* a variant has it in some seeds, but at most in half */
     SweepChange change;
     SweepSample sample;
-    SweepEstimate *estimates;  /* by cell of sweep_pairs_design() */
+    SweepEstimate *estimates; /* by cell of sweep_pairs_design() */
+    /* By cell of the first sweep: it is overloaded, most seeds have a metric of
+     * harm, and yet this time or cost is a tenth below that of all others. */
+    bool *flatters;
     double worst;              /* the highest value of a run */
     SweepEstimate least, most; /* of the variants */
     SweepMarks marks;          /* of all variants */
@@ -51,6 +55,9 @@ typedef struct SweepChoice {
 GArray *sweep_choice_new(const SweepTable *table, const SweepTable *other,
                          GError **error);
 
+/* The last step of sweep_choice_new(): sets what the @choices are shown in.
+ * @compared: there is a second sweep. */
+void sweep_choice_show(GArray *choices, const SweepTable *table, bool compared);
 /* Returns an empty array of SweepChoice that clears their metrics. The caller
  * owns it. */
 GArray *sweep_choice_array(void);
@@ -60,16 +67,17 @@ char *sweep_choice_range(const SweepChoice *choice);
 /* Returns "mean", "p10" or "p90"; NULL for a median or a share. */
 const char *sweep_choice_statistic(const SweepChoice *choice);
 
-/* Appends @estimate of @choice for a sentence. The mean of a rare event gets
- * its number of seeds, and with @worst a delay gets a much worse seed. */
-void sweep_choice_number(GString *out, const SweepChoice *choice,
-                         const SweepEstimate *estimate, bool worst);
+/* Returns what @estimate of @choice hides: "3 of 12" seeds for a rare event, or
+ * the value of a much worse seed; else NULL. The caller owns the text. */
+char *sweep_choice_hidden(const SweepChoice *choice,
+                          const SweepEstimate *estimate);
 /* Returns true if both are about the same subject. */
 bool sweep_choice_related(const SweepChoice *one, const SweepChoice *two);
-/* Returns true for the median of a time that should be short. */
-bool sweep_choice_is_delay(const SweepChoice *choice);
-bool sweep_choice_is_main_time(const SweepChoice *choice);
-bool sweep_choice_is_tail(const SweepChoice *choice);
+/* Returns true if both have nearly the same numbers in all @cells. */
+bool sweep_choice_repeats(const SweepChoice *one, const SweepChoice *two,
+                          unsigned cells);
+/* Returns true for the metric of its subject that users feel most. */
+bool sweep_choice_leads(const SweepChoice *choice);
 
 /* Writes the names of the main metrics that @results have to @names, and
  * returns their number. Those that are not built in come first, and then those

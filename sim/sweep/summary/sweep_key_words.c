@@ -26,6 +26,24 @@ static const struct {
     {"nodes.config.offline_after", "silence until a member is offline"},
     {"nodes.config.ageing", "wait until a task gains priority"},
     {"nodes.config.when_full", "overflow policy"},
+    {"nodes.config.idle_heartbeat", "idle heartbeat interval"},
+    {"nodes.config.inflight_max", "most appends in flight"},
+    {"nodes.config.batch_max_entries", "most entries in an append"},
+    {"nodes.config.batch_max_bytes", "largest append"},
+    {"nodes.config.sync_max_in_flight", "most syncs in flight"},
+    {"nodes.config.snapshot_threshold", "entries between snapshots"},
+    {"nodes.config.snapshot_trailing", "entries kept after a snapshot"},
+    {"nodes.config.pending_max_wait", "wait until a leader refuses"},
+    {"nodes.config.pre_vote", "pre-vote"},
+    {"nodes.config.reads", "kind of reads"},
+    {"nodes.config.helpers", "number of helpers"},
+    {"nodes.config.piggyback_max", "most updates in a message"},
+    {"nodes.config.gossip_fanout", "gossip fan-out"},
+    {"nodes.config.queue_max", "queue limit"},
+    {"nodes.config.kill_after", "time from SIGTERM to SIGKILL"},
+    {"nodes.config.retry_backoff", "retry back-off"},
+    {"nodes.config.max_deliveries", "delivery limit"},
+    {"nodes.config.ack_timeout", "acknowledgement time-out"},
     {"nodes.service_time", "CPU time of an input"},
     {"nodes.groups", "groups of nodes"},
     {"nodes.clock.offset", "clock offset"},
@@ -57,6 +75,8 @@ static const struct {
     {"clients.config.size", "message size"},
     {"clients.config.batch", "messages in a batch"},
     {"clients.config.processing", "processing time of a message"},
+    {"clients.config.max_unconfirmed", "most unconfirmed messages"},
+    {"clients.config.stubborn", "tasks that ignore SIGTERM"},
     {"clients.input_file", "input file"},
     {"faults.start", "start of the faults"},
     {"faults.stop", "end of the faults"},
@@ -64,6 +84,7 @@ static const struct {
     {"faults.nemesis", "kinds of faults"},
     {"faults.timed", "timed faults"},
     {"faults.random", "random faults"},
+    {"faults.item.kind", "kind of fault"},
     {"faults.item.at", "time of the fault"},
     {"faults.item.for", "length of the fault"},
     {"faults.item.every", "time between faults"},
@@ -81,7 +102,7 @@ static const struct {
              {"nodes.environment.", ""},
              {"clients.variables.", ""},
              {"nodes.", ""},
-             {"clients.config.", " of the clients"},
+             {"clients.config.", ""},
              {"clients.", " of the clients"},
              {"faults.item.", " of the fault"},
              {"", ""}};
@@ -101,14 +122,22 @@ static const struct {
               {"\\.0(?![^.])", "", ""},
               {"\\.(\\d+)(?![^.])", "", " (item \\1)"}};
 
+/* How values are written in prose. */
+static const char *const spellings[][2] = {
+    {"^([\\d.]+)([mun]?s|min|h|[KMG]i?B(/s)?|[kmg][bB]|%)$", "\\1 \\2"},
+    {"^([\\d.]+) ?([kMG]?bit)$", "\\1 \\2/s"},
+    {"^random:(\\d+)$", "\\1 at random"}};
+
 /* A value with more letters loses the words that all values have. */
-#define WHOLE_MAX 16u
+#define WHOLE_MAX   16u
+#define ACRONYM_MAX 3u /* letters */
 /* What a rate of 0 is called. */
 #define NO_LIMIT "no limit"
 
 static char *words_of(const char *plain);
 
-/* Returns @key, with the name of a group in the place of its index. */
+/* Returns @key, with the name or the program of a group in the place of its
+ * index. The first group of clients needs no program. */
 static char *
 with_name(const SweepTable *table, const char *key)
 {
@@ -121,17 +150,33 @@ with_name(const SweepTable *table, const char *key)
     const YamlNode *list =
         tree != NULL ? scenario_read_find(yaml_tree_root(tree), cut[1]) : NULL;
     const YamlNode *name = NULL;
-    char *named;
+    GString *named = g_string_new(key);
 
     if (list != NULL && list->kind == YAML_KIND_LIST &&
         (unsigned)atoi(cut[2]) < list->count) {
-        name = scenario_read_find(list->items[atoi(cut[2])], "name");
+        const YamlNode *group = list->items[atoi(cut[2])];
+        const YamlNode *program = scenario_read_find(group, "program");
+
+        for (unsigned i = 0; program != NULL && i < list->count; i++) {
+            const YamlNode *its = scenario_read_find(list->items[i], "program");
+
+            if (list->items[i] != group && its != NULL &&
+                g_strcmp0(its->text, program->text) == 0) {
+                program = NULL;
+            }
+        }
+        name = scenario_read_find(group, "name")
+                   ?: (atoi(cut[2]) > 0 ? program : NULL);
+        if (name != NULL && name->text != NULL) {
+            g_string_printf(named, "%s.%s%s", cut[1], name->text, cut[3]);
+        }
+        /* The settings of a script mean what its author likes. */
+        if (scenario_read_find(group, "script") != NULL) {
+            g_string_replace(named, ".config.", ".variables.", 1);
+        }
     }
-    named = name != NULL && name->text != NULL
-                ? g_strconcat(cut[1], ".", name->text, cut[3], NULL)
-                : g_strdup(key);
     g_clear_pointer(&tree, yaml_tree_free);
-    return named;
+    return g_string_free(named, FALSE);
 }
 
 char *
@@ -177,6 +222,12 @@ words_of(const char *plain)
     names = g_strsplit_set(plain + strlen(parts[part].prefix), "._", -1);
     words = g_string_new(NULL);
     for (unsigned i = 0; names[i] != NULL; i++) {
+        if (strlen(names[i]) > ACRONYM_MAX &&
+            strspn(names[i], G_CSET_A_2_Z) == strlen(names[i])) {
+            g_autofree char *loud = names[i];
+
+            names[i] = g_ascii_strdown(loud, -1);
+        }
         if (strcmp(names[i], "max") == 0) {
             g_string_prepend(words, "maximum ");
         } else {
@@ -187,6 +238,14 @@ words_of(const char *plain)
     }
     g_string_truncate(words, words->len - MIN(words->len, 1));
     return g_string_free(g_string_append(words, parts[part].after), FALSE);
+}
+
+void
+sweep_key_words_capital(char *words)
+{
+    if (strlen(words) > ACRONYM_MAX) {
+        words[0] = g_ascii_toupper(words[0]);
+    }
 }
 
 void
@@ -266,14 +325,39 @@ sweep_key_words_value(const SweepTable *table, const char *key,
         g_regex_match_simple("^0 ?[A-Za-z/]*$", text->str, G_REGEX_RAW, 0)) {
         g_string_assign(text, NO_LIMIT);
     }
+    if (value[0] == '[' && strchr(value, '{') == NULL) {
+        g_string_replace(text, ", ", " + ", 0);
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(spellings); i++) {
+        g_autoptr(GRegex) form =
+            g_regex_new(spellings[i][0], G_REGEX_RAW, 0, NULL);
+        g_autofree char *spelt =
+            g_regex_replace(form, text->str, -1, 0, spellings[i][1], 0, NULL);
+
+        g_string_assign(text, spelt);
+    }
     if (words != NULL) {
         g_autofree char *all = sweep_key_words(table, key);
         GString *few = g_string_new(
             option ? own[before - 1] + strspn(own[before - 1], "-") : all);
+        /* Topic and owner matter only if another key is the same setting. */
+        unsigned namesakes = 0;
 
+        for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL;
+             i++) {
+            namesakes += g_str_has_suffix(table->paths[i],
+                                          strrchr(key, '.') ?: key) != 0;
+        }
         g_string_replace(few, " of the clients (group ", " (group ", 1);
         if (!g_regex_match_simple("\\(group \\d+\\)", all, G_REGEX_RAW, 0)) {
             g_string_replace(few, " (group ", " (", 1);
+        }
+        if (namesakes < 2 && strstr(few->str, " (topic ") != NULL) {
+            g_string_truncate(
+                few, (size_t)(strstr(few->str, " (topic ") - few->str));
+        }
+        if (namesakes > 1 && g_str_has_prefix(key, "clients.0.config.")) {
+            g_string_append(few, " (clients)");
         }
         *words = g_string_free(few, FALSE);
     }

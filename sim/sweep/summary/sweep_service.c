@@ -78,7 +78,11 @@ static const Figure figures[] = {
      "1e9 * ({operations_fail} + {operations_info}) / nullif(" ENDED ", 0)",
      "Error rate (%)", "Error rate: operations that failed or got no answer.",
      1e-7, ERRORS},
-    /* No run stores the following two. */
+    /* No run stores the following ones. */
+    {"repeated-attempts", "repeated-attempts",
+     "iif({task_attempts} > 0, {task_retries} + {task_requeues}, NULL)",
+     "Repeated attempts of tasks",
+     "Attempts that were retried, or that a node gave back.", 1, NULL},
     {"latency.max", "latency.max",
      "nullif(max({latency_max_ns}, {open_max_ns}), 0)", "Latency, max (ms)",
      "Latency: of operations that succeeded or were open at the end.", 1e-6,
@@ -160,9 +164,9 @@ sweep_service_metric(Results *results, SweepTableMetric *metric)
         return false;
     }
     if (metrics_is_response_time(name)) {
-        fill_time(results, metric, "Steady latency", "steady_latency_");
+        fill_time(results, metric, "Latency", "steady_latency_");
         metric->meaning = g_strdup(
-            "Steady latency: operations without an answer count with the time "
+            "Latency: operations without an answer count with the time "
             "that they waited." WITHOUT_START);
         return true;
     }
@@ -276,7 +280,12 @@ sweep_service_load(Results *results, SweepTableMetric *metric)
         if (fits) {
             size_t skip =
                 g_str_has_prefix(whole, "load_") && length > 5 ? 5 : 0;
+            g_autofree char *own = metric->expression;
 
+            /* If nothing says when the cluster is up, the whole run counts. */
+            metric->expression =
+                steady ? g_strdup_printf("ifnull(%s, metric_%s)", own, whole)
+                       : g_steal_pointer(&own);
             metric->family = family;
             metric->operation = g_strndup(whole + skip, length - skip);
             g_free(metric->label);

@@ -289,6 +289,7 @@ title_of(const char *name)
         {"wall_ns", "Real time of a run"},
         {"cpu_ns", "CPU time of a run"},
         {"operations_ok", "Successful operations"},
+        {"messages_sent", "Messages on the network"},
         {"sent_bytes", "Bytes sent"},
         {"disk_written_bytes", "Bytes written to disks"},
         {"log_max_bytes", "Size of the largest Raft log"},
@@ -558,6 +559,18 @@ sweep_table_scenario(const SweepTable *table)
         (void)yaml_tree_set(tree, sets[i], NULL, NULL);
     }
     return tree;
+}
+
+char *
+sweep_table_title(const SweepTable *table)
+{
+    YamlTree *tree = sweep_table_scenario(table);
+    const YamlNode *title =
+        tree != NULL ? yaml_tree_get(yaml_tree_root(tree), "title") : NULL;
+    char *text = title != NULL ? g_strdup(title->text) : NULL;
+
+    g_clear_pointer(&tree, yaml_tree_free);
+    return text;
 }
 
 static void

@@ -62,7 +62,8 @@ typedef struct SweepTableMetric {
     bool yes_or_no;    /* each run has 0 or 100 */
     int better;        /* 1: more is better; -1: less; 0: not known */
     bool harm;         /* any value above 0 is harm */
-    /* Metrics about the same thing share this static text; or NULL. */
+    /* Metrics about the same thing share this static pattern of words for it;
+     * or NULL. */
     const char *subject;
     const SweepTableFamily *family; /* static, or NULL */
     char *operation;                /* with a family: "get" */
@@ -131,5 +132,7 @@ GArray *sweep_table_values(const SweepTable *table,
                            GError **error);
 /* Returns the stored scenario after --set, or NULL. The caller owns it. */
 YamlTree *sweep_table_scenario(const SweepTable *table);
+/* Returns the title of that scenario, or NULL. The caller owns it. */
+char *sweep_table_title(const SweepTable *table);
 
 #endif

@@ -15,6 +15,9 @@
     "rejected|misse[sd]|elections|unavailability"
 #define LOSSES "lost|stale|corrupt|duplicated?s?"
 
+#define OUTAGE  "outage|fail-?over|take-?over|downtime|pause"
+#define LATENCY "latenc|delay"
+
 /* The first row whose pattern matches counts. */
 static const struct {
     const char *pattern, *subject; /* NULL: the metric is its own subject */
@@ -24,33 +27,36 @@ static const struct {
     {"^(with_outage|unrecovered|tasks_(dead|failed|refused)|jobs_too_large|"
      "broker_(refused|missed|dead_letters))$",
      NULL, -1, true},
-    {"^false_(positives|suspicions|deaths)", "false alarms", -1, true},
-    {"^broker_lost$", "loss", -1, true},
-    {"^broker_untaken$", "loss", -1, false},
-    {"^(failover|takeover|steady_outage|(steady|broker)_gap)_.*_?ns$", "outage",
+    {"^false_(positives|suspicions|deaths)", "false", -1, true},
+    {"^broker_lost$", SWEEP_TRAITS_LOSS, -1, true},
+    {"^broker_untaken$", SWEEP_TRAITS_LOSS, -1, false},
+    {"^(failover|takeover|steady_outage|(steady|broker)_gap)_.*_?ns$", OUTAGE,
      -1, false},
-    {"(^|_)availability", NULL, 1, false},
-    {"^tasks_completed$|^task_throughput", "tasks", 1, false},
-    {"makespan|^tasks_unfinished$", "tasks", -1, false},
+    {"(^|_)availability", SWEEP_TRAITS_SERVED, 1, false},
+    {"^(elections|failures_undetected)$", NULL, 0, false},
+    {"^tasks_completed$|^task_throughput", "throughput|makespan", 1, false},
+    {"makespan|^tasks_unfinished$", "throughput|makespan", -1, false},
     {"(^|_)throughput|_ok$|^(?!.*" WORD(MISHAPS "|" LOSSES) ").*_per_s$",
-     "throughput", 1, false},
-    {"utilisation_ppb$", "utilisation", 1, false},
-    {"task_turnaround", "wait and run", -1, false},
+     "throughput|capacity", 1, false},
+    {"utilisation_ppb$", SWEEP_TRAITS_USE, 0, false},
+    {"task_turnaround", "turnaround", -1, false},
     {"task_wait|job_delay", "wait", -1, false},
-    {"_confirm_.*_ns$", "confirmation", -1, false},
-    {"_end_to_end_.*_ns$|^broker_backlog", "delivery", -1, false},
-    {"^(undetected|detection|not_all_know)_", "detection", -1, false},
-    {"^(steady_)?(latency|load)_.*_ns$", "latency", -1, false},
-    {"^cross_", "distant traffic", -1, false},
-    {"^(steady_)?(messages[-_]|period_bytes|sent_bytes)", "traffic", -1, false},
+    {"_confirm_.*_ns$", "confirm", -1, false},
+    {"_end_to_end_.*_ns$|^broker_backlog", LATENCY "|backlog", -1, false},
+    {"^(undetected|detection|not_all_know)_", "detect", -1, false},
+    {"^(steady_)?(latency|load)_.*_ns$", LATENCY, -1, false},
+    {"^cross_", "traffic|\\bcross", -1, false},
+    {"^(steady_)?messages[-_]", "traffic|packets", -1, false},
+    {"^(steady_)?(period|sent)_bytes", "traffic|bandwidth", -1, false},
     {"^all_know_", NULL, -1, false},
-    {"^(disk|log)_max_bytes$", "storage", -1, false},
-    {"^disk_", "disk", -1, false},
-    {"^busiest_", "load", -1, false},
-    {"_(failed|timeout)$|error.rate", "errors", -1, false},
+    {"^(disk|log)_max_bytes$", "storage|disk space|log size", -1, false},
+    {"^disk_syncs$", "iops", 0, false},
+    {"^disk_", "wear", -1, false},
+    {"^busiest_", "cpu", -1, false},
+    {"_(failed|timeout)$|error.rate", SWEEP_TRAITS_SERVED, -1, false},
     {"^(?!.*_ns$).*" WORD(LOSSES), NULL, -1, true},
     {WORD("latency|wait|gap|outage|lag|delay|recovery|failover|downtime|p\\d+|"
-          "requeues|redelivered|backlog|offline|" MISHAPS),
+          "repeated.attempts|requeues|redelivered|backlog|offline|" MISHAPS),
      NULL, -1, false},
     {"", NULL, 0, false}};
 

@@ -5,6 +5,11 @@
 
 #include "sim/sweep/summary/sweep_table.h"
 
+/* Some of the subjects. */
+#define SWEEP_TRAITS_SERVED "availab|error"
+#define SWEEP_TRAITS_LOSS   "lost|durab"
+#define SWEEP_TRAITS_USE    "utili[sz]ation"
+
 /* Sets the traits of @metric, which has its name and label. If a script has
  * declared a title, it replaces that of the label. */
 void sweep_traits_set(Results *results, SweepTableMetric *metric);
