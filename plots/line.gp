@@ -52,7 +52,7 @@ slanted = longest * 8.4 > pixels
 slot = -larger(-(joined ? 0.5 : 0.84) * pixels / lines, joined ? -9 : -110)
 # Values stand above their points if each has a column of its own, and else in a table below the axis.
 own = lines == 1 ? pixels : joined ? 0 : slot
-direct = own >= 7.4 * letters
+direct = own >= 7.4 * letters + 6
 tabled = !direct && lines <= 6 && pixels >= 7.4 * letters && (panels == 1 || 2 * margin * pixels / closest + 16 >= 7.4 * letters)
 table_top = slanted ? 16 + 5.2 * longest + 14 * highest : 10 + 22 * highest
 tics_height = table_top + (tabled ? 19 * lines + 4 : 0)

@@ -44,6 +44,8 @@ roles(role) = sprintf("'roles.csv' skip 1 using ($2 == %d ? ($4 + $5) / 2e9 : Na
 ROWS = roles(6) . ", " . roles(5) . ", " . roles(0) . ", " . roles(4) . ", " . roles(3) . \
     ", " . roles(1) . ", " . roles(2)
 TERMS = "'roles.csv' skip 1 using ($2 == 3 && fits($4 / 1e9, $5 / 1e9) ? ($4 + $5) / 2e9 : NaN):(-$1):(sprintf('term %d', $3)) with labels font term_font textcolor rgb '#FFFFFF' notitle"
+# gnuplot dies of labels that have only one row, without a value.
+TERMS = has_roles ? TERMS : "NaN notitle"
 KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'leader', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0xA9D5F2 title 'follower', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0xF0E442 title 'pre-candidate', " . \

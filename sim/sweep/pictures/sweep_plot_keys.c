@@ -8,6 +8,8 @@
 #include "sim/sweep/summary/sweep_choice.h"
 #include "sim/sweep/summary/sweep_key_words.h"
 
+#define WORD_MAX 24u /* letters below a bar */
+
 static const struct {
     const char *word, *noun;
 } kinds[] = {[SWEEP_STATISTIC_SHARE] = {"", "Share"},
@@ -518,6 +520,11 @@ add_words(SweepPlotWords *words, const Points *points, const char *last,
         GString *tic = g_string_new(point->cell->x.label);
 
         g_string_replace(tic, "%", "%%", 0);
+        /* A line may break only at a blank. */
+        if (strcspn(tic->str, " ") > WORD_MAX) {
+            g_string_replace(tic, "-", "- ", 0);
+            g_string_replace(tic, "_", "_ ", 0);
+        }
         g_ptr_array_add(words->extras,
                         g_strchug(sweep_marks_text(point->estimate.marks)));
         g_ptr_array_add(words->more,

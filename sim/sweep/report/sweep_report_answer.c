@@ -69,8 +69,8 @@ round_of(const SweepChoice *choice, const GArray *lines,
                    ? ROUND_SIDE
                    : ROUND_NEVER;
     }
-    return 2 * valued <= design->cells ? ROUND_NEVER
-           : changes || counted        ? ROUND_CHANGES
+    return 2 * valued < design->cells ? ROUND_NEVER
+           : changes || counted       ? ROUND_CHANGES
            : (choice->extra && !sweep_choice_leads(choice)) ||
                    g_str_equal(choice->metric.name, "elections")
                ? ROUND_NEVER

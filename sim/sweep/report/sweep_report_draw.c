@@ -13,7 +13,7 @@
 
 /* What a picture must have. Each level includes those before it. */
 typedef enum Demand {
-    DEMAND_VALUES, /* most variants have one, and no picture has that shape */
+    DEMAND_VALUES, /* half the variants have one, and no picture has that shape */
     DEMAND_EFFECT, /* the variants visibly differ */
     DEMAND_SUBJECT /* no picture is about the same subject */
 } Demand;
@@ -75,7 +75,7 @@ suits(const Drawing *self, const SweepChoice *choice, Demand demand)
             !same_shape(choice, other, cells) &&
             (demand < DEMAND_SUBJECT || !sweep_choice_related(choice, other));
     }
-    return good && 2 * valued > cells;
+    return good && 2 * valued >= cells;
 }
 
 /* @choice may be NULL. */

@@ -463,8 +463,7 @@ add_effects(const Work *work, Shape *shapes, unsigned count)
             listed < 2 * LIST_MAX) {
             put_subject(g_string_append(rest, listed++ > 0 ? "; " : ""), work,
                         one);
-            put_change(g_string_append(rest, ": "), work, one, one->from,
-                       one->to);
+            put_values(g_string_append(rest, ": "), work, one, false);
             mark_told(work, one, count - (unsigned)(one - shapes));
         }
     }

@@ -10,6 +10,10 @@
 
 #define GROUPS_SHOWN   6u
 #define FAILURES_SHOWN 3
+/* SQL for the start of a failure's signature, without its cause. */
+#define KIND                                                                   \
+    "substr(signature, 1, min(120, instr(signature || '; cause', '; cause') "  \
+    "- 1))"
 
 /* Harm that is no metric of its own. FAULTS is the number of a run's faults.
  * Failed operations add little to outages, so they count only without any. */
@@ -240,17 +244,15 @@ add_failures(GArray *lines, bool *harmed, const SweepTable *table)
     sqlite3_stmt *list = results_prepare_failures(
         table->results,
         "SELECT 'Violated, ' || kind, printf('(variant, seed) IN (SELECT "
-        "variant, seed"
-        "  FROM failures WHERE instr(signature, %Q) = 1)', kind), count(*) "
-        "OVER () FROM"
-        "  (SELECT substr(signature, 1, min(120, instr(signature || '; cause', "
-        "'; cause') - 1))"
-        "  AS kind FROM failures) GROUP BY kind ORDER BY count(*) DESC, kind"
-        "  LIMIT " G_STRINGIFY(FAILURES_SHOWN),
+        "variant,"
+        "  seed FROM failures WHERE %s = %Q)', ?1, kind), count(*) OVER ()"
+        "  FROM (SELECT " KIND " AS kind FROM failures) GROUP BY kind"
+        "  ORDER BY count(*) DESC, kind LIMIT " G_STRINGIFY(FAILURES_SHOWN),
         NULL);
     const SweepAnswerLine line = {.kind = "harm", .metric = "failed"};
     int kinds = 0;
 
+    sqlite3_bind_text(list, 1, KIND, -1, SQLITE_STATIC);
     while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
         kinds = sqlite3_column_int(list, 2);
         (void)add(lines, harmed, table, results_column(list, 1),

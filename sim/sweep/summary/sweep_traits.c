@@ -42,7 +42,8 @@ static const struct {
     {"task_turnaround", "turnaround", -1, false},
     {"task_wait|job_delay", "wait", -1, false},
     {"_confirm_.*_ns$", "confirm", -1, false},
-    {"_end_to_end_.*_ns$|^broker_backlog", LATENCY "|backlog", -1, false},
+    {"_end_to_end_.*_ns$", LATENCY "|backlog", -1, false},
+    {"^broker_backlog", LATENCY "|backlog", 0, false},
     {"^(undetected|detection|not_all_know)_", "detect", -1, false},
     {"^(steady_)?(latency|load)_.*_ns$", LATENCY, -1, false},
     {"^cross_", "traffic|\\bcross", -1, false},
@@ -89,6 +90,11 @@ sweep_traits_set(Results *results, SweepTableMetric *metric)
                              : g_str_has_prefix(text, "more") ? 1
                                                               : -1;
             metric->harm = g_str_has_prefix(text, "harm");
+        }
+        if (metric->harm) { /* a script may count it only if it happens */
+            g_autofree char *own = metric->expression;
+
+            metric->expression = g_strdup_printf("ifnull(%s, 0)", own);
         }
         metric->subject = NULL;
         metric->label = title == NULL || title[1] == '\0'

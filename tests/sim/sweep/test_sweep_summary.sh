@@ -64,7 +64,7 @@ nodes:
     metric("price_ns", 1e6 * b, {better = config.better or "less"})
     metric("luck", luck)
     metric("twice", b == 1 and 6 or b == 2 and luck > 170 and 6 or 0)
-    count("gone", a == 2 and b == 4 and 1 or 0, {harm = true})
+    if a == 2 and b == 4 then count("gone", 1, {harm = true}) end
 EOF
 expect 0 "$seedbed" sweep own.yaml --repeat 6 --jobs 1 --out own \
     --vary nodes.config.b=1,2,3,4 --vary nodes.config.a=1,2 --vary duration=1s,2s
@@ -76,7 +76,8 @@ says '"b, from 1 to 4 \(numbers with a = 2 and length of the run = 1 s\)"'
 says '"Orders: [0-9.]+ with 1, [0-9]+ with 2 to 4 .*higher in 6 of 6 seeds\). Values beyond 2 gain nothing more\."'
 says '"Orders: no clear effect with a = 1\."'
 says '"Twice \(up to 6\): in 6 of 6 seeds with b = 1; in [1-3] of 6 seeds with b = 2; never'
-says '"Twice \(mean of seeds\): 6 to 0'
+says '"Twice \(mean of seeds\): 6 with 1, 0 with [34]'
+says '"Gone: 0 with 1, 1 with 2 '
 says '"Price: 1 ms with 1, 2 ms with 2, 3 ms with 3, 4 ms with 4 \(4.0 times'
 says '"Length of the run, from 1 s to 2 s: no clear effect'
 says '"Hardly any change in [^"]*luck'
@@ -121,6 +122,9 @@ if available gnuplot; then
         --set 'expect.criteria=[score <= 1100]'
     expect 0 "$seedbed" report failed
     grep -q 'alt="line-seeds"' failed/report.html || fail "the violation has no picture"
+    # A run that fails at once has its pictures, too.
+    expect 1 "$seedbed" run advice.yaml --out early --set nodes.config.key=harmful
+    expect 0 "$seedbed" plot early
 fi
 expect 1 "$seedbed" run advice.yaml --no-out --set nodes.config.key=harmful
 says 'harmful.*expected better or title'
