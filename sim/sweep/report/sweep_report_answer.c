@@ -202,7 +202,8 @@ void
 sweep_report_answer(const SweepReport *report)
 {
     const SweepDesign design = sweep_pairs_design(report->table, NULL);
-    bool grid = design.key_count > 0 && design.cells <= CELLS_MAX;
+    bool grid = report->metrics == NULL && design.key_count > 0 &&
+                design.cells <= CELLS_MAX;
     GString *out = report->out;
 
     g_string_append(out, "<section class=\"answer long\">\n");

@@ -85,4 +85,4 @@ says '^0$'
 expect 254 "$seedbed" plot naps --picture timeline
 complains 'seedbed plot: naps: found no times of operations, expected a sweep of this version with --vary, and with clients or a failing member'
 expect 0 "$seedbed" report naps
-has naps/report.html 'no data for the pictures of all operations'
+has naps/report.html 'no data for these pictures'

@@ -97,8 +97,8 @@ says 'mean 289.2.. s, max 579.000 s or more'
 printf '%s\n' submit,run,cpus 0,5,1 1,5,8 >sizes.csv
 expect 0 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --out sizes \
     --set clients.0.input_file=sizes.csv --set duration=40s --vary nodes.config.cpus-n4=4,8
-says 'harm +Jobs that fit no node \(up to 1\): in 1 of 1 seeds with CPUs of node$'
-says '^ +4 = 4; never with CPUs of node 4 = 8\.$'
+says 'harm +Jobs that fit no node: in 1 of 1 seeds with CPUs of node 4 = 4;$'
+says '^ +never with CPUs of node 4 = 8\.$'
 says '>=.* nodes.config.cpus-n4=4$'
 says_not '>=.* nodes.config.cpus-n4=8$'
 
