@@ -173,7 +173,7 @@ replaced(const char *text, const char *word, const char *value)
             g_string_append_printf(drop ? old : out, "%s ", *part);
         }
     }
-    if (strcmp(value, "null") != 0) {
+    if (g_strcmp0(value, "null") != 0) {
         g_string_append_printf(out, "%s %s", word, value);
     }
     if (g_regex_match_simple("^ *" TIME " *$", value, 0, 0)) {

@@ -10,10 +10,12 @@
 #include "sim/util/html.h"
 
 /* Goes through the GArray @array with the pointer @one. */
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define EACH(type, one, array)                                                 \
     for (const type *one = (const void *)(array)->data;                        \
          one < (const type *)(const void *)(array)->data + (array)->len;       \
          one++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The page while it is written. */
 typedef struct SweepReport {
