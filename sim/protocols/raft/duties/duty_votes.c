@@ -207,6 +207,11 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
         1 + (votes->gave_way_term != 0 ? RAFT_HEADWAY_DELAY
                                        : since < votes->trial_until);
 
+    /* After a split vote for the first leader, founders may take turns. */
+    if (is->last == 0 && is->term > 1 &&
+        step->self <= step->settings.raft.founders) {
+        timeouts += step->self - 1;
+    }
     DEMAND(step, !is->rests || votes->owed == 0 || votes->excused, "duty-vote",
            "did not answer a request for a vote");
     DEMAND(step,
