@@ -20,7 +20,15 @@
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"
 
-#define PROGRESS_NS (100 * SIM_MS)
+#define PROGRESS_NS      (100 * SIM_MS)
+#define PROGRESS_FILE_NS (30 * SIM_S)
+
+/* The last line of progress. */
+typedef struct Shown {
+    bool terminal;
+    uint64_t wall_ns; /* 0: there was none */
+    unsigned faults;
+} Shown;
 
 static volatile int stop;
 
@@ -69,7 +77,8 @@ cmd_shrink(int argc, char **argv)
     static ShrinkResult result;
     ShrinkOptions options = {.stop = &stop};
     struct sigaction action = {.sa_handler = on_interrupt};
-    uint64_t jobs = 0, last = 0;
+    uint64_t jobs = 0;
+    Shown last = {.terminal = isatty(STDERR_FILENO), .faults = UINT_MAX};
     GError *error = NULL;
     char *operands[1];
     int status;
@@ -106,14 +115,14 @@ cmd_shrink(int argc, char **argv)
     options.out = out;
     options.jobs = (unsigned)jobs;
     options.loosely = loosely;
-    if (!quiet && !json && isatty(STDERR_FILENO)) {
+    if (!quiet && !json) {
         options.progress = show;
         options.user = &last;
     }
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
     status = (int)shrink_run(&options, &result, &error);
-    if (last != 0) {
+    if (last.terminal && last.wall_ns != 0) {
         terminal_redraw("%s", "");
     }
     if (error != NULL) {
@@ -174,21 +183,34 @@ on_interrupt(int signal)
     stop = 1;
 }
 
+/* A file gets a line when faults are gone, and otherwise seldom. */
 static void
 show(void *user, const ShrinkProgress *progress)
 {
-    uint64_t *last = user;
+    Shown *last = user;
+    uint64_t silent_ns = progress->wall_ns - last->wall_ns;
+    bool fewer =
+        progress->now.faults < MIN(last->faults, progress->before.faults);
+    g_autofree char *line = NULL;
 
-    if (progress->wall_ns - *last < PROGRESS_NS || progress->step == NULL) {
+    if (progress->step == NULL ||
+        (last->terminal ? silent_ns < PROGRESS_NS
+                        : silent_ns < PROGRESS_FILE_NS && !fewer)) {
         return;
     }
-    *last = progress->wall_ns;
-    terminal_redraw(
+    last->wall_ns = progress->wall_ns;
+    last->faults = progress->now.faults;
+    line = g_strdup_printf(
         "%.0f s, %" PRIu64 " runs: %u of %u faults, %u of %u nodes, %u "
         "of %u clients; %s",
         (double)progress->wall_ns / 1e9, progress->runs, progress->now.faults,
         progress->before.faults, progress->now.nodes, progress->before.nodes,
         progress->now.clients, progress->before.clients, progress->step);
+    if (last->terminal) {
+        terminal_redraw("%s", line);
+    } else {
+        fprintf(stderr, "%s\n", line);
+    }
 }
 
 /* Returns the first violation of @run, or the reason of its unknown verdict. */
@@ -249,8 +271,19 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
         printf("  further attempts are not worth their cost; --for TIME goes "
                "on from here\n");
     }
-    (void)options;
     printf("  replay       %s\n", replay);
+    if (after->faults <= SHRINK_GOAL_FAULTS) {
+        printf("\n  %s\n", result->recipe);
+    } else {
+        printf("\n  %s%u of %u faults are left. Try %s%s`seedbed why` to rank "
+               "them, "
+               "or another failing seed.\n",
+               2 * after->faults > before->faults ? "Little was removed: " : "",
+               after->faults, before->faults,
+               result->complete && !result->too_costly ? ""
+                                                       : "a longer --for, ",
+               options->loosely ? "" : "--loosely, ");
+    }
 }
 
 static void
@@ -328,6 +361,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     json_size(json, "before", &result->before);
     json_size(json, "after", &result->after);
     MEMBER("plan", string, result->plan);
+    MEMBER("recipe", string, result->recipe);
     MEMBER("digest", string, digest);
     MEMBER("complete", boolean, result->complete);
     MEMBER("too_costly", boolean, result->too_costly);

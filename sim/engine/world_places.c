@@ -57,12 +57,14 @@ static WorldStrike
 strike_of(const World *world, const Active *active)
 {
     WorldStrike strike = {active->fault->number, active->fault->at,
-                          .reached_by = active->reached_by};
+                          .reached_by = active->reached_by,
+                          .lasts = active->in_force};
 
     if (active->reached_by != 0) {
         strike.at = world_plan_time(world, active->reached_at);
     }
     for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        strike.peers |= (uint64_t)(active->peers[id] != 0) << id % 64;
         if (active->nodes[id]) {
             strike.only = strike.targets == 0 ? id : 0;
             strike.targets |= (uint64_t)1 << id % 64;
@@ -82,19 +84,22 @@ by_time(gconstpointer one, gconstpointer other)
 void
 world_places_take(World *world, WorldPlaces *places)
 {
-    const GPtrArray *requests = world_requests_all(world);
+    const GPtrArray *requests;
 
-    g_assert(world->points != NULL);
     places->count = places->strike_count = 0;
     for (unsigned i = 0; i < world->plan->count; i++) {
         const Active *active = &world->actives[i];
 
         if (active->applied && active->fault->ordered == NULL &&
-            places->strike_count++ < WORLD_PLACES_LINES) {
+            places->strike_count++ < WORLD_PLACES_STRIKES) {
             places->strikes[places->strike_count - 1] =
                 strike_of(world, active);
         }
     }
+    if (world->points == NULL) {
+        return;
+    }
+    requests = world_requests_all(world);
     for (unsigned i = 0; i < MIN(requests->len, WORLD_PLACES_MAX / 2); i++) {
         add_request(world, requests->pdata[i]);
     }

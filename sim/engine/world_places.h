@@ -6,8 +6,9 @@
 
 #include "sim/engine/world.h"
 
-#define WORLD_PLACES_MAX   500000u
-#define WORLD_PLACES_LINES 24u
+#define WORLD_PLACES_MAX     500000u
+#define WORLD_PLACES_LINES   24u
+#define WORLD_PLACES_STRIKES 1024u
 
 typedef struct WorldPlace {
     SimTime at;        /* a time of the plan; of a system call, its end */
@@ -25,12 +26,14 @@ typedef struct WorldStrike {
     NodeId reached_by; /* 0 without a point */
     NodeId only;       /* its single target, or 0 */
     uint64_t targets;  /* has bit id % 64 for each */
+    uint64_t peers;    /* the same bits for the other side */
+    bool lasts;        /* it is in force at the end of the run */
 } WorldStrike;
 
 /* Plain data. */
 typedef struct WorldPlaces {
     unsigned strike_count; /* also of those that do not fit */
-    WorldStrike strikes[WORLD_PLACES_LINES];
+    WorldStrike strikes[WORLD_PLACES_STRIKES];
     unsigned count;
     WorldPlace items[WORLD_PLACES_MAX]; /* the first ones, by time */
 } WorldPlaces;
@@ -38,7 +41,8 @@ typedef struct WorldPlaces {
 /* Notes that @host has passed @point at @at, a time of the run. */
 void world_places_note(World *world, SimTime at, NodeId host,
                        const char *point);
-/* Call it once, after a run that lists points and reads requests. */
+/* Call it once, after the run. Unless that lists points and reads requests,
+ * @places gets only the strikes. */
 void world_places_take(World *world, WorldPlaces *places);
 
 #endif

@@ -15,6 +15,8 @@ typedef struct Tie {
     SimTime hit_at;          /* when the place came */
     unsigned occurrence, of; /* among equal places, from 1 */
     NodeId only;             /* as in WorldStrike */
+    /* The host's call on the other side of the fault, or "". Not stored. */
+    char neighbour[sizeof(((WorldPlace *)NULL)->point)];
 } Tie;
 
 /* Plain data. */
@@ -38,6 +40,8 @@ typedef struct TiesRunner {
 /* Lets ties_find() use the snapshots that are made for @run afterwards. */
 void ties_prepare(RunOptions *run);
 void ties_unprepare(RunOptions *run);
+/* A RunOptions.visit that fills the WorldPlaces of ties_prepare(). */
+void ties_visit(const RunOptions *run, World *world, const RunResult *result);
 
 /* Returns NULL if scenario or plan of @run cannot be loaded, or if there is no
  * Linux program. Borrows what @run points to. */

@@ -42,7 +42,6 @@ static void tell(void *user, uint64_t runs);
 static GArray *groups_of(const Scenario *scenario);
 static ShrinkSize size_of(const Trial *trial, const TrialAnswer *answer);
 static unsigned faults_of(const Scenario *scenario);
-static Trial *make_same(void *user, unsigned index);
 static bool load(Shrink *shrink, GError **error);
 
 ShrinkStatus
@@ -121,6 +120,7 @@ load(Shrink *shrink, GError **error)
     }
     trials_inline(config, shrink->best, shrink->folder);
     config->loosely = options->loosely;
+    config->cause = options->loosely ? NULL : "";
     config->stop = options->stop;
     config->wall_limit_ns = options->limit_ns;
     config->progress = options->progress != NULL ? tell : NULL;
@@ -153,14 +153,19 @@ load_earlier(const ShrinkOptions *options)
     return folder == NULL ? NULL : trials_one_load(folder, NULL);
 }
 
-/* Returns a copy of the run as it is. */
-static Trial *
-make_same(void *user, unsigned index)
+Trial *
+shrink_make_copy(void *trial, G_GNUC_UNUSED unsigned index)
 {
-    const Shrink *shrink = user;
+    return trials_one_copy(trial);
+}
 
-    (void)index;
-    return trials_one_copy(shrink->best);
+Trial *
+shrink_with_lines(const Trial *base, const uint8_t *keep)
+{
+    Trial *trial = trials_one_copy(base);
+
+    shrink_keep_lines(trial->scenario, keep);
+    return trials_one_settle(trial);
 }
 
 /* Runs the original again, which must fail as before. */
@@ -170,8 +175,8 @@ reproduce(Shrink *shrink, GError **error)
     TrialAnswer answer = {0};
     Trial *winner = NULL;
 
-    if (trials_first(shrink->trials, 1, make_same, shrink, &winner, &answer) <
-        0) {
+    if (trials_first(shrink->trials, 1, shrink_make_copy, shrink->best, &winner,
+                     &answer) < 0) {
         if (trials_over(shrink->trials)) {
             g_set_error(error, SHRINK_ERROR, 0,
                         "%s: stopped before the run had failed once%s",
@@ -183,6 +188,8 @@ reproduce(Shrink *shrink, GError **error)
         return (ShrinkStatus)trials_tell_different(
             shrink->folder, "it cannot be shrunk", error);
     }
+    shrink->original = answer;
+    shrink->config.cause = *answer.cause ? shrink->original.cause : NULL;
     shrink->duration = winner->scenario->duration;
     shrink->at_end = answer.failed_at >= winner->scenario->duration ||
                      shrink_expect_at_end(shrink->folder->check);
@@ -204,15 +211,6 @@ reproduce(Shrink *shrink, GError **error)
     return SHRINK_DONE;
 }
 
-static Trial *
-make_earlier(void *user, unsigned index)
-{
-    const Shrink *shrink = user;
-
-    (void)index;
-    return trials_one_copy(shrink->earlier);
-}
-
 /* Continues from the earlier result, unless it is of another scenario, does not
  * fail in the same way any more, or is larger than the original. */
 static ShrinkStatus
@@ -225,8 +223,8 @@ resume(Shrink *shrink, GError **error)
         return SHRINK_DONE;
     }
     shrink->config.fits = improves;
-    if (trials_first(shrink->trials, 1, make_earlier, shrink, &winner,
-                     &answer) >= 0 &&
+    if (trials_first(shrink->trials, 1, shrink_make_copy, shrink->earlier,
+                     &winner, &answer) >= 0 &&
         shrink_guard_allows(shrink, winner, &answer)) {
         shrink->start = size_of(winner, &answer);
         shrink_accept(shrink, g_steal_pointer(&winner), &answer);
@@ -254,14 +252,15 @@ resume(Shrink *shrink, GError **error)
 static void
 search(Shrink *shrink)
 {
-    if (shrink->answer.cost_ns > 0) {
-        shrink_search_faults(shrink);
+    shrink_search_faults(shrink);
+    if (shrink->answer.cost_ns > 0 ||
+        faults_of(shrink->best->scenario) < shrink->start.faults) {
         shrink->start.events = MAX(shrink->start.events, shrink->answer.events);
         shrink->start.faults = faults_of(shrink->best->scenario);
         shrink_accept(shrink, trials_one_copy(shrink->best), &shrink->answer);
-        if (shrink->options->limit_ns == 0) {
-            shrink_budget_begin(shrink);
-        }
+    }
+    if (shrink->answer.cost_ns > 0 && shrink->options->limit_ns == 0) {
+        shrink_budget_begin(shrink);
     }
     shrink_search(shrink);
     if (!fits(shrink, shrink->best, &shrink->answer)) {
@@ -506,6 +505,7 @@ confirm(Shrink *shrink, GError **error)
         group->after = left != NULL ? left->count : 0;
     }
     result->plan = plan_text(shrink->best->scenario->timed);
+    result->recipe = shrink_recipe(shrink);
     return status;
 }
 
@@ -629,6 +629,7 @@ void
 shrink_result_clear(ShrinkResult *result)
 {
     g_clear_pointer(&result->plan, g_free);
+    g_clear_pointer(&result->recipe, g_free);
     g_clear_pointer(&result->ties, g_hash_table_unref);
     g_clear_pointer(&result->groups, g_array_unref);
 }

@@ -3,12 +3,15 @@
  * plan by delta debugging, then makes nodes, clients, operations, duration and
  * the strength of faults smaller. Two failures are the same if they have the
  * same signature (signature.h): the check, the role of the node, and the
- * message without its numbers. */
+ * message without its numbers. A stall must also keep its cause. */
 #ifndef SEEDBED_SHRINK_H
 #define SEEDBED_SHRINK_H
 
 #include "sim/run/run.h"
 #include "sim/run/signature.h"
+
+/* A result with more faults than this is still hard to understand. */
+#define SHRINK_GOAL_FAULTS 3u
 
 /* The size of a failing run, up to its failure. Clocks that are wrong from the
  * start are not counted as faults. */
@@ -61,6 +64,7 @@ typedef struct ShrinkResult {
     RunResult run;    /* the smallest run, with the original's isolation */
     char *plan;       /* its plan; free it with shrink_result_clear() */
     GHashTable *ties; /* ties_words() by the number of a line; or NULL */
+    char *recipe;     /* one sentence that says how to cause the failure */
     bool lacked_file; /* see trials_lacked_file() */
 } ShrinkResult;
 

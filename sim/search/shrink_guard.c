@@ -5,12 +5,6 @@
 #include "sim/search/shrink_private.h"
 #include "sim/search/shrink_removal.h"
 
-static Trial *
-make_copy(void *user, G_GNUC_UNUSED unsigned index)
-{
-    return trials_one_copy(user);
-}
-
 /* Runs that differ only in their faults share the answer. */
 static ShrinkOutcome
 without_faults(Shrink *shrink, const Trial *failing, const TrialAnswer *failure)
@@ -36,7 +30,8 @@ without_faults(Shrink *shrink, const Trial *failing, const TrialAnswer *failure)
     if (outcome == 0) {
         /* The limits are for runs that end at the failure. */
         shrink->config.event_limit = shrink->config.cpu_limit_s = 0;
-        (void)trials_all(shrink->trials, 1, make_copy, trial, &answer);
+        shrink->config.cause = NULL;
+        (void)trials_all(shrink->trials, 1, shrink_make_copy, trial, &answer);
         shrink->config = limited;
         outcome = answer.passed ? SHRINK_PASSES
                   : answer.complete && answer.signature[0] == '\0'

@@ -6,7 +6,6 @@
  * it, and then to try many different halves. */
 #include "nodes/hash.h"
 #include "sim/search/shrink_private.h"
-#include "sim/search/shrink_removal.h"
 
 /* The search ends when this many halves in a row have passed. */
 #define HALVES_MAX 48u
@@ -43,14 +42,12 @@ make_first(void *user, unsigned index)
     const HalfOffer *offer = user;
     const Plan *plan = offer->base->scenario->timed;
     g_autofree uint8_t *keep = g_malloc(plan->count + 1);
-    Trial *trial = trials_one_copy(offer->base);
 
     (void)index;
     for (unsigned i = 0, place = 0; i < plan->count; i++) {
         keep[i] = !may_go(&plan->faults[i]) || place++ < offer->first;
     }
-    shrink_keep_lines(trial->scenario, keep);
-    return trials_one_settle(trial);
+    return shrink_with_lines(offer->base, keep);
 }
 
 void
@@ -110,7 +107,6 @@ make_half(void *user, unsigned index)
     const Plan *plan = offer->base->scenario->timed;
     g_autofree uint8_t *keep = g_malloc(plan->count + 1);
     unsigned later = 0, kept = 0;
-    Trial *trial;
 
     for (unsigned i = plan->count; i-- > 0;) {
         const Fault *fault = &plan->faults[i];
@@ -124,12 +120,7 @@ make_half(void *user, unsigned index)
         }
     }
     g_assert(later == offer->count && kept > 0);
-    if (kept == offer->count) {
-        return NULL;
-    }
-    trial = trials_one_copy(offer->base);
-    shrink_keep_lines(trial->scenario, keep);
-    return trials_one_settle(trial);
+    return kept == offer->count ? NULL : shrink_with_lines(offer->base, keep);
 }
 
 bool

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by the files of shrink: shrink.c reads the folder, keeps the best run
  * so far and confirms it, shrink_search.c has the steps of the search,
+ * shrink_focus.c and shrink_aim.c those that build up from few faults,
  * shrink_seeds.c those with other seeds, shrink_halves.c those for long plans,
  * shrink_budget.c limits their attempts, and shrink_guard.c rejects runs that
  * fail without their faults. */
 #ifndef SEEDBED_SHRINK_PRIVATE_H
 #define SEEDBED_SHRINK_PRIVATE_H
 
+#include "sim/nights/ties.h"
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
 
@@ -43,6 +45,8 @@ typedef struct Shrink {
     GHashTable *outcomes;  /* of runs without faults, by their text */
     ShrinkOutcome outcome; /* of the original without faults */
     ShrinkProgress progress;
+    TrialAnswer original;
+    Ties ties; /* of the result */
 } Shrink;
 
 /* Takes @trial, which fails in the same way and becomes the best run. */
@@ -61,6 +65,19 @@ bool shrink_guard_allows(Shrink *shrink, const Trial *trial,
                          const TrialAnswer *answer);
 /* Only removes faults, the most promising attempts first. */
 void shrink_search_faults(Shrink *shrink);
+/* A TrialsMake that copies @trial. */
+Trial *shrink_make_copy(void *trial, unsigned index);
+/* Returns a copy of @base with the lines of @keep, or NULL if it is invalid. */
+Trial *shrink_with_lines(const Trial *base, const uint8_t *keep);
+/* Runs @trial, and returns its strikes and places. The caller owns them. */
+WorldPlaces *shrink_survey(Shrink *shrink, const Trial *trial);
+/* Returns the strike of @fault in @places, or NULL. Borrowed. */
+const WorldStrike *shrink_strike(const WorldPlaces *places, const Fault *fault);
+/* Tries only the faults in force at the failure, with the old seed and up to
+ * @seeds others. Returns true if that has removed faults. */
+bool shrink_focus(Shrink *shrink, unsigned seeds);
+/* Tries single faults at moments like those at which they struck. */
+void shrink_aim(Shrink *shrink);
 /* Tries the run without any of its faults. */
 void shrink_no_faults(Shrink *shrink);
 /* Removes large parts of a plan with many faults. Returns false if many are
@@ -80,5 +97,7 @@ bool shrink_seeds_shorter(Shrink *shrink);
 bool shrink_seeds_fewer(Shrink *shrink);
 /* Ties the faults in the folder of the result (ties.h). */
 void shrink_ties(Shrink *shrink);
+/* Returns ShrinkResult.recipe, which the caller owns. */
+char *shrink_recipe(const Shrink *shrink);
 
 #endif

@@ -12,6 +12,9 @@
 
 /* The most rounds of all steps. Usually the third changes nothing. */
 #define ROUNDS_MAX 6u
+/* The seeds for the faults in force, before and after delta debugging. */
+#define FOCUS_SEEDS_FIRST 16u
+#define FOCUS_SEEDS_LATER 800u
 
 /* The trials that a step offers. */
 typedef struct Offer {
@@ -54,7 +57,6 @@ static Trial *make_mattered(void *user, unsigned index);
 static Trial *make_alone(void *user, unsigned index);
 static Trial *make_shorter(void *user, unsigned index);
 static Trial *make_lines(void *user, unsigned index);
-static void keep_lines(Trial *trial, const uint8_t *set, const unsigned *place);
 static Trial *make_removals(void *user, unsigned index);
 static Trial *make_clocks(void *user, unsigned index);
 static Trial *make_value(void *user, unsigned index);
@@ -94,15 +96,29 @@ static const Step promising[] = {
     {"plain numbers", step_round},
 };
 
+/* Delta debugging is enough for a common failure, so the many seeds that a rare
+ * one needs come after it. For Linux programs, other seeds cost too much. */
 void
 shrink_search_faults(Shrink *shrink)
 {
     shrink->progress.step = "faults";
-    shrink_no_faults(shrink);
-    (void)step_idle(shrink);
-    if (shrink_halves(shrink)) {
+    if (shrink->answer.cost_ns > 0) {
+        shrink_no_faults(shrink);
+        (void)step_idle(shrink);
         (void)step_alone(shrink);
-        (void)step_lines(shrink);
+        (void)shrink_focus(shrink, 0);
+        shrink_aim(shrink);
+        if (shrink_halves(shrink)) {
+            (void)step_alone(shrink);
+            (void)step_lines(shrink);
+        }
+    } else if (shrink->start.faults > SHRINK_GOAL_FAULTS) {
+        (void)step_duration(shrink);
+        (void)shrink_focus(shrink, FOCUS_SEEDS_FIRST);
+        do {
+            (void)step_kinds(shrink);
+            (void)step_lines(shrink);
+        } while (shrink_focus(shrink, FOCUS_SEEDS_LATER));
     }
 }
 
@@ -391,7 +407,6 @@ make_mattered(void *user, unsigned index)
     const Plan *plan = offer->base->scenario->timed;
     uint64_t mattered = offer->shrink->answer.mattered_lines;
     g_autofree uint8_t *keep = g_new0(uint8_t, plan->count + 1);
-    Trial *trial;
 
     (void)index;
     for (unsigned i = 0; i < plan->count; i++) {
@@ -399,12 +414,8 @@ make_mattered(void *user, unsigned index)
                   plan->faults[i].ordered != NULL ||
                   (mattered >> plan->faults[i].number % 64 & 1) != 0;
     }
-    if (memchr(keep, 0, plan->count) == NULL) {
-        return NULL;
-    }
-    trial = trials_one_copy(offer->base);
-    shrink_keep_lines(trial->scenario, keep);
-    return trials_one_settle(trial);
+    return memchr(keep, 0, plan->count) ? shrink_with_lines(offer->base, keep)
+                                        : NULL;
 }
 
 static Trial *
@@ -412,7 +423,6 @@ make_alone(void *user, unsigned index)
 {
     const Offer *offer = user;
     const Plan *plan = offer->base->scenario->timed;
-    Trial *trial = trials_one_copy(offer->base);
     uint8_t keep[SHRINK_MANY_FAULTS];
 
     g_assert(plan->count <= SHRINK_MANY_FAULTS);
@@ -420,8 +430,7 @@ make_alone(void *user, unsigned index)
         keep[i] = i == plan->count - 1 - index ||
                   plan->faults[i].kind == FAULT_HEAL_CORE;
     }
-    shrink_keep_lines(trial->scenario, keep);
-    return trials_one_settle(trial);
+    return shrink_with_lines(offer->base, keep);
 }
 
 static Trial *
@@ -448,22 +457,13 @@ static Trial *
 make_lines(void *user, unsigned index)
 {
     const Offer *offer = user;
-    Trial *trial = trials_one_copy(offer->base);
-
-    keep_lines(trial, offer->sets[index], offer->place);
-    return trials_one_settle(trial);
-}
-
-static void
-keep_lines(Trial *trial, const uint8_t *set, const unsigned *place)
-{
-    unsigned count = trial->scenario->timed->count;
+    unsigned count = offer->base->scenario->timed->count;
     g_autofree uint8_t *keep = g_new0(uint8_t, count + 1);
 
     for (unsigned i = 0; i < count; i++) {
-        keep[i] = set[place[i]];
+        keep[i] = offer->sets[index][offer->place[i]];
     }
-    shrink_keep_lines(trial->scenario, keep);
+    return shrink_with_lines(offer->base, keep);
 }
 
 static Trial *

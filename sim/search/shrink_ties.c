@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Ties the faults of the result, in a process that can be stopped. If that is
- * left out, a retest does it. */
+ * left out, a retest does it. The ties also say how to cause the failure. */
 #include "sim/nights/ties.h"
+#include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink_private.h"
 #include "sim/util/pool.h"
 
@@ -47,6 +48,7 @@ shrink_ties(Shrink *shrink)
     if (answer.good && answer.reply->len == sizeof(Ties)) {
         const Ties *ties = (const void *)answer.reply->data;
 
+        shrink->ties = *ties;
         result->runs += ties->runs;
         result->ties = g_hash_table_new_full(NULL, NULL, NULL, g_free);
         for (const Tie *tie = ties->items; tie < ties->items + ties->count;
@@ -58,4 +60,46 @@ shrink_ties(Shrink *shrink)
         }
     }
     g_clear_pointer(&answer.reply, g_byte_array_unref);
+}
+
+char *
+shrink_recipe(const Shrink *shrink)
+{
+    const Plan *plan = shrink->best->scenario->timed;
+    const char *cause = shrink->result->run.stall.cause, *joint = "";
+    SimTime origin = shrink->answer.plan_origin;
+    GString *out = g_string_new("To make it fail: ");
+
+    for (const Fault *fault = plan->faults; fault < plan->faults + plan->count;
+         fault++) {
+        const Tie *tie = shrink->ties.items, *end = tie + shrink->ties.count;
+        g_autofree char *words =
+            plan_words(fault, origin != SIM_NEVER ? origin : 0);
+        g_auto(GStrv) parts = g_strsplit(words, " ", 4); /* "at 2 s ..." */
+
+        while (tie < end &&
+               (tie->number != fault->number || !tie->place.host)) {
+            tie++;
+        }
+        if (fault->kind == FAULT_HEAL_CORE) {
+            continue;
+        }
+        if (tie == end || fault->ordered != NULL || words[0] != 'a') {
+            g_string_append_printf(out, "%s%s", joint, words);
+        } else if (tie->neighbour[0] == '\0') {
+            g_string_append_printf(out, "%s%s just %s \"%s\"", joint, parts[3],
+                                   tie->place.before ? "before" : "after",
+                                   tie->place.point);
+        } else {
+            g_string_append_printf(
+                out, "%s%s between \"%s\" and \"%s\"", joint, parts[3],
+                tie->place.before ? tie->neighbour : tie->place.point,
+                tie->place.before ? tie->place.point : tie->neighbour);
+        }
+        joint = "; then ";
+    }
+    g_string_append_printf(out, "%s%s%s.",
+                           *joint ? "" : "run it without faults",
+                           *cause ? "; cause of the stall: " : "", cause);
+    return g_string_free(out, FALSE);
 }

@@ -334,6 +334,7 @@ trials_run(const TrialsConfig *config, const Trial *trial, TrialAnswer *answer)
     g_clear_error(&error);
     if (status < RUN_BAD_ARGUMENTS) {
         trials_judge(config, result, answer);
+        trials_cause_judge(config, &options, result, answer);
     }
     g_free(result);
 }
@@ -360,6 +361,7 @@ find_alike(const TrialsConfig *config, const RunResult *result,
          i++) {
         signature_of_violation(&result->violations[i], answer->signature);
         answer->failed_at = result->violations[i].at;
+        answer->since = result->violations[i].since;
         answer->alike = signature_alike(answer->signature, config->signature,
                                         config->loosely) ||
                         signature_was(config->signature, answer->signature,

@@ -26,6 +26,7 @@ typedef struct TrialAnswer {
     bool unjudged; /* nothing failed, but the check in question lacked data */
     char signature[SIGNATURE_SIZE]; /* "" if nothing was violated */
     SimTime failed_at;              /* of the first violation */
+    SimTime since;                  /* when that violation began */
     SimTime virtual_ns;
     SimTime plan_origin;         /* as in RunResult */
     uint64_t events, operations; /* operations that clients began and ended */
@@ -34,6 +35,10 @@ typedef struct TrialAnswer {
      * from its system calls. It is the same on every machine. Otherwise 0. */
     uint64_t cost_ns;
     uint64_t mattered_lines; /* as in WorldCount */
+    /* Only with TrialsConfig.cause: that of a stall, or "", and bit number % 64
+     * for each fault that the stall is known to need. */
+    char cause[sizeof(((RunStall *)NULL)->cause)];
+    uint64_t needed_lines;
     DigestValue digest;
     bool complete;   /* false: the process crashed or was stopped */
     bool lacks_file; /* unknown, because the original of a file is missing */
@@ -41,8 +46,11 @@ typedef struct TrialAnswer {
 
 typedef struct TrialsConfig {
     RunOptions run; /* for every trial, which adds scenario, plan and seed */
-    const char *signature;    /* of the original failure */
-    bool loosely;             /* the same check is enough */
+    const char *signature; /* of the original failure */
+    bool loosely;          /* the same check is enough */
+    /* A stall is alike only with this cause. "": with any. NULL: stalls are
+     * not explained. */
+    const char *cause;
     unsigned jobs;            /* 0: one for each core */
     uint64_t event_limit;     /* a run with more events is stopped */
     uint64_t cpu_limit_s;     /* CPU time after which a run is stopped */
@@ -75,6 +83,10 @@ int trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
  * time is over: then some answers are missing. */
 bool trials_all(Trials *trials, unsigned count, TrialsMake make, void *user,
                 TrialAnswer *answers);
+/* If the run of @options has stalled like the original, repeats it into @result.
+ * Adds the cause to @answer, which is not alike if that is another one. */
+void trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
+                        RunResult *result, TrialAnswer *answer);
 /* Returns true if the time is over or the search was stopped. */
 bool trials_over(const Trials *trials);
 /* Returns true if any answer had lacks_file. */

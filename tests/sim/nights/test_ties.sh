@@ -121,4 +121,12 @@ done
 echo 'start = 1.5; fixed = True' >change.py
 retest 0 run
 says 'is fixed: the fault struck'
+
+# Each pause delays the window of the crash, so shrink has to aim the crash again.
+sed -i 's/^time.sleep(start)/for _ in range(10): time.sleep(0.1)/' app.py
+: >change.py
+run 1 --set "faults.timed=[$(seq -f '{at: %g50 ms, kind: pause, nodes: n1, for: 250 ms}, ' \
+    -s '' 1 4 9){at: 1.66 s, kind: crash, nodes: n1, for: 100 ms}]"
+expect 0 "$seedbed" shrink run --jobs 1
+says '^  To make it fail: power loss of n1 [^;]* between "[^;]*/mark" and "[^;]*"\.$'
 nothing_left

@@ -82,6 +82,7 @@ long_plan '10 19 70' '10 69' 3
 # Where no fault can go, the attempts do not grow with the plan.
 long_plan '10 69' '70 75' 50
 says '^  [0-9]{2} runs in '
+says '^  Little was removed: 50 of 66 faults are left. Try a longer --for, '
 says '^  further attempts are not worth their cost'
 
 # A failure that needs no fault may still hide from every part of the plan.

@@ -32,6 +32,7 @@ expect 0 "$seedbed" shrink cut --jobs 1
 says '^cut, seed 3: operations: # operations|^cut, seed 3: operations: '
 says '^  faults  +8 +1$'
 says '^  nodes  +5 +5$'
+grep -q ' runs: 1 of 8 faults' stderr || fail "no progress in a file"
 says '^  at [0-9.]+ m?s the network is cut: '
 # Another seed may give a smaller run.
 seed=$(sed -n 's/^  seed \([0-9]*\) gives a smaller run than seed 3$/\1/p' stdout)
@@ -192,6 +193,13 @@ END
 expect 1 "$seedbed" run few.yaml --out few
 expect 0 "$seedbed" shrink few --jobs 1 --json
 json after.clients=3
+
+# Each fault alone misses the bound, but only one has the cause of the original.
+expect 1 "$seedbed" run few.yaml --out two --set 'faults.timed=[
+  {at: 500 ms, kind: pause, nodes: all}, {at: 600 ms, kind: crash, nodes: all}]'
+says ' is down'
+expect 0 "$seedbed" shrink two --jobs 1
+says '^  To make it fail: at [^;]* power loss [^;]*; cause of the stall: .* is down'
 
 nothing_left
 exit 0

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Compares the causes of stalls. A signature says only which bound was missed,
+ * and a changed run may miss it for another reason. */
+#include "sim/run/stall_watch.h"
+#include "sim/search/trials.h"
+
+/* These endings of a cause say only whether other faults were present. */
+#define ENDINGS ", (perhaps as a side|and no fault is|even without faults)"
+
+void
+trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
+                   RunResult *result, TrialAnswer *answer)
+{
+    const RunStall *stall = &result->stall;
+    RunOptions again = *options;
+    g_auto(GStrv) parts = NULL;
+
+    if (config->cause == NULL || !answer->alike ||
+        result->verdict != RUN_VIOLATED ||
+        !stall_watch_is_shown(result, options->scenario_given)) {
+        return;
+    }
+    again.explains = true;
+    again.plan_after = NULL;
+    again.snapshots = NULL; /* other options would evict those of the trials */
+    if (run_scenario(&again, result, NULL) == RUN_VIOLATED &&
+        !g_str_has_prefix(stall->cause, "unclear")) {
+        parts = g_regex_split_simple(ENDINGS, stall->cause, G_REGEX_RAW, 0);
+        g_strlcpy(answer->cause, parts[0] ?: "", sizeof answer->cause);
+        for (unsigned i = 0; i < stall->needed_count; i++) {
+            answer->needed_lines |= (uint64_t)1 << stall->needed[i] % 64;
+        }
+    }
+    answer->alike =
+        !*config->cause || g_str_equal(answer->cause, config->cause);
+}
