@@ -24,6 +24,8 @@
 #   OPTIONS   further options of `seedbed sweep`, such as "--jobs 4";
 #             --set, --bug and --jobs also apply to the old plans
 #   REPEAT    the seeds for each old plan (default: 20 to 1000, by their cost)
+#   SHRINK    how long to shrink the first failure of a new kind (default: 60s),
+#             for at most five kinds in a night; "off": not at all
 #   VERBOSE   if not empty, also print the summary of each sweep
 set -eu
 
@@ -83,6 +85,9 @@ repeat=
     refuse "REPEAT: found '$REPEAT', expected a number of 1 or more"
 all=$(seconds "${FOR:-8h}") ||
     refuse "FOR: found '$FOR', expected a time such as 8h, 90min or 600s"
+shrink=off
+[ "${SHRINK:-}" = off ] || shrink=$(seconds "${SHRINK:-60s}") ||
+    refuse "SHRINK: found '$SHRINK', expected a time such as 60s, or off"
 share=$((all / $#))
 [ "$share" -gt 0 ] || share=1
 
@@ -178,6 +183,8 @@ keep_plans() {
         determinism-*) [ -e "$failure/run.json" ] || continue ;;
         *) grep -qs '"verdict" : "violated"' "$failure/run.json" || continue ;;
         esac
+        exists "$kept/$kind".*Z || [ "$kind" != "${kind#determinism-}" ] ||
+            printf '%s\n' "$1/$2/failures/$kind" >>"$results/.new"
         if ! exists "$kept/$kind".*Z ||
             is_outdated "$kind" "$results/$1/$2.retest.txt"; then
             reason=$(copy_folder "$failure" "$kept/$kind.$1" 2>&1) || {
@@ -187,6 +194,22 @@ keep_plans() {
             }
         fi
     done
+}
+
+# Shrinks the first failures of the kinds that keep_plans has noted as new, and
+# adds their plans to the mail. This does not change the exit code.
+shrink_new() {
+    before=$worst left=5
+    while IFS= read -r new && [ -z "$stopped" ] && [ $((left -= 1)) -ge 0 ]; do
+        new=$results/$new
+        [ -d "$new" ] || continue
+        # shellcheck disable=SC2046  # they are words
+        logged "$new/shrunk.txt" shrink "$new" --for "${shrink}s" \
+            $(retest_options | grep -E '^(--jobs|-j)') 2>"$new/shrunk.log"
+        [ -s "$new/shrunk.txt" ] || echo "not shrunk: $(tail -n 1 "$new/shrunk.log")"
+        sed '1s/^/shrunk: /; 2d; /^ *before  *after$/,/^$/d; /^$/d' "$new/shrunk.txt"
+    done <"$results/.new"
+    worst=$((${stopped:-0} && before < 2 ? 2 : before))
 }
 
 # Returns 0 if a sweep of the night $1, other than the canary, came to its end.
@@ -300,6 +323,8 @@ status=0
 "$seedbed" trend "$results" --news || status=$?
 [ $status != 0 ] || rm -f "$results"/*Z/unreported
 [ $status -le $worst ] || worst=$status
+[ "$shrink" = off ] || [ ! -s "$results/.new" ] || shrink_new
+rm -f "$results/.new"
 # The news may have commands that name a killed night.
 keep_nights $((keep + killed))
 exit $worst

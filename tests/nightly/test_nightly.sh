@@ -48,6 +48,9 @@ expect 1 env SEED=5eed5eed5eed5eed5eed5eed5eed5eed5eed5eed VERBOSE=1 \
     sh "$nightly" good.yaml bad.yaml
 says '^  new in raft \(bad.yaml\), [0-9]+ of [0-9]+ runs$'
 says " replay $folder/nights/[^/]*Z/bad/failures/"
+says '^shrunk: raft, seed '
+says '^  To make it fail: run it without faults'
+export SHRINK=off
 says '^    new, [1-9][0-9]* seeds, first seed [0-9]+'
 second=$(readlink nights/last)
 [ "$first" != "$second" ] || fail "the same night"
@@ -210,7 +213,7 @@ expect 254 env FOR=long sh "$nightly" good.yaml
 complains "nightly: FOR: found 'long', expected a time such as 8h, 90min or 600s"
 expect 254 env KEEP=all sh "$nightly" good.yaml
 complains "nightly: KEEP: found 'all', expected a number of 1 or more"
-for setting in KEEP=0 FOR=0s REPEAT=x; do
+for setting in KEEP=0 FOR=0s REPEAT=x SHRINK=x; do
     expect 254 env $setting sh "$nightly" good.yaml
 done
 expect 254 sh "$nightly" one/ring.yaml two/ring.yaml
