@@ -6,8 +6,11 @@
 #include "sim/cmd/output_file.h"
 #include "sim/nights/subfolders.h"
 #include "sim/run/run_archive.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/sweep/database/results.h"
 #include "sim/util/git_ignore.h"
+
+static gboolean no_secrets;
 
 static bool
 may_write(const char *file, const char *folder)
@@ -20,6 +23,25 @@ may_write(const char *file, const char *folder)
 
     return !(g_str_has_prefix(whole, folder) && whole[strlen(folder)] == '/') &&
            (bytes == NULL || *bytes == '\x1f'); /* gzip begins so */
+}
+
+/* Names the secrets that have the bit @place, and clears it. */
+static void
+name_secrets(const char *file, unsigned place, const char *what)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    for (const GSList *at = scenario_secrets; at != NULL; at = at->next) {
+        ScenarioSecret *one = at->data;
+
+        if (one->places & place) {
+            g_string_append_printf(names, " %s", one->name);
+            one->places &= ~place;
+        }
+    }
+    if (names->len > 0) {
+        command_complain("pack", "%s %s:%s", file, what, names->str);
+    }
 }
 
 /* The archive is @file, or else in the folder @into, or else beside @path. */
@@ -44,13 +66,19 @@ pack(const char *path, bool images, const char *file, const char *into)
         return false;
     }
     if (folder != NULL) {
+        scenario_secrets_mask_run(path);
         output_file_make_folder(file);
     }
-    if (folder == NULL ||
-        !run_archive_write(folder, images, file, &history, &error)) {
+    if (folder == NULL || !run_archive_write(folder, images, no_secrets, file,
+                                             &history, &error)) {
         command_complain("pack", "%s", error->message);
         return false;
     }
+    name_secrets(file, SECRET_IN_TEXT,
+                 no_secrets ? "lacks secrets; a replay needs the variables"
+                            : "holds secrets (see --no-secrets)");
+    name_secrets(file, SECRET_STAYS,
+                 "holds secrets that are common words or in binary files");
     if (history) {
         command_complain("pack", "%s holds objects of your Git history", file);
     }
@@ -77,6 +105,8 @@ cmd_pack(int argc, char **argv)
     const GOptionEntry entries[] = {
         {"images", 0, 0, G_OPTION_ARG_NONE, &images,
          "also pack the container images", NULL},
+        {"no-secrets", 0, 0, G_OPTION_ARG_NONE, &no_secrets,
+         "leave secrets out; a replay takes them from variables", NULL},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "the archive (default DIR.tar.gz); of a sweep or a test: a folder",
          "FILE"},

@@ -243,11 +243,18 @@ open_archive(const char *verb, char **operand)
                                         "bisect", "pack",   NULL};
     g_autoptr(GError) error = NULL;
     g_autofree char *folder = NULL;
+    g_autoptr(GString) missing = g_string_new(" ");
 
     if (g_strv_contains(verbs, verb) && g_str_has_suffix(*operand, "gz") &&
         g_file_test(*operand, G_FILE_TEST_IS_REGULAR)) {
         if ((folder = run_archive_open(*operand, &error)) == NULL) {
             command_complain(verb, "%s: %s", *operand, error->message);
+            return false;
+        }
+        run_secrets_restore(folder, environ, missing);
+        if (missing->len > 1) {
+            command_complain(verb, "%s lacks secrets; set as in the run:%s",
+                             *operand, g_strchomp(missing->str));
             return false;
         }
         *operand = (char *)g_intern_string(folder);

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "sim/protocols/commands/command_crashes.h"
-#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/results_symptoms.h"
 #include "sim/tries/tries.h"
@@ -72,8 +71,6 @@ add_finding(Findings *findings, Finding one)
     if (g_file_test(path, G_FILE_TEST_IS_DIR)) {
         one.folder = folder;
         one.path = path;
-        /* The folder has the .env, which this machine may lack. */
-        scenario_secrets_mask_run(path);
     }
     if (one.known == NULL) {
         one.fails = one.level == FINDINGS_BUG ||

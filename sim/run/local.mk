@@ -36,6 +36,7 @@ libsim_a_SOURCES += %D%/run_observer_private.h
 libsim_a_SOURCES += %D%/run_options.c
 libsim_a_SOURCES += %D%/run_messages.c %D%/run_messages.h
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
+libsim_a_SOURCES += %D%/run_secrets.c
 libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
 libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
 libsim_a_SOURCES += %D%/known_failures.c %D%/known_failures.h

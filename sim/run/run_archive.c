@@ -9,6 +9,7 @@
 
 #include "sim/image/image_archive.h"
 #include "sim/image/image_cache.h"
+#include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
@@ -18,11 +19,12 @@
 #include "sim/util/whole_file.h"
 
 #define IMAGES "packed-images"
+#define INPUTS "/(" HOST_FILES_FOLDER "|" IMAGES ")/|(yaml|source.json)$"
 
 typedef struct Packing {
     struct archive *tar;
     mode_t mode;
-    bool *has_history;
+    bool no_secrets, *has_history;
     GHashTable *names; /* of the entries so far; images share layers */
     GError **error;
 } Packing;
@@ -43,11 +45,19 @@ add(Packing *self, const char *path, const char *above)
     g_autofree char *target = g_file_read_link(path, NULL);
     g_autoptr(GMappedFile) file = NULL;
     g_autoptr(GDir) entries = NULL;
+    g_autoptr(GBytes) bytes = NULL;
+    const char *last = strrchr(name, '/') ?: "/";
+    bool is_output =
+        (capsule_made(last + 1) || g_str_equal(last, "/messages.txt")) &&
+        !g_regex_match_simple(INPUTS, name, G_REGEX_RAW, 0);
     struct archive_entry *entry;
     struct stat status;
     bool good;
 
-    if (!g_hash_table_add(self->names, name)) {
+    /* Traces and captures compress or split secrets. A replay makes them. */
+    if (!g_hash_table_add(self->names, name) ||
+        (self->no_secrets && is_output &&
+         (strstr(last, "/trace.") || strstr(last, "/capture.")))) {
         return true;
     }
     if (lstat(path, &status) != 0 ||
@@ -61,6 +71,11 @@ add(Packing *self, const char *path, const char *above)
     }
     *self->has_history |= g_pattern_match_simple("*/objects/?\?/*", name) ||
                           g_pattern_match_simple("*/objects/pack/*.pack", name);
+    if (file != NULL) {
+        bytes = run_secrets_take(g_mapped_file_get_bytes(file),
+                                 self->no_secrets, is_output);
+        status.st_size = (off_t)g_bytes_get_size(bytes);
+    }
     entry = IMAGE_ARCHIVE(entry_new)();
     IMAGE_ARCHIVE(entry_copy_stat)(entry, &status);
     IMAGE_ARCHIVE(entry_copy_pathname)(entry, name);
@@ -69,8 +84,8 @@ add(Packing *self, const char *path, const char *above)
     for (ssize_t at = 0, count = 0; good && file && at < status.st_size;
          at += count) {
         count = IMAGE_ARCHIVE(write_data)(
-            self->tar, g_mapped_file_get_contents(file) + at,
-            g_mapped_file_get_length(file) - (size_t)at);
+            self->tar, (const char *)g_bytes_get_data(bytes, NULL) + at,
+            (size_t)(status.st_size - at));
         good = count > 0;
     }
     good = good || fail(self, path);
@@ -120,8 +135,8 @@ add_images(Packing *self, const RunFolder *folder, const char *top)
 }
 
 bool
-run_archive_write(const RunFolder *folder, bool images, const char *path,
-                  bool *has_history, GError **error)
+run_archive_write(const RunFolder *folder, bool images, bool no_secrets,
+                  const char *path, bool *has_history, GError **error)
 {
     g_autofree char *real = realpath(folder->path, NULL);
     g_autoptr(GHashTable) names =
@@ -129,7 +144,7 @@ run_archive_write(const RunFolder *folder, bool images, const char *path,
     mode_t usual = umask(077); /* until all files are known to be public */
     WholeFile *file =
         image_archive_load(error) ? whole_file_new(path, error) : NULL;
-    Packing self = {NULL, 0666 & ~usual, has_history, names, error};
+    Packing self = {NULL, 0666 & ~usual, no_secrets, has_history, names, error};
     struct stat status;
     bool good;
     int fd;

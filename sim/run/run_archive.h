@@ -8,13 +8,21 @@
 #define RUN_ARCHIVE_SUFFIX ".tar.gz"
 
 /* Writes @folder to the file @path, which is private if one of its files is. On
- * an error, returns false and sets @error. Git objects set @has_history. */
-bool run_archive_write(const RunFolder *folder, bool images, const char *path,
-                       bool *has_history, GError **error);
+ * an error, returns false and sets @error. Git objects set @has_history,
+ * and secrets their `places`. */
+bool run_archive_write(const RunFolder *folder, bool images, bool no_secrets,
+                       const char *path, bool *has_history, GError **error);
 /* Unpacks the archive @path below out/unpacked, unless it is there. Returns its
  * run folder, which the caller owns, or NULL with @error set. */
 char *run_archive_open(const char *path, GError **error);
 /* If @path is in a run folder that came with images, lets runs use them. */
 void run_archive_use_images(const char *path);
+
+/* Takes @bytes, and sets the `places` of their secrets. With @replace, returns
+ * them with marks instead. Output is also masked, which cannot be undone. */
+GBytes *run_secrets_take(GBytes *bytes, bool replace, bool is_output);
+/* Replaces the marks below @path by the values in @env. Adds each variable that
+ * is unset or differs to @missing, which begins with a blank. */
+void run_secrets_restore(const char *path, char **env, GString *missing);
 
 #endif

@@ -436,11 +436,12 @@ read_violation(RunFolder *folder, JsonNode *object)
         }
         signature_of_violation(&violation, signature);
         g_free(folder->signature);
-        /* A test keeps the kind that it was stored with. */
-        folder->signature = g_strdup(
-            violation.name[0] != '\0' && text_member(object, "signature", &name)
-                ? name
-                : signature);
+        /* A test or a masked message keeps the kind that was stored. */
+        folder->signature =
+            g_strdup((violation.name[0] != '\0' || strstr(message, "***")) &&
+                             text_member(object, "signature", &name)
+                         ? name
+                         : signature);
         /* Folders of older builds don't have these. */
         if (text_member(first, "onset", &onset) &&
             count_member(first, "since_ns", &folder->since)) {

@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/checks/failure_text.h"
+#include "sim/util/mask.h"
 
 /* A word of at least this many hexadecimal digits is a hash. */
 #define HASH_DIGITS 8u
@@ -199,7 +200,12 @@ signature_was(const char *stored, const char *signature, const char *message)
     g_autofree char *check = g_strndup(stored, strcspn(stored, " :"));
     g_autofree char *start = NULL, *former = NULL;
     const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
+    g_autofree char *masked = mask_text(g_strdup(signature));
+    g_autofree char *old = mask_text(g_strdup(stored));
 
+    if (strstr(stored, "***") != NULL && strcmp(old, masked) == 0) {
+        return true; /* from an archive without secrets */
+    }
     if (rest == NULL || !signature_alike(stored, signature, true)) {
         /* The events of `go test -json` were not read. */
         return signature_was_exit(stored, signature) ||

@@ -19,6 +19,7 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/build_id.h"
+#include "sim/util/mask.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"
 
@@ -431,6 +432,13 @@ definitions(const SweepWork *work)
     const RunOptions *run = options->run;
     GArray *list = g_array_new(FALSE, FALSE, sizeof(Definition));
     g_autofree char *plan = work->plan != NULL ? plan_text(work->plan) : NULL;
+    g_autofree char *sets = g_strjoinv(" ", run->sets ?: (char *[]){NULL});
+    char *masked = mask_text(g_strdup(sets));
+    g_autofree char *text =
+        mask_text(g_strndup(work->scenario_text, work->scenario_size));
+    /* In YAML, a value that begins with a star is an alias. */
+    g_auto(GStrv) parts =
+        g_regex_split_simple("(?<=[ ,[])\\*{3}", text, G_REGEX_RAW, 0);
     Definition items[] = {
         /* The build comes first, because another build may have other
          * settings. */
@@ -440,8 +448,9 @@ definitions(const SweepWork *work)
         {"files_hash",
          "node program, library, input or .dist file, by their hash",
          g_strdup_printf("%016" PRIx64, work->files_hash)},
-        {"sets", "--set",
-         run->sets != NULL ? g_strjoinv(" ", run->sets) : g_strdup("")},
+        {"sets", "--set", masked},
+        {"sets_hash", "secret in --set, by its hash",
+         strcmp(masked, sets) ? hash_text(sets, strlen(sets)) : g_strdup("")},
         {"bugs", "--bug",
          run->bugs != NULL ? g_strjoinv(" ", run->bugs) : g_strdup("")},
         {"plan_hash", "--plan, by its hash",
@@ -458,8 +467,7 @@ definitions(const SweepWork *work)
         {RESULTS_WITHOUT_FAULTS, NULL, g_strdup("")},
         {"commit", NULL, g_strdup(stamp_commit())},
         {"scenario_path", NULL, g_strdup(run->scenario)},
-        {"scenario_text", NULL,
-         g_strndup(work->scenario_text, work->scenario_size)},
+        {"scenario_text", NULL, g_strjoinv("(***)", parts)},
         {"plan_text", NULL, g_strdup(plan != NULL ? plan : "")},
         {SWEEP_CONDITIONS_FILES, NULL, g_strdup(work->files->str)},
     };
@@ -543,6 +551,7 @@ write_definition(Results *results, const SweepWork *work, GError **error)
 static bool
 write_plan(Results *results, const SweepOptions *options, GError **error)
 {
+    g_autofree char *command = mask_text(g_strdup(options->command));
     g_autofree char *first = g_strdup_printf("%" PRIu64, options->run->seed);
     g_autofree char *count =
         options->seed_count != UINT64_MAX
@@ -551,7 +560,7 @@ write_plan(Results *results, const SweepOptions *options, GError **error)
 
     return results_set_value(results, "first_seed", first, error) &&
            results_set_value(results, "seed_count", count, error) &&
-           results_set_value(results, "command", options->command, error) &&
+           results_set_value(results, "command", command, error) &&
            results_set_value(results, "shard_finished", "no", error) &&
            results_set_value(results, "finished", "no", error) &&
            note_timed_shard(results, options, error);

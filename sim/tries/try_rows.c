@@ -10,6 +10,7 @@
 #include "sim/tries/try_limits.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
+#include "sim/util/mask.h"
 
 /* Commits if all was @good. */
 static bool
@@ -34,12 +35,16 @@ store(Results *results, const char *text, JsonNode *row, JsonNode *symptom,
         const char *name = sqlite3_bind_parameter_name(statement, i);
         JsonNode *from = *name++ == ':' ? row : symptom;
         JsonNode *value = json_read_member(from, name);
+        char *own =
+            value == NULL || json_node_get_value_type(value) == G_TYPE_STRING
+                ? g_strdup(json_read_text(from, name))
+                : json_to_string(value, FALSE);
 
+        /* Kinds and routes stay, because known failures are matched by them. */
         sqlite3_bind_text(statement, i,
-                          value == NULL || json_node_get_value_type(value) ==
-                                               G_TYPE_STRING
-                              ? g_strdup(json_read_text(from, name))
-                              : json_to_string(value, FALSE),
+                          strstr("detail what cause error excused", name)
+                              ? mask_text(own)
+                              : own,
                           -1, g_free);
     }
     (void)sqlite3_step(statement);
@@ -144,7 +149,7 @@ add_failures(Results *results, const TryRuns *runs, GError **error)
         char kind[SIGNATURE_SIZE];
 
         signature_of_violation(one, kind);
-        what = signature_headline(kind, one->message);
+        what = mask_text(signature_headline(kind, one->message));
         g_string_append_printf(text, "\n%s", kind);
         good = results_run(
             results, error,

@@ -4,17 +4,29 @@
 #include "sim/scenario/compose/scenario_secrets.h"
 
 #include "sim/scenario/compose/compose_tree.h"
+#include "sim/util/json_read.h"
+#include "sim/util/json_text.h"
 #include "sim/util/mask.h"
 
 #define SECRET_NAME                                                            \
     "(?i)(PASS(WORD|WD|PHRASE)?|_PWD?|SECRET|TOKEN|CREDENTIALS?|_AUTH|"        \
     "(?<!ROUTING_|PARTITION_|PUBLIC_)KEY(_BASE)?)(_?\\d+)?$"
 #define COMMON_VALUE "^(.{0,5}|[a-z]{0,8}|\\d{0,8})$"
-#define OPTION       "--(?:require)?pass(?:word)?"
+/* In a command, these names and values are of switches, data or files. */
+#define HARMLESS_NAME                                                          \
+    "(?i)^_+(no|skip|use|with|without|ask|show|enable|disable)_|"              \
+    "(sort|primary|foreign|cache|shard|hash|idempotency)_?key$|"               \
+    "(mon|hot|tur)key$|(by|com)pass$"
+#define HARMLESS_VALUE                                                         \
+    "^([.~]*/[a-z\\d_./-]*|[\\w./-]+\\.(pem|key|crt|json)|scram-.*)$"
+#define WORD "(?|'([^'$]+)'|\"([^\"$]+)\"|['\"]?([^\\s&;|)'\"$`]+))"
+#define IN_COMMAND                                                             \
+    "(?<![\\w-])(?|(--?[\\w.-]+|[A-Z][A-Z\\d_]*)=|(--?\\w[\\w.-]*) +(?!-)|"    \
+    "(?i)(Authorization): *\\w+ +|(X-[\\w-]+): *)(?=" WORD ")"
 #define IN_TEXT                                                                \
     "(?i)(?|://[^/:@\\s]*:(?|([^/\\s$]+)|(?!\\d+/)([^@\\s$]+))@|"              \
     "://([-\\w]{20,})@|[?&][-\\w]*(?:token|secret|key|sig)=([^\\s&'\"$]+)|"    \
-    "(?:pass(?:word)?=|" OPTION " +['\"]?(?!-))([^\\s&;'\"$]+))"
+    "pass(?:word)?=([^\\s&;'\"$]+))"
 #define ENV_DEPTH 3u /* as in apps/api/.env */
 #define ENV_FILE  "\\.env(\\.(?!example|sample|dist|template)\\w+)*$"
 #define ENV_LINE                                                               \
@@ -23,6 +35,8 @@
 #define RANDOM_VALUE "(?i)(?=[a-z]*\\d+[a-z])[a-z\\d]{12}"
 #define MATCHES(pattern, text)                                                 \
     g_regex_match_simple(pattern, text, G_REGEX_RAW, 0)
+
+GSList *scenario_secrets;
 
 /* Returns true if @value is also the name of a service, user or database. */
 static bool
@@ -61,11 +75,53 @@ add_encoded(const char *value, bool common)
     mask_add("", g_string_ascii_up(hex)->str, "");
 }
 
+static int
+by_length(gconstpointer left, gconstpointer right)
+{
+    const ScenarioSecret *one = left, *other = right;
+
+    return (int)strlen(other->value) - (int)strlen(one->value)
+               ?: other->is_own - one->is_own;
+}
+
+/* Lists @value under a name like @name. Further values get a number. */
+static void
+note(const YamlNode *root, const char *name, const char *value)
+{
+    static GData *taken;
+    const char *last = strrchr(name, '/') ?: name, *old;
+    g_autofree char *stem = g_ascii_strup(last + strspn(last, "/-."), -1);
+    g_autofree char *own = g_strstrip(g_strdup(value));
+    char unique[256];
+
+    g_strlcpy(unique, g_strcanon(stem, G_CSET_A_2_Z "0123456789", '_'),
+              sizeof unique);
+    for (unsigned i = 2;
+         (old = g_datalist_get_data(&taken, unique)) && strcmp(old, own) != 0;
+         i++) {
+        g_snprintf(unique, sizeof unique, "%.200s_%u", stem, i);
+    }
+    if (old == NULL && strlen(own) >= 3) {
+        ScenarioSecret *one = g_new0(ScenarioSecret, 1);
+
+        one->name = g_strdup(unique);
+        one->is_common = MATCHES(COMMON_VALUE, own) || is_name(root, own);
+        one->is_own = strcmp(unique, name) == 0;
+        one->value = g_strdup(own);
+        g_datalist_set_data(&taken, unique, one->value);
+        scenario_secrets =
+            g_slist_insert_sorted(scenario_secrets, one, by_length);
+    }
+}
+
 static void
 add(const YamlNode *root, const char *name, const char *value)
 {
+    static const char *const gaps[] = {"=", ": ",    ": \"",  "\": \"",
+                                       " ", "\",\"", "\", \""};
     g_auto(GStrv) lines = g_strsplit(value, "\n", -1);
 
+    note(root, name, value);
     for (char **line = lines; *line != NULL; line++) {
         bool common =
             MATCHES(COMMON_VALUE, g_strstrip(*line)) || is_name(root, *line);
@@ -82,26 +138,48 @@ add(const YamlNode *root, const char *name, const char *value)
         if (g_string_replace(g_string_assign(quoted, *line), "'", "'\\''", 0)) {
             mask_add("", quoted->str, "");
         }
-        for (unsigned i = 0; common && i < 4; i++) {
-            g_autofree char *before = g_strconcat(
-                name, (const char *[]){"=", ": ", ": \"", "\": \""}[i], NULL);
+        for (unsigned i = 0; common && i < (*name == '-' ? 7 : 4); i++) {
+            g_autofree char *before = g_strconcat(name, gaps[i], NULL);
 
             mask_add(before, *line, "");
         }
     }
 }
 
+/* Adds @value if the option, variable or header @name is that of a secret. */
+static bool
+add_argument(const YamlNode *root, const char *name, const char *value)
+{
+    g_autofree char *plain =
+        g_strdelimit(g_strconcat("_", name, NULL), "-.", '_');
+    bool is_secret =
+        MATCHES(SECRET_NAME "|^_Authorization$", plain) &&
+        !MATCHES(HARMLESS_NAME, plain) &&
+        (strcasestr(name, "pass") || !MATCHES(HARMLESS_VALUE, value));
+
+    if (is_secret) {
+        add(root, name, value);
+    }
+    return is_secret;
+}
+
+/* @text is the value of @key. */
 static void
-add_within(const YamlNode *root, const char *text)
+add_within(const YamlNode *root, const char *key, const char *text)
 {
     g_auto(GStrv) parts = g_regex_split_simple(IN_TEXT, text, G_REGEX_RAW, 0);
+    g_auto(GStrv) words =
+        g_regex_split_simple(IN_COMMAND, text, G_REGEX_RAW, 0);
+    g_autofree char *name = g_strconcat(key, "_password", NULL);
 
     for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
         g_autofree char *plain = g_uri_unescape_string(parts[k], NULL);
 
-        add(root, "PASSWORD", parts[k]);
-        add(root, "PASSWORD",
-            plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
+        add(root, name, parts[k]);
+        add(root, name, plain && g_utf8_validate(plain, -1, NULL) ? plain : "");
+    }
+    for (char **at = words; at[0] && at[1] && at[2]; at += 3) {
+        add_argument(root, at[1], at[2]);
     }
 }
 
@@ -132,7 +210,7 @@ add_env_files(const YamlNode *root, const char *path, unsigned depth)
         g_autoptr(GString) value = g_string_new(at[2]);
 
         g_string_replace(value, "\\n", "\n", 0);
-        add_within(root, value->str);
+        add_within(root, at[1], value->str);
         if (MATCHES(SECRET_NAME "|SALT$|WEBHOOK(_URL)?$", at[1]) ||
             MATCHES(RANDOM_VALUE, value->str)) {
             add(root, at[1], value->str);
@@ -153,6 +231,12 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
         const char *key = item->key ?: "", *text = item->text;
         bool is_file =
             *key == '/' && (strstr(key, "/run/secrets/") || strstr(paths, key));
+        /* In a list, a value may have any characters. */
+        bool is_word = text != NULL && *key == '\0' && *previous != '\0' &&
+                       !MATCHES("^(-[a-z]*c|CMD-SHELL)$", previous);
+        g_autofree char *name = is_word && MATCHES("^[\\w.-]+=", text)
+                                    ? g_strndup(text, strcspn(text, "="))
+                                    : NULL;
 
         if (text == NULL) {
             walk(root, item, folder, own && own->text ? own->text : paths);
@@ -180,12 +264,15 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
         } else if (g_strcmp0(node->key, is_file ? "texts" : "variables") == 0 &&
                    (is_file || MATCHES(SECRET_NAME, key))) {
             add(root, key, text);
-        } else if (strcmp(key, "password") == 0 ||
-                   (*previous == '-' && *text != '-' &&
-                    MATCHES("^" OPTION "$", previous))) {
+        } else if (strcmp(key, "password") == 0) {
             add(root, "password", text);
-        } else if (strpbrk(text, "@?") != NULL || strcasestr(text, "pass")) {
-            add_within(root, text);
+        } else if (!(name &&
+                     add_argument(root, name, text + strlen(name) + 1)) &&
+                   !(is_word && *previous == '-' && *text != '-' &&
+                     !strchr(previous, '=') &&
+                     add_argument(root, previous, text)) &&
+                   strpbrk(text, "@=:-") != NULL) {
+            add_within(root, item->key ?: node->key ?: "", text);
         }
         previous = text ?: "";
     }
@@ -214,8 +301,16 @@ void
 scenario_secrets_mask_run(const char *folder)
 {
     g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
+    g_autofree char *json = g_build_filename(folder, "source.json", NULL);
+    g_autoptr(JsonParser) parser = json_text_load(json, NULL);
+    JsonNode *source = parser != NULL ? json_parser_get_root(parser) : NULL;
+    const char *from = json_read_text(source, "folder");
+    g_autofree char *file = g_canonicalize_filename(
+        json_read_text(source, "file"), *from == '/' ? from : NULL);
     YamlTree *tree = yaml_tree_load(path, NULL);
 
     scenario_secrets_mask(tree, path);
+    /* Only the project's .env tells that some values are secret. */
+    scenario_secrets_mask(source != NULL ? tree : NULL, file);
     yaml_tree_free(tree);
 }

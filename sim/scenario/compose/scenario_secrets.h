@@ -10,6 +10,15 @@
 /* Begins the name of a variable with a secret of a workflow. */
 #define SCENARIO_SECRETS_PREFIX "SEEDBED_SECRET_"
 
+typedef struct ScenarioSecret {
+    char *name, *value; /* the name is unique, and fits a variable */
+    bool is_common;     /* the value may also mean something else */
+    bool is_own;        /* the user has a variable of this name */
+    enum { SECRET_IN_TEXT = 1, SECRET_STAYS } places; /* bits, in an archive */
+} ScenarioSecret;
+
+extern GSList *scenario_secrets; /* all found so far, the longest first */
+
 /* Gives them to mask.h. @tree is of the file @path, and may be NULL. */
 void scenario_secrets_mask(const YamlTree *tree, const char *path);
 /* Does so for the scenario of a run @folder. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/sweep/database/results_private.h"
+#include "sim/util/mask.h"
 
 #define METRIC_PREFIX "metric_"
 
@@ -261,8 +262,8 @@ bind_failure(sqlite3_stmt *insert, const ResultsRow *row)
 {
     const RunViolation *first = &row->violation;
 
-    sqlite3_bind_text(insert, COLUMN_MESSAGE, first->message, -1,
-                      SQLITE_TRANSIENT);
+    sqlite3_bind_text(insert, COLUMN_MESSAGE,
+                      mask_text(g_strdup(first->message)), -1, g_free);
     if (row->signature[0] == '\0') {
         return;
     }

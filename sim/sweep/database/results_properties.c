@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/sweep/database/results_private.h"
+#include "sim/util/mask.h"
 
 #define OF_SUITE "kind = '" PROPERTIES_SUITE "'"
 
@@ -43,13 +44,14 @@ static bool
 add_further(Results *results, const ResultsRow *row,
             const RunViolation *violation, GError **error)
 {
+    g_autofree char *message = mask_text(g_strdup(violation->message));
     char signature[SIGNATURE_SIZE];
 
     signature_of_violation(violation, signature);
     return results_run(
         results, error,
         "INSERT OR IGNORE INTO further_failures VALUES (%Q, %u, %lld, %Q)",
-        signature, row->variant, (long long)row->seed, violation->message);
+        signature, row->variant, (long long)row->seed, message);
 }
 
 bool

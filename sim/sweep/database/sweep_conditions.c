@@ -232,7 +232,20 @@ sweep_conditions_read(Results *results, GError **error)
     g_autoptr(GHashTable) values = results_values(results, error);
     g_autoptr(Conditions) conditions =
         values != NULL ? sweep_conditions_new(values) : NULL;
+    g_autofree char *folder = g_path_get_dirname(results->path);
 
+    /* Kinds of failures may have secrets, which only run folders tell. */
+    for (unsigned i = 0; i < 2; i++) {
+        g_autofree char *place =
+            g_build_filename(folder, i ? "findings" : "failures", NULL);
+        g_autoptr(GDir) runs = g_dir_open(place, 0, NULL);
+
+        for (const char *name; runs && (name = g_dir_read_name(runs));) {
+            g_autofree char *run = g_build_filename(place, name, NULL);
+
+            scenario_secrets_mask_run(run);
+        }
+    }
     return conditions != NULL && add_seeds(conditions, results, error)
                ? g_steal_pointer(&conditions)
                : NULL;

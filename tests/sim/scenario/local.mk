@@ -14,6 +14,7 @@ SLOW_TESTS += %D%/test_compose_engine.sh
 SLOW_TESTS += %D%/test_compose_working.sh
 EXTRA_DIST += %D%/mock_engine.py
 SHELL_TESTS += %D%/test_compose_private.sh
+SHELL_TESTS += %D%/test_secrets.sh
 SLOW_TESTS += %D%/test_compose_travel.sh
 SLOW_TESTS += %D%/test_compose_command.sh
 SLOW_TESTS += %D%/test_compose_dates.sh
