@@ -261,6 +261,15 @@ read_module(ScenarioReader *reader, const Scenario *scenario,
     return NULL;
 }
 
+/* Patterns for templates: one that has the placeholder @name, and a request
+ * with no other placeholders than @names. */
+#define HAS(name) "(?=.*\\{" name "[:}])"
+#define REQUEST(names)                                                         \
+    "^(?!.*\\{(?!(" names                                                      \
+    ")(:base64)?\\})[\\w:]+\\})(GET /\\S*$|(?!GET )[A-Z]+ /)"
+#define A_REQUEST "METHOD /PATH [BODY] (GET has no body) with "
+#define RULE      "^(?!(.*\\|)?\\s*(\\||$))" /* no empty alternative */
+
 /* Returns NULL, or what is wrong with a setting of a built-in workload. @users
  * has the names of the workload and its driver. The caller owns the text. */
 static char *
@@ -270,7 +279,9 @@ judge_setting(const char *users, const char *key, const char *value)
         const char *key, *users, *values; /* patterns; values NULL: a time */
         const char *expected;
     } all[] = {
-        {"driver", "", "", NULL},
+        {"driver", "inserts|replicas", "^http$", "http, or your own module"},
+        {"driver", "appends|bank", "^(?!http$)", "a driver with transactions"},
+        {"driver", "registers", "", NULL},
         {"address", "", "^[\\w.-]+(:\\d+){1,2}$", "HOST:PORT, such as n1:5432"},
         {"user", "postgres|mysql|redis", "", NULL},
         {"password", "postgres|mysql|redis", "", NULL},
@@ -283,7 +294,24 @@ judge_setting(const char *users, const char *key, const char *value)
         {"serializable", "etcd", "^(true|false)$", "true or false"},
         {"think", "", NULL, "a time such as 0..50 ms"},
         {"finish", "", NULL, "a time such as 30 s"},
-        {"patience", "", NULL, "a time such as 20 s"}};
+        {"patience", "", NULL, "a time such as 20 s"},
+        {"port", "http", "^[1-9]\\d{0,4}$", "a port"},
+        {"setup", "http", REQUEST("(?!)"), A_REQUEST "no placeholder"},
+        {"add", "inserts", HAS("value") REQUEST("value"), A_REQUEST "{value}"},
+        {"list", "inserts|replicas", REQUEST("(?!)"),
+         A_REQUEST "no placeholder"},
+        {"sort", "inserts|replicas", "^(true|false)$", "true or false"},
+        {"read", "registers on http", HAS("key") REQUEST("key"),
+         A_REQUEST "{key}"},
+        {"write", "registers on http",
+         HAS("key") HAS("value") REQUEST("key|value"),
+         A_REQUEST "{key} and {value}"},
+        {"*.at", "http", "^[^:\\s\\[$]+(:base64)?$",
+         "a path such as rows.0.id"},
+        {"*.ok", "http", RULE, "a status or a text"},
+        {"refused", "http", RULE, "a status or a text"},
+        {"missing", "registers on http", RULE, "a status or a text"},
+        {"header.*", "http", "", NULL}};
     g_autoptr(GString) known = g_string_new(NULL);
     QuantityRange range;
 
@@ -291,7 +319,7 @@ judge_setting(const char *users, const char *key, const char *value)
         if (!g_regex_match_simple(all[i].users, users, 0, 0)) {
             continue;
         }
-        if (strcmp(all[i].key, key) == 0) {
+        if (g_pattern_match_simple(all[i].key, key)) {
             bool good =
                 all[i].values != NULL
                     ? g_regex_match_simple(all[i].values, value, G_REGEX_RAW, 0)
@@ -302,7 +330,8 @@ judge_setting(const char *users, const char *key, const char *value)
                         : g_strdup_printf("found \"%s\", expected %s", value,
                                           all[i].expected);
         }
-        g_string_append_printf(known, i > 0 ? ", %s" : "%s", all[i].key);
+        g_string_append_printf(known, known->len > 0 ? ", %s" : "%s",
+                               all[i].key);
     }
     return g_strdup_printf(
         "found a key that %s does not have, expected one of %s", users,
@@ -350,20 +379,21 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
         *program = g_strdup(SCENARIO_COMMAND_PROGRAM);
     }
     if (key == WORKLOAD) {
-        const char *workload = read_module(reader, scenario, item, "workload",
-                                           "registers, appends, bank");
+        const char *workload =
+            read_module(reader, scenario, item, "workload",
+                        "registers, appends, bank, inserts, replicas");
         const char *driver =
             workload == NULL
                 ? NULL
                 : read_module(reader, scenario, item, "config.driver",
-                              "postgres, mysql, redis, etcd");
+                              "postgres, mysql, redis, etcd, http");
 
         if (driver == NULL) {
             return false;
         }
         generated.text = code = g_strdup_printf(
             "require('workload-steps').start(require '%s', (require '%s'))",
-            workload, driver);
+            workload, strcmp(driver, "http") == 0 ? "http-store" : driver);
         users = g_strdup_printf("%s on %s", workload, driver);
         generated.line = MAX(nodes[key]->line, 1);
     } else if (key != TEXT && key != PATH) {

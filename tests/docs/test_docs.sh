@@ -84,11 +84,12 @@ fi
 
 # test_tutorials.sh has the other pages.
 if [ $# = 0 ]; then
-    set -- docs/{design-reviews,membership,scheduler,maelstrom}.md
+    set -- docs/{design-reviews,membership,scheduler,maelstrom,own-cluster}.md
 fi
 for page in "$@"; do
     case $commands,${page#docs/} in
     0,own-server.md | 0,sweeps.md | 0,debugging.md | 0,snapshots.md | 0,maelstrom.md) ;;
+    *,own-cluster.md) [ $commands = 0 ] || ! available etcd || run_page ;;
     *) run_page ;;
     esac
 done

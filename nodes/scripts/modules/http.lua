@@ -134,7 +134,7 @@ function http.request(node, method, path, body, options)
   stream:write(bytes)
   answer, why = http.read(stream, math.max(deadline - now(), 0), method)
   if not answer and reused and stream.state ~= "open" and now() < deadline and
-    (method == "GET" or method == "HEAD") then
+    (method == "GET" or method == "HEAD") and not options.once then
     -- A server may close an idle connection at any time (section 9.3.1).
     return http.request(node, method, path, body,
       setmetatable({limit = deadline - now()}, {__index = options}))

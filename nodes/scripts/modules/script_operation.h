@@ -27,7 +27,8 @@
  * later than planned. The payload is the prefix of its metrics. */
 #define SCRIPT_OPERATION_BEGUN 126u
 /* In place of a ProbeScript: the verdict of a built-in workload. The value is 1
- * for violated and 0 for unknown, and the payload is the reason. A third value
+ * for violated and 0 for unknown, and the payload is the reason. With 2, the
+ * lines after the first are rows that show the violation. A third value
  * is how long no fault must have been in force for the violation to count. */
 #define SCRIPT_OPERATION_VERDICT 125u
 

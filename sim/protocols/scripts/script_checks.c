@@ -53,6 +53,7 @@ typedef struct ScriptChecks {
      * prefix of their metrics. */
     GHashTable *times;
     char *traceback; /* of the first error, or NULL */
+    char *rows;      /* that show the first violation of a workload, or NULL */
     WaitTrend trend; /* of the operations of load{} that began */
     bool counted_ok; /* the operation whose time comes next has succeeded */
     int faults_in_force;
@@ -306,6 +307,12 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         } else if (probe->probe.count < 3 ||
                    (self->faults_in_force == 0 &&
                     checks_now(self->checks) - self->fault_at >= values[2])) {
+            char *rows = values[0] == 2 ? strchr(text, '\n') : NULL;
+
+            if (rows != NULL) {
+                self->rows = self->rows ?: g_strdup(rows);
+                *rows = '\0';
+            }
             checks_violate(self->checks, "workload", host, "%s", text);
         }
         break;
@@ -545,20 +552,27 @@ summarise_metrics(const ScriptChecks *self, GString *out)
     g_string_append(out, sorted->len > 0 ? "\n" : "");
 }
 
+/* @text may be NULL. */
+static void
+append_lines(GString *out, const char *label, const char *text)
+{
+    g_auto(GStrv) lines = g_strsplit(text != NULL ? text : "", "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        if (**line != '\0' && strstr(*line, " " RUNTIME_FILES) == NULL) {
+            g_string_append_printf(out, "  %-12s%s\n", label, g_strchug(*line));
+            label = "";
+        }
+    }
+}
+
 static void
 summarise(const void *family, GString *out)
 {
     const ScriptChecks *self = family;
-    g_auto(GStrv) calls =
-        g_strsplit(self->traceback != NULL ? self->traceback : "", "\n", -1);
-    const char *label = "traceback";
 
-    for (char **call = calls; *call != NULL; call++) {
-        if (**call != '\0' && strstr(*call, " " RUNTIME_FILES) == NULL) {
-            g_string_append_printf(out, "  %-12s%s\n", label, g_strchug(*call));
-            label = "";
-        }
-    }
+    append_lines(out, "traceback", self->traceback);
+    append_lines(out, "rows", self->rows);
     if (self->finished > 0) {
         g_string_append_printf(out, "  scripts     %u finished\n",
                                self->finished);
@@ -600,6 +614,7 @@ destroy(void *family)
     g_hash_table_unref(self->times);
     g_ptr_array_unref(self->metrics);
     g_free(self->traceback);
+    g_free(self->rows);
     g_free(self);
 }
 
