@@ -39,21 +39,23 @@ bool
 results_read_tries(Results *results, ResultsTries *sums, GArray *unfinished,
                    GError **error)
 {
-    uint64_t counts[3] = {0};
+    uint64_t counts[4] = {0};
     sqlite3_stmt *list;
 
     *sums = (ResultsTries){0};
     if (!results_has_table(results, "tries")) {
         return true;
     }
-    if (!results_numbers(results,
-                         "SELECT (SELECT count(*) FROM points),"
-                         "  count(DISTINCT point), count(*) FROM tries"
-                         "  JOIN runs ON variant = 1 AND runs.seed = try",
-                         counts, 3, error)) {
+    if (!results_numbers(
+            results,
+            "SELECT (SELECT count(*) FROM points),"
+            "  count(DISTINCT point), count(*),"
+            "  (SELECT count(*) FROM points WHERE tries = 0) FROM tries"
+            "  JOIN runs ON variant = 1 AND runs.seed = try",
+            counts, 4, error)) {
         return false;
     }
-    *sums = (ResultsTries){counts[0], counts[1], counts[2]};
+    *sums = (ResultsTries){counts[0], counts[1], counts[2], counts[3]};
     list = results_prepare(results,
                            "SELECT try, tries.seed, sets, verdict IS NULL"
                            "  FROM tries LEFT JOIN runs ON variant = 1"
@@ -119,7 +121,9 @@ results_next_point(Results *results, uint64_t turn, ResultsPoint *point,
     sqlite3_stmt *find = results_prepare(
         results,
         "SELECT point, sets, seed, node, at_ns, tries, kinds FROM points"
-        "  ORDER BY (point GLOB 'print *') = ?1 % 2, ?1 / 2 AND runs = 1,"
+        "  ORDER BY NOT (tries = 0 AND NOT (?1 / 2 AND runs = 1) AND"
+        "    (point GLOB 'sync *' OR point GLOB 'rename *')),"
+        "  (point GLOB 'print *') = ?1 % 2, ?1 / 2 AND runs = 1,"
         "  tries, times, at_ns, point LIMIT 1",
         error);
 

@@ -27,6 +27,7 @@ typedef struct ResultsPoint {
 
 typedef struct ResultsTries {
     uint64_t points, tried_points, runs;
+    uint64_t left; /* points that have not had a turn */
 } ResultsTries;
 
 /* Returns NULL unless this process has added or read a try with @number.
@@ -39,9 +40,10 @@ bool results_read_tries(Results *results, ResultsTries *sums,
 /* Adds @text, the RunResult.points of the seed or try @number. */
 bool results_add_points(Results *results, uint64_t number, const char *text,
                         GError **error);
-/* Finds the rarest of the points with the fewest tries. Calls and lines have
- * every second @turn, and half of the turns prefer points of several runs. The
- * caller frees the name, which is NULL if there is no point, and the sets. */
+/* Finds a sync or rename without a try, or else the rarest of the points with
+ * the fewest tries. Calls and lines have every second @turn, and half of the
+ * turns prefer points of several runs. The caller frees the name, which is NULL
+ * if there is no point, and the sets. */
 bool results_next_point(Results *results, uint64_t turn, ResultsPoint *point,
                         GError **error);
 /* Counts a turn of @point. If a try was @possible, stores it with the point's

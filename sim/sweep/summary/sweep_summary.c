@@ -174,6 +174,26 @@ read_reached(SweepSummary *summary, Results *results, GError **error)
     return true;
 }
 
+/* The simulator finds the facts host-*, and each needs a certain fault. If no
+ * node has stated one of the others, their program is of another protocol. */
+bool
+sweep_summary_could_reach(const SweepSummary *summary, const SweepReached *row)
+{
+    bool stated = false;
+
+    for (unsigned kind = 0; kind < G_N_ELEMENTS(summary->reached); kind++) {
+        for (unsigned i = 0; i < summary->reached[kind]->len; i++) {
+            const SweepReached *one =
+                &g_array_index(summary->reached[kind], SweepReached, i);
+
+            stated |=
+                one->sum.runs > 0 && !g_str_has_prefix(one->name, "host-");
+        }
+    }
+    return row->sum.runs > 0 ||
+           (stated && !g_str_has_prefix(row->name, "host-"));
+}
+
 static bool
 read_rechecks(SweepSummary *summary, Results *results, GError **error)
 {

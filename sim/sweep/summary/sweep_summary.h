@@ -104,6 +104,9 @@ double sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since);
 char *sweep_summary_doubt(const Conditions *conditions,
                           const ResultsFault faults[FAULT_KIND_COUNT],
                           const GArray *properties, bool tests_unmet);
+/* Returns false if it is no news that the runs did not reach @row. */
+bool sweep_summary_could_reach(const SweepSummary *summary,
+                               const SweepReached *row);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was

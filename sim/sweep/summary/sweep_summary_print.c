@@ -44,8 +44,6 @@ static void print_coverage(FILE *stream, const SweepSummary *summary);
 static void print_reached(FILE *stream, const SweepSummary *summary,
                           ResultsReachedKind kind, const char *head,
                           const char *what);
-static bool nodes_state_facts(const SweepSummary *summary);
-static bool is_of_node(const char *name);
 static char *unseen_name(const GArray *list, const char *name);
 static void add_name(GString *names, const char *name);
 static void print_speed(FILE *stream, const SweepSummary *summary);
@@ -84,6 +82,12 @@ sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
                 " of them tried with faults in %" PRIu64 " runs\n",
                 summary->tries.points, summary->tries.tried_points,
                 summary->tries.runs);
+    }
+    if (summary->tries.left > 0) {
+        fprintf(stream,
+                "              %" PRIu64
+                " left; each further seed tries one point\n",
+                summary->tries.left);
     }
     if (summary->halts.times > 0) {
         fprintf(stream,
@@ -634,9 +638,12 @@ print_coverage(FILE *stream, const SweepSummary *summary)
     } else if (coverage->states > 0) {
         fprintf(stream,
                 "  coverage    %" PRIu64 " abstract states; the next seed "
-                "shows a new one with\n              probability %.2g, below "
-                "%.2g with 95 %% confidence\n",
-                coverage->states, chance.likely, chance.high);
+                "shows a new one with\n              probability ",
+                coverage->states);
+        if (coverage->lonely > 0) {
+            fprintf(stream, "%.2g, ", chance.likely);
+        }
+        fprintf(stream, "below %.2g with 95 %% confidence\n", chance.high);
     }
 }
 
@@ -648,13 +655,12 @@ print_reached(FILE *stream, const SweepSummary *summary,
 {
     const GArray *list = summary->reached[kind];
     g_autoptr(GString) never = g_string_new(NULL);
-    bool of_nodes = nodes_state_facts(summary);
     unsigned seen = 0, unseen = 0, count = 0;
 
     for (unsigned i = 0; i < list->len; i++) {
         const SweepReached *row = &g_array_index(list, SweepReached, i);
 
-        if (is_of_node(row->name) && !of_nodes) {
+        if (!sweep_summary_could_reach(summary, row)) {
             continue;
         }
         count++;
@@ -678,32 +684,6 @@ print_reached(FILE *stream, const SweepSummary *summary,
         fprintf(stream, "  %-11s %u of %u %s%s%s\n", head, seen, count, what,
                 never->len > 0 ? "; never:" : "", never->str);
     }
-}
-
-/* Returns true if some node stated a fact of its own. The others cannot: their
- * program is of another protocol. */
-static bool
-nodes_state_facts(const SweepSummary *summary)
-{
-    for (unsigned kind = 0; kind < G_N_ELEMENTS(summary->reached); kind++) {
-        const GArray *list = summary->reached[kind];
-
-        for (unsigned i = 0; i < list->len; i++) {
-            const SweepReached *row = &g_array_index(list, SweepReached, i);
-
-            if (row->sum.runs > 0 && is_of_node(row->name)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* Returns false for facts that the simulator finds itself. */
-static bool
-is_of_node(const char *name)
-{
-    return !g_str_has_prefix(name, "host-");
 }
 
 /* Returns @name, or "PROTOCOL-*" if nothing of its protocol was reached. */

@@ -36,6 +36,13 @@ expect 0 "$@" --out traced --trace text
 grep -q "nodes: n1" plain/plan.yaml || fail "no fault was aimed"
 cmp plain/plan.yaml traced/plan.yaml || fail "the trace has changed the plan"
 
+# The first try is at a sync or a rename, although other points are rarer.
+sed 's/^      sleep 3/      sleep 2; echo rare; echo 1 >other; sleep 1; mv data old; sync .; mv old data; sync ./;s/kind: crash/kind: pause/' s.yaml >first.yaml
+expect 0 "$seedbed" sweep first.yaml --jobs 1 --seeds 1..3 --guided --out first
+[ "$(sqlite3 first/results.sqlite "SELECT DISTINCT point GLOB 'sync *' OR point GLOB 'rename *' FROM tries")" = 1 ] ||
+    fail "the first tries: $(sqlite3 first/results.sqlite 'SELECT point FROM tries')"
+says '^              [1-9] left; each further seed tries one point$'
+
 # A busy program that loses its data if it is killed between two calls.
 cat >s.yaml <<'END'
 duration: 4 s

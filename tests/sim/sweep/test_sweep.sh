@@ -33,8 +33,8 @@ done
 # Nodes that do not speak Raft cannot reach its facts, and have no leader.
 expect 0 "$seedbed" sweep echo-ring --seeds 1..3 --no-out \
     --set 'faults.timed.1={at: 1 s, kind: kill, nodes: leader}'
-says '^  sometimes   [1-9] of 10 facts; never:$'
-says_not 'raft|kv'
+says '^  sometimes   1 of 1 facts$'
+says_not 'raft|kv|host-disk-lied'
 says '^              kill <- hit no node$'
 
 # In other batches and another order.
@@ -49,6 +49,9 @@ cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 # How likely news are, when it is next to certain.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..3 --set "$short" --no-out
 says '^  coverage    [0-9]+ abstract states; nearly every seed shows a new one$'
+# No seed was alone with a state, so only the bound is known.
+expect 0 "$seedbed" sweep raft-single --seeds 1..12 --set faults=null --no-out
+says '^              probability below 0\.[0-9]+ with 95 % confidence$'
 # Faults, nodes that are down and one leader say nothing about a program.
 expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --seeds 1..3 --no-out
 says '^  coverage    unknown: the program showed no situations'
