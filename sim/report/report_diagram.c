@@ -318,7 +318,7 @@ draw_lifeline(const Diagram *diagram, NodeId node)
             "y2=\"%.1f\"><title>n%u: ",
             was, lane_x(diagram, node), lane_x(diagram, node), from, to, node);
         html_text(diagram->out, report_role_name(was));
-        if (role != NULL && was < REPORT_ROLE_DOWN) {
+        if (role != NULL && was < REPORT_ROLE_DOWN && role->term > 0) {
             html_printf(diagram->out, " of term %" PRIu64, role->term);
         }
         g_string_append(diagram->out, "</title></line>\n");

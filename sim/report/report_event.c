@@ -158,7 +158,7 @@ read_node(Scan scan, char sign, ReportEvent *event)
     if (event->kind == REPORT_ROLE) {
         const char *comma = find(scan, ",");
 
-        event->name_size = comma != NULL ? (size_t)(comma - scan.at) : 0;
+        event->name_size = (size_t)((comma ?: scan.end) - scan.at);
     }
     if (term != NULL) {
         Scan after = {term + strlen("term "), scan.end};

@@ -286,7 +286,7 @@ draw_nodes(const Timeline *timeline)
             continue; /* before the first start, or too short to be seen */
         }
         g_snprintf(class, sizeof(class), "r%u", role->rest ? 6 : role->role);
-        if (role->role < REPORT_ROLE_DOWN && tall) {
+        if (role->role < REPORT_ROLE_DOWN && tall && role->term > 0) {
             g_snprintf(label, sizeof(label), "%s%" PRIu64,
                        role->role == 3 ? "term " : "t", role->term);
         } else if (role->role == REPORT_ROLE_DOWN && tall &&
@@ -302,7 +302,7 @@ draw_nodes(const Timeline *timeline)
             html_printf(out, " and %u more", row->count - 1);
         }
         html_printf(out, " %s", role->rest ?: report_role_name(role->role));
-        if (role->role < REPORT_ROLE_DOWN) {
+        if (role->role < REPORT_ROLE_DOWN && role->term > 0) {
             html_printf(out, ", term %" PRIu64, role->term);
         }
         g_string_append(out, ", ");

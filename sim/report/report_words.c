@@ -98,8 +98,10 @@ say_event(GString *words, const ReportEvent *event, unsigned node_count)
         put_host(words, event->peer, node_count);
         break;
     case REPORT_ROLE:
-        g_string_append_printf(words, "is %.*s, term %" PRIu64, size,
-                               event->name, event->number);
+        g_string_append_printf(words, "is %.*s", size, event->name);
+        if (event->number > 0) {
+            g_string_append_printf(words, ", term %" PRIu64, event->number);
+        }
         break;
     case REPORT_VOTE:
         g_string_append(words, "votes for ");

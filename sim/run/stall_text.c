@@ -199,8 +199,10 @@ put_roles(const StallWriter *writer)
         g_string_append_printf(writer->out, "%s n%u ", id > 1 ? ";" : "", id);
         g_string_append_printf(
             writer->out,
-            !node->up ? "is down"
-                      : "%s%s of term %" PRIu64 " with %" PRIu64 " entries",
+            !node->up         ? "is down"
+            : node->term == 0 ? "%s%s"
+                              : "%s%s of term %" PRIu64 " with %" PRIu64
+                                " entries",
             stall_votes(stall, &stall->view->members.nodes[id].latest, id)
                 ? ""
                 : "(no voter by its own log) ",

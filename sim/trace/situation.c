@@ -394,9 +394,15 @@ node_text(const Situation *situation, NodeId id)
             out, ", not a member, term %" PRIu64 ", commit %" PRIu64,
             host->term, host->commit_index);
     } else if (host->has_role && host->role < G_N_ELEMENTS(roles)) {
-        g_string_append_printf(out, ", %s of term %" PRIu64 ", commit %" PRIu64,
-                               roles[host->role], host->term,
-                               host->commit_index);
+        /* The log patterns of a Linux program may give neither number. */
+        g_string_append_printf(out, ", %s", roles[host->role]);
+        if (host->term > 0) {
+            g_string_append_printf(out, " of term %" PRIu64, host->term);
+        }
+        if (host->commit_index > 0) {
+            g_string_append_printf(out, ", commit %" PRIu64,
+                                   host->commit_index);
+        }
     }
     if (host->paused || host->halted) {
         g_string_append_printf(out, ", %s since %.3f s",

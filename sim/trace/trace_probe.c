@@ -103,6 +103,12 @@ print_values(GString *out, const Effect *effect, const char *names,
     for (unsigned i = 0; i < MIN(effect->probe.count, PROBE_VALUES_MAX); i++) {
         size_t size = strcspn(names, " ");
 
+        /* For a role, 0 means that the term or the leader is not known. */
+        if (effect->probe.id == PROBE_ROLE && i > 0 &&
+            effect->probe.values[i] == 0) {
+            names += size + (names[size] == ' ');
+            continue;
+        }
         g_string_append(out, first ? ": " : ", ");
         first = false;
         if (words != NULL && i + 1 == effect->probe.count &&

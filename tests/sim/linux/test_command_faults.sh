@@ -129,3 +129,10 @@ for seed in 1 2 3 4 5 6 7 8; do
     ! grep -q ' lost ' stdout || break
 done
 says 'lost 0 un-synced bytes and 0 files with its power, and 1 change of folders; this hit /home/node/b$'
+
+# The patterns give neither a term nor an index, so no line shows one.
+echo '{duration: 1 s, nodes: {count: 1, command: "echo leads; sleep 0.1; echo bad; sleep 9", log: {leader: leads, violation: bad}}}' >s.yaml
+expect 1 "$seedbed" run s.yaml --out unnumbered
+expect 1 "$seedbed" replay unnumbered
+says 'incarnation 1, leader$'
+says_not 'term 0|commit 0'
