@@ -10,7 +10,7 @@
 #define ANCHORS         3u             /* places before each fault */
 #define DISTANCE_MAX    (250 * SIM_MS) /* from such a place to the fault */
 #define SPAN_MAX_S      0.5 /* any fault may fall into a longer operation */
-#define AIM_NS          (40 * SIM_S) /* estimated CPU time, within the limits below */
+#define AIM_NS          (40 * SIM_S) /* of estimated CPU time */
 #define TRIES_MIN       24u
 #define TRIES_PER_FAULT 6u
 

@@ -329,6 +329,7 @@ trials_run(const TrialsConfig *config, const Trial *trial, TrialAnswer *answer)
     options.plan_given = trial->scenario->timed;
     options.seed = trial->seed;
     options.no_folder = true;
+    options.explains = config->cause != NULL && options.snapshots == NULL;
     options.event_limit = config->event_limit;
     status = run_scenario(&options, result, &error);
     g_clear_error(&error);

@@ -83,8 +83,8 @@ int trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
  * time is over: then some answers are missing. */
 bool trials_all(Trials *trials, unsigned count, TrialsMake make, void *user,
                 TrialAnswer *answers);
-/* If the run of @options has stalled like the original, repeats it into @result.
- * Adds the cause to @answer, which is not alike if that is another one. */
+/* If the run of @options has stalled like the original, adds the cause to
+ * @answer, which is not alike if it differs. May repeat the run in @result. */
 void trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
                         RunResult *result, TrialAnswer *answer);
 /* Returns true if the time is over or the search was stopped. */

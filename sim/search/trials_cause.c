@@ -23,7 +23,8 @@ trials_cause_judge(const TrialsConfig *config, const RunOptions *options,
     again.explains = true;
     again.plan_after = NULL;
     again.snapshots = NULL; /* other options would evict those of the trials */
-    if (run_scenario(&again, result, NULL) == RUN_VIOLATED &&
+    if ((options->explains ||
+         run_scenario(&again, result, NULL) == RUN_VIOLATED) &&
         !g_str_has_prefix(stall->cause, "unclear")) {
         parts = g_regex_split_simple(ENDINGS, stall->cause, G_REGEX_RAW, 0);
         g_strlcpy(answer->cause, parts[0] ?: "", sizeof answer->cause);
