@@ -13,7 +13,7 @@
 
 /* What a picture must have. Each level includes those before it. */
 typedef enum Demand {
-    DEMAND_VALUES, /* half the variants have one, and no picture has that shape */
+    DEMAND_VALUES, /* half the variants have one, and the shape is new */
     DEMAND_EFFECT, /* the variants visibly differ */
     DEMAND_SUBJECT /* no picture is about the same subject */
 } Demand;

@@ -193,8 +193,8 @@ add_named(GArray *choices, const SweepTable *table, const SweepTable *other,
     return good;
 }
 
-/* A quantile of all waits hides those of a smaller topic or client group. Inserts
- * those after the one at @whole. */
+/* A quantile of all waits hides those of a smaller topic or client group.
+ * Inserts those after the one at @whole. */
 static bool
 add_parts(GArray *choices, unsigned whole, const SweepTable *table,
           const SweepTable *other, GError **error)
