@@ -70,8 +70,8 @@ shrink_recipe(const Shrink *shrink)
     SimTime origin = shrink->answer.plan_origin;
     GString *out = g_string_new("To make it fail: ");
 
-    for (const Fault *fault = plan->faults; fault < plan->faults + plan->count;
-         fault++) {
+    for (unsigned i = 0; i < plan->count; i++) {
+        const Fault *fault = &plan->faults[i];
         const Tie *tie = shrink->ties.items, *end = tie + shrink->ties.count;
         g_autofree char *words =
             plan_words(fault, origin != SIM_NEVER ? origin : 0);
