@@ -38,9 +38,11 @@ return function(store)
       local counts = count_values(list)
       for _, entry in ipairs(entries) do
         local times = counts[entry.value] or 0
-        local wrong = times > 1 and "an entry was applied twice" or times > 0 and entry.refused and
-                        "a refused entry was applied" or times == 0 and entry.acknowledged and "an acknowledged entry is lost"
-        local lines = wrong and {("n%d has %s %d times; it was sent at %.3f s"):format(node, entry.value, times, entry.at / 1e9)}
+        local wrong = times > 1 and "an entry was applied twice"
+          or times > 0 and entry.refused and "a refused entry was applied"
+          or times == 0 and entry.acknowledged and "an acknowledged entry is lost"
+        local lines = wrong and
+          {("n%d has %s %d times; it was sent at %.3f s"):format(node, entry.value, times, entry.at / 1e9)}
         if wrong and times > 0 then return wrong, lines, true end
         lost = lost or wrong and {wrong, lines}
       end

@@ -18,7 +18,8 @@ local function difference(rows, a, b)
   for node, other in pairs{[a] = b, [b] = a} do
     local has, most = {}, #lines + 1 + ROWS_SHOWN
     for _, row in ipairs(rows[other]) do has[row] = true end
-    lines[#lines + 1] = ("n%d has %d rows; row %d: %s"):format(node, #rows[node], first, cut(rows[node][first] or "none"))
+    lines[#lines + 1] =
+      ("n%d has %d rows; row %d: %s"):format(node, #rows[node], first, cut(rows[node][first] or "none"))
     for _, row in ipairs(rows[node]) do
       if not has[row] and #lines < most then lines[#lines + 1] = ("only on n%d: %s"):format(node, cut(row)) end
     end

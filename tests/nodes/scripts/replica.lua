@@ -17,7 +17,8 @@ local function apply(path, body)
   if hit == "soft" then return 200, '{"results": [{"error": "failed: no leader"}]}' end
   if hit ~= "lose" and hit ~= "queue" then rows[#rows + 1] = value end
   if hit == "twice" then rows[#rows + 1] = value end
-  return hit == "late" and 503 or hit == "queue" and 202 or hit ~= "hangup" and 200, hit == "late" and "failed: busy" or ""
+  return hit == "late" and 503 or hit == "queue" and 202 or hit ~= "hangup" and 200,
+    hit == "late" and "failed: busy" or ""
 end
 
 local function answer(path, body)
