@@ -254,13 +254,14 @@ raft_election_flush(Raft *raft, Effects *fx)
 }
 
 /* The first leader needs the votes of all founders, so any rival splits them.
- * If that keeps happening, each waits a time-out for each founder before it. */
+ * If that keeps happening, each waits longer than the founder before it. Much
+ * longer waits would leave too few attempts if messages get lost. */
 static SimTime
 founding_delay(const Raft *raft)
 {
     return raft->self <= raft->settings.founders && raft->log.last_index == 0 &&
                    raft->term >= FOUNDING_TERMS
-               ? (raft->self - 1) * raft->settings.election_timeout.high
+               ? (raft->self - 1) * raft->settings.election_timeout.low / 2
                : 0;
 }
 
