@@ -60,6 +60,23 @@ raft_backlog_sample(Raft *raft)
 }
 
 bool
+raft_backlog_is_inherited(const Raft *raft)
+{
+    uint64_t window = (uint64_t)raft->settings.inflight_max *
+                      raft->settings.batch_max_entries;
+    uint64_t beyond;
+
+    if (raft->commit_index + window >= raft->log.last_index ||
+        raft->role != RAFT_LEADER || BUG(KV_BACKLOG_INHERITED)) {
+        return false;
+    }
+    beyond =
+        MAX(raft_quorum_value(raft, received), raft->commit_index) + window + 1;
+    return beyond <= raft->log.last_index &&
+           raft_log_term(&raft->log, beyond) < raft->term;
+}
+
+bool
 raft_backlog_is_unsure(const Raft *raft)
 {
     return raft->backlog.count > 0 && !BUG(RAFT_SLOW_DISK_UNASKED) &&

@@ -12,6 +12,10 @@
 
 /* The leader calls this with each heartbeat. It updates Raft.backlog. */
 void raft_backlog_sample(Raft *raft);
+/* Returns true if this node leads, and a quorum may lack more entries of
+ * earlier terms than the window holds. A leader may not last long enough to
+ * measure that backlog. */
+bool raft_backlog_is_inherited(const Raft *raft);
 /* Returns true if entries seem to be late. Then a follower needs heartbeats
  * beside them, because a slow disk holds back its other answers. */
 bool raft_backlog_is_unsure(const Raft *raft);

@@ -260,7 +260,7 @@ static SimTime
 founding_delay(const Raft *raft)
 {
     return raft->self <= raft->settings.founders && raft->log.last_index == 0 &&
-                   raft->term >= FOUNDING_TERMS
+                   raft->term >= FOUNDING_TERMS && !BUG(RAFT_FOUNDERS_SPLIT)
                ? (raft->self - 1) * raft->settings.election_timeout.low / 2
                : 0;
 }

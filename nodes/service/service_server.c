@@ -7,6 +7,7 @@
 
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
+#include "nodes/raft/raft_backlog.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/service/call_facts.h"
 #include "nodes/service/service_clients.h"
@@ -156,8 +157,16 @@ heard_at(const Raft *raft, NodeId id)
     return id == raft->self ? raft->now : raft->peers[id].heard_at;
 }
 
-/* Returns true if pending request @first waits too long. Clients stay with a
- * busy node, so a leader that is cut off is not busy. */
+/* Clients stay with a busy node, so a leader that is cut off is not busy. */
+static bool
+may_be_busy(const Raft *raft)
+{
+    return raft->now - raft_quorum_value(raft, heard_at) <=
+               raft->settings.election_timeout.high &&
+           !BUG(KV_BACKLOG_GROWS);
+}
+
+/* Returns true if pending request @first waits too long. */
 static bool
 waits_too_long(const ServiceServer *server, uint64_t first)
 {
@@ -170,8 +179,7 @@ waits_too_long(const ServiceServer *server, uint64_t first)
                (server->settings->pending_wait ?: timeout) &&
            (server->settings->pending_wait != 0 || raft->backlog.builds ||
             BUG(KV_SHEDS_WITHOUT_BACKLOG)) &&
-           raft->now - raft_quorum_value(raft, heard_at) <= timeout &&
-           !BUG(KV_BACKLOG_GROWS);
+           may_be_busy(raft);
 }
 
 bool
@@ -190,7 +198,8 @@ clients_wait_too_long(const ServiceServer *server)
             return true;
         }
     }
-    return false;
+    return server->settings->pending_wait == 0 &&
+           raft_backlog_is_inherited(server->raft) && may_be_busy(server->raft);
 }
 
 /* As service_permit(). Appends request->redaction to @bytes if it applies. */

@@ -88,8 +88,7 @@ faults:
   # Some settings split every vote or let a removed node depose every leader, and some
   # loads are too high. After a minute all that ends, and halted nodes start again.
   timed:
-    - {at: "61 s", kind: config, nodes: all,
-       config: {election_timeout: "300..900 ms", pre_vote: on, batch_max_entries: 1024}}
+    - {at: "61 s", kind: config, nodes: all, config: {election_timeout: "300..900 ms", pre_vote: on}}
     - {at: "61001 ms", kind: kill, nodes: all, for: "1 ms"}
   # Held back for longer than two elections take; and disks that fail while a
   # snapshot is written or read.

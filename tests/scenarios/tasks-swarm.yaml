@@ -5,7 +5,7 @@
 title: Tasks of all kinds under faults of all kinds
 # The faults are over at 24 s. A run ends with the first write, which begins at 25 s.
 duration: "2 min"
-end_when: [clients, settled >= 1]
+end_when: [clients, settled >= 1, task-attempts >= 1, task-results-delivered >= 1]
 
 nodes:
   count: {choose: [4, 5, 6]}
@@ -84,6 +84,8 @@ clients:
   - {program: cluster-operator, start: "4 s", stop: "15 s", think: {choose: ["400 ms", "10 s"]}}
   - {program: kv, start: "25 s", think: "500 ms", mix: {write: 1}, config: {insists: on}}
   - {script: sleep(0), start: "25 s"}  # until it ends, end_when needs no metrics
+  # If the faults have let no task through, the run goes on until one of these has run.
+  - {program: cluster-tasks, start: "31 s", think: "1 s"}
 
 faults:
   start: "3 s"

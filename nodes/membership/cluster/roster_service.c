@@ -60,6 +60,7 @@ stays_suspected(const ServiceLead *lead, NodeId node, bool suspected)
 
     g_assert(node <= NODE_SET_MAX);
     if (!suspected) {
+        seen->since = BUG(TASK_AWAITS_FLAPPING) ? 0 : seen->since;
         return false;
     }
     if (seen->since == 0 || lead->steady > seen->last + patience) {

@@ -52,6 +52,20 @@ is_busy(const DutyRequests *requests, const DutyStep *step, uint64_t waiting,
             waiting + size > requests->budget / 4);
 }
 
+/* Returns true if a leader has more uncommitted entries of earlier terms than
+ * its window holds. */
+static bool
+inherits_backlog(const DutyStep *step)
+{
+    const DutyState *was = &step->before;
+    uint64_t beyond = was->commit + 1 +
+                      (uint64_t)step->settings.raft.inflight_max *
+                          step->settings.raft.batch_max_entries;
+
+    return was->role == RAFT_LEADER && step->settings.pending_wait == 0 &&
+           beyond <= was->last && duty_step_term(step, beyond) < was->term;
+}
+
 /* Returns true if pending_max_wait lets the node refuse @request, and it did.
  * It need not: it may be cut off, or run an earlier release. */
 static bool
@@ -62,7 +76,8 @@ is_shed(DutyRequests *requests, const DutyStep *step,
     SimTime limit = step->settings.pending_wait
                         ?: step->settings.raft.election_timeout.high;
 
-    if (oldest == NULL || step->now - oldest->at <= limit) {
+    if ((oldest == NULL || step->now - oldest->at <= limit) &&
+        !inherits_backlog(step)) {
         return false;
     }
     DUTY_EACH (const DutyReply, reply, step->replies) {
