@@ -130,10 +130,25 @@ release_old_slot(const TrackedMessage *message, uint64_t offset)
     }
 }
 
-/* If an earlier entry is damaged, a restart takes the topic's end from
- * @entry. */
+/* Returns true if @file has an unsynced batch below @offset. */
+static bool
+awaits_sync(const File *file, uint64_t offset)
+{
+    for (uint64_t place = file->synced; place < file->entries->len; place++) {
+        const Entry *entry = entry_at(file, place);
+
+        if (entry->kind == TOPIC_BATCH && entry->offset < offset) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* If an earlier entry is damaged, a restart takes the topic's end from @entry.
+ * After a power loss, the broker may not know that its last batches were
+ * durable. It writes a second copy, and their sync raises the end. */
 static void
-judge_end(Tracker *tracker, const TrackedTopic *topic,
+judge_end(Tracker *tracker, const File *file, const TrackedTopic *topic,
           const JournalEntry *entry)
 {
     const Tenure *tenure = tracker->nodes[tracker->node].tenure;
@@ -142,7 +157,8 @@ judge_end(Tracker *tracker, const TrackedTopic *topic,
 
     if (log != NULL && log == topic->durable && !tracker->flipped &&
         entry->record.kind == TOPIC_BATCH && entry->end < log->visible &&
-        entry->record.offset >= log->visible) {
+        entry->record.offset >= log->visible &&
+        !awaits_sync(file, log->visible)) {
         tracker_violate(tracker, "damage-contained",
                         (TrackedPlace){topic, .offset = entry->end},
                         "the log says that the topic ends here, so damage "
@@ -182,7 +198,7 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
             entry.floor = record->floor;
             entry.producer = record->producer;
             entry.sequence = record->sequence;
-            judge_end(tracker, entry.topic, &found);
+            judge_end(tracker, file, entry.topic, &found);
         } else if (record->kind == TOPIC_PRODUCER &&
                    tracker_client_message(tracker, record->producer,
                                           record->sequence) == NULL) {
