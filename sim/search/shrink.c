@@ -262,6 +262,10 @@ search(Shrink *shrink)
     if (shrink->answer.cost_ns > 0 && shrink->options->limit_ns == 0) {
         shrink_budget_begin(shrink);
     }
+    if (shrink->answer.cost_ns > 0) {
+        /* The rest is for the ties, which tell more than a weaker fault. */
+        shrink->config.wall_limit_ns -= shrink->config.wall_limit_ns / 4;
+    }
     shrink_search(shrink);
     if (!fits(shrink, shrink->best, &shrink->answer)) {
         g_autoptr(Trial) larger = g_steal_pointer(&shrink->best);

@@ -5,14 +5,12 @@
 #include "sim/scenario/plan_point.h"
 #include "sim/search/shrink_private.h"
 
-#define FOCUS_EVENTS 4000000u /* the most of one call, roughly */
-#define RECENT       2u       /* so many faults that are over */
+#define RECENT 2u /* so many faults that are over */
 
 typedef enum Choice {
     IN_FORCE, /* between the onset and the failure, or needed by the stall */
     PINNED,   /* the faults in force, at the nodes that they hit */
     WIDE,     /* the pinned ones, the recent ones, and those without an end */
-    ALL_BUT_ONE,
 } Choice;
 
 typedef struct FocusOffer {
@@ -63,15 +61,20 @@ shrink_strike(const WorldPlaces *places, const Fault *fault)
     return NULL;
 }
 
+bool
+shrink_is_drawn(const char *selector)
+{
+    return g_regex_match_simple("\\b(one|leader|followers?|m..ority)\\b",
+                                selector ?: "", G_REGEX_RAW, 0);
+}
+
 /* Replaces a @selector that depends on the run by the nodes among @hosts. */
 static void
 pin(char **selector, uint64_t hosts, const Scenario *scenario)
 {
     g_autoptr(GString) list = g_string_new(NULL);
 
-    if (*selector == NULL || scenario->node_count >= 64 ||
-        !g_regex_match_simple("\\b(one|leader|followers?|m..ority)\\b",
-                              *selector, G_REGEX_RAW, 0)) {
+    if (!shrink_is_drawn(*selector) || scenario->node_count >= 64) {
         return;
     }
     for (NodeId id = 1; id <= scenario->node_count; id++) {
@@ -90,7 +93,7 @@ pin(char **selector, uint64_t hosts, const Scenario *scenario)
 static Trial *
 make_focused(void *user, unsigned index)
 {
-    static const Choice turns[] = {IN_FORCE, PINNED, WIDE, PINNED, ALL_BUT_ONE};
+    static const Choice turns[] = {IN_FORCE, PINNED, WIDE, PINNED};
     const FocusOffer *offer = user;
     const TrialAnswer *answer = &offer->shrink->answer;
     Choice choice = turns[index % G_N_ELEMENTS(turns)];
@@ -104,8 +107,7 @@ make_focused(void *user, unsigned index)
         const WorldStrike *strike = shrink_strike(offer->places, fault);
         SimTime start = strike ? answer->plan_origin + strike->at : SIM_NEVER;
 
-        keep[i] = choice == ALL_BUT_ONE || fault->kind == FAULT_HEAL_CORE ||
-                  fault->ordered != NULL ||
+        keep[i] = fault->kind == FAULT_HEAL_CORE || fault->ordered != NULL ||
                   (answer->needed_lines >> fault->number % 64 & 1);
         if (!keep[i] && strike != NULL && start <= answer->failed_at) {
             keep[i] = strike->lasts ||
@@ -120,11 +122,6 @@ make_focused(void *user, unsigned index)
             pin(&fault->peers, strike->peers, scenario);
         }
     }
-    if (memchr(keep, 0, count) == NULL) {
-        unsigned one = index / G_N_ELEMENTS(turns) % count;
-
-        keep[one] = scenario->timed->faults[one].kind == FAULT_HEAL_CORE;
-    }
     if (index > WIDE) {
         trial->seed = index - WIDE;
         shrink_give_slack(offer->shrink, scenario);
@@ -132,7 +129,7 @@ make_focused(void *user, unsigned index)
     return memchr(keep, 0, count) ? shrink_with_lines(trial, keep) : NULL;
 }
 
-bool
+void
 shrink_focus(Shrink *shrink, unsigned seeds)
 {
     g_autoptr(Trial) base = trials_one_copy(shrink->best);
@@ -140,11 +137,9 @@ shrink_focus(Shrink *shrink, unsigned seeds)
     g_autofree WorldPlaces *places = NULL;
 
     if (faults <= SHRINK_GOAL_FAULTS) {
-        return false;
+        return;
     }
     places = shrink_survey(shrink, base);
-    seeds = (unsigned)MIN(seeds, FOCUS_EVENTS / (shrink->answer.events + 1));
     (void)shrink_try(shrink, &(FocusOffer){shrink, base, places},
                      WIDE + 1 + seeds, make_focused);
-    return plan_fault_count(shrink->best->scenario->timed) < faults;
 }

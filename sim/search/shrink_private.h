@@ -73,16 +73,18 @@ Trial *shrink_with_lines(const Trial *base, const uint8_t *keep);
 WorldPlaces *shrink_survey(Shrink *shrink, const Trial *trial);
 /* Returns the strike of @fault in @places, or NULL. Borrowed. */
 const WorldStrike *shrink_strike(const WorldPlaces *places, const Fault *fault);
+/* Returns true if the run decides whom @selector hits. It may be NULL. */
+bool shrink_is_drawn(const char *selector);
 /* Tries only the faults in force at the failure, with the old seed and up to
- * @seeds others. Returns true if that has removed faults. */
-bool shrink_focus(Shrink *shrink, unsigned seeds);
+ * @seeds others. */
+void shrink_focus(Shrink *shrink, unsigned seeds);
 /* Tries single faults at moments like those at which they struck. */
 void shrink_aim(Shrink *shrink);
 /* Tries the run without any of its faults. */
 void shrink_no_faults(Shrink *shrink);
-/* Removes large parts of a plan with many faults. Returns false if many are
- * left. */
-bool shrink_halves(Shrink *shrink);
+/* Removes large parts of the plan until @goal faults are left. Returns false if
+ * @tries parts in a row have passed before that. */
+bool shrink_halves(Shrink *shrink, unsigned goal, unsigned tries);
 /* Does the whole search. */
 void shrink_search(Shrink *shrink);
 /* Limits the number of all further attempts by the cost of the best run. */

@@ -12,9 +12,11 @@
 
 /* The most rounds of all steps. Usually the third changes nothing. */
 #define ROUNDS_MAX 6u
-/* The seeds for the faults in force, before and after delta debugging. */
-#define FOCUS_SEEDS_FIRST 16u
-#define FOCUS_SEEDS_LATER 800u
+/* The parts of a plan that are tried in a row, at first and at most. */
+#define TRIES_FIRST 48u
+#define TRIES_MAX   768u
+/* The events of such a row, roughly. */
+#define TRIES_EVENTS 6000000u
 
 /* The trials that a step offers. */
 typedef struct Offer {
@@ -96,8 +98,8 @@ static const Step promising[] = {
     {"plain numbers", step_round},
 };
 
-/* Delta debugging is enough for a common failure, so the many seeds that a rare
- * one needs come after it. For Linux programs, other seeds cost too much. */
+/* The rarer a failure is, the more tries each step needs. For Linux programs,
+ * other seeds cost too much. */
 void
 shrink_search_faults(Shrink *shrink)
 {
@@ -106,19 +108,24 @@ shrink_search_faults(Shrink *shrink)
         shrink_no_faults(shrink);
         (void)step_idle(shrink);
         (void)step_alone(shrink);
-        (void)shrink_focus(shrink, 0);
+        shrink_focus(shrink, 0);
         shrink_aim(shrink);
-        if (shrink_halves(shrink)) {
+        if (shrink_halves(shrink, SHRINK_MANY_FAULTS, TRIES_FIRST)) {
             (void)step_alone(shrink);
+            (void)step_lines(shrink);
+            (void)shrink_halves(shrink, SHRINK_GOAL_FAULTS, TRIES_FIRST);
             (void)step_lines(shrink);
         }
     } else if (shrink->start.faults > SHRINK_GOAL_FAULTS) {
         (void)step_duration(shrink);
-        (void)shrink_focus(shrink, FOCUS_SEEDS_FIRST);
-        do {
-            (void)step_kinds(shrink);
+        for (unsigned tries = TRIES_FIRST; tries <= TRIES_MAX; tries *= 4) {
+            unsigned most = (unsigned)MIN(
+                tries, TRIES_EVENTS / (shrink->answer.events + 1));
+
+            shrink_focus(shrink, most / 3);
+            (void)shrink_halves(shrink, SHRINK_GOAL_FAULTS, most);
             (void)step_lines(shrink);
-        } while (shrink_focus(shrink, FOCUS_SEEDS_LATER));
+        }
     }
 }
 

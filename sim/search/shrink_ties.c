@@ -3,6 +3,7 @@
  * left out, a retest does it. The ties also say how to cause the failure. */
 #include "sim/nights/ties.h"
 #include "sim/scenario/plans/plan_words.h"
+#include "sim/search/clock_lines.h"
 #include "sim/search/shrink_private.h"
 #include "sim/util/pool.h"
 
@@ -62,11 +63,25 @@ shrink_ties(Shrink *shrink)
     g_clear_pointer(&answer.reply, g_byte_array_unref);
 }
 
+/* Appends the nodes that a drawn selector of @fault hit in @story, so that the
+ * reader sees whether several faults met at one node. */
+static void
+put_targets(GString *out, const char *story, const Fault *fault)
+{
+    g_autofree char *pattern =
+        g_strdup_printf(" s  fault %u: \\S+ (n\\d+(?: n\\d+)*)", fault->number);
+    g_auto(GStrv) parts = g_regex_split_simple(pattern, story, G_REGEX_RAW, 0);
+
+    if (shrink_is_drawn(fault->nodes) && g_strv_length(parts) > 1) {
+        g_string_append_printf(out, " (%s)", parts[1]);
+    }
+}
+
 char *
 shrink_recipe(const Shrink *shrink)
 {
     const Plan *plan = shrink->best->scenario->timed;
-    const char *cause = shrink->result->run.stall.cause, *joint = "";
+    const char *cause = shrink->answer.cause, *joint = "";
     SimTime origin = shrink->answer.plan_origin;
     GString *out = g_string_new("To make it fail: ");
 
@@ -96,10 +111,16 @@ shrink_recipe(const Shrink *shrink)
                 tie->place.before ? tie->neighbour : tie->place.point,
                 tie->place.before ? tie->place.point : tie->neighbour);
         }
+        if (plan_fault_count(plan) > 1) {
+            put_targets(out, shrink->result->run.story, fault);
+        }
         joint = "; then ";
     }
-    g_string_append_printf(out, "%s%s%s.",
+    g_string_append_printf(out, "%s%s%s%s.",
                            *joint ? "" : "run it without faults",
+                           clock_lines_needed(shrink->best->scenario)
+                               ? ", with the wrong clocks of nodes.clock"
+                               : "",
                            *cause ? "; cause of the stall: " : "", cause);
     return g_string_free(out, FALSE);
 }

@@ -34,6 +34,46 @@ for isolation in inline process; do
     says '^the same: VIOLATED'
 done
 
+# The faults that are over can go only all at once, as in a rare failure.
+cat >force.yaml <<'END'
+duration: 4 s
+nodes:
+  count: 1
+  config: {early: 0, brief: 0, late: 0}
+  script: |
+    local seen = 0
+    sleep "100 ms"
+    local early = config.early
+    while config.late == 0 and now() < 3.5e9 do sleep "100 ms"; seen = seen + config.brief end
+    assert(early + config.late < 2 or seen % 20 > 0)
+clients: []
+faults:
+  timed:
+    - {at: 50 ms, kind: config, nodes: one, config: {early: 1}, for: 5 s}
+    - {at: 3050 ms, kind: config, nodes: n1, config: {late: 1}, for: 5 s}
+END
+seq -f '    - {at: %g70 ms, kind: config, nodes: n1, config: {brief: 1}, for: 60 ms}' 1 20 >>force.yaml
+expect 1 "$seedbed" run force.yaml --out force --quiet
+expect 0 "$seedbed" shrink force
+says '^  faults +22 +2$'
+says '^  To make it fail: .* one node [^;]* \(n1\)[;.]'
+
+# No pause can go unless the others get longer.
+cat >sum.yaml <<'END'
+duration: 9 s
+nodes:
+  count: 1
+  script: |
+    for tick = 1, 60 do sleep "100 ms"; assert(now() < tick * 1e8 + 2.1e9) end
+clients: []
+faults:
+  timed:
+END
+seq -f '    - {at: %g099 ms, kind: pause, nodes: n1, for: 400 ms}' 1 6 >>sum.yaml
+expect 1 "$seedbed" run sum.yaml --out sum --quiet
+expect 0 "$seedbed" shrink sum
+says '^  faults +6 +[123]$'
+
 # events before and after, of the last --json.
 events() {
     sed -n 's/^ *"events" : \([0-9]*\),*$/\1/p' stdout
