@@ -84,6 +84,7 @@ typedef struct StallLook {
     MembershipConfiguration members;
     uint64_t last, commit; /* of the leader's log, and of the cluster */
     NodeSet have;          /* the nodes that have the entry after `commit` */
+    NodeSet current; /* the nodes whose log does not end in an earlier term */
 } StallLook;
 
 typedef struct StallChange {

@@ -192,11 +192,19 @@ put_entry(StallWriter *writer)
     stall_put_hosts(stall,
                     g_string_append(writer->out, "; by then it has reached"),
                     &look->have);
-    g_string_append(writer->out,
-                    !node_set_is_empty(&look->members.voters) &&
-                            core_quorum_reached(&look->members, &look->have)
-                        ? ", but the leader counts too few confirmations\n"
-                        : "\n");
+    if (node_set_is_empty(&look->members.voters) ||
+        !core_quorum_reached(&look->members, &look->have)) {
+        g_string_append_c(writer->out, '\n');
+    } else if (core_quorum_reached(&look->members, &look->current)) {
+        g_string_append(writer->out,
+                        ", but the leader counts too few confirmations\n");
+    } else { /* section 5.4.2 of the Raft paper */
+        g_string_append_printf(
+            writer->out,
+            ", but the leader may commit nothing until a majority has an entry "
+            "of its own term; its log ends at entry %" PRIu64 "\n",
+            look->last);
+    }
 }
 
 /* Finds the node that is furthest behind, unless it may be. */

@@ -98,8 +98,10 @@ stall_watch_look(Stall *stall)
 
     g_assert(stall->look_count < STALL_LOOKS);
     stall->now = stall_watch_next_look(stall);
-    *look = (StallLook){
-        leader, stall->members, nodes[leader].last, stall->view->commit, {{0}}};
+    *look = (StallLook){.leader = leader,
+                        .members = stall->members,
+                        .last = nodes[leader].last,
+                        .commit = stall->view->commit};
     for (NodeId id = 1; id <= MIN(stall->view->node_count, NODE_SET_MAX);
          id++) {
         const MembershipConfiguration *latest =
@@ -115,6 +117,11 @@ stall_watch_look(Stall *stall)
             (nodes[id].last_term == nodes[leader].last_term ||
              nodes[id].commit == look->commit)) {
             node_set_add(&look->have, id);
+        }
+        /* Only a Raft states the terms of its entries. */
+        if (nodes[leader].last_term == 0 ||
+            nodes[id].last_term >= nodes[leader].term) {
+            node_set_add(&look->current, id);
         }
         if (stall->hosts[id].removed != NULL) {
             on_hold(stall, &(WorldHold){.kind = WORLD_HOLD_REMOVED, .host = id},

@@ -175,3 +175,5 @@ expect 1 "$seedbed" run tasks.yaml --no-out --bug clock-behind-leads --set 'expe
     --set 'clients=[{program: cluster-tasks, think: 5 s, config: {tasks: 1, recurring: 100%}}, {program: kv, think: 1 s}]' \
     --set 'faults.timed=[{at: 3 s, kind: clock-step, nodes: leader, amount: -1 h}, {at: 4 s, kind: heal-core, nodes: followers}]'
 says '^  cause +a cron is overdue, perhaps as a side effect of a fault$'
+expect 1 "$seedbed" run "$scenarios/raft-inherited-backlog.yaml" --no-out --seed 2 --bug kv-backlog-inherited
+says '^  entry [0-9]{1,2} .* until a majority has an entry of its own term; its log ends at entry [0-9]{3}$'
