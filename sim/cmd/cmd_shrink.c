@@ -11,12 +11,14 @@
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/nights/subfolders.h"
+#include "sim/scenario/compose/scenario_secrets.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
 #include "sim/search/trials.h"
 #include "sim/trace/story.h"
 #include "sim/tries/tries.h"
 #include "sim/util/json_text.h"
+#include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"
 
@@ -110,6 +112,7 @@ cmd_shrink(int argc, char **argv)
     if (subfolders_has(operands[0], TRIES_FINDING_FILE)) {
         return tell_finding(operands[0], json, quiet);
     }
+    scenario_secrets_mask_run(operands[0]);
     options.folder = operands[0];
     options.program = program;
     options.out = out;
@@ -231,10 +234,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     const ShrinkSize *before = &result->before, *after = &result->after;
     g_autofree char *replay = shell_word_replay(run->out);
 
-    printf("%s, seed %" PRIu64 ": %s\n", run->name, result->seed_before,
-           result->signature);
-    printf("  now %s at %.3f s: %s\n\n", failure.check,
-           (double)failure.at / 1e9, failure.message);
+    fprintf(mask_stdout(), "%s, seed %" PRIu64 ": %s\n", run->name,
+            result->seed_before, result->signature);
+    fprintf(mask_stdout(), "  now %s at %.3f s: %s\n\n", failure.check,
+            (double)failure.at / 1e9, failure.message);
     printf("  %-12s %12s %12s\n", "", "before", "after");
     print_row("faults", before->faults, after->faults);
     if (before->clocks > 0) {
@@ -273,7 +276,7 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     }
     printf("  replay       %s\n", replay);
     if (after->faults <= SHRINK_GOAL_FAULTS) {
-        printf("\n  %s\n", result->recipe);
+        fprintf(mask_stdout(), "\n  %s\n", result->recipe);
     } else {
         printf("\n  %s%u of %u faults are left. Try %s%s`seedbed why` to rank "
                "them, "
@@ -328,11 +331,11 @@ print_plan(const ShrinkResult *result)
                 : NULL;
 
         if (plan->faults[i].kind != FAULT_HEAL_CORE) {
-            printf("  %s%s%s\n", words, hit ? "\n    in this run: " : "",
-                   hit ?: "");
+            fprintf(mask_stdout(), "  %s%s%s\n", words,
+                    hit ? "\n    in this run: " : "", hit ?: "");
         }
         if (tie != NULL) {
-            printf("    tied to its place: %s\n", tie);
+            fprintf(mask_stdout(), "    tied to its place: %s\n", tie);
         }
     }
     plan_free(plan);
@@ -372,7 +375,7 @@ print_json(const ShrinkOptions *options, const ShrinkResult *result)
     MEMBER("out", string, result->run.out);
     MEMBER("replay", string, replay);
     json_builder_end_object(json);
-    text = json_text(json);
+    text = mask_text(json_text(json));
     puts(text);
 }
 

@@ -384,12 +384,14 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
     if (!given->shared.quiet) {
         warn_about_variants(&options);
     } else {
-        g_auto(GStrv) sets = sweep_job_sets(&options, 1);
+        /* The results mask secrets and name old images all the same. */
+        for (unsigned i = 1; i <= options.variant_count; i++) {
+            g_auto(GStrv) sets = sweep_job_sets(&options, i);
 
-        /* The results name old images all the same. */
-        scenario_free(
-            scenario_load(options.run->scenario, (const char *const *)sets,
-                          g_strv_length(sets), options.run->seed, NULL));
+            scenario_free(
+                scenario_load(options.run->scenario, (const char *const *)sets,
+                              g_strv_length(sets), options.run->seed, NULL));
+        }
         (void)compose_build_stale();
     }
     sweep_progress_init(&view, given->shared.quiet, options.test != NULL);

@@ -16,6 +16,7 @@
 #include "sim/run/signature.h"
 #include "sim/scenario/compose/compose_build.h"
 #include "sim/scenario/shared_start.h"
+#include "sim/util/mask.h"
 
 /* Where the metrics of a run are collected. */
 typedef struct Totals {
@@ -93,7 +94,8 @@ rank(RunResult *result, const char *wanted)
 
     for (unsigned i = 0; count > 1 && i < count; i++) {
         signature_of_violation(&all[i], signature);
-        if (g_strcmp0(signature, wanted) == 0) {
+        if (wanted != NULL && (g_str_equal(signature, wanted) ||
+                               mask_hides_difference(signature, wanted))) {
             best = i;
             break;
         }

@@ -55,12 +55,12 @@ signature_of(const RunResult *result, char text[SIGNATURE_SIZE])
     }
 }
 
-void
-signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
+/* The caller owns the result. */
+static char *
+with_secrets(const RunViolation *violation)
 {
     g_autoptr(GString) whole = g_string_new(violation->check);
     g_auto(GStrv) parts = g_strsplit(violation->message, ": ", 2);
-    g_autofree char *portable = NULL;
     Criterion criterion;
 
     if (violation->name[0] != '\0') {
@@ -74,10 +74,9 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
         g_autofree char *reason =
             g_utf8_make_valid(plain, (gssize)strnlen(plain, REASON_SIZE));
 
-        g_snprintf(text, SIGNATURE_SIZE, "%s: %s%s", violation->check,
-                   *reason != '\0' ? head : violation->name,
-                   g_strchomp(reason));
-        return;
+        return g_strdup_printf("%s: %s%s", violation->check,
+                               *reason != '\0' ? head : violation->name,
+                               g_strchomp(reason));
     }
     if (violation->role[0] != '\0') {
         g_string_append_printf(whole, " %s", violation->role);
@@ -90,8 +89,15 @@ signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
     } else {
         without_numbers(violation->message, whole);
     }
-    portable = signature_portable(whole->str);
-    g_strlcpy(text, portable, SIGNATURE_SIZE);
+    return signature_portable(whole->str);
+}
+
+void
+signature_of_violation(const RunViolation *violation, char text[SIGNATURE_SIZE])
+{
+    g_autofree char *masked = mask_text(with_secrets(violation));
+
+    g_strlcpy(text, masked, SIGNATURE_SIZE);
 }
 
 void
@@ -131,12 +137,13 @@ signature_covers(const char *wide, const char *kind)
 bool
 signature_is_named(const char *signature, const char *check, const char *name)
 {
-    g_autofree char *own = g_strconcat(check, ": ", name, NULL);
+    g_autofree char *own = mask_text(g_strconcat(check, ": ", name, NULL));
+    g_autofree char *kind = mask_text(g_strdup(signature));
 
-    return strcmp(signature, own) == 0 ||
+    return strcmp(kind, own) == 0 ||
            (strcmp(check, PROPERTIES_TEST) == 0 &&
-            g_str_has_prefix(signature, own) &&
-            g_str_has_prefix(signature + strlen(own), ": "));
+            g_str_has_prefix(kind, own) &&
+            g_str_has_prefix(kind + strlen(own), ": "));
 }
 
 /* Older builds named a sanitizer's report of a step program by the end of its
@@ -200,11 +207,9 @@ signature_was(const char *stored, const char *signature, const char *message)
     g_autofree char *check = g_strndup(stored, strcspn(stored, " :"));
     g_autofree char *start = NULL, *former = NULL;
     const char *rest = strstr(stored, ": "), *line = strstr(message, LAST_LINE);
-    g_autofree char *masked = mask_text(g_strdup(signature));
-    g_autofree char *old = mask_text(g_strdup(stored));
 
-    if (strstr(stored, "***") != NULL && strcmp(old, masked) == 0) {
-        return true; /* from an archive without secrets */
+    if (mask_hides_difference(stored, signature)) {
+        return true;
     }
     if (rest == NULL || !signature_alike(stored, signature, true)) {
         /* The events of `go test -json` were not read. */
@@ -341,7 +346,8 @@ signature_alike(const char *one, const char *other, bool loosely)
     size_t check = strcspn(one, " :");
 
     if (!loosely) {
-        return one[0] != '\0' && equal(one, other);
+        return one[0] != '\0' &&
+               (equal(one, other) || mask_hides_difference(one, other));
     }
     return check > 0 && check == strcspn(other, " :") &&
            strncmp(one, other, check) == 0;

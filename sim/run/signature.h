@@ -6,7 +6,7 @@
  * For a missed criterion, it is the criterion itself with its numbers, which
  * are those of the scenario. For a property or a failure of a Linux program
  * (command_crashes.h), it is the check and the name. A test also has its
- * message without values.
+ * message without values. Secrets are masked (mask.h).
  *
  * In a sweep, the kind of a stall is its signature and its cause. A run that is
  * changed may stall for another cause, so single runs compare signatures. */

@@ -434,6 +434,11 @@ definitions(const SweepWork *work)
     g_autofree char *plan = work->plan != NULL ? plan_text(work->plan) : NULL;
     g_autofree char *sets = g_strjoinv(" ", run->sets ?: (char *[]){NULL});
     char *masked = mask_text(g_strdup(sets));
+    g_autofree char *variants = variants_text(options);
+    char *varied = mask_text(g_strdup(variants));
+    g_autofree char *hidden =
+        g_strconcat(strcmp(masked, sets) ? sets : "",
+                    strcmp(varied, variants) ? variants : "", NULL);
     g_autofree char *text =
         mask_text(g_strndup(work->scenario_text, work->scenario_size));
     /* In YAML, a value that begins with a star is an alias. */
@@ -449,8 +454,8 @@ definitions(const SweepWork *work)
          "node program, library, input or .dist file, by their hash",
          g_strdup_printf("%016" PRIx64, work->files_hash)},
         {"sets", "--set", masked},
-        {"sets_hash", "secret in --set, by its hash",
-         strcmp(masked, sets) ? hash_text(sets, strlen(sets)) : g_strdup("")},
+        {"sets_hash", "secret in --set or --vary, by its hash",
+         *hidden ? hash_text(hidden, strlen(hidden)) : g_strdup("")},
         {"bugs", "--bug",
          run->bugs != NULL ? g_strjoinv(" ", run->bugs) : g_strdup("")},
         {"plan_hash", "--plan, by its hash",
@@ -460,7 +465,7 @@ definitions(const SweepWork *work)
         {"isolation", "--isolation",
          g_strdup(run->isolation == ENGINE_PROCESS ? "process" : "inline")},
         {"workers", "--workers", g_strdup_printf("%u", run->workers)},
-        {"variants", "--vary", variants_text(options)},
+        {"variants", "--vary", varied},
         {"against", "--against", g_strdup(work->against_build)},
         {RESULTS_TEST_SEED, options->test ? "--seed" : NULL,
          options->test ? g_strdup_printf("%" PRIu64, run->seed) : g_strdup("")},
@@ -516,6 +521,23 @@ hash_text(const void *data, size_t size)
     return g_strdup_printf("%016" PRIx64, hash_bytes(data, size, 0));
 }
 
+/* Returns @text without secrets; the caller owns it. Masked texts get their
+ * number in @seen, so that tables and plots can tell them apart. */
+static char *
+numbered(GPtrArray *seen, const char *text)
+{
+    g_autofree char *masked = mask_text(g_strdup(text));
+    unsigned index = seen->len;
+
+    if (g_str_equal(masked, text)) {
+        return g_steal_pointer(&masked);
+    }
+    if (!g_ptr_array_find_with_equal_func(seen, text, g_str_equal, &index)) {
+        g_ptr_array_add(seen, (char *)text);
+    }
+    return g_strdup_printf("%s (%u)", masked, index + 1);
+}
+
 static bool
 write_definition(Results *results, const SweepWork *work, GError **error)
 {
@@ -523,6 +545,7 @@ write_definition(Results *results, const SweepWork *work, GError **error)
     g_autoptr(GArray) list = definitions(work);
     g_autoptr(GDateTime) now = g_date_time_new_now_utc();
     g_autofree char *begun = g_date_time_format(now, "%Y-%m-%dT%H:%M:%SZ");
+    g_autoptr(GPtrArray) names = g_ptr_array_new(), values = g_ptr_array_new();
     bool good = results_begin(results, error);
 
     for (unsigned i = 0; good && i < list->len; i++) {
@@ -532,10 +555,19 @@ write_definition(Results *results, const SweepWork *work, GError **error)
     }
     for (unsigned i = 0; good && i < options->variant_count; i++) {
         const SweepVariant *variant = &options->variants[i];
+        g_autofree char *name = numbered(names, variant->name);
+        g_auto(GStrv) sets = g_strdupv(variant->sets);
 
-        good =
-            results_add_variant(results, i + 1, variant->build, variant->name,
-                                (const char *const *)variant->sets, error);
+        for (unsigned k = 0; sets != NULL && sets[k] != NULL; k++) {
+            g_autofree char *set = sets[k];
+            int start = (int)strcspn(set, "=") + 1;
+            g_autofree char *value = numbered(values, variant->sets[k] + start);
+
+            g_assert(set[start - 1] == '=');
+            sets[k] = g_strdup_printf("%.*s%s", start, set, value);
+        }
+        good = results_add_variant(results, i + 1, variant->build, name,
+                                   (const char *const *)sets, error);
     }
     good = good && results_set_value(results, "begun", begun, error) &&
            write_plan(results, options, error);

@@ -181,7 +181,8 @@ judge_values(const char *option, const GPtrArray *values, GError **error)
     for (unsigned i = 0; i < values->len; i++) {
         const char *value = values->pdata[i];
 
-        for (unsigned j = 0; j < i; j++) {
+        /* A merge reads a command in which secrets are masked. */
+        for (unsigned j = 0; j < i && strstr(value, "***") == NULL; j++) {
             if (strcmp(value, values->pdata[j]) == 0) {
                 g_set_error(error, VARY_ERROR, 0,
                             "--vary %s: found '%s' twice, expected different "

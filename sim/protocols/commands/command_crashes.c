@@ -14,6 +14,7 @@
 #include "sim/protocols/commands/test_report.h"
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/util/mask.h"
 
 #define TEXT_KEPT ((size_t)128 * 1024) /* Java prints up to 1,024 frames */
 #define LINE_KEPT 4096u
@@ -287,6 +288,15 @@ failed_peer(const CommandCrashes *self, NodeId id, const char *error)
     return broken ?: output->called;
 }
 
+/* Hashes the name as the kind of the failure has it. */
+static unsigned
+name_hash(const Violation *violation)
+{
+    g_autofree char *name = mask_text(g_strdup(violation->name));
+
+    return g_str_hash(name);
+}
+
 void
 command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
 {
@@ -304,7 +314,7 @@ command_crashes_blame_peer(CommandCrashes *self, NodeId id, const char *error)
                                                             : "exit",
             exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
         g_autofree char *name = g_strdup_printf(
-            COMMAND_CRASHES_AS_TRY, g_str_hash(last->name),
+            COMMAND_CRASHES_AS_TRY, name_hash(last),
             exchange_log_host(scenario, id), exchange_log_host(scenario, peer));
 
         output->try_kind = g_string_chunk_insert_const(self->texts, kind);
@@ -323,7 +333,7 @@ command_crashes_note_frame(CommandCrashes *self, NodeId id,
     const GPtrArray *found = checks_violations(self->checks);
     const Violation *last = found->pdata[found->len - 1];
     g_autofree char *name = g_strdup_printf(
-        COMMAND_CRASHES_IN_FRAME, g_str_hash(last->name),
+        COMMAND_CRASHES_IN_FRAME, name_hash(last),
         exchange_log_host(checks_scenario(self->checks), id), report->frame,
         strpbrk(report->frame, "<{") != NULL ? report->plain : "");
 

@@ -266,6 +266,12 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
             add(root, key, text);
         } else if (strcmp(key, "password") == 0) {
             add(root, "password", text);
+        } else if (g_str_has_prefix(key, "header.")) {
+            /* The last word follows a scheme such as Bearer. */
+            const char *blank = strrchr(text, ' ');
+
+            add_argument(root, strchr(key, '.') + 1, blank ? blank + 1 : text);
+            add_within(root, key, text);
         } else if (!(name &&
                      add_argument(root, name, text + strlen(name) + 1)) &&
                    !(is_word && *previous == '-' && *text != '-' &&

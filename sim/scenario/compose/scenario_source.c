@@ -167,6 +167,8 @@ scenario_source_text(const char *path, char **sets, size_t *size,
     YamlTree *tree = load(path, words, count, &translated, error);
     char *text = NULL;
 
+    /* The text also has the secrets that @sets replace. */
+    scenario_secrets_mask(tree, path);
     if (tree != NULL && translated) {
         g_free(kept_text);
         yaml_tree_free(kept_tree);

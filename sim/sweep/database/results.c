@@ -92,12 +92,13 @@ results_add(Results *results, const ResultsRow *row, GError **error)
 static bool
 add_explanation(Results *results, const ResultsRow *row, GError **error)
 {
+    g_autofree char *lines = mask_text(g_strdup(row->stall.lines));
+
     return (row->stall.cause[0] == '\0' && row->excuse[0] == '\0') ||
            results_run(results, error,
                        "REPLACE INTO explanations VALUES (%u, %lld,"
                        "  nullif(%Q, ''), nullif(%Q, ''))",
-                       row->variant, (long long)row->seed, row->stall.lines,
-                       row->excuse);
+                       row->variant, (long long)row->seed, lines, row->excuse);
 }
 
 static bool

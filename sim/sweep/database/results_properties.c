@@ -28,7 +28,7 @@ add_sums(Results *results, const char *text, GError **error)
 
     while (add != NULL && properties_read(&text, &one)) {
         sqlite3_bind_text(add, 1, one.kind, -1, SQLITE_TRANSIENT);
-        sqlite3_bind_text(add, 2, one.name, -1, SQLITE_TRANSIENT);
+        sqlite3_bind_text(add, 2, mask_text(g_strdup(one.name)), -1, g_free);
         sqlite3_bind_int(add, 3, one.held > 0);
         sqlite3_bind_int(add, 4, one.failed > 0);
         sqlite3_bind_int(add, 5, one.tolerated > 0);

@@ -265,7 +265,7 @@ static const struct {
                 {"scenario_hash", "scenario file, by its hash"},
                 {RESULTS_TEST_SEED, "--seed of `seedbed test`"},
                 {"sets", "--set"},
-                {"sets_hash", "secret in --set, by its hash"},
+                {"sets_hash", "secret in --set or --vary, by its hash"},
                 {"bugs", "--bug"},
                 {"plan_hash", "--plan, by its hash"},
                 {RESULTS_KNOWN_HASH, "list of known failures, by its hash"},

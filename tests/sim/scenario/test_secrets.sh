@@ -24,7 +24,7 @@ expect 0 "$seedbed" pack sweep --no-secrets --out sent
 grep -q 'a replay needs.* MAIL' "$folder/stderr" || fail "pack names no variable"
 tar -xzOf sent/*.gz >unpacked
 expect 1 grep -aoE 'zebra|emVicm' unpacked ./*.xml ./*.txt ./*/report.html ./*/summary.json # also Base64
-expect 1 grep -aoE 'zebra([^-]|-[^2])' ./*/results.sqlite* # but for the kind of the failure
+expect 1 grep -aoE zebra ./*/results.sqlite*
 
 export API_TOKEN='zebra"a b' API_KEY=zebra-c DB_PASSWORD=zebra-d AUTHORIZATION=zebra-e MAIL=wrong-value
 expect 254 "$seedbed" replay sent/*.gz
@@ -34,3 +34,36 @@ expect 1 "$seedbed" replay sent/*.gz
 says '^the same'
 expect 1 "$seedbed" retest sent/*.gz --jobs 1 --repeat 1
 says_not 'another way'
+
+# Secrets in headers, in the kind of a failure, and in --vary.
+unset API_TOKEN AUTHORIZATION
+cat >own.yaml <<'END'
+duration: 1 s
+nodes: {count: 1, command: 'echo bad login $API_TOKEN; exit 3', variables: {API_TOKEN: zebraInFile}}
+clients:
+  - workload: inserts
+    config: {driver: http, port: 80, add: 'PUT /{value}', list: GET /, header.Authorization: Bearer zebraBearer, header.X-Api-Key: zebraApiKey}
+END
+set -- own.yaml --jobs 1 --repeat 1 --vary nodes.variables.API_TOKEN=zebraFirst,zebraSecond
+expect 1 "$seedbed" sweep "$@" --out varied --quiet
+expect 254 "$seedbed" sweep own.yaml --jobs 1 --repeat 1 --vary nodes.variables.API_TOKEN=zebraFirst,zebraThird --out varied --resume
+expect 1 "$seedbed" sweep "$@" --out varied --resume
+sed -n '/^- kind/,$p' "$folder/stdout" >masked.yaml
+expect 1 "$seedbed" merge merged varied
+expect 0 "$seedbed" pack varied --no-secrets --out own
+tar -xzOf own/*.gz >unpacked
+expect 1 env API_TOKEN=zebraFirst AUTHORIZATION=zebraBearer X_API_KEY=zebraApiKey "$seedbed" replay own/*.gz
+says '^the same'
+# The suggested entry accepts the failure, and so does one of an older build.
+sed 's/[*][*][*]/zebraInFile/' masked.yaml >plain.yaml
+for known in masked.yaml plain.yaml; do
+    "$seedbed" run own.yaml --no-out --known $known >"$folder/stdout" || [ $? = 2 ] || fail "$known accepts nothing"
+done
+expect 1 "$seedbed" run own.yaml --no-out --known masked.yaml --set 'nodes.command=echo bad login for root; exit 3'
+set -- env SEEDBED="$seedbed" FOR=1s REPEAT=1 OPTIONS='--jobs 1' sh "$srcdir/tests/nightly/nightly.sh" own.yaml
+expect 1 "$@"
+says '^shrunk: .*bad login \*\*\*$'
+says_not zebra
+expect 1 "$@"
+says_not 'new in|zebra'
+expect 1 grep -aoE 'zebra\w*' unpacked ./*/results.sqlite* ./*/summary.json nightly/trend.html nightly/last/*.xml
