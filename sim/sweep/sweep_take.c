@@ -123,7 +123,7 @@ take_rows(Sweep *sweep, const SweepJob *job, const SweepReply *replies)
             good = take_without_faults(sweep, row, &error);
             continue;
         }
-        if (job->repeats) {
+        if (job->repeats || results_try(row->seed) != NULL) {
             row->rates = (Rates){0}; /* the same draws must not count twice */
         }
         good = (!job->repeats ||

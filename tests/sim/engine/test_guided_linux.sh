@@ -91,3 +91,8 @@ done
 
 sqlite3 tried/results.sqlite 'UPDATE points SET at_ns = -5'
 expect 1 "$@" --seeds 1..7 --guided --out tried --resume
+
+# A try repeats the draws of its seed, so the rates of the links leave it out.
+expect 0 "$seedbed" sweep first.yaml --jobs 1 --seeds 1..3 --guided --out rates --set 'network.links=delay 1ms loss 10%' \
+    --set 'clients=[{count: 2, script: "send(1, [[a]])"}]'
+[ "$(sqlite3 rates/results.sqlite "SELECT trials FROM rates WHERE name = 'loss'")" = 6 ] || fail "tries count in the rates"
