@@ -43,7 +43,7 @@ roles(role) = sprintf("'roles.csv' skip 1 using ($2 == %d ? ($4 + $5) / 2e9 : Na
 # Rare and short roles are drawn last, above the others.
 ROWS = roles(6) . ", " . roles(5) . ", " . roles(0) . ", " . roles(4) . ", " . roles(3) . \
     ", " . roles(1) . ", " . roles(2)
-TERMS = "'roles.csv' skip 1 using ($2 == 3 && fits($4 / 1e9, $5 / 1e9) ? ($4 + $5) / 2e9 : NaN):(-$1):(sprintf('term %d', $3)) with labels font term_font textcolor rgb '#FFFFFF' notitle"
+TERMS = "'roles.csv' skip 1 using ($2 == 3 && $3 > 0 && fits($4 / 1e9, $5 / 1e9) ? ($4 + $5) / 2e9 : NaN):(-$1):(sprintf('term %d', $3)) with labels font term_font textcolor rgb '#FFFFFF' notitle"
 # gnuplot dies of labels that have only one row, without a value.
 TERMS = has_roles ? TERMS : "NaN notitle"
 KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'leader', " . \

@@ -62,6 +62,11 @@ for colour in '0,114,178' '213,94,0' '230,159,0'; do
 done
 grep -q '>n50<\|n50' "$folder/many/roles.svg" || fail "many: no n50"
 
+# Patterns over a log may give no term.
+sed -i -E '2,$s/^([0-9]+,[0-9]+),[0-9]+/\1,0/' "$folder/again/roles.csv"
+./seedbed plot "$folder/again" >/dev/null
+! grep -q 'term 0' "$folder/again/roles.svg" || fail "roles.svg shows an unknown term"
+
 # Each node that a fault hits has a mark in the colour of the fault.
 marks() {
     printf 'line,kind,start_ns,end_ns,whom,package\n%s\n' \
