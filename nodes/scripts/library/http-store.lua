@@ -72,7 +72,7 @@ local function ask(name, values, negative, node)
   local decoded, value = pcall(json.decode, answer.body, "")
   answer.json = decoded and value or nil
   local ok, refused = settings[name .. ".ok"], matches(settings.refused, answer)
-  local confirmed = matches(ok, answer) and answer.status < 300
+  local confirmed = matches(ok, answer) and (answer.status < 300 or name == "setup") -- The table may exist already.
   local doubtful = answer.status < 300 and has_error(answer.json)
   if not (refused or confirmed or doubtful) and matches(negative, answer) then return false end
   if not refused and (confirmed or not ok and not doubtful and matches("200|201|204", answer)) then return answer end

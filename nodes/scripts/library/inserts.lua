@@ -26,7 +26,7 @@ end
 return function(store)
   local entries = {}
   local function add()
-    local entry = {value = ("7%04d%02d%06d"):format(me.id, me.incarnation % 100, #entries + 1), at = now()}
+    local entry = {value = ("7%04d%02d%06d"):format(me.id, me.incarnation % 100, #entries + 1)}
     entries[#entries + 1] = entry
     local good, why = pcall(work.record, "add", "entries", entry.value, store.add, store, entry.value)
     entry.acknowledged, entry.refused = good, not good and why:find("failed:")
@@ -42,7 +42,7 @@ return function(store)
           or times > 0 and entry.refused and "a refused entry was applied"
           or times == 0 and entry.acknowledged and "an acknowledged entry is lost"
         local lines = wrong and
-          {("n%d has %s %d times; it was sent at %.3f s"):format(node, entry.value, times, entry.at / 1e9)}
+          {("n%d has %s %d times; history.jsonl has its request"):format(node, entry.value, times)}
         if wrong and times > 0 then return wrong, lines, true end
         lost = lost or wrong and {wrong, lines}
       end

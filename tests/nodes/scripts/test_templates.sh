@@ -38,7 +38,7 @@ done
 run 0 hangup 'add=GET /add?n={value}' 'address=n1:80'
 run 1 twice
 says 'an entry was applied twice'
-says '^  rows        n1 has 7[0-9]{12} 2 times'
+says '^  rows        n1 has 7[0-9]{12} 2 times; history.jsonl'
 run 1 lose
 says 'an acknowledged entry is lost'
 run 1 late 'refused=404|503 busy'
@@ -57,6 +57,7 @@ run 2 none list.at=other
 says 'could not begin.*config.list does not show an added entry'
 run 2 none add.ok=stored
 says 'could not begin.*config.add: the answer is 200'
+run 0 none 'setup=GET /kv/none' 'setup.ok=200|404'
 for wrong in 'POST /add' '/add {value}' 'POST /add {value} {vaule}' 'GET /add {value}' 'POST /add {value:hex}'; do
     refused 'config.add: found .*, expected METHOD /PATH .* with {value}$' "add=$wrong"
 done
