@@ -138,6 +138,9 @@ confine(void)
 _Noreturn static void
 run(void)
 {
+    static const char replicas[] = {
+#include "sim/linux/supervisor/seedbed-replicas.sh.h"
+        0};
     const Input *start = border_start();
     long error = confine();
 
@@ -157,6 +160,7 @@ run(void)
     memory_limit_start();
     filesystem_make_root(proc_machine_rows);
     fault_order_start();
+    filesystem_add_script("/usr/local/bin/seedbed-replicas", replicas);
     tap_start(hook_files_marks());
     interface_start();
     filesystem_start(start);

@@ -11,4 +11,10 @@ seedbed_linux_SOURCES += %D%/test_template.c %D%/test_template.h
 seedbed_linux_SOURCES += %D%/visitor.c %D%/visitor.h
 seedbed_linux_SOURCES += %D%/voidstar.c %D%/voidstar.h
 
-EXTRA_DIST += %D%/README.md
+%D%/seedbed-replicas.sh.h: %D%/seedbed-replicas.sh
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g' >$@.tmp && mv $@.tmp $@
+sim/linux/boot/boot.$(OBJEXT): %D%/seedbed-replicas.sh.h
+BUILT_SOURCES += %D%/seedbed-replicas.sh.h
+CLEANFILES += %D%/seedbed-replicas.sh.h
+
+EXTRA_DIST += %D%/README.md %D%/seedbed-replicas.sh

@@ -5,6 +5,7 @@ SHELL_TESTS += %D%/test_bind_mounts.sh
 SHELL_TESTS += %D%/test_command_antithesis.sh
 SHELL_TESTS += %D%/test_command_events.sh
 SHELL_TESTS += %D%/test_command_faults.sh
+SHELL_TESTS += %D%/test_command_replicas.sh
 SHELL_TESTS += %D%/test_command_histories.sh
 SHELL_TESTS += %D%/test_command_images.sh
 SHELL_TESTS += %D%/test_command_junit.sh
