@@ -20,6 +20,7 @@ HERE = Path(__file__).resolve().parent
 SEEDBED = Path("seedbed").resolve()
 KNOWN = "seedbed-known.yaml"
 GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "CGO_LDFLAGS_ALLOW": "-Wl,-z,now"}
+GO_MODULES = {"GOFLAGS": "-mod=mod", "CGO_ENABLED": "0"}
 
 
 def needs(scenario: Path, source: str = "") -> list[str]:
@@ -60,8 +61,12 @@ def prepare(scenario, folder):
     if needs(scenario, "unstable") and not env.exists():
         unpack_unstable(needs(scenario, "unstable"), env)
     if scenario.with_suffix(".go").exists():
-        subprocess.run(["go", "build", "-trimpath", "-tags", "libsqlite3,netgo", "-o", folder / scenario.stem,
-                        scenario.with_suffix(".go")], env=os.environ | GO, check=True)
+        modules = re.findall(r"(\S+)@(v\S+)", scenario.read_text().partition("\n")[0])
+        if modules:
+            (folder / "go.mod").write_text("module server\ngo 1.19\n" + "".join("require %s %s\n" % one for one in modules))
+        subprocess.run(["go", "build", "-trimpath", "-tags", "libsqlite3,netgo", "-o", scenario.stem,
+                        scenario.with_suffix(".go").resolve()],
+                       cwd=folder, env=os.environ | (GO_MODULES if modules else GO), check=True)
 
 
 def rows(folder, query):

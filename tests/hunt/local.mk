@@ -6,7 +6,7 @@ EXTRA_DIST += %D%/README.md %D%/hunt.py %D%/seedbed-known.yaml %D%/lines.lua \
 	%D%/hashicorp-raft.yaml %D%/influxdb.yaml %D%/redis.yaml \
 	%D%/tarantool-server.lua %D%/tarantool.yaml
 EXTRA_DIST += $(wildcard $(addprefix $(srcdir)/%D%/newest/,*.yaml *.lua confirm/*.py confirm/*.md))
-EXTRA_DIST += %D%/show.py $(wildcard $(srcdir)/%D%/findings/*)
+EXTRA_DIST += %D%/show.py $(wildcard $(srcdir)/%D%/findings/* $(srcdir)/%D%/clusters/*.*)
 
 .PHONY: hunt
 hunt: seedbed seedbed-linux
