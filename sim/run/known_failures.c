@@ -319,10 +319,13 @@ known_failures_match_symptom(const KnownFailure *entry,
         g_autofree char *kind = g_strndup(*was, strcspn(*was, "\n"));
 
         /* An entry with routes is newer than a kind without a text. */
-        found = fits(
-            entry, &(KnownSymptom){kind, what ? what + 1 : symptom->what,
-                                   symptom->cause, what ? symptom->route : NULL,
-                                   .part = what ? "" : symptom->part});
+        KnownSymptom old = {kind, what ? what + 1 : symptom->what,
+                            symptom->cause, what ? symptom->route : NULL,
+                            .part = symptom->part};
+
+        found = fits(entry, &old);
+        old.part = "";
+        found |= what != NULL && fits(entry, &old);
     }
     return found;
 }

@@ -40,6 +40,7 @@ typedef struct Tries {
     unsigned bug_folders;
     unsigned bugs_kept, suspects_kept; /* findings that have their folders */
     uint64_t began, deadline;
+    uint64_t cpu_ns;  /* at the start, plus that of the tries */
     uint64_t stop_at; /* no try begins later */
     /* The next job: tries, or a row with a kind and a detail, and its
      * folder. */
@@ -182,11 +183,10 @@ tell(Tries *self, JsonNode *row)
         unsigned weight = g_str_equal(level, "bug") ? 2 : 1;
 
         self->found |= json_read_text(one, "detail")[0] != '\0';
-        if (weight > self->told &&
+        if (weight > self->told && json_read_number(one, "rank") >= 0 &&
             !try_trial_accepts(self->runs, one, json_read_text(one, "route"))) {
             g_autofree char *text = mask_text(g_strdup_printf(
-                "first %s: %s %s", level, json_read_text(one, "what"),
-                json_read_text(one, "cause")));
+                "first %s: %s", level, json_read_text(one, "what")));
             g_autofree char *news =
                 commands_companion_clean(slice_of(text, strnlen(text, 500)));
             TriesProgress progress = self->progress;
@@ -234,6 +234,7 @@ take(Tries *self, const PoolAnswer *answer)
                    try_rows_add(self->results, row, &self->error)) {
             try_trial_remember(self->memory, row);
             self->progress.done++;
+            self->cpu_ns += (uint64_t)json_read_number(row, "cpu_ns");
             tell(self, row);
         }
     }
@@ -251,7 +252,8 @@ take(Tries *self, const PoolAnswer *answer)
     (void)results_numbers(
         self->results,
         RESULTS_SYMPTOMS
-        "SELECT sum(bug), sum(NOT bug), sum(bug AND folder) FROM (SELECT"
+        "SELECT sum(bug), sum(NOT bug AND top >= 0), sum(bug AND folder)"
+        "  FROM (SELECT max(rank) AS top,"
         "  max(level = 'bug') AS bug, max" GETS_FOLDER " AS folder"
         "  FROM symptoms GROUP BY finding)",
         counts, 3, NULL);
@@ -473,6 +475,7 @@ tries_run(const SweepWork *work, Results *results, const char *record,
                   user,
                   .memory = memory,
                   .began = real_clock_now(),
+                  .cpu_ns = real_clock_used(),
                   .deadline = deadline};
     RunOptions run = *work->options->run;
     Scenario *scenario = scenario_parse(
@@ -499,6 +502,10 @@ tries_run(const SweepWork *work, Results *results, const char *record,
     self.pool = pool_new(work->options->jobs);
     search(&self, record);
     pool_free(self.pool);
+    /* Nobody waits for the snapshots that an interrupt has killed. */
+    g_clear_pointer(&runs, try_runs_free);
+    real_clock_charge(
+        self.stopped ? self.cpu_ns - MIN(self.cpu_ns, real_clock_used()) : 0);
     if (self.error != NULL) {
         g_propagate_error(error, self.error);
     }

@@ -44,7 +44,8 @@ cause_of(const ResultsSymptom *one)
     }
     return *one->table &&
                    IS(one->class, "lost doubled other wrong-value left-behind")
-               ? g_strjoin("\n", "~", one->class, one->route, one->table, NULL)
+               ? g_strjoin("\n", "~", one->class, one->route, one->table,
+                           one->error, NULL)
                : NULL;
 }
 
@@ -83,7 +84,10 @@ results_symptoms_group(const ResultsSymptom *all, size_t count)
                "other wrong-value restart-app restart-store throttle");
 
         for (size_t k = 0; may_follow && !reasons[i] && k < count; k++) {
-            reasons[i] = explains(&all[k], &all[i]) ? all[k].kind : NULL;
+            reasons[i] =
+                all[k].is_rough == all[i].is_rough && explains(&all[k], &all[i])
+                    ? all[k].kind
+                    : NULL;
         }
         if (reasons[i] == NULL) {
             g_hash_table_add(alone, (char *)all[i].kind);
@@ -120,8 +124,8 @@ read_groups(const Results *results)
     sqlite3_stmt *row = results_prepare(
         results,
         "SELECT kind, class, value, error, route, fault, service, peer, cause,"
-        "  level = 'bug', request FROM try_symptoms LEFT JOIN json_each(tables)"
-        "  ORDER BY kind, request, fault",
+        "  level = 'bug', request, rank < 0 FROM try_symptoms"
+        "  LEFT JOIN json_each(tables) ORDER BY kind, request, fault",
         NULL);
 
     while (sqlite3_step(row) == SQLITE_ROW) {
@@ -131,6 +135,7 @@ read_groups(const Results *results)
 
         one.is_bug = sqlite3_column_int(row, 9);
         one.request = sqlite3_column_int64(row, 10);
+        one.is_rough = sqlite3_column_int(row, 11);
         g_array_append_val(all, one);
     }
     return results_end(results, row, NULL)

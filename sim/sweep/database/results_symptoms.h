@@ -13,6 +13,7 @@ typedef struct ResultsSymptom {
     const char *fault, *service, *peer, *cause;
     bool is_bug;
     gint64 request;
+    bool is_rough;
 } ResultsSymptom;
 
 /* Returns the groups of @all, which the caller owns. */
@@ -37,8 +38,8 @@ void results_symptoms_call(sqlite3_context *call, int count,
     "symptoms AS (SELECT * FROM try_symptoms CROSS JOIN kinds USING(kind)),"   \
     "examples AS (SELECT * FROM (SELECT request, fault, kind, route, finding," \
     "  row_number() OVER (PARTITION BY finding ORDER BY entry <> 0,"           \
-    "    level <> 'bug', fault = 'throttle', detail = '', rank DESC, request," \
-    "  fault, kind, route) AS place"                                           \
+    "    level <> 'bug', rank < 0, fault = 'throttle', detail = '',"           \
+    "    rank DESC, request, fault, kind, route) AS place"                     \
     "  FROM try_symptoms CROSS JOIN kinds USING(kind))"                        \
     "  JOIN try_symptoms USING(request, fault, kind, route) WHERE place = 1) "
 

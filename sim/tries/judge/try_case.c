@@ -215,7 +215,7 @@ try_case_add(TryCase *self, const char *class, const char *subject, int rank)
     const char *const *own = names[self->evidence->method];
     TrySymptom *symptom = TRY_RECORD_NEW(self->arena, try_symptom);
 
-    g_assert(rank >= 0);
+    g_assert(rank >= TRY_ROUGH_BOTH_WIN);
     class = class ?: own[0];
     symptom->reference = (char *)own[1];
     symptom->tried = (char *)own[2];

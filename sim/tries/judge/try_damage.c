@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#include "sim/requests/reader.h"
-
 #define MISSING (TRY_UNDONE | TRY_FEWER)
 #define PARTLY  (TRY_FEWER | TRY_OTHER | TRY_VALUES)
 
@@ -158,13 +156,19 @@ add_tables(TryCase *self, const char *class, unsigned fates, int rank)
     return symptom;
 }
 
+/* Also counts the tables with the same harm that the kind leaves out. */
 static bool
 touches(const TryCase *self, const TryAsked *answer, const TrySymptom *symptom)
 {
     bool found = false;
 
-    for (size_t i = 0; i < symptom->n_tables; i++) {
-        found |= try_case_reads(self, answer, symptom->tables[i]);
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryShown *one = &self->ruling.tables.all[i]->shown;
+
+        found |=
+            (g_str_equal(one->verdict, symptom->class_) ||
+             try_record_has(symptom->tables, symptom->n_tables, one->table)) &&
+            try_case_reads(self, answer, one->table);
     }
     return found;
 }
@@ -180,7 +184,7 @@ may_come_later(TryCase *self, TrySymptom *lost)
         (!self->evidence->waited || (answer != NULL && answer->commits > 0 &&
                                      TRY_CASE_SEE(self, LONG, TRIED)->moved));
 
-    if (may) {
+    if (may && lost->n_notes == 0) {
         TRY_CASE_ADD(self, lost, notes,
                      "a job that repairs this after the test's time-out would "
                      "not be seen");
@@ -273,9 +277,50 @@ make_pending(TryCase *self, TrySymptom *symptom, const TryDifference *queue)
                             queue->shown.table));
 }
 
+/* A write beside the route's work may be lost on purpose, but not all of it. */
+static void
+prove_lost_commit(TryCase *self, TrySymptom *lost)
+{
+    const TryAsked *answer = self->tried->answer;
+    bool all = self->evidence->waited && !self->evidence->background &&
+               answer != NULL && self->evidence->usual != NULL &&
+               answer->writes && answer->status[0] < '4' &&
+               self->claim == ANSWER_SAME &&
+               answer->commits < self->evidence->usual->commits;
+    bool weighty = false;
+
+    for (size_t i = 0; i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+
+        if (!one->shown.messages && !one->is_side && !one->harmless) {
+            all &= one->fate == TRY_UNDONE;
+            weighty = true;
+        }
+    }
+    if (all && lost->proof == TRY_PROOF__UNPROVEN) {
+        lost->proof = TRY_PROOF__LOST_COMMIT;
+        lost->doubtful =
+            !weighty || !self->ruling.lasting || may_come_later(self, lost);
+    }
+}
+
+/* A job that records its failure has admitted it. That must not hide the same loss without a record, so it has its own kind. */
+static void
+set_noted(TryCase *self, TrySymptom *symptom, const char *table)
+{
+    TRY_CASE_ADD(self, symptom, was, "%s\n%s", symptom->kind, symptom->what);
+    symptom->kind = TRY_CASE_TEXT(self, "%s, noted", symptom->kind);
+    symptom->what =
+        TRY_CASE_TEXT(self, "%s; %s notes a failure", symptom->what, table);
+    symptom->error = (char *)"noted";
+    symptom->doubtful = true;
+    symptom->rank /= 2;
+}
+
 static void
 after_success(TryCase *self, size_t first)
 {
+    size_t next = self->ruling.n_symptoms;
     TrySymptom *lost =
         add_tables(self, "lost", MISSING, self->claim > ANSWER_ALIKE ? 50 : 75);
     const TryDifference *queue = lost != NULL ? backlog(self) : NULL;
@@ -287,6 +332,17 @@ after_success(TryCase *self, size_t first)
         (void)add_tables(self, "other", TRY_OTHER | TRY_EXTRA, 45);
     }
     ask_tests(self, first);
+    if (lost != NULL && queue == NULL) {
+        prove_lost_commit(self, lost);
+    }
+    for (size_t i = 0; queue == NULL && i < self->ruling.tables.n_all; i++) {
+        const TryDifference *one = self->ruling.tables.all[i];
+
+        while (self->evidence->background && one->notes_failure &&
+               !one->is_side && next < self->ruling.n_symptoms) {
+            set_noted(self, self->ruling.symptoms[next++], one->shown.table);
+        }
+    }
 }
 
 static Remains
@@ -478,6 +534,15 @@ add_unrepaired(TryCase *self, const Remains *remains,
                  refused && retry->status[0] == '2' ? " with an error" : "",
                  wrong != NULL ? ", and " : "",
                  wrong != NULL ? try_state_words(self->arena, wrong) : "");
+    if (cause.half && !cause.undone->is_side && wrong != NULL &&
+        wrong->fate == TRY_DOUBLED) {
+        TRY_CASE_ADD(self, symptom, was, "%s\n%s", symptom->kind,
+                     symptom->what);
+        TRY_CASE_ADD(self, symptom, notes, "%s", symptom->what);
+        symptom->what = sentence(self, TRY_CASE_TEXT(self, "a retry doubles %s",
+                                                     wrong->shown.table));
+        symptom->rank += 15;
+    }
     if (shows != NULL) {
         TRY_CASE_ADD(self, symptom, notes, "the answer to %s then differs",
                      shows->name);
@@ -486,6 +551,9 @@ add_unrepaired(TryCase *self, const Remains *remains,
         symptom->proof = TRY_PROOF__NO_RETRY;
         symptom->doubtful =
             blocked ? !certain : wrong->excuse != TRY_EXCUSE_NONE;
+        /* If all rows are there, the refusal may be right. */
+        symptom->doubtful |= cause.half && !retry->trouble && wrong != NULL &&
+                             cause.done->got > 0 && wrong->got == wrong->wanted;
     }
 }
 
@@ -557,18 +625,17 @@ after_failure(TryCase *self)
     second = refused ? TRY_CASE_SEE(self, RETRY, AFTER)->retry : NULL;
     /* A token for one use, or a rate limit, allows no second request. */
     if (again == NULL || again->retry == NULL || again->moved ||
-        (refused && !remains.extra &&
-         try_excuses_grant(self, TRY_EXCUSE_RATE_LIMIT,
-                           g_str_equal(again->retry->status, "429") ||
-                               try_excuses_match(TRY_EXCUSE_RATE_LIMIT,
-                                                 again->retry->content),
-                           NULL)) ||
         !TRY_CASE_SEE(self, RETRY, BEFORE)->resendable ||
         TRY_CASE_SEE(self, RETRY, BEFORE)->moved ||
         (second != NULL && TRY_CASE_SEE(self, RETRY, AFTER)->moved) ||
         try_case_is_refused(self, TRY_CASE_SEE(self, RETRY, BEFORE)->answer) ||
         (second != NULL && try_case_is_refused(self, second) &&
-         reader_is_among(second->status, "401 403 419 429")) ||
+         try_excuses_grant(
+             self, TRY_EXCUSE_RATE_LIMIT,
+             try_excuses_match(
+                 TRY_EXCUSE_RATE_LIMIT,
+                 TRY_CASE_TEXT(self, "%s %s", second->status, second->content)),
+             NULL)) ||
         (try_case_is_blind(self, again) && !refused)) {
         if (remains.half ||
             (remains.extra != NULL && !notes_failure(self, remains.extra))) {
@@ -593,7 +660,7 @@ after_failure(TryCase *self)
         symptom->class_ = (char *)"needs-retry";
         symptom->kind =
             TRY_CASE_TEXT(self, "needs-retry: %s", self->evidence->caller);
-        symptom->rank = 1;
+        symptom->rank = TRY_ROUGH_RETRY;
         TRY_CASE_ADD(self, symptom, notes,
                      "sent again, it gets %s, and the state is then %s",
                      status_of(again->retry),

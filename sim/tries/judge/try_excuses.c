@@ -126,14 +126,17 @@ by_redelivery(const Question *ask)
     return one->shown.messages ? LOWERS : DENIED;
 }
 
-/* A request that stores nothing may only fetch what its cache lacks. */
+/* A request that stores nothing may only fetch what its cache lacks. A refresh token may work only once. */
 static Strength
 by_cache_miss(const Question *ask)
 {
     bool misses = false, stores = false;
 
     if (ask->column || !ask->base->races ||
-        ask->base->evidence->usual == NULL) {
+        ask->base->evidence->usual == NULL ||
+        (ask->one->with.n_rows > 0 &&
+         pattern_matches("grant_type\\W+refresh_token",
+                         ask->one->with.rows[0]))) {
         return DENIED;
     }
     for (size_t i = 0; i < ask->raw->n_all; i++) {
@@ -352,6 +355,10 @@ excuse_table(Question ask, TryDifferences *left)
     g_assert(strength != REMOVES || rows[excuse].words == NULL);
     one->excuse = excuse;
     one->harmless = strength == LISTS;
+    /* The last word counts: event_tickets has tickets. Others act on a message, and on a session that should be gone. */
+    one->is_side = excuse == TRY_EXCUSE_CACHE_MISS ||
+                   (by_log(&ask) && HAS(LOG, strrchr(name, '_') ?: name) &&
+                    !one->shown.messages && !one->queue && one->wanted >= 0);
     one->shown.doubt = strength != DENIED ? TRY_STATE_INCIDENTAL + one->harmless
                        : one->wanted == 0 && one->got == 0 ? 15
                                                            : 0;

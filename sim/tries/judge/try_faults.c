@@ -225,14 +225,12 @@ by_hang(TryCase *self)
         answer->name);
 }
 
-/* A symptom without a rank is only one if a test fails because of it. */
+/* Drops @symptom unless a test fails because of it, or it is @evident. */
 static void
-prove_or_drop(TryCase *self, TrySymptom *symptom, bool doubtful)
+prove_or_drop(TryCase *self, TrySymptom *symptom, bool evident, bool doubtful)
 {
     g_assert(symptom == self->ruling.symptoms[self->ruling.n_symptoms - 1]);
-    if (try_case_prove(self, symptom, doubtful)) {
-        symptom->rank = symptom->rank ?: 20;
-    } else if (symptom->rank == 0) {
+    if (!try_case_prove(self, symptom, doubtful) && !evident) {
         self->ruling.n_symptoms--;
     }
 }
@@ -261,7 +259,7 @@ count_relapses(const TryCase *self)
 }
 
 /* One success is as good as another. A page may report an error in words that
- * no rule knows. */
+ * no rule knows. A success in place of a refusal may have skipped a check. */
 static void
 by_status(TryCase *self)
 {
@@ -269,14 +267,12 @@ by_status(TryCase *self)
                    *usual = self->evidence->usual;
     bool mild = answer->status[0] < '4' && usual->status[0] < '4' &&
                 (usual->writes || answer->status[0] == usual->status[0]);
-    bool names_cause = test_wording_read(answer->content).wrapped;
     TrySymptom *symptom = try_case_add(
         self, "wrong-status",
         TRY_CASE_TEXT(self, "%s answers %s, if %s fails", answer->service,
                       answer->status, self->evidence->service),
-        mild          ? 0
-        : names_cause ? 50
-                      : 80);
+        !mild && answer->status[0] < usual->status[0] ? 80
+                                                      : TRY_ROUGH_RESPONSE);
 
     symptom->service = answer->service;
     symptom->route = answer->name;
@@ -291,9 +287,8 @@ by_status(TryCase *self)
             self, "%s, and the failure lasts: it also hits %u later requests",
             symptom->what, count_relapses(self));
     }
-    if (mild || !names_cause) {
-        prove_or_drop(self, symptom, mild);
-    }
+    prove_or_drop(self, symptom, !mild,
+                  test_wording_read(answer->content).wrapped);
 }
 
 /* Returns true if a read has gone on without a result, and does not say so. To
@@ -314,12 +309,21 @@ is_swallowed(TryCase *self)
     return again != NULL && try_record_claim(again, usual) == ANSWER_SAME;
 }
 
+/* A fallback does harm if a cache keeps it. More content may be a leak. */
 static void
 by_content(TryCase *self)
 {
     const TryAsked *answer = self->tried->answer;
-    TrySymptom *symptom = try_case_add(self, "wrong-content", answer->name,
-                                       is_swallowed(self) ? 40 : 0);
+    const TryAsked *later = try_case_wrong(self, self->ruling.depth).answer;
+    bool kept = later != NULL && later->hash == answer->hash &&
+                g_str_equal(later->content, answer->content);
+    TrySymptom *symptom = try_case_add(
+        self, "wrong-content", answer->name,
+        answer->writes ? TRY_ROUGH_RESPONSE
+        : kept || strlen(answer->content) >
+                      MAX(strlen(self->evidence->usual->content), BARE_SIZE)
+            ? 40
+            : TRY_ROUGH_FALLBACK);
 
     symptom->route = answer->name;
     symptom->what = TRY_CASE_TEXT(self, "%s answers %s with other content",
@@ -333,9 +337,7 @@ by_content(TryCase *self)
         TRY_CASE_ADD(self, symptom, was, "wrong-content: %s",
                      self->evidence->route_was);
     }
-    prove_or_drop(self, symptom,
-                  answer->writes && (answer->content[0] != '\0' ||
-                                     answer->location[0] != '\0'));
+    prove_or_drop(self, symptom, is_swallowed(self), !kept);
 }
 
 /* Returns true unless the state is right at once. If it is repaired later, a
@@ -377,7 +379,7 @@ by_later_answer(TryCase *self, bool damaged)
             return;
         }
     }
-    symptom = try_case_add(self, "wrong-later", evidence->route, 0);
+    symptom = try_case_add(self, "wrong-later", evidence->route, 20);
     symptom->what =
         held.answer != NULL
             ? TRY_CASE_TEXT(self, "after %s, the answer to %s differs",
@@ -386,7 +388,7 @@ by_later_answer(TryCase *self, bool damaged)
                   self, "after %s, a test fails although no error was admitted",
                   evidence->route);
     TRY_CASE_ADD(self, symptom, was, "wrong-later: %s", evidence->route_was);
-    prove_or_drop(self, symptom,
+    prove_or_drop(self, symptom, false,
                   damaged || self->claim > ANSWER_ALIKE || evidence->timed ||
                       try_case_wrong(self, TRY_EXPERIMENT__WHOLE).answer ==
                           NULL);

@@ -160,6 +160,20 @@ is_done_twice(const TryCase *self, const TryDifference *table)
             g_str_equal(table->shown.table, self->evidence->doubled));
 }
 
+/* A late start is no excuse for lost work either, unless a write of the tests may have made that work needless. */
+static bool
+is_lost(const TryCase *self, const TryDifference *table)
+{
+    bool lost =
+        table->got < table->wanted && table->wanted > 0 && !table->excuse;
+
+    for (size_t i = 0; i < self->tried->n_later; i++) {
+        lost &= !(self->tried->later[i]->writes &&
+                  self->tried->later[i]->overtakes);
+    }
+    return lost;
+}
+
 /* Returns the clearest table that stays wrong, or NULL. Tests that wait longer
  * send more reads, so the tables that reads change do not count. */
 static TryDifference *
@@ -186,7 +200,7 @@ wrong_table(TryCase *self)
             continue;
         }
         for (unsigned i = 0; wrong && i < self->evidence->starts; i++) {
-            wrong = twice ||
+            wrong = twice || is_lost(self, one) ||
                     stays_wrong(self, one, self->tried, started_late(self, i));
         }
         if (!try_excuses_grant(self, TRY_EXCUSE_DELAY, !wrong, one) &&

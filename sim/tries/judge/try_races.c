@@ -10,6 +10,12 @@
     try_excuses_grant(self, TRY_EXCUSE_##excuse, holds, table)
 
 #define BOTH_WIN "both succeed, but in a row, the second is refused"
+/* All but cookies, and long strings of JSON that are no times or sentences. */
+#define NO_TOKEN                                                               \
+    "(?is)(set-cookie: "                                                       \
+    "(?![^=]*([cx]srf|flash|messages))[^;\\n]*|\":\\s*\"[\\w.+/"               \
+    "=-]{20,}\")(*SKIP)(*FAIL)|."
+#define DELETION "(?i)^DELETE |/(delete|destroy|remove|(log|sign).?out)\\b"
 
 /* In each run, `answer` is the response to the held request, A, and `retry`
  * that to the other, B. */
@@ -196,8 +202,7 @@ only_held(const Race *self)
                : NULL;
 }
 
-/* The failure matters most if the request succeeds in both orders. All that
- * fail beside one deletion are one kind. */
+/* All requests that fail beside one deletion are one kind. */
 static void
 by_error(Race *self, unsigned index)
 {
@@ -224,7 +229,7 @@ by_error(Race *self, unsigned index)
                           : index == 0  ? "the first"
                                         : "the second",
                           got->status[0] ? got->status : "no response"),
-            second->status[0] < '4' ? 55 : 28);
+            TRY_ROUGH_OVERLAP);
     symptom->kind = TRY_CASE_TEXT(base, "%s: 5xx %s %s", symptom->class_,
                                   gone ? "beside" : "at",
                                   response(base->tried, index ^ gone)->name);
@@ -247,9 +252,28 @@ have_both_won(const Race *self)
            !g_str_equal(self->orders[0].retry->status, "304");
 }
 
+/* Returns true if each of the two has got a token or a cookie of its own. */
+static bool
+hands_out(TryCase *self)
+{
+    g_auto(GStrv) tokens = g_new0(char *, 3);
+
+    for (unsigned i = 0; i < 2; i++) {
+        const TryAsked *got = response(self->tried, i);
+
+        tokens[i] = g_regex_replace_literal(
+            pattern_of(NO_TOKEN),
+            TRY_CASE_TEXT(self, "%s%s", got->headers,
+                          *got->content == '{' ? got->content : ""),
+            -1, 0, "", 0, NULL);
+    }
+    return g_strcmp0(tokens[0], tokens[1]) != 0 &&
+           !pattern_matches(DELETION "|^(PUT|PATCH) ", self->evidence->route);
+}
+
 /* A token for one use is deleted, too, but its user gets something for it. */
 static bool
-deletes(const TryCase *self)
+deletes(TryCase *self)
 {
     const TryObservation *tried = self->tried;
     bool removes = false;
@@ -260,8 +284,7 @@ deletes(const TryCase *self)
     return g_str_has_prefix(tried->answer->name, "DELETE ") ||
            (removes && reader_is_among(self->after->retry->status, "401 404") &&
             g_str_equal(tried->answer->content, tried->retry->content) &&
-            (!strcasestr(tried->answer->headers, "set-cookie") ||
-             g_str_equal(tried->answer->headers, tried->retry->headers)));
+            !hands_out(self));
 }
 
 /* Returns true if the state is as if the losers had never been sent. */
@@ -435,6 +458,7 @@ by_state(Race *self)
                                                                        : 70);
     symptom->proof = guarded ? TRY_PROOF__GUARD : TRY_PROOF__UNPROVEN;
     symptom->doubtful = wrong->excuse != TRY_EXCUSE_NONE;
+    wrong->is_side &= !(have_both_won(self) && hands_out(base));
     if (base->proven) {
         /* Unless the refusal reads the table, that may really be a log. */
         symptom->doubtful =
@@ -464,6 +488,24 @@ stale_read(const TryCase *self, const TryObservation *seen,
     return NULL;
 }
 
+/* Two successes with the right data do harm if both pass a login for one use, or if different requests are promised the same thing. */
+static int
+rank_of_winners(const Race *self)
+{
+    TryCase *base = self->base;
+    const TryAsked *refusal = base->after->retry;
+
+    if (!self->twins && !reader_is_among(refusal->status, "404 410")) {
+        return 72;
+    }
+    return hands_out(base) ||
+                   (!pattern_matches(DELETION, base->evidence->route) &&
+                    (g_str_equal(refusal->status, "401") ||
+                     pattern_matches("(?i)(log|sign).?in", refusal->location)))
+               ? 35
+               : TRY_ROUGH_BOTH_WIN;
+}
+
 static void
 by_responses(const Race *self)
 {
@@ -472,13 +514,14 @@ by_responses(const Race *self)
 
     if (have_both_won(self)) {
         if (!EXCUSED(base, DELETED_TWICE, deletes(base), NULL)) {
-            add_older(self, add(base, NULL, BOTH_WIN, self->twins ? 35 : 72));
+            add_older(self, add(base, NULL, BOTH_WIN, rank_of_winners(self)));
         }
     } else if (!self->fits[0] && !self->fits[1] &&
                (self->lost[0] || self->lost[1])) {
         if (!EXCUSED(base, REFUSAL, !self->lost[0] || !self->lost[1],
                      try_state_weighty(&base->ruling.tables, TRY_WRONG))) {
-            add(base, NULL, "neither succeeds", 25)->part = (char *)"no-winner";
+            add(base, NULL, "neither succeeds", TRY_ROUGH_OVERLAP)->part =
+                (char *)"no-winner";
         }
     } else if (stale != NULL &&
                !stale_read(base, &self->orders[1], base->after)) {
@@ -664,6 +707,7 @@ try_races_judge(TryCase *self)
                                       self->tried->answer->status,
                                       self->tried->retry->status);
         ruling->awaited = last->kind;
+        ruling->rough = last->rank < 0;
         judge_at(self, TRY_EXPERIMENT__TWINS_PATIENT);
         ruling->lasting =
             ruling->n_symptoms > 0 &&

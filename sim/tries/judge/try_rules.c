@@ -38,12 +38,38 @@ mask_database(TryCase *self, TrySymptom *symptom)
     symptom->part = TRY_CASE_TEXT(self, "%s", part);
 }
 
-static const char *
-level_of(const TrySymptom *symptom)
+/* Returns true if the harm of @symptom hits only logs and the like. */
+static bool
+is_side_data(const TryDifferences *found, const TrySymptom *symptom)
 {
-    return symptom->proof != TRY_PROOF__UNPROVEN && !symptom->doubtful
-               ? "bug"
-               : "suspect";
+    const char *harm = NULL;
+    bool side = !symptom->destroys && (symptom->proof == TRY_PROOF__UNPROVEN ||
+                                       symptom->proof == TRY_PROOF__GUARD);
+
+    for (size_t i = 0; i < found->n_all; i++) {
+        if (try_record_has(symptom->tables, symptom->n_tables,
+                           found->all[i]->shown.table)) {
+            harm = found->all[i]->shown.verdict;
+        }
+    }
+    for (size_t i = 0; harm != NULL && i < found->n_all; i++) {
+        side &= found->all[i]->is_side || found->all[i]->harmless ||
+                !g_str_equal(found->all[i]->shown.verdict, harm);
+    }
+    return harm != NULL && side;
+}
+
+static void
+set_level(const TryRuling *ruling, TrySymptom *symptom)
+{
+    bool is_bug = symptom->rank >= 0 && !symptom->doubtful &&
+                  symptom->proof != TRY_PROOF__UNPROVEN;
+
+    symptom->level = (char *)(is_bug ? "bug" : "suspect");
+    if (!is_bug && symptom->rank >= 0 &&
+        is_side_data(&ruling->tables, symptom)) {
+        symptom->rank = TRY_ROUGH_SIDE_DATA;
+    }
 }
 
 TryRuling
@@ -62,7 +88,7 @@ try_rules_judge_biased(Arena *arena, const TryEvidence *evidence, TryBias bias)
     judges[evidence->method](&self);
     try_excuses_list(&self, &ruling->tables, self.failed);
     for (size_t i = 0; i < ruling->n_symptoms; i++) {
-        ruling->symptoms[i]->level = (char *)level_of(ruling->symptoms[i]);
+        set_level(ruling, ruling->symptoms[i]);
         if (ruling->symptoms[i]->n_tables > 0) {
             mask_database(&self, ruling->symptoms[i]);
         }

@@ -6,9 +6,20 @@
 
 #include "sim/tries/judge/try_excuses.h"
 
+/* The ranks of rough edges: the data is right, and nothing is handed out twice.
+ * Folders store these numbers. */
+typedef enum TryRough {
+    TRY_ROUGH_OVERLAP = -1,
+    TRY_ROUGH_RESPONSE = -2,
+    TRY_ROUGH_RETRY = -3,
+    TRY_ROUGH_FALLBACK = -4,
+    TRY_ROUGH_SIDE_DATA = -5,
+    TRY_ROUGH_BOTH_WIN = -6,
+} TryRough;
+
 typedef struct TryRuling {
     /* Look longer: add this observation, and ask again. Until then, only
-     * `signs` and `awaited` count. */
+     * `signs`, `awaited` and `rough` count. */
     bool wants;
     TryExperiment experiment;
     TrySide side;
@@ -17,6 +28,7 @@ typedef struct TryRuling {
     const char *awaited; /* likewise for tries that share a long wait */
     SimTime hold;        /* not 0: begin anew, with a fault of this duration */
     bool lasting;        /* the long wait has changed nothing */
+    bool rough;          /* a quick look at a race has only rough edges */
 
     const char *outcome; /* as in the table request_tries */
     const char *error;   /* why symptoms may be missing, or NULL */

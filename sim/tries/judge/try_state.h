@@ -57,6 +57,7 @@ typedef struct TryDifference {
     unsigned excuse;    /* a TryExcuse */
     int doubt_was;      /* in older builds; INT_MAX if they missed it */
     bool queue;         /* work may wait in it */
+    bool is_side;       /* it seems to be a log or the like */
     bool harmless;      /* only a failed test can show that it matters */
     bool notes_failure; /* a new value says that something has failed */
 } TryDifference;

@@ -361,8 +361,7 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
     const char *kind = json_read_text(symptom, "kind");
 
     if (excuse != NULL) {
-        mention(again, excuse,
-                past.own ? json_read_text(symptom, "what") : kind);
+        mention(again, excuse, json_read_text(symptom, "what"));
         if (g_str_equal(excuse, "accepted")) {
             if ((nearness == CHANGED ||
                  is_own(old_try(old, try->fault->name))) &&

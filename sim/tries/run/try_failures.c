@@ -73,7 +73,7 @@ try_failures_compare(TryRuns *runs, TryRuns *plain)
     }
     if ((works || differs) && try_failures_obstacle(runs)[0] != '\0') {
         try_runs_free(runs);
-        plain->unhooked = true;
+        plain->unhooked = works;
         return plain;
     }
     for (unsigned i = runs->red->len; works && i-- > 0;) {

@@ -62,6 +62,26 @@ write_of(JsonNode *finding, JsonNode *story)
     return best;
 }
 
+/* A query takes no part in a race unless the @story writes to its table. */
+static bool
+takes_part(JsonNode *story, JsonNode *read)
+{
+    g_auto(GStrv) parts =
+        g_regex_split_simple("(?i) (?:FROM|JOIN) (?:\\S+\\.)?\\W?(\\w+)",
+                             json_read_text(read, "name"), G_REGEX_RAW, 0);
+    bool found = g_strv_length(parts) < 2;
+    JsonNode *one;
+
+    for (unsigned i = 0; (one = json_read_item(story, i)) != NULL; i++) {
+        for (unsigned k = 1; k < g_strv_length(parts); k += 2) {
+            found |= !has(one, "role", "reads") &&
+                     !json_read_number(one, "of_test") &&
+                     strstr(json_read_text(one, "name"), parts[k]) != NULL;
+        }
+    }
+    return found;
+}
+
 /* Returns a read that both twins pass before @write is committed, or NULL. */
 static JsonNode *
 read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
@@ -89,6 +109,7 @@ read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
                     3 &&
                 has(other, "name", json_read_text(one, "name")) &&
                 (uint64_t)json_read_number(other, "ended_ns") < committed &&
+                takes_part(story, one) &&
                 (best == NULL ||
                  fit_of(finding, one) >= fit_of(finding, best))) {
                 best = one;

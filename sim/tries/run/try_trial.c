@@ -331,6 +331,8 @@ unproven_of(const Trial *self)
         &self->evidence, TRY_EXPERIMENT__WHOLE, TRY_SIDE__TRIED);
 
     if (whole == NULL || whole->n_failures > 0 ||
+        (self->ruling.n_symptoms > 0 && self->ruling.symptoms[0]->rank < 0 &&
+         self->ruling.symptoms[0]->n_tables == 0) ||
         !try_order_has_horizon(self->try)) {
         return 0;
     }
@@ -363,6 +365,9 @@ add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
         json_object_set_int_member(detail, "horizon", 1);
         json_object_set_int_member(detail, "unproven", unproven_of(self));
     }
+    for (size_t i = 0; whole != NULL && i < whole->n_failures; i++) {
+        json_array_add_element(tests, try_record_json(whole->failures[i]));
+    }
     if (!symptom->fails_tests) {
         json_object_set_int_member(
             detail, "cut_ns",
@@ -373,9 +378,6 @@ add_run(Trial *self, JsonObject *detail, const TrySymptom *symptom)
     json_object_set_string_member(detail, "digest", self->digest);
     json_object_set_string_member(detail, "signature",
                                   whole->failures[0]->signature);
-    for (size_t i = 0; i < whole->n_failures; i++) {
-        json_array_add_element(tests, try_record_json(whole->failures[i]));
-    }
 }
 
 /* Returns the text of finding.json, which the caller owns. */

@@ -23,6 +23,9 @@ static const char *const rows[][7] = {
     {"o", "restart-store", "", "NOSCRIPT", "1", "", "o"},
     {"p", "restart-app", "t", "", "1", "", "p"},
     {"q", "restart-app", "", "", "2", "", "q"},
+    {"u", "lost", "t", "noted", "1", "", "u"},
+    {"v", "lost", "log", "", "5", "rough", "v"},
+    {"w", "wrong-value", "t", "", "5", "", "w"},
     {"pairs: t", "pairs", "t", "", "1", "", "pairs: t"},
     {"twins: t", "twins", "t", "", "2", "bug", "pairs: t"},
     {"twins: t, by PUT", "twins", "t", "", "2", "", "twins: t, by PUT"},
@@ -40,8 +43,9 @@ main(void)
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
         const char *const *row = rows[i], *at = row[4];
 
-        all[i] = (ResultsSymptom){row[0], row[1], row[2], row[3],  at, at,
-                                  at,     at,     at,     *row[5], 1};
+        all[i] = (ResultsSymptom){
+            row[0], row[1], row[2], row[3],         at, at,
+            at,     at,     at,     *row[5] == 'b', 1,  *row[5] == 'r'};
     }
     groups = results_symptoms_group(all, G_N_ELEMENTS(all));
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {

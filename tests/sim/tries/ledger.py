@@ -156,6 +156,7 @@ ROUTES = {
     "swap": lambda: steps("SADD orders a", "SADD tags b c", "SREM tags old"),
     "throttled": lambda: (400, "too many orders") if memory else remembered(),
     "lock": lambda: locked("SETNX lock 1"),
+    "busy": lambda: locked("SETNX lock 1", (429, "busy")),
     "lease": lambda: locked("SET lock 1 NX EX 600"),
     "hasty": lambda: locked("SET lock 1 NX EX 5", DONE),
     "price": lambda: steps("SADD orders a", 'PUBLISH bills {"total":%s}' % (works("SCARD tags") or 0)),

@@ -52,9 +52,10 @@ text_of(TryRuling ruling)
     const char *text = "";
 
     for (size_t i = 0; i < ruling.n_symptoms; i++) {
-        text = try_record_text(&arena, "%s; %s %s", text,
-                               ruling.symptoms[i]->level,
-                               ruling.symptoms[i]->kind);
+        text = try_record_text(
+            &arena, "%s; %s %s", text,
+            ruling.symptoms[i]->rank < 0 ? "rough" : ruling.symptoms[i]->level,
+            ruling.symptoms[i]->kind);
     }
     return ruling.wants      ? "look longer"
            : text[0] != '\0' ? text + 2
@@ -99,7 +100,7 @@ static const char *const sides[TRY_EXCUSES][2] = {
     [TRY_EXCUSE_FAILURE_NOTED] = {"seats:loser", "seats:return"},
     [TRY_EXCUSE_QUEUE] = {"outbox", "late:early"},
     [TRY_EXCUSE_NEW_COOKIE] = {"twins:login", "twins:coupon"},
-    [TRY_EXCUSE_RATE_LIMIT] = {"throttled", "guarded"},
+    [TRY_EXCUSE_RATE_LIMIT] = {"throttled", "signup"},
     [TRY_EXCUSE_NO_RECEIPT] = {"seats:tickets", "twins:paid"},
 };
 
