@@ -21,7 +21,7 @@
 
 /* The command line. */
 typedef struct Request {
-    const char *folder;
+    char **folders; /* ended by NULL */
     char *repeat, *jobs, *today, *out, *junit;
     gboolean json, quiet;
     RetestOptions options;
@@ -31,7 +31,7 @@ typedef struct Request {
 static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
-static bool judge(Request *request, const GArray *plans, GError **error);
+static bool judge(Request *request, GError **error);
 static bool drop_compose_sets(char **sets);
 static bool take_code(Request *request, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
@@ -65,16 +65,16 @@ cmd_retest(int argc, char **argv)
         {"quiet", 'q', 0, G_OPTION_ARG_NONE, &request.quiet,
          "print nothing but errors", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    char *operands[1];
+    g_autofree char **operands = g_new0(char *, (size_t)argc + 1);
     int status;
 
     sweep_output_discard_junit(argv);
     if (command_parse(
-            &argc, &argv, "FOLDER",
+            &argc, &argv, "FOLDER...",
             "seedbed retest out/compose/test\n"
             "  seedbed retest old-failures --set nodes.program=./server.so",
-            entries, NULL, 1, 1, operands, &status)) {
-        request.folder = operands[0];
+            entries, NULL, 1, (unsigned)argc, operands, &status)) {
+        request.folders = operands;
         request.options.out = request.out;
         status = retest(&request);
     }
@@ -119,12 +119,12 @@ retest(Request *request)
         (void)write_files(request, NULL, "--junit cannot be used", true);
         return RUN_BAD_ARGUMENTS;
     }
-    plans = retest_find(request->folder);
+    plans = retest_find(request->folders);
     if (make_out(request, plans, &error) &&
         !write_files(request, NULL, RETEST_UNFINISHED, false)) {
         return RUN_INTERNAL;
     }
-    if (error != NULL || !judge(request, plans, &error)) {
+    if (error != NULL || !judge(request, &error)) {
         command_complain(VERB, "%s", error->message);
         (void)write_files(request, NULL, error->message, true);
         return RUN_BAD_ARGUMENTS;
@@ -170,7 +170,7 @@ make_out(Request *request, const GArray *plans, GError **error)
 
 /* Completes the options. If one is wrong, returns false and sets @error. */
 static bool
-judge(Request *request, const GArray *plans, GError **error)
+judge(Request *request, GError **error)
 {
     RetestOptions *options = &request->options;
     uint64_t number = 0;
@@ -200,13 +200,17 @@ judge(Request *request, const GArray *plans, GError **error)
                     "with --program-of");
         return false;
     }
-    if (plans->len == 0) {
+    for (char **at = request->folders; *at != NULL; at++) {
+        g_autoptr(GArray) own = retest_find((char *[]){*at, NULL});
+
+        if (own->len > 0) {
+            continue;
+        }
         g_set_error(
             error, RETEST_REFUSED, 0,
             "%s: found no %s, expected run folders of failures in or below it",
-            request->folder,
-            g_file_test(request->folder, G_FILE_TEST_IS_DIR) ? "failed run"
-                                                             : "folder");
+            *at,
+            g_file_test(*at, G_FILE_TEST_IS_DIR) ? "failed run" : "folder");
         return false;
     }
     return run_bugs(options->bugs, error);

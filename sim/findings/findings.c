@@ -83,6 +83,7 @@ add_finding(Findings *findings, Finding one)
         }
         findings->failing += one.fails;
         findings->red += one.red;
+        findings->rough += one.rank < 0;
         findings->bugs += one.level == FINDINGS_BUG;
         findings->suspects += one.level == FINDINGS_SUSPECT;
     }
@@ -139,6 +140,14 @@ take_also(Findings *findings, sqlite3_stmt *row)
 }
 
 static void
+take_edge(Findings *findings, sqlite3_stmt *row)
+{
+    g_ptr_array_add(findings->edges,
+                    g_strconcat(findings_rough(sqlite3_column_int64(row, 0)),
+                                ": ", results_column(row, 1), NULL));
+}
+
+static void
 take_signature(Findings *findings, sqlite3_stmt *row)
 {
     g_ptr_array_add(
@@ -171,7 +180,6 @@ take_request(Findings *findings, sqlite3_stmt *row)
     findings->inferred += one.inferred;
     findings->fresh += one.is_new;
     findings->fresh_reached += one.is_new && one.struck > 0;
-    findings->unrecorded |= one.struck == 0 && NUMBER(11);
     findings->struck += one.struck;
     findings->tries += one.tries;
     findings->left += one.planned - MIN(one.tries, one.planned);
@@ -308,6 +316,7 @@ static const Query queries[] = {
     {take_also, RESULTS_SYMPTOMS
      "SELECT examples.kind, min(symptoms.what)"
      "  FROM symptoms CROSS JOIN examples USING(finding) WHERE " COUNTS
+     "  AND (symptoms.rank < 0) = (examples.rank < 0)"
      "  GROUP BY finding, iif(symptoms.class IN ('exit', 'restart'),"
      "    symptoms.frame, symptoms.what)"
      "  HAVING NOT max(instr(examples.what || ',', symptoms.what || ',') = 1)"
@@ -317,13 +326,17 @@ static const Query queries[] = {
                       "  iif(json_valid(detail), json_extract(detail, "
                       "'$.signature', '$.tests'), '[]'))"
                       "  WHERE fullkey = '$[0]' OR key = 'signature'"},
+    {take_edge,
+     "SELECT rank, group_concat(place, ', ') FROM (SELECT DISTINCT rank,"
+     "  iif(route = '', service, route) || iif(class = 'needs-retry', '',"
+     "  ifnull(' (' || json_extract(tables, '$[0]') || ')', '')) AS place"
+     "  FROM try_symptoms WHERE rank < 0 AND entry = 0 ORDER BY 2)"
+     "  GROUP BY rank ORDER BY rank DESC"},
     {take_entry, "SELECT entry FROM known_tries"},
     {take_request,
      "SELECT request, test_request, caller, service, statement, faults,"
      "  count(fault), sum(outcome NOT IN ('missed', 'error')"
-     "    AND experiment(fault) = 0), sum(kind <> '')," TRIES_INFERRED
-     ", new, new IS NULL AND (stretch IS NOT NULL"
-     "  OR NOT EXISTS(SELECT 1 FROM request_order))"
+     "    AND experiment(fault) = 0), sum(kind <> '')," TRIES_INFERRED ", new"
      "  FROM requests LEFT JOIN request_order AS own USING(request)"
      "  LEFT JOIN request_tries USING(request)"
      "  GROUP BY request ORDER BY request"},
@@ -479,6 +492,7 @@ by_level(gconstpointer left, gconstpointer right)
         (one->known != NULL) - (other->known != NULL) ?: one->red - other->red;
 
     order = order ?: (int)one->level - (int)other->level;
+    order = order ?: (one->rank < 0) - (other->rank < 0);
     return order ?: other->fails - one->fails ?: one->random - other->random;
 }
 
@@ -641,6 +655,7 @@ findings_read(const char *folder, const SweepOutcome *outcome, GError **error)
 
     findings->all = g_array_new(FALSE, FALSE, sizeof(Finding));
     findings->requests = g_array_new(FALSE, FALSE, sizeof(FindingsRequest));
+    findings->edges = g_ptr_array_new_with_free_func(g_free);
     findings->texts = g_ptr_array_new_with_free_func(g_free);
     if (part == NULL) {
         return NULL;
@@ -706,6 +721,7 @@ findings_free(Findings *findings)
     g_array_unref(findings->all);
     g_array_unref(findings->requests);
     g_ptr_array_unref(findings->texts);
+    g_ptr_array_unref(findings->edges);
     g_clear_pointer(&findings->baseline, json_node_unref);
     sweep_summary_free(findings->sweep);
     merge_part_free(findings->part);

@@ -27,7 +27,7 @@ extern const char *const findings_outcomes[FINDINGS_OUTCOME_COUNT];
 typedef struct Finding {
     FindingsOutcome level; /* FINDINGS_BUG or FINDINGS_SUSPECT */
     const char *kind, *what, *cause;
-    int64_t rank;
+    int64_t rank;         /* negative for a rough edge: a TryRough */
     unsigned experiment;  /* a TryMethod */
     unsigned experiments; /* a bit for each that has shown it */
     bool random;          /* found by random seeds, which `tries` then counts */
@@ -60,19 +60,20 @@ typedef struct FindingsExperiment {
 } FindingsExperiment;
 
 typedef struct Findings {
-    /* Of Finding: bugs, suspects, red tests and known ones, each by rank. */
+    /* Of Finding: bugs, suspects, rough edges, red tests and known ones. */
     GArray *all;
-    unsigned bugs, suspects;   /* findings that are not known */
-    unsigned failing;          /* findings that fail the test */
-    unsigned red;              /* the red tests among the bugs */
-    GArray *requests;          /* of FindingsRequest */
-    uint64_t reached;          /* requests at which a fault struck */
-    uint64_t inferred;         /* other requests, whose result is inferred */
+    unsigned bugs, suspects; /* findings that are not known */
+    unsigned failing;        /* findings that fail the test */
+    unsigned red;            /* the red tests among the bugs */
+    unsigned rough;          /* the rough edges among the suspects */
+    GPtrArray *edges;  /* a sentence with the routes for each sort of them */
+    GArray *requests;  /* of FindingsRequest */
+    uint64_t reached;  /* requests at which a fault struck */
+    uint64_t inferred; /* other requests, whose result is inferred */
     uint64_t routes, surveyed; /* routes that write */
     uint64_t unconfirmed;      /* tries, also those whose tests were not run */
     uint64_t fresh, fresh_reached; /* new requests */
-    bool unrecorded; /* no record tells whether some untried request is new */
-    bool partial;    /* a try was not judged, or a request got no fault */
+    bool partial; /* a try was not judged, or a request got no fault */
     uint64_t tries, struck, left, outcomes[FINDINGS_OUTCOME_COUNT];
     FindingsExperiment experiments[SCENARIO_EXPERIMENTS];
     const char *error;  /* the most frequent reason of errors, or NULL */
@@ -102,11 +103,14 @@ Finding *findings_of_kind(const Findings *findings, const char *kind);
 /* Returns the static words that go before the text of one of the `limits`. */
 const char *findings_limit_label(JsonNode *limit);
 
-/* Returns the sentences about inferred and new requests and a partial pass,
- * each behind a space. The caller owns the text. */
+/* These return texts that the caller owns: the numbers of findings, and the sentences on what was tested, each behind a space. */
+char *findings_counts(const Findings *findings);
 char *findings_coverage(const Findings *findings);
-/* Returns the number of tries of each experiment. The caller owns the text. */
-char *findings_experiments(const Findings *findings);
+/* Returns static words: the level in capitals, and the sort of a rough edge with this @rank, or "". */
+const char *findings_badge(const Finding *finding);
+const char *findings_rough(int64_t rank);
+/* Returns @text with its statements cut to their verb and table. The caller owns the result. */
+char *findings_brief(const char *text);
 /* Returns the frame of the user's code that has sent the request, or NULL. */
 JsonNode *findings_source(const Finding *finding);
 /* Returns `what` with the place of that frame. The caller owns it. */

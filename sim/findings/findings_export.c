@@ -23,6 +23,7 @@ add_finding(JsonBuilder *json, const Finding *one)
 
     json_builder_begin_object(json);
     json_text_member(json, "level", findings_outcomes[one->level]);
+    json_text_member(json, "rough", findings_rough(one->rank));
     json_text_member(json, "kind", one->kind);
     json_text_member(json, "experiment",
                      scenario_experiments_names[one->experiment]);
@@ -70,6 +71,7 @@ findings_json(const Findings *findings)
     json_builder_add_boolean_value(NAMED("strict"), findings->strict);
     json_text_number(json, "bugs", findings->bugs);
     json_text_number(json, "suspects", findings->suspects);
+    json_text_number(json, "rough_edges", findings->rough);
     json_text_number(json, "requests", findings->requests->len);
     json_text_number(json, "tries", (gint64)findings->tries);
     json_text_number(json, "routes", (gint64)findings->routes);

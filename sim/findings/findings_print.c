@@ -7,8 +7,9 @@
 #include "sim/report/report.h"
 #include "sim/requests/reader.h"
 #include "sim/run/run_cost.h"
-#include "sim/tries/judge/try_record.h"
+#include "sim/tries/judge/try_rules.h"
 #include "sim/util/json_read.h"
+#include "sim/util/pattern.h"
 #include "sim/util/shell_word.h"
 
 #define SUSPECTS_SHOWN 10u
@@ -33,6 +34,62 @@ static void G_GNUC_PRINTF(3, 4)
     }
     valid = g_utf8_make_valid(text, -1);
     g_string_append_printf(out, "%-8s %s\n", head, valid);
+}
+
+const char *
+findings_badge(const Finding *finding)
+{
+    return finding->level == FINDINGS_BUG ? "BUG"
+           : finding->rank < 0            ? "ROUGH"
+                                          : "SUSPECT";
+}
+
+const char *
+findings_rough(int64_t rank)
+{
+    static const char *const sorts[] = {
+        [-TRY_ROUGH_OVERLAP] = "a request fails if another overlaps it",
+        [-TRY_ROUGH_RESPONSE] = "a fault gives a misleading response",
+        [-TRY_ROUGH_RETRY] =
+            "a failed request is half done until it is retried",
+        [-TRY_ROUGH_FALLBACK] = "a read hides a fault, and returns less",
+        [-TRY_ROUGH_SIDE_DATA] =
+            "only what seems to be a log or a session differs",
+        [-TRY_ROUGH_BOTH_WIN] =
+            "a double click succeeds twice, with one effect"};
+
+    return rank < 0 && rank > -(int64_t)G_N_ELEMENTS(sorts) ? sorts[-rank] : "";
+}
+
+/* The stored texts stay as they are, because accepted entries match them. */
+char *
+findings_brief(const char *text)
+{
+    static const char *const edits[][2] = {
+        {"(?i)\\b(?|(SELECT) (?:.*?( FROM [^ (]+)|(?=\\S+, ))|(INSERT "
+         "INTO|DELETE FROM|UPDATE(?= \\S+ SET))( [^ (]+)).*?(?= overtakes | "
+         "before either | \\(\\S+:\\d+\\)|$)",
+         "\\1\\2"},
+        {"(?<![^ (])(\\S+) \\1\\.", "\\1 "},
+        {"serves both in step from:", "serves both at once, from:"}};
+    char *brief = g_strdup(text);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(edits); i++) {
+        g_autofree char *old = brief;
+
+        brief = g_regex_replace(pattern_of(edits[i][0]), old, -1, 0,
+                                edits[i][1], 0, NULL)
+                    ?: g_strdup(old);
+    }
+    return brief;
+}
+
+static void
+brief_line(GString *out, const char *head, const char *text)
+{
+    g_autofree char *brief = findings_brief(text);
+
+    line(out, head, "%.*s", g_str_equal(head, "rough") ? INT_MAX : 600, brief);
 }
 
 static JsonNode *
@@ -88,7 +145,8 @@ findings_cause(const Finding *finding)
 static const char *const cures[][2] = {
     {"exit restart", "Handle the error, also on idle connections and in jobs."},
     {"no-recovery", "Discard a broken connection, and open a new one."},
-    {"wrong-status wrong-content", "Return a 5xx when a dependency fails."},
+    {"wrong-status", "Return a 5xx when a dependency fails."},
+    {"wrong-content", "Return a 5xx, unless the fallback is intended."},
     {"wrong-later", "Update caches and memory only after the commit."},
     {"lost", "Fail the request, or commit the work to an outbox and retry."},
     {"doubled again", "Make the work idempotent, with a key that is unique."},
@@ -130,25 +188,32 @@ findings_describe(const Finding *finding)
 {
     static const char *const units[2][2] = {{"tries", "try"},
                                             {"seeds", "seed"}};
-    JsonNode *test =
-        json_read_item(json_read_member(finding->detail, "tests"), 0);
+    JsonNode *tests = json_read_member(finding->detail, "tests"), *test;
     g_auto(GStrv) notes = findings_notes(finding);
     g_autofree char *headline = findings_headline(finding);
     g_autofree char *cause = findings_cause(finding);
     GString *out = g_string_new(NULL);
 
-    line(out, finding->level == FINDINGS_BUG ? "BUG" : "SUSPECT", "%.*s",
-         findings_source(finding) ? 600 : 300, headline);
-    line(out, "", "%.*s", finding->experiment != 0 ? 800 : 200, cause);
-    /* The first line has the exception, which says more than the exit. */
-    if (test != NULL && (json_read_number(test, "is_test") ||
-                         !*json_read_text(finding->detail, "error"))) {
-        line(out, "", "%s: %.200s", json_read_text(test, "name"),
-             *json_read_text(test, "message") ? json_read_text(test, "message")
-                                              : "failed");
+    brief_line(out, findings_badge(finding), headline);
+    brief_line(out, "", cause);
+    for (unsigned i = 0; i <= GROUPS_SHOWN && (test = json_read_item(tests, i));
+         i++) {
+        const char *message = json_read_text(test, "message");
+
+        /* The first line has the exception, which says more than the exit. */
+        if (json_read_number(test, "is_test") ||
+            !*json_read_text(finding->detail, "error")) {
+            line(out, "", "%s: %.200s",
+                 i < GROUPS_SHOWN ? json_read_text(test, "name") : "more tests",
+                 i == 0 && *message ? message : "failed");
+        }
     }
     for (char **note = notes; *note != NULL; note++) {
-        line(out, "", "%.200s", *note);
+        g_autofree char *brief = finding->experiment == TRY_METHOD__LATE
+                                     ? findings_brief(*note)
+                                     : NULL;
+
+        line(out, "", "%.200s", brief ?: *note);
     }
     for (unsigned i = 0; i < MIN(finding->also->len, GROUPS_SHOWN); i++) {
         line(out, "", "also: %.200s%s", (char *)finding->also->pdata[i],
@@ -171,6 +236,14 @@ findings_describe(const Finding *finding)
     return g_string_free(out, FALSE);
 }
 
+/* Returns true if the tests could not be run, so that nothing was tried. */
+static bool
+is_broken(const Findings *findings)
+{
+    return findings->bugs > 0 &&
+           *json_read_text(findings->baseline, "unknown") != '\0';
+}
+
 static void
 put_red(GString *out, const Findings *findings)
 {
@@ -179,8 +252,8 @@ put_red(GString *out, const Findings *findings)
                        findings->bugs + findings->suspects - findings->red);
     const char *path = NULL;
 
-    line(out, "BUG", "%" PRIu64 " test%s failed %s", COUNT(findings->red),
-         red->cause);
+    line(out, is_broken(findings) ? "ERROR" : "BUG",
+         "%" PRIu64 " test%s failed %s", COUNT(findings->red), red->cause);
     for (unsigned i = 0; i < findings->red; i++) {
         g_assert(red[i].red);
         path = path ?: red[i].path;
@@ -191,47 +264,6 @@ put_red(GString *out, const Findings *findings)
     line(out, "", "%s%s", findings->red > RED_SHOWN ? "more on the page; " : "",
          path ?: "no folder");
     g_string_append_c(out, '\n');
-}
-
-/* Groups the requests by their callers and services. */
-static void
-put_untried(GString *out, const Findings *findings)
-{
-    const FindingsRequest *all = (const void *)findings->requests->data;
-    unsigned count = findings->requests->len, groups = 0;
-    uint64_t rest = count - findings->reached;
-    g_autofree bool *told = g_new0(bool, count);
-
-    if (rest + findings->left > 0) {
-        line(out, "left",
-             "%" PRIu64 " planned %s%s; %" PRIu64 " request%s got no fault",
-             findings->left, findings->left == 1 ? "try" : "tries",
-             findings->part->own_shards > 1 ? ", with those of other shards"
-                                            : "",
-             COUNT(rest));
-    }
-    for (unsigned i = 0; i < count && groups < GROUPS_SHOWN; i++) {
-        unsigned alike = 0;
-
-        if (told[i] || all[i].struck > 0) {
-            continue;
-        }
-        for (unsigned k = i; k < count; k++) {
-            if (all[k].struck == 0 &&
-                g_str_equal(all[k].caller, all[i].caller) &&
-                g_str_equal(all[k].service, all[i].service)) {
-                told[k] = true;
-                alike++;
-            }
-        }
-        line(out, "", "%u from %s to %s%s %.60s", alike, all[i].caller,
-             all[i].service, alike > 1 ? ", such as" : ":", all[i].statement);
-        rest -= alike;
-        groups++;
-    }
-    if (rest > 0) {
-        line(out, "", "%" PRIu64 " more in " SWEEP_SUMMARY_FILE, rest);
-    }
 }
 
 static void
@@ -251,9 +283,8 @@ put_excused(GString *out, JsonNode *excused)
         }
     }
     list = g_strjoinv(", ", (char **)names);
-    if (count > 0) {
-        line(out, "excused", "%" PRIu64 " difference%s, listed on the page%s%s",
-             COUNT(count), named > 0 ? "; only by a name or word: " : "", list);
+    if (named > 0) {
+        line(out, "excused", "only by a name or word: %s", list);
     }
 }
 
@@ -261,13 +292,23 @@ static void
 put_notes(GString *out, const Findings *findings)
 {
     const SweepSummary *sweep = findings->sweep;
-    const uint64_t *seeds = sweep->counts;
-    g_autofree char *experiments = findings_experiments(findings);
+    uint64_t untried = findings->requests->len - findings->reached;
     unsigned spared = findings->bugs + findings->suspects - findings->failing;
     JsonNode *limit;
 
-    line(out, "tries", "%s", experiments);
+    if (untried + findings->left > 0) {
+        line(out, "left",
+             "%" PRIu64 " planned %s%s; %" PRIu64
+             " of %u statements got no fault",
+             findings->left, findings->left == 1 ? "try" : "tries",
+             findings->part->own_shards > 1 ? ", with those of other shards"
+                                            : "",
+             untried, findings->requests->len);
+    }
     put_excused(out, findings->excused);
+    if (findings->failing > findings->bugs) {
+        line(out, "note", "--strict counts suspects and rough edges, too");
+    }
     if (findings->strict && spared > 0) {
         line(out, "note",
              "--strict leaves out %" PRIu64
@@ -285,15 +326,6 @@ put_notes(GString *out, const Findings *findings)
         line(out, "errors", "in %" PRIu64 " of %" PRIu64 " tries, such as: %s",
              findings->outcomes[FINDINGS_ERROR], findings->tries,
              findings->error);
-    }
-    if (sweep_summary_runs(sweep) == 0) {
-        line(out, "random", "no seed was run");
-    } else {
-        line(out, "random",
-             "%" PRIu64 " seed%s passed, %" PRIu64 " failed, %" PRIu64
-             " without a verdict",
-             COUNT(seeds[RESULTS_PASS]), seeds[RESULTS_VIOLATED],
-             seeds[RESULTS_UNKNOWN] + seeds[RESULTS_ERROR]);
     }
     for (unsigned i = 0; i < sweep->known->len; i++) {
         const ResultsKnown *one = &g_array_index(sweep->known, ResultsKnown, i);
@@ -324,8 +356,6 @@ put_next(GString *out, const Findings *findings)
 {
     const MergePart *part = findings->part;
     g_autofree char *page = g_build_filename(part->folder, REPORT_FILE, NULL);
-    g_autofree char *file = known_failures_advice(part->run.scenario);
-    g_autoptr(GString) entries = g_string_new(NULL);
     const char *first = NULL, *random = NULL;
 
     for (unsigned i = 0; i < findings->bugs + findings->suspects; i++) {
@@ -333,90 +363,62 @@ put_next(GString *out, const Findings *findings)
 
         first = first ?: one->path;
         random = random ?: one->random ? one->path : NULL;
-        g_string_append(entries,
-                        one->fails && !one->red ? one->entries->str : "");
     }
     line(out, "page", "%s", page);
     put_command(out, "replay", first);
     put_command(out, "shrink", random);
-    put_command(out, "retest", first != NULL ? part->folder : NULL);
+    put_command(out, "retest",
+                first != NULL && !is_broken(findings) ? part->folder : NULL);
     put_command(out, "accept",
-                entries->len + findings->red > 0 ? part->folder : NULL);
+                findings->failing > 0 && !is_broken(findings) ? part->folder
+                                                              : NULL);
     if (findings->interrupted ||
         (findings->left + findings->unconfirmed > 0 && part->own_shards == 1)) {
         g_string_append_printf(out, "continue %s --resume\n",
                                part->options.command);
     }
-    if (findings->bugs + findings->suspects > findings->red) {
-        g_string_append_printf(
-            out, "\n# To accept a finding, add its entry to %s%s\n%s",
-            part->known ?: file,
-            findings->failing < findings->bugs + findings->suspects
-                ? "; " SWEEP_SUMMARY_FILE " has those of suspects."
-                : ":",
-            entries->str);
-    }
 }
 
 char *
-findings_experiments(const Findings *findings)
+findings_counts(const Findings *findings)
 {
-    GString *out = g_string_new(NULL);
+    /* The red tests are shown as one bug. */
+    unsigned bugs = findings->bugs - findings->red + (findings->red > 0);
 
-    for (unsigned i = 0; i < SCENARIO_EXPERIMENTS; i++) {
-        const FindingsExperiment *one = &findings->experiments[i];
-
-        g_string_append_printf(out, "%s%s %" PRIu64, i > 0 ? ", " : "",
-                               scenario_experiments_names[i], one->struck);
-        if (one->struck < one->planned) {
-            g_string_append_printf(out, " of %" PRIu64, one->planned);
-        }
-    }
-    return g_string_free(out, FALSE);
+    return is_broken(findings)
+               ? g_strdup("the tests fail without faults, so nothing was tried")
+               : g_strdup_printf("%" PRIu64 " bug%s, %" PRIu64 " suspect%s",
+                                 COUNT(bugs),
+                                 COUNT(findings->suspects - findings->rough));
 }
 
 char *
 findings_coverage(const Findings *findings)
 {
     const char *whose = findings->part->own_shards > 1 ? " of this shard" : "";
-    uint64_t others = 0;
+    int64_t passed = json_read_number(findings->baseline, "passed");
     GString *out = g_string_new(NULL);
 
-    for (size_t i = TRY_METHOD__TWINS; i < SCENARIO_EXPERIMENTS; i++) {
-        others += findings->experiments[i].struck;
-    }
-    if (findings->inferred > 0) {
-        g_string_append_printf(out, " Inferred %" PRIu64 " more request%s.",
-                               COUNT(findings->inferred));
-    }
-    if (others > 0) {
-        g_string_append_printf(out, " Other experiments made %" PRIu64 " %s.",
-                               others, others == 1 ? "try" : "tries");
+    if (passed > 0) {
+        g_string_append_printf(
+            out, " %" PRIu64 " test%s passed without faults.", COUNT(passed));
     }
     if (findings->routes > 0) {
         g_string_append_printf(
             out, " Surveyed %" PRIu64 " of %" PRIu64 " writing route%s.",
             findings->surveyed, COUNT(findings->routes));
     }
-    if (findings->unconfirmed > 0) {
-        g_string_append_printf(out, " Left %" PRIu64 " unusual %s unconfirmed.",
-                               findings->unconfirmed,
-                               findings->unconfirmed == 1 ? "try" : "tries");
-    }
     if (findings->partial && findings->verdict == RUN_PASS) {
         g_string_append(out, " The pass is partial.");
     }
     if (findings->fresh_reached < findings->fresh) {
         g_string_append_printf(
-            out, " Tried only %" PRIu64 " of %" PRIu64 " new request%s%s.",
+            out, " Tried only %" PRIu64 " of %" PRIu64 " new statement%s%s.",
             findings->fresh_reached, COUNT(findings->fresh), whose);
-    } else if (findings->unrecorded) {
-        g_string_append(out, " No record tells which requests are new.");
     } else if (findings->fresh > 0) {
-        g_string_append_printf(out, " Tried all new requests%s (%" PRIu64 ").",
+        g_string_append_printf(out,
+                               " Tried all new statements%s (%" PRIu64 ").",
                                whose, findings->fresh);
-    } else if (findings->reached < findings->requests->len) {
-        g_string_append_printf(out, " No request%s is new.", whose);
     }
     return g_string_free(out, FALSE);
 }
@@ -425,46 +427,41 @@ void
 findings_print(FILE *stream, const Findings *findings)
 {
     static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
-    int64_t passed = json_read_number(findings->baseline, "passed");
+    g_autofree char *counts = findings_counts(findings);
     g_autofree char *coverage = findings_coverage(findings);
-    unsigned suspects = MIN(findings->suspects, SUSPECTS_SHOWN);
+    unsigned suspects =
+        MIN(findings->suspects - findings->rough, SUSPECTS_SHOWN);
     g_autoptr(GString) out = g_string_new(NULL);
 
     g_assert(findings->bugs + findings->suspects <= findings->all->len);
-    g_string_printf(out, "%s  %s: %" PRIu64 " bug%s, %" PRIu64 " suspect%s. ",
-                    words[findings->verdict], findings->sweep->scenario,
-                    COUNT(findings->bugs), COUNT(findings->suspects));
+    g_string_printf(out, "%s  %s: %s.", words[findings->verdict],
+                    findings->sweep->scenario, counts);
     if (findings->verdict == RUN_UNKNOWN) {
-        g_string_append_printf(out, "No verdict: %.*s. ",
+        g_string_append_printf(out, " No verdict: %.*s.",
                                (int)strcspn(findings->unknown, ";\n"),
                                findings->unknown);
     }
-    if (passed > 0) {
-        g_string_append_printf(
-            out, "%" PRIu64 " test%s passed without faults. ", COUNT(passed));
-    }
-    g_string_append_printf(out,
-                           "Tried %" PRIu64 " fault%s at %" PRIu64
-                           " of %" PRIu64 " request%s.%s\n\n",
-                           COUNT(findings->struck), findings->reached,
-                           COUNT(findings->requests->len), coverage);
+    g_string_append_printf(out, "%s\n\n", coverage);
     for (unsigned i = 0; i < findings->bugs - findings->red + suspects; i++) {
         g_autofree char *text =
             findings_describe(&g_array_index(findings->all, Finding, i));
 
         g_string_append_printf(out, "%s\n", text);
     }
-    if (findings->suspects > suspects) {
+    if (findings->suspects - findings->rough > suspects) {
         line(out, "more", "%" PRIu64 " suspect%s on the page",
-             COUNT(findings->suspects - suspects));
+             COUNT(findings->suspects - findings->rough - suspects));
     }
     if (findings->red > 0) {
         put_red(out, findings);
     }
-    if (findings->unknown != NULL) {
-        line(out, "unknown", "%s", findings->unknown);
+    for (unsigned i = 0; i < findings->edges->len; i++) {
+        brief_line(out, "rough", findings->edges->pdata[i]);
     }
-    put_untried(out, findings);
+    if (findings->unknown != NULL && !is_broken(findings)) {
+        line(out, findings->verdict == RUN_UNKNOWN ? "unknown" : "partial",
+             "%s", findings->unknown);
+    }
     put_notes(out, findings);
     fputs(out->str, stream);
     if (findings->sweep->outcome.merge != NULL) {

@@ -73,7 +73,7 @@ typedef struct RetestPlan {
     bool old_script;     /* its scripts are the copies in its folder */
     bool guided;         /* its faults were aimed */
     bool commands;       /* it has Linux programs */
-    bool named;          /* its folder is the operand of the retest */
+    bool named;          /* its folder is an operand of the retest */
     JsonParser *finding; /* of a folder of `seedbed test`; otherwise NULL */
 } RetestPlan;
 
@@ -87,9 +87,9 @@ retest_plan_path(const RetestPlan *plan, uint64_t seed)
                : plan->folder->plan_path;
 }
 
-/* Returns the failed runs in and below the folder @path, in the order of their
+/* Returns the failed runs in and below the folders @paths, in the order of their
  * names. Follows symbolic links. The caller owns the array (of RetestPlan). */
-GArray *retest_find(const char *path);
+GArray *retest_find(char *const *paths);
 /* Returns true if a retest of @plans that writes to @out could hide or replace
  * an old failure. */
 bool retest_endangers(const GArray *plans, const char *out);

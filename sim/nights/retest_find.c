@@ -17,7 +17,7 @@
 #define UNSTEADY_NAME "/determinism-[0-9a-f]{8}[^/]*$"
 #define REPEATED_NAME "/[0-9]+-[^/]*-[0-9a-f]{8}(\\.~[0-9]+~)?$"
 
-static GArray *find_all(const char *path, bool is_out);
+static GArray *find_all(const char *const *paths, bool is_out);
 static void find(GArray *plans, GHashTable *seen, const char *path,
                  bool is_out);
 static void add_plan(GArray *plans, const char *path);
@@ -27,27 +27,29 @@ static void tell_missing(RetestPlan *plan, bool chosen);
 static Scenario *load(const RetestPlan *plan, GError **error);
 
 GArray *
-retest_find(const char *path)
+retest_find(char *const *paths)
 {
-    GArray *plans = find_all(path, false);
+    GArray *plans = find_all((const char *const *)paths, false);
 
-    if (plans->len > 0) {
-        RetestPlan *first = &g_array_index(plans, RetestPlan, 0);
+    for (unsigned i = 0; i < plans->len; i++) {
+        RetestPlan *one = &g_array_index(plans, RetestPlan, i);
 
-        first->named = strcmp(first->path, path) == 0;
+        one->named = g_strv_contains((const char *const *)paths, one->path);
     }
     return plans;
 }
 
 static GArray *
-find_all(const char *path, bool is_out)
+find_all(const char *const *paths, bool is_out)
 {
     GArray *plans = g_array_new(FALSE, TRUE, sizeof(RetestPlan));
     g_autoptr(GHashTable) seen =
         g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
 
     g_array_set_clear_func(plans, clear_plan);
-    find(plans, seen, path, is_out);
+    for (; *paths != NULL; paths++) {
+        find(plans, seen, *paths, is_out);
+    }
     return plans;
 }
 
@@ -144,7 +146,7 @@ clear_plan(void *data)
 bool
 retest_endangers(const GArray *plans, const char *out)
 {
-    g_autoptr(GArray) others = find_all(out, true);
+    g_autoptr(GArray) others = find_all((const char *const[]){out, NULL}, true);
     g_autofree char *whole = g_canonicalize_filename(out, NULL);
     g_autofree char *prefix = g_strconcat(whole, "/", NULL);
 

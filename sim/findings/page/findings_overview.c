@@ -58,9 +58,9 @@ findings_overview_fault(const char *fault)
 static void
 put_legend(GString *out, const Findings *findings)
 {
-    g_string_append(out,
-                    "<section id=\"overview\"><h2>Requests and tries</h2><div "
-                    "class=\"halves\"><dl class=\"facts\">");
+    g_string_append(
+        out, "<section id=\"overview\"><h2>Statements and tries</h2><div "
+             "class=\"halves\"><dl class=\"facts\">");
     for (unsigned i = 0; i < G_N_ELEMENTS(faults); i++) {
         html_markup(out, "<dt>%s<dd>%s", faults[i][0], faults[i][1]);
     }
@@ -77,11 +77,32 @@ put_legend(GString *out, const Findings *findings)
                     "request, or there was no time for it.</dl></div>\n");
 }
 
+/* Links to the findings with the kinds in the lines of @text. */
+static void
+put_links(GString *out, const Findings *findings, const char *text,
+          const char *sign)
+{
+    g_auto(GStrv) kinds = g_strsplit(text, "\n", -1);
+
+    for (unsigned i = 0; i < findings->all->len; i++) {
+        const Finding *one = &g_array_index(findings->all, Finding, i);
+
+        for (unsigned k = 0; k < one->kinds->len; k++) {
+            if (g_strv_contains((const char **)kinds, one->kinds->pdata[k])) {
+                html_markup(out, "%s<a href=\"#f%u\">%s%u</a>",
+                            *sign ? "" : " ", i + 1, sign, i + 1);
+                sign = "";
+                break;
+            }
+        }
+    }
+    g_string_append(out, sign);
+}
+
 static void
 put_cell(GString *out, const Findings *findings, sqlite3_stmt *try)
 {
-    g_auto(GStrv) kinds = g_strsplit(results_column(try, 1), "\n", -1);
-    unsigned at = 0, links = 0;
+    unsigned at = 0;
 
     while (at < FINDINGS_ERROR &&
            !g_str_equal(results_column(try, 0), findings_outcomes[at])) {
@@ -89,20 +110,7 @@ put_cell(GString *out, const Findings *findings, sqlite3_stmt *try)
     }
     html_markup(out, "<td class=\"%s\" title=\"%s\">", findings_outcomes[at],
                 results_column(try, *results_column(try, 2) != '\0' ? 2 : 0));
-    for (unsigned i = 0; i < findings->all->len; i++) {
-        const Finding *one = &g_array_index(findings->all, Finding, i);
-
-        for (unsigned k = 0; k < one->kinds->len; k++) {
-            if (g_strv_contains((const char **)kinds, one->kinds->pdata[k])) {
-                html_markup(out, "%s<a href=\"#f%u\">%s%u</a>",
-                            links > 0 ? " " : "", i + 1,
-                            links > 0 ? "" : signs[at][0], i + 1);
-                links++;
-                break;
-            }
-        }
-    }
-    g_string_append(out, links == 0 ? signs[at][0] : "");
+    put_links(out, findings, results_column(try, 1), signs[at][0]);
 }
 
 static void
@@ -140,8 +148,8 @@ put_group(GString *out, const Findings *findings, const char *name,
     }
     html_markup(
         out,
-        "<details%s><summary>%s <span class=\"note\">%u request%s, %u with "
-        "findings, %u without a fault</span></summary><table><tr><th>request",
+        "<details%s><summary>%s <span class=\"note\">%u statement%s, %u with "
+        "findings, %u without a fault</span></summary><table><tr><th>statement",
         findings->requests->len <= OPEN_ROWS ? " open" : "",
         *name != '\0' ? name : "Outside the tests' requests", count,
         count == 1 ? "" : "s", found, untried);
@@ -157,9 +165,11 @@ put_routes(GString *out, const Findings *findings, Results *results)
     sqlite3_stmt *row = results_prepare(
         results,
         "SELECT route, printf('%d of %d', struck, commits),"
-        "  iif(twins = '', 'not planned', twins), count(fault),"
-        "  count(nullif(kind, '')),"
-        "  count(*) FILTER (WHERE outcome = 'unconfirmed') FROM " TRIES_ROUTES
+        "  CASE WHEN twins IN ('', 'not tried', 'missed', 'error') THEN 'no'"
+        "  ELSE 'yes' END, count(fault),"
+        "  count(*) FILTER (WHERE outcome = 'unconfirmed'),"
+        "  (SELECT group_concat(kind, char(10)) FROM try_symptoms"
+        "    WHERE route = test_request) FROM " TRIES_ROUTES
         "  JOIN requests ON test_request = route"
         "  LEFT JOIN request_tries USING(request) GROUP BY 1",
         NULL);
@@ -168,14 +178,16 @@ put_routes(GString *out, const Findings *findings, Results *results)
         out,
         "<section id=\"routes\"><h2>Writing routes</h2><details%s><summary>%u "
         "of %u were surveyed</summary><table><tr><th>route<th>commits with a "
-        "fault<th>first twins<th>all tries<th>with findings<th>unconfirmed",
+        "fault<th>sent twice at once<th>tries<th>unconfirmed<th>findings",
         findings->routes <= OPEN_ROWS ? " open" : "",
         (unsigned)findings->surveyed, (unsigned)findings->routes);
     while (row != NULL && sqlite3_step(row) == SQLITE_ROW) {
         g_string_append(out, "\n<tr>");
-        for (int i = 0; i < sqlite3_column_count(row); i++) {
+        for (int i = 0; i < 5; i++) {
             html_markup(out, "<td>%s", results_column(row, i));
         }
+        put_links(g_string_append(out, "<td>"), findings,
+                  results_column(row, 5), "");
     }
     sqlite3_finalize(row);
     g_string_append(out, "</table></details></section>\n");

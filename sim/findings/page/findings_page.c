@@ -229,10 +229,10 @@ static void
 put_badge(GString *out, const Finding *one)
 {
     html_markup(out, "<span class=\"verdict %s\">%s</span>",
-                one->known != NULL ? "known" : findings_outcomes[one->level],
-                one->known != NULL           ? "KNOWN"
-                : one->level == FINDINGS_BUG ? "BUG"
-                                             : "SUSPECT");
+                one->known != NULL || one->rank < 0
+                    ? "known"
+                    : findings_outcomes[one->level],
+                one->known != NULL ? "KNOWN" : findings_badge(one));
 }
 
 /* Leaves the section open. The finding is one of @count; @number may be 0. */
@@ -270,7 +270,7 @@ begin_finding(GString *out, const Finding *one, unsigned number, unsigned count)
     put_stack(out, one->detail, "other_stack", "the read that both pass");
     put_stack(out, one->detail, "stack",
               json_read_member(one->detail, "write") ? "the write"
-                                                     : "this request");
+                                                     : "this statement");
     if (json_read_member(one->detail, "with") != NULL) {
         put_detail(out, one->detail, FOLDED_ROWS / count);
     }
@@ -286,6 +286,13 @@ end_finding(GString *out, const Finding *one)
 
         html_markup(out, "<div class=\"command\"><code>%s</code></div>\n",
                     command);
+    }
+    if (one->entries != NULL && one->entries->len > 0 && one->known == NULL) {
+        html_markup(out,
+                    "<details><summary>To accept only this, add it to "
+                    "your " KNOWN_FAILURES_FILE
+                    "</summary><pre>%s</pre></details>\n",
+                    one->entries->str);
     }
     html_markup(out,
                 "<p class=\"note\">Kind: <code>%s</code>%s</p></section>\n",
@@ -334,12 +341,12 @@ put_head(GString *out, const Findings *findings)
                                             {"unknown", "? UNKNOWN"}};
     JsonNode *limit;
     g_autofree char *coverage = findings_coverage(findings);
-    g_autofree char *experiments = findings_experiments(findings);
+    g_autofree char *counts = findings_counts(findings);
     g_autofree char *title = g_strdup_printf(
-        "%s: %u bug%s, %u suspect%s",
+        "%s: %s",
         report_name(findings->sweep->scenario,
                     conditions_value(findings->sweep->conditions, "title")),
-        COUNT(findings->bugs), COUNT(findings->suspects));
+        counts);
 
     g_assert((unsigned)findings->verdict < G_N_ELEMENTS(badges));
     report_begin_static(out, title);
@@ -349,21 +356,25 @@ put_head(GString *out, const Findings *findings)
                 "class=\"verdict %s\">%s</span>",
                 findings->part->options.command, title,
                 badges[findings->verdict][0], badges[findings->verdict][1]);
-    if (json_read_number(findings->baseline, "passed") > 0) {
-        html_markup(out, "%u test%s passed without faults. ",
-                    COUNT(json_read_number(findings->baseline, "passed")));
-    }
     html_markup(
         out,
-        "Tried <a href=\"#overview\">%u fault%s at %u of %u request%s</a>, and "
-        "%u seed%s with random faults. %u planned %s "
-        "left.%s<br>Tries: %s.</p></header>\n",
-        COUNT(findings->struck), (unsigned)findings->reached,
+        "%s</p><p class=\"note\">Tried <a href=\"#overview\">%u fault%s at %u "
+        "of %u statement%s</a>, and %u seed%s with random faults. Tries:",
+        coverage, COUNT(findings->struck), (unsigned)findings->reached,
         COUNT(findings->requests->len),
-        COUNT(sweep_summary_runs(findings->sweep)), (unsigned)findings->left,
-        findings->left == 1 ? "try" : "tries", coverage, experiments);
+        COUNT(sweep_summary_runs(findings->sweep)));
+    for (unsigned i = 0; i < SCENARIO_EXPERIMENTS; i++) {
+        const FindingsExperiment *one = &findings->experiments[i];
+
+        html_markup(out,
+                    one->struck < one->planned ? " %s %u of %u," : " %s %u,",
+                    scenario_experiments_names[i], (unsigned)one->struck,
+                    (unsigned)one->planned);
+    }
+    html_markup(out, " and %u left.</p></header>\n", (unsigned)findings->left);
     if (findings->unknown != NULL) {
-        html_markup(out, "<p class=\"warning\">Unknown: %s</p>\n",
+        html_markup(out, "<p class=\"warning\">%s: %s</p>\n",
+                    findings->verdict == RUN_UNKNOWN ? "Unknown" : "Partial",
                     findings->unknown);
     }
     if (findings->error != NULL) {
@@ -394,13 +405,14 @@ findings_page_write_to(const char *path, const Findings *findings,
     for (unsigned i = 0; i < findings->all->len; i++) {
         g_autofree char *headline = findings_headline(&all[i]);
         g_autofree char *cause = findings_cause(&all[i]);
+        g_autofree char *brief = findings_brief(cause);
 
         g_string_append(out, "<li>");
         put_badge(out, &all[i]);
         html_markup(
             out,
             "<a href=\"#f%u\">%s</a><p class=\"note\">%s; seen %u time%s</p>\n",
-            i + 1, headline, cause, COUNT(all[i].tries + all[i].seeds));
+            i + 1, headline, brief, COUNT(all[i].tries + all[i].seeds));
     }
     g_string_append(out, "</ol>\n");
     for (unsigned i = 0; good && i < findings->all->len; i++) {
@@ -462,6 +474,7 @@ findings_page_of_run(const char *folder)
                    json_read_text(detail, "kind"),
                    json_read_text(detail, "what"),
                    json_read_text(detail, "cause"),
+                   .rank = json_read_number(detail, "rank"),
                    .path = folder,
                    .detail = detail,
                    .unrepeated = json_read_text(detail, TRIES_UNREPEATED)};
