@@ -66,9 +66,10 @@ char *
 findings_brief(const char *text)
 {
     static const char *const edits[][2] = {
-        {"(?i)\\b(?|(SELECT) (?:.*?( FROM [^ (]+)|(?=\\S+, ))|(INSERT "
-         "INTO|DELETE FROM|UPDATE(?= \\S+ SET))( [^ (]+)).*?(?= overtakes | "
-         "before either | \\(\\S+:\\d+\\)|$)",
+        {"(?i)(?<= )(?|(SELECT) (?:(?:(?! before either | overtakes ).)*?"
+         "( FROM [^ (]+)|(?=\\S+, ))|(INSERT INTO|DELETE FROM|"
+         "UPDATE(?= \\S+ SET))( [^ (]+))"
+         ".*?(?= overtakes | before either | \\(\\S+:\\d+\\)|$)",
          "\\1\\2"},
         {"(?<![^ (])(\\S+) \\1\\.", "\\1 "},
         {"serves both in step from:", "serves both at once, from:"}};
@@ -216,7 +217,9 @@ findings_describe(const Finding *finding)
         line(out, "", "%.200s", brief ?: *note);
     }
     for (unsigned i = 0; i < MIN(finding->also->len, GROUPS_SHOWN); i++) {
-        line(out, "", "also: %.200s%s", (char *)finding->also->pdata[i],
+        g_autofree char *brief = findings_brief(finding->also->pdata[i]);
+
+        line(out, "", "also: %.200s%s", brief,
              i + 1 == GROUPS_SHOWN && i + 1 < finding->also->len ? "; and more"
                                                                  : "");
     }

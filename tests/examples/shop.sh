@@ -42,7 +42,7 @@ job 1 0
 says "$race"
 says '^BUG .* answers 201, but .*/charges arrives 2 times'
 says '^BUG .*shipments arrives 0 times'
-sed -n '/^# To accept a/,$p' "$folder/stdout" >"$folder/entries"
+"$seedbed" accept out/compose/test --known "$folder/entries"
 [ "$(grep -c ^BUG "$folder/stdout")" = 3 ] || fail "two bugs and the race are not three findings"
 
 # A failure needs no Compose file.

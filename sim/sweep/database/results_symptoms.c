@@ -36,9 +36,6 @@ explains(const ResultsSymptom *other, const ResultsSymptom *one)
 static char *
 cause_of(const ResultsSymptom *one)
 {
-    if (IS(one->class, "wrong-status") && IS(one->error, "302 303 401 403")) {
-        return g_strconcat("~login ", one->cause, NULL);
-    }
     if (IS(one->class, "twins pairs") && *one->error) {
         return g_strjoin("\n", "~", one->error, one->cause, NULL);
     }

@@ -361,7 +361,10 @@ judge_symptom(Retest *self, const Try *try, JsonNode *old, Nearness nearness,
     const char *kind = json_read_text(symptom, "kind");
 
     if (excuse != NULL) {
-        mention(again, excuse, json_read_text(symptom, "what"));
+        mention(again, excuse,
+                past.own || json_read_number(symptom, "rank") < 0
+                    ? json_read_text(symptom, "what")
+                    : kind);
         if (g_str_equal(excuse, "accepted")) {
             if ((nearness == CHANGED ||
                  is_own(old_try(old, try->fault->name))) &&

@@ -72,6 +72,9 @@ echo 'start = 0.4' >change.py
 expect 0 env SEEDBED_SNAPSHOT_MEMORY=1KiB "$seedbed" retest suspects --jobs 2
 says ' 0 passed, 2 still suspect, '
 [ "$(grep -c 'snapshots need' "$folder/stderr")" = 1 ] || fail "not one baseline"
+expect 1 "$seedbed" retest suspects/findings/* --jobs 1
+[ "$(grep -c 'still fails' "$folder/stdout")" = 2 ] || fail "not both folders"
+expect 254 "$seedbed" retest "$1" missing
 if available script; then
     echo 'attempts = 1' >change.py
     expect 0 script -qec "stty cols 80; '$seedbed' retest suspects --jobs 2" /dev/null </dev/null

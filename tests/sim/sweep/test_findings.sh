@@ -13,16 +13,22 @@ refused 'no Compose file'
 expect 254 "$seedbed" test "$scenarios/echo-ring.yaml"
 refused 'no Linux program'
 
+# Prints the entries that accept the failing findings in a folder.
+entries() {
+    python3 -c 'import json, sys; print(*(one["entry"] for one in json.load(sys.stdin)["findings"] if one["fails"]), sep="")' <"$1/summary.json"
+}
+
 try 1 --repeat 2 --junit junit.xml
-says '^VIOLATED .* 1 test passed without faults.* at 3 of 3 requests'
+says '^VIOLATED .* 1 test passed without faults'
+says_not '^left'
 says '^BUG .*POST /note'
 says '^SUSPECT .*POST /charge'
 says 'notes: <no> note'
-says '^random  *2 seeds passed'
 bugs=$(grep -c ^BUG stdout) suspects=$(grep -c ^SUSPECT stdout)
 junit "$bugs" 0 "$suspects"
 grep -q 'name="GET /notes"' junit.xml || fail "no case passes"
-sed -n '/^# To accept/,$p' stdout >known.yaml
+grep -q '<pre>- kind: ' out/s/test/report.html || fail 'the page has no entry'
+entries out/s/test >known.yaml
 cp out/s/test/summary.json stdout
 json 'verdict="violated"' "bugs=$bugs" "suspects=$suspects" tries_left=0 verdicts.pass=2
 
@@ -30,7 +36,7 @@ json 'verdict="violated"' "bugs=$bugs" "suspects=$suspects" tries_left=0 verdict
 harmless="DELETE FROM try_symptoms; UPDATE request_tries SET kind = '', outcome = 'survived';"
 changed 0 "$harmless UPDATE runs SET verdict = 'unknown';
     DELETE FROM request_tries WHERE request = (SELECT max(request) FROM requests)"
-says '1 from api to store: '
+says '^left .* 1 of 3 statements got no fault'
 junit 0 0 1
 changed 2 "$harmless UPDATE request_tries SET outcome = 'missed'"
 says '^note +faults: [0-9]+ tries proved nothing'
@@ -47,9 +53,11 @@ expect 254 "$seedbed" merge mixed copy out/s/test
 refused 'other requests'
 try 2 --for 1ms --out short
 says 'longer --for'
-says 'no seed was run'
+grep -q ' 0 seeds' short/report.html
 try 1 --repeat 2 --out failing --set clients.0.command=false
-says 'no seed was run'
+grep -q ' 0 seeds' failing/report.html
+says '^VIOLATED.* nothing was tried'
+says_not '^(accept|retest)'
 
 # One cause is one finding. These are symptoms of a single try.
 # class, tables, route, perhaps a detail
@@ -60,12 +68,23 @@ symptom() {
 }
 chain="$(symptom lost a /x; symptom lost 'a b' /x; symptom lost b /x; symptom lost b '')"
 changed 1 "$harmless $chain"
+entries judged >>stdout
 says ' 1 bug, 0 suspects' && says '^ +1 try;' && says 'routes: \["", "/x"\]'
 [ "$(grep -c '^- kind' stdout)" = 3 ] || fail "entries are missing: $(cat stdout)"
 changed 1 "$harmless $chain UPDATE try_symptoms SET entry = 1 WHERE route = '/x'"
+entries judged >>stdout
 says '^BUG +lost b' && says_not '"/x"|lost: a'
 changed 1 "$harmless $(symptom exit a /x) UPDATE try_symptoms SET part = 'pay (a.py)'"
+entries judged >>stdout
 says 'routes: \["/x"\]' && says 'parts: \["pay \(a.py\)"\]'
+# Rough edges share a line, even with the kind of a bug. Statements are cut.
+changed 1 "$harmless $(symptom lost a /x; symptom lost a /y; symptom lost b /z)
+    UPDATE try_symptoms SET cause = 'at db SELECT a, b FROM notes WHERE c', what = 'db db.a';
+    UPDATE try_symptoms SET level = 'suspect', rank = -5, what = 'slight' WHERE route <> '/x'"
+for line in ' 1 bug, 0 suspects' '^BUG +db a$' 'at db SELECT FROM notes$' '^rough .*: /y .a., /z .b.$'; do says "$line"; done
+says_not slight
+cp judged/summary.json stdout
+json suspects=1 rough_edges=1
 noted=$(symptom lost a /x '{"signature": "test: t", "notes": ["it gets 409"]}')
 changed 1 "$random $noted UPDATE runs SET signature = 'test: t' WHERE seed = 2"
 says ' 1 bug, 0 suspects' && says '1 random seed failed in the same way'
@@ -76,7 +95,7 @@ changed 1 "$random $noted UPDATE runs SET signature = 'test: u' WHERE seed = 2"
 says ' 1 bug, 1 suspect'
 changed 1 "UPDATE request_tries SET excused = json_array(json_object('excuse', 'a', 'subject', 'x'),
     json_object('excuse', 'b', 'reason', '<why>', 'subject', 'y', 'guessed', json('true')))"
-says '^excused +6 differences.* word: y$'
+says '^excused +only by a name or word: y$'
 grep -q 'differences</h2>.*b (a guess): &lt;why' judged/report.html || fail "the guess is not first"
 # An older build has stored no symptoms.
 changed 1 'DROP TABLE try_symptoms; ALTER TABLE request_tries DROP excused'

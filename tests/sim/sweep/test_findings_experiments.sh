@@ -90,8 +90,9 @@ says 'switches off faults'
 
 # The same suspect counts only on request if another experiment has found it.
 merged 0 "UPDATE request_tries SET fault = 'late-' || fault; UPDATE try_symptoms SET fault = 'late-' || fault"
-says '^PASS.* 1 suspect.* 0 faults at 0 of 1 request.* partial'
-says '^tries +faults 0 of 6, twins 0, late 6'
+says '^PASS.* 1 suspect.* partial'
+says '^left .* 1 of 1 statements'
+grep -rq --include=report.html 'faults 0 of 6, twins 0, late 6' . || fail 'the page lacks the tries'
 says 'strict leaves out 1 suspect'
 ! grep '<failure' junit.xml || fail "JUnit fails"
 annotates warning

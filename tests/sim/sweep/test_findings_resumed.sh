@@ -51,10 +51,10 @@ for shard in 1 2; do
     "$seedbed" test s.yaml -j1 --repeat 0 --shard $shard/2 --out parts/$shard -q || [ $? = 1 ]
 done
 "$seedbed" merge nights/1 parts/2 >stdout && fail "half of a test passes"
-says '^unknown .*incomplete'
+says '^(unknown|partial) .*incomplete'
 says 'shard 1/2 is missing'
 expect 1 "$seedbed" merge nights/1 parts/1
-says_not '^unknown|no folder|missing'
+says_not '^(unknown|partial)|no folder|missing'
 for text in 'Request lost:</b> POST /note' '<i>repeated' '&lt;no&gt; note' 'Later, GET /notes'; do
     for page in out/s/test/report.html nights/1/report.html; do
         grep -q "$text" $page || fail "$page lacks $text"
@@ -84,7 +84,7 @@ wait_until owned_by $!
 wait_until handles_interrupt $!
 kill -INT $!
 wait $! && fail "a test passes after an interrupt"
-says '^unknown .*interrupted'
+says '^(unknown|partial) .*interrupted'
 try 1 --out stopped --resume --repeat 0
-says_not '^unknown|no folder'
+says_not '^(unknown|partial)|no folder'
 tries stopped | cmp - whole

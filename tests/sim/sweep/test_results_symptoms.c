@@ -13,7 +13,7 @@ static const char *const rows[][7] = {
     {"f", "other", "v", "", "1", "", "f"},
     {"f", "other", "v", "", "3", "", "f"},
     {"g", "wrong-status", "", "302", "3", "", "g"},
-    {"h", "wrong-status", "", "401", "3", "", "g"},
+    {"h", "wrong-status", "", "401", "3", "", "h"},
     {"i", "wrong-status", "", "404", "3", "", "i"},
     {"j", "wrong-status", "", "200", "4", "", "j"},
     {"k", "other", "v", "", "4", "", "j"},

@@ -37,6 +37,6 @@ nodes:
     - {name: store, count: 1, command: touch rows; exec python3 -S own/services.py store, state: {command: cat rows}}
     - {name: api, count: 1, command: exec python3 -S own/services.py api, never_kill: true}
     - {name: idle, count: 1, command: "sleep 99999; exec redis-server"}
-clients: [{command: sh own/tests.sh, share: [own], variables: {ROUTES: login, RED: 0}}]
+clients: [{command: sh own/tests.sh, share: [own], variables: {ROUTES: swallow, RED: 0}}]
 END
 }

@@ -55,7 +55,7 @@ END
 # exit code, routes, options
 try() {
     code=$1 routes=$2 && shift 2
-    expect "$code" "$seedbed" test s.yaml -j1 --repeat 0 --for 1h --out out --set "clients.0.variables.ROUTES=$routes" "$@"
+    expect "$code" "$seedbed" test s.yaml -j1 --repeat 0 --strict --for 1h --out out --set "clients.0.variables.ROUTES=$routes" "$@"
 }
 # The first tries, as a pattern. A lost request has only its path.
 begins() {

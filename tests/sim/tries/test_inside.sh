@@ -51,7 +51,7 @@ says_not 'partial|not judged'
 tries 0 'impatient /orders'
 says '^SUSPECT  *POST /orders is not answered before the tests give up'
 tries 0 'mailing /orders'
-says 'takes effect in api mail, but not in redis orders'
+grep -q 'takes effect in api mail, but not in redis orders' out/report.html
 has "$requests" 'POST /orders: SADD orders'
 
 echo yes >fixed
@@ -61,8 +61,9 @@ says '^not read  *the results of single tests'
 
 tries 0 'api /count'
 says_not 'outside requests'
-says 'when the application in api '
-says 'the state is then that of two requests'
+says '^rough .*retried: POST /count'
+grep -q 'when the application in api ' out/report.html
+grep -q 'the state is then that of two requests' out/report.html
 
 tries 1 'api red'
 has "SELECT min(t.rowid) FILTER (WHERE test_request = 'POST /red') >

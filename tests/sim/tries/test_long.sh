@@ -15,7 +15,7 @@ expect 1 "$seedbed" retest out
 sqlite3 out/results.sqlite "DELETE FROM try_symptoms; UPDATE request_tries SET outcome = 'unconfirmed',
     kind = '', what = 'it begins like a try at another route' WHERE kind <> ''"
 expect 0 "$seedbed" merge merged out
-says '^PASS.* unusual tries unconfirmed. The pass is partial'
+says '^PASS.* The pass is partial'
 says 'tries are unconfirmed, as at POST /north'
 expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --for 1h --record /dev/null --out out --resume \
     --set 'experiments={default: off, faults: on}' --set experiments.restart-app=on

@@ -30,13 +30,13 @@ old='g:p h:x i:pq j:p'
 try 2 "$old" --for 1ms
 try 1 'g:p h:x i:pq'
 try 2 "$old k:p" --for 1ms
-says '^UNKNOWN.* Tried only 0 of 1 new request'
+says '^UNKNOWN.* Tried only 0 of 1 new statement'
 new='g:p h:x i:p j:p k:p l:p'
 try 1 "$new"
 begins 'lp kp ip \([kl]p-[^ ]* \)*hx[^ ]* jp gp'
-says '^VIOLATED.* Tried all new requests \(2\)'
+says '^VIOLATED.* Tried all new statements \(2\)'
 try 1 "$new" --resume
-says 'Tried all new requests \(2\)'
+says 'Tried all new statements \(2\)'
 
 # After `accept`, only a new finding fails, and the others no longer come first.
 printf '# ours\n- {kind: other, reason: old}' >seedbed-known.yaml
@@ -54,7 +54,7 @@ rm seedbed-known.yaml
 truncate -s -16 cache/seedbed/records/*
 try 0 n:p
 grep -q 'records/.* is damaged' stderr || fail "the damage is not named"
-says_not 'new request'
+says_not 'new statement'
 try 2 n:p --for 1ms
 [ ! -s stderr ] || fail "$(cat stderr)"
 echo '[{kind: a}]' | tee once >flow.yaml

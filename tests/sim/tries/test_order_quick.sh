@@ -10,13 +10,14 @@ try 1 "$suite" --record /dev/null
 begins 'gp gq hp hy hr hx ip iQ-closed iQ ir .*hx-outage .* gx hq gp-outage'
 grep -q '"partial" *: *false' out/summary.json || fail "tries were dropped"
 only 1 "rowid <= (SELECT json_extract(value, '$.tries') FROM sweep WHERE name = 'test_covered')"
-says '^VIOLATED.* 10 faults at 9 of 11 requests. Inferred 2 more requests.'
+says ' 2 of 11 statements got no fault'
+grep -q '"requests_inferred" *: *2' judged/summary.json || fail 'not two are inferred'
 only 0 'rowid IN (1, 2, 7, 10)'
-says '^PASS.* Inferred 1 more request. Surveyed 0 of 1 writing route. The pass is partial. No record tells'
+says '^PASS.* Surveyed 0 of 1 writing route. The pass is partial.'
 grep -q 'title="inferred"' judged/report.html || fail "the page hides the inference"
 sqlite3 out/results.sqlite "UPDATE request_tries SET outcome = 'missed' WHERE rowid < 3"
 only 1 'rowid < 5'
-says_not Inferred
+grep -q '"requests_inferred" *: *0' judged/summary.json || fail 'a missed try counts'
 sqlite3 copy/results.sqlite 'DROP TABLE request_order'
 expect 0 "$seedbed" report copy
 
@@ -39,9 +40,9 @@ expect 254 "$seedbed" accept cache
 # A random name replaces a route, but a further route with its statements is new.
 try 2 'gone:p' --for 1ms --record names
 try 2 'gtwo:p' --for 1ms --record names
-says 'No request is new'
+says_not 'new statement'
 try 2 'gsix:p gtwo:p' --for 1ms --record names
-says 'Tried only 0 of 1 new request'
+says 'Tried only 0 of 1 new statement'
 
 # A run without faults that never ends shows progress on a terminal, and can be stopped.
 cat >stop.py <<'END'

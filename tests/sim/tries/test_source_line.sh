@@ -18,6 +18,6 @@ says '"function":"ask","own":0'
 
 # A runtime that dies when it is asked costs only the line.
 sed -i 's/^broken = .*/&; sys.addaudithook(lambda what, _: what == "sys._getframe" and os.abort())/' src/services.py
-expect 1 "$seedbed" test src/s.yaml --repeat 0 --jobs 1 --for 1h --out dies
-says '^BUG .*401 instead of 200$'
+expect 1 "$seedbed" test src/s.yaml --repeat 0 --jobs 1 --for 1h --out dies --set clients.0.variables.ROUTES=swallow
+says '^BUG .*0 rows instead of 1$'
 says 'dies/findings/'

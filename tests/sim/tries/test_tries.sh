@@ -11,7 +11,7 @@ all='stuck login token twice pay half swallow ship hang exit'
 every='--set=experiments={throttle: off}'
 finds 1 "$all" "$every" <<'END'
 bug no-recovery: api, if store fails
-bug wrong-status: api answers 401, if store fails
+suspect wrong-status: api answers 401, if store fails
 suspect doubled: store twice
 suspect doubled: store POST /count/pay
 suspect needs-retry: api
@@ -20,7 +20,7 @@ bug lost: store ship
 suspect no-answer: api, if store fails
 bug exit: api, if store fails
 END
-says 'also: POST /[a-z]* answers 401'
+says '^rough .*misleading response: POST /login, POST /token'
 for finding in out/findings/lost-* out/findings/exit-*; do
     expect 1 "$seedbed" replay "$finding"
 done
@@ -46,7 +46,7 @@ finds 0 "$all" "$every" --set nodes.variables.FIXED=1 </dev/null
 # Without the rows, answers still show mistakes. Snapshots change nothing.
 SEEDBED_SNAPSHOT_MEMORY=0 finds 1 'swallow empty' --set nodes.groups.0.state.command=true <<'END'
 bug wrong-later: POST /swallow
-bug wrong-content: POST /empty
+suspect wrong-content: POST /empty
 END
 
 # That also holds if the API closes a connection while the tests are held.

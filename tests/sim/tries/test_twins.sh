@@ -59,7 +59,7 @@ fix none
 try 1 teams out
 fix index
 expect 0 "$seedbed" retest out/findings/* -j1
-says 'another finding: twins: 5xx at POST /teams'
+says 'another finding: POST /teams twice at once: one gets 500'
 for case in 1:narrow 1:nap 1:jitter 1:lease1000 0:lease5000 1:hang 2:unchecked 0:lock 2:nothing 2:serial; do
     fix "${case#*:}"
     expect "${case%:*}" "$seedbed" retest out/findings/* -j1

@@ -7,7 +7,7 @@ set -eu
 
 fix none
 try 1 teams out
-says "^VIOLATED.* Other experiments made $(sqlite3 out/results.sqlite 'SELECT count(*) FROM request_tries') tries"
+grep -q '<td>POST /teams.*<td>yes.*href="#f1"' out/report.html || fail "the route has no link"
 says "^BUG +POST /teams twice at once: redis teams gains 2 rows instead of 1 .*$(line_of write)"
 says "both pass SCARD teams .*$(line_of check). before either has committed SADD teams"
 for text in '<h3>twice in a row.*<h3>twice at once' 'twin1 races' 'twin2 races' 'is held from' '<mark>.*# the check'; do

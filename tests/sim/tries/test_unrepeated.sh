@@ -27,7 +27,7 @@ nodes:
   groups:
     - {name: store, count: 1, command: $FIRST; touch rows; exec python3 -S services.py store, state: {command: cat rows}}
     - {name: api, count: 1, command: exec python3 -S services.py api, never_kill: true}
-clients: [{command: python3 -S services.py tests, share: [services.py, lean.py], variables: {ROUTES: half}}]
+clients: [{command: python3 -S services.py tests, share: [services.py, lean.py], variables: {ROUTES: twice}}]
 END
 
 # exit code, number of marks, options
@@ -41,10 +41,10 @@ marks() {
 }
 
 marks 0 0 --set nodes.variables.FIRST=echo
-says '^SUSPECT +POST /half'
+says '^SUSPECT +POST /twice'
 marks 0 1
-says '^SUSPECT +POST /half'
-set -- --set 'clients.0.variables.ROUTES=half swallow login'
+says '^SUSPECT +POST /twice'
+set -- --set 'clients.0.variables.ROUTES=twice swallow ship'
 marks 1 3 "$@"
 says '2 bugs, 1 suspect'
 marks 1 3 "$@" --resume
