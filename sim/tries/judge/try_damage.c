@@ -277,7 +277,7 @@ make_pending(TryCase *self, TrySymptom *symptom, const TryDifference *queue)
                             queue->shown.table));
 }
 
-/* A write beside the route's work may be lost on purpose, but not all of it. */
+/* A write beside the route's work may be lost on purpose, but not all of it. A log or a column such as last_login leaves a doubt. */
 static void
 prove_lost_commit(TryCase *self, TrySymptom *lost)
 {
@@ -294,7 +294,8 @@ prove_lost_commit(TryCase *self, TrySymptom *lost)
 
         if (!one->shown.messages && !one->is_side && !one->harmless) {
             all &= one->fate == TRY_UNDONE;
-            weighty = true;
+            weighty |= !try_excuses_match(TRY_EXCUSE_LOG, one->word) &&
+                       !g_str_has_prefix(one->part, "last");
         }
     }
     if (all && lost->proof == TRY_PROOF__UNPROVEN) {

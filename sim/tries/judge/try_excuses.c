@@ -84,13 +84,14 @@ by_routine(const Question *ask)
                   ask->one->wanted == 0);
 }
 
-/* A table is no log if it is all that a writing request changes. */
+/* A table is no log if it is all that a writing request changes. But a login may well change only sessions. */
 static Strength
 by_log(const Question *ask)
 {
     const TryAsked *usual = ask->base->evidence->usual;
-    bool beside =
-        usual == NULL || !usual->writes || ask->one->without.size == 0;
+    bool beside = usual == NULL || !usual->writes ||
+                  ask->one->without.size == 0 ||
+                  pattern_matches(WORDS("session") "$", ask->name);
 
     for (size_t i = 0; i < ask->raw->n_all; i++) {
         beside |=

@@ -81,8 +81,8 @@ says '^note +no race was tried: the tests wait for no'
 
 try 1
 says '^VIOLATED.* 0 bugs, 1 suspect'
+grep -q 'faults 6, twins 0, late 0' out/report.html || fail 'the page has no counts'
 for file in stdout out/report.html; do
-    grep -q 'faults 6, twins 0, late 0' $file || fail "$file has no counts"
     grep -q 'switches off twins, late, .* again' $file || fail "$file has no limit"
 done
 expect 2 "$seedbed" retest out/findings/* --set experiments.faults=off

@@ -199,6 +199,30 @@ START_TEST(test_kind_outlasts_its_database)
 }
 END_TEST
 
+/* A try, a table, its new name, and the ruling. */
+static const char *const lowered[][4] = {
+    {"seats:quiet", "db tickets", "db log", "suspect lost: db log"},
+    {"seats:quiet", "db tickets", "db session", "suspect lost: db session"},
+    {"seats:visit", "db event_tickets", "db session",
+     "rough twins: db session"}};
+
+START_TEST(test_name_lowers)
+{
+    g_autoptr(GString) text = NULL;
+    int at = 0;
+    char *stored;
+
+    while (!g_str_has_prefix(labels[at + 1], lowered[_i][0])) {
+        at++;
+    }
+    text = g_string_new(stored = records[at]);
+    g_string_replace(text, lowered[_i][1], lowered[_i][2], 0);
+    records[at] = text->str;
+    ck_assert_str_eq(ruling_of(evidence_at(at)), lowered[_i][3]);
+    records[at] = stored;
+}
+END_TEST
+
 START_TEST(test_crash_needs_no_test)
 {
     TryEvidence *evidence = evidence_of("crash");
@@ -327,6 +351,7 @@ main(int argc, char **argv)
     tcase_add_loop_test(rules, test_excuse_has_two_sides, 1, TRY_EXCUSES);
     tcase_add_loop_test(rules, test_no_name_hides_a_difference, 0,
                         (int)g_strv_length(records));
+    tcase_add_loop_test(rules, test_name_lowers, 0, G_N_ELEMENTS(lowered));
     tcase_set_timeout(rules, 60);
     tcase_add_test(rules, test_ranks);
     tcase_add_test(rules, test_crash_needs_no_test);
