@@ -63,5 +63,5 @@ for kind; do
     scenario "$kind" 1
     [ "$kind" != table ] || expect 0 "$seedbed" retest out
     tested 0 --strict
-    says ' late [1-9]'
+    grep -q ' late [1-9]' out/report.html || fail 'no message was held'
 done

@@ -32,7 +32,7 @@ END
 tested() {
     scenario "$2" "${3:-}"
     expect "$1" "$seedbed" test s.yaml --strict --repeat 0 --jobs 1 --for 1h --restart --out out
-    says ' late [1-9]'
+    grep -q ' late [1-9]' out/report.html || fail 'no message was held'
 }
 
 retested() {
