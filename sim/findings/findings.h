@@ -103,13 +103,16 @@ Finding *findings_of_kind(const Findings *findings, const char *kind);
 /* Returns the static words that go before the text of one of the `limits`. */
 const char *findings_limit_label(JsonNode *limit);
 
-/* These return texts that the caller owns: the numbers of findings, and the sentences on what was tested, each behind a space. */
+/* These return texts that the caller owns: the numbers of findings, and the
+ * sentences on what was tested, each behind a space. */
 char *findings_counts(const Findings *findings);
 char *findings_coverage(const Findings *findings);
-/* Returns static words: the level in capitals, and the sort of a rough edge with this @rank, or "". */
+/* Returns static words: the level in capitals, and the sort of a rough edge
+ * with this @rank, or "". */
 const char *findings_badge(const Finding *finding);
 const char *findings_rough(int64_t rank);
-/* Returns @text with its statements cut to their verb and table. The caller owns the result. */
+/* Returns @text with its statements cut to their verb and table. The caller
+ * owns the result. */
 char *findings_brief(const char *text);
 /* Returns the frame of the user's code that has sent the request, or NULL. */
 JsonNode *findings_source(const Finding *finding);

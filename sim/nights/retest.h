@@ -87,8 +87,9 @@ retest_plan_path(const RetestPlan *plan, uint64_t seed)
                : plan->folder->plan_path;
 }
 
-/* Returns the failed runs in and below the folders @paths, in the order of their
- * names. Follows symbolic links. The caller owns the array (of RetestPlan). */
+/* Returns the failed runs in and below the folders @paths, in the order of
+ * their names. Follows symbolic links. The caller owns the array (of
+ * RetestPlan). */
 GArray *retest_find(char *const *paths);
 /* Returns true if a retest of @plans that writes to @out could hide or replace
  * an old failure. */

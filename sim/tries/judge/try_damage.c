@@ -277,7 +277,8 @@ make_pending(TryCase *self, TrySymptom *symptom, const TryDifference *queue)
                             queue->shown.table));
 }
 
-/* A write beside the route's work may be lost on purpose, but not all of it. A log or a column such as last_login leaves a doubt. */
+/* A write beside the route's work may be lost on purpose, but not all of it. A
+ * log or the time of the last login leaves a doubt. */
 static void
 prove_lost_commit(TryCase *self, TrySymptom *lost)
 {
@@ -305,7 +306,8 @@ prove_lost_commit(TryCase *self, TrySymptom *lost)
     }
 }
 
-/* A job that records its failure has admitted it. That must not hide the same loss without a record, so it has its own kind. */
+/* A job that records its failure has admitted it. That must not hide the same
+ * loss without a record, so it has its own kind. */
 static void
 set_noted(TryCase *self, TrySymptom *symptom, const char *table)
 {

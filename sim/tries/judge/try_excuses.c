@@ -84,7 +84,8 @@ by_routine(const Question *ask)
                   ask->one->wanted == 0);
 }
 
-/* A table is no log if it is all that a writing request changes. But a login may well change only sessions. */
+/* A table is no log if it is all that a writing request changes. But a login
+ * may well change only sessions. */
 static Strength
 by_log(const Question *ask)
 {
@@ -127,7 +128,8 @@ by_redelivery(const Question *ask)
     return one->shown.messages ? LOWERS : DENIED;
 }
 
-/* A request that stores nothing may only fetch what its cache lacks. A refresh token may work only once. */
+/* A request that stores nothing may only fetch what its cache lacks. A refresh
+ * token may work only once. */
 static Strength
 by_cache_miss(const Question *ask)
 {
@@ -356,7 +358,8 @@ excuse_table(Question ask, TryDifferences *left)
     g_assert(strength != REMOVES || rows[excuse].words == NULL);
     one->excuse = excuse;
     one->harmless = strength == LISTS;
-    /* The last word counts: event_tickets has tickets. Others act on a message, and on a session that should be gone. */
+    /* The last word counts: event_tickets has tickets. Others act on a message,
+     * and on a session that should be gone. */
     one->is_side = excuse == TRY_EXCUSE_CACHE_MISS ||
                    (by_log(&ask) && HAS(LOG, strrchr(name, '_') ?: name) &&
                     !one->shown.messages && !one->queue && one->wanted >= 0);

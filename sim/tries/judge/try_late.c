@@ -160,7 +160,8 @@ is_done_twice(const TryCase *self, const TryDifference *table)
             g_str_equal(table->shown.table, self->evidence->doubled));
 }
 
-/* A late start is no excuse for lost work either, unless a write of the tests may have made that work needless. */
+/* A late start is no excuse for lost work either, unless a write of the tests
+ * may have made that work needless. */
 static bool
 is_lost(const TryCase *self, const TryDifference *table)
 {

@@ -488,7 +488,8 @@ stale_read(const TryCase *self, const TryObservation *seen,
     return NULL;
 }
 
-/* Two successes with the right data do harm if both pass a login for one use, or if different requests are promised the same thing. */
+/* Two successes with the right data do harm if both pass a login for one use,
+ * or if different requests are promised the same thing. */
 static int
 rank_of_winners(const Race *self)
 {
