@@ -21,7 +21,7 @@ begins 'hp ip gp'
 says_not 'partial|record'
 
 # The other experiments do not wait until a large suite has had its first round.
-try 0 "$(for x in g h i j k l m n o p q r s t u v w; do echo "$x:PQ"; done | xargs)" --record /dev/null \
+try 1 "$(for x in g h i j k l m n o p q r s t u v w; do echo "$x:PQ"; done | xargs)" --record /dev/null \
     --set experiments.restart-app=on --set 'nodes.groups.0.state.ignore=["*"]'
 begins '.*-restart-app .*wP'
 
