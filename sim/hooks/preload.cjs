@@ -9,5 +9,6 @@ if (require('module').builtinModules.includes('diagnostics_channel')) {
   exports.channel.subscribe(({ fastify }) => require('./fastify.cjs')(fastify));
 }
 
-const runner = /\/_?(mocha|jest)(\.js)?$/.exec(process.argv[1] || '');
+// With an option for Node.js, Mocha runs its tests in a child process.
+const runner = /\/_?(mocha|jest)(\/lib\/cli\/cli)?(\.[cm]?js)?$/.exec(process.argv[1] || '');
 if (runner) require('./runners.cjs')(runner[1]);

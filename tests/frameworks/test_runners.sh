@@ -18,7 +18,8 @@ done
 printf '# hooks: clients.0\n- {at: 150 s, kind: end-tests, nodes: clients}\n' >plan.yaml
 bin=$FRAMEWORKS/runners-node/node_modules/.bin
 for command in 'python3 -m unittest' "PYTHONPATH=$FRAMEWORKS/runners-python python3 -m pytest" \
-    "$bin/mocha --timeout 0 *.test.js" "$bin/jest -i --testTimeout 200000"; do
+    "$bin/mocha --timeout 0 *.test.js" "$bin/mocha -n enable-source-maps --timeout 0 *.test.js" \
+    "$bin/jest -i --testTimeout 200000"; do
     with_postgres "$command"
     expect 1 "$seedbed" run s.yaml --plan plan.yaml --no-out
     says ' 0 passed, [23] failed'
