@@ -106,7 +106,8 @@ narrow(WorkflowScope *scope, const YamlNode *given)
     }
 }
 
-/* Returns the value at @path of @node. The summary names an unknown part. */
+/* Returns the value at @path of @node. The summary names an unknown part. An
+ * unknown key is left out, but an unknown @node itself is empty. */
 static YamlNode *
 value_at(WorkflowScope *scope, const YamlNode *node, const char *path)
 {
@@ -117,8 +118,9 @@ value_at(WorkflowScope *scope, const YamlNode *node, const char *path)
     if (scope->unknown != NULL) {
         compose_keys_note(scope->compose, scope->unknown);
     }
-    return value && scope->unknown && !g_strcmp0(value->text, "") ? NULL
-                                                                  : value;
+    return *path && value && scope->unknown && !g_strcmp0(value->text, "")
+               ? NULL
+               : value;
 }
 
 static void
@@ -365,8 +367,8 @@ static void
 add_secrets(Compose *compose, YamlNode *service)
 {
     COMPOSE_EACH (item, compose_tree_get(compose->settings, "matrix")) {
-        if (g_regex_match_simple("^(secrets\\.\\w+|github\\.token)$", item->key,
-                                 0, 0)) {
+        if (g_regex_match_simple("(?i)^(secrets\\.\\w+|github\\.token)$",
+                                 item->key, 0, 0)) {
             add_option(
                 compose, service, (char[]){"e"},
                 compose_tree_printf(compose, SCENARIO_SECRETS_PREFIX "%s=%s",

@@ -89,6 +89,10 @@ look_up(const Parser *parser, const char *name)
     WorkflowScope *scope = parser->scope;
     const YamlNode *value = compose_tree_named(scope->contexts, name);
 
+    COMPOSE_EACH (item, strcasestr(name, "secrets.") == name ? scope->contexts
+                                                             : NULL) {
+        value = g_ascii_strcasecmp(item->key, name) == 0 ? item : value;
+    }
     if (value == NULL && g_str_has_prefix(name, "matrix.")) {
         const char *key = strchr(name, '.') + 1;
 

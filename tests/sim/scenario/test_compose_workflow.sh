@@ -68,9 +68,10 @@ for part in '"db:15"' '"redis"' 'OWNER: "ann"' 'PRICE: ".5"' 'MORE: "1"' 'ready 
     ' CI: "true"' 'GITHUB_ACTIONS: "true"' "GITHUB_WORKFLOW: .$ci" 'secrets.TOKEN.*--log-driver'; do
     says "$part"
 done
-says_not 'WRONG|TOKEN:'
+says '[ {]TOKEN: ""' && says_not WRONG
 ln -s /bin/true pytest
-expect 0 env PATH="$PWD" "$seedbed" translate $ci --job test --matrix db.tag=16 -- pytest
+expect 0 env PATH="$PWD" "$seedbed" translate $ci --job test --matrix db.tag=16 --matrix secrets.token=t -- pytest
+says '[ {]TOKEN: "t"'
 says 'AGE: "new"' && says_not '"cache"'
 refuses 'add --matrix vars.TAG=VALUE' -f $ci --job boxed
 refuses "--step 'a b', --step 'make test'" -f $ci --job boxed --matrix vars.TAG=1
