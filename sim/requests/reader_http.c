@@ -61,7 +61,7 @@ reader_http_header(ReaderMessage *message, const char *name, const char *value)
             reader_keep(&message->headers, slice_text(line)).size > 0;
     }
     if ((strcasestr(name, "idempoten") != NULL ||
-         reader_is_among(name, "ce-id webhook-id")) &&
+         reader_is_among(name, "ce-id svix-id webhook-id")) &&
         value[0] != '\0') {
         message->once = hash_bytes(value, strlen(value), 0) | 1;
     } else if (reader_is_among(name, "content-encoding transfer-encoding") &&

@@ -255,6 +255,15 @@ try_requests_may_repeat(const Exchange *exchange)
             json_read_member(body, "data"));
 }
 
+/* Returns the id of the thing that an event is about, or "". */
+static const char *
+subject_of(JsonNode *event)
+{
+    JsonNode *data = json_read_member(event, "data");
+
+    return *ID(data) ? ID(data) : ID(json_read_member(data, "object"));
+}
+
 /* Only a webhook may come out of order. It has the header of a known sender, or
  * the envelope of CloudEvents and Stripe, with an id of its own. */
 static bool
@@ -267,7 +276,7 @@ are_deliveries(const Exchange *old, const Exchange *new)
     return old->service == new->service &&g_str_equal(old->name, new->name) &&
            old->answer[0] == '2' && new->answer[0] == '2' &&
            old->request.size > 0 && new->request.size > 0 &&
-           g_str_equal(ID(data), ID(json_read_member(b, "data"))) &&
+           g_str_equal(subject_of(a), subject_of(b)) &&
            (has_header(old, SENDERS) ||
             (data && json_read_member(a, "type") && strcmp(ID(a), ID(b)) != 0 &&
              old->answer_hash == new->answer_hash));

@@ -29,6 +29,10 @@ expect 0 "$seedbed" replay pair/findings/* --exec redis -- sh -c 'redis-cli info
 says 'hset:calls=2'
 says_not '^new'
 
+# Two messages with one id count once.
+try 0 relay relay rates.yaml
+says_not /free
+
 outside
 sqlite3 outside/results.sqlite 'SELECT fault, kind FROM request_tries ORDER BY 1' >found
 printf '%s\n' 'reorder|reorder: redis plan' 'reorder-again|reorder: redis plan' 'throttle|throttle: rates POST /free' | diff - found

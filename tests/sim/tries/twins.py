@@ -21,8 +21,9 @@ def redis(line):
 def post(host, route):
     with connect(host, 80) as link:
         method, (path, _, body) = "GET" if route.startswith("get") else "POST", route.partition("=")
-        head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body) + 2}" + f"\r\nWebhook-Id: {body}" * ("plan" in path)
-        link.sendall(f"{method} /{path} HTTP/1.1\r\n{head}\r\n\r\n{body}\0%".encode())
+        body = '{"data":{"object":{"id":"%s"}}}' % body if "stripe" in path else body + "\0%"
+        head = f"User: {path.partition('/')[2]}\r\nContent-Length: {len(body)}" + f"\r\nSvix-Id: {body[0]}" * ("plan" in path)
+        link.sendall(f"{method} /{path} HTTP/1.1\r\n{head}\r\n\r\n{body}".encode())
         return link.recv(99)
 
 
@@ -136,6 +137,8 @@ ROUTES = {
     "tell": lambda: 200 if any(b" 200" in post("rates", "free") for _ in range(3)) or FIX != "atomic" else 503,
     # The rest is correct.
     "mood": lambda _, value: redis(f"SET mood {value}") and 200,
+    "stripe-plan": lambda: redis("INCR events") and 200,
+    "relay": lambda: redis("EXISTS told") == "0" and post("rates", "free?plan=1") and redis("SET told a") and 200 or 200,
     "watched": watched,
     "batch": lambda: after(0.995, batch) or 200,
     "prize": lambda: 200 if redis("SETNX prize a") == "1" else 409,

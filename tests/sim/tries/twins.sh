@@ -31,5 +31,5 @@ line_of() {
 # Tries the experiments for webhooks and rate limits.
 outside() {
     expect 0 "$seedbed" test rates.yaml -j1 --repeat 0 --for 1h --record /dev/null --out outside --strict \
-        --set 'experiments={default: off, reorder: on, throttle: on}' --set 'clients.0.variables.ROUTES=plan/a=1 plan/a=2 mood/a=1 mood/a=2 tell'
+        --set 'experiments={default: off, reorder: on, throttle: on}' --set 'clients.0.variables.ROUTES=plan/a=1 plan/a=2 mood/a=1 mood/a=2 stripe-plan=a stripe-plan=b tell'
 }
