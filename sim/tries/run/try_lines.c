@@ -119,16 +119,16 @@ read_of(JsonNode *finding, JsonNode *story, JsonNode *write)
     return best;
 }
 
-static bool
-has_frame(JsonNode *stack, JsonNode *frame)
+/* Counts from 1. Returns 0 if @stack lacks @frame, which may be NULL. */
+static unsigned
+depth_of(JsonNode *stack, JsonNode *frame)
 {
-    JsonNode *one;
-
-    for (unsigned i = 0;
-         (one = json_read_item(stack, i)) && !json_node_equal(one, frame);
-         i++) {
+    for (unsigned i = 0; frame != NULL && json_read_item(stack, i); i++) {
+        if (json_node_equal(json_read_item(stack, i), frame)) {
+            return i + 1;
+        }
     }
-    return one != NULL;
+    return 0;
 }
 
 /* Returns the user's first frame in @stack that is neither in @file nor shared
@@ -141,20 +141,18 @@ first_frame(JsonNode *stack, JsonNode *a, JsonNode *b, const char *file)
     for (unsigned i = 0;
          (one = json_read_item(stack, i)) &&
          (!json_read_number(one, "own") || has(one, "file", file) ||
-          (has_frame(a, one) && has_frame(b, one)));
+          (depth_of(a, one) && depth_of(b, one)));
          i++) {
     }
     return one;
 }
 
-/* A line that sends most of a sample of different statements is in a wrapper.
- * If they come to it from another file, so is the rest of its file. In a long
- * suite, the sample is near @request, as snapshots only move forward. */
+/* Adds the stacks of different statements to @all. With @alike, they have the
+ * verb of @request. In a long suite, the sample is near @request, as snapshots
+ * only move forward. */
 static void
-skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
+add_sample(TryRuns *runs, const TryRequest *request, bool alike, JsonArray *all)
 {
-    g_autoptr(JsonNode) all = json_read_parse("[]");
-    JsonNode *inner = first_frame(stack, NULL, NULL, ""), *best = NULL;
     const char *names[SAMPLES + 1] = {NULL};
     const TryRequest *requests = (const void *)runs->requests->data;
     TryMoment near = {0};
@@ -162,24 +160,45 @@ skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
     for (unsigned i = 0; i < runs->requests->len; i++) {
         near = requests[i].moments[0].horizon ? request->moments[0] : near;
     }
-    for (unsigned i = 0, n = 0, count = runs->requests->len;
-         n < SAMPLES && i < 2 * count && json_read_number(inner, "is_source");
-         i++) {
+    names[0] = !alike            ? NULL
+               : *request->write ? request->write
+                                 : request->statement;
+    for (unsigned i = 0, n = alike, count = runs->requests->len;
+         n < SAMPLES && i < 2 * count; i++) {
         TryRequest one = requests[i % count];
+        const char *name = *one.write ? requests[i % count].write
+                                      : requests[i % count].statement;
         SimTime at = one.moments[0].at;
 
         if (one.caller == request->caller && one.role != READER_PREPARES &&
-            (one.service == request->service || i >= count) && !*one.write &&
+            (one.service == request->service || i >= count) &&
+            (alike ? !strncmp(one.statement, request->statement,
+                              strcspn(one.statement, " ") + 1)
+                   : !*one.write) &&
             at > near.before && at < (near.horizon ?: SIM_NEVER) &&
-            !g_strv_contains(names, one.statement)) {
-            names[n++] = requests[i % count].statement;
+            !g_strv_contains(names, name)) {
+            names[n++] = name;
             one.key += one.moments[0].before != near.before ? near.before : 0;
             one.moments[0].before = near.before ?: one.moments[0].before;
-            json_array_add_element(json_node_get_array(all),
-                                   try_runs_stack(runs, &one)
-                                       ?: json_read_parse("[]"));
+            json_array_add_element(all, try_runs_stack(runs, &one)
+                                            ?: json_read_parse("[]"));
         }
     }
+}
+
+/* A line that sends most of a sample is in a wrapper. If the statements come to
+ * it from another file, so is the rest of its file. A helper may send only one
+ * verb, so the frames that are left meet a second sample. */
+static void
+skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
+{
+    g_autoptr(JsonNode) all = json_read_parse("[]");
+    JsonNode *inner = first_frame(stack, NULL, NULL, ""), *best = NULL;
+
+    if (!json_read_number(inner, "is_source")) {
+        return;
+    }
+    add_sample(runs, request, false, json_node_get_array(all));
     for (unsigned i = 0; i < SAMPLES * SAMPLES; i++) {
         JsonNode *a = json_read_item(all, i / SAMPLES);
         JsonNode *b = json_read_item(all, i % SAMPLES);
@@ -194,10 +213,21 @@ skip_wrappers(TryRuns *runs, const TryRequest *request, JsonNode *stack)
             best = best ?: first_frame(stack, a, b, "");
         }
     }
-    if (best != NULL) {
-        json_object_remove_member(json_node_get_object(inner), "is_source");
-        json_object_set_int_member(json_node_get_object(best), "is_source", 1);
+    best = best ?: inner;
+    json_node_take_array(all, json_array_new());
+    add_sample(runs, request, true, json_node_get_array(all));
+    for (unsigned i = 0; i < SAMPLES; i++) {
+        JsonNode *other = json_read_item(all, i);
+
+        if (depth_of(other, best)) {
+            JsonNode *caller = first_frame(stack, stack, other, "");
+
+            best =
+                depth_of(stack, caller) > depth_of(stack, best) ? caller : best;
+        }
     }
+    json_object_remove_member(json_node_get_object(inner), "is_source");
+    json_object_set_int_member(json_node_get_object(best), "is_source", 1);
 }
 
 /* Adds the stack of @exchange, or else of the finding's own request. */

@@ -29,6 +29,10 @@ expect 0 "$seedbed" replay pair/findings/* --exec redis -- sh -c 'redis-cli info
 says 'hset:calls=2'
 says_not '^new'
 
+# The line is that of the route, although only its write goes through a helper.
+try 1 'memos clubs' helper
+says "^BUG +POST /clubs .*$(line_of caller)"
+
 # Two messages with one id count once.
 try 0 relay relay rates.yaml
 says_not /free

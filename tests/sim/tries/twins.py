@@ -60,6 +60,10 @@ def unique(name, clash):
     return 201 if redis(f"SADD {name} a") == "1" else clash()
 
 
+def store(name):
+    return redis(f"LPUSH {name} u1x{os.urandom(4).hex()}") and 201
+
+
 def hook(name, checks):
     if FIX.startswith("lease") and redis(f"SET lease 1 NX PX {FIX[5:]}") != "OK":
         return 200
@@ -116,6 +120,8 @@ ROUTES = {
     "teams": teams,
     "crash": lambda: unique("crash", lambda: os._exit(1)),
     "names": lambda: unique("names", lambda: 201),
+    "clubs": lambda: 409 if redis("LLEN clubs") != "0" else store("clubs"),  # the caller
+    "memos": lambda: redis("LLEN memos") and store("memos"),
     "paid": lambda: hook("paid", False),
     "title": lambda: edit("page", "a"),
     "text": lambda: edit("page", "b") and 303,
