@@ -315,17 +315,20 @@ known_failures_match_symptom(const KnownFailure *entry,
     bool found = fits(entry, symptom);
 
     for (char **was = symptom->was; !found && *was != NULL; was++) {
-        const char *what = strchr(*was, '\n');
-        g_autofree char *kind = g_strndup(*was, strcspn(*was, "\n"));
-
+        g_auto(GStrv) lines = g_strsplit(*was, "\n", 4);
+        unsigned count = g_strv_length(lines);
         /* An entry with routes is newer than a kind without a text. */
-        KnownSymptom old = {kind, what ? what + 1 : symptom->what,
-                            symptom->cause, what ? symptom->route : NULL,
+        KnownSymptom old = {lines[0] ?: "", symptom->what, symptom->cause,
                             .part = symptom->part};
 
+        if (count > 1) {
+            old.what = lines[1];
+            old.route = count == 4 ? lines[2] : symptom->route;
+            old.part = count == 4 ? lines[3] : symptom->part;
+        }
         found = fits(entry, &old);
         old.part = "";
-        found |= what != NULL && fits(entry, &old);
+        found |= count == 2 && fits(entry, &old);
     }
     return found;
 }

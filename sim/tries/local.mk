@@ -20,6 +20,7 @@ libsim_a_SOURCES += %D%/plan/try_jobs.c %D%/plan/try_jobs.h
 libsim_a_SOURCES += %D%/plan/try_order.c %D%/plan/try_order.h %D%/plan/try_order_restarts.c
 libsim_a_SOURCES += %D%/plan/try_pairs.c %D%/plan/try_pairs.h
 libsim_a_SOURCES += %D%/plan/try_requests.c %D%/plan/try_requests.h
+libsim_a_SOURCES += %D%/plan/try_routes.c %D%/plan/try_routes.h
 libsim_a_SOURCES += %D%/retest/tries_again.c
 libsim_a_SOURCES += %D%/retest/tries_record.c
 libsim_a_SOURCES += %D%/run/try_act.c %D%/run/try_act.h

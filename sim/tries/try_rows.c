@@ -119,8 +119,7 @@ add_requests(Results *results, const TryRuns *runs, GError **error)
             "%Q, %Q, %u, %u)",
             (long long)all[i].key,
             (long long)(all[i].moments[0].at ?: all[i].moments[1].at),
-            all[i].test_request,
-            exchange_log_host(runs->scenario, all[i].caller),
+            all[i].route, exchange_log_host(runs->scenario, all[i].caller),
             exchange_log_host(runs->scenario, all[i].service), all[i].statement,
             all[i].times, faults[i]);
     }

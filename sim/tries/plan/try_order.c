@@ -281,10 +281,10 @@ choose_survey(GArray *tries)
     for (unsigned i = 0; i < 3 * tries->len; i++) {
         Try *try = &g_array_index(tries, Try, i % tries->len);
         unsigned pass = i / tries->len;
-        char *route = (char *)try->request->test_request;
+        char *route = (char *)try->request->route;
         unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(commits, route));
 
-        if (route[0] == '\0') {
+        if (route[0] == '\0' || try->request->is_copy) {
             continue;
         }
         if (pass == 2) {
@@ -370,6 +370,14 @@ try_order_list(const GArray *requests, const GArray *lates, bool every,
 
         g_assert(hold->method == TRY_METHOD__LATE);
         g_array_append_vals(tries, &try, every || late->score > 0);
+    }
+    for (unsigned i = 0; i < tries->len; i++) {
+        Try *try = &g_array_index(tries, Try, i);
+
+        if (try->request->is_copy && try->fault->kind != FAULT_STOP &&
+            try->fault->method != TRY_METHOD__REORDER) {
+            try->round = try->postponed = MAX(try->postponed, TRY_RAREST);
+        }
     }
     g_array_sort(tries, by_round); /* it is stable */
     choose_survey(tries);

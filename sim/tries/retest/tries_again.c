@@ -88,6 +88,7 @@ static bool
 has_route(JsonNode *old, const TryRequest *request)
 {
     return has(old, "test_request", request->test_request) ||
+           has(old, "test_request", request->route) ||
            (request->test_request_was[0] != '\0' &&
             has(old, "test_request", request->test_request_was));
 }

@@ -255,7 +255,7 @@ add_stack(TryRuns *runs, JsonNode *finding, const char *member,
                 4u * has(finding, "statement", one->statement) +
                 2u * (one->test_request[0] != '\0' &&
                       one->role != READER_PREPARES &&
-                      has(finding, "route", one->test_request));
+                      has(finding, "route", one->route));
 
             best = fit > most ? one : best;
             most = MAX(most, fit);

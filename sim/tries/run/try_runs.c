@@ -20,6 +20,7 @@
 #include "sim/scenario/scenario_text.h"
 #include "sim/stacks/stacks.h"
 #include "sim/tries/plan/try_pairs.h"
+#include "sim/tries/plan/try_routes.h"
 #include "sim/tries/run/try_files.h"
 #include "sim/tries/run/try_failures.h"
 #include "sim/tries/run/try_tables.h"
@@ -169,6 +170,7 @@ visit(const RunOptions *options, World *world, const RunResult *result)
             try_requests_list(world, runs->scenario, result->virtual_ns,
                               &result->commands, runs->own, &seen->early);
 
+        try_routes_find(world_requests_all(world), requests);
         try_pairs_find(&arena, world_requests_all(world), requests, seen);
         seen->outside = try_requests_outside(world);
         store_array(

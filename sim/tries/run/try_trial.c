@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/tries/judge/try_rules.h"
+#include "sim/tries/plan/try_routes.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/real_clock.h"
@@ -537,6 +538,9 @@ try_trial_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
             try->moment->cause[0] ? try->moment->cause : request->statement);
     }
     alike = investigate(&self, memory);
+    for (size_t i = 0; alike == NULL && i < self.ruling.n_symptoms; i++) {
+        try_routes_rename(&arena, runs->requests, self.ruling.symptoms[i]);
+    }
     root = alike != NULL ? json_read_parse(json_node_get_string(alike))
                          : shared_of(&self);
     row = json_node_get_object(root);

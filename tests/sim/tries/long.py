@@ -25,6 +25,8 @@ def store(method, path):
 
 
 def api(method, path):
+    if "-" in path:  # a slug
+        call("store", f"GET /posts?name={path.split('/')[1]}")
     status = call("store", f"{method} /rows/{path.split('/')[2]}")
     return status if method == "GET" or "safe" in path else 200
 

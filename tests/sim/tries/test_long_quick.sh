@@ -16,3 +16,18 @@ order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-reques
 try 1 --set clients.0.variables.FAR=1
 grep -q '^first suspect: POST /north' stderr || fail "the proof was not postponed"
 fails 1
+
+# Slugs are one route, but an equal handler that looks nothing up is another.
+set -- --set clients.0.variables.MORE=0 --set
+try 1 "$@" clients.0.variables.ROUTES=my-cat
+expect 0 "$seedbed" accept out --known known.yaml
+grep -q /my-cat/ known.yaml || fail "a single path is called a slug"
+try 0 "$@" 'clients.0.variables.ROUTES=my-dog my-cat' --known known.yaml
+says 'Surveyed 2 of 2 writing routes'
+try 1 "$@" 'clients.0.variables.ROUTES=my-dog my-cat north' --known known.yaml
+says '^BUG +POST /north'
+try 1 "$@" 'clients.0.variables.ROUTES=my-dog my-cat'
+says '^BUG +POST /#/# '
+expect 1 "$seedbed" retest out
+sed -i 's/or "safe" in path/or True/' long.py
+expect 0 "$seedbed" retest out
