@@ -40,9 +40,11 @@
     "    AND entry = 0 AND level = 'bug'))"
 
 /* SQL for a table with a row for each writing route. The survey lists the
- * requests that get `closed`, and as negative numbers those that get twins. */
+ * requests that get `closed`, as negative numbers those that get twins, and as
+ * strings those that get `lost-request`. */
 #define TRIES_ROUTES                                                           \
-    "(SELECT test_request AS route, sum(planned.value > 0) AS commits,"        \
+    "(SELECT test_request AS route, "                                          \
+    "  sum(planned.value > 0 AND planned.type <> 'text') AS commits,"          \
     "  total(fault = 'closed' AND outcome NOT IN ('missed', 'error'))"         \
     "    AS struck,"                                                           \
     "  max(iif(planned.value < 0, ifnull(outcome, 'not tried'), ''))"          \
@@ -52,7 +54,8 @@
     "    '{}'), '$.survey') AS planned"                                        \
     "  CROSS JOIN requests ON requests.request = abs(planned.value)"           \
     "  LEFT JOIN request_tries AS try ON try.request = requests.request"       \
-    "    AND fault = iif(planned.value < 0, 'twins', 'closed')"                \
+    "    AND fault = iif(planned.value < 0, 'twins',"                          \
+    "      iif(planned.type = 'text', 'lost-request', 'closed'))"              \
     "  WHERE name = '" TRIES_BASELINE "' GROUP BY 1)"
 
 typedef struct TriesProgress {

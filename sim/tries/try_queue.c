@@ -228,6 +228,8 @@ make_waves(TryQueue *self)
 #undef EXPERIMENT
     };
     unsigned gone[SCENARIO_EXPERIMENTS] = {0};
+    /* Right after the survey, each route meets each kind of partner once. */
+    g_autoptr(GHashTable) paired = g_hash_table_new(NULL, NULL);
     /* The survey gets no pass of its own if that costs more than all tries. */
     bool splits = self->runs->tries->len > self->length / TRY_EXCHANGES;
 
@@ -246,6 +248,15 @@ make_waves(TryQueue *self)
         if (splits && turn->keys[ROUND] == 0 && turn->keys[RANK] == OLD &&
             turn->keys[TRIED] <= head->keys[TRIED]) {
             continue; /* the survey is wave 0 */
+        }
+        if (splits && self->length > 0 && method == TRY_METHOD__PAIRS &&
+            turn->round <= best && turn->keys[RANK] == OLD &&
+            turn->keys[TRIED] <= head->keys[TRIED] &&
+            g_hash_table_add(paired, GSIZE_TO_POINTER(text_key(
+                                         turn->try->fault->partner,
+                                         turn->try->request->route)))) {
+            turn->keys[WAVE] = AFTER_THIS;
+            continue;
         }
         g_assert(steps[method] > 0);
         gone[method] += turn->round == turn->try->postponed ? steps[method] : 0;
@@ -274,6 +285,7 @@ add_sequel(TryQueue *self, Turn turn)
     }
     try.effort = TRY_PROVE;
     turn.worth = 0;
+    turn.keys[WAVE] -= turn.keys[WAVE] % 2;
     if (try_rows_has(self->results, &try, "what = '" TRY_TRIAL_ALIKE "'")) {
         try.effort = TRY_CONFIRM;
         turn.keys[WAVE] += IN_NEXT;

@@ -192,7 +192,12 @@ baseline_text(const TryRuns *runs)
     for (unsigned i = 0; i < runs->tries->len; i++) {
         const Try *try = &g_array_index(runs->tries, Try, i);
 
-        if (try->surveys) {
+        if (try->surveys && try->fault->kind == FAULT_REQUEST_RESET) {
+            g_autofree char *key =
+                g_strdup_printf("%lld", (long long)try->request->key);
+
+            json_builder_add_string_value(json, key);
+        } else if (try->surveys) {
             json_builder_add_int_value(
                 json, (gint64)try->request->key *
                           (try->fault->method == TRY_METHOD__TWINS ? -1 : 1));

@@ -267,7 +267,7 @@ by_round(gconstpointer one, gconstpointer other)
                       (a->moment->before < b->moment->before);
 }
 
-/* Each writing route loses the answer to each commit, and gets twins once.
+/* Each writing route loses each commit and its answer, and gets twins once.
  * Refused calls add only the commits that others lack. Routes with several
  * commits come first. */
 static void
@@ -291,16 +291,18 @@ choose_survey(GArray *tries)
             try->surveys |= try->fault->heals == TRY_HEALS_LEVEL &&
                             g_hash_table_add(raced, route);
             try->staleness = try->surveys ? count < 2 : try->staleness;
-        } else if (try->fault == &faults[CLOSED] &&
+        } else if (try->fault <= &faults[LOST_REQUEST] &&
                    try->request->role == READER_COMMITS &&
                    pass == (try->moment->asker == 0)) {
             try->surveys =
-                g_hash_table_add(seen,
-                                 g_strjoin("\n", route, try->request->statement,
-                                           try->request->write, NULL)) ||
-                pass == 0;
-            g_hash_table_insert(commits, route,
-                                GUINT_TO_POINTER(count + try->surveys));
+                g_hash_table_add(seen, g_strjoin("\n", route, try->fault->name,
+                                                 try->request->statement,
+                                                 try->request->write, NULL)) ||
+                (pass == 0 && try->fault->after);
+            try->postponed = try->surveys ? try->round : try->postponed;
+            g_hash_table_insert(
+                commits, route,
+                GUINT_TO_POINTER(count + (try->surveys && try->fault->after)));
         }
     }
 }
