@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/protocols/commands/test_wording.h"
 #include "sim/requests/conversation.h"
+#include "sim/tries/plan/try_pairs.h"
 
 #define OVERTAKERS 3u  /* writes of the tests during one hold */
 #define SAME_URL   4u  /* a bit of closeness() */
@@ -31,6 +33,8 @@ typedef struct Jobs {
     GArray *found;
     SimTime *lags; /* how long the work of each write in `tests` takes */
     unsigned next; /* the first of `tests` that is yet to come */
+    Arena *arena;
+    TryObservation *baseline;
 } Jobs;
 
 static const Exchange *
@@ -126,6 +130,58 @@ offer(Jobs *self, TryLate late, unsigned first, unsigned count)
     *weakest = late.score > weakest->score ? late : *weakest;
 }
 
+/* Counts the words of @rival that are values in the requests of the job of
+ * @held, or in their answers. */
+static unsigned
+shared_values(const Jobs *self, const Exchange *cause, const Exchange *held,
+              const Exchange *rival)
+{
+    g_autofree char *text =
+        g_strndup(strchrnul(rival->content, ' '), READER_CONTENT_SIZE);
+    g_auto(GStrv) words = g_strsplit_set(text, " /?&=\"{}[]:,", -1);
+    unsigned count = 0;
+
+    for (unsigned i = held->number;
+         i > cause->number && i + RECENT > held->number; i--) {
+        const Exchange *one = nth(world_requests_all(self->world), i);
+
+        for (char **word = words;
+             *word && one->caller == held->caller && !served(one); word++) {
+            count += !test_wording_quotes(one->name, *word) &&
+                     (test_wording_quotes(one->content, *word) ||
+                      test_wording_quotes(one->answer_content, *word));
+        }
+    }
+    return count;
+}
+
+/* A test that waits for its job never races with it. So the tests are held, and
+ * their next write comes early, or one of their next deletions. */
+static void
+add_rivals(Jobs *self, TryLate late, const Exchange *cause,
+           const Exchange *held)
+{
+    unsigned next = write_from(self, self->next, 1);
+    const Exchange *rival;
+
+    late.second = point_of(cause, cause->began);
+    late.gap = held->began - cause->began + TRY_TIMES_HOLD / 4;
+    late.writes = 1;
+    for (unsigned i = next; i < next + RECENT && (rival = nth(self->tests, i));
+         i++) {
+        bool deletes = g_str_has_prefix(rival->name, "DELETE ");
+
+        if ((deletes ||
+             (i == next && (i > self->next ||
+                            rival->began > held->began + TRY_TIMES_HOLD))) &&
+            rival->service == cause->service && rival->answer[0] < '4' &&
+            (late.score = shared_values(self, cause, held, rival)) > 0 &&
+            (late.rival = try_pairs_add(self->arena, self->baseline, rival))) {
+            offer(self, late, deletes ? TRY_JOBS_DELETE : TRY_JOBS_WRITE, 1);
+        }
+    }
+}
+
 /* Completes @late, which has its starts, and offers it for @one. */
 static void
 add(Jobs *self, TryLate late, const Exchange *one)
@@ -172,6 +228,12 @@ add(Jobs *self, TryLate late, const Exchange *one)
     late.score *=
         1 + 2 * closeness(self, last, next) + closeness(self, earlier, last);
     offer(self, late, 0, late.score == 0 ? 1 : TRY_JOBS_TURNS - !late.job);
+    /* The rival must also come during the hold of a late start. */
+    if (late.job && late.score > 0 && cause == nth(self->tests, last) &&
+        cause->request.size > 0 &&
+        one->began < late.points[late.starts].at + TRY_TIMES_HOLD / 2) {
+        add_rivals(self, late, cause, one);
+    }
     if (late.job && cause == nth(self->tests, last) &&
         (closeness(self, earlier, last) & SAME_URL) != 0 &&
         (turn == NULL || turn->began < nth(self->tests, earlier)->began)) {
@@ -332,7 +394,8 @@ measure_lags(Jobs *self, const GPtrArray *all)
 
 GArray *
 try_jobs_list(const World *world, const Scenario *scenario,
-              const GArray *requests, SimTime end)
+              const GArray *requests, SimTime end, Arena *arena,
+              TryObservation *baseline)
 {
     const GPtrArray *all = world_requests_all(world);
     g_autoptr(GPtrArray) tests = g_ptr_array_new(), claims = g_ptr_array_new(),
@@ -346,8 +409,9 @@ try_jobs_list(const World *world, const Scenario *scenario,
         g_new0(unsigned, (requests->len + 1ul) * TRY_JOBS_SLOTS);
     GArray *found = g_array_new(FALSE, FALSE, sizeof(TryLate));
     g_autofree SimTime *lags = g_new0(SimTime, all->len + 1);
-    Jobs self = {world, scenario, end,    tests, claims, starts, streams, last,
-                 parts, turns,    places, slots, found,  lags,   0};
+    Jobs self = {world,   scenario, end,   tests, claims,  starts,
+                 streams, last,     parts, turns, places,  slots,
+                 found,   lags,     0,     arena, baseline};
     const Exchange *one;
 
     for (unsigned i = requests->len; i > 0; i--) {

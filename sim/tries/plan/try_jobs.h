@@ -4,14 +4,17 @@
 #ifndef SEEDBED_TRY_JOBS_H
 #define SEEDBED_TRY_JOBS_H
 
+#include "sim/tries/judge/try_record.h"
 #include "sim/tries/judge/try_times.h"
 #include "sim/tries/plan/try_requests.h"
 
-/* A request has slots for three occurrences, for two replicas, and for a try
- * with a TryLate.gap. */
+/* A request has slots for three occurrences, for two replicas, for a try
+ * with a TryLate.gap, and for two with a TryLate.rival. */
 enum {
     TRY_JOBS_TURNS = 3,
     TRY_JOBS_SPREAD = 5,
+    TRY_JOBS_WRITE,
+    TRY_JOBS_DELETE,
     TRY_JOBS_SLOTS,
     TRY_JOBS_STARTS = 3
 };
@@ -38,12 +41,16 @@ typedef struct TryLate {
      * the `second` waits for `gap` in all runs. Otherwise that is 0. */
     TryPoint second;
     SimTime gap;
+    /* A partner as in TryRace, or 0. In all runs, it is sent `gap` after the
+     * `second`, which is then the cause of the job and does not wait. */
+    unsigned rival;
     SimTime lag; /* the longest time that the work of one of `writes` takes */
 } TryLate;
 
 /* Returns an array of TryLate, which the caller owns. The tests have ended at
- * @end. */
+ * @end. Adds the rivals to the partners of @baseline. */
 GArray *try_jobs_list(const World *world, const Scenario *scenario,
-                      const GArray *requests, SimTime end);
+                      const GArray *requests, SimTime end, Arena *arena,
+                      TryObservation *baseline);
 
 #endif

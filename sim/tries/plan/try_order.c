@@ -71,6 +71,9 @@ static const TryFault faults[] = {
     {"late-replica", LATE(true, "meets a replica that lags behind")},
     {"late-replica-2", LATE(true, "meets a replica that lags behind")},
     {"late-spread", LATE(false, "is overtaken at")},
+    {"late-write", LATE(false, "is overtaken by the tests' next write at")},
+    {"late-delete",
+     LATE(false, "is overtaken by a later DELETE of the tests at")},
 };
 
 typedef struct Stretch {

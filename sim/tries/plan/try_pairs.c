@@ -297,6 +297,19 @@ choose(Arena *arena, TryObservation *baseline, const Call *calls,
     return 0;
 }
 
+unsigned
+try_pairs_add(Arena *arena, TryObservation *baseline, const Exchange *root)
+{
+    TryAsked *other = TRY_RECORD_NEW(arena, try_asked);
+
+    other->write.data = (uint8_t *)root->request.data;
+    other->writes = (other->write.len = root->request.size) > 0;
+    TRY_RECORD_ADD(arena, baseline, partners, other);
+    return other->writes && other->write.len <= LONGEST
+               ? (unsigned)baseline->n_partners
+               : 0;
+}
+
 void
 try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                TryObservation *baseline)
@@ -346,14 +359,8 @@ try_pairs_find(Arena *arena, const GPtrArray *all, GArray *requests,
                        keyed(call, table_of(write), NULL).id);
 
         for (unsigned k = 0; k < 2 && two[0].at != 0 && two[1].at != 0; k++) {
-            Slice bytes = ((Exchange *)all->pdata[two[1 - k].from])->request;
-            TryAsked *other = TRY_RECORD_NEW(arena, try_asked);
-
-            other->write.data = (uint8_t *)bytes.data;
-            other->writes = (other->write.len = bytes.size) > 0;
-            TRY_RECORD_ADD(arena, baseline, partners, other);
             two[k].partner =
-                bytes.size <= LONGEST ? (unsigned)baseline->n_partners : 0;
+                try_pairs_add(arena, baseline, all->pdata[two[1 - k].from]);
         }
         /* Redis only queues the writes of a transaction. */
         race->holds = root != NULL &&

@@ -173,9 +173,9 @@ visit(const RunOptions *options, World *world, const RunResult *result)
         try_routes_find(world_requests_all(world), requests);
         try_pairs_find(&arena, world_requests_all(world), requests, seen);
         seen->outside = try_requests_outside(world);
-        store_array(
-            runs, LATES_KEY,
-            try_jobs_list(world, runs->scenario, requests, result->virtual_ns));
+        store_array(runs, LATES_KEY,
+                    try_jobs_list(world, runs->scenario, requests,
+                                  result->virtual_ns, &arena, seen));
         store_array(runs, REQUESTS_KEY, requests);
         store_array(runs, UNSEEN_KEY,
                     try_requests_unseen(world, runs->scenario));

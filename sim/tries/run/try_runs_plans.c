@@ -46,6 +46,15 @@ until_of(const TryRuns *runs, const Try *try, SimTime at)
                : at;
 }
 
+/* Returns a value for Fault.send, which the caller owns. */
+static char *
+bytes_of(const TryRuns *runs, unsigned partner)
+{
+    ProtobufCBinaryData bytes = runs->seen->partners[partner - 1]->write;
+
+    return g_uri_escape_bytes(bytes.data, bytes.len, NULL);
+}
+
 static SimTime
 add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
           TryLook *look)
@@ -57,10 +66,7 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     g_assert(tried && moment->at > runs->baseline.plan_origin);
     line.lag = try->fault->lag;
     if (try->partner != 0) {
-        ProtobufCBinaryData bytes =
-            runs->seen->partners[try->partner - 1]->write;
-
-        line.send = g_uri_escape_bytes(bytes.data, bytes.len, NULL);
+        line.send = bytes_of(runs, try->partner);
     } else if (try->fault->method == TRY_METHOD__THROTTLE) {
         line.send = g_strdup("HTTP/1.1 429 Too Many Requests%0D%0ARetry-After: "
                              "35%0D%0AConnection: close%0D%0A%0D%0A");
@@ -100,15 +106,20 @@ add_late(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     for (size_t i = 0; i < G_N_ELEMENTS(points); i++) {
         Fault line = {0, try->fault->kind, points[i]->at, .duration = holds[i]};
 
+        if (i == 0 && late->rival != 0) {
+            line = (Fault){0, FAULT_REQUEST_TWIN, line.at, .lag = late->gap,
+                           .send = bytes_of(runs, late->rival)};
+        }
         if (holds[i] > 0) {
             aim(plan, runs, line, points[i]->caller, points[i]->service,
                 points[i]->name, try->fault->after && try->point == 0);
         }
+        g_free(line.send);
     }
     look->duration = holds[1];
     look->asked = try->writes;
     look->sends = (uint8_t)MIN(tried ? late->writes : try->writes, UINT8_MAX);
-    return late->gap > 0 || !tried
+    return late->rival == 0 && (late->gap > 0 || !tried)
                ? try->moment->before + late->gap
                : points[1]->at + try->moment->struck - try->moment->at;
 }

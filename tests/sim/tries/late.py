@@ -34,6 +34,15 @@ def http(request: str) -> str:
 
 def job(word: str) -> None:
     time.sleep(NAP or 0.1)
+    if CASE == "once":
+        if redis("GET told") == "none" and redis(f"SET told {word} {FIX}") != "none":
+            redis(f"RPUSH parcels {word}")
+            redis(f"SET copy {word}")
+        return
+    if CASE == "gone":
+        if redis("GET text") != "none":
+            redis("COPY text copy" if FIX else f"SET copy {word}")
+        return
     while FIX == "lock" and redis("SET lock 1 NX EX 10") == "none":
         time.sleep(0.3)
     text = redis("GET text")
@@ -83,7 +92,7 @@ def api() -> None:
         link, _ = server._accept()
         verb, path = os.read(link, 999).decode().split()[:2]
         try:
-            status, body = 200, post(path.split("=")[1]) if verb == "POST" else get(path[1:])
+            status, body = 200, post(path.split("=")[1]) if verb == "POST" else get(path[1:]) if verb == "GET" else redis("DEL text copy")
         except OSError:
             status, body = 500, "error"
         os.write(link, f"HTTP/1.1 {status} x\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
@@ -121,15 +130,17 @@ def tests() -> None:
         time.sleep(0 if CASE == "replica" else 0.5)
         assert http("POST /text?is=reply" if CASE == "replica-reply" else "GET /text") == "new"
         return
-    for word in {"early": "", "shared": "", "burst": "a b c d"}.get(CASE, "old").split():
+    for word in {"early": "", "shared": "", "once": "", "gone": "", "burst": "a b c d"}.get(CASE, "old").split():
         http(f"POST /text?is={word}")
         time.sleep(0 if CASE in ("burst", "hasty") else 0.2)
         if CASE in ("sleeps", "views"):
             assert http("GET /copy") == word
     http("POST /text?is=new")
-    for _ in range({"early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
+    for _ in range({"once": 20, "gone": 20, "early": 1 if FIX == "wait" else 20, "edition": 20, "shared": 20}.get(CASE, 2)):
         time.sleep(0.4 + NAP // 10)
         if http("GET /copy") == "new":
+            if CASE in ("once", "gone"):
+                http(f"{'POST' if CASE == 'once' else 'DELETE'} /text?is=new")
             return
     raise AssertionError("the copy is wrong")
 

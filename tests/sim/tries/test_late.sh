@@ -27,6 +27,15 @@ says '^SUSPECT .*redis parcels gains 2 rows instead of 1.*late.py:'
 retested 0 shared claim
 retested 1 shared lease
 
+# The test waits for its job, so its next request must come early.
+tested 1 once
+says '^(BUG|SUSPECT) .*parcels'
+says "the tests' next write"
+retested 0 once NX
+tested 1 gone
+says 'a later DELETE'
+tested 0 gone atomic
+
 tested 0 views
 [ -n "${TEST_FULL:-}" ] || exit 0
 
