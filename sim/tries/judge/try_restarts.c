@@ -191,7 +191,8 @@ by_error(Restart *self, const TryAsked *got)
 
     if (lasts
             ? !self->kept && call == NULL
-            : !self->is_app || got->status[0] != '5' ||
+            : !self->is_app || base->evidence->outage ||
+                  got->status[0] != '5' ||
                   reader_is_among(got->status, "502 503 504") ||
                   (denial == NULL && !g_str_equal(got->service, self->host))) {
         return NULL;
@@ -248,7 +249,8 @@ by_answers(Restart *self)
     return symptom;
 }
 
-/* A stale connection may cost a worker one job, and lost data all results. */
+/* A stale connection may cost a worker one job, and lost data all results. After
+ * a refusal at the start, the worker may be a thread that has never begun. */
 static TrySymptom *
 by_worker(const Restart *self)
 {
@@ -259,7 +261,11 @@ by_worker(const Restart *self)
 
         if (one->jobs > 0 && one->first <= self->matched &&
             (self->kept || g_str_equal(one->service, self->host)) &&
-            !call_of(tried, one->caller, NULL,
+            !call_of(tried, one->caller,
+                     self->base->evidence->outage && tried->tests_failed &&
+                             !after->tests_failed
+                         ? one->service
+                         : NULL,
                      one->pushed && one->jobs > 1 ? one->statement : NULL,
                      false)) {
             return blame(self,
@@ -339,6 +345,10 @@ find(Restart *self)
                      ? !tried->cleared || keeps(base, "")
                      : keeps(base, TRY_CASE_TEXT(base, "%s ", self->host));
     self->excused = tried->n_exits > 0;
+    /* An application may give up if a dependency is missing at its start. */
+    if (base->evidence->outage && tried->n_exits > 0) {
+        return NULL;
+    }
     if (!self->kept &&
         (self->is_app || self->excused || (denial && denial->has_schema))) {
         return NULL;

@@ -33,6 +33,8 @@ static const TryFault faults[] = {
      .method = TRY_METHOD__RESTART_APP},
     {"restart-app-first", FAULT_STOP, false, SIM_S, "before",
      .method = TRY_METHOD__RESTART_APP},
+    {"restart-app-refused", FAULT_STOP, false, SIM_S, "before",
+     .method = TRY_METHOD__RESTART_APP, .refuses = true},
     {"restart-store", FAULT_STOP, true, 3 * SIM_S, "after",
      .method = TRY_METHOD__RESTART_STORE},
     {"restart-store-first", FAULT_STOP, false, 3 * SIM_S, "before",

@@ -38,6 +38,7 @@ typedef struct TryFault {
     uint8_t heals;      /* a TryHeals, or 0 if the request decides */
     SimTime lag;        /* delays the twin; only a retest tries such a fault */
     TryPartner partner; /* of `pairs` */
+    bool refuses;       /* the restarted application cannot reach the service */
 } TryFault;
 
 /* How far a try goes, if its moment has a horizon. */

@@ -55,7 +55,8 @@ worth_of(const GArray *requests, const Try *try)
     return worth;
 }
 
-/* The best place comes early. The others are after commits. */
+/* The best place comes early. The others are after commits. Each dependency is
+ * refused once, before its first use. */
 static void
 place_group(GArray *tries, const GArray *requests, const TryFault *fault,
             const ScenarioGroup *group)
@@ -63,6 +64,7 @@ place_group(GArray *tries, const GArray *requests, const TryFault *fault,
     unsigned first = tries->len, most = 0;
     SimTime taken = 0;
     Try best = {0};
+    g_autoptr(GHashTable) refused = g_hash_table_new(NULL, NULL);
 
     for (unsigned i = 0; i < requests->len; i++) {
         const TryRequest *one = &g_array_index(requests, TryRequest, i);
@@ -72,8 +74,16 @@ place_group(GArray *tries, const GArray *requests, const TryFault *fault,
         unsigned worth;
 
         if (try_order_host(one, fault) - group->first >= group->count ||
-            one->role == READER_PREPARES || one->is_setup ||
-            try_order_time(&try) >= one->end || try_order_time(&try) == taken) {
+            (fault->refuses ? !one->at_start : one->role == READER_PREPARES) ||
+            one->is_setup || try_order_time(&try) >= one->end ||
+            try_order_time(&try) == taken) {
+            continue;
+        }
+        if (fault->refuses) {
+            try.round = try.postponed = TRY_SECOND;
+            g_array_append_vals(
+                tries, &try,
+                g_hash_table_add(refused, GUINT_TO_POINTER(one->service)) != 0);
             continue;
         }
         worth = fault->after ? worth_of(requests, &try) : 1;

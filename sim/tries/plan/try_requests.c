@@ -402,6 +402,9 @@ add(Listing *self, const Exchange *exchange)
         return;
     }
     request.commits = commits_before(world_requests_all(self->world), exchange);
+    request.at_start = g_hash_table_contains(
+        self->counts,
+        GSIZE_TO_POINTER(hash_pair(request.caller, request.service)));
     request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
     g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);
@@ -554,6 +557,8 @@ try_requests_list(const World *world, const Scenario *scenario, SimTime end,
             *early += exchange->began <= world_origin(world);
         } else if (is_own(&self, exchange)) {
             start = MIN(start, exchange->began);
+        } else if (start == SIM_NEVER) {
+            (void)count(&self, hash_pair(exchange->caller, exchange->service));
         }
     }
     /* Failed tests come in a second pass, and add only what others lack. */

@@ -113,16 +113,24 @@ try_act_follow(Look *self)
     g_autofree char *faults = world_visit_faults(watch->world);
     bool works = true;
 
-    seen->struck = faults[0] != '\0';
+    seen->struck = faults[0] != '\0' && !watch->look->refuses;
+    if (watch->look->refuses) { /* only then can a fault begin in a look */
+        try_hold_tests(watch, TAP_HOLD_REQUEST);
+    }
     try_watch_until(watch, watch->look->until - MOMENT, NULL, NULL);
     for (first = stopped; first < watch->all->len; first++) {
         const Exchange *one = exchange_at(self, first);
 
+        seen->struck |= one->fault != FAULT_NONE;
         seen->cleared |= exchange_log_does(one, TRY_REQUESTS_CLEARS) ||
                          (exchange_log_does(one, "DELETE") &&
                           !strcasestr(one->content, "where"));
     }
     seen->state = try_hold_read(watch);
+    if (watch->look->refuses) {
+        try_watch_until(watch, watch->look->until, NULL, NULL);
+        try_hold_tests(watch, TAP_RELEASE);
+    }
     for (unsigned at = first; works; at++) {
         SimTime began;
         TryAsked *got;

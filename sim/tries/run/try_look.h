@@ -16,7 +16,8 @@ typedef struct TryLook {
     TryScript script;
     unsigned from, asked;          /* as in TryMoment */
     uint8_t large, regrets;        /* likewise */
-    uint8_t heals : 6;             /* a TryHeals */
+    uint8_t heals : 5;             /* a TryHeals */
+    uint8_t refuses : 1;           /* as in TryFault */
     uint8_t retests : 1, lags : 1; /* TryRuns.retests, TryFault.lag */
     uint8_t sends; /* how often a request is sent again while it fails */
     TryGate gate;

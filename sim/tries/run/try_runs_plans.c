@@ -16,6 +16,7 @@
 static const SimTime settling[] = {SIM_S, 10 * SIM_S};
 static const SimTime resting[] = {5 * SIM_S, 130 * SIM_S};
 #define QUICK_START_MAX (30 * SIM_S)
+#define REFUSAL         (2 * SIM_S)
 /* A retest has more faults, so that a larger pool does not pass as a fix. */
 #define FAULTS        12u
 #define FAULTS_RETEST 120u
@@ -87,7 +88,7 @@ add_fault(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     look->regrets = moment->regrets;
     look->heals = moment->asked == moment->from &&
                   request->test_request[0] != '\0' && line.kind != FAULT_KILL;
-    look->heals = (try->fault->heals ?: look->heals) & 0x3fu;
+    look->heals = (try->fault->heals ?: look->heals) & 0x1fu;
     look->lags = line.lag > 0;
     look->retests = runs->retests;
     look->sends = line.kind == FAULT_REQUEST_OUTAGE ? SENDS_OUTAGE : SENDS;
@@ -147,8 +148,8 @@ add_restart(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
     /* An application must not lose the work that it has put off. */
     SimTime calm =
         settling[patient && try->fault->method == TRY_METHOD__RESTART_STORE];
-    SimTime hold = calm + resting[patient] +
-                   MAX(group->command.stop_grace, SCENARIO_CONTAINER_GRACE) +
+    SimTime grace = MAX(group->command.stop_grace, SCENARIO_CONTAINER_GRACE);
+    SimTime hold = calm + resting[patient] + grace +
                    MIN(runs->base, patient ? SIM_NEVER : QUICK_START_MAX);
     char *host = (char *)exchange_log_host(runs->scenario, id);
     Fault line = {0, FAULT_STOP, at + calm, try->fault->duration,
@@ -156,8 +157,16 @@ add_restart(Plan *plan, const TryRuns *runs, const Try *try, bool tried,
 
     g_assert(time > runs->baseline.plan_origin);
     hold_tests(plan, at, hold);
-    if (tried) {
-        line.amount = SCENARIO_CONTAINER_GRACE;
+    line.amount = SCENARIO_CONTAINER_GRACE;
+    if (tried && try->fault->refuses) {
+        /* The old process must have ended when the refusal begins to wait. */
+        calm += line.duration += grace;
+        look->refuses = true;
+        plan_add(plan, &line);
+        aim(plan, runs,
+            (Fault){0, FAULT_REQUEST_OUTAGE, time + calm, .duration = REFUSAL},
+            id, try->request->service, "*", false);
+    } else if (tried) {
         plan_add(plan, &line);
     } else if (look->script.cut == TRY_CUT_END) {
         /* A test that only loses its own connection proves nothing. */

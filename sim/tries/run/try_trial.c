@@ -61,7 +61,8 @@ evidence_of(const TryRuns *runs, const Try *try)
     evidence.timed = moment->gate.timed != 0;
     evidence.after = try->fault->after;
     evidence.kills = try->fault->kind == FAULT_KILL;
-    evidence.outage = try->fault->kind == FAULT_REQUEST_OUTAGE;
+    evidence.outage =
+        try->fault->kind == FAULT_REQUEST_OUTAGE || try->fault->refuses;
     evidence.usual_wait_ns = moment->wait;
     for (size_t i = 0; i < baseline->n_later; i++) {
         if (baseline->later[i]->number == (moment->asked != TRY_REQUESTS_NONE
@@ -528,7 +529,11 @@ try_trial_one(TryRuns *runs, const Try *try, bool thorough, JsonObject *memory)
         self.evidence.caller, try->fault->words, self.evidence.service,
         request->statement, request->write[0] != '\0' ? " of " : "",
         request->write);
-    if (try->fault->kind == FAULT_STOP) {
+    if (try->fault->refuses) {
+        self.cause =
+            try_record_text(&arena, "when %s cannot reach %s at its start",
+                            self.evidence.caller, self.evidence.service);
+    } else if (try->fault->kind == FAULT_STOP) {
         self.cause = try_record_text(
             &arena, "when %s is stopped and started %s %s",
             try->fault->method == TRY_METHOD__RESTART_APP

@@ -39,6 +39,10 @@ def load() -> None:
 
 
 def order() -> int:
+    if "script" not in memory:
+        if "lazy" not in WAYS:
+            return 500
+        load()
     if "reload" in WAYS:
         load()
     if "script" in WAYS:
@@ -106,7 +110,12 @@ def api() -> None:
         redis("SET rate 5")
     if "pool" in WAYS:
         pool.extend(connect("redis", 6379) for _ in range(5))
-    load()
+    try:
+        load()
+    except OSError:
+        if "shrug" not in WAYS:
+            raise
+        time.sleep(3)
     memory["id"] = "0" if "ids" in WAYS else redis("SCARD orders")
     serve()
 

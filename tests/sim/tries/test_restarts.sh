@@ -10,6 +10,10 @@ cadence=${1:-}
 tries 1 restart-app 'ids migrate'
 replays ids ''
 tries 0 restart-app 'session seed'
+tries 1 restart-app shrug
+says '^BUG .*POST /orders answers 500 for good'
+says 'when api cannot reach redis at its start'
+replays shrug 'shrug lazy'
 
 if [ "$cadence" = night ]; then
     tries 1 restart-store 'script pool'
