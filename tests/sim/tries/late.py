@@ -36,7 +36,7 @@ def job(word: str) -> None:
     time.sleep(NAP or 0.1)
     if CASE == "once":
         if redis("GET told") == "none" and redis(f"SET told {word} {FIX}") != "none":
-            redis(f"RPUSH parcels {word}")
+            redis("INCR parcels")
             redis(f"SET copy {word}")
         return
     if CASE == "gone":

@@ -23,7 +23,7 @@ expect 1 "$seedbed" test long.yaml -j1 --repeat 0 --for 1h --record /dev/null --
 # A finding that is accepted at one route does not let the next one wait.
 expect 0 "$seedbed" accept out --known known.yaml
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west'
-order 'west[^ ]* lost-request .*west[^ ]* silence'
+order 'west[^ ]* lost-request .*safe[^ ]* 503'
 
 # An accepted bug does not stand in for the proof at another route.
 try 1 --known known.yaml --set 'clients.0.variables.ROUTES=north west' --set clients.0.variables.FAR=1

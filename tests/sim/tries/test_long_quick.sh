@@ -10,7 +10,7 @@ says '^VIOLATED.* 1 bug, 0 suspects.* Surveyed 3 of 3 writing routes'
 says_not unconfirmed
 grep -q '^first bug: POST /north' stderr || fail "the bug was not told at once"
 grep -q '<td>POST /south[^<]*<td>1 of 1' out/report.html || fail "the page lacks the route"
-order '^\(POST [^ ]* closed \)\{3\}.*south[^ ]* silence .*south[^ ]* lost-request'
+order '^\(POST [^ ]* closed POST [^ ]* lost-request \)\{2\}POST /south/# closed POST /safe/# 503 .*south[^ ]* lost-request'
 
 # Damage that only the last test meets is a suspect first. Its first proof fails.
 try 1 --set clients.0.variables.FAR=1

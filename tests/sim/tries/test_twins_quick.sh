@@ -35,7 +35,7 @@ says "^BUG +POST /clubs .*$(line_of caller)"
 
 # Two messages with one id count once.
 try 0 relay relay rates.yaml
-says_not /free
+says ' 0 bugs, 0 suspects' && says_not excused
 
 outside
 sqlite3 outside/results.sqlite 'SELECT fault, kind FROM request_tries ORDER BY 1' >found
