@@ -164,6 +164,7 @@ static const char *const cures[][2] = {
     {"stale-read", "Fill the cache only if the row's version is unchanged."},
     {"late", "Publish after commits, claim jobs atomically, check versions."},
     {"restart-app", "Keep progress in a store, and finish work on SIGTERM."},
+    {"restart-app-refused", "Retry at the start, or exit."},
     {"restart-store", "Reconnect, and then restore scripts and subscriptions."},
     {"repeat", "Release connections and locks on every error path."},
     {"throttle", "Treat 429 as temporary: keep the work, and retry later."},
@@ -179,7 +180,12 @@ findings_cure(const Finding *finding)
         if (strchr(part, '-') != NULL && g_str_equal(part, cures[i][0])) {
             return cures[i][1];
         }
-        cure = reader_is_among(class, cures[i][0]) ? cures[i][1] : cure;
+        cure = reader_is_among(class, cures[i][0]) ||
+                       (g_str_has_prefix(cures[i][0], class) &&
+                        g_str_equal(json_read_text(finding->detail, "fault"),
+                                    cures[i][0]))
+                   ? cures[i][1]
+                   : cure;
     }
     return cure;
 }

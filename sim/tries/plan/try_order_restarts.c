@@ -74,12 +74,14 @@ place_group(GArray *tries, const GArray *requests, const TryFault *fault,
         unsigned worth;
 
         if (try_order_host(one, fault) - group->first >= group->count ||
-            (fault->refuses ? !one->at_start : one->role == READER_PREPARES) ||
+            (fault->refuses ? one->start.at == 0
+                            : one->role == READER_PREPARES) ||
             one->is_setup || try_order_time(&try) >= one->end ||
             try_order_time(&try) == taken) {
             continue;
         }
         if (fault->refuses) {
+            try.moment = &one->start;
             try.round = try.postponed = TRY_SECOND;
             g_array_append_vals(
                 tries, &try,

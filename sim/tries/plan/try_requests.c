@@ -15,6 +15,7 @@
 #define OCCURRENCE_MAX 3u
 /* With fewer different requests of the tests, nothing counts as routine. */
 #define ROUTES_MIN 8u
+#define HANDSHAKE  (20 * SIM_MS)
 #define LARGE      65536u
 /* So many statements before a new change of the schema are migrations, too. */
 #define MIGRATION 50u
@@ -352,6 +353,24 @@ add_later(const Listing *self, const GPtrArray *all)
 }
 
 static void
+add_start(const Listing *self, TryRequest *request)
+{
+    const TryMoment *moment = &request->moments[request->moments[0].at == 0];
+    const Exchange *cause =
+        world_requests_all(self->world)->pdata[moment->from];
+
+    if (g_hash_table_contains(
+            self->counts,
+            GSIZE_TO_POINTER(hash_pair(request->caller, request->service)))) {
+        request->start = *moment;
+        if (cause->of_tests && cause->opened > world_origin(self->world) &&
+            cause->opened + HANDSHAKE > cause->began) {
+            request->start.before = cause->opened;
+        }
+    }
+}
+
+static void
 add(Listing *self, const Exchange *exchange)
 {
     bool own = is_own(self, exchange);
@@ -402,9 +421,6 @@ add(Listing *self, const Exchange *exchange)
         return;
     }
     request.commits = commits_before(world_requests_all(self->world), exchange);
-    request.at_start = g_hash_table_contains(
-        self->counts,
-        GSIZE_TO_POINTER(hash_pair(request.caller, request.service)));
     request.is_unknown = exchange->protocol[0] == '\0';
     g_strlcpy(request.test_request, root ? root->name : "", READER_NAME_SIZE);
     g_strlcpy(request.statement, exchange->name, READER_NAME_SIZE);
@@ -424,6 +440,7 @@ add(Listing *self, const Exchange *exchange)
         return;
     }
     add_deliveries(self, &request, root);
+    add_start(self, &request);
     request.forerunners = count(self, statement) - 1;
     request.is_setup =
         self->red || (own && exchange_log_does(write ?: exchange, SETS_UP));

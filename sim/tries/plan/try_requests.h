@@ -89,7 +89,6 @@ typedef struct TryRequest {
     bool own;      /* the tests send it, and no marks show their application */
     bool served;   /* it has served a request within the tests' host */
     bool is_setup; /* it is part of a migration, a clean-up or a failed test */
-    bool at_start; /* its caller has used its service before the tests began */
     bool is_http, is_unknown; /* its protocol */
     unsigned forerunners;     /* earlier ones with its statement */
     TryMoment moments[2];     /* of the request, and of its answer */
@@ -98,6 +97,9 @@ typedef struct TryRequest {
      * limit, or else the last. */
     TryMoment later;
     bool at_limit;
+    /* Only if its caller has used its service before the tests began: its moment,
+     * from before the tests connect, because a restart breaks connections. */
+    TryMoment start;
     TryRace race;
 } TryRequest;
 
