@@ -290,6 +290,11 @@ add_sequel(TryQueue *self, Turn turn)
         try.effort = TRY_CONFIRM;
         turn.keys[WAVE] += IN_NEXT;
         turn.worth = UINT_MAX - WAVE_STEPS - 4 * self->copies->len;
+    } else if (try.surveys && turn.try->effort == TRY_GLANCE &&
+               try_rows_has(self->results, &try,
+                            "fault = 'twins' AND rank < 0")) {
+        try.effort = TRY_CONFIRM;
+        turn.keys[WAVE] += IN_NEXT;
     } else if (try_rows_has(self->results, &try, TRIES_UNPROVEN)) {
         g_autofree char *is_first = g_strdup_printf(
             TRIES_UNACCEPTED

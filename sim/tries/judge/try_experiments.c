@@ -77,9 +77,9 @@ static const TryScript scripts[][3] = {
     /* Do two at once give what two in a row give? */
     [TRY_EXPERIMENT__TWINS_QUICK] =
         {
-            {TRY_CUT_FAULT, {TRY_MOMENT, TRY_READ}},
+            {TRY_CUT_FAULT, {TRY_MOMENT, TRY_TELL, TRY_READ}},
             {TRY_CUT_AFTER, {TRY_MOMENT, TRY_READ, TRY_NEXT_FEW}},
-            {TRY_CUT_ANSWER, {TRY_RESEND, TRY_MOMENT, TRY_READ}},
+            {TRY_CUT_ANSWER, {TRY_RESEND, TRY_MOMENT, TRY_TELL, TRY_READ}},
         },
     [TRY_EXPERIMENT__TWINS_PATIENT] =
         {
@@ -102,7 +102,7 @@ static const TryScript scripts[][3] = {
     /* Does a second request repeat a part of the work? */
     [TRY_EXPERIMENT__AGAIN_QUICK] =
         {
-            {TRY_CUT_ANSWER, {TRY_RESEND, TRY_MOMENT, TRY_READ}},
+            {TRY_CUT_ANSWER, {TRY_RESEND, TRY_MOMENT, TRY_TELL, TRY_READ}},
             [TRY_SIDE__AFTER] = {TRY_CUT_AFTER,
                                  {TRY_MOMENT, TRY_READ, TRY_NEXT_FEW}},
         },

@@ -695,20 +695,30 @@ doubt_race(TryCase *self)
     }
 }
 
+/* Returns true if the quick look has shown only rough edges, and may stand. A
+ * long hold may fail a request by itself. */
+static bool
+is_enough(const TryCase *self)
+{
+    return self->evidence->hasty &&
+           self->ruling.symptoms[self->ruling.n_symptoms - 1]->rank < 0 &&
+           (self->tried->lasted_ns <= TRY_TIMES_DELAY ||
+            !self->tried->answer->trouble);
+}
+
 void
 try_races_judge(TryCase *self)
 {
     TryRuling *ruling = &self->ruling;
 
     judge_at(self, TRY_EXPERIMENT__TWINS_QUICK);
-    if (!ruling->wants && ruling->n_symptoms > 0) {
+    if (!ruling->wants && ruling->n_symptoms > 0 && !is_enough(self)) {
         const TrySymptom *last = ruling->symptoms[ruling->n_symptoms - 1];
 
         ruling->signs = TRY_CASE_TEXT(self, "%s %s %s", last->what,
                                       self->tried->answer->status,
                                       self->tried->retry->status);
         ruling->awaited = last->kind;
-        ruling->rough = last->rank < 0;
         judge_at(self, TRY_EXPERIMENT__TWINS_PATIENT);
         ruling->lasting =
             ruling->n_symptoms > 0 &&

@@ -19,7 +19,7 @@ typedef enum TryRough {
 
 typedef struct TryRuling {
     /* Look longer: add this observation, and ask again. Until then, only
-     * `signs`, `awaited` and `rough` count. */
+     * `signs` and `awaited` count. */
     bool wants;
     TryExperiment experiment;
     TrySide side;
@@ -28,7 +28,6 @@ typedef struct TryRuling {
     const char *awaited; /* likewise for tries that share a long wait */
     SimTime hold;        /* not 0: begin anew, with a fault of this duration */
     bool lasting;        /* the long wait has changed nothing */
-    bool rough;          /* a quick look at a race has only rough edges */
 
     const char *outcome; /* as in the table request_tries */
     const char *error;   /* why symptoms may be missing, or NULL */

@@ -55,6 +55,7 @@ evidence_of(const TryRuns *runs, const Try *try)
         evidence.lag_ns = try->late->score > 0 ? try->late->lag : 0;
         evidence.doubled = (char *)(runs->doubled ?: "");
     }
+    evidence.hasty = try->surveys && try->effort == TRY_GLANCE;
     evidence.alone = moment->alone;
     evidence.own = request->own;
     evidence.inside = moment->gate.host != 0;
@@ -462,7 +463,8 @@ symptom_key(const Trial *self, size_t index)
 
     json_object_set_string_member(json_node_get_object(json), "cause",
                                   self->cause);
-    return try_record_text(self->arena, "%s %s %d %d", one->level, one->kind,
+    return try_record_text(self->arena, "%s %s %d %d %d", one->level, one->kind,
+                           self->ruling.depth == TRY_EXPERIMENT__TWINS_QUICK,
                            one->rank,
                            try_trial_accepts(self->runs, json, one->route));
 }

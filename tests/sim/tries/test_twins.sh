@@ -5,6 +5,12 @@
 set -eu
 . "${srcdir:-.}/tests/sim/tries/twins.sh"
 
+# In a long suite, pairs follow the survey, and only then is its rough edge confirmed.
+fix none
+try 0 "index title text $(seq 600 | sed s/.*/free/ | xargs)" long
+sqlite3 long/results.sqlite 'SELECT fault, rank < 0 FROM request_tries ORDER BY rowid' | xargs >order
+grep -Eq '^(twins.0 ){2}(pairs[^ ]* )+.*twins.1' order || fail "the order is $(cat order)"
+
 fix none
 try 1 'hits fragile left right seats seats coupon coupon?b prize prize?b watched login rates quote crash names paid index sent notes likes pin red blue green grey tidied' all rates.yaml
 sqlite3 all/results.sqlite 'SELECT DISTINCT level, what FROM try_symptoms ORDER BY what' >found

@@ -169,6 +169,6 @@ if sys.argv[1] == "api":
     while True:
         serve(listener.accept()) if FIX == "serial" else beside(serve, listener.accept())
 for route in os.environ["ROUTES"].split():
-    time.sleep(1)
+    time.sleep(route != "free")
     assert (b" 409" if "?" in route else b" 303" if route == "text" else b" 20") in post("api", route)
 leave()
