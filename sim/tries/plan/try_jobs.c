@@ -33,8 +33,6 @@ typedef struct Jobs {
     GArray *found;
     SimTime *lags; /* how long the work of each write in `tests` takes */
     unsigned next; /* the first of `tests` that is yet to come */
-    Arena *arena;
-    TryObservation *baseline;
 } Jobs;
 
 static const Exchange *
@@ -175,8 +173,8 @@ add_rivals(Jobs *self, TryLate late, const Exchange *cause,
              (i == next && (i > self->next ||
                             rival->began > held->began + TRY_TIMES_HOLD))) &&
             rival->service == cause->service && rival->answer[0] < '4' &&
-            (late.score = shared_values(self, cause, held, rival)) > 0 &&
-            (late.rival = try_pairs_add(self->arena, self->baseline, rival))) {
+            (late.score = shared_values(self, cause, held, rival)) > 0) {
+            late.rival = rival->number; /* until the list is complete */
             offer(self, late, deletes ? TRY_JOBS_DELETE : TRY_JOBS_WRITE, 1);
         }
     }
@@ -409,9 +407,8 @@ try_jobs_list(const World *world, const Scenario *scenario,
         g_new0(unsigned, (requests->len + 1ul) * TRY_JOBS_SLOTS);
     GArray *found = g_array_new(FALSE, FALSE, sizeof(TryLate));
     g_autofree SimTime *lags = g_new0(SimTime, all->len + 1);
-    Jobs self = {world,   scenario, end,   tests, claims,  starts,
-                 streams, last,     parts, turns, places,  slots,
-                 found,   lags,     0,     arena, baseline};
+    Jobs self = {world, scenario, end,    tests, claims, starts, streams, last,
+                 parts, turns,    places, slots, found,  lags,   0};
     const Exchange *one;
 
     for (unsigned i = requests->len; i > 0; i--) {
@@ -450,6 +447,14 @@ try_jobs_list(const World *world, const Scenario *scenario,
             add_background(&self, one);
         } else if (one->role != READER_READS && one->end != EXCHANGE_PUSHED) {
             add_served(&self, one, served(one));
+        }
+    }
+    for (unsigned i = found->len; i-- > 0;) {
+        unsigned *rival = &g_array_index(found, TryLate, i).rival;
+
+        if (*rival != 0 &&
+            (*rival = try_pairs_add(arena, baseline, nth(all, *rival))) == 0) {
+            g_array_remove_index(found, i);
         }
     }
     return self.found;
