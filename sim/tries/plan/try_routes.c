@@ -122,6 +122,7 @@ try_routes_rename(Arena *arena, const GArray *requests, TrySymptom *symptom)
     char **texts[] = {&symptom->kind, &symptom->what, &symptom->route,
                       &symptom->part};
     char *forms[2]; /* before and after the renaming */
+    const TrySymptom old = *symptom;
 
     for (unsigned pass = 0; pass < 2; pass++) {
         forms[pass] = try_record_text(arena, "%s\n%s\n%s\n%s", *texts[0],
@@ -144,6 +145,17 @@ try_routes_rename(Arena *arena, const GArray *requests, TrySymptom *symptom)
             if (!try_record_has(symptom->was, symptom->n_was, was)) {
                 TRY_RECORD_ADD(arena, symptom, was, was);
             }
+        }
+    }
+    /* An older kind with a text was accepted at the path, with or without a part. */
+    for (size_t i = 0;
+         i < 2 * old.n_was && !g_str_equal(old.route, symptom->route); i++) {
+        if (strchr(symptom->was[i / 2], '\n') != NULL) {
+            char *was =
+                try_record_text(arena, "%s\n%s\n%s", symptom->was[i / 2],
+                                old.route, i % 2 ? old.part : "");
+
+            TRY_RECORD_ADD(arena, symptom, was, was);
         }
     }
 }
