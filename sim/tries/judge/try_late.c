@@ -165,8 +165,8 @@ is_done_twice(const TryCase *self, const TryDifference *table)
 static bool
 is_lost(const TryCase *self, const TryDifference *table)
 {
-    bool lost =
-        table->got < table->wanted && table->wanted > 0 && !table->excuse;
+    bool lost = table->got < table->wanted && table->wanted > 0 &&
+                !table->excuse && self->evidence->partner == NULL;
 
     for (size_t i = 0; i < self->tried->n_later; i++) {
         lost &= !(self->tried->later[i]->writes &&

@@ -36,6 +36,7 @@ evidence_of(const TryRuns *runs, const Try *try)
     const TryRequest *request = try->request;
     const TryMoment *moment = try->moment;
     const TryObservation *baseline = runs->seen;
+    unsigned partner = try->late != NULL ? try->late->rival : try->partner;
 
     evidence.caller =
         (char *)exchange_log_host(runs->scenario, request->caller);
@@ -72,8 +73,7 @@ evidence_of(const TryRuns *runs, const Try *try)
             evidence.usual = baseline->later[i];
         }
     }
-    evidence.partner =
-        try->partner != 0 ? baseline->partners[try->partner - 1] : NULL;
+    evidence.partner = partner != 0 ? baseline->partners[partner - 1] : NULL;
     evidence.restless = baseline->restless;
     evidence.n_restless = baseline->n_restless;
     evidence.unread = baseline->state->unread;

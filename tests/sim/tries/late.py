@@ -40,8 +40,8 @@ def job(word: str) -> None:
             redis(f"SET copy {word}")
         return
     if CASE == "gone":
-        if redis("GET text") != "none":
-            redis("COPY text copy" if FIX else f"SET copy {word}")
+        if redis("GET text") != "none" and redis("COPY text copy" if FIX else f"SET copy {word}") != ":0":
+            redis("SADD parcels a")
         return
     while FIX == "lock" and redis("SET lock 1 NX EX 10") == "none":
         time.sleep(0.3)
