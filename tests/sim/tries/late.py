@@ -54,7 +54,7 @@ def job(word: str) -> None:
     if FIX == "check":
         redis(f"EVAL return(redis.call('GET','text')==ARGV[1]and(redis.call('SET','copy',ARGV[1]))) 0 {text}")
         return
-    redis(f"SET copy {word if CASE in ('order', 'burst', 'thread-order') else text}")
+    redis(f"SET copy {word if CASE in ('order', 'burst', 'thread-order', 'sleeps', 'views') else text}")
     if CASE in ("order", "burst"):
         redis("INCR count")
         redis(f"SET last {word}")
