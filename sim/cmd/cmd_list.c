@@ -264,8 +264,9 @@ add_faults(Table *table)
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         FaultKind kind = (FaultKind)i;
 
-        list_table_add(table, fault_kind_name(kind), fault_kind_manual(kind),
-                       fault_kind_example(kind), NULL);
+        list_table_add(table, fault_kind_name(kind),
+                       fault_kind_row(kind)->manual,
+                       fault_kind_row(kind)->example, NULL);
     }
 }
 

@@ -428,8 +428,8 @@ append_kinds(GString *out)
                     "The metrics crashes and restarts count only nodes.\n");
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         append_head(out, fault_kind_name((FaultKind)i));
-        append_text(out, fault_kind_manual((FaultKind)i));
-        append_example(out, fault_kind_example((FaultKind)i));
+        append_text(out, fault_kind_row((FaultKind)i)->manual);
+        append_example(out, fault_kind_row((FaultKind)i)->example);
     }
 }
 

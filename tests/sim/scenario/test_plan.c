@@ -15,11 +15,11 @@ START_TEST(every_kind_has_a_name_a_manual_and_an_example)
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         FaultKind kind = (FaultKind)i;
         g_autofree char *text =
-            g_strdup_printf("- %s\n", fault_kind_example(kind));
+            g_strdup_printf("- %s\n", fault_kind_row(kind)->example);
         Plan *plan = parse(text);
 
         ck_assert_int_eq(fault_kind_find(fault_kind_name(kind)), kind);
-        ck_assert_uint_gt(strlen(fault_kind_manual(kind)), 20);
+        ck_assert_uint_gt(strlen(fault_kind_row(kind)->manual), 20);
         ck_assert_uint_eq(plan->count, 1);
         ck_assert_int_eq(plan->faults[0].kind, kind);
         ck_assert_uint_eq(plan->faults[0].number, 1);
