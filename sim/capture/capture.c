@@ -156,8 +156,7 @@ on_fact(Capture *capture, const Fact *fact)
     } else if (fact->kind == FACT_DROP) {
         on_dropped(capture, fact, link_peer(fact->link), fact->node);
     } else if (fact->kind == FACT_FAULT) {
-        standing.cuts = fact->fault_kind >= FAULT_PARTITION &&
-                        fact->fault_kind <= FAULT_CLOG_SWIZZLE;
+        standing.cuts = fault_kind_is(fact->fault_kind, FAULT_CUTS);
         g_array_append_val(capture->standing, standing);
     } else if (fact->kind == FACT_HEAL) {
         for (unsigned i = capture->standing->len; i-- > 0;) {

@@ -29,7 +29,6 @@ static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
 static void take_facts(World *world);
 static void resolve(World *world, Active *active);
-static bool hits_clients(FaultKind kind);
 static bool two_sides(const World *world, const Active *active);
 
 bool
@@ -104,17 +103,16 @@ on_fault(World *world, unsigned index)
     active->begun = true;
     resolve(world, active);
     active->applied &= due;
-    if (fault->ordered == NULL && fault->kind != FAULT_REDRAW &&
-        fault->kind != FAULT_HEAL_CORE && world_orders_quiet(world)) {
+    if (fault->ordered == NULL && !fault_kind_is(fault->kind, FAULT_STEERS) &&
+        world_orders_quiet(world)) {
         active->applied = false;
     }
     if (active->applied && (world->order_count > 0 || world->point_at > 0)) {
         active->applied = world_orders_admit(world, active);
     }
     active->cost_before = world_account_cost(world, active);
-    if (active->applied && (fault->kind == FAULT_DISK_BIT_FLIP ||
-                            fault->kind == FAULT_DISK_MISDIRECT ||
-                            fault->kind == FAULT_DISK_WIPE)) {
+    if (active->applied && fault_kind_is(fault->kind, FAULT_DESTROYS) &&
+        !fault_kind_is(fault->kind, FAULT_FOR)) {
         active->applied = world_apply_disk(world, active);
     }
     text = world_text(world, active);
@@ -493,7 +491,8 @@ resolve(World *world, Active *active)
         }
     }
     for (unsigned id = 1; id <= hosts; id++) {
-        if (shared->cells[id]->is_client && !hits_clients(fault->kind) &&
+        if (shared->cells[id]->is_client &&
+            !fault_kind_is(fault->kind, FAULT_HITS_CLIENTS) &&
             (fault->kind != FAULT_CLOCK_DRIFT ||
              fault->amount != PLAN_READ_STILL)) {
             active->nodes[id] = 0;
@@ -502,8 +501,7 @@ resolve(World *world, Active *active)
     }
     active->applied = anybody && two_sides(world, active);
     /* The rules of a partition include these clients by themselves. */
-    if (fault->kind == FAULT_CRASH || fault->kind == FAULT_PAUSE ||
-        fault->kind == FAULT_LINK || fault->kind == FAULT_RESET) {
+    if (fault_kind_is(fault->kind, FAULT_GUESTS)) {
         resolve_guests(&view, active->nodes);
         resolve_guests(&view, active->peers);
     }
@@ -512,16 +510,6 @@ resolve(World *world, Active *active)
         active->applied =
             world->core == NULL && world_core_is_quorum(world, active);
     }
-}
-
-/* Faults leave the disk, the memory and the settings of a client alone. */
-static bool
-hits_clients(FaultKind kind)
-{
-    return kind == FAULT_END_TESTS || kind == FAULT_SLOW || kind == FAULT_DNS ||
-           kind == FAULT_DROP_IDLE || kind == FAULT_SEGMENT ||
-           fault_kind_is(kind, FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS |
-                                   FAULT_CALL | FAULT_REQUEST);
 }
 
 /* A fault of links needs hosts on both sides. Otherwise it cuts nothing. */

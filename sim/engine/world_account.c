@@ -204,9 +204,7 @@ observe_fact(World *world, const Fact *fact)
             Active *active = &world->actives[i];
 
             if (active->in_force && active->nodes[fact->node] &&
-                (active->fault->kind == FAULT_CRASH ||
-                 active->fault->kind == FAULT_KILL ||
-                 fault_kind_stops(active->fault->kind))) {
+                fault_kind_is(active->fault->kind, FAULT_DOWN)) {
                 active->mattered = true;
             }
         }
@@ -224,7 +222,8 @@ blame_stops(World *world, NodeId node)
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];
 
-        if (fault_kind_stops(active->fault->kind) && active->nodes[node]) {
+        if (fault_kind_is(active->fault->kind, FAULT_STOPS) &&
+            active->nodes[node]) {
             active->mattered = true;
         }
     }
@@ -421,7 +420,7 @@ static bool
 was_missed(const World *world, const Active *active)
 {
     /* It was told to stop. */
-    uint64_t told = fault_kind_stops(active->fault->kind);
+    uint64_t told = fault_kind_is(active->fault->kind, FAULT_STOPS);
     SimTime now = world->now;
 
     for (unsigned id = 1; id <= world->shared->host_count; id++) {

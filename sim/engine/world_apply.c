@@ -17,7 +17,6 @@ has_items(char *const *list)
     return list != NULL && list[0] != NULL;
 }
 
-static bool is_stop(FaultKind kind);
 static const Active *latest_upgrade(const World *world, NodeId id);
 static const char *program_of(const World *world, const Fault *fault);
 static bool hurt_disk(World *world, const Fault *fault, Cell *cell);
@@ -33,7 +32,7 @@ world_apply_life(World *world, Active *active)
         if (!active->nodes[id]) {
             continue;
         }
-        if (cell_runs(cell) && is_stop(active->fault->kind)) {
+        if (cell_runs(cell) && fault_kind_is(active->fault->kind, FAULT_DOWN)) {
             world_account_stop(world, active, id);
         }
         switch (active->fault->kind) {
@@ -117,12 +116,6 @@ world_apply_stall(World *world, const Active *active, Cell *cell, bool ends)
                            .a = MAILBOX_CHANNEL_STALL,
                            .data = bytes_copy(&stall, sizeof stall)});
     }
-}
-
-static bool
-is_stop(FaultKind kind)
-{
-    return kind == FAULT_CRASH || kind == FAULT_KILL || fault_kind_stops(kind);
 }
 
 /* The program gets the smallest budget of all lines in force, or else that of

@@ -51,8 +51,7 @@ is_short(const FaultRate *rate)
 static bool
 is_restart(const FaultRate *rate)
 {
-    return is_short(rate) &&
-           (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL);
+    return is_short(rate) && fault_kind_is(rate->kind, FAULT_KILLS);
 }
 
 static bool
@@ -108,7 +107,7 @@ add_fault(World *world, const FaultRate *entry, SimTime at, SimTime end)
         plan_draw_one(&limits, world->plan, &rate, stream_u64(&self->stream),
                       &fault)) {
         /* The end of a burst does not shorten the time to stop. */
-        if (fault_kind_stops(fault.kind) &&
+        if (fault_kind_is(fault.kind, FAULT_STOPS) &&
             limits.groups->command.like_docker) {
             fault.amount =
                 MAX(fault.amount,

@@ -64,10 +64,8 @@ world_core_unfit(const World *world, uint8_t *unfit)
     for (unsigned i = 0; i < world->plan->count; i++) {
         const Active *active = &world->actives[i];
 
-        if (active->applied && (active->fault->kind == FAULT_DISK_WIPE ||
-                                active->fault->kind == FAULT_DISK_LOST_SYNC ||
-                                active->fault->kind == FAULT_DISK_BIT_FLIP ||
-                                active->fault->kind == FAULT_DISK_MISDIRECT)) {
+        if (active->applied &&
+            fault_kind_is(active->fault->kind, FAULT_DESTROYS)) {
             for (unsigned id = 1; id <= nodes; id++) {
                 unfit[id] |= active->nodes[id];
             }
@@ -230,7 +228,5 @@ world_core_spare(const World *world, Active *active)
 static bool
 is_of_links(FaultKind kind)
 {
-    return (fault_kind_needs(kind) & (FAULT_PEERS | FAULT_GROUPS)) != 0 ||
-           kind == FAULT_PARTITION_BRIDGE || kind == FAULT_PARTITION_RING ||
-           kind == FAULT_CLOG_SWIZZLE;
+    return fault_kind_is(kind, FAULT_PEERS | FAULT_CUTS);
 }

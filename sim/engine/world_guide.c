@@ -210,7 +210,7 @@ suits(const Scenario *scenario, const FaultRate *rate, Tactic tactic)
 {
     switch (tactic) {
     case TACTIC_INTERRUPT:
-        return rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL;
+        return fault_kind_is(rate->kind, FAULT_KILLS);
     case TACTIC_LATE:
         return fault_kind_is(rate->kind, FAULT_LINKS) &&
                scenario->links.reorder > 0;

@@ -118,8 +118,7 @@ blame_lookup(World *world, NodeId id, NodeId sought)
     for (unsigned i = 0; i < world->plan->count; i++) {
         Active *active = &world->actives[i];
         FaultKind kind = active->fault->kind;
-        bool ends =
-            kind == FAULT_CRASH || kind == FAULT_KILL || fault_kind_stops(kind);
+        bool ends = fault_kind_is(kind, FAULT_DOWN);
 
         active->mattered |= active->in_force &&
                             (kind == FAULT_DNS ? active->nodes[id] != 0

@@ -142,7 +142,7 @@ world_orders_grace(const World *world, SimTime at)
         const Fault *fault = world->actives[i].fault;
         SimTime began = world_line_at(world, fault);
 
-        if (fault_kind_stops(fault->kind) && began < at &&
+        if (fault_kind_is(fault->kind, FAULT_STOPS) && began < at &&
             (longest > 0 || scenario->groups->command.like_docker)) {
             end = MAX(end, began + MAX(longest, (SimTime)fault->amount));
         }
@@ -182,8 +182,7 @@ take_short(World *world, NodeId client, const Effect *effect)
     }
     name = g_strndup((const char *)kind.data, kind.size);
     fault.kind = fault_kind_find(name);
-    if (fault.kind == FAULT_KILL || fault.kind == FAULT_CRASH ||
-        fault.kind == FAULT_PAUSE) {
+    if (fault_kind_is(fault.kind, FAULT_KILLS) || fault.kind == FAULT_PAUSE) {
         fault.nodes = g_strdup_printf("n%" PRIu64, node);
         fault.ordered = host_words(world, client, 0);
         begin(world, &fault, 0, node);

@@ -19,7 +19,7 @@ world_recovery_on_fault(World *world, const Fault *fault)
     const Scenario *scenario = world->shared->scenario;
     SimTime end = world->now + fault->duration;
 
-    if (fault->kind == FAULT_REDRAW || fault->kind == FAULT_HEAL_CORE) {
+    if (fault_kind_is(fault->kind, FAULT_STEERS)) {
         return;
     }
     if (scenario->faults_extend && fault->duration >= PLAN_DRAW_OUTAGE &&
@@ -223,6 +223,5 @@ world_recovery_skips(World *world, const Event *event)
         return false;
     }
     fault = &world->plan->faults[world_line_of(world, event)];
-    return fault->ordered == NULL && fault->kind != FAULT_REDRAW &&
-           fault->kind != FAULT_HEAL_CORE;
+    return fault->ordered == NULL && !fault_kind_is(fault->kind, FAULT_STEERS);
 }

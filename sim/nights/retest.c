@@ -408,8 +408,8 @@ tie(const RunFolder *folder, const RunOptions *run, Attempt *attempt)
             known ? ties_line(plan, ties->items[i].number) : &plan->faults[i];
         bool tied = known && ties->items[i].place.host != 0;
 
-        if (fault->ordered == NULL && fault->kind != FAULT_HEAL_CORE &&
-            fault->kind != FAULT_REDRAW) {
+        if (fault->ordered == NULL &&
+            !fault_kind_is(fault->kind, FAULT_STEERS)) {
             JsonNode *count =
                 json_read_member(counts, fault_kind_name(fault->kind));
 

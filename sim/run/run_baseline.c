@@ -8,12 +8,6 @@
 #define EVENTS_FACTOR 4u
 #define EVENTS_MIN    20000u
 
-bool
-run_baseline_is_fault(FaultKind kind)
-{
-    return kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW;
-}
-
 uint64_t
 run_baseline_events(uint64_t events)
 {
@@ -24,7 +18,8 @@ bool
 run_baseline_has_faults(const RunResult *result)
 {
     for (FaultKind kind = 0; kind < FAULT_KIND_COUNT; kind++) {
-        if (run_baseline_is_fault(kind) && result->faults[kind].applied > 0) {
+        if (!fault_kind_is(kind, FAULT_STEERS) &&
+            result->faults[kind].applied > 0) {
             return true;
         }
     }
@@ -51,7 +46,7 @@ strip_plan(const RunOptions *failed, const Scenario *scenario, Plan *into)
     bool found = scenario->rate_count > 0;
 
     for (unsigned i = 0; plan != NULL && i < plan->count; i++) {
-        if (run_baseline_is_fault(plan->faults[i].kind)) {
+        if (!fault_kind_is(plan->faults[i].kind, FAULT_STEERS)) {
             found = true;
         } else {
             plan_add(into, &plan->faults[i]);

@@ -13,8 +13,6 @@ bool run_baseline_fails(const RunOptions *failed, const Scenario *scenario,
                         const char *signature, uint64_t events);
 /* Returns the options for a repetition of @first that writes nothing. */
 RunOptions run_baseline_options(const RunOptions *first);
-/* Returns false for the lines of a plan that stay in such a run. */
-bool run_baseline_is_fault(FaultKind kind);
 /* Returns the event limit for a run with fewer faults than one of @events. */
 uint64_t run_baseline_events(uint64_t events);
 /* Returns true if faults have hit the run, such as ordered ones. */

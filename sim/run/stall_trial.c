@@ -182,7 +182,7 @@ stall_trial_run(const RunBody *repeat, const Plan *plan, RunStall *stall)
 
     g_assert(stall == &first->stall && stall->trial == STALL_TRYING);
     for (unsigned i = 0; i < plan->count; i++) {
-        if (run_baseline_is_fault(plan->faults[i].kind)) {
+        if (!fault_kind_is(plan->faults[i].kind, FAULT_STEERS)) {
             g_array_append_val(lines, i);
         }
     }

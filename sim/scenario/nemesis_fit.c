@@ -131,11 +131,10 @@ nemesis_fit(const Scenario *scenario, uint64_t word, FaultRate *rate)
             replace(&rate->peers, NULL);
         }
     }
-    if (fault_kind_stops(rate->kind) && scenario->expect.commands) {
+    if (fault_kind_is(rate->kind, FAULT_STOPS) && scenario->expect.commands) {
         rate->amount_max = LINUX_STOP_TIME;
     }
-    if (rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL ||
-        fault_kind_stops(rate->kind)) {
+    if (fault_kind_is(rate->kind, FAULT_DOWN)) {
         return spare(scenario, word, rate);
     }
     if (rate->kind == FAULT_STALL) {

@@ -397,7 +397,7 @@ end_at(Fault *fault, SimTime stop)
         return;
     }
     fault->duration = MIN(fault->duration ?: left, left);
-    if (fault_kind_stops(fault->kind)) {
+    if (fault_kind_is(fault->kind, FAULT_STOPS)) {
         fault->amount = MIN(fault->amount, (int64_t)left);
     }
 }

@@ -101,7 +101,7 @@ plan_point_check(ScenarioReader *reader, const YamlNode *node,
                     : NULL;
     } else if (fault->before != NULL && fault->after != NULL) {
         wrong = "found before and after, expected one of them";
-    } else if (fault->kind == FAULT_HEAL_CORE || fault->kind == FAULT_REDRAW) {
+    } else if (fault_kind_is(fault->kind, FAULT_STEERS)) {
         wrong = "found a point, expected none for heal-core and redraw";
     } else if (point_mistake(fault) != NULL) {
         return scenario_read_fail(reader, scenario_read_find(node, key), key,

@@ -37,7 +37,7 @@ bool plan_read_cycle(ScenarioReader *reader, const YamlNode *node,
 static inline bool
 plan_read_stops(FaultKind kind)
 {
-    return fault_kind_stops(kind) || kind == FAULT_UPGRADE;
+    return fault_kind_is(kind, FAULT_STOPS) || kind == FAULT_UPGRADE;
 }
 
 #endif

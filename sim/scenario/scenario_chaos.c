@@ -98,8 +98,7 @@ exceeds_budget(const Scenario *scenario, const FaultRate *rate)
     bool big = false;
 
     if (!scenario->quorum_budget || rate->nodes == NULL ||
-        (rate->kind != FAULT_CRASH && rate->kind != FAULT_KILL &&
-         rate->kind != FAULT_PAUSE && !fault_kind_stops(rate->kind))) {
+        (rate->kind != FAULT_PAUSE && !fault_kind_is(rate->kind, FAULT_DOWN))) {
         return false;
     }
     if (selector_parse(rate->nodes, NULL, &selector, NULL)) {

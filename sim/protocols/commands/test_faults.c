@@ -61,7 +61,7 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
     FaultKind kind = (FaultKind)fact->fault_kind;
 
     if (fact->kind == FACT_FAULT && kind != FAULT_NONE &&
-        kind != FAULT_HEAL_CORE && kind != FAULT_REDRAW) {
+        !fault_kind_is(kind, FAULT_STEERS)) {
         TestFault fault = {
             fact->value,
             kind,
@@ -76,7 +76,7 @@ test_faults_fact(GArray *faults, const Fact *fact, const Scenario *scenario,
                            : 0};
 
         g_assert(fault.hosts != NULL);
-        if (fault_kind_stops(kind)) {
+        if (fault_kind_is(kind, FAULT_STOPS)) {
             count_stopping(&fault, scenario);
         }
         g_array_append_val(faults, fault);

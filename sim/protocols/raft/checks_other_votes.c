@@ -74,8 +74,7 @@ on_fact(void *family, const Fact *fact)
         voter->written = false;
         break;
     case FACT_DAMAGE:
-        voter->rotten |= fact->fault_kind == FAULT_DISK_BIT_FLIP ||
-                         fact->fault_kind == FAULT_DISK_MISDIRECT;
+        voter->rotten |= fault_kind_is(fact->fault_kind, FAULT_ROTS);
         forget(voter);
         break;
     case FACT_RESTART:

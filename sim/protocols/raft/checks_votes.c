@@ -28,8 +28,8 @@ on_fact(void *family, const Fact *fact)
     ChecksVotes *votes = family;
 
     if (fact->kind == FACT_DAMAGE) {
-        votes->rotten[fact->node] |= fact->fault_kind == FAULT_DISK_BIT_FLIP ||
-                                     fact->fault_kind == FAULT_DISK_MISDIRECT;
+        votes->rotten[fact->node] |=
+            fault_kind_is(fact->fault_kind, FAULT_ROTS);
     }
     if (fact->kind == FACT_DAMAGE ||
         (fact->kind == FACT_RESTART && votes->rotten[fact->node])) {

@@ -178,8 +178,7 @@ on_damage(DiskShadowNode *node, const Fact *fact)
     node->lost = MAX(node->lost, node->recovering ? node->promised
                                                   : disk_shadow_durable(node));
     node->damaged = true;
-    node->rotten |= fact->fault_kind == FAULT_DISK_BIT_FLIP ||
-                    fact->fault_kind == FAULT_DISK_MISDIRECT;
+    node->rotten |= fault_kind_is(fact->fault_kind, FAULT_ROTS);
     node->forgetful |= fact->fault_kind != FAULT_DISK_BIT_FLIP;
 }
 

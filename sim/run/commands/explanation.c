@@ -38,8 +38,7 @@ explanation_observe(Explanation *self, const Record *record)
 
         if (fact->kind == FACT_FAULT && fact->hosts != NULL &&
             fact->fault_kind != FAULT_NONE &&
-            fact->fault_kind != FAULT_REDRAW &&
-            fact->fault_kind != FAULT_HEAL_CORE) {
+            !fault_kind_is(fact->fault_kind, FAULT_STEERS)) {
             add_fault(self, fact, event_at(record->event));
         }
         for (unsigned k = 0; ends && k < self->faults->len; k++) {
