@@ -18,12 +18,9 @@
 /* Event.a of an EVENT_FAULT_STEP that only lets the rules follow the leader. */
 #define STEP_LEADER 1u
 
-static void change_salt(World *world, const char *purpose, uint64_t salt,
-                        SimTime more);
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void push_line(World *world, unsigned index);
 static void on_fault(World *world, unsigned index);
-static void apply(World *world, unsigned index);
 static void add_active(World *world, unsigned index);
 static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
@@ -123,120 +120,11 @@ on_fault(World *world, unsigned index)
     active->in_force = true;
     world->counts[fault->kind].applied++;
     world_recovery_on_fault(world, fault);
-    apply(world, index);
+    world_apply_begin(world, active);
     if (fault->duration > 0 &&
         fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM)) {
         push(world, EVENT_HEAL, world->now + fault->duration, index);
     }
-}
-
-/* A kernel gets an input, so that it ends waits for the skipped times. */
-static void
-step_clock(Cell *cell, SimTime now, int64_t step_ns)
-{
-    clock_step(&cell->clock, now, step_ns);
-    cell_tell_clock(cell);
-    if (cell_runs(cell) && cell->carrier->has_kernel &&
-        cell->processes == CELL_PROCESSES_RUNNING) {
-        cell_kernel_signal(cell, CELL_PROCESSES_RUNNING);
-    }
-}
-
-static void
-apply(World *world, unsigned index)
-{
-    Active *active = &world->actives[index];
-    const Fault *fault = active->fault;
-
-    switch (fault->kind) {
-    case FAULT_CRASH:
-    case FAULT_KILL:
-    case FAULT_PAUSE:
-    case FAULT_STALL:
-    case FAULT_MEMORY:
-    case FAULT_STOP:
-    case FAULT_MOVE:
-    case FAULT_REPLACE:
-    case FAULT_CONFIG:
-    case FAULT_DROP_IDLE:
-    case FAULT_END_TESTS:
-        world_apply_life(world, active);
-        if (world->multi_hop && fault->kind == FAULT_CRASH) {
-            world_network_changed(world);
-        }
-        break;
-    case FAULT_PARTITION:
-    case FAULT_PARTITION_ONE_WAY:
-    case FAULT_PARTITION_BRIDGE:
-    case FAULT_PARTITION_RING:
-    case FAULT_FLAP:
-    case FAULT_CLOG:
-    case FAULT_CLOG_SWIZZLE:
-        world_apply_partition(world, active);
-        break;
-    case FAULT_DISK_BIT_FLIP:
-    case FAULT_DISK_MISDIRECT:
-    case FAULT_DISK_WIPE:
-        break; /* already over */
-    case FAULT_CLOCK_STEP:
-        for (unsigned id = 1; id <= world->shared->host_count; id++) {
-            if (active->nodes[id]) {
-                step_clock(world->shared->cells[id], world->now, fault->amount);
-            }
-        }
-        break;
-    case FAULT_BLOCK:
-    case FAULT_BLOCK_SEND:
-    case FAULT_BLOCK_RECEIVE:
-        on_cycle(world, index);
-        break;
-    case FAULT_UPGRADE:
-        world_apply_upgrade(world, active);
-        break;
-    case FAULT_RESET:
-        world_apply_reset(world, active);
-        break;
-    case FAULT_CALL_SLOW:
-    case FAULT_CALL_ERROR:
-        world_points_tell_call(world, active, true);
-        break;
-    case FAULT_LINK:
-        world_state_links(world);
-        break;
-    case FAULT_HEAL_CORE:
-        world_core_heal(world, active);
-        break;
-    case FAULT_REDRAW:
-        change_salt(world, "redraw", fault->salt, 0);
-        world->redrawn_at = world->now;
-        active->mattered = true;
-        break;
-    default:
-        if (fault_kind_is(fault->kind, FAULT_REQUEST)) {
-            world_requests_apply(world, active);
-        }
-        world_state_recompute(world);
-        break;
-    }
-}
-
-/* The salt is hashed. Otherwise two lines with the same salt would cancel each
- * other, and one seed could get the random numbers of its neighbour. */
-static void
-change_salt(World *world, const char *purpose, uint64_t salt, SimTime more)
-{
-    world->shared->salt = streams_key(world->shared->salt, purpose, salt, more);
-    for (unsigned id = 1; id <= world->shared->host_count; id++) {
-        cell_redraw(world->shared->cells[id]);
-    }
-}
-
-/* All streams begin anew. So futures with one salt from different times would
- * be alike from here on, if the time did not count. */
-void
-world_end_shared_start(World *world)
-{
-    change_salt(world, "seed", world->shared->own_seed, world->redrawn_at);
 }
 
 void
@@ -264,24 +152,9 @@ world_heal_line(World *world, unsigned index)
     for (unsigned id = 1; id <= shared->host_count; id++) {
         Cell *cell = shared->cells[id];
 
-        if (!active->nodes[id]) {
-            continue;
-        }
-        switch (active->fault->kind) {
-        case FAULT_CRASH:
-        case FAULT_KILL:
-        case FAULT_STOP:
-        case FAULT_MOVE:
-        case FAULT_REPLACE:
-            if (--world->down[id] == 0) {
-                world_account_stop(world, active, id);
-                cell->held_down = false;
-                cell_restart(cell, world->now + 1);
-            }
-            break;
-        default:
-            world_apply_end(world, active, cell);
-            break;
+        if (active->nodes[id] && world_apply_end(world, active, cell)) {
+            world_account_stop(world, active, id);
+            cell_restart(cell, world->now + 1);
         }
     }
     if (active->rule != 0) {
@@ -315,8 +188,6 @@ static void
 on_cycle(World *world, unsigned index)
 {
     Active *active = &world->actives[index];
-    SimTime period = active->fault->period;
-    SimTime amount = (SimTime)active->fault->amount;
 
     if (active->queued != NULL && world_hosts_replace_next(world, active)) {
         g_autofree char *text =
@@ -335,12 +206,7 @@ on_cycle(World *world, unsigned index)
         world_requests_apply(world, active);
         return;
     }
-    active->blocks = !active->blocks;
-    world_state_blocks(world, active);
-    if (period > 0) {
-        push(world, EVENT_CYCLE,
-             world->now + (active->blocks ? amount : period - amount), index);
-    }
+    world_apply_block(world, active);
 }
 
 void

@@ -302,11 +302,19 @@ blame_links(World *world, const Fact *fact)
     }
 }
 
+static bool
+was_felt(const Active *active, const Cell *cell)
+{
+    return active->damage != NULL &&
+           disk_damage_felt(cell->disk, active->damage[cell->id]);
+}
+
 /* Returns a count of the effects that faults of this kind had on the nodes of a
  * line. The line mattered if the count grows while it is in force. */
 uint64_t
 world_account_cost(const World *world, const Active *active)
 {
+    FaultKind kind = active->fault->kind;
     uint64_t cost = 0;
 
     for (unsigned id = 1; id <= world->shared->host_count; id++) {
@@ -315,67 +323,17 @@ world_account_cost(const World *world, const Active *active)
         if (!active->nodes[id]) {
             continue;
         }
-        switch (active->fault->kind) {
-        case FAULT_CRASH:
-        case FAULT_KILL:
-        case FAULT_STOP:
-        case FAULT_MOVE:
-        case FAULT_REPLACE:
-            cost += cell->undone_count;
-            break;
-        case FAULT_UPGRADE:
-            cost += cell->incarnation;
-            break;
-        case FAULT_PAUSE:
-            cost += cell->paused_count +
-                    (cell->processes == CELL_PROCESSES_PAUSED &&
-                     cell->missed_at < world->now);
-            break;
-        case FAULT_BLOCK:
-            cost += cell->unsent_count + cell->unread_count;
-            break;
-        case FAULT_BLOCK_SEND:
-            cost += cell->unsent_count;
-            break;
-        case FAULT_BLOCK_RECEIVE:
-            cost += cell->unread_count;
-            break;
-        case FAULT_SEGMENT:
-            cost += cell->cut_count;
-            break;
-        case FAULT_SLOW:
-            cost += cell->slowed_count;
-            break;
-        case FAULT_MEMORY:
-            cost += is_built_in(cell) ? world->roles[id].short_count
-                                      : cell->told_count;
-            break;
-        case FAULT_CONFIG:
-            cost += is_built_in(cell) ? world->roles[id].other_count
-                                      : cell->told_count;
-            break;
-        case FAULT_DISK_BIT_FLIP:
-        case FAULT_DISK_MISDIRECT:
-            cost += active->damage != NULL &&
-                    disk_damage_felt(cell->disk, active->damage[id]);
-            break;
-        case FAULT_CLOCK_DRIFT:
-            cost += cell->retimed_count;
-            break;
-        case FAULT_CLOCK_STEP:
-            cost += programs_may_read_wall_clock(cell->group->program)
-                        ? cell->input_count
-                        : 0;
-            break;
-        case FAULT_DISK_SLOW:
-        case FAULT_DISK_FULL:
-        case FAULT_DISK_EIO:
-        case FAULT_DISK_LOST_SYNC:
-        case FAULT_DISK_WIPE:
-            cost += disk_mattered(cell->disk, active->fault->kind);
-            break;
-        default:
-            break;
+#pragma GCC diagnostic error "-Wswitch"
+        switch (kind) {
+#define KIND(name, hit, begin, end, count)                                     \
+    case FAULT_##name:                                                         \
+        cost += (count);                                                       \
+        break;
+#include "sim/engine/world_kinds.def"
+#undef KIND
+        case FAULT_NONE:
+        case FAULT_KIND_COUNT:
+            g_assert_not_reached();
         }
     }
     return cost;

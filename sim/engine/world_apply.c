@@ -2,6 +2,7 @@
 /* Applies a line of the plan to processes, partitions and disks. */
 #include <string.h>
 
+#include "sim/engine/cell_private.h"
 #include "sim/engine/tcp.h"
 #include "sim/engine/world_private.h"
 #include "sim/image/image.h"
@@ -21,85 +22,197 @@ static const Active *latest_upgrade(const World *world, NodeId id);
 static const char *program_of(const World *world, const Fault *fault);
 static bool hurt_disk(World *world, const Fault *fault, Cell *cell);
 
-void
-world_apply_life(World *world, Active *active)
+static void
+end_process(World *world, Active *active, Cell *cell)
 {
-    CellWorld *shared = world->shared;
+    if (active->fault->kind == FAULT_CRASH && cell->powered) {
+        /* The fault that ends a shared start is a seed's own. */
+        if (world->shares && cell->disk != NULL) {
+            disk_redraw(cell->disk,
+                        streams_key(active->fault->salt, "disk", cell->id, 0));
+        }
+        cell_crash(cell);
+    } else if (cell_runs(cell)) {
+        cell_kill(cell);
+    }
+    world->roles[cell->id].role = 0;
+}
 
-    for (unsigned id = 1; id <= shared->host_count; id++) {
-        Cell *cell = shared->cells[id];
-
-        if (!active->nodes[id]) {
-            continue;
-        }
-        if (cell_runs(cell) && fault_kind_is(active->fault->kind, FAULT_DOWN)) {
-            world_account_stop(world, active, id);
-        }
-        switch (active->fault->kind) {
-        case FAULT_CRASH:
-        case FAULT_KILL:
-            world->down[id]++;
-            cell->held_down = true;
-            if (active->fault->kind == FAULT_CRASH && cell->powered) {
-                /* The fault that ends a shared start is a seed's own. */
-                if (world->shares && cell->disk != NULL) {
-                    disk_redraw(cell->disk, streams_key(active->fault->salt,
-                                                        "disk", id, 0));
-                }
-                cell_crash(cell);
-            } else if (cell_runs(cell)) {
-                cell_kill(cell);
-            }
-            world->roles[id].role = 0;
-            break;
-        case FAULT_STOP:
-        case FAULT_MOVE:
-        case FAULT_REPLACE:
-            cell->replaced |= active->fault->kind == FAULT_REPLACE &&
-                              !cell->is_client &&
-                              cell->group->command.like_docker &&
-                              cell->group->command.image != NULL;
-            if (active->fault->kind != FAULT_STOP) {
-                world_hosts_move(world, cell);
-            }
-            world->down[id]++;
-            cell->held_down = true;
-            cell_stop(cell, (SimTime)active->fault->amount);
-            break;
-        case FAULT_PAUSE:
-            world->still[id]++;
-            cell_pause(cell, true, world->now);
-            break;
-        case FAULT_STALL:
-            world_apply_stall(world, active, cell, false);
-            break;
-        case FAULT_DROP_IDLE:
-            active->mattered |= tcp_idle_drop(cell, active->fault->number,
-                                              (SimTime)active->fault->amount);
-            break;
-        case FAULT_CONFIG:
-            world_apply_config(world, cell);
-            break;
-        case FAULT_END_TESTS:
-            if (scenario_command_of(shared->scenario, id) != NULL) {
-                cell_emit(cell, id, EVENT_CLASS_LINK, world->now + 1,
-                          cell_seq(cell), 0,
-                          &(Event){.kind = EVENT_VISIT,
-                                   .a = TAP_CHANNEL,
-                                   .data = bytes_copy(
-                                       &(TapOrder){.kind = TAP_END_TESTS},
-                                       sizeof(TapOrder))});
-            }
-            break;
-        default:
-            world_apply_memory(world, cell);
-            break;
-        }
+static void
+reroute(World *world, G_GNUC_UNUSED Active *active)
+{
+    if (world->multi_hop) {
+        world_network_changed(world);
     }
 }
 
+static void
+stop(G_GNUC_UNUSED World *world, Active *active, Cell *cell)
+{
+    cell_stop(cell, (SimTime)active->fault->amount);
+}
+
+static void
+move(World *world, Active *active, Cell *cell)
+{
+    world_hosts_move(world, cell);
+    stop(world, active, cell);
+}
+
+static void
+replace(World *world, Active *active, Cell *cell)
+{
+    cell->replaced |= !cell->is_client && cell->group->command.like_docker &&
+                      cell->group->command.image != NULL;
+    move(world, active, cell);
+}
+
+static void
+begin_pause(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
+{
+    world->still[cell->id]++;
+    cell_pause(cell, true, world->now);
+}
+
+static void
+end_pause(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
+{
+    if (--world->still[cell->id] == 0) {
+        cell_pause(cell, false, world->now);
+    }
+}
+
+/* A kernel gets an input, so that it ends waits for the skipped times. */
+static void
+step_clock(World *world, Active *active, Cell *cell)
+{
+    clock_step(&cell->clock, world->now, active->fault->amount);
+    cell_tell_clock(cell);
+    if (cell_runs(cell) && cell->carrier->has_kernel &&
+        cell->processes == CELL_PROCESSES_RUNNING) {
+        cell_kernel_signal(cell, CELL_PROCESSES_RUNNING);
+    }
+}
+
+static void
+recompute(World *world, G_GNUC_UNUSED Active *active)
+{
+    world_state_recompute(world);
+}
+
+static void
+change_links(World *world, G_GNUC_UNUSED Active *active)
+{
+    world_state_links(world);
+}
+
+/* The salt is hashed. Otherwise two lines with the same salt would cancel each
+ * other, and one seed could get the random numbers of its neighbour. */
+static void
+change_salt(World *world, const char *purpose, uint64_t salt, SimTime more)
+{
+    world->shared->salt = streams_key(world->shared->salt, purpose, salt, more);
+    for (unsigned id = 1; id <= world->shared->host_count; id++) {
+        cell_redraw(world->shared->cells[id]);
+    }
+}
+
+/* All streams begin anew. So futures with one salt from different times would
+ * be alike from here on, if the time did not count. */
 void
-world_apply_stall(World *world, const Active *active, Cell *cell, bool ends)
+world_end_shared_start(World *world)
+{
+    change_salt(world, "seed", world->shared->own_seed, world->redrawn_at);
+}
+
+static void
+redraw(World *world, Active *active)
+{
+    change_salt(world, "redraw", active->fault->salt, 0);
+    world->redrawn_at = world->now;
+    active->mattered = true;
+}
+
+void
+world_apply_block(World *world, Active *active)
+{
+    SimTime period = active->fault->period;
+    SimTime amount = (SimTime)active->fault->amount;
+
+    active->blocks = !active->blocks;
+    world_state_blocks(world, active);
+    if (period > 0) {
+        world_continue_line(world, (unsigned)(active - world->actives),
+                            world->now +
+                                (active->blocks ? amount : period - amount));
+    }
+}
+
+static void
+drop_idle(G_GNUC_UNUSED World *world, Active *active, Cell *cell)
+{
+    active->mattered |= tcp_idle_drop(cell, active->fault->number,
+                                      (SimTime)active->fault->amount);
+}
+
+static void
+end_idle(World *world, Active *active, G_GNUC_UNUSED Cell *cell)
+{
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        tcp_idle_end_silence(world->shared->cells[id], active->fault->number);
+    }
+}
+
+static void
+hit_request(World *world, Active *active)
+{
+    world_requests_apply(world, active);
+    world_state_recompute(world);
+}
+
+static void
+end_silence(World *world, Active *active, Cell *cell)
+{
+    tcp_cut_end_silence(cell, active->fault->number);
+    tcp_cut_end_silence(world->shared->cells[active->exchange->service],
+                        active->fault->number);
+}
+
+static void
+begin_call(World *world, Active *active)
+{
+    world_points_tell_call(world, active, true);
+}
+
+static void
+end_call(World *world, Active *active, G_GNUC_UNUSED Cell *cell)
+{
+    world_points_tell_call(world, active, false);
+}
+
+/* Does nothing unless @cell has a Linux program. */
+static void
+tell_kernel(World *world, Cell *cell, Channel channel, const void *data,
+            size_t size)
+{
+    if (scenario_command_of(world->shared->scenario, cell->id) != NULL) {
+        cell_emit(cell, cell->id, EVENT_CLASS_LINK, world->now + 1,
+                  cell_seq(cell), 0,
+                  &(Event){.kind = EVENT_VISIT,
+                           .a = channel,
+                           .data = bytes_copy(data, size)});
+    }
+}
+
+static void
+end_tests(World *world, G_GNUC_UNUSED Active *active, Cell *cell)
+{
+    tell_kernel(world, cell, TAP_CHANNEL, &(TapOrder){.kind = TAP_END_TESTS},
+                sizeof(TapOrder));
+}
+
+static void
+tell_stall(World *world, const Active *active, Cell *cell, bool ends)
 {
     const Fault *fault = active->fault;
     MailboxStall stall = {.line = fault->number,
@@ -109,19 +222,25 @@ world_apply_stall(World *world, const Active *active, Cell *cell, bool ends)
                           .time = (SimTime)fault->amount};
 
     g_strlcpy(stall.function, fault->function ?: "", sizeof stall.function);
-    if (scenario_command_of(world->shared->scenario, cell->id) != NULL) {
-        cell_emit(cell, cell->id, EVENT_CLASS_LINK, world->now + 1,
-                  cell_seq(cell), 0,
-                  &(Event){.kind = EVENT_VISIT,
-                           .a = MAILBOX_CHANNEL_STALL,
-                           .data = bytes_copy(&stall, sizeof stall)});
-    }
+    tell_kernel(world, cell, MAILBOX_CHANNEL_STALL, &stall, sizeof stall);
+}
+
+static void
+begin_stall(World *world, Active *active, Cell *cell)
+{
+    tell_stall(world, active, cell, false);
+}
+
+static void
+end_stall(World *world, Active *active, Cell *cell)
+{
+    tell_stall(world, active, cell, true);
 }
 
 /* The program gets the smallest budget of all lines in force, or else that of
  * the scenario, now or at its next start. */
-void
-world_apply_memory(World *world, Cell *cell)
+static void
+set_memory(World *world, G_GNUC_UNUSED Active *changed, Cell *cell)
 {
     uint64_t budget = UINT64_MAX;
 
@@ -145,8 +264,8 @@ world_apply_memory(World *world, Cell *cell)
 
 /* The latest line in force counts. Each of them was checked alone, without the
  * others. */
-void
-world_apply_config(World *world, Cell *cell)
+static void
+set_config(World *world, G_GNUC_UNUSED Active *changed, Cell *cell)
 {
     const char *more = NULL;
 
@@ -260,8 +379,8 @@ program_of(const World *world, const Fault *fault)
     return program;
 }
 
-void
-world_apply_partition(World *world, Active *active)
+static void
+add_rule(World *world, Active *active)
 {
     const Fault *fault = active->fault;
     CellWorld *shared = world->shared;
@@ -340,8 +459,8 @@ world_apply_partition(World *world, Active *active)
     world_queue_step(world);
 }
 
-void
-world_apply_reset(World *world, Active *active)
+static void
+reset(World *world, Active *active)
 {
     const uint8_t *core = world->core;
 
@@ -411,41 +530,52 @@ hurt_disk(World *world, const Fault *fault, Cell *cell)
     }
 }
 
+static const struct {
+    void (*hit)(World *world, Active *active, Cell *cell);
+    void (*begin)(World *world, Active *active);
+    void (*end)(World *world, Active *active, Cell *cell);
+} kinds[FAULT_KIND_COUNT] = {
+#define KIND(name, hit, begin, end, cost) [FAULT_##name] = {hit, begin, end},
+#include "sim/engine/world_kinds.def"
+#undef KIND
+};
+
 void
+world_apply_begin(World *world, Active *active)
+{
+    FaultKind kind = active->fault->kind;
+
+    g_assert(active->in_force);
+    for (NodeId id = 1; id <= world->shared->host_count; id++) {
+        Cell *cell = world->shared->cells[id];
+
+        if (active->nodes[id] && fault_kind_is(kind, FAULT_DOWN)) {
+            if (cell_runs(cell)) {
+                world_account_stop(world, active, id);
+            }
+            world->down[id]++;
+            cell->held_down = true;
+        }
+        if (active->nodes[id] && kinds[kind].hit != NULL) {
+            kinds[kind].hit(world, active, cell);
+        }
+    }
+    if (kinds[kind].begin != NULL) {
+        kinds[kind].begin(world, active);
+    }
+}
+
+bool
 world_apply_end(World *world, Active *active, Cell *cell)
 {
-    switch (active->fault->kind) {
-    case FAULT_PAUSE:
-        if (--world->still[cell->id] == 0) {
-            cell_pause(cell, false, world->now);
-        }
-        break;
-    case FAULT_DROP_IDLE:
-        for (NodeId id = 1; id <= world->shared->host_count; id++) {
-            tcp_idle_end_silence(world->shared->cells[id],
-                                 active->fault->number);
-        }
-        break;
-    case FAULT_REQUEST_SILENCE:
-    case FAULT_REQUEST_DELAY:
-    case FAULT_REQUEST_TWIN:
-        tcp_cut_end_silence(cell, active->fault->number);
-        tcp_cut_end_silence(world->shared->cells[active->exchange->service],
-                            active->fault->number);
-        break;
-    case FAULT_CALL_SLOW:
-        world_points_tell_call(world, active, false);
-        break;
-    case FAULT_STALL:
-        world_apply_stall(world, active, cell, true);
-        break;
-    case FAULT_MEMORY:
-        world_apply_memory(world, cell);
-        break;
-    case FAULT_CONFIG:
-        world_apply_config(world, cell);
-        break;
-    default:
-        break; /* see world_state_recompute() */
+    FaultKind kind = active->fault->kind;
+
+    if (kinds[kind].end != NULL) {
+        kinds[kind].end(world, active, cell);
     }
+    if (!fault_kind_is(kind, FAULT_DOWN) || --world->down[cell->id] > 0) {
+        return false;
+    }
+    cell->held_down = false;
+    return true;
 }

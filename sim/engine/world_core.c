@@ -152,22 +152,8 @@ release(World *world, Active *active, NodeId id)
     Cell *cell = world->shared->cells[id];
 
     active->nodes[id] = 0;
-    switch (active->fault->kind) {
-    case FAULT_CRASH:
-    case FAULT_KILL:
-    case FAULT_STOP:
-    case FAULT_MOVE:
-    case FAULT_REPLACE:
-        if (--world->down[id] == 0) {
-            cell->held_down = false;
-            if (cell->is_client) {
-                cell_restart(cell, world->now + 1);
-            }
-        }
-        break;
-    default:
-        world_apply_end(world, active, cell);
-        break;
+    if (world_apply_end(world, active, cell) && cell->is_client) {
+        cell_restart(cell, world->now + 1);
     }
 }
 

@@ -268,11 +268,12 @@ WorldGuide *world_guide_new(const Scenario *scenario, const Plan *plan,
 void world_guide_observe(World *world, const Record *record);
 
 /* In world_apply.c: a line takes effect. */
-void world_apply_life(World *world, Active *active);
-void world_apply_memory(World *world, Cell *cell);
-/* Ends @active at @cell, unless it is a fault that has taken the cell down. */
-void world_apply_end(World *world, Active *active, Cell *cell);
-void world_apply_config(World *world, Cell *cell);
+void world_apply_begin(World *world, Active *active);
+/* Ends @active at @cell. Returns true if it was the last line that kept the
+ * cell down. */
+bool world_apply_end(World *world, Active *active, Cell *cell);
+/* Switches a block on or off. With a period, it queues the next switch. */
+void world_apply_block(World *world, Active *active);
 /* Restarts the nodes of @active with the program that they should have now. */
 void world_apply_upgrade(World *world, Active *active);
 /* Does that for one node. Returns false if there is nothing to do. */
@@ -280,11 +281,6 @@ bool world_apply_program(World *world, const Active *active, Cell *cell);
 /* Marks the nodes that an upgrade has given the program of @fault. */
 void world_apply_upgraded(const World *world, const Fault *fault,
                           uint8_t *nodes);
-void world_apply_partition(World *world, Active *active);
-void world_apply_reset(World *world, Active *active);
-/* Tells the kernel of @cell that a stall begins, or that it @ends. */
-void world_apply_stall(World *world, const Active *active, Cell *cell,
-                       bool ends);
 /* Removes the targets whose disk had nothing to damage. Returns false if none
  * is left. */
 bool world_apply_disk(World *world, Active *active);
