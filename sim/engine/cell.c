@@ -52,16 +52,16 @@ cell_sender(const Cell *cell, LinkId link)
 COLD static Cell *
 receiver_of(Cell *cell, const Event *event)
 {
-    Cell *own = cell_sender(cell, event->kind == EVENT_SEGMENT ||
-                                          event->kind == EVENT_CHUNK
-                                      ? ((const Chunk *)event->data)->link
-                                  : event->kind == EVENT_STREAM_RETRY ||
-                                          event->kind == EVENT_STREAM_RESET ||
-                                          event->kind == EVENT_BURST_PASSED ||
-                                          event->kind == EVENT_STREAM_ROOM
-                                      ? event->a
-                                  : event->kind == EVENT_VISIT ? event->b
-                                                               : 0);
+    Cell *own = cell_sender(
+        cell, event->kind == EVENT_SEGMENT || event->kind == EVENT_CHUNK
+                  ? ((const Chunk *)event->data)->link
+              : event->kind == EVENT_STREAM_RETRY ||
+                      event->kind == EVENT_STREAM_RESET ||
+                      event->kind == EVENT_BURST_PASSED ||
+                      event->kind == EVENT_STREAM_ROOM
+                  ? event->stream.link
+              : event->kind == EVENT_VISIT ? event->local.link
+                                           : 0);
 
     if (own == NULL) {
         return cell;
@@ -112,7 +112,7 @@ cell_handle(Cell *cell, const Event *event)
         }
         break;
     case EVENT_STREAM_RETRY:
-        tcp_retry(cell, event->a, event->b);
+        tcp_retry(cell, event->stream.link, event->stream.instance);
         break;
     case EVENT_STREAM_DEAD:
         tcp_dead(cell, event);
@@ -136,7 +136,7 @@ cell_handle(Cell *cell, const Event *event)
         cell_kernel_on_signal(cell);
         break;
     case EVENT_HOST:
-        cell->hosts[event->a - 1] = (char)event->b;
+        cell->hosts[event->host.id - 1] = (char)event->host.state;
         break;
     case EVENT_GONE:
         break; /* sim/engine/statements.c fills in the record */
@@ -179,7 +179,7 @@ deliver(Cell *cell, const Event *event)
     }
     switch (event->kind) {
     case EVENT_START:
-        cell->waits &= event->b == 0;
+        cell->waits &= event->ends_wait == 0;
         return start(cell, false);
     case EVENT_SYNCED:
         return cell_disk_synced(cell, event);
@@ -438,7 +438,7 @@ on_datagram(Cell *cell, const Event *event)
     const char *dropped = cell->up ? NULL : "node down";
 
     if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
-        dropped = cell_kernel_drops(cell, (Channel)event->b);
+        dropped = cell_kernel_drops(cell, (Channel)event->datagram.channel);
     }
     if (dropped != NULL) {
         cell_drop_datagram(cell, event, dropped);
@@ -447,9 +447,9 @@ on_datagram(Cell *cell, const Event *event)
     cell_scrap(cell, bytes);
     cell->out->input.kind = INPUT_MESSAGE;
     cell->out->input.message.link = link_datagram(event->flags);
-    cell->out->input.message.channel = (Channel)event->b;
+    cell->out->input.message.channel = (Channel)event->datagram.channel;
     cell->out->input.message.bytes = slice_bytes(bytes);
-    cell->out->record.message = event->a;
+    cell->out->record.message = event->datagram.message;
     cell->out->record.peer = event->flags;
     cell_step(cell);
     return true;
@@ -464,11 +464,11 @@ timer_due(Cell *cell, const Event *event)
     CellTimer *timer;
     Event again;
 
-    if (event->c != cell->boot || !cell->up) {
+    if (event->timer.boot != cell->boot || !cell->up) {
         return false;
     }
-    g_assert(event->a < cell->timers->len);
-    timer = &g_array_index(cell->timers, CellTimer, event->a);
+    g_assert(event->timer.slot < cell->timers->len);
+    timer = &g_array_index(cell->timers, CellTimer, event->timer.slot);
     if (timer->queued_at != event_at(event)) {
         return false;
     }
@@ -477,7 +477,9 @@ timer_due(Cell *cell, const Event *event)
         return true;
     }
     if (timer->at != SIM_NEVER) {
-        again = (Event){.kind = EVENT_TIMER, .a = event->a, .c = cell->boot};
+        again = (Event){.kind = EVENT_TIMER,
+                        .timer.slot = event->timer.slot,
+                        .timer.boot = cell->boot};
         timer->queued_at = timer->at;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, timer->at, timer->seq, 0,
                   &again);
@@ -490,10 +492,10 @@ on_timer(Cell *cell, const Event *event)
 {
     CellTimer *timer;
 
-    if (event->c != cell->boot || !cell->up) {
+    if (event->timer.boot != cell->boot || !cell->up) {
         return false;
     }
-    timer = &g_array_index(cell->timers, CellTimer, event->a);
+    timer = &g_array_index(cell->timers, CellTimer, event->timer.slot);
     if (timer->at > cell->now) {
         return false; /* the deadline moved while the event waited */
     }
@@ -513,7 +515,7 @@ on_memory(Cell *cell, const Event *event)
         return false;
     }
     cell->out->input.kind = INPUT_MEMORY;
-    cell->out->input.memory.budget = event->a;
+    cell->out->input.memory.budget = event->budget;
     cell->told_count++;
     cell_step(cell);
     return true;
@@ -526,12 +528,12 @@ on_visit(Cell *cell, const Event *event)
         return !cell->up && start(cell, true);
     }
     cell_scrap(cell, event->data);
-    if (event->kind == EVENT_VOLUME && event->c != cell->boot) {
+    if (event->kind == EVENT_VOLUME && event->local.boot != cell->boot) {
         return false;
     }
     if (cell->up) {
         cell->out->input.kind = INPUT_LOCAL;
-        cell->out->input.local.from = (Channel)event->a;
+        cell->out->input.local.from = (Channel)event->local.channel;
         cell->out->input.local.bytes = slice_bytes(event->data);
         cell_step(cell);
     }

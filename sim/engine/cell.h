@@ -22,44 +22,44 @@
 #include "sim/engine/ways.h"
 #include "sim/scenario/scenario.h"
 
-/* event.flags is the cell that emitted the event. */
+/* Each kind names its payload in Event. Event.flags is the emitting cell. */
 typedef enum EventKind {
     /* events of the world */
-    EVENT_FAULT = 1,  /* a = plan index, b = the host at its point or 0 */
-    EVENT_HEAL,       /* a = plan index */
-    EVENT_FAULT_STEP, /* a = plan index, b = step: flapping, swizzling */
+    EVENT_FAULT = 1,  /* line */
+    EVENT_HEAL,       /* line */
+    EVENT_FAULT_STEP, /* flapping; with only_leader, rules follow a leader */
     EVENT_END,
     /* events of a cell */
-    EVENT_START,         /* b = 1: the end of Cell.waits */
-    EVENT_SYNCED,        /* a = disk operation, b = token, c = boot */
-    EVENT_READ,          /* likewise */
-    EVENT_DATAGRAM,      /* a = id, b = channel, c = 1 in TCP; data = Bytes */
+    EVENT_START,         /* with ends_wait, the end of Cell.waits */
+    EVENT_SYNCED,        /* disk */
+    EVENT_READ,          /* disk */
+    EVENT_DATAGRAM,      /* datagram; data = Bytes */
     EVENT_CHUNK,         /* of a stream, see tcp.h; data = Chunk */
-    EVENT_STREAM_RETRY,  /* a = link, b = instance */
-    EVENT_STREAM_RESET,  /* a = link at the receiver, b = instance */
-    EVENT_STREAM_DEAD,   /* a = link, b = instance, c = tries, data = peer */
-    EVENT_STREAM_ROOM,   /* a = link, b = instance */
-    EVENT_TIMER,         /* a = slot, c = boot */
-    EVENT_MEMORY,        /* a = budget */
+    EVENT_STREAM_RETRY,  /* stream */
+    EVENT_STREAM_RESET,  /* stream at the receiver, with timed_out */
+    EVENT_STREAM_DEAD,   /* stream, with tries; data = peer */
+    EVENT_STREAM_ROOM,   /* stream, with has_room */
+    EVENT_TIMER,         /* timer */
+    EVENT_MEMORY,        /* budget */
     EVENT_CPU,           /* the CPU has done the next input */
-    EVENT_STREAM_WINDOW, /* a = link, b = instance, c = count << 1 | closed */
-    EVENT_STOP,          /* c = incarnation */
-    EVENT_STOP_LATE,     /* c = incarnation: its time to stop is over */
-    EVENT_CONFIG,        /* c = incarnation */
+    EVENT_STREAM_WINDOW, /* stream, with window */
+    EVENT_STOP,          /* process */
+    EVENT_STOP_LATE,     /* process: its time to stop is over */
+    EVENT_CONFIG,        /* process */
     EVENT_BLOCK,         /* Cell.block_wanted has changed */
-    EVENT_CYCLE,         /* of the world; a = index of a block or upgrade */
-    EVENT_CHILD_WAKE,    /* a = token: the child takes its next steps */
-    EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
-    EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
+    EVENT_CYCLE,         /* of the world; line: a block or upgrade goes on */
+    EVENT_CHILD_WAKE,    /* process: the child takes its next steps */
+    EVENT_CHILD,         /* process: output or exit of the child */
+    EVENT_OBEYED,        /* obeyed: the answer to an order (PROBE_FAULT) */
     EVENT_GONE,          /* see Record.client_gone */
     EVENT_SIGNAL,        /* a fault has changed Cell.processes */
     EVENT_SEGMENT,       /* of a flow, see tcp_flow.h; data = Chunk */
-    EVENT_SOCKET,        /* a = link, b = instance, c = channel */
-    EVENT_VISIT,  /* for a kernel: a = channel; data = Bytes, NULL to boot */
-    EVENT_VOLUME, /* as EVENT_VISIT, from world_volumes.h; c = boot */
-    EVENT_HOST,   /* a = a host, b = its new byte in Cell.hosts */
-    EVENT_BURST, /* at a downlink: a = sender's link, b = instance, c = bytes */
-    EVENT_BURST_PASSED, /* at its sender, with the a, b and c of the burst */
+    EVENT_SOCKET,        /* stream, with channel */
+    EVENT_VISIT,         /* local, for a kernel; data = Bytes, NULL to boot */
+    EVENT_VOLUME,        /* as EVENT_VISIT, with boot; from world_volumes.h */
+    EVENT_HOST,          /* host: its new byte in Cell.hosts */
+    EVENT_BURST,         /* at a downlink: the sender's stream, with size */
+    EVENT_BURST_PASSED,  /* at its sender, with the payload of the burst */
 } EventKind;
 
 /* The processes of a kernel (Carrier.has_kernel). */

@@ -103,7 +103,7 @@ foresee(const Cell *cell, const Event *event, Input *input)
         return false;
     }
     input->message.link = link_datagram(event->flags);
-    input->message.channel = (Channel)event->b;
+    input->message.channel = (Channel)event->datagram.channel;
     input->message.bytes = slice_bytes(event->data);
     return true;
 }

@@ -42,7 +42,9 @@ find(const Cell *cell, Token token)
 static void
 emit(Cell *cell, const Child *child, EventKind kind, SimTime at)
 {
-    Event event = {.kind = kind, .a = child->token, .c = cell->incarnation};
+    Event event = {.kind = kind,
+                   .process.child = child->token,
+                   .process.incarnation = cell->incarnation};
 
     cell_emit(cell, cell->id, EVENT_CLASS_TIMER, at, cell_seq(cell), 0, &event);
 }
@@ -124,7 +126,7 @@ cell_child_signal(Cell *cell, Token token, int number)
 void
 cell_child_wake(Cell *cell, const Event *event)
 {
-    Child *child = find(cell, event->a);
+    Child *child = find(cell, event->process.child);
 
     /* An event of an earlier child with this token does no harm. */
     while (child != NULL && !child->exited && !child->stopped &&
@@ -170,11 +172,11 @@ next_output(Child *child)
 bool
 cell_child_input(Cell *cell, const Event *event)
 {
-    Child *child = find(cell, event->a);
+    Child *child = find(cell, event->process.child);
     Input *input = &cell->out->input;
     const ScriptStep *output;
 
-    if (child == NULL || event->c != cell->incarnation) {
+    if (child == NULL || event->process.incarnation != cell->incarnation) {
         return false;
     }
     output = next_output(child);

@@ -158,9 +158,9 @@ static void
 emit(Cell *cell, const CellDiskOperation *operation, uint64_t seq)
 {
     Event event = {.kind = operation->kind,
-                   .a = operation->id,
-                   .b = operation->token,
-                   .c = cell->boot};
+                   .disk.operation = operation->id,
+                   .disk.token = operation->token,
+                   .disk.boot = cell->boot};
 
     cell_emit(cell, cell->id, EVENT_CLASS_DISK,
               cell_explored(cell, operation->due, seq), seq, 0, &event);
@@ -259,21 +259,21 @@ cell_disk_synced(Cell *cell, const Event *event)
     if (!finish(cell, event, &operation)) {
         return false;
     }
-    error = disk_sync_done(cell->disk, event->a, &durable);
+    error = disk_sync_done(cell->disk, event->disk.operation, &durable);
     if (error == 0 && durable) {
         Fact *fact = cell_fact(cell, FACT_DURABLE);
 
-        fact->token = event->b;
+        fact->token = event->disk.token;
     }
     if (error != 0) {
-        g_array_append_val(cell->failed_tokens, event->b);
+        g_array_append_val(cell->failed_tokens, event->disk.token);
     } else {
-        cell->synced_channels |= channel_bit(event->b);
+        cell->synced_channels |= channel_bit(event->disk.token);
     }
-    cell_effects_release(cell, event->b, error == 0);
+    cell_effects_release(cell, event->disk.token, error == 0);
     if (cell->up) { /* no HALT waited for it */
         cell->out->input.kind = INPUT_SYNCED;
-        cell->out->input.synced.token = event->b;
+        cell->out->input.synced.token = event->disk.token;
         cell->out->input.synced.error = error;
         cell_step(cell);
     }
@@ -291,9 +291,9 @@ cell_disk_read(Cell *cell, const Event *event)
     if (!finish(cell, event, &operation)) {
         return false;
     }
-    error = disk_read_done(cell->disk, event->a, &bytes);
+    error = disk_read_done(cell->disk, event->disk.operation, &bytes);
     cell->out->input.kind = INPUT_READ;
-    cell->out->input.read.token = event->b;
+    cell->out->input.read.token = event->disk.token;
     cell->out->input.read.error =
         error == ENOENT && operation.never_synced ? 0 : error;
     cell->out->input.read.bytes = slice_of(NULL, 0);
@@ -311,14 +311,14 @@ cell_disk_read(Cell *cell, const Event *event)
 static bool
 finish(Cell *cell, const Event *event, CellDiskOperation *operation)
 {
-    g_assert(event->c <= cell->boot);
-    g_assert(event->a < cell->next_disk_operation);
-    if (event->c != cell->boot || !cell->up) {
+    g_assert(event->disk.boot <= cell->boot);
+    g_assert(event->disk.operation < cell->next_disk_operation);
+    if (event->disk.boot != cell->boot || !cell->up) {
         return false;
     }
     for (unsigned i = 0; i < cell->operations->len; i++) {
         if (g_array_index(cell->operations, CellDiskOperation, i).id ==
-            event->a) {
+            event->disk.operation) {
             *operation = g_array_index(cell->operations, CellDiskOperation, i);
             g_array_remove_index(cell->operations, i);
             return true;

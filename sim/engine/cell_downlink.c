@@ -44,18 +44,19 @@ cell_downlink_rate(const Scenario *scenario, NodeId id)
 static bool
 describe(const Cell *cell, const Event *event, Packet *packet)
 {
-    *packet = (Packet){event->a, LINK_HEADER_SIZE, 0, 0, *event};
+    *packet = (Packet){event->stream.link, LINK_HEADER_SIZE, 0, 0, *event};
     if (event->kind == EVENT_BURST) {
-        packet->lane = link_is_stream(event->a)
-                           ? link_far_end(event->a, event->flags)
+        packet->lane = link_is_stream(event->stream.link)
+                           ? link_far_end(event->stream.link, event->flags)
                            : link_datagram(event->flags);
-        packet->size = event->c;
+        packet->size = event->stream.size;
     } else if (event->kind == EVENT_DATAGRAM) {
         size_t size = ((const Bytes *)event->data)->size;
 
         packet->lane = link_datagram(event->flags);
-        packet->size =
-            event->c ? 0 : size + link_packets(size) * LINK_HEADER_SIZE;
+        packet->size = event->datagram.in_tcp
+                           ? 0
+                           : size + link_packets(size) * LINK_HEADER_SIZE;
     } else if (event->kind == EVENT_CHUNK || event->kind == EVENT_SEGMENT) {
         packet->lane = ((const Chunk *)event->data)->link;
         packet->size = tcp_chunk_size(event->data) > 0 ? 0 : LINK_HEADER_SIZE;
@@ -192,18 +193,18 @@ cell_downlink_send(Cell *cell, StreamEnd *end, const LinkBurst *burst,
                    SimTime at)
 {
     Event event = {.kind = EVENT_BURST,
-                   .a = end->link,
-                   .b = end->instance,
-                   .c = burst->joined};
+                   .stream.link = end->link,
+                   .stream.instance = end->instance,
+                   .stream.size = burst->joined};
 
     for (unsigned i = 0; i < burst->count; i++) {
         if ((burst->lost >> i & 1) == 0) {
-            event.c += link_burst_offset(burst, i + 1) -
-                       link_burst_offset(burst, i) + LINK_HEADER_SIZE;
+            event.stream.size += link_burst_offset(burst, i + 1) -
+                                 link_burst_offset(burst, i) + LINK_HEADER_SIZE;
         }
     }
-    g_assert(event.c > 0);
-    end->to_downlink += event.c;
+    g_assert(event.stream.size > 0);
+    end->to_downlink += event.stream.size;
     cell_emit(cell, link_peer(end->link), EVENT_CLASS_LINK, at, cell_seq(cell),
               0, &event);
 }
@@ -211,10 +212,11 @@ cell_downlink_send(Cell *cell, StreamEnd *end, const LinkBurst *burst,
 void
 cell_downlink_passed(Cell *cell, const Event *event)
 {
-    StreamEnd *end = tcp_lookup(cell, event->a, event->b);
+    StreamEnd *end =
+        tcp_lookup(cell, event->stream.link, event->stream.instance);
 
     if (end != NULL) {
-        end->to_downlink -= MIN(event->c, end->to_downlink);
+        end->to_downlink -= MIN(event->stream.size, end->to_downlink);
         if (end->unsent_bytes > 0) {
             tcp_burst_wake(cell, end, cell->now + 1);
         }

@@ -322,8 +322,9 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
     cell_fate_known(cell, fact);
     for (unsigned copy = 0; copy < fact->fate.copy_count; copy++) {
         FateCopy *one = &fact->fate.copies[copy];
-        Event event = {
-            .kind = EVENT_DATAGRAM, .a = fact->message, .b = channel};
+        Event event = {.kind = EVENT_DATAGRAM,
+                       .datagram.message = fact->message,
+                       .datagram.channel = channel};
 
         one->at = MAX(one->at, cell->now + cell->world->scenario->floor);
         one->at = cell_explored(cell, one->at, seq);
@@ -364,7 +365,8 @@ set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq)
         timer->at = cell_explored(cell, timer->at, seq);
     }
     if (timer->at < timer->queued_at) {
-        Event event = {.kind = EVENT_TIMER, .a = slot, .c = cell->boot};
+        Event event = {
+            .kind = EVENT_TIMER, .timer.slot = slot, .timer.boot = cell->boot};
 
         timer->queued_at = timer->at;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, timer->at, seq, 0, &event);

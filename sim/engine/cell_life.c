@@ -182,8 +182,9 @@ kill_process(Cell *cell, FactCrash how, const char *text)
 void
 cell_stop(Cell *cell, SimTime time)
 {
-    Event told = {.kind = EVENT_STOP, .c = cell->incarnation};
-    Event late = {.kind = EVENT_STOP_LATE, .c = cell->incarnation};
+    Event told = {.kind = EVENT_STOP, .process.incarnation = cell->incarnation};
+    Event late = {.kind = EVENT_STOP_LATE,
+                  .process.incarnation = cell->incarnation};
 
     if (!cell_runs(cell) || cell->stopping) {
         return;
@@ -201,7 +202,7 @@ cell_stop(Cell *cell, SimTime time)
 bool
 cell_on_stop(Cell *cell, const Event *event)
 {
-    if (!cell_runs(cell) || event->c != cell->incarnation) {
+    if (!cell_runs(cell) || event->process.incarnation != cell->incarnation) {
         return false;
     }
     cell->out->input.kind = INPUT_STOP;
@@ -212,7 +213,7 @@ cell_on_stop(Cell *cell, const Event *event)
 void
 cell_on_late(Cell *cell, const Event *event)
 {
-    if (cell_runs(cell) && event->c == cell->incarnation) {
+    if (cell_runs(cell) && event->process.incarnation == cell->incarnation) {
         kill_process(cell, FACT_CRASH_LATE, "did not stop in time");
     }
 }
@@ -220,7 +221,8 @@ cell_on_late(Cell *cell, const Event *event)
 void
 cell_configure(Cell *cell, char *config)
 {
-    Event event = {.kind = EVENT_CONFIG, .c = cell->incarnation};
+    Event event = {.kind = EVENT_CONFIG,
+                   .process.incarnation = cell->incarnation};
 
     g_free(cell->config);
     cell->config = config;
@@ -237,7 +239,7 @@ cell_on_config(Cell *cell, const Event *event)
 {
     Bytes *bytes;
 
-    if (!cell_runs(cell) || event->c != cell->incarnation) {
+    if (!cell_runs(cell) || event->process.incarnation != cell->incarnation) {
         return false;
     }
     bytes = bytes_copy(cell->config, strlen(cell->config));
@@ -252,11 +254,11 @@ cell_on_config(Cell *cell, const Event *event)
 bool
 cell_on_obeyed(Cell *cell, const Event *event)
 {
-    if (!cell->up || cell->booted_at > event->b) {
+    if (!cell->up || cell->booted_at > event->obeyed.asked_at) {
         return false;
     }
     cell->out->input.kind = INPUT_TIMER;
-    cell->out->input.timer.id = event->a;
+    cell->out->input.timer.id = event->obeyed.timer;
     cell_step(cell);
     return true;
 }
@@ -300,7 +302,7 @@ cell_pause(Cell *cell, bool paused, SimTime at)
 void
 cell_memory(Cell *cell, uint64_t budget, SimTime at)
 {
-    Event event = {.kind = EVENT_MEMORY, .a = budget};
+    Event event = {.kind = EVENT_MEMORY, .budget = budget};
 
     cell_emit(cell, cell->id, EVENT_CLASS_LINK, at, cell_seq(cell), 0, &event);
 }
@@ -310,7 +312,8 @@ cell_clock_changed(Cell *cell, SimTime at)
 {
     for (unsigned i = 0; i < cell->timers->len; i++) {
         CellTimer *timer = &g_array_index(cell->timers, CellTimer, i);
-        Event event = {.kind = EVENT_TIMER, .a = i, .c = cell->boot};
+        Event event = {
+            .kind = EVENT_TIMER, .timer.slot = i, .timer.boot = cell->boot};
         SimTime before;
 
         if (timer->mono_at == SIM_NEVER) {

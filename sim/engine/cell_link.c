@@ -74,9 +74,9 @@ cell_drop_datagram(Cell *cell, const Event *event, const char *reason)
 {
     Fact *fact = cell_fact(cell, FACT_DROP);
 
-    fact->message = event->a;
+    fact->message = event->datagram.message;
     fact->link = link_datagram(event->flags);
-    fact->channel = (Channel)event->b;
+    fact->channel = (Channel)event->datagram.channel;
     fact->bytes = slice_bytes(event->data);
     fact->text = reason;
     cell_scrap(cell, event->data);

@@ -101,9 +101,9 @@ tcp_pause(Cell *cell, LinkId link, bool paused)
     end = cell->streams->pdata[position];
     if (end->paused != paused && end->flow == NULL) {
         Event window = {.kind = EVENT_STREAM_WINDOW,
-                        .a = link_far_end(link, cell->id),
-                        .b = end->instance,
-                        .c = ++end->window_told << 1 | paused};
+                        .stream.link = link_far_end(link, cell->id),
+                        .stream.instance = end->instance,
+                        .stream.window = ++end->window_told << 1 | paused};
         NodeId peer = link_peer(link);
 
         /* Chunks in flight still arrive and are kept here. */
@@ -277,7 +277,8 @@ reset_in_order(Cell *cell, const StreamEnd *end)
 bool
 tcp_reset(Cell *cell, const Event *event)
 {
-    StreamEnd *end = tcp_lookup(cell, event->a, event->b);
+    StreamEnd *end =
+        tcp_lookup(cell, event->stream.link, event->stream.instance);
     bool told;
 
     if (end == NULL) {
@@ -288,7 +289,7 @@ tcp_reset(Cell *cell, const Event *event)
         /* The reset follows the bytes that came first. */
         end->reset_waits = end->delayed_by != 0;
         if (!end->reset_waits) {
-            tcp_break(cell, end, event->c);
+            tcp_break(cell, end, event->stream.timed_out);
         }
         return false;
     }
@@ -298,8 +299,8 @@ tcp_reset(Cell *cell, const Event *event)
     }
     tcp_abandon(cell, end);
     if (told) {
-        cell_input_link(cell, event->a,
-                        event->c ? PORTS_TIMED_OUT : LINK_RESET);
+        cell_input_link(cell, event->stream.link,
+                        event->stream.timed_out ? PORTS_TIMED_OUT : LINK_RESET);
     }
     return told;
 }
@@ -357,9 +358,9 @@ answer_sender(Cell *cell, LinkId link, uint64_t instance)
     LinkId far_link = link_far_end(link, cell->id);
     Event dead = {.kind = EVENT_STREAM_DEAD,
                   .data = GUINT_TO_POINTER(link_peer(link)),
-                  .a = far_link,
-                  .b = instance,
-                  .c = 1};
+                  .stream.link = far_link,
+                  .stream.instance = instance,
+                  .stream.tries = 1};
 
     if (cell->powered) {
         tcp_answer_reset(cell, link_peer(link), far_link, instance);
@@ -376,20 +377,21 @@ tcp_dead(Cell *cell, const Event *event)
     const Scenario *scenario = cell->world->scenario;
     Event again = *event;
     /* After n attempts, retry * (2^n - 1) have passed. */
-    SimTime wait = scenario->stream_retry << MIN(event->c, 30);
+    SimTime wait = scenario->stream_retry << MIN(event->stream.tries, 30);
     NodeId peer = GPOINTER_TO_UINT(event->data);
 
-    if (cell->powered && send_reset(cell, peer, event->a, event->b)) {
+    if (cell->powered &&
+        send_reset(cell, peer, event->stream.link, event->stream.instance)) {
         return;
     }
     if (wait >= tcp_reset_time(cell)) {
         /* The sender gives up by itself, so there is no packet that could be
          * lost. */
-        tcp_emit_reset(cell, peer, cell->now + tcp_delay(cell, peer), event->a,
-                       event->b, true);
+        tcp_emit_reset(cell, peer, cell->now + tcp_delay(cell, peer),
+                       event->stream.link, event->stream.instance, true);
         return;
     }
-    again.c++;
+    again.stream.tries++;
     cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + wait,
               cell_seq(cell), 0, &again);
 }
@@ -400,9 +402,9 @@ tcp_answer_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
 {
     Event again = {.kind = EVENT_STREAM_DEAD,
                    .data = GUINT_TO_POINTER(peer),
-                   .a = far_link,
-                   .b = instance,
-                   .c = 1};
+                   .stream.link = far_link,
+                   .stream.instance = instance,
+                   .stream.tries = 1};
 
     if (!send_reset(cell, peer, far_link, instance)) {
         cell_emit(cell, cell->id, EVENT_CLASS_LINK,
@@ -435,9 +437,9 @@ tcp_emit_reset(Cell *cell, NodeId peer, SimTime at, LinkId far_link,
                uint64_t instance, bool timed_out)
 {
     Event event = {.kind = EVENT_STREAM_RESET,
-                   .a = far_link,
-                   .b = instance,
-                   .c = timed_out && ports_is_tcp(far_link)};
+                   .stream.link = far_link,
+                   .stream.instance = instance,
+                   .stream.timed_out = timed_out && ports_is_tcp(far_link)};
 
     cell_emit(cell, peer, EVENT_CLASS_LINK, at, cell_seq(cell), 0, &event);
 }

@@ -289,7 +289,7 @@ tcp_burst_wake(Cell *cell, StreamEnd *end, SimTime at)
         end->wake_at = at;
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, at, cell_seq(cell), 0,
                   &(Event){.kind = EVENT_STREAM_RETRY,
-                           .a = end->link,
-                           .b = end->instance});
+                           .stream.link = end->link,
+                           .stream.instance = end->instance});
     }
 }

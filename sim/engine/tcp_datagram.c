@@ -144,9 +144,9 @@ tcp_datagram_emit(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime at)
     cell_emit(cell, link_peer(end->link), EVENT_CLASS_MESSAGE, at, chunk->seq,
               0,
               &(Event){.kind = EVENT_DATAGRAM,
-                       .a = chunk->message,
-                       .b = chunk->channel,
-                       .c = 1,
+                       .datagram.message = chunk->message,
+                       .datagram.channel = chunk->channel,
+                       .datagram.in_tcp = 1,
                        .data = g_steal_pointer(&chunk->bytes)});
     tcp_chunk_free(chunk);
 }

@@ -439,8 +439,9 @@ on_progress(Cell *cell, StreamEnd *end, uint64_t acked)
     } else if (ports_is_tcp(end->link)) {
         tcp_ports_account(cell, end, size, cell->now + 1);
     } else if (end->room_queued) {
-        Event room = {
-            .kind = EVENT_STREAM_ROOM, .a = end->link, .b = end->instance};
+        Event room = {.kind = EVENT_STREAM_ROOM,
+                      .stream.link = end->link,
+                      .stream.instance = end->instance};
 
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
                   cell_seq(cell), 0, &room);

@@ -98,9 +98,9 @@ tcp_ports_account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at)
     for (end->uncredited += size; end->uncredited >= PORTS_ROOM;
          end->uncredited -= PORTS_ROOM) {
         Event room = {.kind = EVENT_STREAM_ROOM,
-                      .a = end->link,
-                      .b = end->instance,
-                      .c = true};
+                      .stream.link = end->link,
+                      .stream.instance = end->instance,
+                      .stream.has_room = true};
 
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, at, cell_seq(cell), 0,
                   &room);

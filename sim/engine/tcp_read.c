@@ -91,8 +91,9 @@ read_data(Cell *cell, StreamEnd *end, Chunk *chunk)
 void
 tcp_read_on(Cell *cell, const StreamEnd *end)
 {
-    Event next = {
-        .kind = EVENT_STREAM_ROOM, .a = end->link, .b = end->instance};
+    Event next = {.kind = EVENT_STREAM_ROOM,
+                  .stream.link = end->link,
+                  .stream.instance = end->instance};
 
     if (end->unread->length > 0) {
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,

@@ -180,8 +180,9 @@ account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at)
     g_array_append_val(end->unacked, unacked);
     end->unacked_bytes += size;
     if (end->room_queued) {
-        Event event = {
-            .kind = EVENT_STREAM_ROOM, .a = end->link, .b = end->instance};
+        Event event = {.kind = EVENT_STREAM_ROOM,
+                       .stream.link = end->link,
+                       .stream.instance = end->instance};
 
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, at, cell_seq(cell), 0,
                   &event);
@@ -205,23 +206,25 @@ settle(Cell *cell, StreamEnd *end)
 }
 
 /* The send buffer has room, or the program may read data that waited for the
- * end of a PAUSE. On CHANNEL_TCP, event->c is true for room. */
+ * end of a PAUSE. On CHANNEL_TCP, event->stream.has_room is true for room. */
 bool
 tcp_room(Cell *cell, const Event *event)
 {
-    StreamEnd *end = cell->up ? tcp_lookup(cell, event->a, event->b) : NULL;
+    StreamEnd *end =
+        cell->up ? tcp_lookup(cell, event->stream.link, event->stream.instance)
+                 : NULL;
 
     if (end == NULL) {
         return false;
     }
     if (end->unread->length > 0 && !end->paused && end->delayed_by == 0 &&
-        !event->c) {
+        !event->stream.has_room) {
         tcp_read_next(cell, end);
         return true;
     }
     settle(cell, end);
     if (!end->closing &&
-        (event->c ||
+        (event->stream.has_room ||
          (end->room_queued && end->unsent_bytes + end->unacked_bytes <=
                                   cell->world->scenario->stream_buffer / 2))) {
         end->room_queued = false;
@@ -298,13 +301,15 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
 void
 tcp_window(Cell *cell, const Event *event)
 {
-    StreamEnd *end = tcp_lookup(cell, event->a, event->b);
+    StreamEnd *end =
+        tcp_lookup(cell, event->stream.link, event->stream.instance);
 
-    if (end == NULL || end->finished || event->c >> 1 <= end->window_seen) {
+    if (end == NULL || end->finished ||
+        event->stream.window >> 1 <= end->window_seen) {
         return;
     }
-    end->window_seen = event->c >> 1;
-    end->held = (event->c & 1) != 0;
+    end->window_seen = event->stream.window >> 1;
+    end->held = (event->stream.window & 1) != 0;
     if (!end->held) {
         end->retry_ns = 0;
         tcp_send_queued(cell, end);

@@ -9,8 +9,8 @@ refuse_datagram(Cell *cell, LinkId link)
 {
     NodeId peer = link_peer(link);
     Event event = {.kind = EVENT_SOCKET,
-                   .a = link_far_end(link, cell->id),
-                   .c = CHANNEL_UDP};
+                   .stream.link = link_far_end(link, cell->id),
+                   .stream.channel = CHANNEL_UDP};
     SimTime at =
         peer <= cell->world->host_count ? tcp_send_packet(cell, peer) : 0;
 
@@ -93,9 +93,9 @@ tcp_socket_report(Cell *cell, StreamEnd *end)
     Flow *flow = end->flow;
     uint32_t buffer = flow->socket.send_buffer ?: flow->reported.send_buffer;
     Event event = {.kind = EVENT_SOCKET,
-                   .a = end->link,
-                   .b = end->instance,
-                   .c = CHANNEL_TCP};
+                   .stream.link = end->link,
+                   .stream.instance = end->instance,
+                   .stream.channel = CHANNEL_TCP};
 
     if (!flow->report_queued && !end->closing &&
         (flow->socket.asks || (flow->socket.lingers && is_drained(end)) ||
@@ -133,17 +133,19 @@ take_status(const Cell *cell, const StreamEnd *end)
 bool
 tcp_socket_input(Cell *cell, const Event *event)
 {
-    const StreamEnd *end = tcp_lookup(cell, event->a, event->b);
-    PortsStatus status = {.link = event->a};
+    const StreamEnd *end =
+        tcp_lookup(cell, event->stream.link, event->stream.instance);
+    PortsStatus status = {.link = event->stream.link};
 
-    if (!cell->up ||
-        (event->c == CHANNEL_TCP && (end == NULL || end->closing))) {
+    if (!cell->up || (event->stream.channel == CHANNEL_TCP &&
+                      (end == NULL || end->closing))) {
         return false;
     }
-    if (event->c == CHANNEL_TCP) {
+    if (event->stream.channel == CHANNEL_TCP) {
         status = take_status(cell, end);
     }
-    tcp_socket_tell(cell, (Channel)event->c, &status, sizeof status);
+    tcp_socket_tell(cell, (Channel)event->stream.channel, &status,
+                    sizeof status);
     return true;
 }
 

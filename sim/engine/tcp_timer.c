@@ -154,8 +154,9 @@ void
 tcp_timer_set(Cell *cell, StreamEnd *end)
 {
     Flow *flow = end->flow;
-    Event event = {
-        .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
+    Event event = {.kind = EVENT_STREAM_RETRY,
+                   .stream.link = end->link,
+                   .stream.instance = end->instance};
     Deadlines at;
     SimTime due;
 

@@ -15,8 +15,6 @@
 
 /* Larger than the numbers of all lines, which have 32 bits. */
 #define SEQ_END ((uint64_t)1 << 40)
-/* Event.a of an EVENT_FAULT_STEP that only lets the rules follow the leader. */
-#define STEP_LEADER 1u
 
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void push_line(World *world, unsigned index);
@@ -48,7 +46,7 @@ world_handle(World *world, const Event *event, Record *record)
         world_heal_line(world, world_line_of(world, event));
         break;
     case EVENT_FAULT_STEP:
-        if (event->a != STEP_LEADER) {
+        if (!event->only_leader) {
             on_step(world);
         }
         break;
@@ -75,10 +73,10 @@ world_handle(World *world, const Event *event, Record *record)
 unsigned
 world_line_of(const World *world, const Event *event)
 {
-    unsigned index = (unsigned)event->a;
+    unsigned index = (unsigned)event->line.serial;
 
     g_assert(index < world->plan->count);
-    while (world->actives[index].serial != event->a) {
+    while (world->actives[index].serial != event->line.serial) {
         index = (index + 1) % world->plan->count;
     }
     return index;
@@ -232,7 +230,7 @@ world_network_changed(World *world)
 void
 world_queue_leader(World *world, SimTime now)
 {
-    push(world, EVENT_FAULT_STEP, now + world_window(world), STEP_LEADER);
+    push(world, EVENT_FAULT_STEP, now + world_window(world), true);
 }
 
 void
@@ -271,10 +269,11 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
     event = event_key(at, 0, EVENT_CLASS_WORLD, 0, seq, 0);
 
     event.kind = kind;
-    event.a = a;
-    if (kind != EVENT_END && kind != EVENT_FAULT_STEP) {
-        event.a = world->actives[a].serial;
-        event.b = world->actives[a].reached_by;
+    if (kind == EVENT_FAULT_STEP) {
+        event.only_leader = a;
+    } else if (kind != EVENT_END) {
+        event.line.serial = world->actives[a].serial;
+        event.line.reached_by = world->actives[a].reached_by;
     }
     queue_push(world->queue, &event);
 }

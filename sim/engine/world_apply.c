@@ -199,7 +199,7 @@ tell_kernel(World *world, Cell *cell, Channel channel, const void *data,
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, world->now + 1,
                   cell_seq(cell), 0,
                   &(Event){.kind = EVENT_VISIT,
-                           .a = channel,
+                           .local.channel = channel,
                            .data = bytes_copy(data, size)});
     }
 }

@@ -60,9 +60,9 @@ announce(World *world, const Record *record, NodeId id, bool runs)
                       EVENT_CLASS_WORLD, 0, world->hosts_count++, 2);
 
         event.kind = EVENT_HOST;
-        event.a = id;
-        event.b = MAILBOX_HOST_LISTED | shared->cells[id]->moves |
-                  (runs ? 0u : MAILBOX_HOST_DOWN);
+        event.host.id = id;
+        event.host.state = MAILBOX_HOST_LISTED | shared->cells[id]->moves |
+                           (runs ? 0u : MAILBOX_HOST_DOWN);
         if (to != id && shared->scenario->containers) {
             queue_push(world->queue, &event);
         }

@@ -94,8 +94,8 @@ world_orders_answer(World *world, NodeId id, SimTime at, uint64_t timer,
         event_key(at, id, EVENT_CLASS_TIMER, 0, world->obeyed_count++, 0);
 
     event.kind = EVENT_OBEYED;
-    event.a = timer;
-    event.b = asked_at;
+    event.obeyed.timer = timer;
+    event.obeyed.asked_at = asked_at;
     queue_push(world->queue, &event);
 }
 

@@ -219,7 +219,8 @@ world_recovery_skips(World *world, const Event *event)
         world->over = now == world->end;
         return !world->over;
     }
-    if (event->kind != EVENT_FAULT || event->b != 0 || now < world->calm_at) {
+    if (event->kind != EVENT_FAULT || event->line.reached_by != 0 ||
+        now < world->calm_at) {
         return false;
     }
     fault = &world->plan->faults[world_line_of(world, event)];

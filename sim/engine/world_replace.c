@@ -27,7 +27,7 @@ unqueue_lines(Queue *queue)
 
     while (queue_pop(queue, &event)) {
         if (event_cell(&event) != 0 || event.kind != EVENT_FAULT ||
-            event.b != 0) {
+            event.line.reached_by != 0) {
             g_array_append_val(others, event);
         }
     }

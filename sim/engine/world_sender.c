@@ -81,7 +81,7 @@ add_sender(World *world, const Exchange *like, Slice bytes, Event *event)
     cell->next_seq = (uint64_t)(FIRST_PORT + number) << 24;
     host->senders = g_slist_prepend(host->senders, cell);
     event->kind = EVENT_VISIT;
-    event->b = cell->only_link = self->link;
+    event->local.link = cell->only_link = self->link;
     event->data = bytes_copy(bytes.data, bytes.size);
     return cell;
 }
@@ -145,6 +145,6 @@ world_sender_order(World *world, NodeId host, TapOrder order, Slice bytes)
     cell_emit(cell, host, EVENT_CLASS_WORLD, world_visit_now(world) + 1,
               cell_seq(cell), 0,
               &(Event){.kind = EVENT_VISIT,
-                       .a = TAP_CHANNEL,
+                       .local.channel = TAP_CHANNEL,
                        .data = bytes_copy(all->data, all->len)});
 }

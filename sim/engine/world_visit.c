@@ -24,7 +24,7 @@ emit(WorldVisit *visit, Bytes *bytes)
     visit->now = MAX(visit->now, cell->now) + 1;
     cell_emit(cell, cell->id, EVENT_CLASS_LINK, visit->now, cell_seq(cell), 0,
               &(Event){.kind = EVENT_VISIT,
-                       .a = MAILBOX_CHANNEL_VISIT,
+                       .local.channel = MAILBOX_CHANNEL_VISIT,
                        .data = bytes});
 }
 
@@ -62,8 +62,9 @@ world_visit_next(WorldVisit *visit, SimTime until)
             continue;
         }
         visit->now = MAX(visit->now, event_at(&event));
-        if (cell == NULL && (event.kind != EVENT_FAULT ||
-                             (event.b != 0 && world->holds_clients))) {
+        if (cell == NULL &&
+            (event.kind != EVENT_FAULT ||
+             (event.line.reached_by != 0 && world->holds_clients))) {
             visit->event = event;
             world_handle(world, &visit->event, &visit->record);
             return &visit->record;

@@ -40,8 +40,8 @@ flush(WorldVolumes *volumes, NodeId host)
                             EVENT_CLASS_WORLD, 0, volumes->seq++, 1);
 
     event.kind = EVENT_VOLUME;
-    event.a = MOUNT_CHANNEL;
-    event.c = volumes->boots[host];
+    event.local.channel = MOUNT_CHANNEL;
+    event.local.boot = volumes->boots[host];
     event.data = bytes_copy(packets->data, packets->len);
     queue_push(volumes->queue, &event);
     g_byte_array_set_size(packets, 0);

@@ -17,7 +17,7 @@ release(World *world, const NodeGroup *group, SimTime at)
                       id, EVENT_CLASS_START, 0, 0, 0);
 
         event.kind = EVENT_START;
-        event.b = 1;
+        event.ends_wait = true;
         queue_push(world->queue, &event);
     }
 }

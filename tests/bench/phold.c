@@ -125,9 +125,9 @@ phold_run(Phold *phold, uint64_t events)
                                EVENT_CLASS_MESSAGE, cell, phold->seq++, 0);
 
         next.kind = event.kind;
-        next.a = event.a + 1;
-        next.b = event.b;
-        next.c = event.c;
+        next.words[0] = event.words[0] + 1;
+        next.words[1] = event.words[1];
+        next.words[2] = event.words[2];
         next.data = event.data;
         queue_push(phold->queue, &next);
     }

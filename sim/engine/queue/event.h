@@ -26,15 +26,50 @@ typedef enum EventClass {
 #define EVENT_FROM_SEQ_MAX (((uint64_t)1 << 56) - 1)
 #define EVENT_COPY_MAX     0xffu
 
-/* 64 bytes: one cache line, without padding. The kinds are in cell.h, with the
- * meaning of the other members. The queue never looks at these members. */
+/* 64 bytes: one cache line, without padding. The kinds are in cell.h, and each
+ * names its payload. The queue never looks at kind or payload. */
 typedef struct Event {
     SimTime at;      /* true time, below SIM_NEVER */
     uint64_t order1; /* cell << 40 | class << 32 | from */
     uint64_t order2; /* from_seq << 8 | copy */
     uint32_t kind;
     uint32_t flags;
-    uint64_t a, b, c;
+    union {
+        uint64_t words[3]; /* first, so that an initialiser clears them all */
+        struct {
+            uint64_t serial;     /* see Active.serial */
+            uint64_t reached_by; /* the host at the line's point, or 0 */
+        } line;
+        struct {
+            uint64_t operation, token, boot;
+        } disk;
+        struct {
+            uint64_t message, channel, in_tcp;
+        } datagram;
+        struct {
+            uint64_t link, instance;
+            union {
+                uint64_t timed_out, tries, has_room, channel, size;
+                uint64_t window; /* count << 1 | closed */
+            };
+        } stream;
+        struct {
+            uint64_t slot, boot;
+        } timer;
+        struct {
+            uint64_t child, incarnation;
+        } process;
+        struct {
+            uint64_t timer, asked_at;
+        } obeyed;
+        struct {
+            uint64_t channel, link, boot;
+        } local;
+        struct {
+            uint64_t id, state;
+        } host;
+        uint64_t only_leader, ends_wait, budget;
+    };
     void *data;
 } Event;
 

@@ -175,7 +175,7 @@ hand_over(const CarrierOps *ops, const char *const *messages, SimTime gap,
     for (unsigned i = 0; messages[i] != NULL; i++) {
         put(cell, SIM_MS + i * gap, EVENT_CLASS_MESSAGE, i + 2,
             (Event){.kind = EVENT_DATAGRAM,
-                    .b = CHANNEL_ECHO,
+                    .datagram.channel = CHANNEL_ECHO,
                     .data = bytes_copy(messages[i], strlen(messages[i]))});
     }
     run(cell, 100 * SIM_MS, seen);

@@ -207,9 +207,9 @@ want_event(const Want *want)
 
     event.kind = (uint32_t)want->class + 100;
     event.flags = ~want->from;
-    event.a = want->id;
-    event.b = ~want->id;
-    event.c = want->from_seq;
+    event.words[0] = want->id;
+    event.words[1] = ~want->id;
+    event.words[2] = want->from_seq;
     event.data = (void *)(uintptr_t)want->id;
     return event;
 }
@@ -279,7 +279,8 @@ model_pop(Model *model, const char *name)
         ck_abort_msg("%s: step %" G_GUINT64_FORMAT
                      ": got event %" G_GUINT64_FORMAT " at %" G_GUINT64_FORMAT
                      ", want %" G_GUINT64_FORMAT " at %" G_GUINT64_FORMAT,
-                     name, model->step, got.a, got.at, want.a, want.at);
+                     name, model->step, got.words[0], got.at, want.words[0],
+                     want.at);
     }
     model->now = got.at;
 }
@@ -407,9 +408,9 @@ START_TEST(test_order)
             queue_push(queue, swapped ? &right : &left);
             queue_push(queue, swapped ? &left : &right);
             ck_assert(queue_pop(queue, &got));
-            ck_assert_msg(got.a == 1, "%s: wrong order", pairs[i].name);
+            ck_assert_msg(got.words[0] == 1, "%s: wrong order", pairs[i].name);
             ck_assert(queue_pop(queue, &got));
-            ck_assert_uint_eq(got.a, 2);
+            ck_assert_uint_eq(got.words[0], 2);
             ck_assert(!queue_pop(queue, &got));
             ck_assert_int_eq(event_compare(&left, &right), -1);
             ck_assert_int_eq(event_compare(&right, &left), 1);
