@@ -7,9 +7,9 @@
 
 #include "nodes/ports.h"
 
-#define VARINT(field)  ((field) << 3 | WIRE_VARINT)
-#define FIXED64(field) ((field) << 3 | WIRE_FIXED64)
-#define BYTES(field)   ((field) << 3 | WIRE_BYTES)
+#define VARINT(field)  ((field) << 3 | PACKED_VARINT)
+#define FIXED64(field) ((field) << 3 | PACKED_FIXED64)
+#define BYTES(field)   ((field) << 3 | PACKED_BYTES)
 
 static bool get_input(WireReader *reader, ControlInputs *inputs,
                       ControlError *error);
@@ -106,7 +106,7 @@ control_get_request(Slice message, ControlInputs *inputs, ControlError *error)
     while (wire_next(&reader)) {
         WireReader inner;
 
-        if (reader.field != 1 || reader.type != WIRE_BYTES) {
+        if (reader.field != 1 || reader.type != PACKED_BYTES) {
             return refuse(error, "step request", "an unknown field");
         }
         if (inputs->count == CONTROL_INPUTS_MAX) {
@@ -117,7 +117,7 @@ control_get_request(Slice message, ControlInputs *inputs, ControlError *error)
             return false;
         }
     }
-    if (reader.bad) {
+    if (reader.rest.bad) {
         return refuse(error, "step request", "not in the wire format");
     }
     if (inputs->count == 0) {
@@ -226,7 +226,7 @@ get_input_fields(WireReader *reader, ControlInputs *inputs, Input *input,
         }
         fields->seen |= 1u << reader->field;
     }
-    return !reader->bad;
+    return !reader->rest.bad;
 }
 
 static bool
@@ -338,7 +338,7 @@ get_file(ControlInputs *inputs, const WireReader *field)
             return false;
         }
     }
-    return !reader.bad && file->name[0] != '\0';
+    return !reader.rest.bad && file->name[0] != '\0';
 }
 
 /* Checks the rules of node.h on which a node relies. */

@@ -5,9 +5,9 @@
 
 #include <stdio.h>
 
-#define VARINT(field)  ((field) << 3 | WIRE_VARINT)
-#define FIXED64(field) ((field) << 3 | WIRE_FIXED64)
-#define BYTES(field)   ((field) << 3 | WIRE_BYTES)
+#define VARINT(field)  ((field) << 3 | PACKED_VARINT)
+#define FIXED64(field) ((field) << 3 | PACKED_FIXED64)
+#define BYTES(field)   ((field) << 3 | PACKED_BYTES)
 
 /* The fields of an Effect, as numbered in control.proto. */
 enum {
@@ -186,20 +186,20 @@ control_get_reply(Slice message, Effects *fx, unsigned room, unsigned *count,
     *count = 0;
     *more = false;
     while (wrong == NULL && wire_next(&reader)) {
-        if (reader.field == 1 && reader.type == WIRE_BYTES) {
+        if (reader.field == 1 && reader.type == PACKED_BYTES) {
             if (*count == room) {
                 wrong = "more answers than questions";
                 break;
             }
             wrong = get_list(&fx[*count], &reader, &number, &name);
             *count += wrong == NULL;
-        } else if (reader.field == 2 && reader.type == WIRE_VARINT) {
+        } else if (reader.field == 2 && reader.type == PACKED_VARINT) {
             *more = reader.value != 0;
         } else {
             wrong = "an unknown field";
         }
     }
-    if (wrong == NULL && reader.bad) {
+    if (wrong == NULL && reader.rest.bad) {
         wrong = "not in the wire format";
     }
     if (wrong == NULL && *count == 0) {
@@ -229,7 +229,7 @@ get_list(Effects *fx, const WireReader *field, unsigned *number,
     while (wire_next(&reader)) {
         const char *wrong;
 
-        if (reader.field != 1 || reader.type != WIRE_BYTES) {
+        if (reader.field != 1 || reader.type != PACKED_BYTES) {
             return "an unknown field";
         }
         *number = fx->count + 1;
@@ -242,7 +242,7 @@ get_list(Effects *fx, const WireReader *field, unsigned *number,
         }
     }
     *number = 0;
-    return reader.bad ? "not in the wire format" : NULL;
+    return reader.rest.bad ? "not in the wire format" : NULL;
 }
 
 static const char *
@@ -342,7 +342,7 @@ get_fields(Effects *fx, WireReader *reader, Fields *fields)
         }
         fields->seen |= 1u << reader->field;
     }
-    return wrong == NULL && reader->bad ? "not in the wire format" : wrong;
+    return wrong == NULL && reader->rest.bad ? "not in the wire format" : wrong;
 }
 
 /* Adds a part. The array doubles inside the arena, which frees the old one
@@ -374,7 +374,7 @@ get_values(Fields *fields, const WireReader *field)
 {
     WireReader reader;
 
-    if (field->type == WIRE_VARINT) {
+    if (field->type == PACKED_VARINT) {
         if (fields->value_count == PROBE_VALUES_MAX) {
             return "too many values";
         }
@@ -382,13 +382,13 @@ get_values(Fields *fields, const WireReader *field)
         return NULL;
     }
     reader = wire_reader(field->data, field->size);
-    while (reader.at < reader.end) {
+    while (!reader.rest.bad && reader.rest.at < reader.rest.end) {
         if (fields->value_count == PROBE_VALUES_MAX) {
             return "too many values";
         }
-        fields->values[fields->value_count++] = wire_read_varint(&reader);
+        fields->values[fields->value_count++] = packed_get_varint(&reader.rest);
     }
-    return reader.bad ? "not in the wire format" : NULL;
+    return reader.rest.bad ? "not in the wire format" : NULL;
 }
 
 /* Fills in @effect from @fields. A number that is too large becomes one that

@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 
-#define VARINT(field)  ((field) << 3 | WIRE_VARINT)
-#define FIXED64(field) ((field) << 3 | WIRE_FIXED64)
-#define BYTES(field)   ((field) << 3 | WIRE_BYTES)
+#define VARINT(field)  ((field) << 3 | PACKED_VARINT)
+#define FIXED64(field) ((field) << 3 | PACKED_FIXED64)
+#define BYTES(field)   ((field) << 3 | PACKED_BYTES)
 
 static void put_group(Wire *out, const NodeGroup *group);
 static bool get_groups(Slice message, ControlSetup *setup);
@@ -39,7 +39,7 @@ control_get_hello(Slice message, ControlHello *hello, ControlError *error)
             return refuse(error, "hello", "an unknown field");
         }
     }
-    return !reader.bad || refuse(error, "hello", "not in the wire format");
+    return !reader.rest.bad || refuse(error, "hello", "not in the wire format");
 }
 
 void
@@ -137,7 +137,7 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
             return refuse(error, "setup", "an unknown field");
         }
     }
-    if (reader.bad) {
+    if (reader.rest.bad) {
         return refuse(error, "setup", "not in the wire format");
     }
     if (setup->self < 1 || setup->self > NODE_ID_MAX ||
@@ -189,17 +189,18 @@ get_group(Slice message, NodeGroup *group)
     uint64_t values[6] = {0}; /* by field */
 
     while (wire_next(&reader)) {
-        if (reader.field == 1 && reader.type == WIRE_BYTES) {
+        if (reader.field == 1 && reader.type == PACKED_BYTES) {
             name = slice_of(reader.data, reader.size);
         } else if (reader.field > 1 && reader.field < G_N_ELEMENTS(values) &&
-                   reader.type == WIRE_VARINT) {
+                   reader.type == PACKED_VARINT) {
             values[reader.field] = reader.value;
         } else {
             return false;
         }
     }
-    if (reader.bad || !text_is_line(name.data, name.size) || values[2] < 1 ||
-        values[2] > NODE_ID_MAX || values[3] > NODE_ID_MAX + 1 - values[2]) {
+    if (reader.rest.bad || !text_is_line(name.data, name.size) ||
+        values[2] < 1 || values[2] > NODE_ID_MAX ||
+        values[3] > NODE_ID_MAX + 1 - values[2]) {
         return false;
     }
     *group = (NodeGroup){g_strndup((const char *)name.data, name.size),
@@ -239,7 +240,7 @@ control_get_ready(Slice message, ControlReady *ready, ControlError *error)
             return refuse(error, "ready", "an unknown field");
         }
     }
-    return !reader.bad || refuse(error, "ready", "not in the wire format");
+    return !reader.rest.bad || refuse(error, "ready", "not in the wire format");
 }
 
 static bool

@@ -9,6 +9,7 @@
 #include <xxhash.h>
 #include <zstd.h>
 
+#include "nodes/packed.h"
 #include "sim/trace/trace_record.h"
 
 #define MAGIC      "seedbed-trace\n"
@@ -98,13 +99,7 @@ compress(TraceWriter *writer, const void *bytes, size_t size,
 static size_t
 varint(uint8_t out[10], uint64_t value)
 {
-    size_t count = 0;
-
-    do {
-        out[count++] = (uint8_t)((value & 0x7f) | (value > 0x7f ? 0x80u : 0u));
-        value >>= 7;
-    } while (value != 0);
-    return count;
+    return (size_t)(packed_put_varint(out, value) - out);
 }
 
 bool
