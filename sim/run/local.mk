@@ -40,9 +40,8 @@ libsim_a_SOURCES += %D%/run_secrets.c
 libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
 libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
 libsim_a_SOURCES += %D%/known_failures.c %D%/known_failures.h
-libsim_a_SOURCES += %D%/run_aftermath.h %D%/run_reruns.c
-libsim_a_SOURCES += %D%/run_health.c %D%/run_health.h %D%/run_stuck.c \
-	%D%/run_workers.c
+libsim_a_SOURCES += %D%/run_recovery.c
+libsim_a_SOURCES += %D%/run_health.c %D%/run_health.h
 libsim_a_SOURCES += %D%/run_known.c %D%/run_known.h
 libsim_a_SOURCES += %D%/run_verdict.c
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h

@@ -62,7 +62,7 @@ struct RunObserver {
     bool cut;            /* stopped before its end */
     bool never_differed; /* see run_observer_never_differed() */
     bool interrupted, too_costly, defeated; /* reasons for `cut` */
-    bool went_on;                           /* see run_aftermath.h */
+    bool went_on;                           /* see run_recovery.c */
     char *refusal;    /* why the history is incomplete, or NULL */
     uint64_t ignored; /* operations of client programs without a model */
     char crash[sizeof(((RunResult *)NULL)->crash)];
@@ -113,7 +113,7 @@ path_of(const RunObserver *observer, const char *name)
 {
     return g_build_filename(observer->folder, name, NULL);
 }
-/* In run_stuck.c. Reports a service that stays broken. The world goes on. */
-void run_stuck_check(RunObserver *observer);
+/* In run_recovery.c. Reports a service that stays broken. The world goes on. */
+void run_recovery_check(RunObserver *observer);
 
 #endif

@@ -169,7 +169,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
             checks_violations(observer->checks)->len == 0 &&
             command_checks_tests(observer->checks) != NULL &&
             world_recovery_is_owed(engine_world(observer->engine))) {
-            run_stuck_check(observer);
+            run_recovery_check(observer);
             result->went_on = observer->went_on;
         }
     }
