@@ -12,7 +12,8 @@ LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 LIBS_NODES = libnodes.a $(LUA_LIBS) $(WEB_LIBS) -lm $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 # The loader searches in this order, so libraries with few symbols come last.
-LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
+# Nothing refers to a plugin, so the linker would not take it from libsim.a.
+LIBS_SIM = $(filter %companion_table.o %_plugin.o,$(libsim_a_OBJECTS)) \
 	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) -lZydis \
 	$(SQLITE_LIBS) $(OPENSSL_LIBS) $(NGHTTP2_LIBS) $(ZLIB_LIBS) $(BROTLI_LIBS) \
 	-lpthread -lm

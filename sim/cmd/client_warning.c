@@ -12,8 +12,7 @@
 #include "sim/cmd/key_warning.h"
 #include "sim/engine/client_program.h"
 #include "sim/engine/ways.h"
-#include "sim/scenario/compose/compose.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 
 static bool warn_about(const char *verb, const Scenario *scenario,
                        const Ways *ways, const char *variant);
@@ -30,7 +29,7 @@ client_warning_print(const char *verb, const RunOptions *options, char **sets,
         options->scenario, (const char *const *)sets,
         sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
     const char *stale =
-        scenario != NULL && !warned ? compose_build_stale() : NULL;
+        scenario != NULL && !warned ? scenario_source_stale() : NULL;
     unsigned clients = 0;
     Ways *ways;
 
@@ -45,12 +44,13 @@ client_warning_print(const char *verb, const RunOptions *options, char **sets,
                                     options->plan != NULL});
     if (clients > 0) {
         warned = warned || warn_about(verb, scenario, ways, variant);
-    } else if (!warned && compose_warning() != NULL) {
-        command_complain(verb, "%s", compose_warning());
+    } else if (!warned && scenario_source_translator != NULL &&
+               scenario_source_translator->warning() != NULL) {
+        command_complain(verb, "%s", scenario_source_translator->warning());
         warned = true;
     }
     if (stale != NULL) {
-        command_complain(verb, "warning: " COMPOSE_BUILD_OLD ": %s", stale);
+        command_complain(verb, "warning: " SCENARIO_SOURCE_OLD ": %s", stale);
         warned = true;
     }
     ways_free(ways);

@@ -6,7 +6,7 @@
 #include "sim/cmd/output_file.h"
 #include "sim/nights/subfolders.h"
 #include "sim/run/run_archive.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/sweep/database/results.h"
 #include "sim/util/git_ignore.h"
 

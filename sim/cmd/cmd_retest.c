@@ -8,8 +8,7 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/git_ignore.h"
 #include "sim/util/mask.h"
 #include "sim/util/shell_word.h"
@@ -130,9 +129,9 @@ retest(Request *request)
         return RUN_BAD_ARGUMENTS;
     }
     retest_run(plans, options, request->quiet);
-    if (compose_build_stale() != NULL && request->quiet) {
-        command_complain(VERB, "warning: " COMPOSE_BUILD_OLD ": %s",
-                         compose_build_old_images);
+    if (scenario_source_stale() != NULL && request->quiet) {
+        command_complain(VERB, "warning: " SCENARIO_SOURCE_OLD ": %s",
+                         scenario_source_old_images);
     }
     if (request->json) {
         g_autofree char *text = mask_text(retest_json(plans, options, NULL));
@@ -225,7 +224,7 @@ drop_compose_sets(char **sets)
     for (; sets != NULL && *sets != NULL; sets++) {
         g_autofree char *set = g_steal_pointer(sets);
 
-        if (!compose_takes_set(set)) {
+        if (!scenario_source_takes_set(set)) {
             *kept++ = g_steal_pointer(&set);
         }
     }

@@ -12,7 +12,7 @@
 #include "sim/run/run_interrupt.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 
 /* A longer run is not repeated without its faults. */
 #define BASELINE_EVENTS_MAX 200000u
@@ -95,13 +95,13 @@ cmd_run(int argc, char **argv)
             (void)command_warn_files("run", &options, options.sets);
         }
     }
-    if ((given.quiet ? compose_build_stale() : compose_build_old_images) !=
+    if ((given.quiet ? scenario_source_stale() : scenario_source_old_images) !=
         NULL) {
         size_t used = strlen(result.omitted);
 
         g_snprintf(result.omitted + used, sizeof result.omitted - used,
-                   "%s" COMPOSE_BUILD_OLD ": %s", used > 0 ? "\n" : "",
-                   compose_build_old_images);
+                   "%s" SCENARIO_SOURCE_OLD ": %s", used > 0 ? "\n" : "",
+                   scenario_source_old_images);
     }
     if (given.json) {
         g_autofree char *json = run_json(&options, &result);

@@ -9,7 +9,7 @@
 #include "sim/cmd/batch.h"
 #include "sim/cmd/command.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose_options.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
 
 #define VERB "sbatch"
@@ -153,7 +153,9 @@ split(Batch *batch, int argc, char **argv, const GOptionEntry *entries)
         }
         g_ptr_array_add(batch->sweep_words, g_strdup(argv[i]));
     }
-    compose_options_take_command(batch->sweep_words);
+    if (scenario_source_translator != NULL) {
+        scenario_source_translator->take_command(batch->sweep_words);
+    }
     return head;
 }
 

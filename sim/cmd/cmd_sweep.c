@@ -11,7 +11,7 @@
 #include "sim/cmd/output_file.h"
 #include "sim/findings/findings.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
@@ -392,7 +392,7 @@ sweep(const SweepGiven *given, const SweepOptions *judged)
                 scenario_load(options.run->scenario, (const char *const *)sets,
                               g_strv_length(sets), options.run->seed, NULL));
         }
-        (void)compose_build_stale();
+        (void)scenario_source_stale();
     }
     sweep_progress_init(&view, given->shared.quiet, options.test != NULL);
     options.progress = sweep_progress_show;

@@ -4,7 +4,7 @@
 
 #include "sim/cmd/command.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/scenario_source.h"
+#include "sim/scenario/scenario_source.h"
 
 int
 cmd_translate(int argc, char **argv)

@@ -17,10 +17,9 @@
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose.h"
-#include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
@@ -139,8 +138,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     if (entries != NULL) {
         g_option_context_add_main_entries(context, entries, NULL);
     }
-    if (command_takes_compose(verb)) {
-        compose_options_describe(context);
+    if (scenario_source_translator != NULL && command_takes_compose(verb)) {
+        scenario_source_translator->describe_options(context);
         has_p = g_strv_contains((const char *const *)*argv, "-p");
         file = take_compose(argc, argv, options != NULL);
     }
@@ -226,7 +225,7 @@ restore_plan(CommandOptions *options, const char *scenario)
                          : NULL;
     char **last = options->sets + g_strv_length(options->sets) - 1;
 
-    if (tree != NULL && !compose_is_in(tree) &&
+    if (tree != NULL && !scenario_source_is_compose(tree) &&
         g_str_has_prefix(*last, "compose.project_name=")) {
         options->plan = g_strdup(strchr(*last, '=') + 1);
         g_clear_pointer(last, g_free);
@@ -305,7 +304,7 @@ take_compose(int *argc, char ***argv, bool has_plan)
 
     g_clear_pointer(&kept, g_ptr_array_unref);
     kept = arguments_new(*argv);
-    file = compose_options_take(kept, has_plan);
+    file = scenario_source_translator->take_options(kept, has_plan);
     *argc = (int)kept->len;
     g_ptr_array_add(kept, file);
     *argv = (char **)kept->pdata;

@@ -14,8 +14,8 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/no_memory.h"
 #include "sim/run/run_snapshots.h"
-#include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/arguments.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_copies.h"
@@ -162,8 +162,9 @@ run_verb(const Command *command, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     words = arguments_new(argv);
-    if (command_takes_compose(command->name)) {
-        compose_options_take_command(words);
+    if (scenario_source_translator != NULL &&
+        command_takes_compose(command->name)) {
+        scenario_source_translator->take_command(words);
     }
     g_ptr_array_add(words, NULL);
     argv = memcpy(g_newa(char *, words->len), words->pdata,

@@ -11,7 +11,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
 #include "sim/nights/retest.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results_owner.h"
 #include "sim/scenario/scenario_script.h"
 #include "sim/util/git_ignore.h"
@@ -65,9 +65,11 @@ void
 output_file_warn_build(const char *verb, const char *folder, bool chosen)
 {
     g_autofree char *above = g_path_get_dirname(folder);
-    g_autofree char *own = compose_build_warning(folder);
+    const ScenarioTranslator *source = scenario_source_translator;
+    g_autofree char *own = source ? source->build_warning(folder) : NULL;
     /* One line then covers all results of the scenario. */
-    g_autofree char *all = chosen ? NULL : compose_build_warning(above);
+    g_autofree char *all =
+        chosen || own == NULL ? NULL : source->build_warning(above);
 
     if (own != NULL) {
         command_complain(verb, "%s", all ?: own);

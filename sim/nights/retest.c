@@ -9,7 +9,7 @@
 #include "sim/nights/ties.h"
 #include "sim/nights/work_signs.h"
 #include "sim/run/run_expect.h"
-#include "sim/scenario/compose/scenario_source.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/util/json_read.h"

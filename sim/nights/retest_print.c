@@ -5,8 +5,8 @@
 #include <math.h>
 
 #include "sim/nights/retest.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/sweep_job.h"
-#include "sim/scenario/compose/compose_build.h"
 #include "sim/util/build_id.h"
 #include "sim/util/html.h"
 #include "sim/util/json_text.h"
@@ -138,9 +138,9 @@ print_programs(FILE *stream, const GArray *plans)
         old_script |= g_array_index(plans, RetestPlan, i).old_script;
         guided |= g_array_index(plans, RetestPlan, i).guided;
     }
-    if (compose_build_old_images != NULL) {
-        fprintf(stream, "  " COMPOSE_BUILD_OLD ": %s\n",
-                compose_build_old_images);
+    if (scenario_source_old_images != NULL) {
+        fprintf(stream, "  " SCENARIO_SOURCE_OLD ": %s\n",
+                scenario_source_old_images);
     }
     if (guided) {
         fputs("  plans with faults.guided do not judge bounds on cost and "
@@ -295,7 +295,7 @@ retest_json(const GArray *plans, const RetestOptions *options,
     MEMBER("finished", boolean, plans != NULL);
     json_text_member(json, "message", plans != NULL ? "" : reason);
     json_text_member(json, "command", options->command);
-    json_text_member(json, "old_images", compose_build_old_images ?: "");
+    json_text_member(json, "old_images", scenario_source_old_images ?: "");
     MEMBER("build", string, build_id_text());
     json_text_array(json, "plans");
     for (unsigned i = 0; plans != NULL && i < plans->len; i++) {

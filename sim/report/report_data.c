@@ -7,7 +7,7 @@
 
 #include "sim/report/report.h"
 #include "sim/report/report_tests.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/trace/story.h"
 #include "sim/util/json_text.h"
 

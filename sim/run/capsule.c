@@ -13,9 +13,9 @@
 #include "sim/run/commands/host_files.h"
 #include "sim/run/node_files.h"
 #include "sim/run/stored_code.h"
-#include "sim/scenario/compose/compose.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_script.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
@@ -44,7 +44,7 @@ write_source(const RunOptions *options, const char *folder, GError **error)
     YamlTree *tree = g_file_test(options->scenario, G_FILE_TEST_IS_REGULAR)
                          ? yaml_tree_load(options->scenario, NULL)
                          : NULL;
-    bool is_compose = tree != NULL && compose_is_in(tree);
+    bool is_compose = tree != NULL && scenario_source_is_compose(tree);
     JsonBuilder *json = json_builder_begin_object(json_builder_new());
     g_autofree char *here = g_get_current_dir(), *text = NULL;
 

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "sim/run/run_archive.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/util/mask.h"
 
 #define MARK  "{*secret/"

@@ -14,7 +14,7 @@
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/signature.h"
-#include "sim/scenario/compose/compose_build.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/shared_start.h"
 #include "sim/util/mask.h"
 
@@ -314,8 +314,8 @@ tell_omitted(Checks *checks, RunResult *result)
     if (keys != NULL) {
         checks_omit(checks, "the simulation of this project leaves out", keys);
     }
-    if (compose_build_old_images != NULL) {
-        checks_omit(checks, COMPOSE_BUILD_OLD, compose_build_old_images);
+    if (scenario_source_old_images != NULL) {
+        checks_omit(checks, SCENARIO_SOURCE_OLD, scenario_source_old_images);
     }
     copy_omitted(checks, result->left_out);
     if (checks_expect(checks)->commands) {

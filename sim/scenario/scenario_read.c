@@ -575,3 +575,10 @@ bounded(ScenarioReader *reader, const ScenarioField *field, const char *key,
     expected = g_strdup_printf("%s..%s", low, high);
     return scenario_read_fail(reader, node, key, expected);
 }
+
+const YamlNode *
+scenario_read_given(const YamlNode *node, const char *path)
+{
+    node = scenario_read_find(node, path);
+    return node != NULL && !yaml_tree_is_null(node) ? node : NULL;
+}

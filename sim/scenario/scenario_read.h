@@ -44,6 +44,8 @@ bool scenario_groups_add(ScenarioReader *reader, Scenario *scenario,
 /* Returns the value at @path ("faults.random") below @node, or NULL if it is
  * missing or the word null. The value may be empty, see yaml_tree_is_null(). */
 const YamlNode *scenario_read_find(const YamlNode *node, const char *path);
+/* Like scenario_read_find(), but a key without a value counts as missing. */
+const YamlNode *scenario_read_given(const YamlNode *node, const char *path);
 /* Reports "place path: found ..., @expected" for @node at @key below the
  * reader's path. Returns false. */
 bool scenario_read_fail(ScenarioReader *reader, const YamlNode *node,

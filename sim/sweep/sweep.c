@@ -11,8 +11,7 @@
 #include "sim/run/run_cost.h"
 #include "sim/run/run_snapshots.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose.h"
-#include "sim/scenario/compose/scenario_source.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_points.h"
 #include "sim/sweep/database/results_private.h"
@@ -333,7 +332,8 @@ plan_first_runs(Sweep *sweep)
         sweep_fail(sweep, RUN_INTERNAL, error);
     }
     sweep->begins_without_faults = (earlier == NULL || earlier[0] == '\0') &&
-                                   file != NULL && compose_is_in(file);
+                                   file != NULL &&
+                                   scenario_source_is_compose(file);
     yaml_tree_free(file);
 }
 

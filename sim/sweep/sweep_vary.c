@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "sim/scenario/compose/compose.h"
+#include "sim/scenario/scenario_source.h"
 
 #define VARY_ERROR (g_quark_from_static_string("seedbed-sweep"))
 
@@ -86,7 +86,7 @@ read_axis(const char *option, Axis *axis, GError **error)
                     option);
         return false;
     }
-    if (compose_takes_set(option)) {
+    if (scenario_source_takes_set(option)) {
         g_set_error(error, VARY_ERROR, 0,
                     "--vary: found '%s', expected a key of the translation; a "
                     "sweep translates its Compose files once",

@@ -4,7 +4,7 @@
  * reads as a scenario or gives one line of error. */
 #include <string.h>
 
-#include "sim/scenario/compose/scenario_source.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/scenario/scenario.h"
 #include "sim/util/scratch.h"
 

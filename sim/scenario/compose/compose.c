@@ -12,6 +12,7 @@
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_mounts.h"
 #include "sim/scenario/compose/compose_tests.h"
+#include "sim/scenario/scenario_source.h"
 
 /* The duration, besides the waits for first health checks. Tests end a run
  * sooner. */
@@ -31,23 +32,6 @@ const char *
 compose_warning(void)
 {
     return warning;
-}
-
-bool
-compose_is_in(const YamlTree *tree)
-{
-    const YamlNode *root = yaml_tree_root(tree);
-
-    return compose_tree_get(root, "services") != NULL ||
-           compose_tree_get(root, "include") != NULL ||
-           compose_tree_get(root, "jobs") != NULL ||
-           compose_tree_get(root, "compose") != NULL;
-}
-
-bool
-compose_takes_set(const char *set)
-{
-    return g_str_has_prefix(set, "compose.");
 }
 
 /* Returns the value of a key `compose` as a map. @node may be NULL. */
@@ -101,7 +85,7 @@ settings_of_sets(Compose *compose, const char *const *sets, unsigned set_count)
                         "--%.*s: found %s, expected the name of one service",
                         (int)strcspn(option, "="), option,
                         empty ? "nothing" : "two names");
-        } else if (compose_takes_set(sets[i])) {
+        } else if (scenario_source_takes_set(sets[i])) {
             tests = names ? sets[i] : tests;
             yaml_tree_set(tree, sets[i], NULL, &compose->error);
         }
@@ -533,7 +517,7 @@ compose_translate(const YamlTree *tree, const char *path,
     YamlTree *result = NULL;
     Compose compose;
 
-    g_assert(compose_is_in(tree));
+    g_assert(scenario_source_is_compose(tree));
     compose_tree_init(&compose, path);
     root = compose_tree_copy(&compose, yaml_tree_root(tree), NULL);
     key = compose_tree_get(root, "compose");

@@ -6,15 +6,10 @@
 
 #include "sim/scenario/yaml/yaml_tree.h"
 
-/* Returns true if @tree needs compose_translate(). */
-bool compose_is_in(const YamlTree *tree);
-/* Returns true if the --set option @set is for the translation, and not for its
- * result. */
-bool compose_takes_set(const char *set);
 /* Translates @tree, which is the file @path, with those of @sets that
- * compose_takes_set(). Reads further files, and variables of the environment.
- * The values of the result have their places in the Compose files. The caller
- * owns it. On an error, returns NULL and sets @error to one line. */
+ * scenario_source_takes_set(). Reads further files, and variables of the
+ * environment. The values of the result have their places in the Compose files.
+ * The caller owns it. On an error, returns NULL and sets @error to one line. */
 YamlTree *compose_translate(const YamlTree *tree, const char *path,
                             const char *const *sets, unsigned set_count,
                             GError **error);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "sim/image/image.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/util/git_ignore.h"
 
 #define YEAR_2000 946684800 /* reproducible builds give images earlier dates */
@@ -19,7 +20,6 @@ typedef struct Build {
 } Build;
 
 static GSList *builds;
-const char *compose_build_old_images;
 
 void
 compose_build_note(const ComposeService *all)
@@ -221,7 +221,7 @@ compose_build_stale(void)
                                    source);
         }
     }
-    return compose_build_old_images =
+    return scenario_source_old_images =
                text->len > 0 ? g_intern_string(text->str) : NULL;
 }
 

@@ -11,10 +11,7 @@ void compose_build_note(const ComposeService *all);
 /* If one of these builds would take in the results in @folder, returns a
  * warning, which the caller owns. Otherwise returns NULL. */
 char *compose_build_warning(const char *folder);
-/* Returns a text that names each image in use that is older than one of its
- * sources, or NULL. The variable keeps it for summaries. */
+/* Carries out scenario_source_stale(). */
 const char *compose_build_stale(void);
-extern const char *compose_build_old_images;
-#define COMPOSE_BUILD_OLD "old code may run, so build again"
 
 #endif

@@ -13,7 +13,7 @@
 #include "sim/scenario/compose/compose_keys.h"
 #include "sim/scenario/compose/compose_storage.h"
 #include "sim/scenario/compose/compose_variables.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/util/bind_index.h"
 
 static const char *

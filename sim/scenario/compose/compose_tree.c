@@ -202,8 +202,7 @@ compose_tree_merge(Compose *compose, const YamlNode *base, const YamlNode *over,
 const YamlNode *
 compose_tree_get(const YamlNode *node, const char *path)
 {
-    node = scenario_read_find(node, path);
-    return node != NULL && !yaml_tree_is_null(node) ? node : NULL;
+    return scenario_read_given(node, path);
 }
 
 const YamlNode *

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/scenario/compose/compose_keys.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/compose/workflow_value.h"
 
 #define ROWS_MAX 4096u /* GitHub allows 256 after `exclude` */

@@ -10,7 +10,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/stored_files.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"

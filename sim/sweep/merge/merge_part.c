@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "sim/scenario/scenario_source.h"
 #include "sim/sweep/database/results_known.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
-#include "sim/scenario/compose/compose_options.h"
 #include "sim/scenario/plan_draw.h"
 #include "sim/util/mask.h"
 
@@ -220,7 +220,10 @@ read_run_options(MergePart *part, char **command)
     g_auto(GStrv) axes = arguments_take_all(words, "vary", 0);
     RunOptions *run = &part->run;
 
-    g_free(compose_options_take(words, g_strcmp0(command[1], "test") != 0));
+    if (scenario_source_translator != NULL) {
+        g_free(scenario_source_translator->take_options(
+            words, g_strcmp0(command[1], "test") != 0));
+    }
     if (arguments_take_flag(words, "--beyond-budget")) {
         g_ptr_array_add(words, g_strdup("--set=faults.beyond_budget=true"));
     }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A sweep keeps the text of a translation, so that all its runs have the same
  * scenario even if a Compose file or a .env changes meanwhile. */
-#include "sim/scenario/compose/scenario_source.h"
+#include "sim/scenario/scenario_source.h"
 
 #include <string.h>
 
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/compose/compose.h"
-#include "sim/scenario/compose/compose_tree.h"
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_read.h"
+#include "sim/scenario/scenario_secrets.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_set.h"
 
@@ -17,13 +16,40 @@
 static char *kept_text;
 static YamlTree *kept_tree;
 
-/* Applies @sets to @tree, except those that are for a translation. */
-static bool
-apply_sets(YamlTree *tree, const char *const *sets, unsigned set_count,
-           GError **error)
+const ScenarioTranslator *scenario_source_translator;
+const char *scenario_source_old_images;
+
+const char *
+scenario_source_stale(void)
+{
+    return scenario_source_translator != NULL
+               ? scenario_source_translator->stale()
+               : NULL;
+}
+
+bool
+scenario_source_is_compose(const YamlTree *tree)
+{
+    const YamlNode *root = yaml_tree_root(tree);
+
+    return scenario_read_given(root, "services") != NULL ||
+           scenario_read_given(root, "include") != NULL ||
+           scenario_read_given(root, "jobs") != NULL ||
+           scenario_read_given(root, "compose") != NULL;
+}
+
+bool
+scenario_source_takes_set(const char *set)
+{
+    return g_str_has_prefix(set, "compose.");
+}
+
+bool
+scenario_source_apply(YamlTree *tree, const char *const *sets,
+                      unsigned set_count, GError **error)
 {
     for (unsigned i = 0; i < set_count; i++) {
-        if (!compose_takes_set(sets[i]) &&
+        if (!scenario_source_takes_set(sets[i]) &&
             !scenario_set(tree, sets[i], error)) {
             return false;
         }
@@ -51,68 +77,10 @@ scenario_parse(const char *text, size_t size, const char *name,
                          ? yaml_tree_of(yaml_tree_root(kept_tree))
                          : yaml_tree_parse(text, size, name, error);
 
-    if (tree != NULL && !apply_sets(tree, sets, set_count, error)) {
+    if (tree != NULL && !scenario_source_apply(tree, sets, set_count, error)) {
         g_clear_pointer(&tree, yaml_tree_free);
     }
     return scenario_resolve(tree, name, seed, error);
-}
-
-static bool
-names_program(const YamlNode *group)
-{
-    static const char *const keys[] = {"image",   "command",     "program",
-                                       "script",  "script_file", "maelstrom",
-                                       "workload"};
-    bool found = false;
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
-        found |= compose_tree_get(group, keys[i]) != NULL;
-    }
-    return found;
-}
-
-/* Refuses a group in the list at @key that would run the default program, which
- * is a built-in one. Beside a Compose file, that is a misspelt service. */
-static bool
-judge_groups(const YamlNode *root, const char *key, GError **error)
-{
-    const YamlNode *groups = compose_tree_get(root, key), *wrong = NULL;
-    g_autoptr(GString) known = g_string_new(NULL);
-    g_autofree char *place = NULL, *name = NULL;
-
-    COMPOSE_EACH (group, groups) {
-        if (names_program(group)) {
-            g_string_append_printf(known, "%s, ",
-                                   compose_tree_text(group, "name") ?: "?");
-        } else if (groups->kind == YAML_KIND_LIST) {
-            wrong = wrong ?: group;
-        }
-    }
-    if (wrong != NULL) {
-        place = yaml_tree_place(wrong, false);
-        name = g_strescape(compose_tree_text(wrong, "name") ?: "", NULL);
-        g_set_error(error, YAML_TREE_ERROR, 0,
-                    "%s%s: found the name \"%s\", expected %s%sa group with an "
-                    "image, a command, a script or a program",
-                    place, key, name, known->str, known->len > 0 ? "or " : "");
-    }
-    return wrong == NULL;
-}
-
-static bool
-judge_translation(const YamlTree *translation, const char *const *sets,
-                  unsigned set_count, GError **error)
-{
-    YamlTree *tree = yaml_tree_of(yaml_tree_root(translation));
-    bool good = apply_sets(tree, sets, set_count, error);
-    const YamlNode *root = yaml_tree_root(tree);
-
-    good = good &&
-           (names_program(compose_tree_get(root, "nodes")) ||
-            judge_groups(root, "nodes.groups", error)) &&
-           judge_groups(root, "clients", error);
-    yaml_tree_free(tree);
-    return good;
 }
 
 static YamlTree *
@@ -121,18 +89,20 @@ load(const char *path, const char *const *sets, unsigned set_count,
 {
     YamlTree *tree = catalogue_load(path, error);
 
-    *translated = tree != NULL && compose_is_in(tree);
-    if (*translated) {
+    *translated = tree != NULL && scenario_source_is_compose(tree);
+    if (*translated && scenario_source_translator == NULL) {
+        g_set_error(error, YAML_TREE_ERROR, 0,
+                    "%s: found a Compose project, " SCENARIO_NEEDS_LINUX, path);
+        g_clear_pointer(&tree, yaml_tree_free);
+    } else if (*translated) {
         YamlTree *file = tree;
 
-        tree = compose_translate(file, path, sets, set_count, error);
+        tree = scenario_source_translator->translate(file, path, sets,
+                                                     set_count, error);
         yaml_tree_free(file);
-        if (tree != NULL && !judge_translation(tree, sets, set_count, error)) {
-            g_clear_pointer(&tree, yaml_tree_free);
-        }
     }
     for (unsigned i = 0; tree != NULL && !*translated && i < set_count; i++) {
-        if (compose_takes_set(sets[i])) {
+        if (scenario_source_takes_set(sets[i])) {
             g_set_error(error, YAML_TREE_ERROR, 0,
                         "%s: found a scenario without the key compose, "
                         "expected a Compose file for a test command, "
@@ -151,7 +121,7 @@ scenario_source_tree(const char *path, const char *const *sets,
     bool translated;
     YamlTree *tree = load(path, sets, set_count, &translated, error);
 
-    if (tree != NULL && !apply_sets(tree, sets, set_count, error)) {
+    if (tree != NULL && !scenario_source_apply(tree, sets, set_count, error)) {
         g_clear_pointer(&tree, yaml_tree_free);
     }
     return tree;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A value such as "postgres" also means other things. So it is masked only
  * behind its name, and in URLs. */
-#include "sim/scenario/compose/scenario_secrets.h"
+#include "sim/scenario/scenario_secrets.h"
 
-#include "sim/scenario/compose/compose_tree.h"
+#include "sim/scenario/scenario_read.h"
 #include "sim/util/json_read.h"
 #include "sim/util/json_text.h"
 #include "sim/util/mask.h"
@@ -224,10 +224,11 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
      const char *paths)
 {
     const YamlNode *own =
-        compose_tree_get(node, "variables." SCENARIO_SECRETS_PATHS);
+        scenario_read_given(node, "variables." SCENARIO_SECRETS_PATHS);
     const char *previous = "";
 
-    COMPOSE_EACH (item, node) {
+    for (unsigned at = 0; node != NULL && at < node->count; at++) {
+        const YamlNode *item = node->items[at];
         const char *key = item->key ?: "", *text = item->text;
         bool is_file =
             *key == '/' && (strstr(key, "/run/secrets/") || strstr(paths, key));
@@ -238,6 +239,9 @@ walk(const YamlNode *root, const YamlNode *node, const char *folder,
                                     ? g_strndup(text, strcspn(text, "="))
                                     : NULL;
 
+        if (item->tag == YAML_TAG_RESET) {
+            continue;
+        }
         if (text == NULL) {
             walk(root, item, folder, own && own->text ? own->text : paths);
         } else if (is_file && g_strcmp0(node->key, "share") == 0) {
@@ -298,8 +302,8 @@ scenario_secrets_mask(const YamlTree *tree, const char *path)
         walk(yaml_tree_root(tree), yaml_tree_root(tree), folder, "");
         /* An image may have a copy of the project's file. */
         add_env_files(yaml_tree_root(tree), folder,
-                      compose_tree_get(yaml_tree_root(tree),
-                                       "network.containers") != NULL);
+                      scenario_read_given(yaml_tree_root(tree),
+                                          "network.containers") != NULL);
     }
 }
 
