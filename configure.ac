@@ -25,9 +25,14 @@ AC_PROG_MKDIR_P
 AC_SYS_LARGEFILE
 PKG_PROG_PKG_CONFIG([0.29])
 AM_CONDITIONAL([NATIVE],[test "x$cross_compiling" != xyes])
+AC_ARG_ENABLE([linux],
+  [AS_HELP_STRING([--disable-linux],[leave out Linux programs, images, Compose and `seedbed test`])],
+  [],[enable_linux=yes])
+AM_CONDITIONAL([LINUX],[test "x$enable_linux" != xno])
 dnl The kernel for unmodified programs knows only this machine.
 AM_CONDITIONAL([LINUX_PROGRAMS],
-  [$CC -dumpmachine | grep -q '^x86_64-.*linux\(-gnu\)\?$'])
+  [test "x$enable_linux" != xno &&
+   $CC -dumpmachine | grep -q '^x86_64-.*linux\(-gnu\)\?$'])
 
 AC_ARG_ENABLE([bugs],
   [AS_HELP_STRING([--enable-bugs],[compile the planted bugs in, to be switched on one by one with --bug NAME])],
@@ -238,6 +243,7 @@ AC_MSG_NOTICE([
     compiler       $CC $CFLAGS
     prefix         $prefix
     quick build    $enable_quick   (--enable-quick)
+    Linux programs $enable_linux   (--disable-linux)
     planted bugs   $enable_bugs   (--enable-bugs)
     sanitizers     $enable_sanitize   (--enable-sanitize)
     link-time opt. $enable_lto   (--disable-lto)

@@ -26,6 +26,9 @@ $(bin_PROGRAMS): private LIBS += $(TARBALL_START) && $(COMMIT_SH) stamp $@
 all-local: $(bin_PROGRAMS)
 	@$(COMMIT_SH) stamp $(bin_PROGRAMS)
 dist-hook: dist-sources
+if !LINUX
+	@echo "make dist: configure without --disable-linux" >&2; exit 1
+endif
 	rm -f $(distdir)/%D%/commit
 	$(COMMIT_SH) record >$(distdir)/%D%/commit
 EXTRA_DIST += %D%/commit %D%/commit.sh

@@ -12,7 +12,9 @@ include sim/companion/local.mk
 include sim/hooks/local.mk
 include sim/linux/local.mk
 include sim/carriers/local.mk
+if LINUX
 include sim/requests/local.mk
+endif
 include sim/engine/local.mk
 include sim/history/local.mk
 include sim/anomalies/local.mk
@@ -25,10 +27,12 @@ include sim/protocols/local.mk
 include sim/report/local.mk
 include sim/run/local.mk
 include sim/sweep/local.mk
+if LINUX
 include sim/stores/local.mk
 include sim/stacks/local.mk
 include sim/tries/local.mk
 include sim/findings/local.mk
+endif
 include sim/nights/local.mk
 include sim/search/local.mk
 include sim/cmd/local.mk

@@ -10,7 +10,6 @@ clock_ahead_so_LDADD =
 clock_ahead_so_CPPFLAGS = $(BASE_CPPFLAGS)
 bin_PROGRAMS += seedbed
 seedbed_SOURCES = %D%/main.c
-seedbed_SOURCES += %D%/cmd_accept.c
 seedbed_SOURCES += %D%/cmd_bisect.c
 seedbed_SOURCES += %D%/cmd_bugs.c
 seedbed_SOURCES += %D%/check_origin.c %D%/check_origin.h
@@ -25,7 +24,6 @@ seedbed_SOURCES += %D%/cmd_mutate.c
 seedbed_SOURCES += %D%/cmd_pack.c
 seedbed_SOURCES += %D%/cmd_plot.c
 seedbed_SOURCES += %D%/cmd_replay.c %D%/replay_gdb.c %D%/replay_gdb.h
-seedbed_SOURCES += %D%/replay_visit.c %D%/replay_visit.h
 seedbed_SOURCES += %D%/cmd_report.c
 seedbed_SOURCES += %D%/cmd_retest.c
 seedbed_SOURCES += %D%/cmd_run.c
@@ -34,9 +32,7 @@ seedbed_SOURCES += %D%/batch.c %D%/batch.h %D%/batch_script.c
 seedbed_SOURCES += %D%/slurm.c %D%/slurm.h
 seedbed_SOURCES += %D%/cmd_script.c
 seedbed_SOURCES += %D%/cmd_sweep.c %D%/cmd_sweep.h
-seedbed_SOURCES += %D%/cmd_test.c
 seedbed_SOURCES += %D%/cmd_shrink.c
-seedbed_SOURCES += %D%/cmd_translate.c
 seedbed_SOURCES += %D%/cmd_trend.c
 seedbed_SOURCES += %D%/cmd_verify.c
 seedbed_SOURCES += %D%/cmd_why.c
@@ -51,3 +47,14 @@ seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
 seedbed_LDADD = liblive.a $(LIBS_SIM)
 
 EXTRA_DIST += %D%/README.md
+
+if LINUX
+seedbed_SOURCES += %D%/cmd_accept.c
+seedbed_SOURCES += %D%/replay_visit.c %D%/replay_visit.h
+seedbed_SOURCES += %D%/cmd_test.c
+seedbed_SOURCES += %D%/cmd_translate.c
+else
+seedbed_SOURCES += %D%/without_linux.c
+endif
+# Most stubs do not have the type of the function that they replace.
+%D%/without_linux.$(OBJEXT): LTO =

@@ -198,7 +198,7 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         /* The world reads the packets of volumes from the record. */
         if ((effect->local.to == MOUNT_CHANNEL &&
              cell->world->scenario->expect.commands) ||
-            tcp_socket_effect(cell, effect)) {
+            tcp_ports_effect(cell, effect)) {
             break;
         }
         cell_nonsense(cell, "a LOCAL effect for channel %u left its member",

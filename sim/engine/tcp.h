@@ -65,7 +65,7 @@ void tcp_pause(Cell *cell, LinkId link, bool paused);
  * if it is dropped because there is no connection. */
 bool tcp_datagram_send(Cell *cell, CellLink *way, CellHeld datagram);
 /* Returns false if the LOCAL @effect is not about a socket. */
-bool tcp_socket_effect(Cell *cell, const Effect *effect);
+bool tcp_ports_effect(Cell *cell, const Effect *effect);
 
 /* If the chunk of @event will become a message for the program as soon as it
  * arrives, fills in @input and returns true. */

@@ -96,5 +96,7 @@ void tcp_idle_note(Cell *cell, const StreamEnd *end);
 
 /* tcp_socket.c. Queues a PortsStatus for the kernel if it needs one. */
 void tcp_socket_report(Cell *cell, StreamEnd *end);
+/* Returns false if the LOCAL @effect is no PortsSocket. */
+bool tcp_socket_effect(Cell *cell, const Effect *effect);
 
 #endif

@@ -16,8 +16,8 @@ tcp_ports_offer(Cell *cell, StreamEnd *end)
     if (end->flow != NULL && end->flow->opening.link != 0) {
         end->flow->opening.link = link;
         cell->out->record.peer = link_peer(link);
-        tcp_socket_tell(cell, CHANNEL_TCP, &end->flow->opening,
-                        sizeof(PortsOpening));
+        tcp_ports_tell(cell, CHANNEL_TCP, &end->flow->opening,
+                       sizeof(PortsOpening));
     } else {
         cell_input_link(cell, link, LINK_UP);
     }
@@ -132,4 +132,36 @@ static void
 queue_control(Cell *cell, StreamEnd *end, ChunkKind kind, uint64_t seq)
 {
     tcp_queue_chunk(cell, end, kind, CHANNEL_TCP, seq, NULL);
+}
+
+/* Returns false if the PortsOpening of @effect has an invalid link. */
+bool
+tcp_ports_effect(Cell *cell, const Effect *effect)
+{
+    PortsOpening opening;
+
+    if (effect->local.to != CHANNEL_TCP ||
+        effects_parts_size(effect) != sizeof opening) {
+        return cell->world->scenario->expect.commands &&
+               tcp_socket_effect(cell, effect);
+    }
+    effects_parts_gather(effect, (uint8_t *)&opening);
+    if (!link_is_stream(opening.link) || !ports_is_tcp(opening.link) ||
+        link_peer(opening.link) - 1 >= cell->world->host_count) {
+        return false;
+    }
+    tcp_open_between(cell, opening.link, cell_seq(cell), &opening);
+    return true;
+}
+
+void
+tcp_ports_tell(Cell *cell, Channel channel, const void *data, size_t size)
+{
+    Bytes *bytes = bytes_copy(data, size);
+
+    cell_scrap(cell, bytes);
+    cell->out->input.kind = INPUT_LOCAL;
+    cell->out->input.local.from = channel;
+    cell->out->input.local.bytes = slice_bytes(bytes);
+    cell_step(cell);
 }

@@ -182,9 +182,8 @@ void tcp_read_next(Cell *cell, StreamEnd *end);
 /* Queues an event for the data that still waits. */
 void tcp_read_on(Cell *cell, const StreamEnd *end);
 
-/* In tcp_socket.c. Gives a kernel a copy of @data as INPUT_LOCAL. */
-void tcp_socket_tell(Cell *cell, Channel channel, const void *data,
-                     size_t size);
+/* Gives a kernel a copy of @data as INPUT_LOCAL. */
+void tcp_ports_tell(Cell *cell, Channel channel, const void *data, size_t size);
 
 /* In tcp_ports.c, for streams on CHANNEL_TCP. Each may drop @end. */
 

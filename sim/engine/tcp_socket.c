@@ -20,33 +20,13 @@ refuse_datagram(Cell *cell, LinkId link)
     }
 }
 
-/* Returns false if the PortsOpening of @effect has an invalid link. */
-static bool
-open_stream(Cell *cell, const Effect *effect)
-{
-    PortsOpening opening;
-
-    effects_parts_gather(effect, (uint8_t *)&opening);
-    if (!link_is_stream(opening.link) || !ports_is_tcp(opening.link) ||
-        link_peer(opening.link) - 1 >= cell->world->host_count) {
-        return false;
-    }
-    tcp_open_between(cell, opening.link, cell_seq(cell), &opening);
-    return true;
-}
-
 bool
 tcp_socket_effect(Cell *cell, const Effect *effect)
 {
     PortsSocket socket;
     StreamEnd *end;
 
-    if (effect->local.to == CHANNEL_TCP &&
-        effects_parts_size(effect) == sizeof(PortsOpening)) {
-        return open_stream(cell, effect);
-    }
-    if (!cell->world->scenario->expect.commands ||
-        (effect->local.to != CHANNEL_TCP && effect->local.to != CHANNEL_UDP) ||
+    if ((effect->local.to != CHANNEL_TCP && effect->local.to != CHANNEL_UDP) ||
         effects_parts_size(effect) != sizeof socket) {
         return false;
     }
@@ -144,19 +124,7 @@ tcp_socket_input(Cell *cell, const Event *event)
     if (event->stream.channel == CHANNEL_TCP) {
         status = take_status(cell, end);
     }
-    tcp_socket_tell(cell, (Channel)event->stream.channel, &status,
-                    sizeof status);
+    tcp_ports_tell(cell, (Channel)event->stream.channel, &status,
+                   sizeof status);
     return true;
-}
-
-void
-tcp_socket_tell(Cell *cell, Channel channel, const void *data, size_t size)
-{
-    Bytes *bytes = bytes_copy(data, size);
-
-    cell_scrap(cell, bytes);
-    cell->out->input.kind = INPUT_LOCAL;
-    cell->out->input.local.from = channel;
-    cell->out->input.local.bytes = slice_bytes(bytes);
-    cell_step(cell);
 }

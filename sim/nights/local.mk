@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/retest.c %D%/retest.h
-libsim_a_SOURCES += %D%/retest_checkout.c
 libsim_a_SOURCES += %D%/retest_find.c
-libsim_a_SOURCES += %D%/retest_finding.c
 libsim_a_SOURCES += %D%/retest_print.c
 libsim_a_SOURCES += %D%/retest_today.c
 libsim_a_SOURCES += %D%/subfolders.c %D%/subfolders.h
@@ -36,3 +34,8 @@ CLEANFILES += %D%/trend_style.h
 %D%/trend_page.$(OBJEXT): %D%/trend_style.h sim/report/report_assets.h
 
 EXTRA_DIST += %D%/README.md
+
+if LINUX
+libsim_a_SOURCES += %D%/retest_checkout.c
+libsim_a_SOURCES += %D%/retest_finding.c
+endif

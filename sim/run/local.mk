@@ -1,14 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/bisect.c %D%/bisect.h
 libsim_a_SOURCES += %D%/capsule.c %D%/capsule.h
-libsim_a_SOURCES += %D%/commands/declared_tree.c %D%/commands/declared_tree.h
-libsim_a_SOURCES += %D%/commands/damaged_files.c %D%/commands/damaged_files.h
-libsim_a_SOURCES += %D%/commands/explanation.c %D%/commands/explanation.h
-libsim_a_SOURCES += %D%/commands/hang.c %D%/commands/hang.h
-libsim_a_SOURCES += %D%/commands/host_files.c %D%/commands/host_files.h
-libsim_a_SOURCES += %D%/commands/last_words.c %D%/commands/last_words.h
-libsim_a_SOURCES += %D%/node_files.c %D%/node_files.h
-libsim_a_SOURCES += %D%/visit.c %D%/visit.h
 libsim_a_SOURCES += %D%/conditions/conditions.c %D%/conditions/conditions.h
 libsim_a_SOURCES += %D%/conditions/conditions_run.c
 libsim_a_SOURCES += %D%/conditions/conditions_scenario.c
@@ -16,7 +8,6 @@ libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
 libsim_a_SOURCES += %D%/run_archive.c %D%/run_archive.h
 libsim_a_SOURCES += %D%/run_baseline.c %D%/run_baseline.h
-libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
 libsim_a_SOURCES += %D%/run_child.c %D%/run_child.h
 libsim_a_SOURCES += %D%/run_clients.c %D%/run_clients.h
 libsim_a_SOURCES += %D%/run_clocks.c %D%/run_clocks.h
@@ -37,11 +28,7 @@ libsim_a_SOURCES += %D%/run_options.c
 libsim_a_SOURCES += %D%/run_messages.c %D%/run_messages.h
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
 libsim_a_SOURCES += %D%/run_secrets.c
-libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
-libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
 libsim_a_SOURCES += %D%/known_failures.c %D%/known_failures.h
-libsim_a_SOURCES += %D%/run_recovery.c
-libsim_a_SOURCES += %D%/run_health.c %D%/run_health.h
 libsim_a_SOURCES += %D%/run_known.c %D%/run_known.h
 libsim_a_SOURCES += %D%/run_verdict.c
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
@@ -57,3 +44,19 @@ HOST_FILES += %D%/run_engine %D%/stored_files
 HOST_FILES += %D%/run_branch %D%/run_slot %D%/run_snapshots
 
 EXTRA_DIST += %D%/README.md
+
+if LINUX
+libsim_a_SOURCES += %D%/commands/declared_tree.c %D%/commands/declared_tree.h
+libsim_a_SOURCES += %D%/commands/damaged_files.c %D%/commands/damaged_files.h
+libsim_a_SOURCES += %D%/commands/explanation.c %D%/commands/explanation.h
+libsim_a_SOURCES += %D%/commands/hang.c %D%/commands/hang.h
+libsim_a_SOURCES += %D%/commands/host_files.c %D%/commands/host_files.h
+libsim_a_SOURCES += %D%/commands/last_words.c %D%/commands/last_words.h
+libsim_a_SOURCES += %D%/node_files.c %D%/node_files.h
+libsim_a_SOURCES += %D%/visit.c %D%/visit.h
+libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
+libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
+libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
+libsim_a_SOURCES += %D%/run_recovery.c
+libsim_a_SOURCES += %D%/run_health.c %D%/run_health.h
+endif

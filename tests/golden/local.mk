@@ -14,3 +14,10 @@ update-digests: seedbed seedbed-node
 
 SHELL_TESTS += %D%/test_linux.sh %D%/test_short_scenarios.sh
 EXTRA_DIST += %D%/long.txt %D%/README.md %D%/linux
+
+# The test of a build with --disable-linux.
+EXTRA_DIST += %D%/without_linux.sh
+.PHONY: check-core
+check-core: simulator
+	srcdir=$(srcdir) $(srcdir)/%D%/without_linux.sh
+	$(srcdir)/%D%/run_once.sh ./seedbed
