@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "sim/carriers/cluster_linux.h"
 #include "sim/companion/companion.h"
 #include "sim/engine/tcp.h"
 #include "sim/engine/world.h"
@@ -45,9 +44,7 @@ refuse_commands(const Scenario *scenario)
 /* These give the result for a scenario without Linux programs. */
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 /* clang-format off */
-bool cluster_linux_is_intact(void) { return true; }
 const GArray *command_checks_aliases(const Checks *checks) { return NULL; }
-const Companion commands_companion = {.name = "commands"};
 bool findings_are_in(const char *folder) { return false; }
 char *findings_page_of_run(const char *folder) { return NULL; }
 bool host_files_check(const Scenario *scenario, const char *folder,
@@ -68,8 +65,6 @@ void image_client_quiet(void) {}
 void image_expect(const char *reference) {}
 const Image *image_get(const char *reference, GError **error) { return NULL; }
 bool node_files_are_kept(const Scenario *scenario) { return false; }
-bool node_files_keep(World *world, const Scenario *scenario, SimTime at,
-                     const char *folder, GError **error) { return true; }
 bool run_snapshots_check(GError **error) { return true; }
 void run_snapshots_free(RunSnapshots *snapshots) {}
 RunSnapshots *run_snapshots_new(const Scenario *scenario,
@@ -96,33 +91,16 @@ WorldVolumes *world_volumes_new(const CellWorld *shared, Queue *queue)
 REFUSE(cmd_accept)
 REFUSE(cmd_test)
 REFUSE(cmd_translate)
-REFUSE(command_carrier_new)
-REFUSE(command_checks_defeated)
-REFUSE(command_checks_excused)
-REFUSE(command_checks_finished)
-REFUSE(command_checks_judge_waits)
-REFUSE(command_checks_outcome)
-REFUSE(command_checks_refusals)
-REFUSE(command_checks_tests)
-REFUSE(command_progress_suspect)
 REFUSE(command_refusals_hint)
 REFUSE(command_refusals_label)
-REFUSE(command_waits_not_back)
 REFUSE(commands_companion_copy)
 REFUSE(compose_keys_at)
 REFUSE(core_file_list_symbols)
 REFUSE(core_file_write)
-REFUSE(damaged_files_explain)
-REFUSE(damaged_files_free)
-REFUSE(damaged_files_new)
-REFUSE(damaged_files_observe)
 REFUSE(exchange_log_failed)
 REFUSE(exchange_log_free)
 REFUSE(exchange_log_host)
 REFUSE(exchange_log_observe)
-REFUSE(explanation_free)
-REFUSE(explanation_new)
-REFUSE(explanation_observe)
 REFUSE(findings_free)
 REFUSE(findings_json)
 REFUSE(findings_junit)
@@ -130,25 +108,14 @@ REFUSE(findings_page_write)
 REFUSE(findings_page_write_to)
 REFUSE(findings_print)
 REFUSE(findings_read)
-REFUSE(hang_explain)
-REFUSE(hang_free)
-REFUSE(hang_new)
-REFUSE(hang_observe)
-REFUSE(host_files_changed_since)
-REFUSE(host_files_observe)
-REFUSE(host_files_write)
 REFUSE(image_cache_layers)
 REFUSE(image_name)
-REFUSE(last_words_begin)
-REFUSE(last_words_observe)
 REFUSE(reader_is_among)
 REFUSE(replay_visit_run)
 REFUSE(retest_checkout)
 REFUSE(retest_finding)
 REFUSE(retest_finding_runs)
 REFUSE(retest_finding_shares)
-REFUSE(run_health_check)
-REFUSE(run_recovery_check)
 REFUSE(tcp_cut_end_silence)
 REFUSE(tcp_flow_delivered)
 REFUSE(tcp_flow_network_changed)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All protocols that the simulator knows, one in each row. */
+/* All protocols that the core knows, one in each row. */
 #include "nodes/client.h"
 #include "nodes/examples/echo/echo_client.h"
 #include "nodes/ports.h"
@@ -7,7 +7,6 @@
 #include "sim/protocols/broker/broker_companion.h"
 #include "sim/protocols/broker/consumer_expect.h"
 #include "sim/protocols/broker/message_metrics.h"
-#include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/membership/cluster/roster_companion.h"
 #include "sim/protocols/services/counter/counter_companion.h"
 #include "sim/protocols/services/declared/declared_companion.h"
@@ -45,25 +44,13 @@ static const Companion plain_companion = {.name = "plain",
                                           .clients = plain_clients,
                                           .operations = plain_operations};
 
-static const Companion *const companion_table[] = {&raft_companion,
-                                                   &kv_companion,
-                                                   &counter_companion,
-                                                   &duties_companion,
-                                                   &views_companion,
-                                                   &swim_companion,
-                                                   &roster_companion,
-                                                   &task_companion,
-                                                   &census_companion,
-                                                   &job_companion,
-                                                   &jury_companion,
-                                                   &broker_companion,
-                                                   &quota_companion,
-                                                   &plain_companion,
-                                                   &meter_companion,
-                                                   &scripts_companion,
-                                                   &declared_companion,
-                                                   &commands_companion,
-                                                   NULL};
+static const Companion *const companion_table[] = {
+    &raft_companion,    &kv_companion,       &counter_companion,
+    &duties_companion,  &views_companion,    &swim_companion,
+    &roster_companion,  &task_companion,     &census_companion,
+    &job_companion,     &jury_companion,     &broker_companion,
+    &quota_companion,   &plain_companion,    &meter_companion,
+    &scripts_companion, &declared_companion, NULL};
 
 /* No other file refers to this one, so the linker would not take it from
  * libsim.a. LIBS_SIM in tests/local.mk therefore names its object file. */

@@ -57,6 +57,7 @@ libsim_a_SOURCES += %D%/visit.c %D%/visit.h
 libsim_a_SOURCES += %D%/run_branch.c %D%/run_branch.h
 libsim_a_SOURCES += %D%/run_slot.c %D%/run_slot.h
 libsim_a_SOURCES += %D%/run_snapshots.c %D%/run_snapshots.h
-libsim_a_SOURCES += %D%/run_recovery.c
-libsim_a_SOURCES += %D%/run_health.c %D%/run_health.h
+libsim_a_SOURCES += %D%/linux/run_recovery.c %D%/linux/run_recovery.h
+libsim_a_SOURCES += %D%/linux/run_plugin.c
+libsim_a_SOURCES += %D%/linux/run_health.c %D%/linux/run_health.h
 endif

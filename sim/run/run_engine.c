@@ -10,9 +10,6 @@
 
 #include "sim/carriers/mutant.h"
 #include "sim/engine/world_bursts.h"
-#include "sim/protocols/commands/command_carrier.h"
-#include "sim/run/node_files.h"
-#include "sim/run/run_health.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/run/stall_watch.h"
@@ -46,7 +43,8 @@ run_engine_body(void *data)
         .all_workers = g_strcmp0(g_getenv(RUN_ALL_WORKERS), "1") == 0,
         .explore = options->explore,
         .node_binary = build_id_node_binary(),
-        .command_carrier = command_carrier_new,
+        .command_carrier =
+            run_observer_plugin ? run_observer_plugin->carrier : NULL,
         .traces_calls = options->trace_text || options->trace_binary ||
                         options->print_trace,
         .lists_points = options->lists_points,
@@ -150,7 +148,6 @@ static int
 visit(const RunBody *work, Engine *engine, int status, GError **error)
 {
     const RunOptions *options = work->options;
-    const char *folder = work->folder ?: options->keeps_in;
 
     if (*error != NULL || options->tail.until != 0 ||
         work->result->interrupted) {
@@ -158,19 +155,11 @@ visit(const RunBody *work, Engine *engine, int status, GError **error)
     }
     if (options->visit != NULL) {
         options->visit(options, engine_leave(engine), work->result);
-    } else if (folder != NULL && !work->result->went_on &&
-               !node_files_keep(engine_leave(engine), work->scenario,
-                                work->result->virtual_ns, folder, error)) {
-        return RUN_INTERNAL;
     }
-    /* Sweeps do not pay for this. Copying files has stopped the world. */
-    if (work->scenario->expect.commands && options->stops.end == 0 &&
-        options->stop_at == SIM_NEVER && options->stop_event == 0 &&
-        options->debugger == NULL &&
-        (options->visit != NULL
-             ? options->reads_requests
-             : work->folder != NULL && !node_files_are_kept(work->scenario))) {
-        run_health_check(engine_leave(engine), work->scenario, work->result);
+    if (work->scenario->expect.commands &&
+        !run_observer_plugin->visit(options, work->scenario, engine,
+                                    work->result, work->folder, error)) {
+        return RUN_INTERNAL;
     }
     return status;
 }

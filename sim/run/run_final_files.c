@@ -5,13 +5,8 @@
 
 #include "sim/linearizability/linear_draw.h"
 #include "sim/linearizability/linear_text.h"
-#include "sim/protocols/commands/command_progress.h"
-#include "sim/run/commands/host_files.h"
-#include "sim/run/run_interrupt.h"
 #include "sim/trace/fault_names.h"
 
-static bool see_last_words(void *observer, const Record *record);
-static void explain(RunObserver *observer, RunResult *result);
 static void name_groups(Charts *charts, const Scenario *scenario);
 static bool write_why(const RunObserver *observer, GError **error);
 
@@ -23,13 +18,8 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     bool good = true;
 
     name_groups(charts, observer->scenario);
-    if (observer->last_words.host != 0) {
-        engine_resume(observer->engine, see_last_words, observer);
-        g_strlcpy(result->last_words, observer->last_words.text,
-                  sizeof(result->last_words));
-    }
-    if (observer->explanation != NULL) {
-        explain(observer, result);
+    if (observer->plugin != NULL) {
+        observer->plugin->explain(observer, result);
     }
     if (observer->folder != NULL) {
         g_autofree char *path = path_of(observer, "digest.ckpt");
@@ -62,17 +52,10 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     good = run_messages_close(observer->messages, observer->folder,
                               good ? error : NULL) &&
            good;
-    if (observer->host_files != NULL) {
-        g_strlcpy(result->changed_file,
-                  host_files_changed_since(observer->host_files,
-                                           observer->options->files_since)
-                      ?: "",
-                  sizeof(result->changed_file));
-        good =
-            good && (observer->folder == NULL ||
-                     host_files_write(observer->host_files, observer->scenario,
-                                      observer->folder, error));
-        g_ptr_array_unref(observer->host_files);
+    if (observer->plugin != NULL) {
+        good = observer->plugin->close(observer, result,
+                                       good ? observer->folder : NULL, error) &&
+               good;
     }
     if (observer->files != NULL) {
         good = run_files_finish(observer->files, result, charts,
@@ -80,53 +63,6 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
                good;
     }
     return good;
-}
-
-static bool
-see_last_words(void *data, const Record *record)
-{
-    RunObserver *observer = data;
-
-    /* Ctrl-C also ends node processes, so the record may show a crash. */
-    if (run_interrupt_signal != 0) {
-        return false;
-    }
-    host_files_observe(observer->host_files, record);
-    if (event_cell(record->event) == observer->last_words.host) {
-        run_output_observe(observer->output, record);
-        damaged_files_observe(observer->damaged_files, record);
-    }
-    return last_words_observe(&observer->last_words, record);
-}
-
-/* The kernels are asked only if they are as the run has left them, and if their
- * programs need not go on. */
-static void
-explain(RunObserver *observer, RunResult *result)
-{
-    const RunOptions *options = observer->options;
-
-    if (result->verdict != RUN_PASS && observer->events > 0) {
-        ExplanationText text = {.at = result->virtual_ns};
-        bool hangs;
-        NodeId host = command_progress_suspect(
-            observer->checks,
-            result->violation_count > 0 ? result->violations[0].check : NULL,
-            result->violations[0].node, &hangs);
-
-        damaged_files_explain(observer->damaged_files, host, &text);
-        if (!observer->cut && observer->last_words.host == 0 &&
-            options->stop_at == SIM_NEVER && options->stop_event == 0 &&
-            options->visit == NULL && options->debugger == NULL) {
-            hang_explain(observer->hang, engine_leave(observer->engine),
-                         hangs ? host : 0, &text);
-        }
-        g_strlcpy(result->explanation, text.lines, sizeof result->explanation);
-        result->explaining_fault = text.fault;
-    }
-    hang_free(observer->hang);
-    damaged_files_free(observer->damaged_files);
-    explanation_free(observer->explanation);
 }
 
 /* Adds the names of groups to headings, lanes and the bars of faults. */

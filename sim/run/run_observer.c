@@ -9,11 +9,8 @@
 #include "nodes/hash.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
-#include "sim/protocols/commands/command_checks.h"
-#include "sim/protocols/commands/command_waits.h"
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/protocols/external/external_companion.h"
-#include "sim/run/commands/host_files.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 #include "sim/scenario/scenario_command.h"
@@ -29,11 +26,9 @@
 
 COLD static void note_roles(RunObserver *observer, bool before);
 COLD static bool see_after_end(RunObserver *observer);
-COLD static void note_violator(RunObserver *observer, const Record *record);
 COLD static void take_sample(RunObserver *observer, const Record *record);
 static void add_cost(RunObserver *observer, const Record *record,
                      unsigned weight);
-static void observe_commands(RunObserver *observer, const Record *record);
 static bool is_over(RunObserver *observer, const Record *record);
 COLD static void on_death(RunObserver *observer, const Record *record);
 static void on_operation(RunObserver *observer, NodeId id,
@@ -42,6 +37,8 @@ COLD static void on_refusal(RunObserver *observer, NodeId id,
                             const RecordOperation *operation,
                             const char *reason);
 static bool go_on(void *observer);
+
+const RunPlugin *run_observer_plugin;
 
 bool
 run_observer_see(void *user, const Record *record)
@@ -113,14 +110,16 @@ run_observer_see(void *user, const Record *record)
     if (G_UNLIKELY(record->number == observer->options->event_limit)) {
         observer->cut = true;
     }
-    if (G_UNLIKELY(observer->scenario->expect.commands)) {
-        observe_commands(observer, record);
-        if (good && command_checks_excused(observer->checks)) {
+    if (G_UNLIKELY(observer->plugin != NULL)) {
+        if (observer->messages != NULL) {
+            run_messages_observe(observer->messages, record);
+        }
+        add_cost(observer, record, 1);
+        if (!observer->plugin->observe(observer, record, good)) {
             return false;
         }
     }
     if (G_UNLIKELY(!good) && !observer->options->keep_going) {
-        note_violator(observer, record);
         return false;
     }
     return !observer->cut && record->number != observer->options->stop_event &&
@@ -136,21 +135,6 @@ see_after_end(RunObserver *observer)
     }
     observer->interrupted = observer->cut = true;
     return false;
-}
-
-/* Decides whether the folder gets the last words of a Linux program. */
-static void
-note_violator(RunObserver *observer, const Record *record)
-{
-    const GPtrArray *found = checks_violations(observer->checks);
-    unsigned first = observer->known_count;
-    NodeId host =
-        found->len > first ? ((Violation *)found->pdata[first])->node : 0;
-
-    if (observer->output != NULL && host != 0 &&
-        scenario_command_of(observer->scenario, host) != NULL) {
-        last_words_begin(&observer->last_words, host, record);
-    }
 }
 
 /* Takes one of each SAMPLE_EVENTS events. Its place varies, because hosts may
@@ -176,36 +160,6 @@ add_cost(RunObserver *observer, const Record *record, unsigned weight)
     }
 }
 
-static void
-observe_commands(RunObserver *observer, const Record *record)
-{
-    SimTime origin = world_origin(engine_world(observer->engine));
-
-    if (!observer->told_origin && origin != 0 && origin <= observer->now) {
-        observer->told_origin = true;
-        story_tell(
-            observer->story, origin,
-            "all nodes are ready: the times of the plan count from here");
-    }
-    for (NodeId id = 1; record->event->kind == EVENT_END &&
-                        id <= observer->scenario->node_count;
-         id++) {
-        if (world_recovery_missed(engine_world(observer->engine), id)) {
-            command_waits_not_back(observer->checks, id);
-        }
-    }
-    explanation_observe(observer->explanation, record);
-    damaged_files_observe(observer->damaged_files, record);
-    hang_observe(observer->hang, record);
-    host_files_observe(observer->host_files, record);
-    if (observer->messages != NULL) {
-        run_messages_observe(observer->messages, record);
-    }
-    add_cost(observer, record, 1);
-    observer->defeated |= command_checks_defeated(record);
-    observer->cut |= observer->defeated;
-}
-
 static bool
 clients_ended(const RunObserver *observer)
 {
@@ -216,7 +170,7 @@ clients_ended(const RunObserver *observer)
          (group = scenario_client_group(scenario, id)) != NULL; id++) {
         if (!group->background &&
             (group->command.text != NULL
-                 ? !command_checks_finished(observer->checks, id)
+                 ? !run_observer_plugin->has_finished(observer->checks, id)
                  : group->script.text != NULL &&
                        !script_checks_finished(observer->checks, id))) {
             return false;
@@ -440,7 +394,6 @@ run_observer_drop_folder(RunObserver *observer)
     observer->output = NULL;
     observer->clocks = NULL;
     observer->messages = NULL;
-    observer->last_words.host = 0;
     observer->files = run_files_new(observer->options, observer->scenario,
                                     &about, NULL, NULL);
     if (observer->linear != NULL) {
@@ -479,11 +432,9 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
         options->interrupt_at != 0 ? options->interrupt_at - 1 : UINT64_MAX;
     observer->cost = run_cost_new(options, scenario, engine_host_count(engine));
     if (scenario->expect.commands) {
-        observer->host_files = g_ptr_array_new_with_free_func(g_free);
-        observer->explanation =
-            explanation_new(scenario, engine_host_count(engine));
-        observer->damaged_files = damaged_files_new(observer->explanation);
-        observer->hang = hang_new(observer->explanation);
+        g_assert(run_observer_plugin != NULL);
+        observer->plugin = run_observer_plugin;
+        observer->plugin->make(observer);
     }
     about = run_observer_about(observer);
     digest_init(

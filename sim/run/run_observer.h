@@ -9,6 +9,32 @@
 
 typedef struct RunObserver RunObserver;
 
+/* What a run with Linux programs does in addition, in the order of calls. */
+typedef struct RunPlugin {
+    __typeof__(((EngineConfig *)NULL)->command_carrier) carrier;
+    void (*make)(RunObserver *observer);
+    /* Follows all other observers. @good is false after a violation. Returns
+ * false to end the run without one. */
+    bool (*observe)(RunObserver *observer, const Record *record, bool good);
+    bool (*has_finished)(const Checks *checks, NodeId client);
+    /* Comes before checks_finish(). */
+    void (*judge)(RunObserver *observer, RunResult *result);
+    /* Tells the checks and @result what the run has left out. */
+    void (*omit)(Checks *checks, RunResult *result);
+    /* Comes after the verdict, and may let the engine go on. */
+    void (*explain)(RunObserver *observer, RunResult *result);
+    /* Writes files to @folder, unless that is NULL, and frees the state. */
+    bool (*close)(RunObserver *observer, RunResult *result, const char *folder,
+                  GError **error);
+    /* Looks into the nodes, after RunOptions.visit. @folder may be NULL. */
+    bool (*visit)(const RunOptions *options, const Scenario *scenario,
+                  Engine *engine, RunResult *result, const char *folder,
+                  GError **error);
+} RunPlugin;
+
+/* A plugin sets it before main(). May be NULL. */
+extern const RunPlugin *run_observer_plugin;
+
 /* Files go to @folder; if it is NULL, none are written. Everything is
  * borrowed. */
 RunObserver *run_observer_new(const RunOptions *options,

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the observers of a run. Only run_observer.c, run_verdict.c and
- * run_final_files.c include this file. */
+/* The state of the observers of a run. Only run_observer.c, run_verdict.c,
+ * run_final_files.c and the RunPlugin include this file. */
 #ifndef SEEDBED_RUN_OBSERVER_PRIVATE_H
 #define SEEDBED_RUN_OBSERVER_PRIVATE_H
 
 #include "sim/carriers/crash_box.h"
 #include "sim/checks/catch_up.h"
 #include "sim/metrics/metrics.h"
-#include "sim/run/commands/damaged_files.h"
-#include "sim/run/commands/hang.h"
 #include "sim/run/onset.h"
 #include "sim/run/run_clients.h"
 #include "sim/run/run_clocks.h"
@@ -31,7 +29,6 @@ struct RunObserver {
     bool external;      /* the model belongs to the loaded companion */
     Criteria *criteria; /* or NULL */
     Criteria *end_when; /* or NULL */
-    bool told_origin;   /* the story has the moment of world_origin() */
     RunHistory *history;
     RunClients *clients;
     RunFiles *files;
@@ -45,13 +42,11 @@ struct RunObserver {
     CatchUp *catch_up;  /* or NULL */
     Onset *onset;
     RunCost *cost;
-    LastWords last_words;
-    RunKnown *known;          /* or NULL */
-    unsigned known_count;     /* the first violations, which may all be known */
-    bool history_broken;      /* its model found a failure, known or not */
-    Explanation *explanation; /* these three are NULL without commands */
-    DamagedFiles *damaged_files;
-    Hang *hang;
+    RunKnown *known;         /* or NULL */
+    unsigned known_count;    /* the first violations, which may all be known */
+    bool history_broken;     /* its model found a failure, known or not */
+    const RunPlugin *plugin; /* NULL without commands */
+    struct RunPluginState *plugin_state;
     uint64_t events;
     uint64_t last_event; /* later records are not part of the run */
     uint64_t sample_at;  /* the next event for take_sample() */
@@ -113,7 +108,5 @@ path_of(const RunObserver *observer, const char *name)
 {
     return g_build_filename(observer->folder, name, NULL);
 }
-/* In run_recovery.c. Reports a service that stays broken. The world goes on. */
-void run_recovery_check(RunObserver *observer);
 
 #endif

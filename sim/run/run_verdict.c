@@ -6,12 +6,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/carriers/cluster_linux.h"
 #include "sim/companion/trace_words.h"
 #include "sim/anomalies/anomaly_text.h"
-#include "sim/engine/world_recovery.h"
 #include "sim/linearizability/linear_text.h"
-#include "sim/protocols/commands/command_checks.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/signature.h"
 #include "sim/scenario/scenario_source.h"
@@ -162,16 +159,8 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         (observer->linear != NULL && linear_stale(observer->linear))) {
         checks_cut(observer->checks);
     }
-    if (observer->scenario->expect.commands) {
-        command_checks_judge_waits(observer->checks);
-        if (checks_whole(observer->checks) && !observer->options->visit &&
-            !observer->options->keeps_in &&
-            checks_violations(observer->checks)->len == 0 &&
-            command_checks_tests(observer->checks) != NULL &&
-            world_recovery_is_owed(engine_world(observer->engine))) {
-            run_recovery_check(observer);
-            result->went_on = observer->went_on;
-        }
+    if (observer->plugin != NULL) {
+        observer->plugin->judge(observer, result);
     }
     checks_finish(observer->checks, observer->now);
     doubt_missed_order(observer);
@@ -219,13 +208,8 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->verdict = result->violation_count > 0  ? RUN_VIOLATED
                       : result->unknown[0] != '\0' ? RUN_UNKNOWN
                                                    : RUN_PASS;
-    if (observer->scenario->expect.commands) {
-        command_checks_refusals(observer->checks, result->verdict == RUN_PASS,
-                                result->refusals);
-    }
     result->virtual_ns = observer->now;
     result->plan_origin = world_origin(engine_world(observer->engine));
-    result->lost_process = !cluster_linux_is_intact();
     result->digest = digest_value(&observer->digest);
     memcpy(result->faults, world_counts(engine_world(observer->engine)),
            sizeof(result->faults));
@@ -319,11 +303,7 @@ tell_omitted(Checks *checks, RunResult *result)
     }
     copy_omitted(checks, result->left_out);
     if (checks_expect(checks)->commands) {
-        command_checks_outcome(checks, &result->commands);
-    }
-    for (unsigned i = 0; i < result->commands.trouble_count; i++) {
-        checks_omit(checks, COMMAND_CHECKS_NOT_STARTED,
-                    result->commands.troubles[i].text);
+        run_observer_plugin->omit(checks, result);
     }
     copy_omitted(checks, result->omitted);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Each check is a visit. As in Docker, one success is enough. */
-#include "sim/run/run_health.h"
+#include "sim/run/linux/run_health.h"
 
 #include <string.h>
 

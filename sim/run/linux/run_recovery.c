@@ -23,6 +23,7 @@
 #include "sim/protocols/commands/test_faults.h"
 #include "sim/protocols/commands/test_wording.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/linux/run_recovery.h"
 #include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
 

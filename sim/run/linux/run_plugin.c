@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The observers and the judges of a run with Linux programs. */
+#include "sim/carriers/cluster_linux.h"
+#include "sim/engine/world_recovery.h"
+#include "sim/protocols/commands/command_carrier.h"
+#include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/command_progress.h"
+#include "sim/protocols/commands/command_waits.h"
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/run/commands/damaged_files.h"
+#include "sim/run/commands/hang.h"
+#include "sim/run/commands/host_files.h"
+#include "sim/run/linux/run_health.h"
+#include "sim/run/linux/run_recovery.h"
+#include "sim/run/node_files.h"
+#include "sim/run/run_interrupt.h"
+#include "sim/run/run_observer_private.h"
+#include "sim/scenario/scenario_command.h"
+
+typedef struct RunPluginState {
+    bool told_origin; /* the story has the moment of world_origin() */
+    LastWords last_words;
+    Explanation *explanation;
+    DamagedFiles *damaged_files;
+    Hang *hang;
+} RunPluginState;
+
+static void
+make(RunObserver *observer)
+{
+    RunPluginState *self = observer->plugin_state = g_new0(RunPluginState, 1);
+
+    observer->host_files = g_ptr_array_new_with_free_func(g_free);
+    self->explanation = explanation_new(observer->scenario,
+                                        engine_host_count(observer->engine));
+    self->damaged_files = damaged_files_new(self->explanation);
+    self->hang = hang_new(self->explanation);
+}
+
+/* Decides whether the folder gets the last words of a Linux program. */
+static void
+note_violator(RunObserver *observer, const Record *record)
+{
+    const GPtrArray *found = checks_violations(observer->checks);
+    unsigned first = observer->known_count;
+    NodeId host =
+        found->len > first ? ((Violation *)found->pdata[first])->node : 0;
+    RunPluginState *self = observer->plugin_state;
+
+    if (observer->output != NULL && host != 0 &&
+        scenario_command_of(observer->scenario, host) != NULL) {
+        last_words_begin(&self->last_words, host, record);
+    }
+}
+
+static bool
+observe(RunObserver *observer, const Record *record, bool good)
+{
+    SimTime origin = world_origin(engine_world(observer->engine));
+    RunPluginState *self = observer->plugin_state;
+
+    if (!self->told_origin && origin != 0 && origin <= observer->now) {
+        self->told_origin = true;
+        story_tell(
+            observer->story, origin,
+            "all nodes are ready: the times of the plan count from here");
+    }
+    for (NodeId id = 1; record->event->kind == EVENT_END &&
+                        id <= observer->scenario->node_count;
+         id++) {
+        if (world_recovery_missed(engine_world(observer->engine), id)) {
+            command_waits_not_back(observer->checks, id);
+        }
+    }
+    explanation_observe(self->explanation, record);
+    damaged_files_observe(self->damaged_files, record);
+    hang_observe(self->hang, record);
+    host_files_observe(observer->host_files, record);
+    observer->defeated |= command_checks_defeated(record);
+    observer->cut |= observer->defeated;
+    if (!good && !observer->options->keep_going) {
+        note_violator(observer, record);
+    }
+    return !good || !command_checks_excused(observer->checks);
+}
+
+static void
+judge(RunObserver *observer, RunResult *result)
+{
+    command_checks_judge_waits(observer->checks);
+    if (checks_whole(observer->checks) && !observer->options->visit &&
+        !observer->options->keeps_in &&
+        checks_violations(observer->checks)->len == 0 &&
+        command_checks_tests(observer->checks) != NULL &&
+        world_recovery_is_owed(engine_world(observer->engine))) {
+        run_recovery_check(observer);
+        result->went_on = observer->went_on;
+    }
+}
+
+static void
+omit(Checks *checks, RunResult *result)
+{
+    command_checks_outcome(checks, &result->commands);
+    for (unsigned i = 0; i < result->commands.trouble_count; i++) {
+        checks_omit(checks, COMMAND_CHECKS_NOT_STARTED,
+                    result->commands.troubles[i].text);
+    }
+}
+
+static bool
+see_last_words(void *data, const Record *record)
+{
+    RunObserver *observer = data;
+    RunPluginState *self = observer->plugin_state;
+
+    /* Ctrl-C also ends node processes, so the record may show a crash. */
+    if (run_interrupt_signal != 0) {
+        return false;
+    }
+    host_files_observe(observer->host_files, record);
+    if (event_cell(record->event) == self->last_words.host) {
+        run_output_observe(observer->output, record);
+        damaged_files_observe(self->damaged_files, record);
+    }
+    return last_words_observe(&self->last_words, record);
+}
+
+/* The kernels are asked only if they are as the run has left them, and if their
+ * programs need not go on. */
+static void
+explain(RunObserver *observer, RunResult *result)
+{
+    const RunOptions *options = observer->options;
+    RunPluginState *self = observer->plugin_state;
+
+    command_checks_refusals(observer->checks, result->verdict == RUN_PASS,
+                            result->refusals);
+    result->lost_process = !cluster_linux_is_intact();
+    if (observer->output == NULL) {
+        self->last_words.host = 0; /* the folder may have been dropped */
+    }
+    if (self->last_words.host != 0) {
+        engine_resume(observer->engine, see_last_words, observer);
+        g_strlcpy(result->last_words, self->last_words.text,
+                  sizeof(result->last_words));
+    }
+    if (result->verdict != RUN_PASS && observer->events > 0) {
+        ExplanationText text = {.at = result->virtual_ns};
+        bool hangs;
+        NodeId host = command_progress_suspect(
+            observer->checks,
+            result->violation_count > 0 ? result->violations[0].check : NULL,
+            result->violations[0].node, &hangs);
+
+        damaged_files_explain(self->damaged_files, host, &text);
+        if (!observer->cut && self->last_words.host == 0 &&
+            options->stop_at == SIM_NEVER && options->stop_event == 0 &&
+            options->visit == NULL && options->debugger == NULL) {
+            hang_explain(self->hang, engine_leave(observer->engine),
+                         hangs ? host : 0, &text);
+        }
+        g_strlcpy(result->explanation, text.lines, sizeof result->explanation);
+        result->explaining_fault = text.fault;
+    }
+}
+
+static bool
+close_files(RunObserver *observer, RunResult *result, const char *folder,
+            GError **error)
+{
+    g_autofree RunPluginState *self = g_steal_pointer(&observer->plugin_state);
+    g_autoptr(GPtrArray) opened = g_steal_pointer(&observer->host_files);
+
+    hang_free(self->hang);
+    damaged_files_free(self->damaged_files);
+    explanation_free(self->explanation);
+    g_strlcpy(result->changed_file,
+              host_files_changed_since(opened, observer->options->files_since)
+                  ?: "",
+              sizeof(result->changed_file));
+    return folder == NULL ||
+           host_files_write(opened, observer->scenario, folder, error);
+}
+
+static bool
+visit(const RunOptions *options, const Scenario *scenario, Engine *engine,
+      RunResult *result, const char *folder, GError **error)
+{
+    const char *kept = folder ?: options->keeps_in;
+
+    if (options->visit == NULL && kept != NULL && !result->went_on &&
+        !node_files_keep(engine_leave(engine), scenario, result->virtual_ns,
+                         kept, error)) {
+        return false;
+    }
+    /* Sweeps do not pay for this. Copying files has stopped the world. */
+    if (options->stops.end == 0 && options->stop_at == SIM_NEVER &&
+        options->stop_event == 0 && options->debugger == NULL &&
+        (options->visit != NULL
+             ? options->reads_requests
+             : folder != NULL && !node_files_are_kept(scenario))) {
+        run_health_check(engine_leave(engine), scenario, result);
+    }
+    return true;
+}
+
+__attribute__((constructor)) static void
+plug_in(void)
+{
+    static const RunPlugin plugin = {.carrier = command_carrier_new,
+                                     .make = make,
+                                     .observe = observe,
+                                     .has_finished = command_checks_finished,
+                                     .judge = judge,
+                                     .omit = omit,
+                                     .explain = explain,
+                                     .close = close_files,
+                                     .visit = visit};
+
+    run_observer_plugin = &plugin;
+    companion_add(&commands_companion);
+}
